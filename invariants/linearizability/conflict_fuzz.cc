@@ -5,6 +5,7 @@
 #include <span>
 
 #include "invariants/linearizability/brute_conflict.h"
+#include "invariants/linearizability/byte_draw.h"
 #include "invariants/linearizability/clash.h"
 #include "invariants/linearizability/decide.h"
 #include "invariants/linearizability/sample.h"
@@ -38,14 +39,7 @@ void CheckAQuestion(History& history, const Model& model, const Draw& draw) {
 }
 
 void CheckAll(std::span<const uint8_t> bytes) {
-  // When the bytes are used up the rest is a run of a generator.
-  Draw rest = DrawFrom(bytes.size());
-  const Draw draw = [&](uint64_t bound) -> uint64_t {
-    if (bytes.empty()) return rest(bound);
-    const uint64_t byte = bytes.front();
-    bytes = bytes.subspan(1);
-    return byte % bound;
-  };
+  const Draw draw = ByteDraw(bytes);
   const Model& model = Models()[draw(Models().size())];
   SampleShape shape = AnyShape(draw);
   shape.operations = 2 + draw(9);

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "invariants/linearizability/brute_force.h"
+#include "invariants/linearizability/byte_draw.h"
 #include "invariants/linearizability/configurations.h"
 #include "invariants/linearizability/decide.h"
 #include "invariants/linearizability/sample.h"
@@ -24,14 +25,7 @@ void Hold(const History& history, const Model& model, const Finding& finding,
 }
 
 void CheckAll(std::span<const uint8_t> bytes) {
-  // When the bytes are used up the rest is a run of a generator.
-  Draw rest = DrawFrom(bytes.size());
-  const Draw draw = [&](uint64_t bound) -> uint64_t {
-    if (bytes.empty()) return rest(bound);
-    const uint64_t byte = bytes.front();
-    bytes = bytes.subspan(1);
-    return byte % bound;
-  };
+  const Draw draw = ByteDraw(bytes);
   const Model& model = Models()[draw(Models().size())];
   History history = MakeSample(model, AnyShape(draw), draw);
   const std::vector<uint32_t> part = AllOf(history);
