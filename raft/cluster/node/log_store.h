@@ -38,7 +38,7 @@ class LogStore {
 
   // Called after each round of the loop; the node has applied all up to
   // `applied`. `outdated`: the newest snapshot is of no use to who lags, and
-  // another one is being made.
+  // another one is being made, or may be in a moment.
   virtual void Turn(Index /*applied*/, bool /*outdated*/) {}
 
   // Makes the file of a snapshot of the state machine; durable on return.

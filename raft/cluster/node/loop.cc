@@ -69,7 +69,9 @@ void Loop::Work() {
   if (ended_) return;
   EndTransfers();
   MakeSnapshot();
-  log_.Turn(core().log().applied(), making_wanted_);
+  // Who joins may ask for a snapshot before the one for it can be begun.
+  const bool changing = last_change_ > driver_.applied();
+  log_.Turn(core().log().applied(), making_wanted_ || changing);
   Publish();
 }
 

@@ -141,6 +141,7 @@ class Loop : private Effects {
   bool making_snapshot_ = false;
   bool snapshot_wanted_ = false;  // The newest one does not name somebody.
   bool making_wanted_ = false;    // One that does is being made.
+  Index last_change_ = 0;  // Of the members, that was handed out.
   std::vector<NodeId> unnamed_;   // A snapshot for them does not name them.
   Index snapshot_ = 0;            // The end of the newest one.
   Index tried_ = 0;               // Where the last one was begun.

@@ -44,6 +44,7 @@ void Loop::HandOut() {
     batch.entries.assign(entries.begin(), entries.end());
     batch.members = driver_.conf_state();
     if (change_) change_->members = batch.members;
+    if (change_) last_change_ = entries.front().index;
     batch.change = std::move(change_);
     ++batches_out_;
     workers_.apply.Post([this, batch = std::move(batch)]() mutable {
