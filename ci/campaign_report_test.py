@@ -217,6 +217,21 @@ def test_bisecting_finds_the_first_commit_that_falls():
 
 
 @with_folder
+def test_bisecting_steps_over_commits_where_something_else_falls(folder):
+    trace = folder / "trace.textproto"
+    trace.write_text("format: 1\nseed: 3\nbug: x\nactions { verb: TICK }\n")
+    bad = Program(fake_raftproof.write(folder / "bad", bug="x"))
+    good = Program(fake_raftproof.write(folder / "good"))
+    assert bisect.falls_with(bad, trace, "x")
+    assert not bisect.falls_with(good, trace, "x")
+    try:
+        bisect.falls_with(bad, trace, "y")
+    except bisect.Unbuilt:
+        return
+    raise AssertionError("it was judged")
+
+
+@with_folder
 def test_only_what_is_mended_becomes_a_test(folder):
     trace = folder / "trace.textproto"
     trace.write_text("format: 1\nseed: 3\nbug: x\nfingerprints: [1]\n" +

@@ -64,6 +64,17 @@ def test_a_bug_is_new_known_fixed_and_returned():
     expect(campaign("life", "bad"), 1, "returned, ")  # Until it is mended.
 
 
+def test_a_bug_is_not_mended_by_states_that_differ():
+    expect(campaign("states", "bad"), 1, "new: log_matching")
+    store = Store(FOLDER / "states")
+    name, = store.falls()
+    for path in store.exhibits(name):
+        text = path.read_bytes() + b"fingerprints: [0]\n"
+        path.unlink()
+        store.add_exhibit(name, text, ".textproto")
+    expect(campaign("states", "bad"), 0, "still falls")
+
+
 def test_a_bug_lives_through_kills_and_merges():
     life = Life(FOLDER / "story", FOLDER / "bad", FOLDER / "good",
                 "log_matching", 12)

@@ -28,6 +28,8 @@ def violation(bug):
 
 def replay():
     text = open(words[0]).read()
+    if "fingerprints: [0]" in text:  # Those of another build.
+        return dict(violation=None, differs_at=1)
     fell = BUG and "bug: %s\\n" % BUG in text
     seed = int(text.split("seed: ")[1].split()[0])
     return dict(violation=violation(BUG) if fell else None, seed=seed,

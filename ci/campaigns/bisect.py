@@ -98,4 +98,9 @@ def falls_with(program, trace, invariant):
     if report is None:
         raise Unbuilt("it cannot read the trace")
     fell = report["violation"]
-    return bool(fell) and fell["invariant"] == invariant
+    if fell and fell["invariant"] == invariant:
+        return True
+    # What `git bisect run` is told by 125: the trace did not get to its end.
+    if fell or report.get("differs_at"):
+        raise Unbuilt("something else happens than the trace says")
+    return False

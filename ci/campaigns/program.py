@@ -4,8 +4,10 @@ import json
 import os
 import pathlib
 import subprocess
+import tempfile
 
 from campaigns import records
+from hunting import stripped
 
 CALLED = "ci/raftproof"
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -57,7 +59,16 @@ class Program:
             return None
 
     def replay(self, trace):
-        return self.ask("replay", trace, seconds=REPLAY_SECONDS)
+        """Its report. A replay ends where a state is not the stored one, which
+        any change of the code may cause, and which does not say that a fall is
+        mended: so then the actions happen once more, without the states."""
+        report = self.ask("replay", trace, seconds=REPLAY_SECONDS)
+        if not report or not report.get("differs_at"):
+            return report
+        with tempfile.TemporaryDirectory() as folder:
+            actions = pathlib.Path(folder, "actions.textproto")
+            actions.write_text(stripped(pathlib.Path(trace).read_text()))
+            return self.ask("replay", actions, seconds=REPLAY_SECONDS)
 
     def fingerprints(self, trace):
         """All states of a replay, as text; None if it refused or took too
