@@ -244,7 +244,8 @@ bool BecameLeader(const Step& step) {
 
 bool AsksForTime(const Step& step) {
   if (!step.delivered || step.asks_sender || !step.after.up ||
-      step.after.lead != raft::kNone) {
+      step.after.role == raft::Role::kLeader ||
+      (step.memory->hears_leader && step.before.term == step.after.term)) {
     return false;
   }
   const Delivered& request = *step.delivered;

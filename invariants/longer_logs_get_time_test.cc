@@ -96,6 +96,8 @@ TEST(LongerLogsGetTime, HoldsWhereBothAskEachOther) {
 TEST(LongerLogsGetTime, HoldsUnderALeaderAndWithinAPromise) {
   Scene scene = AskedBy({.term = 4, .index = 8});
   scene.step.before.lead = scene.step.after.lead = 3;
+  EXPECT_FALSE(Holds(ThenCampaignsAfter(3, scene))) << "it only says so";
+  scene.memory.hears_leader = true;
   EXPECT_TRUE(Holds(ThenCampaignsAfter(3, scene)));
   scene = AskedBy({.term = 4, .index = 8});
   scene.memory.promise = 2;

@@ -177,7 +177,8 @@ bool Campaigns(const Step& step) {
 bool OwesTime(const Step& step, const Ghost& ghost) {
   // A pre-vote may have been given its time, too.
   return AsksForTime(step) && step.delivered->type == MessageType::kVote &&
-         step.before.lead == raft::kNone && step.memory->promise == 0 &&
+         !Leads(step.before) && !step.memory->hears_leader &&
+         step.memory->promise == 0 &&
          !ghost.GaveTimeIn(step.node, step.after.term);
 }
 
