@@ -15,13 +15,14 @@ from root_argument import root_argument
 
 FILES = ("raft/core/*", "raft/log/*", "raft/tracker/*", "raft/raw_node.*",
          "raft/driver.*", "raft/durable/wal/*", "raft/durable/disk_storage/*",
-         "raft/durable/snapshots/*")
+         "raft/durable/snapshots/*", "raft/durable/file_system/paths.*")
 KNOWN = {
     "kLargest": "numbers that no cluster lives to see",
     "kLongAgo": "a number of terms, which any schedule can pass",
     "kMegabyte": "a unit of what Config::Recommended sets",
     "kGigabyte": "the same",
     "kPlaceBytes": "what LogOptions has unless somebody sets it",
+    "kUsualWriteBytes": "what ReplaceFile takes unless it is told",
     "kPieceBytes": "at most DiskOptions::page_bytes are read",
     "kPagesMax": "a number of pages, which small ones soon pass",
     "kPlacesMax": "a number of places, which near ones soon pass",

@@ -9,7 +9,8 @@ import subprocess
 
 SAID = re.compile(
     r"entries (\d+)\.\.(\d+), commit (\d+), term (\d+), vote (\d+): "
-    r"(?:(intact)|(torn) tail at \S+:\d+|(damaged) at \S+:\d+: .+)")
+    r"(?:(intact)|(torn) tail at \S+:\d+|"
+    r"before the damage\n(damaged) at \S+:\d+: .+)")
 EXIT_CODES = {"intact": 0, "torn": 0, "damaged": 1}
 
 
@@ -33,7 +34,7 @@ def verify(raftproof, log, snapshots):
                            "--snapshots", snapshots),
                           text=True, stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE)
-    said = SAID.fullmatch(done.stdout.strip().split("\n")[-1])
+    said = SAID.fullmatch(done.stdout.strip())
     verdict = said and (said[6] or said[7] or said[8])
     if not said or done.returncode != EXIT_CODES[verdict] or done.stderr:
         return f"it says {done}", None

@@ -126,6 +126,32 @@ TEST(LossesOfEtcd, AStateWhoseTypeBecameThatOfAnEntryIsRefused) {
   EXPECT_GE(states, 3);
 }
 
+// Its vote would be the term of the entry, so that it seems another leader's.
+TEST(LossesOfEtcd, SuchAStateIsRefusedWhateverItsVoteAndCommit) {
+  raft::durable::DiskOptions options = TrialDisk::Options();
+  options.log.marks = false;
+  for (const raft::NodeId vote : {0, 1, 2, 3}) {
+    for (const raft::Index commit : {3, 4, 5, 6}) {
+      TrialDisk disk(options);
+      ASSERT_TRUE(disk.Save(1, 3, 1, 40));
+      std::vector entries = {EntryOf(4, ""), EntryOf(5, "a"), EntryOf(6, "b")};
+      for (raft::Entry& entry : entries) entry.term = 2;
+      const HardState state = {.term = 2, .vote = vote, .commit = commit};
+      ASSERT_TRUE(disk.storage().Write(nullptr, entries, &state));
+      ASSERT_TRUE(disk.storage().Sync());
+      disk.Kill();
+      const std::string path = disk.Segments().back();
+      std::string bytes = disk.files().Bytes(path);
+      const Place last = PlacesIn(bytes, 0).back();
+      ASSERT_EQ(last.type, RecordType::kState);
+      bytes[last.begin + raft::wal::kFrameUnit + 1] = 2;
+      EXPECT_THAT(RefusalWith(disk, path, bytes),
+                  HasSubstr(At(path, last.begin)))
+          << "vote " << vote << ", commit " << commit;
+    }
+  }
+}
+
 TEST(LossesOfEtcd, AZeroedLengthInTheMiddleIsRefusedAndNothingIsErased) {
   TrialDisk disk;
   ASSERT_TRUE(disk.Save(1, 9, 1));

@@ -49,8 +49,10 @@ std::string Data(Index index, Term term, uint64_t bytes) {
   return data;
 }
 
-EntryType Kind(Index index) {
-  return index % 17 == 0 ? EntryType::kConfChange : EntryType::kNormal;
+// A change of this type always has data.
+EntryType Kind(Index index, uint64_t bytes) {
+  return index % 17 == 0 && bytes != 0 ? EntryType::kConfChange
+                                       : EntryType::kNormal;
 }
 
 // The log that steps are about, and the snapshots beside it.
@@ -109,7 +111,7 @@ Result<void> Node::Save(std::istringstream& words) {
     entries.push_back({.term = term,
                        .index = index,
                        .data = raft::Payload(Data(index, term, bytes)),
-                       .type = Kind(index)});
+                       .type = Kind(index, bytes)});
   }
   const HardState* const written = state == HardState{} ? nullptr : &state;
   return InOrder([&] { return log_->Append(entries, written); },
@@ -164,7 +166,7 @@ Result<void> Node::Show(const std::string& folder) {
     if (!read) return read;
     const Entry& entry = entries[0];
     const uint64_t size = entry.data.size();
-    const bool good = entry.type == Kind(index) &&
+    const bool good = entry.type == Kind(index, entry.data.size()) &&
                       entry.data.view() == Data(index, entry.term, size);
     fmt::print("entry {} {} {}{}\n", entry.index, entry.term, size,
                good ? "" : " wrong");

@@ -44,8 +44,8 @@ func payload(index, term uint64, bytes int) []byte {
 	return data
 }
 
-func kind(index uint64) raftpb.EntryType {
-	if index%17 == 0 {
+func kind(index, size uint64) raftpb.EntryType {
+	if index%17 == 0 && size != 0 {
 		return raftpb.EntryConfChange
 	}
 	return raftpb.EntryNormal
@@ -96,7 +96,7 @@ func (n *node) save(first, count, term, bytes uint64, state raftpb.HardState) er
 	entries := make([]raftpb.Entry, 0, count)
 	for index := first; index < first+count; index++ {
 		entries = append(entries, raftpb.Entry{
-			Type: kind(index), Term: term, Index: index,
+			Type: kind(index, bytes), Term: term, Index: index,
 			Data: payload(index, term, int(bytes))})
 		if bytes == 0 {
 			entries[len(entries)-1].Data = nil
@@ -178,7 +178,7 @@ func show(folder string) error {
 	fmt.Printf("state %d %d %d\n", state.Term, state.Vote, state.Commit)
 	for _, entry := range entries {
 		wrong := ""
-		if entry.Type != kind(entry.Index) ||
+		if entry.Type != kind(entry.Index, uint64(len(entry.Data))) ||
 			string(entry.Data) != string(payload(entry.Index, entry.Term, len(entry.Data))) {
 			wrong = " wrong"
 		}

@@ -39,8 +39,8 @@ std::unexpected<raft::Error> Bad(std::string why) {
 // So many bytes of entries are in memory, and are copied at once.
 constexpr uint64_t kEntryBytes = 1 << 20;
 
-// The snapshots that the log leads on from and that there is a file of, the
-// oldest first.
+// The snapshots that the log leads on from and that there is a sound file of,
+// the oldest first.
 Result<std::vector<EntryId>> FindSnapshots(FileSystem& files,
                                            const std::string& directory,
                                            const Contents& contents,
@@ -53,7 +53,13 @@ Result<std::vector<EntryId>> FindSnapshots(FileSystem& files,
     const bool reached =
         contents.Recorded(end) && end.index >= contents.base().index &&
         end.index <= after && contents.terms().At(end.index) == end.term;
-    if (reached) found.insert(found.begin(), end);
+    if (!reached) continue;
+    const auto snapshot = raft::durable::LoadSnapshot(files, directory, end);
+    if (snapshot) {
+      found.insert(found.begin(), end);
+    } else if (snapshot.error().code != raft::ErrorCode::kBadBytes) {
+      return std::unexpected(snapshot.error());
+    }
   }
   return found;
 }
@@ -191,6 +197,8 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
   CutRequest request = given;
   request.directory = found->log;
   request.snapshots = found->snapshots;
+  request.to = raft::durable::WithoutLastSlashes(given.to);
+  if (request.to.empty()) return Bad("--to must name a directory");
   const std::string unfinished = request.to + ".tmp";
   const Result<void> free =
       InOrder([&] { return CheckThatNothingIsThere(files, request.to); },

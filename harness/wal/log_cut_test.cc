@@ -135,5 +135,27 @@ TEST_F(LogCutTest, NothingThatIsThereIsReplaced) {
   EXPECT_EQ(cut.error().detail, folder_ + "/wal is there already");
 }
 
+TEST_F(LogCutTest, ADamagedTailOrSnapshotIsNotInTheWay) {
+  raft::ConfState members;
+  members.voters = {1};
+  ASSERT_TRUE(storage_->Compact(1, members, raft::Payload("image")));
+  ASSERT_TRUE(storage_->Close());
+  std::ofstream(folder_ + "/wal/tail") << "x";
+  std::ofstream(std::filesystem::directory_iterator(request_.snapshots)->path())
+      << "x";
+  const auto cut = CutLog(files_, request_);
+  ASSERT_TRUE(cut) << cut.error().detail;
+  EXPECT_EQ(cut->first, 1u);
+  EXPECT_TRUE(cut->snapshots.empty());
+}
+
+TEST_F(LogCutTest, TheCopyNeedsANameWhichMayEndWithASlash) {
+  ASSERT_TRUE(storage_->Close());
+  request_.to += "/";
+  EXPECT_TRUE(CutLog(files_, request_));
+  request_.to = "";
+  EXPECT_EQ(Refusal(), "--to must name a directory");
+}
+
 }  // namespace
 }  // namespace harness

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "harness/wal/find_log.h"
@@ -100,15 +101,15 @@ void Conclude(const LogReading& reading, bool snapshots_known,
   }
 }
 
-// What is wrong with the file `tail`, for which a node refuses a log; empty if
-// nothing is, or there is none.
-std::string JudgeTail(FileSystem& files, const std::string& log) {
-  const auto kind = files.Kind(Join(log, raft::wal::kTailFile));
-  if (!kind || *kind != raft::durable::PathKind::kFile) return "";
+// The segment that `tail` names, if none at all is left.
+std::optional<raft::wal::SegmentName> LostWithAll(FileSystem& files,
+                                                  const std::string& log) {
+  const auto directory = raft::wal::ReadDirectory(files, log);
+  if (directory || directory.error().code != raft::ErrorCode::kBadBytes) {
+    return std::nullopt;
+  }
   const auto tail = raft::wal::ReadTail(files, log);
-  const bool damaged =
-      !tail && tail.error().code == raft::ErrorCode::kBadBytes;
-  return damaged ? "it names no segment" : "";
+  return tail ? std::optional(*tail) : std::nullopt;
 }
 
 }  // namespace
@@ -120,14 +121,15 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
   if (!places) return std::unexpected(places.error());
   const std::string& log = places->log;
   report.directory = log;
-  if (const std::string wrong = JudgeTail(files, log); !wrong.empty()) {
+  const auto oldest = OldestSnapshot(files, log, places->snapshots);
+  if (!oldest) {
+    const auto lost = LostWithAll(files, log);
+    if (!lost) return std::unexpected(oldest.error());
     report.verdict = LogVerdict::kDamaged;
-    report.file = raft::wal::kTailFile;
-    report.why = wrong;
+    report.file = FileName(*lost);
+    report.why = "the segment is missing, which `tail` names";
     return report;
   }
-  const auto oldest = OldestSnapshot(files, log, places->snapshots);
-  if (!oldest) return std::unexpected(oldest.error());
   const auto reading =
       raft::wal::InspectLog(files, log, *oldest, {.entry_bytes = kEntryBytes});
   if (!reading) return std::unexpected(reading.error());
@@ -164,8 +166,8 @@ std::string Conclusion(const LogReport& report) {
       return text + fmt::format("torn tail at {}:{}", report.file,
                                 report.offset);
     case LogVerdict::kDamaged:
-      return text + fmt::format("damaged at {}:{}: {}{}", report.file,
-                                report.offset, report.why,
+      return text + fmt::format("before the damage\ndamaged at {}:{}: {}{}",
+                                report.file, report.offset, report.why,
                                 report.below_commit
                                     ? " (committed entries are behind it)"
                                     : "");

@@ -55,7 +55,8 @@ raft::Result<LogReport> ReportOn(raft::durable::FileSystem& files,
                                  std::string_view snapshots);
 
 // `entries 1..7, commit 5, term 2, vote 1: intact`, `...: torn tail at
-// FILE:OFFSET`, or `...: damaged at FILE:OFFSET: why`.
+// FILE:OFFSET`, or `...: before the damage` and on a line of its own `damaged
+// at FILE:OFFSET: why`.
 std::string Conclusion(const LogReport& report);
 
 }  // namespace harness

@@ -125,7 +125,8 @@ TEST_F(LogReportTest, AFlippedBitIsDamageAndWhatStandsBeforeItIsShown) {
   EXPECT_EQ(report.offset, second);
   EXPECT_EQ(report.last, 1u);
   EXPECT_THAT(Conclusion(report),
-              HasSubstr("entries 1..1, commit 0, term 0, vote 0: damaged at " +
+              HasSubstr("entries 1..1, commit 0, term 0, vote 0: before the "
+                        "damage\ndamaged at " +
                         std::string(kFirst) + ":" + std::to_string(second) +
                         ": "));
   EXPECT_THAT(Text(), HasSubstr("entry     1 of term 2"));
@@ -139,6 +140,13 @@ TEST_F(LogReportTest, ADamagedTailFileIsDamage) {
   std::ofstream(node_ + "/wal/tail") << "x";
   EXPECT_THAT(Conclusion(Report()),
               EndsWith("damaged at tail:0: it names no segment"));
+  EXPECT_EQ(Report().last, 3u);
+  EXPECT_FALSE(raft::wal::Log::Open(files_, node_ + "/wal", {}, 0));
+}
+
+TEST_F(LogReportTest, TheLossOfTheOnlySegmentIsDamage) {
+  std::filesystem::remove(Segment());
+  EXPECT_THAT(Text(), HasSubstr("\ndamaged at " + std::string(kFirst) + ":0"));
 }
 
 TEST_F(LogReportTest, ALogThatANodeHasLockedIsShown) {

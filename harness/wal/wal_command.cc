@@ -49,7 +49,7 @@ void Print(std::string_view text) {
 }
 
 // Nobody has to be told which log it is that he named himself.
-std::string InOneLine(const LogReport& report, bool is_named) {
+std::string InShort(const LogReport& report, bool is_named) {
   const std::string which = is_named ? "" : report.directory + ": ";
   return which + Conclusion(report) + "\n";
 }
@@ -81,7 +81,7 @@ int Run(const Options& options, bool verify) {
     if (options.json) {
       shown = ShowLogAsJson(files, *report, Print);
     } else if (verify) {
-      Print(InOneLine(*report, node == options.directory));
+      Print(InShort(*report, node == options.directory));
     } else {
       shown = ShowLog(files, *report, Print);
     }
@@ -113,7 +113,7 @@ int Cut(CutRequest request) {
   return 0;
 }
 
-void AddCut(CLI::App& wal, int& exit_code) {
+void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   CLI::App* command = wal.add_subcommand(
       "cut",
       "copy the beginning of a log, which may be damaged behind that, for a "
@@ -129,10 +129,13 @@ void AddCut(CLI::App& wal, int& exit_code) {
       ->add_option("--to", request->to,
                    "a directory that is to be made, with wal/ and snap/")
       ->required();
-  command->add_option("--snapshots", request->snapshots,
+  command->add_option("--snapshots", options->snapshots,
                       "the directory of the node's snapshots, if it is not snap/ "
                       "there: copied are those that the copied log leads on from");
-  command->callback([=, &exit_code] { exit_code = Cut(*request); });
+  command->callback([=, &exit_code] {
+    request->snapshots = options->snapshots;
+    exit_code = options->json ? Refuse("cut has no --json") : Cut(*request);
+  });
 }
 
 }  // namespace
@@ -145,17 +148,15 @@ void AddWalCommand(CLI::App& app, int& exit_code) {
       "Exit codes: 0 sound, or torn by a crash; 1 damaged; 2 no log, or one "
       "that cannot be read. A node cuts a torn tail off when it starts; a "
       "damaged log it refuses. Of several logs the highest code counts.");
-  const auto shown = std::make_shared<Options>();
-  AddOptions(*wal, *shown);
-  CLI::App* verify =
-      wal->add_subcommand("verify", "say in one line whether it is sound");
-  const auto verified = std::make_shared<Options>();
-  AddOptions(*verify, *verified);
-  AddCut(*wal, exit_code);
+  // They may stand before the command, too.
+  const auto options = std::make_shared<Options>();
+  AddOptions(*wal, *options);
+  CLI::App* verify = wal->add_subcommand("verify", "say whether it is sound");
+  AddOptions(*verify, *options);
+  AddCut(*wal, options, exit_code);
   wal->callback([=, &exit_code] {
     if (!wal->get_subcommands().empty() && !verify->parsed()) return;
-    const bool verifies = verify->parsed();
-    exit_code = Run(verifies ? *verified : *shown, verifies);
+    exit_code = Run(*options, verify->parsed());
   });
 }
 

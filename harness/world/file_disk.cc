@@ -38,6 +38,10 @@ constexpr auto kFailing = std::to_array<std::optional<FileCall>>(
 // back at once: two or three.
 constexpr uint64_t kCacheBytes = 200;
 
+// The data of some snapshots are written with what surrounds them, of others
+// by themselves.
+constexpr uint64_t kPieceBytes = 48;
+
 // An entry takes some 100 bytes of a log: saves of two are written in pieces,
 // and where one of a few stands is remembered.
 constexpr uint64_t kWriteBytes = 150;
@@ -159,7 +163,7 @@ Result<void> FileDisk::Compact(raft::Index index, uint64_t keep,
       view_->MakeSnapshot(index, conf_state, data);
   if (!snapshot) return std::unexpected(snapshot.error());
   const Result<void> saved =
-      raft::durable::SaveSnapshot(files_, kSnapshots, **snapshot);
+      raft::durable::SaveSnapshot(files_, kSnapshots, **snapshot, kPieceBytes);
   if (!saved) return Noted(saved, output);
   return Heard(appender_->Record(view_->Compact(*snapshot, keep)), output);
 }

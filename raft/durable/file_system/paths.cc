@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <new>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -27,7 +28,12 @@ Result<String> ReadInto(String room, FileSystem& files, std::string_view path) {
   const auto read = [&](FileHandle file) -> Result<String> {
     const Result<uint64_t> size = files.Size(file);
     if (!size) return std::unexpected(size.error());
-    room.resize(*size);
+    try {
+      room.resize(*size);
+    } catch (const std::bad_alloc&) {
+      return Fail(ErrorCode::kIo, "cannot read " + std::string(path) +
+                                      ": it is longer than there is memory");
+    }
     const Result<size_t> count = files.Read(file, 0, room);
     if (!count) return std::unexpected(count.error());
     RAFT_CHECK(*count <= *size, "{} of {} bytes were read", *count, *size);
@@ -40,13 +46,13 @@ Result<String> ReadInto(String room, FileSystem& files, std::string_view path) {
 // Writes pieces to a file, small ones together, long ones without a copy.
 class PieceWriter {
  public:
-  PieceWriter(FileSystem& files, FileHandle file)
-      : files_(files), file_(file) {}
+  PieceWriter(FileSystem& files, FileHandle file, uint64_t write_bytes)
+      : files_(files), file_(file), write_bytes_(write_bytes) {}
 
   void Put(std::string_view piece) {
-    if (piece.size() < kLong) {
+    if (piece.size() < write_bytes_) {
       small_ += piece;
-      if (small_.size() >= kLong) Flush();
+      if (small_.size() >= write_bytes_) Flush();
       return;
     }
     Flush();
@@ -59,8 +65,6 @@ class PieceWriter {
   }
 
  private:
-  static constexpr size_t kLong = 1 << 20;
-
   void Flush() {
     Write(small_);
     small_.clear();
@@ -73,6 +77,7 @@ class PieceWriter {
 
   FileSystem& files_;
   const FileHandle file_;
+  const uint64_t write_bytes_;
   std::string small_;
   uint64_t at_ = 0;
   Result<void> written_;
@@ -94,8 +99,13 @@ std::string Join(std::string_view directory, std::string_view name) {
   return path;
 }
 
-std::string ParentOf(std::string_view path) {
+std::string_view WithoutLastSlashes(std::string_view path) {
   while (path.size() > 1 && path.back() == '/') path.remove_suffix(1);
+  return path;
+}
+
+std::string ParentOf(std::string_view path) {
+  path = WithoutLastSlashes(path);
   const size_t slash = path.rfind('/');
   if (slash == std::string_view::npos) return ".";
   return std::string(path.substr(0, slash == 0 ? 1 : slash));
@@ -119,10 +129,10 @@ Result<void> ReplaceFile(FileSystem& files, std::string_view path,
 }
 
 Result<void> ReplaceFile(FileSystem& files, std::string_view path,
-                         const Pieces& pieces) {
+                         const Pieces& pieces, uint64_t write_bytes) {
   const std::string temporary = std::string(path) + ".tmp";
   const auto write = [&](FileHandle file) {
-    PieceWriter writer(files, file);
+    PieceWriter writer(files, file, write_bytes);
     return InOrder(
         [&] {
           return pieces([&](std::string_view piece) { writer.Put(piece); });

@@ -1,6 +1,7 @@
 // Files as durable storage uses them: whole ones, and names that are replaced.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <initializer_list>
 #include <string>
@@ -14,6 +15,8 @@ namespace raft::durable {
 
 // `directory/name`.
 std::string Join(std::string_view directory, std::string_view name);
+// `a` of `a//`; the root stays what it is.
+std::string_view WithoutLastSlashes(std::string_view path);
 // The directory in which `path` is: "." if it has no slash.
 std::string ParentOf(std::string_view path);
 
@@ -40,9 +43,13 @@ using Put = std::function<void(std::string_view)>;
 // need not have them in memory together.
 using Pieces = std::function<Result<void>(const Put& put)>;
 
+inline constexpr uint64_t kUsualWriteBytes = 1 << 20;
+
 // The same with the bytes that `pieces` hands over. If that fails, so does
-// this, and the file is the old one.
+// this, and the file is the old one. Pieces of fewer than `write_bytes` are
+// collected until they are as many.
 Result<void> ReplaceFile(FileSystem& files, std::string_view path,
-                         const Pieces& pieces);
+                         const Pieces& pieces,
+                         uint64_t write_bytes = kUsualWriteBytes);
 
 }  // namespace raft::durable

@@ -58,8 +58,10 @@ const std::string& PosixFileSystem::PathOf(FileHandle file) const {
 
 Result<FileHandle> PosixFileSystem::Open(std::string_view path, OpenMode mode) {
   const std::string name(path);
+  // Means nothing to files; a pipe in the place of one would wait for a writer.
+  const int flags = FlagsOf(mode) | O_NONBLOCK;
   const int file = Uninterrupted(
-      [&] { return ::open(name.c_str(), FlagsOf(mode), S_IRUSR | S_IWUSR); });
+      [&] { return ::open(name.c_str(), flags, S_IRUSR | S_IWUSR); });
   if (file < 0) {
     return Failed(mode == OpenMode::kCreate ? "create" : "open", path);
   }

@@ -215,5 +215,13 @@ TEST_F(PosixFileSystemTest, AHandleThatIsNotOpenIsAPanic) {
   EXPECT_THROW(files_.Close(file), Panic);
 }
 
+TEST_F(PosixFileSystemTest, APipeInThePlaceOfAFileLetsNobodyWait) {
+  ASSERT_EQ(::mkfifo(Path("pipe").c_str(), 0600), 0);
+  const auto file = files_.Open(Path("pipe"), OpenMode::kRead);
+  ASSERT_TRUE(file);
+  std::string room(1, '?');
+  EXPECT_FALSE(files_.Read(*file, 0, room));
+}
+
 }  // namespace
 }  // namespace raft::durable

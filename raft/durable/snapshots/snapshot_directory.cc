@@ -49,16 +49,17 @@ Result<SnapshotNames> ListSnapshots(FileSystem& files,
 }
 
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
-                          const Snapshot& snapshot) {
-  return SaveSnapshot(files, directory, snapshot,
-                      [&](const Put& put) -> Result<void> {
-                        put(snapshot.data.view());
-                        return {};
-                      });
+                          const Snapshot& snapshot, uint64_t write_bytes) {
+  const Pieces data = [&](const Put& put) -> Result<void> {
+    put(snapshot.data.view());
+    return {};
+  };
+  return SaveSnapshot(files, directory, snapshot, data, write_bytes);
 }
 
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
-                          const Snapshot& head, const Pieces& data) {
+                          const Snapshot& head, const Pieces& data,
+                          uint64_t write_bytes) {
   RAFT_CHECK(head.index != 0, "a snapshot of nothing");
   const std::string path = Join(
       directory, SnapshotFileName({.term = head.term, .index = head.index}));
@@ -70,7 +71,7 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
              "a snapshot at {} has data of {} bytes, and {} others", head.index,
              head.data.size(), sum.size);
   const SnapshotFrame frame = FrameOf(head, sum);
-  return ReplaceFile(files, path, [&](const Put& put) -> Result<void> {
+  const Pieces framed = [&](const Put& put) -> Result<void> {
     DataSum written;
     put(frame.before);
     const Result<void> done = data([&](std::string_view piece) {
@@ -82,7 +83,8 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
     return Fail(ErrorCode::kBadBytes,
                 fmt::format("{} is not made: its data changed meanwhile",
                             path));
-  });
+  };
+  return ReplaceFile(files, path, framed, write_bytes);
 }
 
 Result<SnapshotPtr> LoadSnapshot(FileSystem& files, std::string_view directory,

@@ -1,6 +1,7 @@
 // The directory of the snapshot files of a node.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,14 +26,16 @@ Result<SnapshotNames> ListSnapshots(FileSystem& files,
                                     std::string_view directory);
 
 // Makes the file of `snapshot`, durably and as a whole; one of the same name is
-// replaced. REQUIRES: its index is not 0.
+// replaced. `write_bytes`: as for ReplaceFile. REQUIRES: its index is not 0.
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
-                          const Snapshot& snapshot);
+                          const Snapshot& snapshot,
+                          uint64_t write_bytes = kUsualWriteBytes);
 // The same for a snapshot with this data, which `head` need not have. It is
 // asked for twice: the file begins with its length and checksum. kBadBytes if
 // it is not the same both times.
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
-                          const Snapshot& head, const Pieces& data);
+                          const Snapshot& head, const Pieces& data,
+                          uint64_t write_bytes = kUsualWriteBytes);
 
 // Reads the snapshot that ends at `end`. kIo, or kBadBytes if it is damaged;
 // both name the file.

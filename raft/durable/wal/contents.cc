@@ -49,9 +49,10 @@ const Entry* Contents::Find(Index index) const {
   return &entry;
 }
 
-// A term has one entry at an index. Where no mark covers the type, the state of
-// a young cluster may have become an entry without data that replaces the last
-// one: its term is the type, its vote the term, its commit the index.
+// Where no mark covers the type, the state of a young cluster may have become
+// an entry without data that replaces the last ones: its term is the type, its
+// vote the term, its commit the index. But a term has one entry at an index,
+// and who replaces entries so early does not begin with a membership change.
 std::string Contents::AddEntry(const SegmentRecord& record,
                                const Entry& entry) {
   if (entry.index == 0) return "an entry of index 0";
@@ -64,6 +65,12 @@ std::string Contents::AddEntry(const SegmentRecord& record,
   if (may_be_state && there != nullptr && there->term == entry.term &&
       *there != entry) {
     return fmt::format("another entry {} of term {}", entry.index, entry.term);
+  }
+  const bool replaces =
+      entry.index <= last_index() && (there == nullptr || *there != entry);
+  if (may_be_state && replaces && entry.type != EntryType::kNormal &&
+      state_.term <= static_cast<Term>(entry.type)) {
+    return fmt::format("a state that is said to be entry {}", entry.index);
   }
   if (entry.index <= base().index) {
     StartOver({.term = 0, .index = entry.index - 1});

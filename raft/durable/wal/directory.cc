@@ -72,8 +72,12 @@ Result<Directory> ReadDirectory(durable::FileSystem& files,
   std::ranges::sort(directory.segments);
   if (has_tail) {
     const Result<SegmentName> tail = ReadTail(files, path);
-    if (!tail) return std::unexpected(tail.error());
-    directory.tail = *tail;
+    if (!tail && (tail.error().code != ErrorCode::kBadBytes ||
+                  directory.segments.empty())) {
+      return std::unexpected(tail.error());
+    }
+    if (tail) directory.tail = *tail;
+    directory.tail_is_damaged = !tail;
   }
   if (!directory.segments.empty()) return directory;
   if (!directory.tail) return Damaged(path, "there is no log in it");

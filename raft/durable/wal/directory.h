@@ -17,11 +17,12 @@ namespace raft::wal {
 struct Directory {
   std::vector<SegmentName> segments;     // By sequence, all that are there.
   std::optional<SegmentName> tail;       // What `tail` names, if it is there.
+  bool tail_is_damaged = false;          // It is there, and names nothing.
   std::vector<std::string> left_overs;   // A crash's, of no use to anybody.
   std::vector<std::string> others;       // Not the log's: left alone.
 };
 
-// kIo if it cannot be read, kBadBytes if it holds no log, or a damaged `tail`.
+// kIo if it cannot be read, kBadBytes if it holds no segment.
 Result<Directory> ReadDirectory(durable::FileSystem& files,
                                 std::string_view path);
 

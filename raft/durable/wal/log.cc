@@ -23,7 +23,7 @@ constexpr std::string_view kNextSegment = "0.tmp";
 Log::Log(durable::FileSystem& files, std::string_view directory,
          const LogOptions& options)
     : files_(&files) {
-  state_.directory = directory;
+  state_.directory = durable::WithoutLastSlashes(directory);
   state_.options = options;
   state_.places = EntryPlaces(options.place_bytes);
 }
@@ -119,6 +119,10 @@ Result<void> Log::AppendSnapshot(const SnapshotRecord& snapshot) {
   return Guarded([&] {
     std::string data;
     AppendSnapshotRecord(snapshot, data);
+    if (!DataFits(data.size())) {
+      return Result<void>(Fail(ErrorCode::kBadBytes,
+                               "a snapshot has too many members for a log"));
+    }
     std::string bytes;
     state_.writer.Append(RecordType::kSnapshot, data, bytes);
     state_.last_snapshot = std::max(state_.last_snapshot, snapshot.index);

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -45,7 +46,18 @@ Result<void> CheckThatNothingIsThere(FileSystem& files,
 // Where a log is made that is to be `directory`. Whoever makes one at the same
 // time has another number: none takes the other's files away.
 std::string AttemptAt(std::string_view directory, uint64_t number) {
-  return fmt::format("{}.{:016x}.tmp", directory, number);
+  return fmt::format("{}.{:016x}.tmp", durable::WithoutLastSlashes(directory),
+                     number);
+}
+
+// True if `other` is called as ours for the log `name` are, or as etcd's is.
+bool IsAttempt(std::string_view other, std::string_view name) {
+  if (!other.starts_with(name) || other == name) return false;
+  uint64_t number = 0;
+  std::from_chars(other.data() + name.size() + 1, other.data() + other.size(),
+                  number, 16);
+  return other == AttemptAt(name, number) ||
+         other.substr(name.size()) == ".tmp";
 }
 
 // Only one attempt can get the name.
@@ -67,12 +79,9 @@ void RemoveOtherAttempts(FileSystem& files, const std::string& directory) {
   if (!names) return;
   const std::string_view name =
       std::string_view(directory).substr(directory.rfind('/') + 1);
-  const size_t length = AttemptAt(name, 0).size();
   for (const std::string& other : *names) {
-    const bool attempt = other.starts_with(name) && other.ends_with(".tmp") &&
-                         (other.size() == length ||
-                          other.size() == name.size() + 4);
-    if (attempt) (void)RemoveAttempt(files, durable::Join(parent, other));
+    if (!IsAttempt(other, name)) continue;
+    (void)RemoveAttempt(files, durable::Join(parent, other));
   }
 }
 
@@ -81,6 +90,9 @@ void RemoveOtherAttempts(FileSystem& files, const std::string& directory) {
 // Makes the log in a directory of another name, so that with its name it has
 // all that it is born with.
 Result<void> Log::Bear(const LogBirth& birth) {
+  if (birth.metadata && !DataFits(birth.metadata->size())) {
+    return Fail(ErrorCode::kBadBytes, "the metadata are too long for a log");
+  }
   const std::string directory = state_.directory;
   state_.directory = AttemptAt(directory, state_.options.number);
   SegmentWriter& writer = state_.writer;

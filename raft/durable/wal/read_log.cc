@@ -11,6 +11,7 @@
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/wal/damaged_entry.h"
 #include "raft/durable/wal/segment_reader.h"
+#include "raft/durable/wal/tail_file.h"
 #include "raft/durable/wal/torn_tail.h"
 
 namespace raft::wal {
@@ -194,6 +195,15 @@ Result<void> ReadSegments(durable::FileSystem& files, std::string_view path,
     reader.Miss(range.missing);
     return Fail(ErrorCode::kBadBytes,
                 fmt::format("{}: {}", path, range.missing));
+  }
+  if (reading.directory.tail_is_damaged) {
+    reading.damage = {.file = std::string(kTailFile),
+                      .offset = 0,
+                      .why = "it names no segment",
+                      .commit = reading.contents.state().commit};
+    return Fail(ErrorCode::kBadBytes,
+                fmt::format("{} is damaged: {}", durable::Join(path, kTailFile),
+                            reading.damage->why));
   }
   const std::string wrong = reading.contents.Judge();
   if (wrong.empty()) return {};
