@@ -27,6 +27,9 @@ class Assembler {
       : log_(std::move(log)), rules_(rules), keys_(64) {}
 
   raft::Result<Loaded> Run() {
+    if (MakeTransactions(log_)) {
+      log_.notes.push_back("reads and writes are taken for transactions");
+    }
     if (auto done = FindFunctions(); !done) {
       return std::unexpected(done.error());
     }
@@ -206,6 +209,10 @@ class Assembler {
         history.ids.push_back(call.id);
       }
       log_.calls.GiveBack(i);
+    }
+    if (!drained.empty()) {
+      log_.notes.push_back(
+          "a drain counts as a dequeue for each element that it may have taken");
     }
     if (history.keys.empty()) KeyOf(lin::kUnseen);
     loaded_.initial = initial.value();

@@ -2,10 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <optional>
 #include <string>
 
 #include "harness/lin/record.h"
+#include "harness/lin/shape.h"
 
 namespace harness {
 namespace {
@@ -34,6 +36,15 @@ lin::Value KeyIn(CallLog& log, const Call& transaction, lin::Value key) {
   }
   const lin::Value store = log.values.Append(lin::kNil, transaction.key);
   return log.values.Append(store, key);
+}
+
+// Whether it ends with `[:r key value]`.
+bool EndsWithARead(const lin::Values& values, lin::Value list) {
+  if (!lin::Values::IsList(list)) return false;
+  const lin::Value last = values.Parts(list).second;
+  if (!lin::Values::IsList(last)) return false;
+  const std::vector<lin::Value> parts = values.Elements(last);
+  return parts.size() == 3 && WhatIs(values, parts[0]) == What::kRead;
 }
 
 constexpr std::string_view kExpected =
@@ -96,6 +107,27 @@ bool HaveAppends(CallLog& log, const std::vector<Function>& functions) {
     }
   }
   return false;
+}
+
+bool MakeTransactions(CallLog& log) {
+  if (!log.may_be_keyed) return false;
+  const auto reads = [&](const Call& call) {
+    return log.meanings[call.function] == Function::kRead;
+  };
+  const auto read = std::find_if(log.calls.begin(), log.calls.end(), reads);
+  if (read == log.calls.end()) return false;
+  const auto keyed = PairOf(log.values, read->argument);
+  if (!EndsWithARead(log.values, read->argument) &&
+      !(keyed && EndsWithARead(log.values, keyed->second))) {
+    return false;
+  }
+  const uint16_t transaction = log.FunctionOf("txn");
+  for (Call& call : log.calls) {
+    if (reads(call) || log.meanings[call.function] == Function::kWrite) {
+      call.function = transaction;
+    }
+  }
+  return true;
 }
 
 bool MakePlain(CallLog& log, std::vector<Function>& functions) {

@@ -16,16 +16,22 @@ using What = etcd::Request::What;
 bool EtcdReader::Knows(const Record& record, const lin::Values& values) {
   const Datum* const input = record.Find("Input");
   if (input == nullptr || input->kind != Datum::Kind::kValue) return false;
-  return Get(values, input->value, "Type") &&
-         (Get(values, input->value, "Txn") ||
-          Get(values, input->value, "Range") ||
-          Get(values, input->value, "LeaseGrant") ||
-          Get(values, input->value, "Defragment"));
+  if (!Get(values, input->value, "Type")) return false;
+  for (const std::string_view request :
+       {"Txn", "Range", "LeaseGrant", "LeaseRevoke", "Defragment", "Compact"}) {
+    if (Get(values, input->value, request)) return true;
+  }
+  return false;
 }
 
 lin::Value EtcdReader::NumberIn(lin::Value map, std::string_view name) const {
   const lin::Value found = Get(log_.values, map, name).value_or(0);
   return lin::Values::IsInteger(found) ? found : 0;
+}
+
+lin::Value EtcdReader::IdIn(lin::Value map, std::string_view name) const {
+  const lin::Value found = Get(log_.values, map, name).value_or(0);
+  return found == lin::kNil ? 0 : found;
 }
 
 raft::Result<lin::Value> EtcdReader::TextIn(lin::Value map,
@@ -49,9 +55,9 @@ std::vector<lin::Value> EtcdReader::ListIn(lin::Value map,
 lin::Value EtcdReader::ValueIn(lin::Value map) const {
   const lin::Value value =
       Get(log_.values, map, "Value").value_or(log_.values.Name(""));
-  const lin::Value hash = NumberIn(value, "Hash");
+  const lin::Value hash = IdIn(value, "Hash");
   if (hash != 0) {
-    return log_.values.Literal(fmt::format("hash-{}", hash));
+    return log_.values.Literal("hash-" + log_.values.Notation(hash));
   }
   return Get(log_.values, value, "Value").value_or(log_.values.Name(""));
 }
@@ -94,7 +100,7 @@ raft::Result<etcd::Deed> EtcdReader::ReadDeed(lin::Value operation) {
   deed.key = *key;
   if (puts) {
     deed.value = ValueIn(options);
-    deed.lease = NumberIn(options, "LeaseID");
+    deed.lease = IdIn(options, "LeaseID");
   }
   return deed;
 }
@@ -143,10 +149,10 @@ raft::Result<etcd::Request> EtcdReader::ReadRequest(lin::Value input) {
     }
   } else if (name == "leaseGrant") {
     request.what = What::kGrant;
-    request.lease = NumberIn(part("LeaseGrant"), "LeaseID");
+    request.lease = IdIn(part("LeaseGrant"), "LeaseID");
   } else if (name == "leaseRevoke") {
     request.what = What::kRevoke;
-    request.lease = NumberIn(part("LeaseRevoke"), "LeaseID");
+    request.lease = IdIn(part("LeaseRevoke"), "LeaseID");
   } else if (name == "defragment") {
     request.what = What::kDefragment;
   } else {

@@ -34,6 +34,8 @@ class EtcdReader {
   raft::Result<lin::etcd::Found> ReadFound(lin::Value result);
   // Of a field that may be left out, which is 0.
   lin::Value NumberIn(lin::Value map, std::string_view name) const;
+  // The same of one that is only compared, and may have all 64 bits.
+  lin::Value IdIn(lin::Value map, std::string_view name) const;
   // The text of one that must be there.
   raft::Result<lin::Value> TextIn(lin::Value map, std::string_view name) const;
   std::vector<lin::Value> ListIn(lin::Value map, std::string_view name) const;

@@ -108,5 +108,21 @@ TEST(EtcdReader, NamesWhatItDoesNotKnow) {
       << old;
 }
 
+TEST(EtcdReader, KeysGoWithLeasesOfAnyNumber) {
+  for (const std::string id : {"77", "7587869000000000001", "-5"}) {
+    const std::string lease = R"("LeaseID":)" + id;
+    const auto revoke = [&](int call, const std::string& revision) {
+      return Line(call, R"("Type":"leaseRevoke","LeaseRevoke":{)" + lease + "}",
+                  R"("Revision":)" + revision);
+    };
+    std::string leased = Put(10, "a", "x", Done(2));
+    leased.insert(leased.find(R"("Key")"), lease + ",");
+    leased += Line(0, R"("Type":"leaseGrant","LeaseGrant":{)" + lease + "}",
+                   R"("Revision":1)");
+    EXPECT_EQ(Verdict(revoke(20, "3") + leased), lin::Verdict::kLinearizable);
+    EXPECT_EQ(Verdict(revoke(20, "2") + leased), lin::Verdict::kNot) << id;
+  }
+}
+
 }  // namespace
 }  // namespace harness

@@ -1,12 +1,10 @@
 #include "harness/lin/left_out.h"
 
-#include <fmt/format.h>
+#include <string_view>
+
+#include "harness/flags/plural.h"
 
 namespace harness {
-
-std::string Plural(uint64_t count, std::string_view noun) {
-  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
-}
 
 std::string InWords(const LeftOut& left_out) {
   std::string words;

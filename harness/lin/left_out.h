@@ -2,14 +2,10 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "harness/lin/calls.h"
 
 namespace harness {
-
-// `1 operation`, `2 operations`.
-std::string Plural(uint64_t count, std::string_view noun);
 
 // `2 operations that failed, 1 read that says nothing`; empty if nothing is
 // left out.

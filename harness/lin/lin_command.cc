@@ -246,7 +246,8 @@ void AddLinCommand(CLI::App& app, int& exit_code) {
                 "that of its beginning");
   lin->add_option("--budget", options->steps,
                   "how many states may be looked at, for each history")
-      ->capture_default_str();
+      ->capture_default_str()
+      ->transform(Count());
   lin->add_option("--memory", options->bytes,
                   "how much may be filled with them, like 500M, 4G")
       ->default_str("1G")

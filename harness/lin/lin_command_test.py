@@ -192,6 +192,12 @@ class LinCommandTest(unittest.TestCase):
             self.assertEqual(done.returncode, 2, options)
             self.assertIn(reason, done.stderr)
 
+    def test_a_drain_that_nobody_heard_of_needs_no_search(self):
+        done = lin("--budget", "1e6", HISTORIES / "cases/drain-unheard.edn")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotIn("search", done.stdout)
+        self.assertIn("a drain counts as", done.stdout)
+
     def test_of_several_files_the_worst_counts(self):
         good = HISTORIES / "unique-ok.jsonl"
         wrong = HISTORIES / "unique-stale-read.jsonl"

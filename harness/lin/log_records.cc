@@ -48,7 +48,7 @@ std::optional<Parts> TakeApart(std::string_view line) {
     // In a log, words before it are not its own.
     const std::string_view head = before.substr(0, begin);
     if (head.find_first_not_of(kBlanks) != std::string_view::npos &&
-        head.find("jepsen.util") == std::string_view::npos) {
+        !head.contains("jepsen.util") && !head.contains("jepsen.print")) {
       return std::nullopt;
     }
     const size_t rest =

@@ -11,6 +11,11 @@
 namespace harness {
 namespace {
 
+// Where replies have a code for what went wrong, this is that of no error.
+bool SaysOk(const Datum& datum) {
+  return datum.text == "OK" || datum.text == "Ok" || datum.text == "ok";
+}
+
 // Whether what a field holds may be all that was asked for, and not a value.
 bool IsInput(std::string_view name) {
   const Role role = RoleOf(name);
@@ -67,7 +72,7 @@ raft::Result<void> OperationReader::Say(Role role, const Datum& datum,
       break;
     case Role::kUnknown:
     case Role::kError:
-      said.unknown |= !IsNo(datum, log_.values);
+      said.unknown |= !IsNo(datum, log_.values) && !SaysOk(datum);
       break;
     case Role::kCalled:
     case Role::kReturned:

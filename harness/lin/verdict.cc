@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/flags/plural.h"
 #include "harness/lin/left_out.h"
 #include "invariants/linearizability/transaction.h"
 

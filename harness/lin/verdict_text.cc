@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "harness/flags/plural.h"
 #include "harness/lin/left_out.h"
 #include "harness/lin/verdict.h"
 #include "invariants/linearizability/explain.h"

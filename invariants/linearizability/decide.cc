@@ -1,6 +1,7 @@
 #include "invariants/linearizability/decide.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -97,12 +98,33 @@ Decided DecideSet(const History& history, Part part, const Budget& budget) {
   return is_one ? DecideRegister(AsRegister(history, part), budget) : Decided();
 }
 
+// The dequeues of a drain that nobody heard of are all alike to who has chosen
+// among them; the model wants them one after the other.
+void SortUnheardDrains(const History& history, Part part,
+                       std::vector<uint32_t>& order) {
+  std::map<Value, std::vector<size_t>> drains;  // Their places in the order.
+  for (size_t i = 0; i < order.size(); ++i) {
+    const Operation& operation = history.operations[part[order[i]]];
+    if (operation.verb == Verb::kDequeue && operation.argument != kNil &&
+        operation.status == Status::kUnknown) {
+      drains[operation.argument].push_back(i);
+    }
+  }
+  for (const auto& [drain, places] : drains) {
+    std::vector<uint32_t> dequeues;
+    for (const size_t place : places) dequeues.push_back(order[place]);
+    std::sort(dequeues.begin(), dequeues.end());
+    for (size_t i = 0; i < places.size(); ++i) order[places[i]] = dequeues[i];
+  }
+}
+
 Decided DecideStays(const History& history, Part part, const Budget& budget,
                     std::string engine, Finding (*order)(const Stays&)) {
   auto stays = MakeStays(history, part);
   if (!stays) return {};
-  return {std::move(engine),
-          OrderWithUnheard(*std::move(stays), order, budget)};
+  Finding finding = OrderWithUnheard(*std::move(stays), order, budget);
+  SortUnheardDrains(history, part, finding.order);
+  return {std::move(engine), std::move(finding)};
 }
 
 // Where some answers contradict each other, nobody has to search.

@@ -56,8 +56,7 @@ std::optional<Deed> DeedOf(const Values& values, Value value) {
   const std::vector<Value> list = Items(values, value);
   const std::string_view word = WordOf(values, list);
   Deed deed;
-  if (word == "put" && list.size() == 4 && Values::IsName(list[1]) &&
-      IsCount(list[3])) {
+  if (word == "put" && list.size() == 4 && Values::IsName(list[1])) {
     deed.what = Deed::What::kPut;
     deed.key = list[1];
     deed.value = list[2];
@@ -139,7 +138,6 @@ std::optional<Request> RequestOf(const Values& values, Value value) {
   } else if (word == "grant-lease" && list.size() == 2) {
     request.what = Request::What::kGrant;
     request.lease = list[1];
-    if (!IsCount(request.lease)) return std::nullopt;
   } else if (word == "revoke-lease" && list.size() == 2) {
     request.what = Request::What::kRevoke;
     request.lease = list[1];

@@ -63,9 +63,9 @@ std::string RequestInWords(const Values& values, const Request& request) {
                  : fmt::format("{} of revision {}", words, request.revision);
     }
     case Request::What::kGrant:
-      return fmt::format("grant the lease {}", request.lease);
+      return fmt::format("grant the lease {}", values.Text(request.lease));
     case Request::What::kRevoke:
-      return fmt::format("revoke the lease {}", request.lease);
+      return fmt::format("revoke the lease {}", values.Text(request.lease));
     case Request::What::kDefragment:
       return "defragment";
     default:
