@@ -61,18 +61,20 @@ int RefuseCommand(const CLI::App& app, const std::string& name) {
   return 2;
 }
 
-// Which option may have been meant by the first one that there is none of.
-std::string Meant(const CLI::App& command) {
+// Of an option that there is none of, with the one that may have been meant;
+// CLI11 would list it and all behind it, backwards.
+std::string Complaint(const CLI::App& command, const CLI::ParseError& error) {
   std::vector<std::string> options;
   for (const CLI::Option* option : command.get_options()) {
     if (option->nonpositional()) options.push_back(option->get_name());
   }
   const std::vector<std::string_view> names(options.begin(), options.end());
   for (const std::string& word : command.remaining()) {
-    if (!word.starts_with('-')) continue;
-    return harness::DidYouMean(word.substr(0, word.find('=')), names);
+    if (!word.starts_with('-') || word == "--") continue;
+    const std::string option = word.substr(0, word.find('='));
+    return "there is no option " + option + harness::DidYouMean(option, names);
   }
-  return {};
+  return error.what();
 }
 
 }  // namespace
@@ -117,11 +119,13 @@ int main(int argc, char** argv) {
     }
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return app.exit(error);  // --help.
-    const auto used = app.get_subcommands();
-    const CLI::App& command = used.empty() ? app : *used.front();
-    fmt::print(stderr, "raftproof{}: {}\n",
-               used.empty() ? "" : " " + command.get_name(),
-               OrHelp(error.what() + Meant(command)));
+    const CLI::App* command = &app;
+    std::string name = app.get_name();
+    while (command->remaining().empty() && !command->get_subcommands().empty()) {
+      command = command->get_subcommands().front();
+      name += " " + command->get_name();
+    }
+    fmt::print(stderr, "{}: {}\n", name, OrHelp(Complaint(*command, error)));
     return 2;
   } catch (const std::system_error& error) {  // From fmt::print.
     fmt::print(stderr, "raftproof: {}\n", error.what());

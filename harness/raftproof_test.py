@@ -334,6 +334,8 @@ def says_where_a_replay_contradicts_the_trace():
                 'name: "leader elected"\n  count: 9', 3,
                 "of 'leader elected', not ")
     head, _, last = text.rpartition("actions {")
+    changed.write_text(head + "actions {\n")
+    expect(raftproof("replay", changed), 2, "the end; it was cut off")
     shorter = head + last[last.index("}\n") + 2:]
     shorter = re.sub(r", \d+\]\n", "]\n", shorter)
     changed.write_text(shorter)

@@ -72,7 +72,7 @@ std::string Fastest(const PlantedBug& bug) {
   if (bug.rows.empty()) return "not hunted";
   const HuntRow* best = bug.Best();
   if (best == nullptr) return "not found";
-  return fmt::format("{:<15} {}", best->engine, Effort(*best));
+  return fmt::format("{:<9} {}", best->engine, Effort(*best));
 }
 
 // Without engines, only the fastest.
@@ -92,6 +92,16 @@ std::string Line(const PlantedBug& bug, const std::set<std::string>& engines,
 std::string Paragraph(std::string_view text, size_t indent = 0) {
   return fmt::format("{:{}}{}\n", "", indent,
                      Wrapped(text, TerminalWidth(), indent));
+}
+
+// The same as a Line says, below the name: where there is no room for columns.
+std::string Lines(const PlantedBug& bug, bool by_engine) {
+  if (!by_engine) return bug.name + "\n" + Paragraph(Fastest(bug), 2);
+  std::string text = bug.invariant + ":";
+  for (const HuntRow& row : bug.rows) {
+    text += fmt::format(" {}={}", row.engine, Effort(row));
+  }
+  return bug.name + "\n" + Paragraph(text, 2);
 }
 
 // How many bugs that count were found within so many seconds.
@@ -216,18 +226,20 @@ std::string Table(const PlantedBugs& planted, bool by_engine) {
   std::string text =
       fmt::format("{:<{}}  {}", "bug", width,
                   by_engine ? fmt::format("{:<24}", "expected")
-                            : "fastest         seconds/actions");
+                            : "fastest   seconds/actions");
   for (const std::string& engine : engines) {
     text += fmt::format(" {:>15}", engine);
   }
-  text += "\n";
+  const bool fits = text.size() <= TerminalWidth();
+  text = fits ? text + "\n" : "bugs, with the seconds/actions of engines\n";
   std::string equivalent;
   for (const PlantedBug& bug : planted.bugs) {
-    const std::string line = Line(bug, engines, width);
+    const std::string line =
+        fits ? Line(bug, engines, width) + "\n" : Lines(bug, by_engine);
     if (bug.equivalent.empty()) {
-      text += line + "\n";
+      text += line;
     } else {
-      equivalent += line + "\n" + Paragraph(bug.equivalent, kIndent);
+      equivalent += line + Paragraph(bug.equivalent, kIndent);
       if (!bug.test.empty()) equivalent += "  shown by " + bug.test + "\n";
     }
   }

@@ -101,8 +101,8 @@ TEST_F(Bugs, StandInATableWithAColumnForEachEngine) {
             "1 bugs, 1 more are equivalent; 1 hunted, 1 of them with options "
             "that their\npatches name; 1 found within 60 s, 1 within 10 s\n");
   EXPECT_TRUE(Table(*planted, /*by_engine=*/false)
-                  .starts_with("bug   fastest         seconds/actions\n"
-                               "bad   swarm           1.50/900\n"));
+                  .starts_with("bug   fastest   seconds/actions\n"
+                               "bad   swarm     1.50/900\n"));
   EXPECT_NE(Details(planted->bugs[0])
                 .find("pct: 0 of 3 hunts, nothing after 10000 runs, 20001234 "
                       "actions, 12.30 s"),
@@ -111,6 +111,16 @@ TEST_F(Bugs, StandInATableWithAColumnForEachEngine) {
                 .find("swarm: 2 of 3 hunts, by log_matching, 7 runs, 900 "
                       "actions, 1.50 s, a trace of 80 actions, 9 minimized"),
             std::string::npos);
+}
+
+TEST_F(Bugs, StandAboveTheirScoresWhereColumnsWouldNotFit) {
+  WriteTwo();
+  auto planted = ReadPlantedBugs(folder_.string());
+  ASSERT_TRUE(planted.has_value()) << planted.error().Text();
+  planted->bugs[1].name = std::string(120, 'x');
+  EXPECT_TRUE(Table(*planted, /*by_engine=*/true)
+                  .contains("\nbad\n  log_matching: pct=>12/20M random=>3"));
+  EXPECT_TRUE(Table(*planted, /*by_engine=*/false).contains("\nbad\n  swarm"));
 }
 
 TEST_F(Bugs, ThatAreNoPatchesSayWhyAndWhatShowsThem) {

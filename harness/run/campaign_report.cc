@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "harness/flags/plural.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 #include "harness/run/discovery.h"
@@ -60,6 +61,12 @@ uint64_t LastSeed(const CampaignReport& report) {
   return report.spec.first.seed + std::max<uint64_t>(report.result.runs, 1) - 1;
 }
 
+std::string Seeds(const CampaignReport& report) {
+  const uint64_t first = report.spec.first.seed;
+  if (first == LastSeed(report)) return fmt::format("the seed {}", first);
+  return fmt::format("the seeds {} to {}", first, LastSeed(report));
+}
+
 constexpr std::string_view kWhatActionsAre =
     "An action is one thing that happens to a cluster: a message arrives, a "
     "clock ticks, a client asks, a node crashes.";
@@ -69,16 +76,14 @@ std::string Work(const CampaignReport& report) {
   const CampaignResult& result = report.result;
   std::string text = fmt::format(
       "raftproof {}{}{}: run {}\n{}\n\n"
-      "{} actions in {:.1f} s, {:.0f} a second; {} runs, of the seeds {} to "
-      "{}\n",
+      "{} actions in {:.1f} s, {:.0f} a second; {}, of {}\n",
       raft::kVersion, report.commit.empty() ? "" : " of ", report.commit,
       report.options, Wrapped(kWhatActionsAre, TerminalWidth()),
-      result.actions, result.seconds,
-      Rate(result.actions, result.seconds), result.runs, report.spec.first.seed,
-      LastSeed(report));
+      result.actions, result.seconds, Rate(result.actions, result.seconds),
+      Plural(result.runs, "run"), Seeds(report));
   for (const auto& [strategy, spent] : result.by_strategy) {
-    text += fmt::format("  {:<8} {:>9} runs {:>13} actions {:>10.0f}/s\n",
-                        strategy, spent.runs, spent.actions,
+    text += fmt::format("  {:<8} {:>14} {:>13} actions {:>10.0f}/s\n",
+                        strategy, Plural(spent.runs, "run"), spent.actions,
                         Rate(spent.actions, spent.seconds));
   }
   if (result.interrupted) {
@@ -132,8 +137,7 @@ std::string WhatFell(const Fallen& fallen) {
 
 std::string Fell(const CampaignReport& report) {
   const uint64_t count = report.result.violations;
-  std::string text =
-      Bad(fmt::format("{} violation{}", count, count == 1 ? "" : "s")) + "\n";
+  std::string text = Bad(Plural(count, "violation")) + "\n";
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
     text += fmt::format("  {:>6} time{}: {}{}\n", fallen.times,

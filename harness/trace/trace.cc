@@ -152,7 +152,9 @@ raft::Result<Trace> ParseTrace(std::string_view text) {
   google::protobuf::TextFormat::Parser parser;
   parser.RecordErrorsTo(&error);
   if (!parser.ParseFromString(std::string(text), &proto)) {
-    return Refuse(error.text());
+    // So protobuf speaks of the end of the text.
+    const bool ends_early = error.text().ends_with("got: ");
+    return Refuse(error.text() + (ends_early ? "the end; it was cut off" : ""));
   }
   if (proto.format() != kFormat) {
     return Refuse(fmt::format("format {} is not known; expected {}",

@@ -52,12 +52,13 @@ std::vector<std::string> Wrapped(const std::vector<std::string>& parts,
 
 class Drawer {
  public:
-  explicit Drawer(const Frames& frames)
+  Drawer(const Frames& frames, size_t width, size_t lane_min)
       : frames_(frames),
         number_width_(
             std::max(kNumberWidth, NumberOf(frames.steps.back()).size() + 2)),
-        width_(std::clamp<size_t>((kWidth - number_width_) / frames.nodes, 18,
-                                  38)) {}
+        width_(std::clamp<size_t>(
+            (width - std::min(width, number_width_)) / frames.nodes, lane_min,
+            38)) {}
 
   std::string Draw() {
     std::string text = fmt::format("{}: {}\n{}\n\n", frames_.title,
@@ -243,6 +244,12 @@ class Drawer {
 
 }  // namespace
 
-std::string TextOf(const Frames& frames) { return Drawer(frames).Draw(); }
+std::string TextOf(const Frames& frames) {
+  return Drawer(frames, kWidth, /*lane_min=*/18).Draw();
+}
+
+std::string TextOf(const Frames& frames, size_t width) {
+  return Drawer(frames, width, /*lane_min=*/8).Draw();
+}
 
 }  // namespace harness

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <sstream>
 
 #include "harness/view/sample.h"
@@ -71,6 +72,18 @@ TEST(Text, NumbersEveryStepOfALongRun) {
     if (std::atol(line.c_str()) == static_cast<long>(next)) ++next;
   }
   EXPECT_EQ(next, 2001u);
+}
+
+TEST(Text, LanesFitANarrowTerminal) {
+  std::istringstream text(TextOf(FramesOf(SampleTrace(200), ""), 60));
+  const auto begins_a_letter = [](char c) { return (c & 0xc0) != 0x80; };
+  size_t rows = 0;
+  for (std::string line; std::getline(text, line);) {
+    if (std::atol(line.c_str()) == 0) continue;
+    ++rows;
+    EXPECT_LE(std::ranges::count_if(line, begins_a_letter), 60) << line;
+  }
+  EXPECT_EQ(rows, 200u);
 }
 
 }  // namespace

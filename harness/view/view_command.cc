@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
@@ -13,6 +14,8 @@
 #include <vector>
 
 #include "harness/flags/called.h"
+#include "harness/flags/terminal.h"
+#include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
 #include "harness/trace/files.h"
 #include "harness/view/frames.h"
@@ -123,7 +126,11 @@ int View(const Options& options) {
   const Frames& frames = *made;
   const bool nothing_else =
       !options.story && !options.mermaid && options.html.empty();
-  if (options.text || nothing_else) fmt::print("{}", TextOf(frames));
+  if (options.text || nothing_else) {
+    const bool must_fit = isatty(STDOUT_FILENO) != 0;
+    fmt::print("{}",
+               must_fit ? TextOf(frames, TerminalWidth()) : TextOf(frames));
+  }
   if (options.story) fmt::print("{}", StoryText(frames));
   if (options.mermaid) fmt::print("{}", MermaidOf(frames));
   if (options.html.empty()) return 0;
@@ -146,7 +153,7 @@ void AddViewCommand(CLI::App& app, int& exit_code) {
   view->add_option("--last", options->last,
                    "of recordings, so many steps are shown")
       ->capture_default_str()
-      ->check(CLI::PositiveNumber);
+      ->transform(Count());
   view->add_option("--html", options->html, "write a page to this file");
   view->add_flag("--text", options->text,
                  "a column per node, on the terminal; if nothing else");

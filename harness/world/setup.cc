@@ -5,6 +5,7 @@
 #include <array>
 #include <charconv>
 #include <limits>
+#include <optional>
 
 namespace harness {
 namespace {
@@ -101,6 +102,25 @@ std::vector<uint64_t> PlainerValues(const Setup& setup,
   return plainer;
 }
 
+// A whole number, like 500, 10k, 20M, 1G or 1e6.
+std::optional<uint64_t> NumberIn(std::string_view text) {
+  const char* const end = text.data() + text.size();
+  uint64_t number = 0;
+  const auto [rest, error] = std::from_chars(text.data(), end, number);
+  if (error != std::errc()) return std::nullopt;
+  const std::string_view unit(rest, end);
+  uint8_t zeros = unit == "k" ? 3 : unit == "M" ? 6 : unit == "G" ? 9 : 0;
+  if (zeros == 0 && !unit.empty()) {
+    const auto [last, wrong] = std::from_chars(rest + 1, end, zeros);
+    if (*rest != 'e' || wrong != std::errc() || last != end) return std::nullopt;
+  }
+  for (; zeros > 0; --zeros) {
+    if (number > UINT64_MAX / 10) return std::nullopt;
+    number *= 10;
+  }
+  return number;
+}
+
 }  // namespace
 
 Setup Setup::Of(uint64_t node) const {
@@ -126,15 +146,12 @@ raft::Result<void> Set(Setup& setup, std::string_view assignment) {
   const std::string_view text = assignment.substr(equals + 1);
   for (const SetupField& field : kFields) {
     if (field.name != name) continue;
-    uint64_t value = 0;
-    const auto [end, error] =
-        std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc() || end != text.data() + text.size() ||
-        value < field.least || value > field.most) {
+    const std::optional<uint64_t> value = NumberIn(text);
+    if (!value || *value < field.least || *value > field.most) {
       return Refuse(fmt::format("{} must be a number from {} to {}, not '{}'",
                                 name, field.least, field.most, text));
     }
-    setup.*field.member = value;
+    setup.*field.member = *value;
     return {};
   }
   return Refuse(fmt::format("there is no setup field '{}'", name));

@@ -93,6 +93,17 @@ TEST(Setup, SetRefusesWhatIsNoNumber) {
   }
 }
 
+TEST(Setup, SetTakesLargeNumbersInShort) {
+  for (const std::string text : {"10k", "1e4"}) {
+    harness::Setup setup;
+    ASSERT_TRUE(Set(setup, "max_size_per_message=" + text));
+    EXPECT_EQ(setup.max_size_per_message, 10'000u);
+  }
+  for (const std::string text : {"k", "1e", "1e64", "1kk", "1k3", "1e-1"}) {
+    EXPECT_NE(Refusal("max_size_per_message=" + text), "") << text;
+  }
+}
+
 TEST(Setup, SetRefusesNamesThatItDoesNotKnow) {
   EXPECT_EQ(Refusal("node=3"), "there is no setup field 'node'");
   EXPECT_EQ(Refusal("Nodes=3"), "there is no setup field 'Nodes'");

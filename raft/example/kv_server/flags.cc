@@ -146,7 +146,7 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   app.add_option("--clients-kept", flags.clients_kept,
                  "sessions of so many clients are remembered; the same on all "
                  "members")
-      ->check(CLI::PositiveNumber.description(""));
+      ->check(Between(1, 1'000'000'000));
   app.add_option("--compat", compat,
                  "raftexample: members of etcd's example take part");
   app.add_flag("--lease-reads", flags.lease_reads,
