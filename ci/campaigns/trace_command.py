@@ -69,7 +69,11 @@ def bisect_it(record, path, options):
     commits = bisect.commits_between(options.good, options.bad)
     with bisect.Tree() as tree:
         def falls_at(commit):
-            fell = bisect.falls_at(tree, commit, record, path)
+            try:
+                fell = bisect.falls_at(tree, commit, record, path)
+            except bisect.Unbuilt as why:
+                print(f"{commit[:12]} is stepped over: {why}", flush=True)
+                raise
             print(f"{commit[:12]} {'falls' if fell else 'is silent'}",
                   flush=True)
             return fell

@@ -319,7 +319,7 @@ raft::Result<Datum> EdnParser::Tagged(int depth) {
     if (!set) return Bad("an element comes twice in a set");
     return Datum::Of(*set);
   }
-  if (at_ + 1 != end_ && at_[1] == '#') {  // ##NaN
+  if (at_ + 1 != end_ && (at_[1] == '#' || at_[1] == '\'')) {  // ##NaN, #'a/b
     return Datum::Of(values_.Literal(Token()));
   }
   if (at_ + 1 != end_ && at_[1] == '<') {  // What Clojure cannot write.

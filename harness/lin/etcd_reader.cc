@@ -11,6 +11,16 @@ namespace etcd = lin::etcd;
 
 using What = etcd::Request::What;
 
+// Texts of so many bytes and more are told by their hash, in some places.
+constexpr size_t kHashedFrom = 20;
+
+// FNV-1a, of 32 bits.
+uint32_t HashOf(std::string_view text) {
+  uint32_t hash = 2166136261;
+  for (const unsigned char byte : text) hash = (hash ^ byte) * 16777619;
+  return hash;
+}
+
 }  // namespace
 
 bool EtcdReader::Knows(const Record& record, const lin::Values& values) {
@@ -55,11 +65,15 @@ std::vector<lin::Value> EtcdReader::ListIn(lin::Value map,
 lin::Value EtcdReader::ValueIn(lin::Value map) const {
   const lin::Value value =
       Get(log_.values, map, "Value").value_or(log_.values.Name(""));
-  const lin::Value hash = IdIn(value, "Hash");
-  if (hash != 0) {
-    return log_.values.Literal("hash-" + log_.values.Notation(hash));
+  const lin::Value text =
+      Get(log_.values, value, "Value").value_or(log_.values.Name(""));
+  lin::Value hash = IdIn(value, "Hash");
+  if (hash == 0 && log_.values.IsText(text) &&
+      log_.values.NameOf(text).size() >= kHashedFrom) {
+    hash = HashOf(log_.values.NameOf(text));
   }
-  return Get(log_.values, value, "Value").value_or(log_.values.Name(""));
+  if (hash == 0) return text;
+  return log_.values.Literal("hash-" + log_.values.Notation(hash));
 }
 
 raft::Result<etcd::Range> EtcdReader::ReadRange(lin::Value range) {
@@ -188,7 +202,8 @@ raft::Result<etcd::Response> EtcdReader::ReadResponse(lin::Value output,
     return Bad("a response of etcd without its 'Revision'");
   }
   if (is("PartialResponse") || is("Persisted") ||
-      (request.what == What::kRange && request.revision != 0)) {
+      (request.what == What::kRange && request.revision != 0 &&
+       request.revision != response.revision)) {
     response.whole = false;
     return response;
   }

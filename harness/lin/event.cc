@@ -78,7 +78,9 @@ void EventParser::Take(Role role, const Datum& datum, Fields& fields) const {
       fields.differed |= is_no();
       return;
     case Role::kError:
-      fields.erred |= !IsNo(datum, log_.values);
+      // In Jepsen's own notation the type alone says how it ended.
+      fields.erred |=
+          log_.notation != Notation::kEdn && IsAnError(datum, log_.values);
       return;
     default:
       return;

@@ -18,6 +18,7 @@ struct Parts {
   std::string_view process;
   std::string_view type;
   std::string_view rest;  // From the function on.
+  bool logged = false;    // A logger stands before it.
 };
 
 bool IsProcess(std::string_view word) {
@@ -47,13 +48,14 @@ std::optional<Parts> TakeApart(std::string_view line) {
     if (!IsProcess(process)) return std::nullopt;
     // In a log, words before it are not its own.
     const std::string_view head = before.substr(0, begin);
-    if (head.find_first_not_of(kBlanks) != std::string_view::npos &&
-        !head.contains("jepsen.util") && !head.contains("jepsen.print")) {
+    const bool logged =
+        head.contains("jepsen.util") || head.contains("jepsen.print");
+    if (!logged && head.find_first_not_of(kBlanks) != std::string_view::npos) {
       return std::nullopt;
     }
     const size_t rest =
         std::min(line.find_first_not_of(kBlanks, end), line.size());
-    return Parts{process, type, line.substr(rest)};
+    return Parts{process, type, line.substr(rest), logged};
   }
   return std::nullopt;
 }
@@ -66,8 +68,11 @@ raft::Result<bool> LogRecords::Next(Record& record) {
   while (!parts) {
     if (!lines_.Next()) return false;
     parts = TakeApart(lines_.line());
+    // An analysis at the end of a log quotes operations, without a logger.
+    if (parts && logged_ && !parts->logged) parts.reset();
     passed_over_ += parts ? 0 : 1;
   }
+  logged_ = parts->logged;
   record.line = lines_.number();
   place_ = lines_.line().data();
   EdnParser process(parts->process, values_);

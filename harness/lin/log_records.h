@@ -4,8 +4,8 @@
 //     0  :invoke  :write  3
 //
 // a process, a type, a function and a value, apart by blanks or tabs; an error
-// may follow. In a jepsen.log the name of a logger, `jepsen.util`, stands
-// somewhere before. Other lines are passed over.
+// may follow. In a jepsen.log the name of a logger, `jepsen.util` or
+// `jepsen.print`, stands somewhere before. Other lines are passed over.
 #pragma once
 
 #include <string_view>
@@ -31,6 +31,7 @@ class LogRecords : public Records {
   Lines lines_;
   const char* place_;
   size_t passed_over_ = 0;
+  bool logged_ = false;  // Operations have come behind a logger.
   lin::Values& values_;
 };
 

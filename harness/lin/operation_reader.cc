@@ -11,11 +11,6 @@
 namespace harness {
 namespace {
 
-// Where replies have a code for what went wrong, this is that of no error.
-bool SaysOk(const Datum& datum) {
-  return datum.text == "OK" || datum.text == "Ok" || datum.text == "ok";
-}
-
 // Whether what a field holds may be all that was asked for, and not a value.
 bool IsInput(std::string_view name) {
   const Role role = RoleOf(name);
@@ -66,13 +61,21 @@ raft::Result<void> OperationReader::Say(Role role, const Datum& datum,
       break;
     case Role::kExists:
       said.absent = !IsBlank(datum) && IsNo(datum, log_.values);
+      said.answered |= !IsNo(datum, log_.values);
       break;
     case Role::kDone:
       if (!IsBlank(datum)) said.done = !IsNo(datum, log_.values);
       break;
     case Role::kUnknown:
+      said.unknown |= !IsNo(datum, log_.values);
+      said.answered |= !IsBlank(datum);
+      break;
     case Role::kError:
-      said.unknown |= !IsNo(datum, log_.values) && !SaysOk(datum);
+      if (datum.text == "ErrNoKey") {
+        said.no_key = true;
+      } else {
+        said.unknown |= IsAnError(datum, log_.values);
+      }
       break;
     case Role::kCalled:
     case Role::kReturned:
@@ -166,6 +169,7 @@ raft::Result<Function> OperationReader::FindCalled(Said& said) {
   std::string name(said.function.Word());
   if (said.function.kind == Datum::Kind::kValue) {
     name = NumberedFunction(said.function.value);
+    if (name == "append" && said.expected != lin::kUnseen) name = "cas";
   }
   const auto function = FindFunction(name);
   if (!function) {
@@ -182,7 +186,7 @@ void OperationReader::PutValues(Function function, Said& said) {
     // Some have one column for what is written and what is read.
     if (!said.has_output) call.result = call.argument;
     if (function != Function::kContains) call.argument = lin::kUnseen;
-    if (said.absent) call.result = lin::kNil;
+    if (said.absent || said.no_key) call.result = lin::kNil;
     return;
   }
   if (function == Function::kTransaction) {
@@ -208,7 +212,8 @@ bool OperationReader::IsFalse(lin::Value value) const {
 
 raft::Result<Ended> OperationReader::FindEnd(Function function,
                                              const Said& said) {
-  if (said.unknown || said.call.returned_at == lin::kNever) {
+  if (said.unknown || said.call.returned_at == lin::kNever ||
+      (said.no_key && !Asks(function))) {
     return Ended::kUnknown;
   }
   const std::string_view type = said.has_type ? said.type.Word() : "ok";
@@ -225,8 +230,9 @@ raft::Result<Ended> OperationReader::FindEnd(Function function,
                     log_.values.Text(said.type.In(log_.values))));
   }
   if (!said.done.value_or(true)) {
-    return function == Function::kCompareAndSet ? Ended::kDiffered
-                                                : Ended::kUnknown;
+    if (function == Function::kCompareAndSet) return Ended::kDiffered;
+    // Where all functions have one kind of output, the others leave it false.
+    if (!said.answered && !said.no_key) return Ended::kUnknown;
   }
   return ok ? Ended::kOk : Ended::kFailed;
 }
@@ -240,6 +246,11 @@ raft::Result<void> OperationReader::PutTogether(Said& said) {
   if (!ended) return std::unexpected(ended.error());
   call.ended = *ended;
   if (call.returned_at < call.called_at) {
+    // What stands for a time that nobody knows.
+    if (call.ended == Ended::kUnknown && call.returned_at <= 0) {
+      call.returned_at = lin::kNever;
+      return {};
+    }
     return Bad(fmt::format("it returned at {}, before it was called at {}",
                            call.returned_at, call.called_at));
   }

@@ -34,6 +34,8 @@ class OperationReader {
     bool has_function = false;
     bool has_output = false;
     bool unknown = false;
+    bool answered = false;     // Unless `unknown`, whatever `done` says.
+    bool no_key = false;       // An error, but an answer to a read.
     bool absent = false;       // Nothing was there.
     std::optional<bool> done;  // False: a compare-and-set found another value.
     lin::Value expected = lin::kUnseen;

@@ -24,6 +24,11 @@ bool IsNo(const Datum& datum, const lin::Values& values) {
           values.NameOf(datum.value) == "false");
 }
 
+bool IsAnError(const Datum& datum, const lin::Values& values) {
+  return !IsNo(datum, values) && datum.text != "OK" && datum.text != "Ok" &&
+         datum.text != "ok";
+}
+
 bool IsBlank(const Datum& datum) {
   return datum.is_nil() ||
          (datum.kind == Datum::Kind::kText && datum.text.empty());

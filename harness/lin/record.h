@@ -44,6 +44,9 @@ std::optional<bool> TruthOf(std::string_view word);
 
 // `false`, 0, "" and nothing at all are no.
 bool IsNo(const Datum& datum, const lin::Values& values);
+
+// Of a field for errors: whether it tells of one. Neither a no does, nor `OK`.
+bool IsAnError(const Datum& datum, const lin::Values& values);
 // Nothing, or an empty text, which says neither yes nor no.
 bool IsBlank(const Datum& datum);
 

@@ -155,7 +155,7 @@ std::optional<Facts> FactsOf(const Values& values, const Operation& operation) {
 bool Contains(const Values& values, const Range& range, Value key) {
   if (range.end == kNil) return key == range.start;
   return values.NameOf(key) >= values.NameOf(range.start) &&
-         values.NameOf(key) < values.NameOf(range.end);
+         IsBefore(values.NameOf(key), values.NameOf(range.end));
 }
 
 }  // namespace lin::etcd

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string_view>
 #include <vector>
 
 #include "invariants/linearizability/values.h"
@@ -18,6 +19,12 @@ struct Range {
   Value limit = 0;     // 0: none.
   friend bool operator==(const Range&, const Range&) = default;
 };
+
+// Whether a key stands before the end of a range. To etcd a zero byte is the end
+// of all keys.
+inline bool IsBefore(std::string_view key, std::string_view end) {
+  return key < end || end == std::string_view("\0", 1);
+}
 
 // A key and what is there, as a range gives it.
 struct Entry {

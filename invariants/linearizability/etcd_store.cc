@@ -107,7 +107,7 @@ Found Store::Find(const Range& range) {
     const auto text = [&](Value key) { return values_.NameOf(key); };
     for (const Key& key : keys_) {
       if (text(key.entry.key) >= text(range.start) &&
-          text(key.entry.key) < text(range.end)) {
+          IsBefore(text(key.entry.key), text(range.end))) {
         found.entries.push_back(key.entry);
       }
     }
