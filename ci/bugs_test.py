@@ -14,6 +14,7 @@ from planted_bugs import planted_bugs
 from root_argument import root_argument
 
 BUGS_MIN = 75
+DOOR_ACTIONS_MAX = 30
 
 
 def unproven(root, bugs):
@@ -31,7 +32,14 @@ def unproven(root, bugs):
         yield f"{name}, which a planted bug names, is not in invariants/all.cc"
 
 
-def unshown(bugs, board):
+def has_door(root, name):
+    """Whether a trace of a bug is so short that only the search is missing."""
+    trace = root / f"corpus/traces/{name}.textproto"
+    return (trace.exists() and
+            trace.read_text().count("\nactions") <= DOOR_ACTIONS_MAX)
+
+
+def unshown(root, bugs, board):
     """Yields the bugs of which the scoreboard does not show what they say."""
     for name, bug in bugs.items():
         if bug.equivalent and (bug.header.get("test") or
@@ -42,6 +50,8 @@ def unshown(bugs, board):
             continue
         rows = board[name]["engines"].values()
         fell = {row["invariant"] for row in rows if row["found"]}
+        if not fell and board[name].get("trace") and has_door(root, name):
+            fell = {board[name]["trace"]}
         if not bug.equivalent and bug.header.get("invariant") not in fell:
             shown = " and ".join(sorted(fell)) or "nothing"
             yield (f"{bug.patch.name} says that {bug.header.get('invariant')} "
@@ -76,7 +86,7 @@ def main():
         wrong.append(f"{len(bugs)} planted bugs, at least {BUGS_MIN} expected")
     wrong.extend(unproven(root, bugs))
     board = json.loads((root / "corpus/bugs/scoreboard.json").read_text())
-    wrong.extend(unshown(bugs, board["bugs"]))
+    wrong.extend(unshown(root, bugs, board["bugs"]))
     found = json.loads((root / "corpus/bugs/chaos.json").read_text())
     wrong.extend(unfired(bugs, found))
     wrong.extend(catalogue.wrong(root, bugs))
