@@ -14,14 +14,14 @@ WORTH = 10**6, 2 * 10**7  # Actions, which tell engines apart in an hour.
 
 
 def worth_trying(entries, most):
-    """The bugs of the scoreboard that its best engine finds after so many
-    actions, the hardest first: any engine finds the others at once, or none
-    does."""
-    best = {name: min((row["actions"] for row in entry["engines"].values()
-                       if row["actions"] is not None), default=MISS)
+    """The bugs of the scoreboard that a campaign's mixture finds after so many
+    actions: any engine finds the others at once, or none does. Those first that
+    took the least time, as each is hunted some seventy times."""
+    rows = {name: entry["engines"].get("mixed", {})
             for name, entry in entries.items()}
-    return sorted((name for name in best if WORTH[0] <= best[name] <= WORTH[1]),
-                  key=lambda name: (-best[name], name))[:most]
+    return sorted((name for name, row in rows.items()
+                   if WORTH[0] <= (row.get("actions") or MISS) <= WORTH[1]),
+                  key=lambda name: (rows[name]["seconds"], name))[:most]
 
 
 def median(values):

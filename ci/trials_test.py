@@ -63,15 +63,14 @@ def test_shards_take_together_what_the_first_find_takes_each():
 
 
 def test_trials_are_of_bugs_that_tell_engines_apart():
-    def entry(*actions):
-        return {"engines": {str(i): {"actions": count}
-                            for i, count in enumerate(actions)}}
+    def entry(actions, seconds):
+        return {"engines": {"mixed": {"actions": actions, "seconds": seconds}}}
 
-    entries = {"easy": entry(5, None), "never": entry(None, None),
-               "no rows": entry(), "hard": entry(10**8),
-               "fair": entry(2 * 10**6), "harder": entry(9 * 10**7, 10**7)}
-    assert worth_trying(entries, 9) == ["harder", "fair"]
-    assert worth_trying(entries, 1) == ["harder"]
+    entries = {"easy": entry(5, 0), "never": entry(None, None),
+               "no rows": {"engines": {}}, "hard": entry(10**8, 50),
+               "on disks": entry(2 * 10**6, 9), "quick": entry(10**7, 5)}
+    assert worth_trying(entries, 9) == ["quick", "on disks"]
+    assert worth_trying(entries, 1) == ["quick"]
 
 
 def test_survival_ends_with_the_misses():
