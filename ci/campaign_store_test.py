@@ -256,6 +256,20 @@ def test_two_campaigns_that_ran_the_same_seeds_are_named(folder):
     assert list(doubled(store)) == ["2 seeds were run by a and by b"]
 
 
+@with_folder
+def test_of_two_stories_of_one_trace_the_same_stays_in_any_order(folder):
+    """One machine was too slow to tell it, or had another build."""
+    stories = ("No way.", "1. Node 1 crashes.", "1. Node 1 is down.")
+    for i, story in enumerate(stories):
+        Store(folder / str(i)).add_exhibit("x", b"trace", story=story)
+    for order in itertools.permutations("012"):
+        whole = Store(folder / "".join(order))
+        for part in order:
+            merge(whole, folder / part)
+        told, = whole.path.glob("falls/x/*.story.txt")
+        assert told.read_text() == stories[2], order
+
+
 def main():
     os.fsync = lambda _: None  # It takes a minute, and no power fails here.
     tests = [test for name, test in globals().items()

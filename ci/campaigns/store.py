@@ -187,7 +187,7 @@ class Store:
         stem = f"{length(data, ending):08}-{records.digest(data)}"
         with self.locked():
             if story is not None:
-                records.write_whole(folder / f"{stem}.story.txt", story)
+                add_story(folder / f"{stem}.story.txt", story)
             records.write_whole(folder / f"{stem}{ending}", data)
             for path in self.exhibits(name)[KEPT:]:
                 path.unlink()
@@ -197,6 +197,13 @@ class Store:
 
     def remove_work(self, folder):
         shutil.rmtree(folder, ignore_errors=True)
+
+
+def add_story(path, story):
+    """Of two the longer one stays, whichever came first."""
+    old = path.read_text(errors="replace") if path.exists() else ""
+    records.write_whole(path, max(old, story,
+                                  key=lambda text: (len(text), text)))
 
 
 def join_settings(a, b):
