@@ -9,10 +9,11 @@ import random
 import tempfile
 import time
 
-from campaigns import bandit, falls, prune_command, records, runs, seeds, sightings
+from campaigns import (bandit, falls, firsts, prune_command, records, runs,
+                       seeds, sightings)
 from campaigns.engine import Budget
 from campaigns.merge import doubled, merge
-from campaigns.store import KEPT, Refused, Store
+from campaigns.store import KEPT, Refused, Store, story_of
 
 OLD = {"sum": "old", "commit": "c1"}
 MENDED = {"sum": "mended", "commit": "c2"}
@@ -268,6 +269,25 @@ def test_of_two_stories_of_one_trace_the_same_stays_in_any_order(folder):
             merge(whole, folder / part)
         told, = whole.path.glob("falls/x/*.story.txt")
         assert told.read_text() == stories[2], order
+
+
+@with_folder
+def test_damage_of_other_files_stops_nobody_and_mends_no_fall(folder):
+    said = []
+    store = Store(folder / "ours", said.append)
+    whole = store.add_exhibit("x", b"whole", story="told")
+    story_of(whole).write_bytes(b"\xff")
+    store.add_exhibit("x", b"cut").write_bytes(b"c")
+    (whole.parent / ".DS_Store").touch()
+    (store.path / "runs/folder.json").mkdir()
+    merge(Store(folder / "theirs", said.append), store.path)
+    assert len(said) == 2, said
+    assert store.exhibits("x") == [whole] and not store.runs()
+    firsts.postpone(store, ["7 --strategy pct"], "a")
+    (store.path / firsts.LEFT / "b").write_bytes(b"\xff")
+    assert firsts.postponed(store) == ["7 --strategy pct"]
+    assert len(list(store.path.glob("damaged/*"))) == 3, said
+    store.set_aside(store.path / "gone.json", "another campaign was faster")
 
 
 def main():

@@ -30,15 +30,14 @@ def postpone(store, runs, campaign):
     killed."""
     # If the disk is full, it has more to say than this.
     with contextlib.suppress(OSError):
-        records.write_whole(store.path / LEFT / campaign,
-                            "\n".join(list(runs)[:MOST]))
+        records.write(store.path / LEFT / campaign, {"runs": list(runs)[:MOST]})
 
 
 def postponed(store):
     """Takes those that earlier campaigns had no time for."""
     runs = []
     for path in records.files_in(store.path / LEFT):
-        runs += path.read_text().splitlines()
+        runs += (store.read(path) or {"runs": []})["runs"]
         path.unlink(missing_ok=True)
     return runs
 

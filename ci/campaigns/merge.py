@@ -8,7 +8,7 @@ import pathlib
 from campaigns import coverage, inputs, records, seeds
 from campaigns.recover import recover
 from campaigns.store import (INPUTS, SETTINGS, Refused, check_format,
-                             join_settings, story_of)
+                             exhibits_in, join_settings, story_of, whole_files)
 
 
 def merge_records(store, other):
@@ -31,33 +31,29 @@ def read_others(store, folder, pattern="*.json"):
         try:
             yield records.read(path)
         except records.Damaged as damaged:
-            store.say(f"{path}: {damaged}; left out")
+            left_out(store)(path, damaged)
+
+
+def left_out(store):
+    return lambda path, why: store.say(f"{path}: {why}; left out")
 
 
 def merge_exhibits(store, other):
-    for path in sorted((other / "falls").glob("*/*")):
-        if path.name.endswith((".story.txt", ".new")):
-            continue
-        data = path.read_bytes()
-        if records.digest(data) not in path.name:
-            store.say(f"{path}: it is not as it was written; left out")
-            continue
-        ending = "".join(path.suffixes)
-        story = story_of(path)
-        told = story.read_text() if story.exists() else None
-        store.add_exhibit(path.parent.name, data, ending, told)
+    for folder in sorted((other / "falls").glob("*")):
+        for path, data in exhibits_in(folder, left_out(store)):
+            story = story_of(path)
+            told = story.read_text(errors="replace") if story.exists() else None
+            store.add_exhibit(folder.name, data, path.suffix, told)
 
 
 def merge_inputs(store, other):
     """Inputs are named by what is in them, so those of one name are one."""
     for folder in INPUTS:
-        for path in [path for target in sorted((other / folder).glob("*"))
-                     for path in records.files_in(target)]:
-            to = store.path / folder / path.parent.name / path.name
-            data = path.read_bytes()
-            if records.digest(data) != path.name:
-                store.say(f"{path}: it is not as it was written; left out")
-            elif not to.exists():
+        paths = [path for target in sorted((other / folder).glob("*"))
+                 for path in records.files_in(target)]
+        for path, data in whole_files(paths, left_out(store)):
+            to = store.path / folder / path.parent.name / records.digest(data)
+            if not to.exists():
                 records.write_whole(to, data, synced=False)
 
 

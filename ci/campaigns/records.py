@@ -71,7 +71,12 @@ def write(path, record):
 
 def read(path):
     """Raises Damaged, or FileNotFoundError."""
-    return parse(pathlib.Path(path).read_bytes())
+    try:
+        return parse(pathlib.Path(path).read_bytes())
+    except OSError as error:
+        if error.errno in (errno.EIO, errno.EISDIR):
+            raise Damaged(error.strerror)
+        raise
 
 
 class Journal:

@@ -52,7 +52,10 @@ def recover(store, other=None):
         work = journal.parent
         if other is None and is_alive(work):
             continue
-        lines, damaged = records.read_journal(journal)
+        try:
+            lines, damaged = records.read_journal(journal)
+        except FileNotFoundError:  # It has just ended in good order.
+            continue
         if damaged:
             store.say(f"{journal}: {damaged} lines were cut or damaged, and "
                       f"{len(lines)} are whole")

@@ -20,6 +20,7 @@
 All but work/ may be copied, cached and merged at any time.
 """
 
+import contextlib
 import os
 import pathlib
 import shutil
@@ -101,8 +102,9 @@ class Store:
         """A damaged file stops nobody, and is not lost."""
         aside = self.path / "damaged" / f"{path.name}.{time.time_ns()}"
         aside.parent.mkdir(exist_ok=True)
-        os.replace(path, aside)
-        self.say(f"{path}: {why}; set aside as {aside}")
+        with contextlib.suppress(FileNotFoundError):  # Another one saw it, too.
+            os.replace(path, aside)
+            self.say(f"{path}: {why}; set aside as {aside}")
 
     def read(self, path):
         """The record there, or None if there is none that can be read."""
@@ -174,11 +176,10 @@ class Store:
         return self.read(self.path / "coverage.json")
 
     def exhibits(self, name):
-        """What a fall can be shown with, the shortest first."""
-        folder = self.path / "falls" / name
-        return sorted((path for path in folder.glob("*")
-                       if not path.name.endswith((".story.txt", ".new"))),
-                      key=rank)
+        """What a fall can be shown with, the shortest first. One that is
+        damaged would be silent, as if the fall were mended."""
+        found = exhibits_in(self.path / "falls" / name, self.set_aside)
+        return sorted((path for path, _ in found), key=rank)
 
     def add_exhibit(self, name, data, ending="", story=None):
         """Keeps a trace or an input of a fall if it is among its shortest.
@@ -197,6 +198,25 @@ class Store:
 
     def remove_work(self, folder):
         shutil.rmtree(folder, ignore_errors=True)
+
+
+def whole_files(paths, damaged):
+    """Yields those that are named by what is in them, each with that; `damaged`
+    is told of the others, and why. A campaign may take some away meanwhile."""
+    for path in paths:
+        try:
+            data = path.read_bytes()
+        except FileNotFoundError:
+            continue
+        if records.digest(data) in path.name:
+            yield path, data
+        else:
+            damaged(path, "it is not as it was written")
+
+
+def exhibits_in(folder, damaged):
+    return whole_files((path for path in records.files_in(folder)
+                        if path != story_of(path)), damaged)
 
 
 def add_story(path, story):
