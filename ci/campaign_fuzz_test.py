@@ -10,12 +10,13 @@ from unittest import mock
 
 import fake_fuzzer
 import fake_raftproof
-from campaigns import begin, choose, falls, fuzzers, records, targets
+from campaigns import begin, choose, falls, finish, fuzzers, records, targets
 from campaigns.campaign import Campaign, Plan
 from campaigns.inputs import Inputs
+from campaigns.merge import merge
 from campaigns.program import Program
 from campaigns.progress import Progress
-from campaigns.store import Store
+from campaigns.store import Store, story_of
 
 STACK = """wire.cc:7:9: runtime error: index 12 out of bounds for type 'int [3]'
     #0 0x55 in raft::wire::Decode(std::string_view) /x/raft/wire/codec.cc:7:9
@@ -252,6 +253,35 @@ def test_every_fuzz_target_of_the_project_is_listed():
     assert labels["wire_fuzz"] == "//raft/wire:wire_fuzz" and len(labels) > 20
     seeds = {path.name for path in (targets.ROOT / "corpus/fuzz").iterdir()}
     assert seeds == {name.removesuffix("_fuzz") for name in labels}, labels
+
+
+@with_store
+def test_a_fall_that_comes_back_by_another_way_is_red_and_can_be_shown(
+        folder, store, program):
+    """Its old inputs are shorter, and stay silent."""
+    signature = "wire_fuzz: heap-use-after-free < raft::wire::Decode"
+    name = falls.name_of(signature)
+    fall = falls.fall(signature, kind="input", inside_atlas=True)
+    fall["sightings"]["x"] = falls.sighting(
+        1, "wire_fuzz", 1, {"sum": "old", "commit": "c1"}, "", "")
+    other = Store(folder / "other")
+    for each in (store, other):
+        each.add_fall(dict(fall, told={"x": 2}))
+        for data in (b"1", b"2", b"3", b"4"):
+            each.add_exhibit(name, data, story="told")
+    for bad in (False, True):
+        begin.begin(store, program, [fuzzers.Fuzzer(
+            "wire_fuzz", fake_fuzzer.write(folder / "target", bad), store,
+            program)], lambda _: None)
+        assert falls.state(store.falls()[name]) == "fixed"
+    fuzzer, _ = fuzz(folder, store, program, bad=True)
+    assert falls.state(store.falls()[name]) == "returned"
+    finish.shorten(store, fuzzer, name, fall)
+    merge(store, other.path)
+    merge(other, store.path)
+    for each in (store, other):
+        shown = each.exhibits(name)[0]
+        assert shown.read_bytes() == b"DIE" and story_of(shown).exists()
 
 
 def main():

@@ -94,12 +94,14 @@ def state(record, campaigns=()):
     if silent:
         builds = {build for _, build in fell}
         last_time, last_build = max(silent)
+        if last_build not in builds and last_time > fell[-1][0]:
+            return FIXED
+        # Its old traces may be silent with the build that has it again.
+        if any(time > fell[0][0] for time, build in silent
+               if build not in builds):
+            return RETURNED
         if last_build in builds:
             return FLAKY  # One build, and both.
-        if last_time > fell[-1][0]:
-            return FIXED
-        if last_time > fell[0][0]:
-            return RETURNED
     return KNOWN if set(record["told"]) - set(campaigns) else NEW
 
 
@@ -109,6 +111,12 @@ def is_red(record, campaigns=()):
     unheard = not set(record["told"]) - set(campaigns)
     now = state(record, campaigns)
     return now in (NEW, RETURNED) or (now == FLAKY and unheard)
+
+
+def era(record):
+    """With how many builds its traces were silent. What is found after that
+    shows it better than they do, however short they are."""
+    return sum(bool(row["silent"]) for row in record["replays"].values())
 
 
 def since(record):

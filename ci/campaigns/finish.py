@@ -1,12 +1,13 @@
 """The end of a campaign: what fell is made short, told once, and decides the
 exit code."""
 
+import functools
 import pathlib
 import tempfile
 
 from campaigns import falls, runs
 from campaigns.hexdump import hexdump
-from campaigns.store import story_of
+from campaigns.store import era_of, story_of
 
 GOOD, RED, REFUSED, UNFIT = 0, 1, 2, 3
 UNTOLD = "No short way to it was found.\n"
@@ -24,7 +25,8 @@ def reds(store, campaign):
 def has_story(store, name):
     """Whether it was told, or there is nothing to tell one of."""
     shown = store.exhibits(name)
-    return not shown or any(story_of(path).exists() for path in shown)
+    return not shown or any(story_of(path).exists() for path in shown
+                            if era_of(path) == era_of(shown[0]))
 
 
 def shorten(store, tool, name, record):
@@ -34,18 +36,19 @@ def shorten(store, tool, name, record):
     if has_story(store, name):
         return
     shown = store.exhibits(name)[0]
+    keep = functools.partial(store.add_exhibit, name, era=era_of(shown))
     with tempfile.TemporaryDirectory() as folder:
         short = pathlib.Path(folder, "short.textproto")
         if record["kind"] != "schedule":
             data = tool.shortened(shown, record["signature"], short)
-            store.add_exhibit(name, data, story=hexdump(data))
+            keep(data, story=hexdump(data))
             return
         report = tool.minimize(shown, short)
         if report and report.get("story") and short.exists():
             story = pathlib.Path(report["story"]).read_text()
-            store.add_exhibit(name, short.read_bytes(), ".textproto", story)
+            keep(short.read_bytes(), ".textproto", story)
         else:  # So that not every campaign tries it again.
-            store.add_exhibit(name, shown.read_bytes(), shown.suffix, UNTOLD)
+            keep(shown.read_bytes(), shown.suffix, UNTOLD)
 
 
 def shorten_each(store, program, engines, red, say):

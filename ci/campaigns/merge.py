@@ -7,7 +7,7 @@ import pathlib
 
 from campaigns import coverage, inputs, records, seeds
 from campaigns.recover import recover
-from campaigns.store import (INPUTS, SETTINGS, Refused, check_format,
+from campaigns.store import (INPUTS, SETTINGS, Refused, check_format, era_of,
                              exhibits_in, join_settings, story_of, whole_files)
 
 
@@ -43,7 +43,8 @@ def merge_exhibits(store, other):
         for path, data in exhibits_in(folder, left_out(store)):
             story = story_of(path)
             told = story.read_text(errors="replace") if story.exists() else None
-            store.add_exhibit(folder.name, data, path.suffix, told)
+            store.add_exhibit(folder.name, data, path.suffix, told,
+                              era_of(path))
 
 
 def merge_inputs(store, other):

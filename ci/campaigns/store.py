@@ -23,6 +23,7 @@ All but work/ may be copied, cached and merged at any time.
 import contextlib
 import os
 import pathlib
+import re
 import shutil
 import time
 
@@ -176,16 +177,21 @@ class Store:
         return self.read(self.path / "coverage.json")
 
     def exhibits(self, name):
-        """What a fall can be shown with, the shortest first. One that is
-        damaged would be silent, as if the fall were mended."""
+        """What a fall can be shown with, the shortest of its last era first.
+        One that is damaged would be silent, as if the fall were mended."""
         found = exhibits_in(self.path / "falls" / name, self.set_aside)
         return sorted((path for path, _ in found), key=rank)
 
-    def add_exhibit(self, name, data, ending="", story=None):
+    def add_exhibit(self, name, data, ending="", story=None, era=None):
         """Keeps a trace or an input of a fall if it is among its shortest.
-        Returns where it is, or None."""
+        Returns where it is, or None. Without an `era` (falls.era) it was found
+        just now."""
+        if era is None:
+            record = self.read(self.path / f"falls/{name}.json")
+            era = falls.era(record) if record else 0
         folder = self.path / "falls" / name
         stem = f"{length(data, ending):08}-{records.digest(data)}"
+        stem += f"-era{era}" * bool(era)
         with self.locked():
             if story is not None:
                 add_story(folder / f"{stem}.story.txt", story)
@@ -235,9 +241,14 @@ def length(data, ending):
     return data.count(b"\nactions {") if ending == ".textproto" else len(data)
 
 
+def era_of(path):
+    found = re.search(r"-era(\d+)", path.name)
+    return int(found[1]) if found else 0
+
+
 def rank(path):
-    """Its length and sum, which its name begins with."""
-    return path.name.split(".")[0]
+    """Its name begins with its length and sum."""
+    return -era_of(path), path.name
 
 
 def story_of(path):
