@@ -35,11 +35,11 @@ def with_store(test):
     return run
 
 
-def fuzz(folder, store, program, bad):
+def fuzz(folder, store, program, bad, flags=("-max_len=9",)):
     """Returns the engine, and the record of a campaign with it: of one slice,
     or until something falls."""
     fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(
-        folder / f"target-{bad}", bad), store, program, ["-max_len=9"])
+        folder / f"target-{bad}", bad), store, program, flags)
     campaign = Campaign(store, Plan(
         90, runs=90, until_violation=bad), [fuzzer], program.build,
                         Progress(open(os.devnull, "w")))
@@ -282,6 +282,28 @@ def test_a_fall_that_comes_back_by_another_way_is_red_and_can_be_shown(
     for each in (store, other):
         shown = each.exhibits(name)[0]
         assert shown.read_bytes() == b"DIE" and story_of(shown).exists()
+
+
+@with_store
+def test_a_slow_input_is_no_fall(folder, store, program):
+    fuzz(folder, store, program, bad=False, flags=["-report_slow_units=1"])
+    assert not store.falls()
+    assert (store.path / "incubating/wire_fuzz" /
+            records.digest("SLOW")).exists()
+
+
+def test_addresses_do_not_tell_deaths_apart():
+    assert {fuzzers.kind_of(f"runtime error: load of misaligned address {at}")
+            for at in ("0x7ffa01", "0x55b3cd")} == {
+                "load of misaligned address #"}
+
+
+@with_store
+def test_an_input_is_replayed_with_the_limits_that_it_broke(_, store, program):
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", program.path, store, program,
+                            ["-runs=99", "-timeout=1", "-rss_limit_mb=9"])
+    assert fuzzer.replay("x").command[1:] == [
+        "-timeout=30", "-timeout=1", "-rss_limit_mb=9", "x"]
 
 
 def main():

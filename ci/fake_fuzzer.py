@@ -58,6 +58,8 @@ print("#9 INITED cov: 5 ft: %d corp: 1/1b" % (10 + known), file=sys.stderr)
 time.sleep(0.3)
 for i in range(2):
     open("%s/new-%d" % (paths[0], i), "wb").write(b"%d" % (known + i))
+if "report_slow_units" in flags:
+    open(flags["artifact_prefix"] + "slow-unit-1", "wb").write(b"SLOW")
 if {bad}:
     die(b"DIE")
 print("#99 DONE cov: 5 ft: %d corp: 1/1b" % (12 + known),

@@ -24,6 +24,7 @@ TIMEOUT_SECONDS = 30  # For one input.
 MEMORY_MB = 2048
 INTERRUPTED = 72      # The exit code of libFuzzer that was asked to end.
 SHORTEN_SECONDS = 20
+LIMITS = ("-timeout=", "-rss_limit_mb=", "-malloc_limit_mb=")
 
 SIZES = re.compile(r"\b(INITED|DONE|NEW|REDUCE|pulse)\s+cov: \d+ ft: (\d+)")
 UNITS = re.compile(r"^stat::number_of_executed_units: *(\d+)", re.M)
@@ -36,13 +37,14 @@ KINDS = (  # The first that fits says how it died.
 )
 # What a check says before it ends a target: RAFT_CHECK, and those of targets.
 CHECK = re.compile(r"^(?:  what\(\): +|\w+_fuzz: )(.+)", re.M)
+NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
 OURS = re.compile(r"(?:^|/)((?:raft|harness|invariants)/\S+)$")
 
 
 def kind_of(errors):
     for pattern, name in KINDS:
         if found := pattern.search(errors):
-            return name or re.sub(r"\d+", "#", found[1].split(" in type")[0])
+            return name or NUMBER.sub("#", found[1].split(" in type")[0])
     return "deadly"  # As libFuzzer calls a signal: AFL++ says nothing.
 
 
@@ -96,6 +98,8 @@ class Fuzzer(Engine):
         self.name, self.binary, self.store = name, binary, store
         self.target = target_of(name)
         self.program, self.flags = program, [*flags_of(self.target), *flags]
+        self.limits = [f"-timeout={TIMEOUT_SECONDS}", *(
+            flag for flag in self.flags if flag.startswith(LIMITS))]
         self.build = build_of(binary)
         self.seeds = ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")
 
@@ -122,7 +126,11 @@ class Fuzzer(Engine):
         outcome = Outcome(
             runs=int(units[1]) if units else 0, end=budget.seeds[0] + 1,
             new=last - first, grown=(last - first) / max(last, 1))
-        self.keep_new(folder / f"new-{self.target}")
+        new = folder / f"new-{self.target}"
+        # libFuzzer writes them beside what falls, and goes on.
+        for path in folder.glob(f"fell-{self.target}-slow-unit-*"):
+            path.rename(new / path.name)
+        self.keep_new(new)
         fallen = sorted(folder.glob(f"fell-{self.target}-*"))
         if fallen:
             outcome.falls = [self.fell(path, errors) for path in fallen]
@@ -151,13 +159,13 @@ class Fuzzer(Engine):
         """The bytes of a shorter input that falls in the same way, or its own.
         `out` is a file that may be written."""
         call(self.binary, "-minimize_crash=1", f"-exact_artifact_path={out}",
-             f"-max_total_time={SHORTEN_SECONDS}", path,
+             f"-max_total_time={SHORTEN_SECONDS}", *self.limits, path,
              seconds=2 * SHORTEN_SECONDS, environment=ENVIRONMENT)
         same = out.exists() and self.signature_under(out) == signature
         return (out if same else path).read_bytes()
 
     def replay(self, path):
-        return call(self.binary, f"-timeout={TIMEOUT_SECONDS}", path,
+        return call(self.binary, *self.limits, path,
                     seconds=2 * TIMEOUT_SECONDS, environment=ENVIRONMENT)
 
     def falls_with(self, path):
