@@ -10,7 +10,8 @@ from unittest import mock
 
 import fake_fuzzer
 import fake_raftproof
-from campaigns import begin, choose, falls, finish, fuzzers, records, targets
+from campaigns import (begin, choose, falls, finish, fuzzers, prune_command,
+                       records, targets)
 from campaigns.campaign import Campaign, Plan
 from campaigns.inputs import Inputs
 from campaigns.merge import merge
@@ -304,6 +305,25 @@ def test_an_input_is_replayed_with_the_limits_that_it_broke(_, store, program):
                             ["-runs=99", "-timeout=1", "-rss_limit_mb=9"])
     assert fuzzer.replay("x").command[1:] == [
         "-timeout=30", "-timeout=1", "-rss_limit_mb=9", "x"]
+
+
+@with_store
+def test_an_old_input_that_falls_now_leaves_the_corpus(folder, store, program):
+    name = f"wire_fuzz/{records.digest('DIE')}"
+    records.write_whole(store.path / "corpus" / name, "DIE")
+    fuzz(folder, store, program, bad=True)
+    assert list(store.path.glob(f"*/{name}")) == [
+        store.path / "quarantine" / name]
+
+
+@with_store
+def test_what_falls_while_it_incubates_is_told(folder, store, program):
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(
+        folder / "target", bad=True), store, program)
+    records.write_whole(store.path / "incubating/wire_fuzz/x", "DIE")
+    Inputs(store, fuzzer, lambda _: None).hatch()
+    begin.begin(store, program, [fuzzer], lambda _: None)
+    assert len(finish.reds(store, "next")) == 1
 
 
 def main():

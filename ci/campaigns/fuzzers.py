@@ -132,6 +132,8 @@ class Fuzzer(Engine):
             path.rename(new / path.name)
         self.keep_new(new)
         fallen = sorted(folder.glob(f"fell-{self.target}-*"))
+        for path in fallen:
+            self.store.quarantine(self.target, path.read_bytes())
         if fallen:
             outcome.falls = [self.fell(path, errors) for path in fallen]
         elif code not in (0, INTERRUPTED):

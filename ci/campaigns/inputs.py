@@ -11,6 +11,7 @@ import re
 import tempfile
 
 from campaigns import records
+from campaigns.store import UNSORTED
 from ran import call
 
 BATCH = 500          # Inputs that one process replays.
@@ -86,6 +87,10 @@ class Inputs:
         return True
 
     def settle(self, path, lives):
+        if not lives:  # The next campaign makes a fall of it.
+            self.say(f"{path}: it falls")
+            records.write_whole(self.folder(UNSORTED) / path.name,
+                                path.read_bytes())
         to = "corpus" if lives and self.agree(path) else "quarantine"
         os.replace(path, self.folder(to) / path.name)
 

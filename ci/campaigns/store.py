@@ -12,7 +12,7 @@
     incubating/TARGET/      inputs that were not replayed yet
     quarantine/TARGET/      inputs that did not replay as they should
     unsorted/TARGET/        what shows a fall of which nobody knows yet: a kill
-                            left it
+                            left it, or `prune`
     damaged/                what could not be read, set aside
     work/                   of this machine alone: campaigns that run or were
                             killed, what they left to the next one, and locks
@@ -201,6 +201,15 @@ class Store:
                 story_of(path).unlink(missing_ok=True)
         kept = folder / f"{stem}{ending}"
         return kept if kept.exists() else None
+
+    def quarantine(self, target, data):
+        """Takes an input that falls from those that slices begin with, if it is
+        among them: each would end there."""
+        name = pathlib.Path(target, records.digest(data))
+        for folder in ("corpus", "incubating"):
+            if (self.path / folder / name).exists():
+                records.write_whole(self.path / "quarantine" / name, data)
+                (self.path / folder / name).unlink(missing_ok=True)
 
     def remove_work(self, folder):
         shutil.rmtree(folder, ignore_errors=True)
