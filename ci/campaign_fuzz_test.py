@@ -326,6 +326,24 @@ def test_what_falls_while_it_incubates_is_told(folder, store, program):
     assert len(finish.reds(store, "next")) == 1
 
 
+@with_store
+def test_pruning_outlives_damage_and_leaves_no_rows(folder, store, program):
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(folder / "target"),
+                            store, program)
+    inputs = Inputs(store, fuzzer, lambda _: None)
+    for named, data in (("a1", "a1"), ("a2", "a2"), ("cut", "c")):
+        (inputs.folder("corpus") / records.digest(named)).write_text(data)
+    assert inputs.cover() == (2, 1)
+    assert len(store.read(store.path / "inputs.json")) == 1
+
+
+@with_store
+def test_inputs_of_a_target_that_is_gone_are_left_alone(_, store, program):
+    (store.path / "corpus/gone_fuzz").mkdir()
+    assert prune_command.main(["--store", str(store.path), "--program",
+                               str(program.path)], "") == 0
+
+
 def main():
     tests = [test for name, test in globals().items()
              if name.startswith("test_")]

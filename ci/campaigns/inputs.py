@@ -11,7 +11,7 @@ import re
 import tempfile
 
 from campaigns import records
-from campaigns.store import UNSORTED
+from campaigns.store import UNSORTED, whole_files
 from ran import call
 
 BATCH = 500          # Inputs that one process replays.
@@ -108,7 +108,8 @@ class Inputs:
         """Leaves a set that covers what all do. Returns how many there were,
         and are; nothing is lost if libFuzzer does not come to its end."""
         corpus = self.folder("corpus")
-        before = {path.name for path in records.files_in(corpus)}
+        before = {path.name for path, _ in whole_files(
+            records.files_in(corpus), self.store.set_aside)}
         with tempfile.TemporaryDirectory() as folder:
             control, chosen, whole = (pathlib.Path(folder, name) for name
                                       in ("control", "chosen", "whole"))
@@ -133,6 +134,9 @@ class Inputs:
     def forget(self, names):
         for name in names:
             (self.folder("corpus") / name).unlink(missing_ok=True)
+        self.store.join("inputs.json", lambda rows, _: {
+            name: row for name, row in rows.items()
+            if (self.store.path / "corpus" / name).exists()}, {})
 
     def spare(self, seconds):
         """Takes those away that cover least for their time, until all together

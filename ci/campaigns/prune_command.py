@@ -23,9 +23,10 @@ DAYS = 90
 
 
 def kept_targets(store):
-    """Those that have left inputs."""
+    """Those that have left inputs, and are still there."""
     return sorted({path.name for folder in ("corpus", "incubating")
-                   for path in (store.path / folder).iterdir()})
+                   for path in (store.path / folder).iterdir()} &
+                  targets.targets().keys())
 
 
 def forget_campaigns(store, days):
