@@ -290,6 +290,13 @@ def test_damage_of_other_files_stops_nobody_and_mends_no_fall(folder):
     store.set_aside(store.path / "gone.json", "another campaign was faster")
 
 
+def test_floors_stay_floors_when_nobody_finds_anything():
+    shares = bandit.Shares(["near", "far"], ["far"])
+    shares.add("near", 10, 0, 0)
+    assert shares.shares()["far"] == bandit.FLOOR / 2
+    assert bandit.Shares(["far"], ["far"]).shares() == {"far": 1}
+
+
 def main():
     os.fsync = lambda _: None  # It takes a minute, and no power fails here.
     tests = [test for name, test in globals().items()

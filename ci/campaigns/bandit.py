@@ -35,6 +35,8 @@ class Shares:
     def shares(self):
         """What part of the time each is to get; together 1."""
         rates, count = self.rates(), len(self.names)
+        if not any(rates.values()):  # As is usual with an old store.
+            rates = {name: int(name not in self.floors_only) for name in rates}
         whole = sum(rates.values())
         if not whole:
             return dict.fromkeys(self.names, 1 / count)
