@@ -3,6 +3,7 @@
 inputs are kept, and their deaths known by how and where."""
 
 import argparse
+import json
 import os
 import pathlib
 import tempfile
@@ -13,8 +14,10 @@ import fake_raftproof
 from campaigns import (begin, choose, falls, finish, fuzzers, prune_command,
                        records, targets)
 from campaigns.campaign import Campaign, Plan
+from campaigns.engine import Budget
 from campaigns.inputs import Inputs
 from campaigns.merge import merge
+from campaigns.models import Explorer
 from campaigns.program import Program
 from campaigns.progress import Progress
 from campaigns.store import Store, story_of
@@ -342,6 +345,22 @@ def test_inputs_of_a_target_that_is_gone_are_left_alone(_, store, program):
     (store.path / "corpus/gone_fuzz").mkdir()
     assert prune_command.main(["--store", str(store.path), "--program",
                                str(program.path)], "") == 0
+
+
+@with_store
+def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
+    stale = store.path / "work/explored/of-another-build"
+    stale.mkdir(parents=True)
+    os.utime(stale, (1, 1))
+    budget, model = Budget(1, [1, 2]), folder / "large.model"
+    for transitions, made in ((20, 20), (25, 5)):  # A campaign each.
+        explorer = Explorer(store, program, [model])
+        explorer.command(budget, folder)
+        explorer.checkpoint(model).touch()
+        (folder / "said").write_text(json.dumps(
+            {"verdict": "undecided", "transitions": transitions}))
+        assert explorer.outcome(budget, folder, 3).actions == made
+    assert not stale.exists()
 
 
 def main():

@@ -1,15 +1,19 @@
 """Exploration of the large models in slices: each goes on where the last one
 stopped, so that after some nights all their states were seen."""
 
+import contextlib
 import json
 import shlex
+import time
 
+from campaigns import records
 from campaigns.engine import Engine, Fell, Outcome, last_words
 from campaigns.program import ROOT
 from campaigns.strategies import died
 
 EXPLORE = "explore"
 MEMORY = "2G"
+STALE_SECONDS = 86400  # Until the checkpoints of other builds go.
 
 
 class Explorer(Engine):
@@ -20,13 +24,16 @@ class Explorer(Engine):
     at_a_time = 1  # Two would go on from the same place.
 
     def __init__(self, store, program, models=None):
-        self.program = program
+        self.store, self.program = store, program
         self.models = models or sorted((ROOT / "corpus/models/large").glob(
             "*.model"))
         self.folder = store.path / "work/explored" / program.build["sum"]
         self.folder.mkdir(parents=True, exist_ok=True)
-
-        self.before = {}  # Transitions of a model's last slice.
+        self.folder.touch()
+        for other in self.folder.parent.iterdir():
+            with contextlib.suppress(FileNotFoundError):
+                if other.stat().st_mtime < time.time() - STALE_SECONDS:
+                    store.remove_work(other)
 
     def unfinished(self):
         """Models with states left, the one that was least worked on first."""
@@ -43,11 +50,15 @@ class Explorer(Engine):
     def checkpoint(self, model):
         return self.folder / f"{model.stem}.checkpoint"
 
+    def counted(self, model):
+        """The record of how many transitions its checkpoint has."""
+        return self.folder / f"{model.stem}.json"
+
     def command(self, budget, folder):
         self.model = self.unfinished()[0]
         file = self.checkpoint(self.model)
-        if not file.exists():
-            self.before.pop(self.model, None)
+        counted = file.exists() and self.store.read(self.counted(self.model))
+        self.before = counted["transitions"] if counted else 0
         goes_on = ["--resume", str(file)] if file.exists() else []
         return [str(self.program.path), "explore", str(self.model), "--json",
                 "--jobs", "1", "--for", f"{budget.seconds:.1f}s", "--memory",
@@ -65,8 +76,9 @@ class Explorer(Engine):
             return Outcome(end=end, died=words, falls=[Fell(
                 f"explore {signature}", "died", True, 0, self.again(), words,
                 replays=False)])
-        made = report["transitions"] - self.before.get(self.model, 0)
-        self.before[self.model] = report["transitions"]
+        made = report["transitions"] - self.before
+        records.write(self.counted(self.model),
+                      {"transitions": report["transitions"]})
         # Without any it has all that fits into its memory.
         if report["verdict"] == "all" or not made:
             (self.folder / f"{self.model.stem}.done").write_text(
