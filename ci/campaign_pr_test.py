@@ -3,7 +3,9 @@
 
 import argparse
 import contextlib
+import errno
 import pathlib
+import signal
 import subprocess
 import tempfile
 from unittest import mock
@@ -145,6 +147,27 @@ def test_engines_that_reach_the_change_come_first(folder):
                                  lambda *_: engines):
         pr_command.pick(store, None, asked, (), lambda _: None)
     assert [one.floor_only for one in engines] == [False, True, False, True]
+
+
+def test_a_disk_that_is_full_at_the_end_is_said_and_nothing_is_built(folder):
+    words = ["--program", str(fake_raftproof.write(folder / "good")), "--store",
+             str(folder / "store"), "--runs", "1", "--for", "1m"]
+    full, judge = OSError(errno.ENOSPC, "full"), mock.Mock()
+    for where, code in (("firsts.keep", 3), ("batch.begin", 2)):
+        with mock.patch(f"campaigns.{where}", side_effect=full):
+            assert batch.campaign(options.parser_of_campaigns(""), words, "pr",
+                                  choose.choose, judge) == code
+    assert not judge.called
+
+
+def test_a_campaign_under_nohup_does_not_hear_a_hangup(_):
+    old = signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    heard = []
+    with batch.on_signals(heard.append):
+        signal.raise_signal(signal.SIGHUP)
+        signal.raise_signal(signal.SIGTERM)
+    signal.signal(signal.SIGHUP, old)
+    assert heard == ["SIGTERM"]
 
 
 def main():

@@ -296,6 +296,29 @@ def test_bad_usage_is_one_line():
     expect((done.returncode, done.stderr), 2, "there is no mode night")
 
 
+def test_signals_before_and_after_the_slices_end_it_in_good_order():
+    for command, number, code in (("minimize", signal.SIGTERM, 1),
+                                  ("replay", signal.SIGINT, 0)):
+        process = start("edges", f"slow-{command}")
+        wait_for((FOLDER / f"slow-{command}.hangs").exists)
+        process.send_signal(number)
+        said, _ = process.communicate(timeout=120)
+        expect((process.returncode, said), code, "INTERRUPTED")
+
+
+def test_a_terminal_that_hangs_up_ends_it_in_good_order():
+    ours, theirs = pty.openpty()
+    process = start("hung-up", "stays", runs=10**6, stderr=theirs)
+    os.close(theirs)
+    wait_for(lambda: list((FOLDER / "hung-up").glob("work/*/slot-*/said")))
+    os.close(ours)
+    process.stdout.close()
+    process.send_signal(signal.SIGHUP)
+    assert process.wait(timeout=120) == 0
+    run, = Store(FOLDER / "hung-up").runs().values()
+    assert run["how"] == runs.INTERRUPTED, run
+
+
 def main():
     global FOLDER
     with tempfile.TemporaryDirectory() as folder:
@@ -307,6 +330,10 @@ def main():
                              every=2, stays=True)
         fake_raftproof.write(FOLDER / "unfit", enough=1000)
         fake_raftproof.write(FOLDER / "dies", dies=True)
+        for command in ("minimize", "replay"):
+            fake_raftproof.write(FOLDER / f"slow-{command}", hangs=command,
+                                 bug="log_matching", every=2)
+        signal.signal(signal.SIGHUP, signal.SIG_DFL)  # Even under nohup.
         tests = [test for name, test in globals().items()
                  if name.startswith("test_")]
         # They wait most of the time.

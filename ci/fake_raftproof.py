@@ -3,7 +3,7 @@ a thousand runs take it a second.
 
 `write` makes a program. With a bug, one run in `every` falls, and the traces of
 this bug fall again; without it they are silent. One that stays ends only when it
-is asked to.
+is asked to. One that `hangs` in a command makes the file PROGRAM.hangs there.
 """
 
 import pathlib
@@ -85,6 +85,9 @@ def run():
         discovery=dict(runs=looked, seeds=seeds, settings=["drive=0"]),
         violations=fell)
 
+if sys.argv[1] == {hangs!r}:
+    open(sys.argv[0] + ".hangs", "w").close()
+    time.sleep(100)
 if sys.argv[1] == "--version":
     print("raftproof 0 of nothing")
     sys.exit(0)
@@ -111,11 +114,12 @@ print(json.dumps(commands[sys.argv[1]]()))
 '''
 
 
-def write(path, bug="", every=300, dies=False, stays=False, enough=10**9):
+def write(path, bug="", every=300, dies=False, stays=False, enough=10**9,
+          hangs=""):
     """Writes the program. Returns its path."""
     path = pathlib.Path(path)
     path.write_text(textwrap.dedent(PROGRAM).format(
         python=sys.executable, bug=bug, every=every, dies=dies,
-        stays=stays, enough=enough))
+        stays=stays, enough=enough, hangs=hangs))
     path.chmod(0o755)
     return path

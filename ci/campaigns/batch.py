@@ -12,7 +12,8 @@ from campaigns.build import built_program
 from campaigns.campaign import Campaign, Plan
 from campaigns.options import parser_of_campaigns
 from campaigns.program import Program
-from campaigns.progress import Progress
+from campaigns.progress import Progress, tell
+from campaigns.signals import cut_short, on_signals
 from campaigns.store import Refused, Store, usable_folder
 
 SECONDS = 60
@@ -50,25 +51,28 @@ def copy_out(store, red, folder):
 
 def conclude(store, program, campaign, options, judge):
     """Says what came of it. Returns the exit code."""
-    red = finish.reds(store, campaign.name)
+    before = red = finish.reds(store, campaign.name)
     campaign.watch.clear()
     first = firsts.first_runs(campaign.known, campaign.known_before)
-    if campaign.stopped:  # By a signal, or a full disk.
+    try:
+        if not campaign.stopped:  # By a signal, or a full disk.
+            with cut_short(campaign.stop):
+                first += firsts.postponed(store)
+                firsts.keep(store, program, first)
+                if not options.no_minimize:
+                    finish.shorten_each(store, program, campaign.engines, red,
+                                        campaign.watch.say)
+                red = judge(store, red)
+        if options.out:
+            copy_out(store, red, options.out)
+    except OSError as error:
+        campaign.end_by(error)
+    if campaign.stopped:
         firsts.postpone(store, first, campaign.name)
-    else:
-        firsts.keep(store, program, [*first, *firsts.postponed(store)])
-        if not options.no_minimize:
-            finish.shorten_each(store, program, campaign.engines, red,
-                                campaign.watch.say)
-    before, red = red, judge(store, red)
-    if options.out:
-        copy_out(store, red, options.out)
     run = campaign.close(told=red, excused=set(before) - set(red))
-    if options.json:
-        print(json.dumps(run))
-    else:
-        print(*summary.words(store, run, red, campaign.failed,
-                             options.counters), sep="\n")
+    lines = [json.dumps(run)] if options.json else summary.words(
+        store, run, red, campaign.failed, options.counters)
+    tell(sys.stdout, *lines)
     return finish.exit_code(red, run, campaign.failed)
 
 
@@ -95,14 +99,19 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
         check_run_options(program, rest)
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)
+        early = []  # Signals.
+        with cut_short(early.append):
+            begin(store, program, engines, progress.say)
+        running = Campaign(store, plan_of(options, words, mode), engines,
+                           program.build, progress)
     except (Refused, choose.Unknown, OSError) as refused:
         print(f"{parser.prog}: {refused}", file=sys.stderr)
         return finish.REFUSED
-    begin(store, program, engines, progress.say)
-    running = Campaign(store, plan_of(options, words, mode), engines,
-                       program.build, progress)
-    running.run()
-    return conclude(store, program, running, options, judge)
+    for name in early:
+        running.stop(name)
+    with on_signals(running.stop):
+        running.run()
+        return conclude(store, program, running, options, judge)
 
 
 def main(words, description):

@@ -12,15 +12,14 @@ import os
 import platform
 import secrets
 import shutil
-import signal
 import time
 
 from campaigns import falls, firsts, records, runs, seeds, sightings
 from campaigns.bandit import Shares
 from campaigns.engine import Budget
+from campaigns.signals import on_signals
 from campaigns.slices import Slice
 
-SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 LOOK_SECONDS = 0.05  # Between two looks at the slices.
 SAVE_SECONDS = 30    # Between two records of what was done so far.
 SHORTEST, LONGEST = 1, 60  # Of slices, in seconds.
@@ -234,20 +233,17 @@ class Campaign:
     def run(self):
         """Returns the record of the campaign. A full disk ends it with all that
         was kept before."""
-        old = {number: signal.signal(number, lambda number, _: self.stop(
-            signal.Signals(number).name)) for number in SIGNALS}
         try:
-            while self.slices or not self.is_over():
-                self.look()
-                time.sleep(LOOK_SECONDS)
+            with on_signals(self.stop):
+                while self.slices or not self.is_over():
+                    self.look()
+                    time.sleep(LOOK_SECONDS)
         except OSError as error:
             self.end_by(error)
         finally:
             for ended in self.slices.values():
                 ended.process.kill()
                 ended.process.wait()
-            for number, handler in old.items():
-                signal.signal(number, handler)
         return self.record()
 
     def end_by(self, error):

@@ -2,6 +2,7 @@
 who gets how much of the time and what he makes of it; elsewhere a line a
 minute. A fall is told at once."""
 
+import os
 import shutil
 import sys
 import time
@@ -61,6 +62,16 @@ def line(campaign):
         for name, share, rate, _ in engines(campaign)))
 
 
+def tell(out, *lines, end="\n"):
+    """A terminal that has hung up, or a pipe whose reader was interrupted, too,
+    does not keep a campaign from ending in good order."""
+    try:
+        print(*lines, sep="\n", end=end, file=out, flush=True)
+    except OSError:  # Python would try again at its exit.
+        with open(os.devnull, "w") as nobody:
+            os.dup2(nobody.fileno(), out.fileno())
+
+
 class Progress:
     def __init__(self, out=sys.stderr):
         self.out, self.terminal = out, out.isatty()
@@ -70,13 +81,13 @@ class Progress:
     def clear(self):
         """Takes the table away, the cursor where it began."""
         if self.lines:
-            self.out.write(f"\033[{self.lines}F\033[J")
+            tell(self.out, f"\033[{self.lines}F\033[J", end="")
         self.lines = 0
 
     def say(self, text):
         """A line that stays."""
         self.clear()
-        print(text, file=self.out, flush=True)
+        tell(self.out, text)
 
     def slice(self, campaign):
         if self.shown is None:
@@ -91,12 +102,12 @@ class Progress:
     def show(self, campaign):
         self.shown = time.monotonic()
         if not self.terminal:
-            print(line(campaign), file=self.out, flush=True)
+            tell(self.out, line(campaign))
             return
         columns, rows = shutil.get_terminal_size()
         text = [row[:columns - 1] for row in table(campaign)][:rows - 2]
         self.clear()
-        print(*text, sep="\n", file=self.out, flush=True)
+        tell(self.out, *text)
         self.lines = len(text)
 
     def tick(self, campaign):
