@@ -9,8 +9,8 @@ import random
 import tempfile
 import time
 
-from campaigns import (bandit, falls, firsts, prune_command, records, runs,
-                       seeds, sightings)
+from campaigns import (bandit, falls, firsts, merge_command, prune_command,
+                       records, runs, seeds, sightings)
 from campaigns.engine import Budget
 from campaigns.merge import doubled, merge
 from campaigns.store import KEPT, Refused, Store, story_of
@@ -295,6 +295,14 @@ def test_floors_stay_floors_when_nobody_finds_anything():
     shares.add("near", 10, 0, 0)
     assert shares.shares()["far"] == bandit.FLOOR / 2
     assert bandit.Shares(["far"], ["far"]).shares() == {"far": 1}
+
+
+@with_folder
+def test_a_merge_that_cannot_write_is_refused(folder):
+    Store(folder / "theirs").add_exhibit("x", b"trace")
+    (Store(folder / "ours").path / "falls/x").touch()
+    assert merge_command.main([f"{folder}/theirs", "--store", f"{folder}/ours"],
+                              "") == 2
 
 
 def main():

@@ -24,7 +24,7 @@ def main(words, _):
         store = Store(options.store)
         for other in options.other:
             merge(store, other)
-    except Refused as refused:
+    except (Refused, OSError) as refused:
         print(f"ci/campaign merge: {refused}", file=sys.stderr)
         return 2
     for line in doubled(store):

@@ -8,6 +8,7 @@ from campaigns import batch, bisect, choose, coverage, targets
 from campaigns.bisect import git
 from campaigns.fuzzers import Fuzzer
 from campaigns.options import parser_of_campaigns
+from campaigns.progress import Progress
 from campaigns.store import Refused
 
 SECONDS = 600
@@ -65,7 +66,7 @@ def pick(store, program, options, run_options, say):
     return engines
 
 
-def judge_by(base, say=print):
+def judge_by(base, say):
     """Returns what leaves out falls that the merge base has, too."""
     def judge(store, red):
         shown = {name: store.exhibits(name)[0] for name in red
@@ -96,4 +97,5 @@ def main(words, _):
                         "(origin/main)")
     parser.set_defaults(seconds=SECONDS)
     options, _ = parser.parse_known_args(batch.split(words)[0])
-    return batch.campaign(parser, words, "pr", pick, judge_by(options.base))
+    return batch.campaign(parser, words, "pr", pick,
+                          judge_by(options.base, Progress().say))
