@@ -174,8 +174,9 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
 def test_two_campaigns_on_one_store_lose_nothing():
     both = [start("both", "bad", "--seed", "9") for _ in range(2)]
     for process in both:
-        said, _ = process.communicate(timeout=120)
-        assert process.returncode == 1, said
+        process.communicate(timeout=120)
+    # To the later one it is known, if the other has told it by then.
+    assert sorted(process.returncode for process in both) in ([0, 1], [1, 1])
     store = Store(FOLDER / "both")
     fall, = store.falls().values()
     assert len(store.runs()) == len(fall["sightings"]) == 2, fall
