@@ -358,9 +358,20 @@ def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
         explorer.command(budget, folder)
         explorer.checkpoint(model).touch()
         (folder / "said").write_text(json.dumps(
-            {"verdict": "undecided", "transitions": transitions}))
+            {"verdict": "undecided", "reason": "", "transitions": transitions}))
         assert explorer.outcome(budget, folder, 3).actions == made
     assert not stale.exists()
+
+
+@with_store
+def test_a_model_that_fills_the_memory_is_done(folder, store, program):
+    explorer = Explorer(store, program, [folder / "large.model"])
+    explorer.command(Budget(1, [1, 2]), folder)
+    (folder / "said").write_text(json.dumps(
+        {"verdict": "undecided", "reason": "the budget of memory is used up",
+         "states": 9, "transitions": 20}))
+    explorer.outcome(Budget(1, [1, 2]), folder, 3)
+    assert explorer.is_done()
 
 
 def main():

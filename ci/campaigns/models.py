@@ -79,8 +79,9 @@ class Explorer(Engine):
         made = report["transitions"] - self.before
         records.write(self.counted(self.model),
                       {"transitions": report["transitions"]})
-        # Without any it has all that fits into its memory.
-        if report["verdict"] == "all" or not made:
+        # With a full memory each slice would still add a little.
+        if (report["verdict"] == "all" or "memory" in report["reason"] or
+                not made):
             (self.folder / f"{self.model.stem}.done").write_text(
                 f"{report['states']} states; {report['reason']}\n")
             self.checkpoint(self.model).unlink(missing_ok=True)
