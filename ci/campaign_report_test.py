@@ -86,6 +86,30 @@ def test_the_verdict_says_what_matters_most(folder):
 
 
 @with_folder
+def test_the_verdict_hides_nothing_that_was_not_done(folder):
+    assert overview.overview(Store(folder / "empty"))["verdict"] == "unfit"
+    part = view_of(folder / "part", ["x: #"], could={}, how="interrupted",
+                   shard=[2, 4], excused=[falls.name_of("x: #")])
+    assert part["sentence"] == (
+        "nothing new fell; 1 known one is open; a campaign was interrupted; "
+        "only 1 of 4 shards are in the store"), part["sentence"]
+    dead = view_of(folder / "dead", could={}, engines={
+        "pct": dict(any_run("")["engines"]["pct"], died=1)})
+    assert 'message="an engine died: pct"' in junit.junit(dead)
+
+
+@with_folder
+def test_a_fall_of_a_shard_with_a_build_of_its_own_is_new(folder):
+    view_of(folder, ["x: #"], shard=[1, 2])
+    store = Store(folder)
+    fall, = store.falls().values()
+    store.add_fall(dict(fall, told={"night": 1e9}))
+    store.add_run(any_run("other", shard=[2, 2], began=1e9 + 1,
+                          build=dict(BUILD, sum="def")))
+    assert overview.overview(store)["verdict"] == "red"
+
+
+@with_folder
 def test_only_simulated_runs_say_how_rare_a_bug_must_be(folder):
     """Not the inputs of fuzz targets, which are no clusters."""
     engine = any_run("")["engines"]["pct"]
@@ -101,7 +125,7 @@ def test_only_simulated_runs_say_how_rare_a_bug_must_be(folder):
 def test_each_form_takes_any_evidence(folder):
     view = view_of(folder, ["log_matching: #", f"other: {NASTY}"])
     cases = ElementTree.fromstring(junit.junit(view))
-    assert (cases.get("tests"), cases.get("failures")) == ("4", "3")
+    assert (cases.get("tests"), cases.get("failures")) == ("5", "3")
     results = json.loads(sarif.sarif(view))["runs"][0]["results"]
     assert [row["level"] for row in results] == ["error"] * 2
     place = results[0]["locations"][0]["physicalLocation"]

@@ -1,5 +1,5 @@
 """The report as JUnit's XML: a case per fall, which fails if the fall is red,
-and one per milestone that must be reached."""
+one per milestone that must be reached, and one for the verdict."""
 
 import re
 from xml.etree import ElementTree
@@ -33,6 +33,8 @@ def junit(view):
     for name, row in view["milestones"].items():
         add_case(suite, name, "milestones", name in view["never"] and
                  f"never reached in {row['actions']} actions that could have")
+    add_case(suite, "the campaign is fit", "verdict",
+             view["verdict"] == "unfit" and view["sentence"])
     suite.set("tests", str(len(suite)))
     suite.set("failures", str(len(suite.findall("*/failure"))))
     ElementTree.indent(suite)

@@ -20,13 +20,15 @@ def day(time):
 
 def last_night(all_runs):
     """The campaigns that the report is about: the last one that began, and the
-    other shards of it."""
+    other shards of it, whose machines may each have built the commit."""
     ordered = sorted(all_runs.values(), key=lambda run: run["began"])
     if not ordered:
         return []
     last = ordered[-1]
     return [run for run in ordered if run["start"] == last["start"] and
-            run["build"] == last["build"]]
+            (run["build"] == last["build"] or
+             (run["shard"] != last["shard"] and
+              run["build"]["commit"] == last["build"]["commit"]))]
 
 
 def row_of_fall(store, name, record, night):
@@ -88,12 +90,26 @@ def row_of_run(run):
             "fell": run["fell"]}
 
 
-def verdict(red, never, died):
+def reservations(night, rows):
+    """Yields what the verdict alone would hide."""
+    if still := sum(row["state"] != falls.FIXED and not row["red"]
+                    for row in rows):
+        yield f"{still} known {'one is' if still == 1 else 'ones are'} open"
+    for how in sorted({run["how"] for run in night} - {runs.DONE}):
+        yield f"a campaign was {how}"
+    heard = len({run["shard"][0] for run in night})
+    if night and heard < (shards := night[-1]["shard"][1]):
+        yield f"only {heard} of {shards} shards are in the store"
+
+
+def verdict(night, red, never, died):
     """One word, and a sentence."""
     if red:
         return "red", f"{len(red)} " + (
             "fall is new or came back" if len(red) == 1
             else "falls are new or came back")
+    if not night:
+        return "unfit", "the store knows of no campaign"
     if died:
         return "unfit", f"an engine died: {', '.join(died)}"
     if never:
@@ -123,7 +139,9 @@ def overview(store):
     never = [name for name, row in milestones.items()
              if not row["times"] and row["actions"] >= row["enough"]]
     died = [name for name, row in engines.items() if row["died"]]
-    word, sentence = verdict([row for row in rows if row["red"]], never, died)
+    word, sentence = verdict(night, [row for row in rows if row["red"]], never,
+                             died)
+    sentence = "; ".join((sentence, *reservations(night, rows)))
     looked = sum(run["looked"] for run in all_runs.values())
     silent = silent_runs(night)
     seen, coverage = store.seen(), store.coverage()
