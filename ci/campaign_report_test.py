@@ -81,6 +81,7 @@ def test_the_verdict_says_what_matters_most(folder):
     old = view_of(folder / "old", ["log_matching: #"], could={},
                   excused=[falls.name_of("log_matching: #")])
     assert old["verdict"] == "green", old["falls"]
+    assert '"level": "note"' in sarif.sarif(old)
     green = view_of(folder / "green", could={})
     assert green["verdict"] == "green", green
 
@@ -110,6 +111,15 @@ def test_a_fall_of_a_shard_with_a_build_of_its_own_is_new(folder):
 
 
 @with_folder
+def test_each_form_names_the_store_and_what_is_no_bug(folder):
+    view = view_of(folder, ["x: #"])
+    for form in (page.page, markdown.markdown, junit.junit, sarif.sarif):
+        said = form(view)
+        assert f"{falls.name_of('x: #')} --store {folder.resolve()}" in said
+        assert "the fault atlas, so no bug" in said, form
+
+
+@with_folder
 def test_only_simulated_runs_say_how_rare_a_bug_must_be(folder):
     """Not the inputs of fuzz targets, which are no clusters."""
     engine = any_run("")["engines"]["pct"]
@@ -130,7 +140,7 @@ def test_each_form_takes_any_evidence(folder):
     assert [row["level"] for row in results] == ["error"] * 2
     place = results[0]["locations"][0]["physicalLocation"]
     assert place["artifactLocation"]["uri"] == "invariants/log_matching.cc"
-    assert results[1]["locations"] == []
+    assert len(results[1]["locations"]) == 1
     text = markdown.markdown(view)
     rows = [line for line in text.splitlines() if line.startswith("| new")]
     assert len(rows) == 2 and "<script>" not in text, text
@@ -294,8 +304,10 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
     assert f'href="{fall}.html"' in html and f'"{fall}.textproto"' in html
     (folder / f"store/report/{fall}.html").unlink()
     assert (folder / "summary").read_text().startswith("## Red: ")
+    store = Store(folder / "store")
+    store.add_fall(dict(store.falls()[fall], told={"night": 1e9}))
     code, said = ask("trace", "log_", "--program", program)
-    assert code == 0 and "log_matching: #" in said, said
+    assert code == 0 and "log_matching: #" in said and "\nnew: " in said, said
     assert (folder / f"store/report/{fall}.html").exists()
     code, said = ask("trace", "nothing")
     assert code == 2 and "there is no fall of the name nothing: log_" in said

@@ -26,9 +26,9 @@ def junit(view):
     suite = ElementTree.Element("testsuite", name="campaign")
     for row in view["falls"]:
         told = (f"{row['evidence']}\n{row['command']}\n"
-                f"ci/campaign trace {row['name']}\n{row['story'] or ''}")
+                f"{row['see']}\n{row['story'] or ''}")
         add_case(suite, row["signature"], "falls",
-                 f"{row['state']}: {row['signature']}" if row["red"] else None,
+                 f"{row['state']}: {row['title']}" if row["red"] else None,
                  told)
     for name, row in view["milestones"].items():
         add_case(suite, name, "milestones", name in view["never"] and

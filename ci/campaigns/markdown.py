@@ -23,9 +23,10 @@ def lines(view):
     if view["falls"]:
         yield from table(
             ("state", "what fell", "times", "see it"),
-            ((row["state"], row["signature"], row["times"],
-              f"{row['page'] or row['file'] or ''} ci/campaign trace "
-              f"{row['name']}".strip()) for row in view["falls"]))
+            ((row["state"], row["title"], row["times"],
+              " or ".join(filter(None, (row["page"] or row["file"],
+                                        f"`{row['see']}`"))))
+             for row in view["falls"]))
         yield ""
     found, left = view["discovery"][KINDS[0]], view["residual"]
     yield (f"{left['runs']} runs; the next one sees something new with a "

@@ -5,6 +5,7 @@ import datetime
 from campaigns import estimate, falls, runs, sightings
 from campaigns.merge import doubled
 from campaigns.store import story_of
+from campaigns.summary import BEYOND_ATLAS
 from campaigns.tree import tree_of
 from campaigns.unseen import unseen
 
@@ -39,11 +40,14 @@ def row_of_fall(store, name, record, night):
         "name": name, "state": falls.state(record, night),
         "red": falls.is_red(record, night),
         "signature": record["signature"], "kind": record["kind"],
+        "title": record["signature"] + (
+            "" if record["inside_atlas"] else BEYOND_ATLAS),
         "inside_atlas": record["inside_atlas"], "times": falls.times(record),
         "first": day(falls.first(record)), "last": day(falls.last(record)),
         "since": falls.since(record), "engine": sample["engine"],
         "seed": sample["seed"], "commit": sample["commit"],
         "command": sample["command"],
+        "see": f"ci/campaign trace {name}{store.option()}",
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
         "file": None, "page": None,  # Beside the report: see pages.py.

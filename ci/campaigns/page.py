@@ -30,7 +30,7 @@ def fall(row):
              if row[what]]
     if links:
         yield f"<p>{', '.join(links)}</p>"
-    yield (f"<pre>ci/campaign trace {text(row['name'])}\n"
+    yield (f"<pre>{text(row['see'])}\n"
            f"{text(row['command'])}</pre></div></details>")
 
 

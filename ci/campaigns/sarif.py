@@ -4,23 +4,23 @@ invariant or target, a result per fall that is not mended."""
 import json
 import re
 
+from campaigns import falls
 from campaigns.program import ROOT
 
 SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
-LEVELS = {"new": "error", "returned": "error", "flaky": "warning",
-          "known": "note"}
-STATES = {"new": "new", "returned": "updated"}  # The others: unchanged.
+LEVELS = {"flaky": "warning"}  # Of those that are not red; the others: note.
+STATES = {"returned": "updated"}  # Of those that are; the others: new.
 PLACE = re.compile(r"((?:raft|harness|invariants)/[\w/.-]+\.(?:cc|h)):(\d+)")
 
 
 def places_of(row):
     """Where it fell, if the evidence names a place in our code. Most invariants
-    are a file of their name."""
+    are a file of their name. GitHub refuses all results if one has no place."""
     found = PLACE.search(row["evidence"])
     uri, line = found.groups() if found else (
         f"invariants/{rule_of(row)}.cc", 1)
     if not (ROOT / uri).is_file():
-        return []
+        uri, line = "ci/campaign", 1
     return [{"physicalLocation": {
         "artifactLocation": {"uri": uri, "uriBaseId": "%SRCROOT%"},
         "region": {"startLine": int(line)}}}]
@@ -31,16 +31,17 @@ def rule_of(row):
 
 
 def result_of(row):
-    return {"ruleId": rule_of(row), "level": LEVELS[row["state"]],
-            "baselineState": STATES.get(row["state"], "unchanged"),
-            "message": {"text": f"{row['signature']}\n{row['evidence']}\n"
-                                f"ci/campaign trace {row['name']}"},
+    level, state = (("error", STATES.get(row["state"], "new")) if row["red"]
+                    else (LEVELS.get(row["state"], "note"), "unchanged"))
+    return {"ruleId": rule_of(row), "level": level, "baselineState": state,
+            "message": {"text": f"{row['title']}\n{row['evidence']}\n"
+                                f"{row['see']}"},
             "partialFingerprints": {"signature/v1": row["name"]},
             "locations": places_of(row)}
 
 
 def sarif(view):
-    rows = [row for row in view["falls"] if row["state"] in LEVELS]
+    rows = [row for row in view["falls"] if row["state"] != falls.FIXED]
     rules = sorted({rule_of(row) for row in rows})
     return json.dumps({
         "$schema": SCHEMA, "version": "2.1.0", "runs": [{

@@ -30,9 +30,10 @@ def find(store, beginning):
 
 
 def tell(store, name, record):
-    row = overview.row_of_fall(store, name, record, ())
+    night = [run["campaign"] for run in overview.last_night(store.runs())]
+    row = overview.row_of_fall(store, name, record, night)
     since = f" (since {row['since']})" if row["since"] else ""
-    print(f"{row['signature']}\n{row['state']}{since}: {row['times']} times "
+    print(f"{row['title']}\n{row['state']}{since}: {row['times']} times "
           f"from {row['first']} to {row['last']}\nfirst: {row['command']}\n"
           f"  with {row['commit']}: {row['evidence']}")
     if row["story"]:
