@@ -40,7 +40,7 @@ def any_run(name, **more):
             "mode": "batch", "build": BUILD, "looked": 100, "slices": 2,
             "engines": {"pct": engine}, "milestones": {"elected": 5},
             "could": {"elected": [10**6, 10**5], "cut": [10**6, 10**5]},
-            "fell": [], "seeds": [[1, 9]], "curve": [[1, 5, 1, 3, 0, 0, 0],
+            "fell": [], "seeds": [[1, 99]], "curve": [[1, 5, 1, 3, 0, 0, 0],
                                        [2, 9, 1, 4, 1, 0, 2]],
             **more}
 
@@ -117,6 +117,27 @@ def test_each_form_names_the_store_and_what_is_no_bug(folder):
         said = form(view)
         assert f"{falls.name_of('x: #')} --store {folder.resolve()}" in said
         assert "the fault atlas, so no bug" in said, form
+
+
+@with_folder
+def test_runs_that_fell_say_nothing_of_other_bugs(folder):
+    left = view_of(folder, ["x: #", "y: #"])["residual"]
+    assert left["runs"] == 998, left
+    assert math.isclose(dict(left["missed"])[1000], 0.999**998), left
+
+
+@with_folder
+def test_what_pruned_campaigns_saw_alone_raises_no_chance(folder):
+    for name, seeds, chance in (("kept", [16, 17], 0.01), ("not", [0, 16], 0)):
+        found = view_of(folder / name, seeds=[seeds])["discovery"]["shapes"]
+        assert (found["once"], found["chance"]) == (1, chance), found
+
+
+@with_folder
+def test_the_small_chances_of_long_campaigns_can_be_read(folder):
+    view = view_of(folder, looked=10**6)
+    for form in (page.page, markdown.markdown):
+        assert "1 in 1000000 (1 in " in form(view), form
 
 
 @with_folder

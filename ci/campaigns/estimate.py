@@ -8,9 +8,10 @@ is about the share of runs that have seen something alone. Three things bend it:
   * runs of campaigns differ in their engines: it holds for the same mixture.
 """
 
+import bisect
 import math
 
-from campaigns import sightings
+from campaigns import seeds, sightings
 
 Z = 1.96  # Of 95 %.
 
@@ -27,10 +28,19 @@ def interval(hits, trials):
             min((middle + width) / (1 + square), 1.0))
 
 
-def discovery(seen, runs):
-    """What `runs` that looked have seen of one kind, and the chance that one
-    more sees something new."""
-    alone = len({lowest[0] for lowest in seen.values() if len(lowest) == 1})
+def among(campaigns):
+    """Returns what says whether a run was of one of these."""
+    ends = [end for pair in seeds.merged(
+        pair for run in campaigns for pair in run["seeds"]) for end in pair]
+    return lambda run: bisect.bisect(ends, int(run.split()[0])) % 2 == 1
+
+
+def discovery(seen, runs, is_counted=lambda _: True):
+    """What was seen of one kind, and the chance that one more run sees
+    something new. `runs` have looked, and `is_counted` says which: what pruned
+    campaigns have seen stays, but not how many runs it took them."""
+    alone = len({lowest[0] for lowest in seen.values()
+                 if len(lowest) == 1 and is_counted(lowest[0])})
     once, twice = (sightings.of_exactly(seen, count) for count in (1, 2))
     low, high = interval(min(alone, runs), runs)
     # Chao's lower bound of how many there are in all.
@@ -41,6 +51,26 @@ def discovery(seen, runs):
             "low": low, "high": high, "at_least_unseen": round(unseen)}
 
 
+def in_words(chance):
+    """After a night, per cents would all be 0.00."""
+    if 0 < chance < 0.01:
+        return f"1 in {1 / chance:.0f}"
+    return f"{chance:.1%}" if chance else "0"
+
+
+def discovery_in_words(row):
+    return (f"{in_words(row['chance'])} ({in_words(row['low'])} to "
+            f"{in_words(row['high'])})")
+
+
+def missed(runs):
+    """Rows of a bug that shows in one run of so many, and the chance that all
+    these runs have missed it: powers of ten around their number."""
+    digits = len(str(runs))
+    return [[10**power, math.exp(runs * math.log1p(-10**-power))]
+            for power in range(max(digits - 2, 1), digits + 2)]
+
+
 def residual(runs, confidence=0.95):
     """The chance per run above which a bug would have fallen in so many runs,
     with this confidence, if each run is as likely to show it."""
@@ -49,7 +79,7 @@ def residual(runs, confidence=0.95):
 
 def residual_in_words(runs):
     if not runs:
-        return "No cluster was simulated, which says nothing of bugs."
+        return "No cluster was simulated to its end: nothing follows of bugs."
     return ("A bug that shows in more than one run in "
             f"{1 / residual(runs):.0f} would have fallen, with 95 % "
             "confidence.")

@@ -29,9 +29,9 @@ def lines(view):
              for row in view["falls"]))
         yield ""
     found, left = view["discovery"][KINDS[0]], view["residual"]
-    yield (f"{left['runs']} runs; the next one sees something new with a "
-           f"chance of {found['chance']:.2%} ({found['low']:.2%} to "
-           f"{found['high']:.2%}). {estimate.residual_in_words(left['runs'])}")
+    yield (f"{left['runs']} runs without a fall; the next one sees a new shape "
+           f"with a chance of {estimate.discovery_in_words(found)}. "
+           f"{estimate.residual_in_words(left['runs'])}")
     yield ""
     yield from table(
         ("engine", "seconds", "runs", "actions", "new features"),

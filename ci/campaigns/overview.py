@@ -74,11 +74,15 @@ def reached(night):
                    "enough": could[name][1]} for name in sorted(could)}
 
 
-def silent_runs(night):
-    """Runs of clusters: an input of a fuzz target is none, and has no
-    actions."""
-    return sum(row["runs"] for run in night for row in run["engines"].values()
-               if row["actions"])
+def silent_runs(night, fallen):
+    """Runs of clusters: an input of a fuzz target is none, and has no actions.
+    One that fell ended there, and may have hidden any other bug."""
+    ran = sum(row["runs"] for run in night for row in run["engines"].values()
+              if row["actions"])
+    fell = sum(record["sightings"].get(run["campaign"], {}).get("times", 0)
+               for record in fallen.values() if record["kind"] == "schedule"
+               for run in night)
+    return max(ran - fell, 0)
 
 
 def row_of_run(run):
@@ -130,11 +134,11 @@ def growth(history, all_runs):
 
 
 def overview(store):
-    all_runs = store.runs()
+    all_runs, fallen = store.runs(), store.falls()
     night = last_night(all_runs)
     names = [run["campaign"] for run in night]
     rows = [row_of_fall(store, name, record, names)
-            for name, record in store.falls().items()]
+            for name, record in fallen.items()]
     excused = {name for run in night for name in run.get("excused", ())}
     for row in rows:
         row["red"] = row["red"] and row["name"] not in excused
@@ -147,7 +151,8 @@ def overview(store):
                              died)
     sentence = "; ".join((sentence, *reservations(night, rows)))
     looked = sum(run["looked"] for run in all_runs.values())
-    silent = silent_runs(night)
+    is_counted = estimate.among(all_runs.values())
+    silent = silent_runs(night, fallen)
     seen, coverage = store.seen(), store.coverage()
     times, could = {}, {}
     for run in all_runs.values():
@@ -156,8 +161,8 @@ def overview(store):
     return {
         "verdict": word, "sentence": sentence, "falls": rows,
         "engines": engines, "milestones": milestones, "never": never,
-        "discovery": {kind: estimate.discovery(known, looked) for kind, known
-                      in sightings.by_kind(seen).items()},
+        "discovery": {kind: estimate.discovery(known, looked, is_counted)
+                      for kind, known in sightings.by_kind(seen).items()},
         "inputs": [[target, len(rows), *map(sum, list(zip(*rows.values()))[:2]),
                     max(row[2] for row in rows.values())]
                    for target, rows in sorted(store.measured().items())],
@@ -165,7 +170,8 @@ def overview(store):
         "coverage": coverage and {
             "tree": tree_of(coverage["files"]), "commit": coverage["commit"],
             "history": growth(coverage["history"], all_runs)},
-        "residual": {"runs": silent, "chance": estimate.residual(silent)},
+        "residual": {"runs": silent, "chance": estimate.residual(silent),
+                     "missed": estimate.missed(silent)},
         "night": [row_of_run(run) for run in night],
         "campaigns": [row_of_run(run) for run in sorted(
             all_runs.values(), key=lambda run: run["began"])],

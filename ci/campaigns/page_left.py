@@ -36,19 +36,27 @@ def chances(view):
     """What the next run may show."""
     shapes, bug = view["discovery"][KINDS[0]], view["residual"]
     yield (f"<p>The next run sees a shape of the cluster that none has seen "
-           f"with a chance of <b>{shapes['chance']:.2%}</b> "
-           f"({shapes['low']:.2%} to {shapes['high']:.2%}). "
-           f"{estimate.residual_in_words(bug['runs'])}</p>")
+           f"with a chance of <b>{estimate.discovery_in_words(shapes)}</b>."
+           "</p>")
     yield from table(
         "What runs have seen", ("", "seen#", "by one run alone#",
                                 "never seen, at least#",
                                 "new in the next run#"),
         ((kind, row["features"], row["once"], row["at_least_unseen"],
-          f"{row['chance']:.2%}") for kind, row in view["discovery"].items()))
+          estimate.discovery_in_words(row))
+         for kind, row in view["discovery"].items()))
     yield ('<p class="faint">By I. J. Good and A. Turing: the chance is about '
            "the share of runs that have seen something alone. It is a little too "
            "high, for it is that with one run less, and holds for the same "
-           "mixture of engines. One run in 16 looks.</p>")
+           "mixture of engines. One run in 16 looks, and counts a sample of the "
+           "shapes: for all that there are it is too low. Intervals are of "
+           "95 %.</p>")
+    yield f"<p>{estimate.residual_in_words(bug['runs'])}</p>"
+    yield from table(
+        "Bugs that may be left",
+        ("a bug that shows in one run in#",
+         f"is missed by these {bug['runs']} runs#"),
+        ((rarity, f"{chance:.1%}") for rarity, chance in bug["missed"]))
 
 
 def milestones(view):
