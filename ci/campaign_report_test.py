@@ -16,7 +16,7 @@ import fake_fuzzer
 import fake_raftproof
 from campaigns import (bisect, coverage, estimate, falls, junit, markdown,
                        overview, page, promote, sarif, sightings, tree, unseen)
-from campaigns.program import Program
+from campaigns.program import ROOT, Program
 from campaigns.store import Store, story_of
 
 CAMPAIGN = pathlib.Path(__file__).resolve().parent / "campaign"
@@ -217,6 +217,22 @@ def test_code_that_nobody_reaches_has_the_run_that_comes_nearest():
         "pct", "ci/raftproof run --runs 1 --seed 16 --strategy pct"), branch
     function, = lists["functions"]
     assert function["run"] == "ci/campaign --engines wire_fuzz", function
+
+
+def test_every_meeting_is_seen_or_listed():
+    rows = unseen.never_together({"meeting|MsgApp|StateLeader|voter": [RUN]})
+    assert len(rows) == math.prod(map(len, unseen.MEETING)) - 1
+    sources = "".join((ROOT / name).read_text() for name in (
+        "raft/wire/raft.proto", "raft/describe/name.cc",
+        "harness/run/sights.cc"))
+    for name in sum(unseen.MEETING, ()):
+        assert name in sources, name
+
+
+def test_the_nearest_setting_is_that_of_the_nearest_number():
+    seen = {f"settings|clients={count}|keys=1": [RUN] for count in (2, 9, 10)}
+    rows = unseen.never_set(seen, ["clients=1", "clients=11"])
+    assert [row["nearest"] for row in rows] == ["clients=2", "clients=10"]
 
 
 def test_coverage_is_a_tree_with_the_least_covered_first():

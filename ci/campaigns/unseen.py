@@ -1,6 +1,6 @@
 """What no run has seen, with the run that came nearest: a list to work off.
 
-Parts that were seen, but never together: a message, a role and a membership;
+Parts that were never seen together: a message, a role and a membership;
 two milestones; two settings. Some of them cannot be, and who knows that says so
 nowhere: they stay at the end of the list, for nothing comes near them.
 """
@@ -12,6 +12,14 @@ import re
 from campaigns import sightings
 
 STRATEGY = re.compile(r" --strategy (\w+)")
+# What is missed even if no run has it at all, as harness/run/sights.cc names it.
+MEETING = (
+    ("MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp", "MsgPreVote",
+     "MsgPreVoteResp", "MsgProp", "MsgReadIndex", "MsgReadIndexResp", "MsgSnap",
+     "MsgTimeoutNow", "MsgTransferLeader", "MsgVote", "MsgVoteResp"),
+    ("StateFollower", "StatePreCandidate", "StateCandidate", "StateLeader"),
+    ("voter", "learner", "no member", "joint voter", "joint learner",
+     "joint no member"))
 
 
 def parts_of(known):
@@ -21,22 +29,15 @@ def parts_of(known):
 
 
 def never_together(known):
-    """Rows of what was seen apart only: the parts, a run that has seen all but
-    one of them, and what it saw instead. First those that most is near to."""
-    seen = parts_of(known)
-    near = {}  # What differs in one part from something that was seen.
-    values = [sorted(set(column)) for column in zip(*seen)]
-    for parts in seen:
-        for i, column in enumerate(values):
-            for value in column:
-                other = (*parts[:i], value, *parts[i + 1:])
-                if other not in seen:
-                    near.setdefault(other, []).append(parts)
-    rows = []
-    for parts, neighbours in near.items():
+    """Rows of the meetings that no run had: the parts, a run that has seen most
+    of them, and what it saw instead. First those that most is near to."""
+    seen, rows = parts_of(known), []
+    values = [{*column, *named} for column, named in zip(zip(*seen), MEETING)]
+    for parts in set(itertools.product(*values)) - set(seen) if seen else ():
+        apart = {one: sum(a != b for a, b in zip(one, parts)) for one in seen}
         # The rarest: its runs are the least ordinary ones.
-        nearest = min(neighbours, key=lambda one: (len(seen[one]), one))
-        rows.append({"parts": parts, "near": len(neighbours),
+        nearest = min(seen, key=lambda one: (apart[one], len(seen[one]), one))
+        rows.append({"parts": parts, "near": list(apart.values()).count(1),
                      "instead": nearest,
                      "run": sightings.command_of(seen[nearest][0])})
     return sorted(rows, key=lambda row: (-row["near"], row["parts"]))
@@ -86,11 +87,18 @@ def never_set(known, settings):
     and a run of that."""
     runs, rows = rarest_of_each(parts_of(known)), []
     for name in sorted(set(settings) - set(runs)):
-        nearest = max((other for other in runs if excludes(name, other)),
+        nearest = min((other for other in runs if excludes(name, other)),
+                      key=lambda other: (distance(name, other), other),
                       default="")
         rows.append({"name": name, "nearest": nearest, "run": nearest and
                      sightings.command_of(runs[nearest][1])})
     return rows
+
+
+def distance(one, other):
+    """Of two values of one setting; 0 unless they are numbers."""
+    a, b = (name.partition("=")[2] for name in (one, other))
+    return abs(int(a) - int(b)) if a.isdigit() and b.isdigit() else 0
 
 
 def excludes(one, other):
