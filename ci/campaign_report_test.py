@@ -15,7 +15,8 @@ from xml.etree import ElementTree
 import fake_fuzzer
 import fake_raftproof
 from campaigns import (bisect, coverage, estimate, falls, junit, markdown,
-                       overview, page, promote, sarif, sightings, tree, unseen)
+                       overview, page, promote, sarif, sightings, trace_command,
+                       tree, unseen)
 from campaigns.program import ROOT, Program
 from campaigns.store import Store, story_of
 
@@ -285,6 +286,20 @@ def test_bisecting_finds_the_first_commit_that_falls():
         assert found == commits[first] or (found, first) == ("e", 3), found
         assert len(asked) <= 7, asked
     assert bisect.first_bad(commits, lambda _: False) is None
+
+
+def test_bisecting_blames_no_commit_that_may_be_innocent():
+    def blame(answers):
+        def falls_at(commit):
+            if answers[int(commit)] == "?":
+                raise bisect.Unbuilt(commit)
+            return answers[int(commit)] == "x"
+        return trace_command.blame(list("0123"), falls_at)
+
+    assert blame(".xxx") == "it began with 1"
+    assert blame(".??x") == "it began with 3 or 2 or 1"
+    assert blame("xxxx").startswith("it falls at 0 already")
+    assert blame("....") == "it does not fall at 3"
 
 
 @with_folder

@@ -1,6 +1,7 @@
 """The mode `trace`: one fall, and what can be done with it."""
 
 import argparse
+import itertools
 import subprocess
 import sys
 
@@ -66,19 +67,40 @@ def fuzzer_of(store, record, program):
     return Fuzzer(name, binary, store, None)
 
 
+def blame(commits, falls_at):
+    """Where it began, in words. The first of `commits` is said to be good,
+    which is tried before the one after it is blamed."""
+    unknown = set()
+
+    def ask(commit):
+        try:
+            fell = falls_at(commit)
+        except bisect.Unbuilt as why:
+            print(f"{commit[:12]} is stepped over: {why}", flush=True)
+            unknown.add(commit)
+            raise
+        print(f"{commit[:12]} {'falls' if fell else 'is silent'}", flush=True)
+        return fell
+
+    found = bisect.first_bad(commits, ask)
+    if found is None:
+        return f"it does not fall at {commits[-1]}"
+    if found == commits[0]:
+        return f"it falls at {found} already: name an earlier commit"
+    before = itertools.takewhile(lambda commit: commit in unknown,
+                                 reversed(commits[:commits.index(found)]))
+    return f"it began with {' or '.join((found, *before))}"
+
+
 def bisect_it(record, path, options):
+    """Raises Refused."""
     commits = bisect.commits_between(options.good, options.bad)
+    if not commits:
+        raise Refused(f"{options.bad} does not come after {options.good}")
     with bisect.Tree() as tree:
-        def falls_at(commit):
-            try:
-                fell = bisect.falls_at(tree, commit, record, path)
-            except bisect.Unbuilt as why:
-                print(f"{commit[:12]} is stepped over: {why}", flush=True)
-                raise
-            print(f"{commit[:12]} {'falls' if fell else 'is silent'}",
-                  flush=True)
-            return fell
-        return bisect.first_bad(commits, falls_at)
+        return blame(
+            [bisect.git("rev-parse", options.good), *commits],
+            lambda commit: bisect.falls_at(tree, commit, record, path))
 
 
 def parse_options(words):
@@ -119,9 +141,7 @@ def work(options):
         promoted = promote.promote_input if is_input else promote.promote_trace
         print(promoted(tool, path, options.as_name or promote.name_for(name)))
     elif options.good:
-        found = bisect_it(record, path, options)
-        print(f"it began with {found}" if found else
-              f"it does not fall at {options.bad}")
+        print(bisect_it(record, path, options))
     elif is_input:
         show_input(tool, path)
     else:
