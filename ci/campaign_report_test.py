@@ -361,6 +361,12 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
     code, said = ask("trace", "log_", "--program", program)
     assert code == 0 and "log_matching: #" in said and "\nnew: " in said, said
     assert (folder / f"store/report/{fall}.html").exists()
+    for path in store.exhibits(fall):
+        path.unlink()
+    store.add_exhibit(fall, b"seed: 1" + b"\nactions {" * 9, ".textproto",
+                      "No short way was found, that time.")
+    ask("trace", "log_", "--program", program, "--minimize")
+    assert store.exhibits(fall)[0].read_text().count("actions {") == 2
     code, said = ask("trace", "nothing")
     assert code == 2 and "there is no fall of the name nothing: log_" in said
 

@@ -30,11 +30,8 @@ def has_story(store, name):
 
 
 def shorten(store, tool, name, record):
-    """Minimizes the shortest trace or input of a fall, and tells its story,
-    unless that was done. `tool` is the program of schedules, or the engine of an
-    input's target."""
-    if has_story(store, name):
-        return
+    """Minimizes the shortest trace or input of a fall, and tells its story.
+    `tool` is the program of schedules, or the engine of an input's target."""
     shown = store.exhibits(name)[0]
     keep = functools.partial(store.add_exhibit, name, era=era_of(shown))
     with tempfile.TemporaryDirectory() as folder:
@@ -47,7 +44,7 @@ def shorten(store, tool, name, record):
         if report and report.get("story") and short.exists():
             story = pathlib.Path(report["story"]).read_text()
             keep(short.read_bytes(), ".textproto", story)
-        else:  # So that not every campaign tries it again.
+        elif not has_story(store, name):  # Or every campaign tries it again.
             keep(shown.read_bytes(), shown.suffix, UNTOLD)
 
 
