@@ -89,8 +89,15 @@ def check_namespaces(workflow):
             assert "--privileged" in container["options"].split(), name
 
 
+def check_python(workflow):
+    """Debian's image has none, and ci/campaign needs it to call ci/setup."""
+    for name, job in workflow["jobs"].items():
+        assert "python3" in job["steps"][0]["run"].split(), name
+
+
 def check_shell(script):
-    done = subprocess.run(("shellcheck", "--shell=bash", "-"), input=script,
+    """In a container GitHub gives it to sh."""
+    done = subprocess.run(("shellcheck", "--shell=sh", "-"), input=script,
                           text=True, stdout=subprocess.PIPE)
     assert done.returncode == 0, done.stdout
 
@@ -201,7 +208,7 @@ class Host:
             more = {key: self.value(value, matrix)
                     for key, value in step.get("env", {}).items()}
             done = subprocess.run(
-                ("bash", "-e", "-c", step["run"]), text=True,
+                ("sh", "-e", "-c", step["run"]), text=True,
                 env={**env, **more}, cwd=work if work.exists() else self.folder,
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT)
@@ -213,6 +220,7 @@ def main():
     workflow = yaml.safe_load(WORKFLOW.read_text())
     check_keys(workflow)
     check_namespaces(workflow)
+    check_python(workflow)
     shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
     assert len(shards) == workflow["env"]["SHARDS"], shards
     with tempfile.TemporaryDirectory() as folder:

@@ -25,8 +25,8 @@ jobs:
     container: debian:12
     timeout-minutes: 120
     steps:
-      - name: Git, for the history
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - name: Git for the history, Python for ci/campaign
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
@@ -59,8 +59,8 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - name: Git, for the history
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - name: Git for the history, Python for ci/campaign
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v4
       - name: Whose tree this is
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -94,8 +94,8 @@ jobs:
       options: --privileged
     timeout-minutes: 350
     steps:
-      - name: Git, for the history
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - name: Git for the history, Python for ci/campaign
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v4
       - name: Whose tree this is
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
