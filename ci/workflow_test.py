@@ -28,7 +28,7 @@ KEYS = {  # What may stand where.
             "needs", "steps"},
     "container": {"image", "options"},
     "strategy": {"fail-fast", "matrix"},
-    "step": {"name", "if", "uses", "with", "run", "env"},
+    "step": {"name", "id", "if", "uses", "with", "run", "env"},
     "actions/checkout@v4": {"fetch-depth"},
     "actions/cache/restore@v4": {"path", "key", "restore-keys"},
     "actions/cache/save@v4": {"path", "key"},
@@ -93,6 +93,16 @@ def check_python(workflow):
     """Debian's image has none, and ci/campaign needs it to call ci/setup."""
     for name, job in workflow["jobs"].items():
         assert "python3" in job["steps"][0]["run"].split(), name
+
+
+def check_memory(workflow):
+    """Only a store that was merged is kept, and before time can run out."""
+    steps = workflow["jobs"]["morning"]["steps"]
+    merge, save, nightly = (
+        next(step for step in steps if word in str(step))
+        for word in ("ci/campaign merge", "cache/save", "ci/nightly"))
+    assert f"steps.{merge['id']}.outcome == 'success'" in save["if"], save
+    assert steps.index(save) < steps.index(nightly)
 
 
 def check_shell(script):
@@ -221,6 +231,7 @@ def main():
     check_keys(workflow)
     check_namespaces(workflow)
     check_python(workflow)
+    check_memory(workflow)
     shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
     assert len(shards) == workflow["env"]["SHARDS"], shards
     with tempfile.TemporaryDirectory() as folder:

@@ -104,6 +104,7 @@ jobs:
           pattern: store-*
           path: stores
       - name: One store of all
+        id: merge
         run: ci/campaign merge stores/store-*
       - name: Inputs that cover no more than others go
         run: ci/campaign prune
@@ -112,6 +113,12 @@ jobs:
       - name: The report
         if: always()
         run: ci/campaign report --out report
+      # After a night without stores, an empty one would replace all that is known.
+      - uses: actions/cache/save@v4
+        if: always() && steps.merge.outcome == 'success'
+        with:
+          path: out/campaign
+          key: campaigns-${{ github.run_id }}-${{ github.run_attempt }}
       - name: What takes too long for each change
         if: always()
         run: |
@@ -122,8 +129,3 @@ jobs:
         with:
           name: report
           path: report
-      - uses: actions/cache/save@v4
-        if: always()
-        with:
-          path: out/campaign
-          key: campaigns-${{ github.run_id }}-${{ github.run_attempt }}
