@@ -56,14 +56,14 @@ object_of() {
   echo "$WORK/objects/$1.o"
 }
 
-# Compiles one source, if it is not there yet: name of the object, then what
-# the compiler is told.
+# Compiles one source: name of the object, then what the compiler is told. One
+# that is there may be of other sources, or of another sanitizer.
 compile() {
   local object
   object=$(object_of "$1")
   shift
   mkdir -p "$(dirname "$object")"
-  [[ -e $object ]] || "$CXX" "${flags[@]}" -c "$@" -o "$object"
+  "$CXX" "${flags[@]}" -c "$@" -o "$object"
 }
 
 link() {
@@ -73,7 +73,7 @@ link() {
   done < <(sources_of "$target")
   read -ra engine <<<"$LIB_FUZZING_ENGINE"
   "$CXX" "${flags[@]}" "$(object_of "$target")" "${objects[@]}" \
-    "${engine[@]}" -Wl,-Bstatic -lprotobuf -lxxhash \
+    "${engine[@]}" -Wl,-Bstatic -lprotobuf -lxxhash -lssl -lcrypto -lz \
     -Wl,-Bdynamic -static-libstdc++ -static-libgcc -o "$OUT/$target"
 }
 
