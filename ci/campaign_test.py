@@ -183,6 +183,29 @@ def test_two_campaigns_on_one_store_lose_nothing():
     assert not list(doubled(store))
 
 
+def test_the_files_that_a_campaign_wrote_are_all_that_it_must_hand_in():
+    """The README's plan for a thousand cores."""
+    shard, home = FOLDER / "hands-in", FOLDER / "takes-in"
+
+    def files(store):
+        return {path.relative_to(store): path.read_bytes()
+                for path in store.rglob("*") if path.is_file() and
+                path.relative_to(store).parts[0] != "work"}
+
+    start(shard, "bad", "--seed", "7", runs=40).communicate(timeout=120)
+    subprocess.run(("cp", "-r", shard, home), check=True)
+    for name in files(shard):
+        os.utime(shard / name, (0, 0))
+    start(shard, "bad", "--seed", "7", runs=40).communicate(timeout=120)
+    whole = files(shard)
+    for name in whole:
+        if not (shard / name).stat().st_mtime:
+            (shard / name).unlink()
+    subprocess.run((sys.executable, CAMPAIGN, "merge", "--store", home, shard),
+                   stdout=subprocess.DEVNULL, check=True)
+    assert files(home) == whole != files(shard)
+
+
 def test_ten_shards_become_one_store_in_any_order():
     """Every fall and every feature of any shard is there once, no seed twice."""
     names = [FOLDER / f"shard-{i}" for i in range(1, 11)]
