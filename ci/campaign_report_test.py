@@ -269,6 +269,7 @@ def test_the_chance_of_something_new_is_what_happens():
 def test_a_bug_that_would_have_fallen_by_now():
     assert abs(estimate.residual(1000) - 0.002991) < 1e-5
     assert estimate.residual(0) == 1 and estimate.interval(0, 0) == (0, 1)
+    assert not any(estimate.interval(0, runs)[0] for runs in range(999))
 
 
 def test_bisecting_finds_the_first_commit_that_falls():

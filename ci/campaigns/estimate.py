@@ -24,7 +24,7 @@ def interval(hits, trials):
     middle = share + square / 2
     width = Z * math.sqrt(share * (1 - share) / trials +
                           square / (4 * trials))
-    return (max((middle - width) / (1 + square), 0.0),
+    return ((middle - width) / (1 + square) if hits else 0.0,
             min((middle + width) / (1 + square), 1.0))
 
 
