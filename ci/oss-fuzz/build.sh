@@ -22,7 +22,8 @@ done
 read -ra flags <<<"${CXXFLAGS:-}"
 flags=("${flags[@]/-stdlib=libc++/}")
 mapfile -t flags < <(printf '%s\n' "${flags[@]}" | sed '/^$/d')
-flags+=(-std=c++23 -I. "-I$WORK/generated" -DFMT_HEADER_ONLY)
+flags+=(-std=c++23 -I. "-I$WORK/generated" -DFMT_HEADER_ONLY
+  -DBOOST_ASIO_NO_DEPRECATED -DBOOST_ASIO_SEPARATE_COMPILATION)
 
 knows_expected() {
   "$CXX" "${flags[@]}" "$@" -fsyntax-only -x c++ - 2>/dev/null \

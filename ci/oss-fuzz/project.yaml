@@ -7,7 +7,6 @@ base_os_version: ubuntu-24-04
 fuzzing_engines:
   - libfuzzer
   - afl
-  - honggfuzz
 # No memory: it would need every library instrumented.
 sanitizers:
   - address
