@@ -133,8 +133,7 @@ bool Read(CheckedReader& in, size_t nodes, Recipe& recipe) {
 
 void Write(CheckedWriter& out, size_t nodes, const Frontier& frontier) {
   out.U64(frontier.size());
-  Waiting waiting;
-  frontier.ForEach(nodes, waiting, [&](const Waiting& now) {
+  frontier.ForEach(nodes, [&](const Waiting& now) {
     out.U32(now.distance);
     out.U64(now.arrival.label);
     out.U32(now.arrival.sent);

@@ -23,17 +23,20 @@ Search::Search(const Model& of, const ExploreOptions& with)
     : model(of),
       options(with),
       // The default move goes by names.
-      parts(RenamingsOf(of, of.node_symmetry != 0 && of.deviations == 0)) {}
+      parts(RenamingsOf(of, of.node_symmetry != 0 && of.deviations == 0)) {
+  if (with.remembers) memo.emplace();
+}
 
 void Search::Fell(const State& state, std::optional<Move> move) {
   const std::lock_guard lock(mutex);
   if (!fall) fall = {state, move};
+  fell = true;
   stop = true;
 }
 
 Expander::Expander(Search& search)
     : search_(search),
-      stepper_(search.model, search.parts, search.options.remembers,
+      stepper_(search.model, search.parts, search.memo,
                search.options.checkpoint.empty() ? nullptr : &search.recipes),
       keys_(search.parts) {}
 
@@ -73,10 +76,30 @@ bool Expander::Settles(const State& state) {
   return true;
 }
 
-void Expander::Expand(const Waiting& waiting, uint64_t distance, bool deviates,
-                      const Sink& sink) {
+void Expander::Expand(std::span<const Waiting> batch, uint64_t distance,
+                      bool deviates, const Sink& sink) {
+  expanded_ += batch.size();
+  visits_.clear();
+  if (!batch.empty()) MakePlan(batch[0].state, plans_[0]);
+  for (size_t i = 0; i < batch.size() && !search_.fell; ++i) {
+    if (i + 1 < batch.size()) MakePlan(batch[i + 1].state, plans_[(i + 1) % 2]);
+    StepAll(batch[i], plans_[i % 2], distance, deviates);
+  }
+  InsertAll(sink);
+}
+
+void Expander::MakePlan(const State& state, Plan& plan) const {
+  plan.moves.clear();
+  MovesOf(search_.model, search_.parts, state, plan.moves);
+  plan.prepared.clear();
+  for (const Move& move : plan.moves) {
+    plan.prepared.push_back(stepper_.Prepare(state, move));
+  }
+}
+
+void Expander::StepAll(const Waiting& waiting, const Plan& plan,
+                       uint64_t distance, bool deviates) {
   const State& state = waiting.state;
-  ++expanded_;
   const StateKey key = keys_.Of(state);
   // Here and not where it was found: a settle phase is one more action, so what
   // falls in it is no shorter than what falls in a move.
@@ -87,34 +110,33 @@ void Expander::Expand(const Waiting& waiting, uint64_t distance, bool deviates,
     }
     ++counts_.settled;
   }
-  moves_.clear();
-  MovesOf(search_.model, search_.parts, state, moves_);
+  const std::vector<Move>& moves = plan.moves;
   const size_t usual =
-      deviates ? DefaultMove(search_.parts, state, moves_) : moves_.size();
-  for (const Move& move : moves_) stepper_.Prefetch(state, move);
-  reached_count_ = 0;
-  for (size_t i = 0; i < moves_.size(); ++i) {
+      deviates ? DefaultMove(search_.parts, state, moves) : moves.size();
+  for (size_t i = 0; i < moves.size(); ++i) {
     const uint64_t there = i == usual ? distance - 1 : distance;
     // Beyond the last deviation only the default is left.
     if (deviates && there >= search_.model.deviations) continue;
-    Step(waiting, moves_[i], deviates, there, i == usual);
+    if (visits_.size() == reached_.size()) reached_.emplace_back();
+    Reached& next = reached_[visits_.size()];
+    if (!Step(waiting, moves[i], plan.prepared[i], deviates, next)) continue;
+    visits_.push_back({keys_.OfNext(state, next.state), key, there});
+    next.orbit = keys_.orbit();
+    next.is_default = i == usual;
   }
-  for (size_t i = 0; i < reached_count_; ++i) Insert(reached_[i], key, sink);
 }
 
-// Notes where the move leads, unless it is left out.
-void Expander::Step(const Waiting& waiting, const Move& move, bool deviates,
-                    uint64_t distance, bool is_default) {
-  if (reached_count_ == reached_.size()) reached_.emplace_back();
-  Reached& next = reached_[reached_count_];
+// Fills in where the move leads, and how. False if it is left out.
+bool Expander::Step(const Waiting& waiting, const Move& move,
+                    const StateKey& prepared, bool deviates, Reached& next) {
   const Stepper::Stepped stepped =
-      stepper_.Step(waiting.state, move, next.state);
+      stepper_.Step(waiting.state, move, prepared, next.state);
   switch (stepped.outcome) {
     case Stepper::Outcome::kNothing:
-      return;
+      return false;
     case Stepper::Outcome::kBeyond:
       ++counts_.beyond;
-      return;
+      return false;
     case Stepper::Outcome::kFell: {
       const std::string& wanted = search_.options.signature;
       if (wanted.empty() || SignatureOf(*stepper_.violation()) == wanted) {
@@ -122,49 +144,43 @@ void Expander::Step(const Waiting& waiting, const Move& move, bool deviates,
       } else {
         ++counts_.other_falls;
       }
-      return;
+      return false;
     }
     case Stepper::Outcome::kMoved:
       break;
   }
   ++counts_.transitions;
-  next.arrival = ArrivalOf(waiting.state, move, stepped, next.state);
-  if (!deviates && !OrderMatters(waiting, move, next.arrival)) {
-    ++counts_.skipped;
-    return;
-  }
-  next.key = keys_.OfNext(waiting.state, next.state);
-  search_.seen.Prefetch(next.key);
-  next.orbit = keys_.orbit();
-  next.distance = distance;
-  next.is_default = is_default;
-  ++reached_count_;
+  next.arrival = ArrivalOf(move, stepped, next.state);
+  if (deviates || OrderMatters(waiting, move, next.arrival)) return true;
+  ++counts_.skipped;
+  return false;
 }
 
-void Expander::Insert(const Reached& reached, const StateKey& parent,
-                      const Sink& sink) {
-  const Seen seen = search_.seen.Insert(reached.key, parent, reached.distance);
-  if (seen == Seen::kKnown) return;
-  counts_.depth = std::max(counts_.depth, reached.distance);
-  if (seen == Seen::kNew) Found(reached.state, reached.orbit);
-  sink(reached.state, reached.arrival, reached.is_default);
+void Expander::InsertAll(const Sink& sink) {
+  search_.seen.InsertAll(visits_);
+  for (size_t i = 0; i < visits_.size(); ++i) {
+    if (visits_[i].seen == Seen::kKnown) continue;
+    const Reached& reached = reached_[i];
+    counts_.depth = std::max(counts_.depth, visits_[i].distance);
+    if (visits_[i].seen == Seen::kNew) Found(reached.state, reached.orbit);
+    sink(reached.state, reached.arrival, reached.is_default);
+  }
 }
 
 // Moves that are the same but for names have the same label.
-uint64_t Expander::LabelOf(const State&, const Move& move) const {
+uint64_t Expander::LabelOf(const Move& move) const {
   raft::Fingerprint label(5);
   label.Add(static_cast<uint64_t>(move.verb) | uint64_t{move.option} << 8);
   if (move.message != PartTable<MessagePart>::kNone) {
-    const PartKeys& keys = search_.parts.messages.Get(move.message).keys;
-    label.Add(std::min_element(keys.begin(), keys.end())->low);
+    const auto keys = search_.parts.messages.keys(move.message);
+    label.Add(std::ranges::min(keys, {}, &StateKey::high).low);
   } else if (search_.parts.renamings().size() == 1) {
     label.Add(move.node);
   }
   return label.Get();
 }
 
-Arrival Expander::ArrivalOf(const State& state, const Move& move,
-                            const Stepper::Stepped& stepped,
+Arrival Expander::ArrivalOf(const Move& move, const Stepper::Stepped& stepped,
                             const State& next) const {
   Arrival arrival;
   const auto messages = next.messages();
@@ -174,8 +190,8 @@ Arrival Expander::ArrivalOf(const State& state, const Move& move,
     return arrival;
   }
   arrival.local = true;
-  arrival.node = move.verb == Verb::kDeliver ? move.peer : move.node;
-  arrival.label = LabelOf(state, move);
+  arrival.node = move.touched();
+  arrival.label = LabelOf(move);
   for (size_t i = 0; i < messages.size(); ++i) {
     if (std::find(sent.begin(), sent.end(), messages[i]) != sent.end()) {
       arrival.sent |= uint32_t{1} << i;

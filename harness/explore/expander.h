@@ -1,16 +1,19 @@
 // Expander: finds the states that follow one.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "harness/explore/explore_options.h"
 #include "harness/explore/frontier.h"
 #include "harness/explore/keys.h"
+#include "harness/explore/memo.h"
 #include "harness/explore/model.h"
 #include "harness/explore/moves.h"
 #include "harness/explore/parts.h"
@@ -28,6 +31,7 @@ struct Search {
   const ExploreOptions options;
   Parts parts;
   Recipes recipes;  // Empty if there is no checkpoint to write.
+  std::optional<Memo> memo;
   StateSet seen;
   std::atomic<bool> stop = false;
 
@@ -39,6 +43,7 @@ struct Search {
   };
   std::mutex mutex;
   std::optional<Fall> fall;  // The first that was found.
+  std::atomic<bool> fell = false;  // Whether there is one, without the mutex.
 
   void Fell(const State& state, std::optional<Move> move);
 };
@@ -53,9 +58,10 @@ class Expander {
 
   explicit Expander(Search& search);
 
-  // Steps from the state along all moves; new states get `distance`, or, if
-  // `deviates`, one less along the default move.
-  void Expand(const Waiting& waiting, uint64_t distance, bool deviates,
+  // Steps from the states along all moves; new states get `distance`, or, if
+  // `deviates`, one less along the default move. The same as one state after
+  // the other, but with some hundred at once memory is hardly waited for.
+  void Expand(std::span<const Waiting> batch, uint64_t distance, bool deviates,
               const Sink& sink);
   // Adds the first state.
   State Begin();
@@ -68,35 +74,41 @@ class Expander {
   uint64_t expanded() const { return expanded_; }
 
  private:
+  // What is to be done with a state.
+  struct Plan {
+    std::vector<Move> moves;
+    std::vector<StateKey> prepared;  // By move; see Stepper.
+  };
   // A state that a move led to, and whether it was seen is not asked yet.
   struct Reached {
     State state;
-    StateKey key;
     Arrival arrival;
     uint64_t orbit = 0;  // See Keys.
-    uint64_t distance = 0;
     bool is_default = false;
   };
 
   void Found(const State& state, uint64_t orbit);
-  void Step(const Waiting& waiting, const Move& move, bool deviates,
-            uint64_t distance, bool is_default);
-  void Insert(const Reached& reached, const StateKey& parent, const Sink& sink);
+  void MakePlan(const State& state, Plan& plan) const;
+  void StepAll(const Waiting& waiting, const Plan& plan, uint64_t distance,
+               bool deviates);
+  bool Step(const Waiting& waiting, const Move& move, const StateKey& prepared,
+            bool deviates, Reached& next);
+  void InsertAll(const Sink& sink);
   bool IsToSettle(const StateKey& key) const;
   bool Settles(const State& state);
   bool OrderMatters(const Waiting& waiting, const Move& move,
                     const Arrival& next) const;
-  uint64_t LabelOf(const State& state, const Move& move) const;
-  Arrival ArrivalOf(const State& state, const Move& move,
-                    const Stepper::Stepped& stepped, const State& next) const;
+  uint64_t LabelOf(const Move& move) const;
+  Arrival ArrivalOf(const Move& move, const Stepper::Stepped& stepped,
+                    const State& next) const;
 
   Search& search_;
   Stepper stepper_;
   Keys keys_;
   Applier applier_;  // For settle phases.
-  std::vector<Move> moves_;
-  std::vector<Reached> reached_;  // The first `reached_count_` mean something.
-  size_t reached_count_ = 0;
+  std::array<Plan, 2> plans_;  // Of a state and the next one, by turns.
+  std::vector<Visit> visits_;
+  std::vector<Reached> reached_;  // By visit; more are kept for their memory.
   std::atomic<uint64_t> expanded_ = 0;
   ExploreCounts counts_;
 };

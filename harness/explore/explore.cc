@@ -95,43 +95,37 @@ class Explorer {
     blocks_ = now_.TakeBlocks();
     next_block_ = 0;
     std::vector<Frontier> found(expanders_.size());
-    std::vector<Frontier> left(expanders_.size());
     std::vector<std::thread> threads;
     // A thread for a few states costs more than it brings.
     const size_t workers = std::min(expanders_.size(), blocks_.size());
     for (size_t i = 1; i < workers; ++i) {
-      threads.emplace_back([&, i] { Work(i, distance, found[i], left[i]); });
+      threads.emplace_back([&, i] { found[i] = Work(i, distance); });
     }
-    Work(0, distance, found[0], left[0]);
+    found[0] = Work(0, distance);
     for (std::thread& thread : threads) thread.join();
     for (Frontier& part : found) next_.Append(std::move(part));
-    for (Frontier& part : left) now_.Append(std::move(part));
     for (size_t i = next_block_; i < blocks_.size(); ++i) {
       now_.PutBack(std::move(blocks_[i]));
     }
   }
 
-  void Work(size_t worker, uint64_t distance, Frontier& found, Frontier& left) {
-    Waiting waiting;
+  // Returns what it found.
+  Frontier Work(size_t worker, uint64_t distance) {
+    Frontier found;
+    std::vector<Waiting> room;
     const Expander::Sink sink = [&](const State& state, const Arrival& arrival,
                                     bool) {
       found.Push(state, arrival, static_cast<uint32_t>(distance));
     };
     while (!Halts()) {
       const size_t mine = next_block_++;
-      if (mine >= blocks_.size()) return;
+      if (mine >= blocks_.size()) break;
       const Frontier::Block block = std::move(blocks_[mine]);
-      size_t done = 0;
-      Frontier::ForEach(block, nodes(), waiting, [&](const Waiting& now) {
-        if (Halts()) {
-          left.Push(now.state, now.arrival, now.distance);
-          return;
-        }
-        expanders_[worker]->Expand(now, distance, false, sink);
-        if (++done % kLookEvery == 0) Look(worker);
-      });
+      expanders_[worker]->Expand(Frontier::Unpack(block, nodes(), room),
+                                 distance, false, sink);
       Look(worker);
     }
+    return found;
   }
 
   // The state that was found last is expanded first. One that is found again
@@ -147,7 +141,7 @@ class Explorer {
       }
       const uint64_t distance = waiting.distance + 1;
       expanders_[0]->Expand(
-          waiting, distance, false,
+          {&waiting, 1}, distance, false,
           [&](const State& state, const Arrival& arrival, bool) {
             now_.Push(state, arrival, static_cast<uint32_t>(distance));
           });
@@ -165,7 +159,7 @@ class Explorer {
       now_.Pop(nodes(), waiting);
       if (!expanders_[0]->IsNearest(waiting)) continue;
       expanders_[0]->Expand(
-          waiting, waiting.distance + 1, true,
+          {&waiting, 1}, waiting.distance + 1, true,
           [&](const State& state, const Arrival& arrival, bool is_default) {
             Frontier& later = is_default ? now_ : next_;
             later.Push(state, arrival, waiting.distance + (is_default ? 0 : 1));

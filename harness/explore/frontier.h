@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -79,24 +80,26 @@ class Frontier {
     if (!block.empty()) blocks_.push_back(std::move(block));
   }
 
-  // Takes all blocks; of a block ForEach calls `each(waiting)`.
   std::vector<Block> TakeBlocks() {
     size_ = 0;
     return std::exchange(blocks_, {});
   }
-  // The same of all of them, which stay.
-  template <typename Each>
-  void ForEach(size_t nodes, Waiting& waiting, const Each& each) const {
-    for (const Block& block : blocks_) ForEach(block, nodes, waiting, each);
+  // The states of a block, in `room`, which keeps its memory for the next one.
+  static std::span<const Waiting> Unpack(const Block& block, size_t nodes,
+                                         std::vector<Waiting>& room) {
+    size_t count = 0;
+    for (size_t at = 0; at < block.size(); at += kHeader + block[at] + 1) {
+      if (count == room.size()) room.emplace_back();
+      Read(block, at, nodes, room[count++]);
+    }
+    return std::span(room).first(count);
   }
+  // Calls `each(waiting)` for all, which stay.
   template <typename Each>
-  static void ForEach(const Block& block, size_t nodes, Waiting& waiting,
-                      const Each& each) {
-    size_t at = 0;
-    while (at < block.size()) {
-      Read(block, at, nodes, waiting);
-      at += kHeader + block[at] + 1;
-      each(waiting);
+  void ForEach(size_t nodes, const Each& each) const {
+    std::vector<Waiting> room;
+    for (const Block& block : blocks_) {
+      for (const Waiting& waiting : Unpack(block, nodes, room)) each(waiting);
     }
   }
 

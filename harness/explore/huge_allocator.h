@@ -4,12 +4,15 @@
 #include <sys/mman.h>
 
 #include <cstddef>
+#include <cstdint>
+#include <memory>
 #include <new>
 
 namespace harness {
 
 // Asks for pages of 2 MiB: looking up where a small page lies costs as much as
-// looking into it. Small blocks get what others get.
+// looking into it. They go back to the system when a table has grown out of
+// them. Small blocks get what others get.
 template <typename T>
 class HugeAllocator {
  public:
@@ -21,24 +24,33 @@ class HugeAllocator {
 
   T* allocate(size_t count) {
     const size_t bytes = count * sizeof(T);
-    void* block = ::operator new(bytes, AlignmentOf(bytes));
-    // Whether there are such pages is up to the system.
-    if (IsLarge(bytes)) (void)madvise(block, bytes, MADV_HUGEPAGE);
-    return static_cast<T*>(block);
+    if (bytes < kLarge) return std::allocator<T>().allocate(count);
+    // A page more, so that the block can begin where one does.
+    void* mapped = mmap(nullptr, Pages(bytes) + kPage, PROT_READ | PROT_WRITE,
+                        MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (mapped == MAP_FAILED) throw std::bad_alloc();
+    const size_t before = -reinterpret_cast<uintptr_t>(mapped) % kPage;
+    char* block = static_cast<char*>(mapped) + before;
+    if (before != 0) munmap(mapped, before);
+    munmap(block + Pages(bytes), kPage - before);
+    // Whether there are such pages is up to the system. What does not fill one
+    // at the end lies in small ones.
+    (void)madvise(block, bytes, MADV_HUGEPAGE);
+    return reinterpret_cast<T*>(block);
   }
   void deallocate(T* block, size_t count) {
-    ::operator delete(block, AlignmentOf(count * sizeof(T)));
+    const size_t bytes = count * sizeof(T);
+    if (bytes < kLarge) return std::allocator<T>().deallocate(block, count);
+    munmap(block, Pages(bytes));
   }
   friend bool operator==(const HugeAllocator&, const HugeAllocator&) = default;
 
  private:
   static constexpr size_t kPage = size_t{2} << 20;
+  static constexpr size_t kLarge = kPage / 16;
 
-  // So that less than an eighth of it is lost at its end.
-  static bool IsLarge(size_t bytes) { return bytes >= 8 * kPage; }
-  static std::align_val_t AlignmentOf(size_t bytes) {
-    return std::align_val_t{IsLarge(bytes) ? kPage : alignof(T)};
-  }
+  // Rounded up to whole pages.
+  static size_t Pages(size_t bytes) { return bytes + -bytes % kPage; }
 };
 
 }  // namespace harness

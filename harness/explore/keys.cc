@@ -20,30 +20,28 @@ StateKey KeyOf(const Used& used) {
   return {high.Get(), low.Get()};
 }
 
-}  // namespace
-
-void Keys::Add(const PartKeys& keys, bool adds, std::vector<StateKey>& sums) {
-  for (size_t i = 0; i < sums.size(); ++i) {
-    if (adds) {
-      sums[i] += keys[i];
-    } else {
-      sums[i] -= keys[i];
-    }
-  }
+void Add(std::span<const StateKey> keys, std::span<StateKey> sums) {
+  for (size_t i = 0; i < sums.size(); ++i) sums[i] += keys[i];
 }
 
+void Subtract(std::span<const StateKey> keys, std::span<StateKey> sums) {
+  for (size_t i = 0; i < sums.size(); ++i) sums[i] -= keys[i];
+}
+
+}  // namespace
+
+// Without a branch, which would be guessed wrong every other time. Sums with
+// the same high half are the same, all but surely; if not, the key is still one
+// that all renamings have.
 StateKey Keys::Least(const std::vector<StateKey>& sums, const State& state) {
-  StateKey least = sums.front();
-  uint64_t same = 1;
-  for (size_t i = 1; i < sums.size(); ++i) {
-    if (sums[i] < least) {
-      least = sums[i];
-      same = 1;
-    } else if (sums[i] == least) {
-      ++same;
-    }
+  StateKey least = {.high = sums.front().high};
+  for (const StateKey& sum : sums) least.high = std::min(least.high, sum.high);
+  same_ = 0;
+  for (const StateKey& sum : sums) {
+    const uint64_t is_least = sum.high == least.high;
+    least.low |= sum.low & -is_least;
+    same_ += static_cast<uint32_t>(is_least);
   }
-  orbit_ = sums.size() / same;
   least += KeyOf(state.used());
   return least;
 }
@@ -51,12 +49,12 @@ StateKey Keys::Least(const std::vector<StateKey>& sums, const State& state) {
 StateKey Keys::Of(const State& state) {
   std::fill(sums_.begin(), sums_.end(), StateKey());
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    Add(parts_.replicas.Get(state.replica(id)).keys, true, sums_);
+    Add(parts_.replicas.keys(state.replica(id)), sums_);
   }
-  Add(parts_.ghosts.Get(state.ghost()).keys, true, sums_);
-  Add(parts_.rests.Get(state.rest()).keys, true, sums_);
+  Add(parts_.ghosts.keys(state.ghost()), sums_);
+  Add(parts_.rests.keys(state.rest()), sums_);
   for (const PartId id : state.messages()) {
-    Add(parts_.messages.Get(id).keys, true, sums_);
+    Add(parts_.messages.keys(id), sums_);
   }
   return Least(sums_, state);
 }
@@ -65,8 +63,8 @@ StateKey Keys::OfNext(const State& state, const State& next) {
   next_ = sums_;
   const auto change = [&](const auto& table, PartId from, PartId to) {
     if (from == to) return;
-    Add(table.Get(from).keys, false, next_);
-    Add(table.Get(to).keys, true, next_);
+    Subtract(table.keys(from), next_);
+    Add(table.keys(to), next_);
   };
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
     change(parts_.replicas, state.replica(id), next.replica(id));
@@ -80,9 +78,9 @@ StateKey Keys::OfNext(const State& state, const State& next) {
   auto is = new_messages.begin();
   while (was != old_messages.end() || is != new_messages.end()) {
     if (is == new_messages.end() || (was != old_messages.end() && *was < *is)) {
-      Add(parts_.messages.Get(*was++).keys, false, next_);
+      Subtract(parts_.messages.keys(*was++), next_);
     } else if (was == old_messages.end() || *is < *was) {
-      Add(parts_.messages.Get(*is++).keys, true, next_);
+      Add(parts_.messages.keys(*is++), next_);
     } else {
       ++was;
       ++is;

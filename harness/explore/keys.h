@@ -23,16 +23,15 @@ class Keys {
   StateKey OfNext(const State& state, const State& next);
   // In how many states that differ only in their names the last one asked for
   // is one.
-  uint64_t orbit() const { return orbit_; }
+  uint64_t orbit() const { return static_cast<uint32_t>(sums_.size()) / same_; }
 
  private:
-  void Add(const PartKeys& keys, bool adds, std::vector<StateKey>& sums);
   StateKey Least(const std::vector<StateKey>& sums, const State& state);
 
   const Parts& parts_;
   std::vector<StateKey> sums_;  // Of the parts, by renaming.
   std::vector<StateKey> next_;
-  uint64_t orbit_ = 1;
+  uint32_t same_ = 1;  // Renamings that leave the last state as it is.
 };
 
 }  // namespace harness

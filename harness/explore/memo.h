@@ -1,73 +1,67 @@
 // Memo: what moves did, remembered for when they come again.
 #pragma once
 
-#include <array>
+#include <atomic>
 #include <cstdint>
-#include <optional>
-#include <span>
+#include <memory>
+#include <mutex>
+#include <utility>
 #include <vector>
 
 #include "harness/explore/huge_allocator.h"
-#include "harness/explore/parts.h"
+#include "harness/explore/part_table.h"
 #include "harness/explore/state_set.h"
 
 namespace harness {
 
-// What invariants look at of other nodes than the one that is touched.
-enum class Sees : uint8_t {
-  kItself,  // Nothing.
-  kDisks,   // While it leads: what is durable there, and what they promise.
-  kOthers,  // When it is elected: anything.
-};
-
 // What a move does to the parts of a state that it reads. The same move of the
 // same parts has the same effect in every state.
 struct Effect {
-  static constexpr size_t kSent = 7;
+  static constexpr PartId kNothing = ~PartId{0};
 
-  PartId replica = 0;  // What the node has become.
+  // What the node has become; kNothing: the move made no sense.
+  PartId replica = kNothing;
   PartId ghost = 0;
   PartId rest = 0;
-  bool fell = false;     // An invariant fell: the parts mean nothing.
-  bool nothing = false;  // The move made no sense.
-  bool many = false;     // More was sent than there is room for here.
-  Sees sees = Sees::kItself;
-  uint32_t sent_count = 0;
-  std::array<PartId, kSent> sent = {};  // In the order of sending.
-
-  std::span<const PartId> Sent() const { return {sent.data(), sent_count}; }
+  PartId sending = 0;
+  friend bool operator==(const Effect&, const Effect&) = default;
 };
 
-// A table in which what is new takes the place of what it collides with, so
-// that it never needs more than `slots_max` times 64 bytes. One per thread.
+// Effects by key. Copies share what they know: each thread has its own copy.
+// Nothing in a table ever changes, so Find takes no lock. A full table is
+// followed by a larger one; at `slots_max` times 32 bytes, by an empty one.
 class Memo {
  public:
-  explicit Memo(size_t slots_max);
+  explicit Memo(size_t slots_max = size_t{1} << 23);
 
-  // Null if it is not known (any more). Valid until the next Put.
-  const Effect* Find(const StateKey& key) const {
-    const Slot& slot = slots_[key.low % slots_.size()];
-    return slot.key == key ? &slot.effect : nullptr;
-  }
+  // Null if it is not known: not any more, or not to this copy before its next
+  // Put, until which the effect is valid.
+  const Effect* Find(const StateKey& key) const;
   void Put(const StateKey& key, const Effect& effect);
   // So that a Find of `key` soon afterwards need not wait for memory.
-  void Prefetch(const StateKey& key) const {
-    __builtin_prefetch(&slots_[key.low % slots_.size()]);
-  }
-
-  size_t bytes() const { return slots_.size() * sizeof(Slot); }
+  void Prefetch(const StateKey& key) const;
 
  private:
-  // In one line of the cache.
-  struct alignas(64) Slot {
-    StateKey key;
+  struct alignas(32) Slot {
+    std::atomic<uint64_t> low = 0;  // Written last, and odd; 0: free.
+    uint64_t high = 0;
     Effect effect;
   };
-  static_assert(sizeof(Slot) == 64);
+  using Table = std::vector<Slot, HugeAllocator<Slot>>;
+  struct Shared {
+    std::mutex mutex;
+    std::shared_ptr<Table> latest;
+    size_t used = 0;
+  };
+
+  // The slot of the key and true, or one that was free where it belongs.
+  static std::pair<Slot*, bool> Place(Table& table, const StateKey& key);
+  void Enter(const StateKey& key, const Effect& effect);
+  void Grow();
 
   size_t slots_max_;
-  size_t used_ = 0;
-  std::vector<Slot, HugeAllocator<Slot>> slots_;
+  std::shared_ptr<Shared> shared_;
+  std::shared_ptr<Table> table_;  // The latest at the last Put.
 };
 
 }  // namespace harness

@@ -23,24 +23,15 @@ using Names = std::vector<uint64_t>;
 // entries) name nodes; and if `symmetry` is false.
 std::vector<Names> RenamingsOf(const Model& model, bool symmetry);
 
-// The keys of one part of a state, by renaming; the first is the part's own.
-using PartKeys = std::vector<StateKey>;
-
-// The keys of what `add(fingerprint)` adds under each of the renamings. `kind`
-// tells parts apart that are not of the same kind.
+// The key of what `add(fingerprint)` adds under these names. `kind` tells parts
+// apart that are not of the same kind.
 template <typename Add>
-PartKeys KeysOf(const std::vector<Names>& renamings, uint64_t kind,
-                const Add& add) {
-  PartKeys keys;
-  keys.reserve(renamings.size());
-  for (const Names& names : renamings) {
-    raft::Fingerprint high(kind << 1, names);
-    add(high);
-    raft::Fingerprint low(kind << 1 | 1, names);
-    add(low);
-    keys.push_back({high.Get(), low.Get()});
-  }
-  return keys;
+StateKey KeyUnder(const Names& names, uint64_t kind, const Add& add) {
+  raft::Fingerprint high(kind << 1, names);
+  add(high);
+  raft::Fingerprint low(kind << 1 | 1, names);
+  add(low);
+  return {high.Get(), low.Get()};
 }
 
 // The memory of the invariants as it would be had nodes other names.

@@ -11,22 +11,29 @@ enum Kind : uint64_t {
   kGhost = 3,
   kRest = 4,
   kDurable = 5,
+  kSending = 6,
 };
 
-// Counts the renamings through, for parts that are renamed before they are
-// taken apart.
-class EachRenaming {
- public:
-  explicit EachRenaming(const std::vector<Names>& renamings)
-      : renamings_(renamings) {}
+// Adds what `make()` returns, with `key_under(names)` of each renaming. Most
+// parts are known, and known by the first key: then nothing else is asked for.
+template <typename T, typename KeyUnderNames, typename Make>
+Added Intern(PartTable<T>& table, std::span<const Names> renamings,
+             const KeyUnderNames& key_under, const Make& make) {
+  const StateKey own = key_under(renamings.front());
+  const PartId known = table.Find(own);
+  if (known != PartTable<T>::kNone) return {known, false};
+  std::vector<StateKey> keys = {own};
+  for (const Names& names : renamings.subspan(1)) {
+    keys.push_back(key_under(names));
+  }
+  return table.Add(make(), keys);
+}
 
-  // KeysOf asks twice for each.
-  const Names& Next() { return renamings_[calls_++ / 2]; }
-
- private:
-  const std::vector<Names>& renamings_;
-  size_t calls_ = 0;
-};
+// A `key_under` of what `add(fingerprint)` adds.
+template <typename Add>
+auto Hashing(Kind kind, Add add) {
+  return [=](const Names& names) { return KeyUnder(names, kind, add); };
+}
 
 // Bits of the links as they are with other names.
 uint64_t RenamedCut(uint64_t cut, const raft::Fingerprint& fingerprint) {
@@ -60,25 +67,23 @@ ReplicaPart::ReplicaPart(std::shared_ptr<Replica> of) : replica(std::move(of)) {
 
 Added Parts::Add(const std::shared_ptr<Replica>& replica) {
   const auto add = [&](raft::Fingerprint& f) { replica->AddAllTo(f); };
-  // Most are known, and known by their own key.
-  const PartKeys own = KeysOf({renamings_.front()}, kReplica, add);
-  const PartId known = replicas.Find(own.front());
-  if (known != PartTable<ReplicaPart>::kNone) return {known, false};
-  ReplicaPart part(replica);
-  const invariants::DurableView view = replica->Durable();
-  part.durable =
-      durables_
-          .Add(0, KeysOf({renamings_.front()}, kDurable,
-                         [&](raft::Fingerprint& f) {
-                           for (const uint64_t word :
-                                {view.term, view.vote, view.last_index,
-                                 view.last_term, view.snapshot_index,
-                                 uint64_t{replica->Promises()}}) {
-                             f.Add(word);
-                           }
-                         }))
-          .first;
-  return replicas.Add(std::move(part), KeysOf(renamings_, kReplica, add));
+  return Intern(replicas, renamings_, Hashing(kReplica, add), [&] {
+    ReplicaPart part(replica);
+    part.durable = AddDurable(*replica);
+    return part;
+  });
+}
+
+PartId Parts::AddDurable(const Replica& replica) {
+  const invariants::DurableView view = replica.Durable();
+  const StateKey key = KeyUnder({}, kDurable, [&](raft::Fingerprint& f) {
+    for (const uint64_t word :
+         {view.term, view.vote, view.last_index, view.last_term,
+          view.snapshot_index, uint64_t{replica.Promises()}}) {
+      f.Add(word);
+    }
+  });
+  return durables_.Add(0, {&key, 1}).first;
 }
 
 Added Parts::Add(raft::NodeId sender, const raft::Message& message) {
@@ -86,42 +91,42 @@ Added Parts::Add(raft::NodeId sender, const raft::Message& message) {
     f.AddId(sender);
     raft::AddTo(f, message);
   };
-  const PartKeys own = KeysOf({renamings_.front()}, kMessage, add);
-  const PartId known = messages.Find(own.front());
-  if (known != PartTable<MessagePart>::kNone) return {known, false};
-  return messages.Add({sender, message}, KeysOf(renamings_, kMessage, add));
+  return Intern(messages, renamings_, Hashing(kMessage, add), [&] {
+    return MessagePart{sender, message};
+  });
 }
 
 Added Parts::Add(const invariants::Ghost& ghost) {
-  const std::vector<Names> own_names = {renamings_.front()};
-  EachRenaming first(own_names);
-  const PartKeys own = KeysOf(own_names, kGhost, [&](raft::Fingerprint& f) {
-    Renamed(ghost, first.Next()).AddTo(f);
-  });
-  const PartId known = ghosts.Find(own.front());
-  if (known != PartTable<invariants::Ghost>::kNone) return {known, false};
-  EachRenaming each(renamings_);
-  return ghosts.Add(ghost,
-                    KeysOf(renamings_, kGhost, [&](raft::Fingerprint& f) {
-                      Renamed(ghost, each.Next()).AddTo(f);
-                    }));
+  const auto key_under = [&](const Names& names) {
+    const invariants::Ghost renamed = Renamed(ghost, names);
+    return KeyUnder(names, kGhost,
+                    [&](raft::Fingerprint& f) { renamed.AddTo(f); });
+  };
+  return Intern(ghosts, renamings_, key_under, [&] { return ghost; });
 }
 
 Added Parts::Add(const RestPart& rest) {
-  return rests.Add(rest, KeysOf(renamings_, kRest, [&](raft::Fingerprint& f) {
-                     rest.clients.AddTo(f);
-                     for (const uint64_t ticks : rest.counts.ticks) {
-                       f.Add(ticks);
-                     }
-                     f.Add(rest.counts.changes);
-                     f.Add(rest.counts.leaving);
-                     f.Add(RenamedCut(rest.cut, f));
-                   }));
+  const auto add = [&](raft::Fingerprint& f) {
+    rest.clients.AddTo(f);
+    for (const uint64_t ticks : rest.counts.ticks) f.Add(ticks);
+    f.Add(rest.counts.changes);
+    f.Add(rest.counts.leaving);
+    f.Add(RenamedCut(rest.cut, f));
+  };
+  return Intern(rests, renamings_, Hashing(kRest, add), [&] { return rest; });
+}
+
+Added Parts::Add(const Sending& sending) {
+  const auto add = [&](raft::Fingerprint& f) {
+    for (const PartId message : sending) f.Add(message);
+  };
+  return Intern(sendings, std::span(renamings_).first(1),
+                Hashing(kSending, add), [&] { return sending; });
 }
 
 StateKey Parts::KeyOf(PartKind kind, PartId id) const {
   return InTable(kind,
-                 [&](const auto& table) { return table.Get(id).keys.front(); });
+                 [&](const auto& table) { return table.keys(id).front(); });
 }
 
 PartId Parts::Find(PartKind kind, const StateKey& key) const {

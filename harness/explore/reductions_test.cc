@@ -47,7 +47,7 @@ Collected AllOf(const Model& model) {
   const auto note = [&](const State& state) {
     for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
       const auto& replica = search.parts.replicas[state.replica(id)].replica;
-      const PartKeys& keys = alike.replicas.Get(alike.Add(replica).first).keys;
+      const auto keys = alike.replicas.keys(alike.Add(replica).first);
       seen.locals.insert(*std::min_element(keys.begin(), keys.end()));
     }
   };
@@ -55,20 +55,16 @@ Collected AllOf(const Model& model) {
   note(first);
   frontier.Push(first, {}, 0);
   // In the order in which they are found: level by level.
-  Waiting waiting;
+  std::vector<Waiting> room;
   uint64_t distance = 0;
   while (!frontier.empty()) {
     ++distance;
     for (const Frontier::Block& block : frontier.TakeBlocks()) {
-      Frontier::ForEach(
-          block, model.setup.total(), waiting, [&](const Waiting& now) {
-            expander.Expand(
-                now, distance, false,
-                [&](const State& state, const Arrival& arrival, bool) {
-                  note(state);
-                  frontier.Push(state, arrival,
-                                static_cast<uint32_t>(distance));
-                });
+      expander.Expand(
+          Frontier::Unpack(block, model.setup.total(), room), distance, false,
+          [&](const State& state, const Arrival& arrival, bool) {
+            note(state);
+            frontier.Push(state, arrival, static_cast<uint32_t>(distance));
           });
     }
   }
@@ -129,6 +125,14 @@ TEST(Reductions, OfOrderSkipTransitionsAndNoStates) {
     }
   }
   EXPECT_GT(skipped, 100u);
+}
+
+TEST(Reductions, ANodeWithoutLimitsIsLikeNoneThatHasThem) {
+  Model model;
+  model.setup.nodes = 3;
+  EXPECT_EQ(RenamingsOf(model, true).size(), 6u);
+  model.setup.unlimited = 1;
+  EXPECT_EQ(RenamingsOf(model, true).size(), 2u);
 }
 
 }  // namespace

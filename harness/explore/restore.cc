@@ -17,7 +17,7 @@ class Restorer {
   Restorer(const Model& model, Parts& parts, Recipes& recipes)
       : parts_(parts),
         nodes_(model.setup.total()),
-        stepper_(model, parts, true, &recipes),
+        stepper_(model, parts, Memo(), &recipes),
         next_(nodes_) {
     // The first parts have the same numbers in every process.
     const State first = stepper_.First();
@@ -49,9 +49,8 @@ class Restorer {
 
   bool Renumber(Frontier& frontier) {
     Frontier renumbered;
-    Waiting waiting;
     bool all = true;
-    frontier.ForEach(nodes_, waiting, [&](const Waiting& now) {
+    frontier.ForEach(nodes_, [&](const Waiting& now) {
       Arrival arrival = now.arrival;
       const auto state = Renumbered(now.state, &arrival.sent);
       all = all && state.has_value();

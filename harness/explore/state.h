@@ -89,6 +89,9 @@ struct Move {
   uint16_t option = 0;
   PartId message = PartTable<MessagePart>::kNone;  // Of those in flight.
   std::optional<Budget> budget = {};               // That it uses up.
+
+  // The node that it happens to.
+  uint8_t touched() const { return verb == Verb::kDeliver ? peer : node; }
   friend bool operator==(const Move&, const Move&) = default;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "raft/base/check.h"
 
@@ -19,16 +20,25 @@ StateKey NeverZero(StateKey key) {
 
 uint64_t Prefix(uint64_t high) { return high & ~kDistanceMask; }
 
+// A key is the least of several, so keys crowd; these are spread evenly.
+uint64_t Spread(uint64_t high) {
+  return high / StateSet::kDistances * 0x9e3779b97f4a7c15;
+}
+
 }  // namespace
 
 StateSet::StateSet() {
   for (Shard& shard : shards_) Resize(shard, kFirstSlots);
 }
 
+size_t StateSet::NumberOf(uint64_t high) {
+  return Spread(high) >> (64 - kShardBits);
+}
+
 // By the beginning of the key alone, so that a parent is found by that.
 size_t StateSet::Home(size_t slots, uint64_t high) {
   __extension__ using Wide = unsigned __int128;
-  const Wide place = static_cast<Wide>(Prefix(high) << kShardBits) * slots;
+  const Wide place = static_cast<Wide>(Spread(high) << kShardBits) * slots;
   return static_cast<size_t>(place >> 64);
 }
 
@@ -41,28 +51,67 @@ StateSet::Slot& StateSet::Place(Shard& shard, const StateKey& key) {
   return shard.slots[place];
 }
 
-void StateSet::Grow(Shard& shard) {
-  Resize(shard, shard.slots.size() + shard.slots.size() / 2);
+// At most four fifths are used.
+void StateSet::CountOneMore(Shard& shard) {
+  const size_t used = shard.used + 1;
+  shard.used.store(used, std::memory_order_relaxed);
+  const size_t slots = shard.slots.size();
+  if (used * 5 > slots * 4) Resize(shard, slots + slots / 3);
 }
 
 void StateSet::Resize(Shard& shard, size_t slots) {
   decltype(shard.slots) old(slots);
   old.swap(shard.slots);
-  shard.first.store(shard.slots.data(), std::memory_order_relaxed);
-  shard.size.store(slots, std::memory_order_relaxed);
   for (const Slot& slot : old) {
     if (slot.key != StateKey()) Place(shard, slot.key) = slot;
   }
 }
 
-Seen StateSet::Insert(const StateKey& wanted, const StateKey& parent,
+Seen StateSet::Insert(const StateKey& key, const StateKey& parent,
                       uint64_t distance) {
-  RAFT_CHECK(distance < kDistances, "a distance of {} cannot be kept",
-             distance);
-  const StateKey key = NeverZero(wanted);
-  const uint64_t link = Prefix(NeverZero(parent).high) | distance;
   Shard& shard = ShardOf(key.high);
   const std::lock_guard lock(shard.mutex);
+  return Insert(shard, {key, parent, distance});
+}
+
+void StateSet::InsertAll(std::span<Visit> visits) {
+  // A counting sort by shard, which keeps the order of equal keys.
+  std::array<size_t, kShards + 1> begins = {};
+  for (const Visit& visit : visits) ++begins[NumberOf(visit.key.high) + 1];
+  std::partial_sum(begins.begin(), begins.end(), begins.begin());
+  std::vector<Visit*> sorted(visits.size());
+  auto ends = begins;
+  for (Visit& visit : visits) sorted[ends[NumberOf(visit.key.high)]++] = &visit;
+  // A shard that is taken may be growing: all others come before it.
+  for (const bool waits : {false, true}) {
+    for (size_t i = 0; i < kShards; ++i) {
+      if (begins[i] == ends[i]) continue;
+      std::unique_lock lock(shards_[i].mutex, std::try_to_lock);
+      if (!lock && !waits) continue;
+      if (!lock) lock.lock();
+      InsertAll(shards_[i], {&sorted[begins[i]], ends[i] - begins[i]});
+      begins[i] = ends[i];
+    }
+  }
+}
+
+void StateSet::InsertAll(Shard& shard, std::span<Visit* const> visits) {
+  const size_t slots = shard.slots.size();
+  for (const Visit* visit : visits) {
+    // Most look at a few slots: two lines of the cache.
+    const size_t home = Home(slots, visit->key.high);
+    __builtin_prefetch(&shard.slots[home]);
+    __builtin_prefetch(&shard.slots[std::min(home + 3, slots - 1)]);
+  }
+  for (Visit* visit : visits) visit->seen = Insert(shard, *visit);
+}
+
+Seen StateSet::Insert(Shard& shard, const Visit& visit) {
+  const uint64_t distance = visit.distance;
+  RAFT_CHECK(distance < kDistances, "a distance of {} cannot be kept",
+             distance);
+  const StateKey key = NeverZero(visit.key);
+  const uint64_t link = Prefix(visit.parent.high) | distance;
   Slot& slot = Place(shard, key);
   if (slot.key == key) {
     if ((slot.link & kDistanceMask) <= distance) return Seen::kKnown;
@@ -70,8 +119,7 @@ Seen StateSet::Insert(const StateKey& wanted, const StateKey& parent,
     return Seen::kNearer;
   }
   slot = {key, link};
-  // At most four fifths are used.
-  if (++shard.used * 5 > shard.slots.size() * 4) Grow(shard);
+  CountOneMore(shard);
   return Seen::kNew;
 }
 
@@ -83,22 +131,12 @@ void StateSet::Reserve(size_t states) {
   }
 }
 
-// The two may be of different times, and neither of now: then this is in vain.
-void StateSet::Prefetch(const StateKey& key) const {
-  const Shard& shard = ShardOf(key.high);
-  const Slot* first = shard.first.load(std::memory_order_relaxed);
-  const size_t place =
-      Home(shard.size.load(std::memory_order_relaxed), key.high);
-  __builtin_prefetch(reinterpret_cast<const void*>(
-      reinterpret_cast<uintptr_t>(first) + place * sizeof(Slot)));
-}
-
 void StateSet::Restore(const StateKey& key, uint64_t link) {
   Shard& shard = ShardOf(key.high);
   Slot& slot = Place(shard, key);
   if (slot.key == key) return;
   slot = {key, link};
-  if (++shard.used * 5 > shard.slots.size() * 4) Grow(shard);
+  CountOneMore(shard);
 }
 
 std::optional<uint64_t> StateSet::DistanceOf(const StateKey& wanted) const {
@@ -139,10 +177,7 @@ std::vector<StateKey> StateSet::PathTo(const StateKey& wanted) const {
 
 size_t StateSet::size() const {
   size_t size = 0;
-  for (const Shard& shard : shards_) {
-    const std::lock_guard lock(shard.mutex);
-    size += shard.used;
-  }
+  for (const Shard& shard : shards_) size += shard.used;
   return size;
 }
 

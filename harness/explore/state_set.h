@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "harness/explore/huge_allocator.h"
@@ -20,12 +21,12 @@ struct StateKey {
   uint64_t high = 0;
   uint64_t low = 0;
 
-  StateKey& operator+=(const StateKey& other) {
+  StateKey& operator+=(StateKey other) {
     high += other.high;
     low += other.low;
     return *this;
   }
-  StateKey& operator-=(const StateKey& other) {
+  StateKey& operator-=(StateKey other) {
     high -= other.high;
     low -= other.low;
     return *this;
@@ -38,6 +39,14 @@ enum class Seen : uint8_t {
   kNew,     // It was not there.
   kNearer,  // It was there, but farther away: now it is nearer.
   kKnown,   // It was there, as near or nearer.
+};
+
+// The arguments of an Insert, and what it found.
+struct Visit {
+  StateKey key;
+  StateKey parent;
+  uint64_t distance = 0;
+  Seen seen = Seen::kKnown;
 };
 
 // Open addressing over 24 bytes a state: the key, how far it is from the start,
@@ -55,8 +64,9 @@ class StateSet {
   // that is nearer than before gets the new parent. REQUIRES: distance <
   // kDistances.
   Seen Insert(const StateKey& key, const StateKey& parent, uint64_t distance);
-  // So that an Insert of `key` soon afterwards need not wait for memory.
-  void Prefetch(const StateKey& key) const;
+  // As an Insert of each, in their order; but a lock is taken once for many,
+  // and memory is waited for by several at a time.
+  void InsertAll(std::span<Visit> visits);
   // How far `key` is; nothing if it is not there.
   std::optional<uint64_t> DistanceOf(const StateKey& key) const;
   // The states on the way from the first one to `key`, both included; empty if
@@ -85,28 +95,29 @@ class StateSet {
     StateKey key;       // Zero: free.
     uint64_t link = 0;  // The high 48 bits of the parent's key, the distance.
   };
-  struct Shard {
+  struct alignas(64) Shard {
     mutable std::mutex mutex;
     std::vector<Slot, HugeAllocator<Slot>> slots;
-    size_t used = 0;
-    // What Prefetch may look at while others insert.
-    std::atomic<const Slot*> first = nullptr;
-    std::atomic<size_t> size = 0;
+    std::atomic<size_t> used = 0;  // Read without the lock, too.
   };
-  static constexpr int kShardBits = 6;
+  // Few, so that each soon fills huge pages.
+  static constexpr int kShardBits = 4;
+  static constexpr size_t kShards = size_t{1} << kShardBits;
 
+  // REQUIRES: the shard is locked.
+  static Seen Insert(Shard& shard, const Visit& visit);
+  static void InsertAll(Shard& shard, std::span<Visit* const> visits);
   static void Resize(Shard& shard, size_t slots);
-  static void Grow(Shard& shard);
+  static void CountOneMore(Shard& shard);
   // The slot of the key, or the free one where it belongs.
   static Slot& Place(Shard& shard, const StateKey& key);
   static size_t Home(size_t slots, uint64_t high);
-  Shard& ShardOf(uint64_t high) { return shards_[high >> (64 - kShardBits)]; }
-  const Shard& ShardOf(uint64_t high) const {
-    return shards_[high >> (64 - kShardBits)];
-  }
+  static size_t NumberOf(uint64_t high);
+  Shard& ShardOf(uint64_t high) { return shards_[NumberOf(high)]; }
+  const Shard& ShardOf(uint64_t high) const { return shards_[NumberOf(high)]; }
   std::optional<Slot> FindPrefix(uint64_t prefix) const;
 
-  std::array<Shard, size_t{1} << kShardBits> shards_;
+  std::array<Shard, kShards> shards_;
 };
 
 // The chance that among so many states two different ones have the same key of

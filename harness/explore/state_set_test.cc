@@ -43,6 +43,21 @@ RC_GTEST_PROP(StateSet, AnswersAsAMapOfDistancesWould, ()) {
   }
 }
 
+RC_GTEST_PROP(StateSet, ManyAtOnceAreAsOneAfterTheOther, ()) {
+  std::vector<Visit> visits;
+  for (const uint64_t number : *rc::gen::container<std::vector<uint64_t>>(
+           1000, rc::gen::inRange<uint64_t>(0, 2000))) {
+    visits.push_back({KeyOf(number / 4), KeyOf(1), number % 4});
+  }
+  StateSet at_once;
+  at_once.InsertAll(visits);
+  StateSet singly;
+  for (const auto& [key, parent, distance, seen] : visits) {
+    RC_ASSERT(singly.Insert(key, parent, distance) == seen);
+  }
+  RC_ASSERT(at_once.size() == singly.size());
+}
+
 // Each is reached from the one with half its number.
 TEST(StateSet, KnowsTheWayToEachState) {
   StateSet set;
@@ -87,8 +102,11 @@ TEST(StateSet, OfTwoThreadsOneFindsEachStateNew) {
   StateSet set;
   std::array<uint64_t, 2> found = {};
   const auto insert_all = [&](uint64_t& count) {
-    for (uint64_t i = 1; i <= 20000; ++i) {
-      if (set.Insert(KeyOf(i), KeyOf(1), 1) == Seen::kNew) ++count;
+    std::array<Visit, 50> visits;
+    for (uint64_t i = 1; i <= 20000;) {
+      for (Visit& visit : visits) visit = {KeyOf(i++), KeyOf(1), 1};
+      set.InsertAll(visits);
+      for (const Visit& visit : visits) count += visit.seen == Seen::kNew;
     }
   };
   std::thread other([&] { insert_all(found[1]); });

@@ -12,9 +12,6 @@
 namespace harness {
 namespace {
 
-// 128 MiB for each thread.
-constexpr size_t kMemoSlots = size_t{1} << 21;
-
 bool IsChange(Verb verb) {
   return verb == Verb::kChange || verb == Verb::kReconfigure ||
          verb == Verb::kLeave;
@@ -31,13 +28,12 @@ uint64_t LinkBit(raft::NodeId from, raft::NodeId to) {
 
 }  // namespace
 
-Stepper::Stepper(const Model& model, Parts& parts, bool remembers,
+Stepper::Stepper(const Model& model, Parts& parts, std::optional<Memo> memo,
                  Recipes* recipes)
     : model_(model),
       parts_(parts),
       recipes_(recipes),
-      remembers_(remembers && model.setup.max_skew == 0),
-      memo_(kMemoSlots),
+      memo_(model.setup.max_skew == 0 ? std::move(memo) : std::nullopt),
       world_(model.setup) {}
 
 State Stepper::First() {
@@ -57,23 +53,46 @@ State Stepper::First() {
   return state;
 }
 
+bool Stepper::Remembers(const Move& move) const {
+  return memo_ && !ReadsTheNetworkOnly(move.verb) && !IsChange(move.verb);
+}
+
+// The key in the memo, if the node's role stays what it is.
+StateKey Stepper::Prepare(const State& state, const Move& move) const {
+  if (!Remembers(move)) return {};
+  const raft::NodeId node = move.touched();
+  const bool leads = parts_.replicas[state.replica(node)].leads;
+  const StateKey key =
+      KeyOf(state, move, node, leads ? Sees::kDisks : Sees::kItself);
+  memo_->Prefetch(key);
+  return key;
+}
+
 Stepper::Stepped Stepper::Step(const State& state, const Move& move,
-                               State& next) {
-  sent_.clear();
+                               const StateKey& prepared, State& next) {
+  sent_ = {};
   if (ReadsTheNetworkOnly(move.verb)) return StepNetwork(state, move, next);
-  const raft::NodeId node = move.verb == Verb::kDeliver ? move.peer : move.node;
-  const bool remembers = remembers_ && !IsChange(move.verb);
-  if (remembers) {
-    if (const Effect* known = Recall(state, move, node)) {
-      sent_.assign(known->Sent().begin(), known->Sent().end());
+  const raft::NodeId node = move.touched();
+  if (Remembers(move)) {
+    if (const Effect* known = Recall(state, move, node, prepared)) {
       return Finish(state, move, node, *known, next);
     }
   }
-  const Effect effect = Make(state, move, node);
-  if (remembers && !effect.many && !effect.fell) {
-    memo_.Put(KeyOf(state, move, node, effect.sees), effect);
+  const std::optional<Effect> effect = Make(state, move, node);
+  if (!effect) return {.outcome = Outcome::kFell};
+  if (Remembers(move)) {
+    const Sees sees = SeesOf(state.replica(node), *effect);
+    memo_->Put(KeyOf(state, move, node, sees), *effect);
   }
-  return Finish(state, move, node, effect, next);
+  return Finish(state, move, node, *effect, next);
+}
+
+Sees Stepper::SeesOf(PartId before, const Effect& effect) const {
+  if (effect.replica == Effect::kNothing) return Sees::kItself;
+  const ReplicaPart& was = parts_.replicas[before];
+  const ReplicaPart& is = parts_.replicas[effect.replica];
+  if (!is.leads) return Sees::kItself;
+  return was.leads && was.term == is.term ? Sees::kDisks : Sees::kOthers;
 }
 
 StateKey Stepper::KeyOf(const State& state, const Move& move, raft::NodeId node,
@@ -90,9 +109,10 @@ StateKey Stepper::KeyOf(const State& state, const Move& move, raft::NodeId node,
       uint64_t{move.option} << 48);
   add(uint64_t{move.message} << 32 | state.replica(node));
   add(uint64_t{state.ghost()} << 32 | state.rest());
+  if (sees == Sees::kItself) return {high.Get(), low.Get()};
   add(static_cast<uint64_t>(sees));
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    if (id == node || sees == Sees::kItself) continue;
+    if (id == node) continue;
     const PartId other = state.replica(id);
     add(sees == Sees::kDisks ? parts_.replicas[other].durable : other);
   }
@@ -102,30 +122,20 @@ StateKey Stepper::KeyOf(const State& state, const Move& move, raft::NodeId node,
 // What a move looks at depends on its replica and message alone, so one of the
 // keys is the right one, and the others are never found.
 const Effect* Stepper::Recall(const State& state, const Move& move,
-                              raft::NodeId node) const {
-  const bool leads = parts_.replicas[state.replica(node)].leads;
-  const Sees likely = leads ? Sees::kDisks : Sees::kItself;
-  const Sees next = leads ? Sees::kItself : Sees::kOthers;
-  const Sees last = leads ? Sees::kOthers : Sees::kDisks;
-  for (const Sees sees : {likely, next, last}) {
-    const Effect* known = memo_.Find(KeyOf(state, move, node, sees));
-    if (known != nullptr) return known;
+                              raft::NodeId node, const StateKey& likely) const {
+  if (const Effect* known = memo_->Find(likely)) return known;
+  const auto find = [&](Sees sees) {
+    return memo_->Find(KeyOf(state, move, node, sees));
+  };
+  if (parts_.replicas[state.replica(node)].leads) {
+    if (const Effect* known = find(Sees::kItself)) return known;
   }
-  return nullptr;
+  return find(Sees::kOthers);
 }
 
-void Stepper::Prefetch(const State& state, const Move& move) const {
-  if (!remembers_ || ReadsTheNetworkOnly(move.verb) || IsChange(move.verb)) {
-    return;
-  }
-  const raft::NodeId node = move.verb == Verb::kDeliver ? move.peer : move.node;
-  const bool leads = parts_.replicas[state.replica(node)].leads;
-  memo_.Prefetch(
-      KeyOf(state, move, node, leads ? Sees::kDisks : Sees::kItself));
-}
-
-// Runs Apply in a world of the parts that it reads.
-Effect Stepper::Make(const State& state, const Move& move, raft::NodeId node) {
+// Runs Apply in a world of the parts that it reads. Nothing: something fell.
+std::optional<Effect> Stepper::Make(const State& state, const Move& move,
+                                    raft::NodeId node) {
   ++applied_;
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
     const auto& replica = parts_.replicas[state.replica(id)].replica;
@@ -144,20 +154,15 @@ Effect Stepper::Make(const State& state, const Move& move, raft::NodeId node) {
                "there is no room for a message alone");
   }
   const uint64_t no_ops = world_.record.no_ops;
-  Effect effect;
   violation_ = applier_.Apply(world_, ActionOf(parts_, move));
-  effect.fell = violation_.has_value();
-  if (effect.fell) return effect;
-  effect.nothing = world_.record.no_ops != no_ops;
-  if (effect.nothing) return effect;
+  if (violation_) return std::nullopt;
+  if (world_.record.no_ops != no_ops) return Effect();
   try {
     return TakeApart(state, move, node);
   } catch (const std::exception& thrown) {
     violation_ = ThrownBetween(world_, thrown.what(), "exploration");
-    effect.fell = true;
-    sent_.clear();
     made_.clear();
-    return effect;
+    return std::nullopt;
   }
 }
 
@@ -165,39 +170,33 @@ Effect Stepper::Make(const State& state, const Move& move, raft::NodeId node) {
 Effect Stepper::TakeApart(const State& state, const Move& move,
                           raft::NodeId node) {
   Effect effect;
-  const auto& replica = world_.Share(node);
-  effect.replica = Noted(PartKind::kReplica, parts_.Add(replica));
-  if (replica->leads()) {
-    const ReplicaPart& before = parts_.replicas[state.replica(node)];
-    const bool led = before.leads && before.term == replica->View().term;
-    effect.sees = led ? Sees::kDisks : Sees::kOthers;
-  }
-  effect.ghost = Noted(PartKind::kGhost, parts_.Add(world_.ghost));
+  effect.replica = Noted(PartKind::kReplica, parts_.Add(world_.Share(node)));
+  effect.ghost = world_.ghost == parts_.ghosts[state.ghost()]
+                     ? state.ghost()
+                     : Noted(PartKind::kGhost, parts_.Add(world_.ghost));
   effect.rest = AddRest(state);
+  sending_.clear();
   for (raft::NodeId to = 1; to <= state.nodes(); ++to) {
     for (const raft::Message& message : world_.network.On(node, to)) {
-      sent_.push_back(Noted(PartKind::kMessage, parts_.Add(node, message)));
+      sending_.push_back(Noted(PartKind::kMessage, parts_.Add(node, message)));
     }
   }
   NoteRecipe(state, move);
-  effect.many = sent_.size() > Effect::kSent;
-  if (!effect.many) {
-    effect.sent_count = static_cast<uint32_t>(sent_.size());
-    std::copy(sent_.begin(), sent_.end(), effect.sent.begin());
-  }
+  effect.sending = parts_.Add(sending_).first;
   return effect;
 }
 
 // What the world keeps of clients and counts; clocks only if they matter.
 PartId Stepper::AddRest(const State& state) {
   const RestPart& before = parts_.rests[state.rest()];
-  RestPart rest{world_.clients, world_.counts(), before.cut};
+  World::Counts counts = world_.counts();
   if (model_.setup.max_skew == 0) {
-    std::fill(rest.counts.ticks.begin(), rest.counts.ticks.end(), 0);
+    std::fill(counts.ticks.begin(), counts.ticks.end(), 0);
   }
-  if (rest.clients == before.clients && rest.counts == before.counts) {
+  if (world_.clients == before.clients && counts == before.counts) {
     return state.rest();
   }
+  const RestPart rest{world_.clients, std::move(counts), before.cut};
   return Noted(PartKind::kRest, parts_.Add(rest));
 }
 
@@ -225,9 +224,9 @@ void Stepper::NoteRecipe(const State& state, const Move& move) {
 
 Stepper::Stepped Stepper::Finish(const State& state, const Move& move,
                                  raft::NodeId node, const Effect& effect,
-                                 State& next) const {
-  if (effect.fell) return {.outcome = Outcome::kFell};
-  if (effect.nothing) return {.outcome = Outcome::kNothing};
+                                 State& next) {
+  if (effect.replica == Effect::kNothing) return {.outcome = Outcome::kNothing};
+  sent_ = parts_.sendings[effect.sending];
   next = state;
   next.set_replica(node, effect.replica);
   next.set_ghost(effect.ghost);

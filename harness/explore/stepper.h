@@ -18,6 +18,13 @@
 
 namespace harness {
 
+// What invariants look at of other nodes than the one that is touched.
+enum class Sees : uint8_t {
+  kItself,  // Nothing.
+  kDisks,   // While it leads: what is durable there, and what they promise.
+  kOthers,  // When it is elected: anything.
+};
+
 // A state is taken apart into parts, each of which is kept once; a move reads
 // and changes few of them. So Apply (harness/action/apply.h) runs in a world of
 // the parts that a move reads, with its message alone in flight, and what it
@@ -32,7 +39,7 @@ namespace harness {
 //   with a bound on skew, the clocks of others; for membership changes, ids
 //   that were in use: nothing is remembered then.
 //
-// One per thread; all share the parts.
+// One per thread; all share the parts, and may share a memo.
 class Stepper {
  public:
   enum class Outcome : uint8_t {
@@ -48,16 +55,21 @@ class Stepper {
     bool local = false;
   };
 
-  // `model`, `parts` and `recipes` must outlive it. Without `remembers` every
-  // move is made by Apply. How parts come about is noted in `recipes`.
-  Stepper(const Model& model, Parts& parts, bool remembers = true,
+  // `model`, `parts` and `recipes` must outlive it. Without a memo every move
+  // is made by Apply. How parts come about is noted in `recipes`.
+  Stepper(const Model& model, Parts& parts, std::optional<Memo> memo = Memo(),
           Recipes* recipes = nullptr);
 
   // The state of a world in which nothing has happened yet.
   State First();
-  Stepped Step(const State& state, const Move& move, State& next);
-  // So that this step, if it is made soon afterwards, need not wait for memory.
-  void Prefetch(const State& state, const Move& move) const;
+  Stepped Step(const State& state, const Move& move, State& next) {
+    return Step(state, move, Prepare(state, move), next);
+  }
+  // The same in two halves, with other work between them while memory is
+  // fetched. Step is to be given what Prepare returned.
+  StateKey Prepare(const State& state, const Move& move) const;
+  Stepped Step(const State& state, const Move& move, const StateKey& prepared,
+               State& next);
 
   // What fell in the last step, if something did; what it sent, lost or not.
   const std::optional<invariants::Violation>& violation() const {
@@ -71,7 +83,6 @@ class Stepper {
 
   // How often Apply ran.
   uint64_t applied() const { return applied_; }
-  size_t memo_bytes() const { return memo_.bytes(); }
   const invariants::Milestones& milestones() const {
     return world_.record.milestones;
   }
@@ -79,12 +90,15 @@ class Stepper {
  private:
   Stepped StepNetwork(const State& state, const Move& move, State& next);
   Stepped Finish(const State& state, const Move& move, raft::NodeId node,
-                 const Effect& effect, State& next) const;
+                 const Effect& effect, State& next);
+  bool Remembers(const Move& move) const;
   StateKey KeyOf(const State& state, const Move& move, raft::NodeId node,
                  Sees sees) const;
-  const Effect* Recall(const State& state, const Move& move,
-                       raft::NodeId node) const;
-  Effect Make(const State& state, const Move& move, raft::NodeId node);
+  const Effect* Recall(const State& state, const Move& move, raft::NodeId node,
+                       const StateKey& likely) const;
+  Sees SeesOf(PartId before, const Effect& effect) const;
+  std::optional<Effect> Make(const State& state, const Move& move,
+                             raft::NodeId node);
   Effect TakeApart(const State& state, const Move& move, raft::NodeId node);
   PartId AddRest(const State& state);
   PartId Noted(PartKind kind, Added added);
@@ -93,11 +107,11 @@ class Stepper {
   const Model& model_;
   Parts& parts_;
   Recipes* const recipes_;
-  const bool remembers_;
-  Memo memo_;
+  std::optional<Memo> memo_;
   Applier applier_;
   World world_;  // Its parts are what was looked at last.
-  std::vector<PartId> sent_;
+  std::span<const PartId> sent_;
+  Sending sending_;             // Room for TakeApart.
   std::vector<MadePart> made_;  // That are not in a recipe yet.
   std::optional<invariants::Violation> violation_;
   uint64_t applied_ = 0;
