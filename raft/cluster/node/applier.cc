@@ -23,7 +23,9 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
     }
     if (!answer) {
       failure_ = answer.error();
-      return std::unexpected(std::move(answer.error()));
+      failure_->detail = "entry " + std::to_string(entry.index) +
+                         " cannot be applied: " + std::string(failure_->Text());
+      return std::unexpected(*failure_);
     }
     answers.push_back(std::move(*answer));
     place_ = {entry.term, entry.index};

@@ -127,6 +127,9 @@ TEST(Calls, TooManyAreRefusedAtOnceAndCounted) {
   EXPECT_EQ(cluster.node(leader).ReadLocally("", 9).value, "x\nx\n");
 }
 
+constexpr char kOutOfSpace[] =
+    " cannot be applied: the state machine is out of space";
+
 TEST(Calls, ACommandThatCannotBeAppliedStopsTheNodeWhichSaysWhy) {
   std::string why;
   TestCluster cluster(1, [&](NodeOptions& options) {
@@ -138,11 +141,12 @@ TEST(Calls, ACommandThatCannotBeAppliedStopsTheNodeWhichSaysWhy) {
   const Answer answer = cluster.Wait(put);
   EXPECT_EQ(answer.outcome, Outcome::kUnknown);
   EXPECT_EQ(answer.reason, Reason::kStopped);
-  EXPECT_EQ(answer.detail, "the state machine is out of space");
+  EXPECT_TRUE(answer.detail.ends_with(kOutOfSpace));
   EXPECT_TRUE(cluster.node(leader).GetGlance().stopped);
   EXPECT_EQ(cluster.node(leader).Read("", 1).reason, Reason::kStopped);
   EXPECT_TRUE(cluster.node(leader).Stop());
-  EXPECT_EQ(why, "the state machine is out of space");
+  EXPECT_EQ(why, answer.detail);
+  EXPECT_TRUE(why.starts_with("entry "));
 }
 
 // They are with the apply thread already when it fails, and cannot follow.
@@ -162,7 +166,7 @@ TEST(Calls, WhatWaitsBehindACommandThatCannotBeAppliedIsUnknown) {
   gate.Open();
   EXPECT_EQ(cluster.Wait(puts[3]).outcome, Outcome::kUnknown);
   EXPECT_EQ(puts[0].answer().value, "1");
-  EXPECT_EQ(puts[2].answer().detail, "the state machine is out of space");
+  EXPECT_TRUE(puts[2].answer().detail.ends_with(kOutOfSpace));
   EXPECT_FALSE(cluster.node(leader).GetStatus());
 }
 

@@ -98,9 +98,26 @@ void Loop::Deliver(Message&& message) {
       IsLocalMessage(message.type) || IsLocalTarget(message.from)) {
     return;
   }
+  if (message.type == MessageType::kProp && !MayPropose(message)) return;
+  if (core().tracker().progress().Find(message.from) != nullptr) {
+    contacts_[message.from].awaited_until =
+        now_ + 2 * options_.config.election_tick;
+  }
+  if (message.type == MessageType::kHeartbeat) {
+    lost_entries_ = message.commit > core().log().LastIndex();
+  }
   if (options_.watcher != nullptr) options_.watcher->Heard(message);
   // An error means that the node has no use for it.
   (void)driver_.node().Step(std::move(message));
+}
+
+// An entry that cannot be written or applied ends the node. Strangers are heard
+// for the sake of new leaders, who propose nothing to others.
+bool Loop::MayPropose(const Message& proposal) const {
+  return core().tracker().progress().Find(proposal.from) != nullptr &&
+         std::ranges::all_of(proposal.entries, [this](const Entry& entry) {
+           return entry.data.size() <= options_.command_bytes_max;
+         });
 }
 
 void Loop::Unreachable(NodeId id) {
@@ -183,6 +200,10 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
   if (ended_) return;
   if (options_.old_changes && change.changes.size() != 1) {
     reply.Fail(Reason::kRejected, "a change in the old form is of one node");
+    return;
+  }
+  if (change.context.size() > options_.command_bytes_max) {
+    reply.Fail(Reason::kRejected, "the context of the change is too long");
     return;
   }
   ConfChange old;
@@ -268,6 +289,11 @@ void Loop::Publish() {
   glance.first = log_.view().FirstIndex();
   glance.stopped = ended_;
   glance.complaint = complaint_;
+  if (lost_entries_ && !ended_) {
+    glance.complaint =
+        "this member has lost entries that it had acknowledged: remove it, and "
+        "add it under a new id";
+  }
   RAFT_CHECK(glance.applied <= glance.commit,
              "node {:x} has applied {}, and {} is committed", core().id(),
              glance.applied, glance.commit);

@@ -92,6 +92,7 @@ class Loop : private Effects {
   CallId Open(uint64_t ticks, Reply reply);
   void Await(const Payload& data, uint64_t ticks, Reply reply);
   void Refuse(Reply reply, const Error& error) const;
+  bool MayPropose(const Message& proposal) const;
   void ReportUnnamed();
   // loop_reads.cc
   void AskForReads();
@@ -133,6 +134,15 @@ class Loop : private Effects {
     CallId call = 0;
   };
   std::vector<Handover> transfers_;
+
+  // What the core forgets of a peer, at each check of the quorum and when a
+  // snapshot has arrived, though the peer is still catching up.
+  struct Contact {
+    uint64_t awaited_until = 0;  // In ticks: it was heard from lately.
+    Index snapshot = 0;          // The end of the last one that it was sent.
+  };
+  std::map<NodeId, Contact> contacts_;
+  bool lost_entries_ = false;  // Says the last heartbeat.
 
   size_t batches_out_ = 0;                  // What the apply thread has, and
   size_t restoring_ = 0;                    // snapshots among it.

@@ -132,6 +132,9 @@ void Loop::Send(Message&& message) {
     unnamed_.push_back(message.to);
     return;
   }
+  if (message.type == MessageType::kSnap) {
+    contacts_[message.to].snapshot = message.snapshot->index;
+  }
   if (options_.watcher != nullptr) options_.watcher->Said(message);
   transport_.Send(std::move(message));
 }
@@ -205,11 +208,11 @@ void Loop::Saved(const Result<SnapshotPtr>& saved) {
 uint64_t Loop::LogToKeep(Index end) const {
   Index first = end + 1 - std::min(end, options_.log_kept);
   if (core().role() == Role::kLeader) {
-    for (const auto& [id, progress] : core().tracker().progress()) {
-      const Index has = std::max(progress.match, progress.pending_snapshot);
-      if (progress.recent_active && has + 1 >= log_.view().FirstIndex()) {
-        first = std::min(first, has + 1);
-      }
+    for (const auto& [id, contact] : contacts_) {
+      const Progress* const progress = core().tracker().progress().Find(id);
+      if (progress == nullptr || now_ >= contact.awaited_until) continue;
+      const Index has = std::max(progress->match, contact.snapshot);
+      if (has + 1 >= log_.view().FirstIndex()) first = std::min(first, has + 1);
     }
   }
   RAFT_CHECK(first > 0 && first <= end + 1,

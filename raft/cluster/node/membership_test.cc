@@ -225,7 +225,11 @@ TEST(Snapshots, ASlowFollowerCatchesUpUnderSteadyWrites) {
     writes.Complete();
     cluster.Tick();
   }
+  // It has arrived, as far as the leader knows, and is not on the disk.
+  cluster.disk(slow).Hold();
   cluster.network().HoldSnapshots(false);
+  for (int i = 0; i < 12; ++i) writes.Complete();
+  cluster.disk(slow).Release();
   for (int i = 0; i < 40; ++i) {
     writes.Complete();
     cluster.Tick();

@@ -114,6 +114,10 @@ Result<void> Node::Stop() {
     pictures_.Close();
     transport_.Stop();
   });
+  if (loop_thread_.IsThisThread() || apply_.IsThisThread() ||
+      pictures_.IsThisThread()) {
+    return raft::Fail(ErrorCode::kIo, "a node cannot wait for its own end");
+  }
   // The log is the loop's and the pictures' until they have ended.
   const char* busy = !loop_thread_.EndsBefore(deadline) ? "the loop"
                      : !apply_.EndsBefore(deadline)     ? "the state machine"

@@ -38,8 +38,9 @@ struct NodeOptions {
   size_t calls_max = 8192;
   size_t messages_max = 4096;
   size_t batches_max = 64;
-  // Longer commands are refused, in bytes: no log can hold those of over 10 MB,
-  // and a node that cannot write what is in the log has to end.
+  // Longer commands are refused, or dropped if a peer passes them on, in bytes:
+  // no log can hold those of over 10 MB, and a node that cannot write what is
+  // in the log has to end.
   size_t command_bytes_max = 8 << 20;
 
   // A snapshot is made after so many entries; 0: only when a peer needs one.
