@@ -34,8 +34,12 @@ struct Listener::State : std::enable_shared_from_this<State> {
                                   HostAndPort({.host = host, .port = port}));
     error_code error;
     const auto ip = asio::ip::make_address(host, error);
+    if (error) {
+      return Fail(ErrorCode::kIo,
+                  text + ": expected an IP address of this machine");
+    }
     const tcp::endpoint endpoint(ip, port);
-    if (!error) acceptor.open(endpoint.protocol(), error);
+    acceptor.open(endpoint.protocol(), error);
     // What a node that ended has left of its connections keeps no successor
     // from its address.
     if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);

@@ -31,9 +31,13 @@ Result<void> Prepare(const TlsFiles& files, ssl::context& context) {
                                  sizeof kSessions);
   context.use_certificate_chain_file(files.certificate, error);
   if (error) return Bad("the TLS certificate", files.certificate, error);
-  // Also says if the key is another certificate's.
   context.use_private_key_file(files.key, ssl::context::pem, error);
   if (error) return Bad("the TLS key", files.key, error);
+  if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
+    return Fail(ErrorCode::kBadConfig,
+                fmt::format("the TLS key '{}' is not that of '{}'", files.key,
+                            files.certificate));
+  }
   context.load_verify_file(files.authority, error);
   if (error) return Bad("the TLS authority", files.authority, error);
   return {};
@@ -55,6 +59,22 @@ Result<std::shared_ptr<Tls>> Tls::Load(const TlsFiles& files) {
     if (!prepared) return std::unexpected(std::move(prepared.error()));
   }
   return tls;
+}
+
+Result<void> Tls::VerifyOwn() const {
+  SSL_CTX* const context = accepting_->native_handle();
+  STACK_OF(X509)* between = nullptr;
+  SSL_CTX_get0_chain_certs(context, &between);
+  const std::unique_ptr<X509_STORE_CTX, void (*)(X509_STORE_CTX*)> check(
+      X509_STORE_CTX_new(), X509_STORE_CTX_free);
+  if (check == nullptr) throw std::bad_alloc();
+  if (X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context),
+                          SSL_CTX_get0_certificate(context), between) == 1 &&
+      X509_verify_cert(check.get()) == 1) {
+    return {};
+  }
+  const int why = X509_STORE_CTX_get_error(check.get());
+  return Fail(ErrorCode::kBadConfig, X509_verify_cert_error_string(why));
 }
 
 }  // namespace raft::http

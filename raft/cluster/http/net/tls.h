@@ -30,6 +30,10 @@ class Tls {
   static Result<std::shared_ptr<Tls>> Load(const TlsFiles& files);
   ~Tls();
 
+  // kBadConfig, saying why, if who believes the same authority would refuse
+  // this node's certificate today.
+  Result<void> VerifyOwn() const;
+
   boost::asio::ssl::context& accepting() { return *accepting_; }
   boost::asio::ssl::context& connecting() { return *connecting_; }
 

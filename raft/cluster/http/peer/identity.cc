@@ -131,9 +131,12 @@ std::optional<Response> RefuseMisdirected(const Identity& own,
   return Refusal(412, fmt::format("this is node {}", IdText(own.node)));
 }
 
+bool IsOfCluster(const Identity& own, const Response& head) {
+  return head.headers.Get(kCluster) == IdText(own.cluster);
+}
+
 bool IsStreamAnswer(const Identity& own, const Response& head) {
-  return !head.headers.Get(kServerVersion).empty() &&
-         head.headers.Get(kCluster) == IdText(own.cluster);
+  return !head.headers.Get(kServerVersion).empty() && IsOfCluster(own, head);
 }
 
 }  // namespace raft::http

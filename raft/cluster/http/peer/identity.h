@@ -49,6 +49,9 @@ std::optional<Response> RefuseStranger(const Identity& own,
 // The same if a request for a stream is meant for another node.
 std::optional<Response> RefuseMisdirected(const Identity& own,
                                           const Request& request);
+// True if a member of this cluster has answered, and not whoever else has its
+// address now.
+bool IsOfCluster(const Identity& own, const Response& head);
 // True if a stream's answer is one of this protocol and cluster.
 bool IsStreamAnswer(const Identity& own, const Response& head);
 

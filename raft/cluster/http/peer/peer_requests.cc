@@ -27,6 +27,28 @@ std::string Now() {
                      rest.count());
 }
 
+std::optional<Response> RefuseStream(const Identity& own,
+                                     const Members& members,
+                                     const Request& request) {
+  if (auto refusal = RefuseStranger(own, request)) return refusal;
+  const auto wish = StreamWishOf(request);
+  if (!wish) {
+    return Refusal(404,
+                   "a stream's path is /raft/stream/message/ID or "
+                   "/raft/stream/msgapp/ID");
+  }
+  const auto standing = members.StandingOf(wish->from);
+  if (standing == Members::Standing::kRemoved) {
+    return Refusal(410, fmt::format("node {} was removed from the cluster",
+                                    IdText(wish->from)));
+  }
+  if (standing == Members::Standing::kUnknown) {
+    return Refusal(
+        404, fmt::format("node {} is not known here yet", IdText(wish->from)));
+  }
+  return RefuseMisdirected(own, request);
+}
+
 }  // namespace
 
 // Who sends may be unknown: a node that was away for long hears of a new leader
@@ -80,24 +102,14 @@ Response PostedMessages::Judge(Result<Message> message, size_t bytes) {
   return {.status = 204};
 }
 
+// Go's dialer looks at the version before it looks at the status.
 std::optional<Response> WantedStreams::Refuse(const Request& request) {
-  if (auto refusal = RefuseStranger(options_.own, request)) return refusal;
-  const auto wish = StreamWishOf(request);
-  if (!wish) {
-    return Refusal(404,
-                   "a stream's path is /raft/stream/message/ID or "
-                   "/raft/stream/msgapp/ID");
+  auto refusal = RefuseStream(options_.own, members_, request);
+  if (!refusal) return std::nullopt;
+  for (const auto& [name, value] : AnswerHeaders(options_.own)) {
+    if (refusal->headers.Get(name).empty()) refusal->headers.Add(name, value);
   }
-  const auto standing = members_.StandingOf(wish->from);
-  if (standing == Members::Standing::kRemoved) {
-    return Refusal(410, fmt::format("node {} was removed from the cluster",
-                                    IdText(wish->from)));
-  }
-  if (standing == Members::Standing::kUnknown) {
-    return Refusal(
-        404, fmt::format("node {} is not known here yet", IdText(wish->from)));
-  }
-  return RefuseMisdirected(options_.own, request);
+  return refusal;
 }
 
 void WantedStreams::Handle(Request&& request, Answer answer) {

@@ -50,7 +50,10 @@ void PostSender::HasAnswer(bool snapshot, const Result<Response>& answer) {
   RAFT_CHECK(sending_, "node {} answers what it was not sent", IdText(peer_));
   sending_ = false;
   const bool arrived = answer.has_value() && answer->status == 204;
-  if (answer.has_value() && answer->status == 403) context_.TellRemoved();
+  if (answer.has_value() && answer->status == 403 &&
+      IsOfCluster(context_.options.own, *answer)) {
+    context_.TellRemoved();
+  }
   if (!arrived) context_.receiver.Unreachable(peer_);
   if (snapshot) context_.receiver.SnapshotEnded(peer_, arrived);
   if (!arrived) failed_();

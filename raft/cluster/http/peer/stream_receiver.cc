@@ -34,7 +34,9 @@ void StreamReceiver::Dial() {
 }
 
 Result<void> StreamReceiver::Look(const Response& head) {
-  if (head.status == 410) context_.TellRemoved();
+  if (head.status == 410 && IsOfCluster(context_.options.own, head)) {
+    context_.TellRemoved();
+  }
   if (head.status != 200) {
     return Fail(ErrorCode::kIo,
                 fmt::format("it answers with status {}", head.status));

@@ -26,6 +26,7 @@ class Client::State : public std::enable_shared_from_this<State> {
     RAFT_CHECK(done, "nobody hears what {} answers", host());
     done_ = std::move(done);
     patience_ = patience;
+    has_sent_ = false;
     pieces_ = std::move(pieces);
     if (socket_ != nullptr) return Send();
     Connect(loop_, address_, options_.tls, options_.progress,
@@ -48,6 +49,7 @@ class Client::State : public std::enable_shared_from_this<State> {
     Disconnect();
   }
 
+  bool has_sent() const { return has_sent_; }
   std::string host() const { return HostAndPort(address_); }
   Milliseconds progress() const { return options_.progress; }
 
@@ -75,6 +77,7 @@ class Client::State : public std::enable_shared_from_this<State> {
     RAFT_CHECK(socket_ != nullptr && !sending_, "a request to {} is sent {}",
                host(), sending_ ? "behind another" : "without a connection");
     sending_ = true;
+    has_sent_ = true;
     socket_->Write(
         std::move(pieces_), options_.progress,
         [self = shared_from_this(), socket = socket_](Result<void> written) {
@@ -168,6 +171,7 @@ class Client::State : public std::enable_shared_from_this<State> {
   Timer timer_;
   std::vector<Piece> pieces_;  // What is to be sent.
   Milliseconds patience_{0};
+  bool has_sent_ = false;
   bool sending_ = false;
   bool closed_ = false;
   OnHead on_head_;    // Until it was called.
@@ -195,5 +199,7 @@ void Client::Hear(Request request, OnHead head, OnBytes bytes, OnAnswer done) {
   state_->Hear(std::move(head), std::move(bytes));
   Call(std::move(request), {}, state_->progress(), std::move(done));
 }
+
+bool Client::has_sent() const { return state_->has_sent(); }
 
 }  // namespace raft::http

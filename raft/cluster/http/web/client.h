@@ -46,6 +46,8 @@ class Client {
   // The same for an answer without end, which is heard as it comes, as long as
   // some of it comes within ClientOptions::progress. `done` has no body.
   void Hear(Request request, OnHead head, OnBytes bytes, OnAnswer done);
+  // False if the last call had no connection: then nobody has heard of it.
+  bool has_sent() const;
 
  private:
   class State;

@@ -16,6 +16,10 @@ constexpr uint64_t kDrainedBytesMax = 1 << 20;
 
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
+Response TooLong(uint64_t bytes_max) {
+  return Refusal(413, fmt::format("the body may have {} bytes", bytes_max));
+}
+
 }  // namespace
 
 Connection::Connection(SocketPtr socket, std::shared_ptr<LoopDoor> door,
@@ -26,10 +30,12 @@ Connection::Connection(SocketPtr socket, std::shared_ptr<LoopDoor> door,
       limits_(limits),
       parser_(Parser::Of::kRequests, limits.head_bytes_max) {}
 
-void Connection::Begin(Connections& waiting, Connections& busy) {
+void Connection::Begin(Connections& waiting, Connections& busy,
+                       Holders& holders) {
   RAFT_CHECK(in_ == nullptr, "a connection begins twice");
   waiting_ = &waiting;
   busy_ = &busy;
+  holders_ = &holders;
   in_ = &waiting;
   place_ = waiting.insert(waiting.end(), shared_from_this());
   end_ = Clock::now() + limits_.head;
@@ -42,6 +48,7 @@ void Connection::Begin(Connections& waiting, Connections& busy) {
 void Connection::Close() {
   if (waiting_ == nullptr) return;
   const auto self = shared_from_this();
+  Hold(0);
   in_->erase(place_);
   waiting_ = nullptr;
   socket_->Close();
@@ -52,6 +59,19 @@ void Connection::MoveTo(Connections& connections) {
   RAFT_CHECK(waiting_ != nullptr, "a connection goes on after it has closed");
   connections.splice(connections.end(), *in_, place_);
   in_ = &connections;
+}
+
+// So many bytes of a body or an answer are in memory now. As many as a head may
+// have are what any connection costs.
+void Connection::Hold(size_t bytes) {
+  if (bytes <= limits_.head_bytes_max) bytes = 0;
+  auto& all = holders_->connections;
+  if (held_ == 0 && bytes != 0) all.push_back(this);
+  if (held_ != 0 && bytes == 0) all.erase(std::ranges::find(all, this));
+  holders_->bytes += bytes - std::exchange(held_, bytes);
+  while (bytes != 0 && holders_->bytes > limits_.bytes_max && all.size() > 1) {
+    (*std::next(all.begin(), all.front() == this ? 1 : 0))->Close();
+  }
 }
 
 Milliseconds Connection::LeftUntilEnd() const {
@@ -88,10 +108,8 @@ void Connection::HasRead(const Result<std::string_view>& bytes) {
 // Does what can be done with what has come.
 void Connection::GoOn() {
   if (parser_.has_head() && !head_taken_ && !TakeHead()) return;
-  if (head_taken_ && !BodyFits()) {
-    return Refuse(Refusal(
-        413, fmt::format("the body may have {} bytes", body_bytes_max_)));
-  }
+  if (head_taken_ && !BodyFits()) return Refuse(TooLong(body_bytes_max_));
+  Hold(head_taken_ && !parser_.done() ? parser_.body().size() : 0);
   if (!parser_.done()) return Read();
   MoveTo(*busy_);
   handler_.Handle(std::move(parser_.message()),
@@ -111,6 +129,10 @@ bool Connection::TakeHead() {
   if (parser_.done() ||
       !SameWord(request.headers.Get("Expect"), "100-continue")) {
     return true;
+  }
+  if (parser_.body_size() > body_bytes_max_) {
+    Refuse(TooLong(body_bytes_max_));
+    return false;
   }
   socket_->Write({{std::string(kContinue), {}}}, limits_.progress,
                  [self = shared_from_this()](Result<void> written) {
@@ -138,6 +160,7 @@ void Connection::Respond(Response response) {
 
 void Connection::Write(Response response, bool keep_alive) {
   if (response.status == 204) response.body.clear();  // By definition.
+  Hold(held_ + response.body.size());  // What was refused is still here.
   std::vector<Piece> pieces(2);
   pieces[0].text = HeadOf(response, response.body.size(), keep_alive);
   if (!head_only_) pieces[1].text = std::move(response.body);

@@ -19,6 +19,12 @@ namespace raft::http {
 // of those whose client waits.
 using Connections = std::list<std::shared_ptr<Connection>>;
 
+// Those of them with a long body or answer, first who has had it for longest.
+struct Holders {
+  std::list<Connection*> connections;
+  size_t bytes = 0;
+};
+
 // Belongs to the loop's thread. Kept by what is under way of it and by its
 // server's list, which it leaves when it closes.
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -27,7 +33,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
              const ServerLimits& limits);
 
   // Joins its server's connections, which it leaves by itself, and begins.
-  void Begin(Connections& waiting, Connections& busy);
+  void Begin(Connections& waiting, Connections& busy, Holders& holders);
   void Close();
 
   void Respond(Response response);
@@ -41,6 +47,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   using Clock = std::chrono::steady_clock;
 
   void MoveTo(Connections& connections);
+  void Hold(size_t bytes);
   void Read();
   void HasRead(const Result<std::string_view>& bytes);
   void GoOn();
@@ -63,6 +70,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connections* busy_ = nullptr;
   Connections* in_ = nullptr;    // the one it is in,
   Connections::iterator place_;  // and where.
+  Holders* holders_ = nullptr;
+  size_t held_ = 0;  // Its share of their bytes; 0: it is none of them.
   Parser parser_;
   Clock::time_point
       end_;  // When a head must be there, or who was refused gone.

@@ -35,7 +35,7 @@ struct Server::State {
     }
     std::make_shared<Connection>(std::move(socket), loop.door(), handler,
                                  options.limits)
-        ->Begin(waiting, busy);
+        ->Begin(waiting, busy, holders);
   }
 
   void Close() {
@@ -54,6 +54,7 @@ struct Server::State {
   std::unique_ptr<Listener> listener;
   Connections waiting;
   Connections busy;
+  Holders holders;
 };
 
 Result<std::unique_ptr<Server>> Server::Open(Loop& loop, Handler& handler,
