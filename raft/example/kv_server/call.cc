@@ -135,7 +135,8 @@ std::optional<Response> AddLevel(const Query& query, Call& call) {
 }
 
 CallOrRefusal ListCall(const Query& query) {
-  if (const auto unknown = UnknownIn(query, {"level", "prefix", "limit"})) {
+  if (const auto unknown =
+          UnknownIn(query, {"level", "prefix", "limit", "after"})) {
     return Refuse(400, fmt::format("a list has no parameter {}", *unknown));
   }
   Call call{.kind = Kind::kList};
@@ -143,6 +144,11 @@ CallOrRefusal ListCall(const Query& query) {
   call.command.key = '/';
   if (const auto prefix = query.find("prefix"); prefix != query.end()) {
     call.command.key += prefix->second;
+  }
+  if (const auto after = query.find("after"); after != query.end()) {
+    auto key = PercentDecode(after->second);
+    if (!key) return Refuse(400, "after is a key of a list, percent-encoded");
+    call.after = *std::move(key);
   }
   if (const auto limit = query.find("limit"); limit != query.end()) {
     const auto number = NumberFrom(limit->second);
@@ -154,10 +160,28 @@ CallOrRefusal ListCall(const Query& query) {
   return call;
 }
 
+// `call` has the key.
+CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
+  call.kind = Kind::kWrite;
+  call.command.kind =
+      request.method == "PUT" ? Command::Kind::kPut : Command::Kind::kDelete;
+  auto refusal = AddCondition(request, call.command);
+  if (!refusal) refusal = AddSession(request, call.command);
+  if (refusal) return std::unexpected(*std::move(refusal));
+  const bool plain =
+      call.command.kind == Command::Kind::kPut && call.command.sequence == 0;
+  if (compatible && !plain) {
+    return Refuse(422,
+                  "members of raftexample's know plain puts only: no deletes, "
+                  "conditions and sessions with --compat=raftexample");
+  }
+  return call;
+}
+
 CallOrRefusal KeyCall(const Request& request, std::string_view key,
                       bool compatible) {
   const Query query = QueryOf(request);
-  if (request.method == "GET" && key == "/" && !query.empty()) {
+  if (request.method == "GET" && key == "/" && UnknownIn(query, {"level"})) {
     return ListCall(query);
   }
   if (const auto unknown = UnknownIn(query, {"level"})) {
@@ -174,20 +198,7 @@ CallOrRefusal KeyCall(const Request& request, std::string_view key,
   if (request.method != "PUT" && request.method != "DELETE") {
     return WrongMethod("GET, PUT, DELETE");
   }
-  call.kind = Kind::kWrite;
-  call.command.kind =
-      request.method == "PUT" ? Command::Kind::kPut : Command::Kind::kDelete;
-  auto refusal = AddCondition(request, call.command);
-  if (!refusal) refusal = AddSession(request, call.command);
-  if (refusal) return std::unexpected(*std::move(refusal));
-  const bool plain =
-      call.command.kind == Command::Kind::kPut && call.command.sequence == 0;
-  if (compatible && !plain) {
-    return Refuse(422,
-                  "members of raftexample's know plain puts only: no deletes, "
-                  "conditions and sessions with --compat=raftexample");
-  }
-  return call;
+  return WriteCall(request, std::move(call), compatible);
 }
 
 CallOrRefusal MemberCall(const Request& request, std::string_view path,
@@ -284,8 +295,7 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
   call.command.key = request.target;
   if (request.method == "GET") return call;
   if (request.method != "PUT") return WrongMethod("PUT, GET, POST, DELETE");
-  call.kind = Kind::kWrite;
-  return call;
+  return WriteCall(request, std::move(call), compatible);
 }
 
 CallOrRefusal WithBody(Call call, std::string_view body, bool compatible) {

@@ -7,11 +7,14 @@
 //   GET PUT DELETE /-/kv/KEY     If-Match: "VALUE", If-None-Match: *,
 //                                Client-Id and Client-Sequence: a session,
 //                                ?level=linearizable|lease|stale
-//   GET /-/kv/?prefix=K          ?limit=N
+//   GET /-/kv/?prefix=K          ?limit=N; ends at about 1 MiB with "more": go
+//                                on with ?after=LAST_KEY, percent-encoded
 //   GET /-/members
 //   PUT /-/members/ID            its address as the body; ?learner
 //   DELETE /-/members/ID         POST /-/members/ID/promote, or .../lead
 //   GET /-/ /-/status /-/livez /-/readyz /-/metrics
+// PUT /KEY takes conditions and sessions, too. The sessions of the last 10,000
+// clients are kept: what an earlier one sends again takes effect again.
 #pragma once
 
 #include <cstdint>
@@ -52,6 +55,7 @@ struct Call {
   // kWrite; of kGet and kList the key, or how keys begin.
   Command command = {};
   uint64_t limit = kListedMax;  // kList.
+  std::string after = {};       // kList.
   raft::NodeId member = raft::kNone;
   bool old = false;          // Came through raftexample's interface.
   bool learner = false;      // kAdd.

@@ -65,13 +65,15 @@ class SecureCluster(Cluster):
         self.peers = {member: address.replace("http:", "https:")
                       for member, address in self.peers.items()}
         self.others = {}
+        self.believed = {}  # Where that is not the authority alone.
         self.shown = authority.sign("client")
 
     def start(self, member, *flags):
         certificate, key = (self.others.get(member) or
                             self.authority.sign(f"member-{member}"))
+        believed = self.believed.get(member, self.authority.certificate)
         super().start(member, "--tls-cert", certificate, "--tls-key", key,
-                      "--tls-ca", self.authority.certificate, *flags)
+                      "--tls-ca", believed, *flags)
 
     def connection(self, port, patience):
         context = ssl.create_default_context(
@@ -111,10 +113,27 @@ class CertificatesTest(unittest.TestCase):
             cluster.shown = ours
             self.assertEqual(cluster.ask(1, "GET", "/a")[2], b"1")
 
+    def test_who_would_be_refused_by_all_does_not_start(self):
+        cluster = SecureCluster(self.scratch, 1, self.authority)
+        self.addCleanup(cluster.__exit__)
+        other_kind = self.scratch / "ed25519.key"
+        Authority.make("genpkey", "-algorithm", "ed25519", "-out", other_kind)
+        for files, why in (
+                (self.authority.sign("old", days=-1), "has expired"),
+                (self.stranger.sign("one"), "is refused by --tls-ca"),
+                ((cluster.shown[0], other_kind), "is not that of")):
+            cluster.others[1] = files
+            cluster.start(1)
+            self.assertEqual(cluster.processes[1].wait(60), 2)
+            self.assertIn(why, cluster.log(1).read_text().splitlines()[-1])
+
     def test_members_without_one_take_no_part(self):
         cluster = SecureCluster(self.scratch, 3, self.authority)
         self.addCleanup(cluster.__exit__)
-        cluster.others[3] = self.authority.sign("member-3", days=-1)
+        cluster.others[3] = self.stranger.sign("member-3")
+        cluster.believed[3] = self.scratch / "both.pem"
+        cluster.believed[3].write_text(self.authority.certificate.read_text() +
+                                       self.stranger.certificate.read_text())
         for member in cluster.ports:
             cluster.start(member)
         self.assert_works(cluster, b"1")  # Two of three are enough.

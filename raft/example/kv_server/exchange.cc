@@ -63,6 +63,7 @@ std::string EncodeQuestion(const Question& question) {
   AppendNumber(bytes, static_cast<uint64_t>(question.kind));
   AppendNumber(bytes, question.limit);
   AppendString(bytes, question.text);
+  AppendString(bytes, question.after);
   return bytes;
 }
 
@@ -72,6 +73,7 @@ Question DecodeQuestion(std::string_view bytes) {
   question.kind = static_cast<Question::Kind>(reader.Number());
   question.limit = reader.Number();
   question.text = reader.String();
+  question.after = reader.String();
   CheckRead(reader);
   return question;
 }

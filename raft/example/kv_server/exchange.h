@@ -40,7 +40,8 @@ struct Question {
   enum class Kind : uint8_t { kValue, kPairs, kMembers };
   Kind kind = Kind::kValue;
   std::string text = {};  // The key, or how those begin that are wanted.
-  uint64_t limit = 0;     // kPairs: how many at most.
+  uint64_t limit = 0;     // kPairs: how many at most,
+  std::string after = {};  // of the keys above this.
   friend bool operator==(const Question&, const Question&) = default;
 };
 std::string EncodeQuestion(const Question& question);

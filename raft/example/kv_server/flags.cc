@@ -40,6 +40,11 @@ raft::Result<std::map<raft::NodeId, std::string>> MembersIn(
                                     : "https:// needs --tls-cert, --tls-key and "
                                       "--tls-ca"));
     }
+    for (const auto& [other, there] : members) {
+      if (there != address) continue;
+      return Bad(fmt::format("--cluster: the members {} and {} are both at {}",
+                             other, *id, address));
+    }
     if (!members.emplace(*id, address).second) {
       return Bad(fmt::format("--cluster: the member {} is there twice", *id));
     }
@@ -133,7 +138,8 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                  "for tests: what is not synced is lost in a kill, as in a "
                  "power cut, by this seed");
   app.add_option("--snapshot-every", flags.snapshot_every,
-                 "make a snapshot after so many entries");
+                 "make a snapshot after so many entries")
+      ->check(Between(0, 1'000'000'000));
   app.add_option("--tick", flags.tick_ms,
                  "a heartbeat, in milliseconds (1 to 10000)")
       ->check(Between(1, 10'000));
@@ -143,15 +149,11 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   app.add_option("--timeout", flags.patience_ms,
                  "how long a request may take, in milliseconds (1 to 3600000)")
       ->check(Between(1, 3'600'000));
-  app.add_option("--clients-kept", flags.clients_kept,
-                 "sessions of so many clients are remembered; the same on all "
-                 "members")
-      ->check(Between(1, 1'000'000'000));
   app.add_option("--compat", compat,
                  "raftexample: members of etcd's example take part");
   app.add_flag("--lease-reads", flags.lease_reads,
-               "read without asking a quorum, trusting clocks; on all members "
-               "or none");
+               "?level=lease asks no quorum, trusting clocks, and other reads "
+               "cost as much as a write; on all members or none");
   app.add_option("--record", flags.record,
                  "write all that this member does to a file, for raftproof "
                  "view; it grows without end");

@@ -29,7 +29,6 @@ struct Flags {
   uint64_t tick_ms = 100;
   uint64_t election_ticks = 10;
   uint64_t patience_ms = 5'000;
-  uint64_t clients_kept = 10'000;
   bool compatible = false;  // With members of raftexample's.
   bool lease_reads = false;
   // For tests: every kill is a power cut (raft/durable/forgetful/), by this

@@ -56,6 +56,9 @@ int Say(const std::string& line) {
 
 // Prints the body of a success, or why there was none.
 int Show(const raft::Result<Response>& answer, bool prints = false) {
+  if (!answer && answer.error().code == raft::ErrorCode::kUnavailable) {
+    return Say(fmt::format("it was not done: {}", answer.error().Text()));
+  }
   if (!answer) {
     Say(fmt::format("nobody knows whether it was done: {}",
                     answer.error().Text()));
@@ -70,7 +73,8 @@ int Show(const raft::Result<Response>& answer, bool prints = false) {
     return kDone;
   }
   while (body.ends_with('\n')) body.pop_back();
-  return Say(body);
+  Say(body);
+  return answer->status == 400 ? kBadInput : kNotDone;
 }
 
 int Get(KvClient& client, const Arguments& given) {
@@ -98,23 +102,28 @@ int Delete(KvClient& client, const Arguments& given) {
   return Show(client.Write(Ask("DELETE", PathOf(given.key))));
 }
 
-// A line for each pair: the key as `get` takes it, a tab, and the value.
+// A line for each pair: the key as `get` takes it, a tab, and the value. A long
+// list is asked for in pieces, between which others may write.
 int List(KvClient& client, const Arguments& given) {
-  const auto answer =
-      client.Call(Ask("GET", "/-/kv/?prefix=" + kv::PercentEncode(given.key)));
-  if (!answer || answer->status != 200) return Show(answer);
-  const auto list = nlohmann::json::parse(answer->body, nullptr, false);
-  if (!list.is_object()) return Say("the answer is no list");
-  for (const auto& pair : list["pairs"]) {
-    const std::string key = pair.value("key", "");
-    const std::string value =
-        pair.value("value", pair.value("value_percent_encoded", ""));
-    fmt::print("{}\t{}\n",
-               kv::PercentDecode(key).value_or(key).substr(key.empty() ? 0 : 1),
-               value);
+  for (std::string key;;) {
+    std::string target =
+        fmt::format("/-/kv/?prefix={}&after=", kv::PercentEncode(given.key));
+    for (const char c : kv::PercentEncode(key)) {
+      target += c == '&' ? "%26" : std::string(1, c);
+    }
+    const auto answer = client.Call(Ask("GET", target));
+    if (!answer || answer->status != 200) return Show(answer);
+    const auto list = nlohmann::json::parse(answer->body, nullptr, false);
+    if (!list.contains("pairs")) return Say("the answer is no list");
+    for (const auto& pair : list["pairs"]) {
+      const auto raw = kv::PercentDecode(pair.value("key_percent_encoded", ""));
+      key = pair.value("key", raw.value_or(""));
+      fmt::print("{}\t{}\n",
+                 kv::PercentDecode(key).value_or(key).substr(!key.empty()),
+                 pair.value("value", pair.value("value_percent_encoded", "")));
+    }
+    if (!list.value("more", false)) return kDone;
   }
-  if (list.value("more", false)) Say("there are more: give a longer prefix");
-  return kDone;
 }
 
 int Members(KvClient& client, const Arguments&) {
@@ -169,7 +178,7 @@ int WatchLeader(KvClient& client, const Arguments&) {
 
 int main(int argc, char** argv) {
   CLI::App app("Asks a cluster of kv_server");
-  app.name("kv");
+  app.name("kv")->fallthrough()->require_subcommand(0, 1);
   app.option_defaults()->always_capture_default();
   app.get_formatter()->label("UINT", "NUMBER");
   app.footer("Exit codes: 0 done, 1 not done, 2 bad usage, 3 nobody knows.");
@@ -235,7 +244,7 @@ int main(int argc, char** argv) {
   kv::KvClientOptions options;
   options.servers = CLI::detail::split(servers, ',');
   options.patience = std::chrono::milliseconds(patience_ms);
-  if (!tls.certificate.empty()) {
+  if (!(tls.certificate + tls.key + tls.authority).empty()) {
     auto loaded = raft::http::Tls::Load(tls);
     if (!loaded) return Say(std::string(loaded.error().Text())), kBadInput;
     options.tls = *std::move(loaded);

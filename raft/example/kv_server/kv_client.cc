@@ -62,19 +62,22 @@ KvClient::~KvClient() {
 }
 
 raft::Result<Response> KvClient::Write(Request request) {
+  const Request plain = request;
   request.headers.Add("Client-Id", fmt::to_string(id_));
   request.headers.Add("Client-Sequence", fmt::to_string(++sequence_));
-  return Call(std::move(request));
+  const auto answer = Call(std::move(request));
+  return answer && answer->status == 422 ? Call(plain) : answer;
 }
 
 raft::Result<Response> KvClient::Call(Request request) {
   const auto deadline = Clock::now() + options_.patience;
   std::string heard = "no server was asked";
   std::string leader;  // Where a redirection led to.
+  auto failure = raft::ErrorCode::kUnavailable;
   for (size_t tries = 0;; ++tries) {
     const auto left =
         std::chrono::duration_cast<milliseconds>(deadline - Clock::now());
-    if (left.count() <= 0) return raft::Fail(raft::ErrorCode::kIo, heard);
+    if (left.count() <= 0) return raft::Fail(failure, heard);
     const std::string server =
         leader.empty() ? options_.servers[server_] : std::exchange(leader, {});
     const auto answer =
@@ -86,6 +89,10 @@ raft::Result<Response> KvClient::Call(Request request) {
     } else if (answer && !IsOpen(answer->status)) {
       return answer;
     }
+    const bool unknown =
+        answer ? answer->status == 504
+               : answer.error().code != raft::ErrorCode::kUnavailable;
+    if (unknown && request.method != "GET") failure = raft::ErrorCode::kIo;
     heard =
         fmt::format("{}: {}", server,
                     answer ? answer->body : std::string(answer.error().Text()));
@@ -111,6 +118,9 @@ raft::Result<Response> KvClient::CallOnce(const std::string& server,
                                     .answer_bytes_max = kAnswerBytesMax});
     }
     connection->Call(request, {}, patience, [&](raft::Result<Response> came) {
+      if (!came && !connection->has_sent()) {
+        came.error().code = raft::ErrorCode::kUnavailable;
+      }
       answer.set_value(std::move(came));
     });
   });

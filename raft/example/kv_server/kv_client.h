@@ -31,10 +31,12 @@ class KvClient {
   static raft::Result<std::unique_ptr<KvClient>> Make(KvClientOptions options);
   ~KvClient();
 
-  // The answer: done, or refused for good. kIo, with the last that was heard,
-  // if the time is up: what became of it is not known then.
+  // The answer: done, or refused for good. If the time is up, an error with the
+  // last that was heard: kUnavailable if it has surely changed nothing, kIo if
+  // that is not known.
   raft::Result<raft::http::Response> Call(raft::http::Request request);
   // The same, in the session. The cluster keeps those of its last clients only.
+  // Where raftexample takes part there are none, and it may be done twice.
   raft::Result<raft::http::Response> Write(raft::http::Request request);
 
  private:

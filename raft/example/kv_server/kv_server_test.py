@@ -144,7 +144,7 @@ class KvServerTest(unittest.TestCase):
             asking = [cluster.connection(cluster.ports[paused], 30)
                       for _ in range(50)]
             for connection in asking:  # They wait for it in the kernel.
-                connection.request("GET", "/a")
+                connection.request("GET", "/-/kv/a?level=lease")
             cluster.processes[paused].send_signal(signal.SIGCONT)
             for connection in asking:
                 answer = connection.getresponse()
@@ -383,7 +383,7 @@ class KvServerTest(unittest.TestCase):
             self.assertEqual(kv("frobnicate")[0], 2)
             for member in cluster.processes:
                 cluster.kill(member)
-            self.assertEqual(kv("put", "a", "1", patience=500)[0], 3)
+            self.assertEqual(kv("put", "a", "1", patience=500)[0], 1)
 
 
 if __name__ == "__main__":

@@ -15,6 +15,8 @@ using raft::ConfChangeType;
 
 // The first byte of a snapshot. A JSON object begins with a brace.
 constexpr char kFormat = 1;
+// A list ends with the pair that brings it to so many.
+constexpr size_t kListedBytes = 1 << 20;
 
 raft::Result<Command> CommandIn(std::string_view data) {
   if (static_cast<uint8_t>(data.front()) < kAnnouncementByte) {
@@ -109,12 +111,17 @@ std::string Machine::Query(std::string_view bytes) {
     return answer;
   }
   Pairs found;
+  size_t listed_bytes = 0;
   store_.ForEachWith(question.text,
                      [&](const std::string& key, const raft::Payload& value) {
-                       found.more = found.pairs.size() == question.limit;
-                       if (!found.more)
-                         found.pairs.emplace_back(key, value.view());
-                       return !found.more;
+                       if (!question.after.empty() && key <= question.after)
+                         return true;
+                       found.more = found.pairs.size() == question.limit ||
+                                    listed_bytes >= kListedBytes;
+                       if (found.more) return false;
+                       found.pairs.emplace_back(key, value.view());
+                       listed_bytes += key.size() + value.size();
+                       return true;
                      });
   return EncodePairs(found);
 }

@@ -64,6 +64,7 @@ class RaftexampleDefectsTest(unittest.TestCase):
         with self.cluster(2) as cluster:
             cluster.leader()
             self.add(cluster, 3)
+            cluster.retry("GET", "/-/readyz", members=[3])
             self.add(cluster, 4)
             self.write(cluster, range(3))
             for member in (3, 4):

@@ -48,30 +48,6 @@ Json MembersJson(const Report& report) {
   return list;
 }
 
-// The voters that are heard from, and how many there are.
-struct Voters {
-  size_t all = 0;
-  size_t active = 0;
-};
-
-Voters VotersWithout(const raft::Status& status, raft::NodeId without) {
-  Voters voters;
-  for (const auto& [id, progress] : status.progress) {
-    if (progress.is_learner || id == without) continue;
-    ++voters.all;
-    if (progress.recent_active || id == status.id) ++voters.active;
-  }
-  return voters;
-}
-
-std::string LossOf(const Voters& voters) {
-  const size_t quorum = voters.all / 2 + 1;
-  if (voters.active >= quorum || voters.all == 0) return {};
-  return fmt::format(
-      "then {} of {} voters would have to agree, and {} can be reached", quorum,
-      voters.all, voters.active);
-}
-
 }  // namespace
 
 std::string StatusJson(const Report& report) {
@@ -151,17 +127,13 @@ std::string MetricsText(const Report& report, const Counters& counters) {
   return text;
 }
 
-std::string QuorumLostByRemoving(const raft::Status& status, raft::NodeId id) {
-  return LossOf(VotersWithout(status, id));
-}
-
-std::string QuorumLostByAdding(const raft::Status& status, raft::NodeId id) {
-  Voters voters = VotersWithout(status, id);
-  if (voters.all == 1) return {};
-  ++voters.all;
-  const raft::Progress* const known = status.progress.Find(id);
-  if (known != nullptr && known->recent_active) ++voters.active;
-  return LossOf(voters);
+bool Reaches(const Report& report, raft::NodeId id) {
+  if (id == report.status.id) return true;
+  const raft::Progress* const progress = report.status.progress.Find(id);
+  if (progress != nullptr && !progress->recent_active) return false;
+  return std::ranges::any_of(report.peers, [id](const auto& peer) {
+    return peer.id == id && (peer.heard || peer.hears_us);
+  });
 }
 
 }  // namespace kv

@@ -40,10 +40,8 @@ struct Report {
 std::string StatusJson(const Report& report);
 std::string MetricsText(const Report& report, const Counters& counters);
 
-// Why a leader must not take `id` from the voters, or add it to them: too few
-// of those whom it hears from would be left to commit anything. Empty: it may.
-// A single member may always take in a second.
-std::string QuorumLostByRemoving(const raft::Status& status, raft::NodeId id);
-std::string QuorumLostByAdding(const raft::Status& status, raft::NodeId id);
+// Whether `id` is this server, or connected to it; a leader also wants to have
+// had an answer lately.
+bool Reaches(const Report& report, raft::NodeId id);
 
 }  // namespace kv

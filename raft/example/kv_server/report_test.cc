@@ -31,25 +31,13 @@ Report Leader(raft::NodeId voters, const std::set<raft::NodeId>& active) {
   return report;
 }
 
-bool MayRemove(raft::NodeId voters, const std::set<raft::NodeId>& active,
-               raft::NodeId id) {
-  return QuorumLostByRemoving(Leader(voters, active).status, id).empty();
-}
-
-bool MayAdd(raft::NodeId voters, const std::set<raft::NodeId>& active) {
-  return QuorumLostByAdding(Leader(voters, active).status, voters + 1).empty();
-}
-
-TEST(Report, TheQuorumIsNotTakenAway) {
-  EXPECT_TRUE(MayRemove(3, {2, 3}, 2));
-  EXPECT_TRUE(MayRemove(3, {2}, 3));   // It is dead.
-  EXPECT_FALSE(MayRemove(3, {2}, 2));  // The other one is.
-  EXPECT_TRUE(MayRemove(5, {2, 3}, 4));
-  EXPECT_FALSE(MayRemove(5, {2, 3}, 2));
-  EXPECT_TRUE(MayAdd(1, {}));
-  EXPECT_TRUE(MayAdd(3, {2, 3}));
-  EXPECT_FALSE(MayAdd(3, {2}));
-  EXPECT_TRUE(MayAdd(4, {2, 3}));
+TEST(Report, ALeaderReachesWhoIsConnectedAndAnswers) {
+  Report report = Leader(4, {2, 3});
+  report.peers = {
+      {.id = 2, .heard = true}, {.id = 3}, {.id = 4, .heard = true}};
+  for (raft::NodeId id = 1; id <= 5; ++id) {
+    EXPECT_EQ(Reaches(report, id), id <= 2) << id;
+  }
 }
 
 TEST(Report, StatusIsJsonWithAllMembers) {

@@ -8,9 +8,11 @@
 #include <utility>
 
 #include "raft/cluster/http/net/address.h"
+#include "raft/cluster/http/net/socket.h"
 #include "raft/cluster/http/net/tls.h"
 #include "raft/cluster/node/name_thread.h"
 #include "raft/example/kv_server/disk.h"
+#include "raft/example/kv_server/exchange.h"
 
 namespace kv {
 namespace {
@@ -21,6 +23,7 @@ using raft::http::Tls;
 constexpr std::chrono::seconds kAnnounceEvery{1};
 // Each peer has six, and clients need the files.
 constexpr size_t kPeerConnectionsMax = 100;
+constexpr size_t kClientsBytesMax = 128 << 20;
 
 // The founders' entries say where they are, but for those of raftexample, which
 // are the same in all its members.
@@ -64,6 +67,35 @@ uint64_t TicksIn(uint64_t milliseconds, const Flags& flags) {
   return std::max<uint64_t>(milliseconds / flags.tick_ms, 1);
 }
 
+// Null if there is to be none.
+raft::Result<std::shared_ptr<Tls>> TlsOf(const Flags& flags) {
+  if (!flags.secure()) return nullptr;
+  auto tls = Tls::Load(flags.tls);
+  if (!tls) return tls;
+  const raft::Result<void> verified = (*tls)->VerifyOwn();
+  if (verified) return tls;
+  return raft::Fail(raft::ErrorCode::kBadConfig,
+                    fmt::format("--tls-cert {} is refused by --tls-ca {}: {}",
+                                flags.tls.certificate, flags.tls.authority,
+                                verified.error().Text()));
+}
+
+// Listens at both addresses for a moment. REQUIRES: the loop's thread.
+raft::Result<void> TryAddresses(const Flags& flags, raft::http::Loop& loop) {
+  const auto open = [&](const std::string& host, uint16_t port) {
+    return raft::http::Listener::Open(loop, HostToListenAt(host), port, nullptr,
+                                      [](auto) {});
+  };
+  const auto peers = open(flags.own.host, flags.own.port);
+  const auto clients = open(flags.host, flags.port);
+  if (peers && clients) return {};
+  return raft::Fail(
+      raft::ErrorCode::kIo,
+      fmt::format("{}: {}",
+                  peers ? "--listen, --port" : "--cluster or --listen-peers",
+                  (peers ? clients : peers).error().Text()));
+}
+
 }  // namespace
 
 Server::Server(const Flags& flags, raft::Logger& logger)
@@ -85,13 +117,20 @@ raft::Result<std::unique_ptr<Server>> Server::Start(const Flags& flags,
 raft::Result<void> Server::Begin(const Flags& flags) {
   peer_loop_.Post([] { raft::NameThread("http-peers"); });
   client_loop_.Post([] { raft::NameThread("http-clients"); });
-  std::shared_ptr<Tls> tls;
-  if (flags.secure()) {
-    auto loaded = Tls::Load(flags.tls);
-    if (!loaded) return std::unexpected(std::move(loaded.error()));
-    tls = *std::move(loaded);
-  }
+  const auto loaded = TlsOf(flags);
+  if (!loaded) return std::unexpected(loaded.error());
+  const std::shared_ptr<Tls>& tls = *loaded;
+  raft::Result<void> tried;
+  peer_loop_.RunAndWait([&] { tried = TryAddresses(flags, peer_loop_); });
+  if (!tried) return tried;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
+  if (!flags.record.empty()) {
+    auto recorder = raft::Recorder::Open(flags.record, id_, &logger_);
+    if (!recorder) return std::unexpected(std::move(recorder.error()));
+    recorder_ = *std::move(recorder);
+    options.watcher = recorder_.get();
+  }
+  // Only now: a new log founds the cluster as these flags have it, for good.
   auto log = OpenLog(flags, options.founders, counters_.syncs, logger_);
   if (!log) return std::unexpected(std::move(log.error()));
   const raft::Index last = (*log)->view().LastIndex();
@@ -108,22 +147,16 @@ raft::Result<void> Server::Begin(const Flags& flags) {
           .tls = tls,
           .limits = {.connections_max = kPeerConnectionsMax}});
   peers_ = std::make_unique<Peers>(*transport_, flags.cluster);
-  machine_ = std::make_unique<Machine>(
-      MachineOptions{.compatible = flags.compatible,
-                     .addresses = flags.cluster,
-                     .clients_kept = flags.clients_kept},
-      *peers_);
-  if (!flags.record.empty()) {
-    auto recorder = raft::Recorder::Open(flags.record, id_, &logger_);
-    if (!recorder) return std::unexpected(std::move(recorder.error()));
-    recorder_ = *std::move(recorder);
-    options.watcher = recorder_.get();
-  }
+  machine_ =
+      std::make_unique<Machine>(MachineOptions{.compatible = flags.compatible,
+                                               .addresses = flags.cluster},
+                                *peers_);
   auto node = raft::Node::Start(std::move(options), *std::move(log), *peers_,
                                 *machine_);
   if (!node) return std::unexpected(std::move(node.error()));
   node_ = *std::move(node);
   AwaitWhatWasShown(last);
+  if (!flags.join) WarnOfOtherMembers(flags);
 
   service_ = std::make_unique<Service>(
       ServiceOptions{.id = id_,
@@ -132,9 +165,12 @@ raft::Result<void> Server::Begin(const Flags& flags) {
                      .patience_ticks = patience_ticks_,
                      .tls = tls},
       *node_, *transport_, counters_, client_loop_);
-  auto clients = raft::http::Server::Open(
-      client_loop_, *service_,
-      {.host = HostToListenAt(flags.host), .port = flags.port, .tls = tls});
+  auto clients =
+      raft::http::Server::Open(client_loop_, *service_,
+                               {.host = HostToListenAt(flags.host),
+                                .port = flags.port,
+                                .tls = tls,
+                                .limits = {.bytes_max = kClientsBytesMax}});
   if (!clients) return std::unexpected(std::move(clients.error()));
   clients_ = *std::move(clients);
   address_ = fmt::format("{}://{}", tls == nullptr ? "http" : "https",
@@ -156,6 +192,22 @@ void Server::AwaitWhatWasShown(raft::Index last) {
     const bool alone = status->configuration.voters.All() == raft::IdList{id_};
     if (status->applied >= (alone ? last : *committed)) return;
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
+// No error: this member may have been away while the members changed.
+void Server::WarnOfOtherMembers(const Flags& flags) {
+  const raft::Answer answer = node_->ReadLocally(
+      EncodeQuestion({.kind = Question::Kind::kMembers}), patience_ticks_);
+  if (answer.outcome != raft::Outcome::kApplied) return;
+  Reader reader(answer.value);
+  Members members = ReadMembers(reader);
+  for (const auto& [id, address] : flags.cluster) {
+    const std::string& known = members.there[id].peers;
+    if (known == address || members.removed.contains(id)) continue;
+    Log(&logger_, LogLevel::kWarn,
+        "--cluster has member {} at {}, but the log in {} counts, which has {}",
+        id, address, flags.data, known.empty() ? "no such member" : known);
   }
 }
 
@@ -193,12 +245,13 @@ std::optional<std::string> Server::Look(bool& removed) {
 
 // To the voter that knows most, so that nobody has to wait for an election.
 void Server::HandOver() {
-  const auto status = node_->GetStatus();
-  if (!status || status->soft_state.role != raft::Role::kLeader) return;
+  if (service_ == nullptr) return;
+  const auto report = service_->GetReport();
+  if (!report || report->status.soft_state.role != raft::Role::kLeader) return;
   raft::NodeId to = raft::kNone;
   raft::Index most = 0;
-  for (const auto& [id, progress] : status->progress) {
-    if (id == id_ || progress.is_learner || !progress.recent_active) continue;
+  for (const auto& [id, progress] : report->status.progress) {
+    if (id == id_ || progress.is_learner || !Reaches(*report, id)) continue;
     if (to != raft::kNone && progress.match <= most) continue;
     to = id;
     most = progress.match;

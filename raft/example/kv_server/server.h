@@ -43,6 +43,7 @@ class Server {
   Server(const Flags& flags, raft::Logger& logger);
   raft::Result<void> Begin(const Flags& flags);
   void AwaitWhatWasShown(raft::Index last);
+  void WarnOfOtherMembers(const Flags& flags);
   void HandOver();
 
   const raft::NodeId id_;

@@ -11,6 +11,7 @@
 #include "raft/cluster/http/web/client.h"
 #include "raft/example/kv/command.h"
 #include "raft/example/kv/gob.h"
+#include "raft/example/kv_server/changes.h"
 #include "raft/example/kv_server/page.h"
 #include "raft/example/kv_server/responses.h"
 
@@ -24,6 +25,10 @@ using Kind = Call::Kind;
 
 constexpr uint64_t kAddressBytesMax = 4096;
 constexpr raft::http::Milliseconds kLeaderPatience{10'000};
+// Who has just been added or started, or has not answered since the last check
+// of the quorum, is reached a moment later: a change is not refused at once.
+constexpr int kLooksMax = 10;
+constexpr raft::http::Milliseconds kBetweenLooks{150};
 
 uint64_t Drawn() {
   std::random_device random;
@@ -58,11 +63,9 @@ raft::ConfChangeV2 ChangeFor(const Call& call) {
   return change;
 }
 
-std::string QuorumLostBy(const Call& call, const raft::Status& status) {
-  if (call.kind == Kind::kRemove) {
-    return QuorumLostByRemoving(status, call.member);
-  }
-  return call.learner ? "" : QuorumLostByAdding(status, call.member);
+Response Unavailable(std::string_view why) {
+  return FailureOf(
+      {.outcome = raft::Outcome::kRefused, .detail = std::string(why)});
 }
 
 Response Page(std::string type, std::string body) {
@@ -82,6 +85,10 @@ Service::Service(ServiceOptions options, raft::Node& node,
       counters_(counters),
       loop_(loop),
       number_(Drawn()) {}
+
+Service::~Service() {
+  loop_.RunAndWait([this] { pause_.reset(); });
+}
 
 std::optional<Response> Service::Refuse(const Request& request) {
   auto call = CallFrom(request, options_.compatible);
@@ -134,7 +141,7 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
       return Show(call->kind, shared);
     case Kind::kLive:
     case Kind::kReady:
-      return shared->Send(Health(call->kind));
+      return Health(call->kind, shared);
     case Kind::kPage:
       return shared->Send(
           Page("text/html; charset=utf-8", std::string(LivePage())));
@@ -151,12 +158,18 @@ raft::Done Service::Finish(Call call, AnswerPtr answer) {
     if (came.outcome != raft::Outcome::kApplied) {
       ++(proposes ? counters_.proposals_failed : counters_.reads_failed);
     }
-    answer->Send(ResponseTo(call, came));
+    if (call.kind != Kind::kList) return answer->Send(ResponseTo(call, came));
+    // No heartbeat is to wait for so much JSON.
+    loop_.Post([call, answer, came = std::move(came)] {
+      answer->Send(ResponseTo(call, came));
+    });
   };
 }
 
 void Service::Ask(Call call, AnswerPtr answer) {
-  Question question;
+  const bool trusts_no_lease =
+      options_.lease_reads && call.level == Call::Level::kLinearizable;
+  Question question{.after = call.after};
   if (call.kind == Kind::kMembers) question.kind = Question::Kind::kMembers;
   if (call.kind == Kind::kList) question.kind = Question::Kind::kPairs;
   question.text = call.command.key;
@@ -166,10 +179,28 @@ void Service::Ask(Call call, AnswerPtr answer) {
   if (stale) {
     node_.ReadLocally(EncodeQuestion(question), options_.patience_ticks,
                       std::move(done));
+  } else if (trusts_no_lease) {
+    ReadBehindAnEntry(EncodeQuestion(question), std::move(done));
   } else {
     node_.Read(EncodeQuestion(question), options_.patience_ticks,
                std::move(done));
   }
+}
+
+// A node that has leases confirms all reads by them. What holds whatever clocks
+// do is then read behind an entry that changes nothing.
+void Service::ReadBehindAnEntry(std::string question, raft::Done done) {
+  const raft::Payload nothing(EncodeAnnouncement({raft::kNone, "", number_++}));
+  node_.Propose(nothing, options_.patience_ticks,
+                [this, question = std::move(question),
+                 done = std::move(done)](raft::Answer&& came) mutable {
+                  if (came.outcome != raft::Outcome::kApplied) {
+                    came.outcome = raft::Outcome::kRefused;
+                    return done(std::move(came));
+                  }
+                  node_.ReadLocally(std::move(question),
+                                    options_.patience_ticks, std::move(done));
+                });
 }
 
 void Service::Write(Call call, AnswerPtr answer) {
@@ -188,16 +219,8 @@ void Service::Write(Call call, AnswerPtr answer) {
 // raftexample's follow no redirection, so theirs are passed on, once; where the
 // leader may be one of raftexample's, too, as a proposal of this node.
 void Service::Change(Call call, Request&& request, AnswerPtr answer) {
-  const auto status = node_.GetStatus();
-  if (!status) return answer->Send(Refusal(503, status.error().Text()));
-  if (status->soft_state.role == raft::Role::kLeader) {
-    if (call.kind == Kind::kRemove && !options_.compatible &&
-        status->progress.Find(call.member) == nullptr) {
-      return AnswerForNoMember(call.member, std::move(answer));
-    }
-    const std::string loss = QuorumLostBy(call, *status);
-    if (!loss.empty()) return answer->Send(Refusal(409, loss));
-  } else if (!options_.compatible) {
+  if (!options_.compatible &&
+      node_.GetGlance().soft_state.lead != options_.id) {
     return WithLeader(answer, [this, call = std::move(call),
                                target = std::move(request.target),
                                answer](const std::string& leader) {
@@ -207,23 +230,43 @@ void Service::Change(Call call, Request&& request, AnswerPtr answer) {
       answer->Send(std::move(response));
     });
   }
+  Weigh(std::move(call), 1, std::move(answer));
+}
+
+void Service::Weigh(Call call, int looks, AnswerPtr answer) {
+  node_.Read(
+      MembersQuestion(), options_.patience_ticks,
+      [this, call = std::move(call), looks, answer](raft::Answer&& came) {
+        if (came.outcome != raft::Outcome::kApplied) {
+          return answer->Send(FailureOf(came));
+        }
+        loop_.Post([this, call, members = MembersIn(came), looks, answer] {
+          Decide(call, members, looks, answer);
+        });
+      });
+}
+
+void Service::Decide(Call call, Members members, int looks, AnswerPtr answer) {
+  auto report = GetReport();
+  if (!report) return answer->Send(Unavailable(report.error().Text()));
+  report->members = std::move(members);
+  if (auto response = AnswerAtOnce(call, *report, options_.compatible)) {
+    if (response->status == 409 && looks < kLooksMax) {
+      return Postpone([=, this] { Weigh(call, looks + 1, answer); });
+    }
+    return answer->Send(*std::move(response));
+  }
   const raft::ConfChangeV2 change = ChangeFor(call);
   node_.Change(change, options_.patience_ticks,
                Finish(std::move(call), std::move(answer)));
 }
 
-// Whoever was removed stays so, however often that is asked for. An id that was
-// never used must not be lost by a slip.
-void Service::AnswerForNoMember(raft::NodeId id, AnswerPtr answer) {
-  node_.ReadLocally(MembersQuestion(), options_.patience_ticks,
-                    [id, answer = std::move(answer)](raft::Answer&& came) {
-                      if (came.outcome != raft::Outcome::kApplied) {
-                        return answer->Send(FailureOf(came));
-                      }
-                      answer->Send(MembersIn(came).removed.contains(id)
-                                       ? Response{.status = 204}
-                                       : Refusal(404, "there is no such member"));
-                    });
+void Service::Postpone(raft::http::Task task) {
+  postponed_.push_back(std::move(task));
+  if (postponed_.size() > 1) return;
+  pause_.emplace(loop_).Set(kBetweenLooks, [this] {
+    for (auto& due : std::exchange(postponed_, {})) due();
+  });
 }
 
 void Service::WithLeader(
@@ -241,10 +284,8 @@ void Service::WithLeader(
         if (leader != members.there.end() && !leader->second.clients.empty()) {
           return then(leader->second.clients);
         }
-        Response response =
-            Refusal(503, "the leader decides on members, and is not known");
-        response.headers.Add("Retry-After", "1");
-        answer->Send(std::move(response));
+        answer->Send(
+            Unavailable("the leader decides on members, and is not known"));
       });
 }
 
@@ -264,8 +305,9 @@ void Service::PassOn(const Call& call, const std::string& leader,
     client->Call(std::move(request), {}, kLeaderPatience,
                  [client, answer](raft::Result<Response> came) {
                    if (came && came->status == 307) {
-                     came = Refusal(503, "the leader has changed");
-                     came->headers.Add("Retry-After", "1");
+                     came = Unavailable("the leader has changed");
+                   } else if (!came && !client->has_sent()) {
+                     came = Unavailable(came.error().Text());
                    }
                    answer->Send(came ? *std::move(came)
                                      : Refusal(504, came.error().Text()));
@@ -273,20 +315,25 @@ void Service::PassOn(const Call& call, const std::string& leader,
   });
 }
 
-void Service::Show(Kind kind, AnswerPtr answer) {
+raft::Result<Report> Service::GetReport() const {
   auto status = node_.GetStatus();
-  if (!status) return answer->Send(Refusal(503, status.error().Text()));
+  if (!status) return std::unexpected(std::move(status.error()));
   const raft::Glance glance = node_.GetGlance();
-  Report report{.status = *std::move(status),
+  return Report{.status = *std::move(status),
                 .snapshot = glance.snapshot,
                 .first = glance.first,
                 .complaint = glance.complaint,
                 .members = {},
                 .peers = transport_.Status(),
                 .memory_bytes = ResidentBytes()};
+}
+
+void Service::Show(Kind kind, AnswerPtr answer) {
+  auto report = GetReport();
+  if (!report) return answer->Send(Unavailable(report.error().Text()));
   node_.ReadLocally(MembersQuestion(), options_.patience_ticks,
                     [this, kind, answer = std::move(answer),
-                     report = std::move(report)](raft::Answer&& came) mutable {
+                     report = *std::move(report)](raft::Answer&& came) mutable {
                       if (came.outcome != raft::Outcome::kApplied) {
                         return answer->Send(FailureOf(came));
                       }
@@ -303,16 +350,19 @@ void Service::Show(Kind kind, AnswerPtr answer) {
                     });
 }
 
-// Live: the node works. Ready: it knows a leader, too.
-Response Service::Health(Kind kind) const {
+// Live: the node works. Ready: it can be read from, too.
+void Service::Health(Kind kind, AnswerPtr answer) {
   const raft::Glance glance = node_.GetGlance();
   if (glance.stopped) {
-    return Refusal(503, fmt::format("stopped: {}", glance.complaint));
+    return answer->Send(Refusal(503, "stopped: " + glance.complaint));
   }
-  if (kind == Kind::kReady && glance.soft_state.lead == raft::kNone) {
-    return Refusal(503, "no leader is known");
-  }
-  return Refusal(200, "ok");
+  if (kind == Kind::kLive) return answer->Send(Refusal(200, "ok"));
+  node_.Read(MembersQuestion(), options_.patience_ticks,
+             [answer = std::move(answer)](raft::Answer&& came) {
+               answer->Send(came.outcome == raft::Outcome::kApplied
+                                ? Refusal(200, "ok")
+                                : Unavailable(came.detail));
+             });
 }
 
 void Service::Announce(const std::string& address) {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "raft/cluster/http/net/loop.h"
 #include "raft/cluster/http/net/tls.h"
@@ -38,6 +39,7 @@ class Service : public raft::http::Handler {
   Service(ServiceOptions options, raft::Node& node,
           raft::http::HttpTransport& transport, Counters& counters,
           raft::http::Loop& loop);
+  ~Service() override;
 
   std::optional<raft::http::Response> Refuse(
       const raft::http::Request& request) override;
@@ -48,21 +50,26 @@ class Service : public raft::http::Handler {
   // Tells the cluster where clients reach this service, unless it knows. To be
   // called now and then, from any thread.
   void Announce(const std::string& address);
+  // All but the members. From any thread but the node's own.
+  raft::Result<Report> GetReport() const;
 
  private:
   using AnswerPtr = std::shared_ptr<raft::http::Answer>;
 
   void Ask(Call call, AnswerPtr answer);
+  void ReadBehindAnEntry(std::string question, raft::Done done);
   void Write(Call call, AnswerPtr answer);
   void Change(Call call, raft::http::Request&& request, AnswerPtr answer);
-  void AnswerForNoMember(raft::NodeId id, AnswerPtr answer);
+  void Weigh(Call call, int looks, AnswerPtr answer);
+  void Decide(Call call, Members members, int looks, AnswerPtr answer);
+  void Postpone(raft::http::Task task);
   // Hands on where the leader listens for clients; or answers that it is not
   // known.
   void WithLeader(AnswerPtr answer,
                   std::function<void(const std::string& address)> then);
   void PassOn(const Call& call, const std::string& leader, AnswerPtr answer);
   void Show(Call::Kind kind, AnswerPtr answer);
-  raft::http::Response Health(Call::Kind kind) const;
+  void Health(Call::Kind kind, AnswerPtr answer);
   // What a node is to call when it has an answer to `call`.
   raft::Done Finish(Call call, AnswerPtr answer);
 
@@ -72,6 +79,8 @@ class Service : public raft::http::Handler {
   Counters& counters_;
   raft::http::Loop& loop_;
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
+  std::vector<raft::http::Task> postponed_;
+  std::optional<raft::http::Timer> pause_;  // Until they are done.
 };
 
 }  // namespace kv

@@ -103,6 +103,24 @@ class UnfriendlyClientsTest(unittest.TestCase):
         self.assert_others_are_served()
         await_that("clients that never end a request are gone", all_gone)
 
+    def test_bodies_that_never_end_share_one_bound(self):
+        put = HEAD.replace(b"GET", b"PUT") + b"Content-Length: 8000000\r\n\r\n"
+        clients = []
+        with self.assertRaises(ConnectionError):
+            for _ in range(40):
+                clients.append(self.connect())
+                clients[-1].sendall(put + b"x" * 7_000_000)
+                for client in clients:
+                    client.sendall(b"x")
+        self.assertGreater(len(clients), 10)
+        self.assert_others_are_served()
+
+    def test_who_announces_too_much_is_not_asked_to_send_it(self):
+        client = self.connect()
+        client.sendall(HEAD + b"Content-Length: 100000000000\r\n"
+                       b"Expect: 100-continue\r\n\r\n")
+        self.assert_hears(client, 413)
+
     def test_who_asks_for_too_much_is_refused(self):
         before = self.kilobytes()
         client = self.connect()
