@@ -69,3 +69,6 @@ def compare(ours, etcds, folder, rounds, megabytes):
         rates.append(run(program, folder, "recover"))
     row(f"MB/s when {megabytes} MB are opened", rates[0][0], rates[1][0])
     row("MB of memory at most meanwhile", rates[0][1], rates[1][1])
+    run(ours, folder, "fill", megabytes, 100)
+    rate, _ = run(ours, folder, "recover")
+    print(f"With entries of 100 bytes, not 1,000, ours opens {number(rate)} MB/s.")

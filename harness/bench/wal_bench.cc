@@ -62,6 +62,7 @@ struct Request {
   uint64_t count = 1;    // Entries in a save.
   uint64_t bytes = 100;  // Of each.
   double seconds = 1;
+  uint64_t fill_bytes = 1000;
   uint64_t megabytes = 0;  // Of a log that is filled.
 };
 
@@ -160,7 +161,6 @@ void PrintRate(double bytes, double seconds) {
 
 // Writes a log as a node does, whose storage shows all of it.
 void Fill(const Request& request) {
-  constexpr uint64_t kBytes = 1000;
   raft::durable::PosixFileSystem files;
   std::filesystem::remove_all(request.folder);
   std::filesystem::create_directories(request.folder);
@@ -168,10 +168,10 @@ void Fill(const Request& request) {
   DiskStorage storage =
       Take(DiskStorage::Create(files, OptionsFor(request), {}));
   // Each has its own, or they would take no memory.
-  std::string data(kBytes, 'x');
+  std::string data(request.fill_bytes, 'x');
   std::vector<raft::Entry> entries(100);
   raft::Index last = 0;
-  while (last * kBytes < request.megabytes * 1'000'000) {
+  while (last * data.size() < request.megabytes * 1'000'000) {
     for (raft::Entry& entry : entries) {
       entry = {.term = 1, .index = ++last, .data = raft::Payload(data),
                .type = {}};
@@ -241,10 +241,10 @@ int main(int argc, char** argv) {
   add_saves("bare", "prints how often a second fdatasync returns",
             [&] { fmt::print("{:f}\n", BareSyncs(request)); });
   // These print MB/s and the peak memory in MB.
-  add("fill", "writes a log of entries of 1,000 bytes",
-      [&] { Fill(request); })
-      ->add_option("megabytes", request.megabytes)
-      ->required();
+  CLI::App* const fill = add("fill", "writes a log", [&] { Fill(request); });
+  fill->add_option("megabytes", request.megabytes)->required();
+  fill->add_option("bytes", request.fill_bytes, "of an entry (1000)")
+      ->check(CLI::PositiveNumber);
   add("recover", "opens it", [&] { Recover(request); });
   add("read", "opens it and reads all entries", [&] { ReadAll(request); });
   CLI11_PARSE(app, argc, argv);
