@@ -7,6 +7,13 @@ from kv_store import LISTED_MAX
 from processes import await_that
 
 
+def write_all(cluster, store):
+    """A write through each member is acknowledged: a cluster that refuses all
+    would pass every other check."""
+    for member in cluster.all():
+        store.write(member, f"through/{member}")
+
+
 def read_all(cluster, store, history):
     """All members answer, and each read is part of the history."""
     for member in cluster.all():

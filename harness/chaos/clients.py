@@ -25,7 +25,7 @@ class Client(threading.Thread):
         self.outcomes = collections.Counter()
         self.times = []  # When calls were answered, for the report.
         self.once = {}   # Keys of its own, and what became of the write.
-        self.fell = None
+        self.error = None  # What has ended it before its time.
 
     def run(self):
         try:
@@ -38,8 +38,8 @@ class Client(threading.Thread):
                     self.write_once()
                 else:
                     self.call(key, does)
-        except AssertionError as error:
-            self.fell = str(error)
+        except Exception as error:
+            self.error = error
 
     def call(self, key, does):
         self.sequence += 1

@@ -143,6 +143,10 @@ class EtcdStore:
             time.sleep(0.1)
         raise AssertionError(f"member {member} never answered {path}")
 
+    def write(self, member, key):
+        self.surely(member, "kv/put", {"key": text64(key.encode()),
+                                       "value": text64(b"calm")})
+
     def read(self, member, key):
         return self.value_in(self.surely(
             member, "kv/range", {"key": text64(b"%d" % key)}))

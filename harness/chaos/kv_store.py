@@ -79,6 +79,14 @@ class KvStore:
             client.stopping.wait(client.random.uniform(0.01, 0.1))
         return None
 
+    def write(self, member, key):
+        """Through that member, until it is acknowledged."""
+        status, _, body = self.members.retry("PUT", f"/-/kv/{key}", b"calm",
+                                             members=[member])
+        if status != 204:
+            raise AssertionError(f"PUT {key} was answered with {status}: "
+                                 f"{body!r}")
+
     def read(self, member, key):
         """What that member says, when it says something."""
         answer = self.members.retry("GET", f"/-/kv/{key}", members=[member])

@@ -130,10 +130,10 @@ class Members(Cluster):
             del self.ports[member], self.peers[member]
 
     def ask(self, member, *arguments, **options):
-        # A client may not have heard yet that it was removed.
-        if member not in self.ports:
+        try:
+            return super().ask(member, *arguments, **options)
+        except KeyError:  # A client has not heard yet that it was removed.
             return None
-        return super().ask(member, *arguments, **options)
 
     def files(self, member):
         return self.directory / f"kv-{member}"

@@ -76,6 +76,7 @@ class Trial:
                                   len(client.times) for client in clients)))
             try:
                 self.play(cluster, nemesis, clients)
+                checks.write_all(cluster, store)
                 checks.read_all(cluster, store, self.history)
                 checks.nothing_lost(
                     checks.same_state(cluster, store, clients), clients)
@@ -106,8 +107,8 @@ class Trial:
             for client in clients:
                 client.join()
         for client in clients:
-            if client.fell:
-                raise AssertionError(client.fell)
+            if client.error:
+                raise client.error
 
     def judge(self):
         """Asks whether all answers fit into one order."""

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Short trials in which something is wrong on purpose: none may pass.
+
+    trial_test.py KV_SERVER RAFTPROOF
+"""
+
+import os
+import pathlib
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+sys.path.insert(0, str(pathlib.Path(__file__).absolute().parent))
+import chaos  # noqa: E402
+from members import Members  # noqa: E402
+from trial import Trial  # noqa: E402
+
+
+def fell():
+    with tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR")) as out:
+        options = chaos.parse([*sys.argv[1:], "--for", "2s", "--faults", "reset",
+                               "--out", out])
+        return Trial(options, 1, lambda line: None).run().fell
+
+
+class TrialTest(unittest.TestCase):
+
+    def test_a_member_that_takes_no_write_falls(self):
+        ask = Members.ask
+
+        def refuse(cluster, member, method, *arguments, **options):
+            if (member, method) == (2, "PUT"):
+                return 503, {}, b""
+            return ask(cluster, member, method, *arguments, **options)
+        with (mock.patch("members.Members.ask", refuse),
+              mock.patch("processes.AWAIT_SECONDS", 15)):
+            self.assertEqual(fell(), "never happened: PUT /-/kv/through/2")
+
+    def test_what_ends_a_client_ends_the_trial(self):
+        with (mock.patch("clients.Client.call", side_effect=ZeroDivisionError),
+              self.assertRaises(ZeroDivisionError)):
+            fell()
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
