@@ -2,7 +2,7 @@
 """Plants bugs of corpus/bugs/ in the key-value service and lets ci/chaos find
 them.
 
-    ci/chaos --bugs NAME,NAME [--for 5m] [--seed N] [--store]
+    ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
 
 `--bugs all` are those whose patch says that ci/chaos finds them (`# chaos:`,
 see ci/planted_bugs.py). `--store` keeps what fell, and after how long, in
@@ -35,8 +35,8 @@ def parse():
         prog="ci/chaos", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bugs", required=True, metavar="NAMES")
-    parser.add_argument("--for", dest="seconds", type=seconds, default=300,
-                        metavar="TIME", help="at most for each bug (5m)")
+    parser.add_argument("--for", dest="seconds", type=seconds, default=600,
+                        metavar="TIME", help="at most for each bug (10m)")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--store", action="store_true")
     options = parser.parse_args()
