@@ -54,6 +54,7 @@ def parse(arguments=None):
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("kv_server", help=argparse.SUPPRESS)
     parser.add_argument("raftproof", help=argparse.SUPPRESS)
+    parser.add_argument("--build", help=argparse.SUPPRESS)  # Of kv_server.
     parser.add_argument("--for", dest="seconds", type=seconds, default=60,
                         metavar="TIME", help="like 30s, 10m or 2h (1m)")
     parser.add_argument("--seed", type=int, metavar="N",
@@ -108,7 +109,10 @@ def again(options, seed):
         chosen += f" --pace {options.pace:g}"
     if options.subject != "kv_server":
         chosen += f" --subject {options.subject}"
-    return (f"ci/chaos --seed {seed} --for {options.round_seconds:g}s --members "
+    if options.build:
+        chosen += f" --build {options.build}"
+    length = f"{options.round_seconds:g}s"
+    return (f"ci/chaos --seed {seed} --for {length} --trial {length} --members "
             f"{options.members} --clients {options.clients}{chosen}")
 
 

@@ -58,13 +58,15 @@ class OptionsTest(unittest.TestCase):
             chaos.fault_names("kill,fire")
 
     def test_a_trial_can_be_repeated_as_it_says(self):
-        options = chaos.parse(["a", "b", "--for", "30s", "--faults", "kill"])
+        options = chaos.parse(["a", "b", "--for", "1h", "--trial", "5m",
+                               "--faults", "kill", "--build", "tsan"])
         command = chaos.again(options, 5).split()
         self.assertEqual(command.pop(0), "ci/chaos")
         repeated = chaos.parse(["a", "b", *command])
         self.assertEqual(repeated.seed, 5)
         self.assertEqual(repeated.faults, ["kill"])
-        self.assertEqual(repeated.round_seconds, 30)
+        self.assertEqual(repeated.round_seconds, 300)
+        self.assertEqual(repeated.build, "tsan")
 
 
 class ValuesTest(unittest.TestCase):
