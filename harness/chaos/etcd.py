@@ -16,7 +16,7 @@ from values import name_of, value_of
 
 # What can be done to it without its help.
 FAULTS = ("kill", "pause", "restart", "handover", "cut", "oneway", "delay",
-          "slow", "reset")
+          "slow", "reset", "close")
 
 
 def text64(bytes_):

@@ -140,6 +140,18 @@ def reset(cluster, draw):
     return f"reset the connections of {listed(group)}", None
 
 
+def slow_close(cluster, draw):
+    """A member's connections end, and the others hear of it late: until then
+    they wait on them, and what they say there is lost."""
+    member, = some(draw, cluster.all(), 1)
+
+    def linger(link):
+        link.lingers = True
+    end = change_links(cluster, between(cluster, [member]), linger)
+    cluster.proxies.hang_up(member)
+    return f"close the connections of {member} slowly", end
+
+
 def disk(cluster, draw):
     """Syncs or writes fail, or the disk is full. A member ends when it hears of
     that; until then nothing that it says may rest on what it could not
@@ -186,6 +198,7 @@ FAULTS = {
     "delay": Fault(delay, 2, 5, "connections are late and overtake one another"),
     "slow": Fault(slow, 1, 5, "connections of a member have few bytes a second"),
     "reset": Fault(reset, 1, 0, "connections break"),
+    "close": Fault(slow_close, 1, 7, "connections end, and one side hears late"),
     "replace": Fault(replace, 1, 0, "a new member takes the place of an old one"),
     "disk": Fault(disk, 2, 2, "syncs or writes fail, or the disk is full"),
 }

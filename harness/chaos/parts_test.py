@@ -162,6 +162,16 @@ class ProxiesTest(unittest.TestCase):
         self.proxies.heal()
         self.assertLess(self.echo_seconds(), 5)
 
+    def test_a_slow_close_is_silence_and_then_an_end(self):
+        self.proxies.links[1, 2].lingers = True
+        self.proxies.hang_up(1)
+        self.client.settimeout(0.3)
+        with self.assertRaises(TimeoutError):
+            self.client.recv(1)
+        self.client.settimeout(10)
+        self.proxies.heal()
+        self.assertEqual(self.client.recv(1), b"")
+
     def test_a_reset_is_an_error(self):
         self.proxies.reset(2)
         with self.assertRaises(ConnectionResetError):

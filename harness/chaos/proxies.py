@@ -1,5 +1,5 @@
 """Proxies on loopback between the members of a cluster, which cut, delay, slow
-down and reset what goes from one to another.
+down, close and reset what goes from one to another.
 
 A member is reached through one proxy by all others. Who dials says who it is
 in the first request, as the field's peer protocol has it (X-Server-From).
@@ -26,6 +26,7 @@ class Link:
         self.cut = False
         self.delay = 0.0   # At most, in seconds; each connection has its own.
         self.speed = None  # In bytes per second; None: as fast as it goes.
+        self.lingers = False  # The end of a connection is not passed on.
 
 
 class Dialled(Half):
@@ -107,6 +108,15 @@ class Proxies(threading.Thread):
             for half, ends in list(self.open.items()):
                 if member in ends:
                     half.reset()
+        self.loop.call_soon_threadsafe(in_loop)
+
+    def hang_up(self, member):
+        """Closes the side of `member` of all its connections."""
+        def in_loop():
+            for half, ends in list(self.open.items()):
+                if member in ends:
+                    side = half.other if half.target == member else half
+                    side.transport.close()
         self.loop.call_soon_threadsafe(in_loop)
 
     def heal(self):
