@@ -9,6 +9,8 @@ import random
 import signal
 import typing
 
+import aimed
+
 
 def some(draw, members, most=None):
     """Some of them, at least one."""
@@ -201,4 +203,8 @@ FAULTS = {
     "close": Fault(slow_close, 1, 7, "connections end, and one side hears late"),
     "replace": Fault(replace, 1, 0, "a new member takes the place of an old one"),
     "disk": Fault(disk, 2, 2, "syncs or writes fail, or the disk is full"),
+    "vote": Fault(aimed.vote, 1, 0, "a member is killed as it votes"),
+    "snapshot": Fault(aimed.snapshot, 1, 0,
+                      "a member is killed as it saves its leader's snapshot"),
+    "stranger": Fault(aimed.stranger, 1, 0, "another cluster's leader appends"),
 }

@@ -2,6 +2,7 @@
 another through proxies, and their disks may forget and fail."""
 
 import collections
+import json
 import signal
 import threading
 
@@ -192,6 +193,11 @@ class Members(Cluster):
     def answers(self, member):
         """True if it does now."""
         return self.ask(member, "GET", "/-/livez", patience=1) is not None
+
+    def glance(self, member):
+        """Its status if it tells it now, else an empty one."""
+        answer = self.ask(member, "GET", "/-/status", patience=1)
+        return json.loads(answer[2]) if answer and answer[0] == 200 else {}
 
     def hand_over(self, member):
         """Asks it to lead."""

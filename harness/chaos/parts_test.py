@@ -18,6 +18,7 @@ import xml.etree.ElementTree as xml
 sys.path.insert(0, str(pathlib.Path(__file__).absolute().parent))
 import chaos  # noqa: E402
 import leftovers  # noqa: E402
+import messages  # noqa: E402
 from faults import FAULTS  # noqa: E402
 from history import History  # noqa: E402
 from page import write_page  # noqa: E402
@@ -77,6 +78,18 @@ class ValuesTest(unittest.TestCase):
         for bad in (b"", b"1.1", b"1.1.y", value_of("1.3") + b"x", b"\xff"):
             with self.assertRaises(AssertionError):
                 name_of(bad)
+
+
+class MessagesTest(unittest.TestCase):
+
+    def test_a_message_is_known_by_its_kind_and_its_ends(self):
+        vote = messages.VOTE_ANSWER
+        said = bytes.fromhex("0000000000000009 0806 1001 1802 20ac02")
+        self.assertEqual(messages.message(vote, 2, 1, term=300), said[8:])
+        self.assertEqual(messages.term_in(said, vote, 2, 1), 300)
+        self.assertIsNone(messages.term_in(said[:-1], vote, 2, 1))
+        self.assertIsNone(messages.term_in(said, vote, 1, 2))
+        self.assertIsNone(messages.term_in(said, messages.SNAPSHOT, 2, 1))
 
 
 class HistoryTest(unittest.TestCase):

@@ -61,6 +61,8 @@ class Half(asyncio.Protocol):
             _, data = self.held.popleft()
             self.held_bytes -= len(data)
             self.other.transport.write(data)
+            if listener := self.link.listener:
+                listener(data)
         if self.held or (self.ended and self.link.lingers):
             self.waits = True
             loop.call_later(LOOK_SECONDS, self.pass_on)

@@ -20,6 +20,7 @@ class Link:
     """What happens to bytes on their way from one member to another."""
 
     def __init__(self):
+        self.listener = None  # Called with the bytes that have gone through.
         self.heal()
 
     def heal(self):

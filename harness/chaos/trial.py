@@ -53,7 +53,7 @@ class Trial:
         """Half of all processes lose what is not synced, if faults of both
         kinds are wanted."""
         names = self.options.faults
-        if "power" not in names and "disk" not in names:
+        if not {"power", "disk", "vote", "snapshot"} & set(names):
             return None
         if "kill" in names and self.random.random() < 0.5:
             return None
