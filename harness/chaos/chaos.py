@@ -6,8 +6,8 @@ Trial after trial: each has a seed, a cluster of its own, and a schedule of
 faults that follows from the seed. At its end all faults are over; then somebody
 must lead, each member must take a write, all answers must fit into one order,
 no acknowledged write may be missing, and all members must have the same state.
-What falls is kept in OUT/SEED/; reports of all trials are OUT/report.html, .json
-and .xml.
+Last, an entry that cannot be applied must stop them. What falls is kept in
+OUT/SEED/; reports of all trials are OUT/report.html, .json and .xml.
 
 Exit codes: 0 nothing wrong, 1 something fell, 2 bad usage or it could not run,
 3 undecided, 130 interrupted.

@@ -2,9 +2,12 @@
 
 import itertools
 
+import messages
 from clients import KEYS
 from kv_store import LISTED_MAX
 from processes import await_that
+
+NO_COMMAND = b"\x0f"
 
 
 def write_all(cluster, store):
@@ -66,3 +69,28 @@ def nothing_lost(pairs, clients):
     if lost:
         raise AssertionError(f"{len(lost)} acknowledged writes are lost, "
                              f"{lost[0]} among them")
+
+
+def stops_at_a_bad_entry(cluster):
+    """An entry that cannot be applied stops who comes to it, and nobody shows
+    the write behind it. This is the end of the cluster; not of each member, for
+    the last ones may never hear that the entry is committed."""
+    members = cluster.running()
+    if len(members) < 2:  # Nobody takes a message in its own name.
+        return
+
+    def ended():
+        if leader := cluster.leads():
+            other = next(member for member in members if member != leader)
+            messages.post(cluster, messages.PROPOSAL, other, leader,
+                          entries=[NO_COMMAND, messages.put("/behind")])
+        for member in members:
+            answer = cluster.ask(member, "GET", "/-/kv/behind?level=stale")
+            if answer and answer[0] == 200:
+                raise AssertionError(f"member {member} has gone on behind an "
+                                     "entry that cannot be applied")
+        return [member for member in members if not cluster.runs(member)]
+    for member in await_that("a bad entry stops a member", ended):
+        if (code := cluster.processes[member].returncode) != 1:
+            raise AssertionError(f"a bad entry ended member {member} with "
+                                 f"{code}: {cluster.last_words(member)}")

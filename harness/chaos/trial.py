@@ -82,6 +82,8 @@ class Trial:
                     checks.same_state(cluster, store, clients), clients)
             except AssertionError as error:
                 result.fell = str(error)
+            self.judge()
+            self.spoil(cluster)
             result.kills = cluster.kills
             result.leftovers = cluster.leftovers.counts
         result.faults = nemesis.counts
@@ -89,7 +91,8 @@ class Trial:
                            collections.Counter())
         result.answers = sorted(when - result.began for client in clients
                                 for when in client.times)
-        self.judge()
+        if not result.fell and not result.undecided:
+            shutil.rmtree(self.directory)
         result.seconds = time.monotonic() - result.began
         return result
 
@@ -126,5 +129,14 @@ class Trial:
             (self.directory / "lin.txt").write_text(checked.stdout)
             result.fell = "; ".join(filter(None, (
                 result.fell, "the history is not linearizable")))
-        if not result.fell and not result.undecided:
-            shutil.rmtree(self.directory)
+
+    def spoil(self, cluster):
+        """The last check leaves data with which no member starts: so it is not
+        for those that somebody will look at."""
+        result = self.result
+        if result.fell or result.undecided or self.options.subject != "kv_server":
+            return
+        try:
+            checks.stops_at_a_bad_entry(cluster)
+        except AssertionError as error:
+            result.fell = str(error)

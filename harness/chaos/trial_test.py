@@ -13,6 +13,7 @@ from unittest import mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).absolute().parent))
 import chaos  # noqa: E402
+import messages  # noqa: E402
 from members import Members  # noqa: E402
 from trial import Trial  # noqa: E402
 
@@ -41,6 +42,10 @@ class TrialTest(unittest.TestCase):
         with (mock.patch("clients.Client.call", side_effect=ZeroDivisionError),
               self.assertRaises(ZeroDivisionError)):
             fell()
+
+    def test_members_that_go_on_behind_the_last_entry_fall(self):
+        with mock.patch("checks.NO_COMMAND", messages.put("/harmless")):
+            self.assertIn("has gone on behind an entry", fell())
 
 
 if __name__ == "__main__":
