@@ -13,7 +13,8 @@ import messages
 
 AIM_SECONDS = 2  # How long a moment is waited for.
 STRANGE_TERM = 10**9
-BEHIND_ENTRIES = 1500  # A leader keeps 1,000 before its snapshot.
+KEPT_ENTRIES = 1000  # By a leader, before its snapshot.
+GAP_ENTRIES = 300    # More than a follower has beyond its commit index.
 SNAPSHOT_CUTS = 3
 SAVE_SECONDS = 0.02  # About what a disk that forgets takes for a snapshot.
 
@@ -100,9 +101,10 @@ def snapshot(cluster, draw):
         return None
     leader = status["leader"]
     cluster.kill(member)
-    messages.post(cluster, messages.PROPOSAL, member, leader,
-                  entries=[messages.put("/filler")] * BEHIND_ENTRIES)
-    soon(lambda: cluster.glance(leader).get("first", 0) > status["commit"])
+    filler = [messages.put("/filler")] * (KEPT_ENTRIES + GAP_ENTRIES)
+    messages.post(cluster, messages.PROPOSAL, member, leader, entries=filler)
+    soon(lambda: cluster.glance(leader).get("first", 0) >=
+         status["commit"] + GAP_ENTRIES)
     cuts = 0
     while cuts < SNAPSHOT_CUTS and overhear(
             cluster, messages.SNAPSHOT, leader, member,
