@@ -27,11 +27,14 @@ sys.path[:0] = [str(ROOT / folder) for folder in
                 ("harness/chaos", "ci", "raft/example/kv_server")]
 import children  # noqa: E402
 import etcd  # noqa: E402
+import mixed  # noqa: E402
 from faults import FAULTS  # noqa: E402
 from page import write_page  # noqa: E402
 from report import summary, untested, write_json, write_junit  # noqa: E402
 from trial import SUBJECTS, Trial  # noqa: E402
 from units import seconds  # noqa: E402
+
+SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
 
 
 def fault_names(text):
@@ -68,7 +71,8 @@ def parse(arguments=None):
     parser.add_argument("--pace", type=float, default=1, metavar="N",
                         help="faults come N times as fast, and pass as soon")
     parser.add_argument("--subject", choices=SUBJECTS, default="kv_server",
-                        help="etcd, Debian's, is the control")
+                        help="etcd, Debian's, is the control; mixed: every "
+                        "second member is its raftexample")
     parser.add_argument("--members", type=int, default=3, metavar="N",
                         help="of each cluster (3)")
     parser.add_argument("--clients", type=int, default=5, metavar="N",
@@ -96,8 +100,11 @@ def parse(arguments=None):
         options.kv_server = shutil.which("etcd")
         if not options.kv_server:
             parser.error("--subject etcd: ci/setup --interop installs it")
-        options.faults = [name for name in options.faults
-                          if name in etcd.FAULTS]
+    known = SUBJECT_FAULTS.get(options.subject, FAULTS)
+    options.faults = [name for name in options.faults if name in known]
+    if not options.faults:
+        parser.error(f"--faults: none is left of those for {options.subject}: "
+                     f"{' '.join(known)}")
     return options
 
 
@@ -185,10 +192,17 @@ def trials(options):
         seed += 1
 
 
+def main():
+    options = parse()
+    if options.subject == "mixed":
+        mixed.isolate()
+    return run(options)
+
+
 if __name__ == "__main__":
     children.interruptible()
     try:
-        sys.exit(run(parse()))
+        sys.exit(main())
     except Exception:  # What fell was chaos itself, not the cluster.
         traceback.print_exc()
         sys.exit(2)

@@ -32,7 +32,8 @@ class Client(threading.Thread):
             while not self.stopping.is_set():
                 key = self.random.randrange(KEYS)
                 does = self.random.choice(["r", "r", "w", "cas", "cas", "once"])
-                if does == "cas" and self.seen.get(key) is None:
+                if does == "cas" and (self.seen.get(key) is None
+                                      or not self.store.compares):
                     does = "w"
                 if does == "once":
                     self.write_once()

@@ -85,6 +85,8 @@ class EtcdMembers(Members):
 
 class EtcdStore:
 
+    compares = True
+
     def __init__(self, members):
         self.members = members
 

@@ -53,7 +53,7 @@ def pause(cluster, draw):
 
 def restart(cluster, draw):
     """An orderly one: the leadership is handed over, and nothing is lost."""
-    member, = some(draw, cluster.all(), 1)
+    member, = some(draw, cluster.serving(), 1)
     # Who has just been started may not know yet what it is asked to do.
     if not cluster.answers(member):
         return None

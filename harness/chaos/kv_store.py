@@ -22,6 +22,8 @@ def key_of_once(name):
 
 class KvStore:
 
+    compares = True  # Whether a write may have a condition.
+
     def __init__(self, members):
         self.members = members
 
@@ -43,7 +45,9 @@ class KvStore:
 
     def create(self, client, name):
         """Writes a key that nobody else writes. Returns ok or unknown."""
-        headers = {**self.session(client), "If-None-Match": "*"}
+        headers = self.session(client)
+        if self.compares:
+            headers["If-None-Match"] = "*"
         answer = self.ask(client, "PUT", key_of_once(name), value_of(name),
                           headers)
         if answer is None:
@@ -66,7 +70,7 @@ class KvStore:
         again = method == "GET" or bool(self.session(client))
         give_up = time.monotonic() + GIVE_UP_SECONDS
         while time.monotonic() < give_up:
-            member = client.random.choice(self.members.all())
+            member = client.random.choice(self.members.serving())
             answer = self.members.ask(member, method, f"/-/kv/{key}", body,
                                       headers, patience=PATIENCE_SECONDS)
             if answer and answer[0] in (200, 204, 404, 412):

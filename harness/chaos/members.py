@@ -52,12 +52,16 @@ class Members(Cluster):
     def all(self):
         return list(self.ports)
 
+    def serving(self):
+        """Those that clients may ask, and that come back when they are ended."""
+        return self.all()
+
     def runs(self, member):
         # One that joins has its ports first.
         return member in self.processes and super().runs(member)
 
     def running(self):
-        return [member for member in self.all() if self.runs(member)]
+        return [member for member in self.serving() if self.runs(member)]
 
     def add_ports(self, member):
         self.listens[member], proxy, client = (

@@ -58,6 +58,11 @@ class OptionsTest(unittest.TestCase):
         with self.assertRaisesRegex(Exception, "no fault is called 'fire'"):
             chaos.fault_names("kill,fire")
 
+    def test_a_subject_has_the_faults_that_it_survives(self):
+        options = chaos.parse(["a", "b", "--subject", "mixed", "--faults",
+                               "cut,replace"])
+        self.assertEqual(options.faults, ["cut"])
+
     def test_a_trial_can_be_repeated_as_it_says(self):
         options = chaos.parse(["a", "b", "--for", "1h", "--trial", "5m",
                                "--faults", "kill", "--build", "tsan"])

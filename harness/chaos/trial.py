@@ -13,10 +13,12 @@ from etcd import EtcdMembers, EtcdStore
 from history import History
 from kv_store import KvStore
 from members import Members
+from mixed import MixedMembers, MixedStore
 from nemesis import Nemesis
 
 NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
-SUBJECTS = {"kv_server": (Members, KvStore), "etcd": (EtcdMembers, EtcdStore)}
+SUBJECTS = {"kv_server": (Members, KvStore), "etcd": (EtcdMembers, EtcdStore),
+            "mixed": (MixedMembers, MixedStore)}
 
 
 @dataclasses.dataclass
