@@ -69,7 +69,7 @@ def hunt(server, checker, bug, options):
         [sys.executable, ROOT / "harness/chaos/chaos.py", server, checker,
          "--for", f"{options.seconds:g}", "--seed", str(options.seed),
          "--until-fall", "--out", out,
-         *(["--faults", chosen] if chosen else [])],
+         *([f"--faults={chosen}"] if chosen else [])],
         stdout=subprocess.DEVNULL)
     if done.returncode not in (0, 1, 3):
         refuse(f"under {bug.name} it ended with {done.returncode}")

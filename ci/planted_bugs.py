@@ -9,7 +9,7 @@
         a `falling_test` of the bug (ci/bazel/planted.bzl)
     # chaos: what `ci/chaos --bugs` says of it, or a piece of that; all of it is
         in chaos.json, with the time that it took
-    # faults: the only ones that it is hunted with there
+    # faults: the only ones that it is hunted with there; `-disk`: all but that
 """
 
 import dataclasses
