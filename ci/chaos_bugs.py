@@ -78,7 +78,7 @@ def hunt(server, checker, bug, options):
         return None
     fall = report["fell"][0]
     return {"seconds": round(report["seconds"]), "seed": fall["seed"],
-            "fell": fall["what"]}
+            "fell": fall["what"].replace(f"{out}/", "")}
 
 
 def store(name, fall):
