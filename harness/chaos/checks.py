@@ -7,6 +7,7 @@ from clients import KEYS
 from kv_store import LISTED_MAX
 from processes import await_that
 
+ASKED_AGAIN = 10  # Each time of any member.
 NO_COMMAND = b"\x0f"
 
 
@@ -15,6 +16,14 @@ def write_all(cluster, store):
     would pass every other check."""
     for member in cluster.serving():
         store.write(member, f"through/{member}")
+
+
+def remembered(store, sleeper):
+    """Who wrote before all faults, and has slept since, asks again: members
+    that have come from a snapshot know that it was done, too."""
+    for _ in range(ASKED_AGAIN):
+        for name in sleeper.once:
+            store.create(sleeper, name)
 
 
 def read_all(cluster, store, history):

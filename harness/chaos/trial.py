@@ -17,6 +17,7 @@ from mixed import MixedMembers, MixedStore
 from nemesis import Nemesis
 
 NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
+SLEEPER = 999_999  # The number of a client that has a session, and writes once.
 SUBJECTS = {"kv_server": (Members, KvStore), "etcd": (EtcdMembers, EtcdStore),
             "mixed": (MixedMembers, MixedStore)}
 
@@ -76,9 +77,11 @@ class Trial:
             nemesis = Nemesis(cluster, self.options, result.seed, self.say,
                               lambda: "{:,} answers".format(sum(
                                   len(client.times) for client in clients)))
+            sleeper = Client(SLEEPER, store, self.history, result.seed)
             try:
-                self.play(cluster, nemesis, clients)
+                self.play(cluster, nemesis, clients, sleeper)
                 checks.write_all(cluster, store)
+                checks.remembered(store, sleeper)
                 checks.read_all(cluster, store, self.history)
                 checks.nothing_lost(
                     checks.same_state(cluster, store, clients), clients)
@@ -98,10 +101,12 @@ class Trial:
         result.seconds = time.monotonic() - result.began
         return result
 
-    def play(self, cluster, nemesis, clients):
+    def play(self, cluster, nemesis, clients, sleeper):
         for member in cluster.all():
             cluster.start(member)
         nemesis.calm()
+        if self.options.subject == "kv_server":  # No other has sessions.
+            sleeper.write_once()
         for client in clients:
             client.start()
         try:
