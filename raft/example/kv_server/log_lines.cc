@@ -37,6 +37,12 @@ std::string TimeText() {
 }  // namespace
 
 void LogLines::Write(raft::LogLevel level, std::string_view line) {
+  // The core says this in the words and at the level of the reference, whenever
+  // two writes end with the same entry: all the time, and it is no event.
+  if (line.ends_with("missing from unstable log; ignoring")) {
+    level = raft::LogLevel::kDebug;
+  }
+  if (!Wants(level)) return;
   std::string text;
   if (json_) {
     const nlohmann::ordered_json json = {
