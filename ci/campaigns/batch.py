@@ -107,6 +107,7 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
     except (Refused, choose.Unknown, OSError) as refused:
         print(f"{parser.prog}: {refused}", file=sys.stderr)
         return finish.REFUSED
+    progress.say(f"campaign {running.name}, --seed {running.plan.start}")
     for name in early:
         running.stop(name)
     with on_signals(running.stop):

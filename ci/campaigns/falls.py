@@ -31,7 +31,7 @@ def fall(signature, **facts):
 def sighting(time, engine, seed, build, command, evidence, times=1):
     return {"first": time, "last": time, "times": times,
             "sample": [time, engine, str(seed), build["sum"], build["commit"],
-                       command, evidence]}
+                       command, evidence, build.get("version", "")]}
 
 
 def join_sightings(a, b):
@@ -158,6 +158,6 @@ def who_asks(record, engines):
 def sample(record):
     """How it was first seen, by names."""
     names = ("time", "engine", "seed", "build", "commit", "command",
-             "evidence")
+             "evidence", "version")
     rows = [row["sample"] for row in record["sightings"].values()]
-    return dict(zip(names, min(rows))) if rows else dict.fromkeys(names, "")
+    return dict.fromkeys(names, "") | dict(zip(names, min(rows, default=())))

@@ -46,7 +46,7 @@ def row_of_fall(store, name, record, night):
         "first": day(falls.first(record)), "last": day(falls.last(record)),
         "since": falls.since(record), "engine": sample["engine"],
         "seed": sample["seed"], "commit": sample["commit"],
-        "command": sample["command"],
+        "version": sample["version"], "command": sample["command"],
         "see": f"ci/campaign trace {name}{store.option()}",
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
