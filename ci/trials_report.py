@@ -84,8 +84,10 @@ def page(found, limit):
                   for value in engines.get(engine, ())]
         points = survival(values)
         points.append((limit, points[-1][1]))
-        yield from chart(f"{engine}, % of {len(values)} trials",
-                         [(x, round(100 * share)) for x, share in points],
+        steps = [(x, round(100 * share))
+                 for (begin, share), (end, _) in itertools.pairwise(points)
+                 for x in (begin, end)]
+        yield from chart(f"{engine}, % of {len(values)} trials", steps,
                          f"{short(limit)} actions")
     yield "</div><h2>Bugs</h2>"
     yield from table("Bugs", HEAD, rows(found))
