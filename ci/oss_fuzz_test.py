@@ -87,7 +87,9 @@ def check(out, name, sanitizer):
     seeds = out / f"{name}_seeds"
     with zipfile.ZipFile(out / f"{name}_seed_corpus.zip") as packed:
         packed.extractall(seeds)
-    count = sum(path.is_file() for path in seeds.rglob("*"))
+    # libFuzzer does not count an empty one.
+    count = sum(path.is_file() and path.stat().st_size > 0
+                for path in seeds.rglob("*"))
     words = [f"-dict=/out/{path.name}" for path in out.glob(f"{name}.dict")]
     done = alone(out, binary, "-seed=1", f"-runs={RUNS}", "-timeout=60", *words,
                  f"/out/{seeds.name}")
