@@ -76,6 +76,8 @@ class BadDirectoriesTest(unittest.TestCase):
         ended = subprocess.run(
             [KV_SERVER, "--id", str(member), "--cluster", cluster, "--port",
              str(ports[0]), "--data", str(self.scratch)], preexec_fn=first,
+            # Where ThreadSanitizer can, it writes a file before main().
+            env=dict(os.environ, TMPDIR="/nowhere"),
             capture_output=True, text=True, timeout=60)
         self.assertEqual(ended.returncode, 2, ended.stderr)
         self.assertTrue(self.files() == before)

@@ -162,6 +162,11 @@ CallOrRefusal ListCall(const Query& query) {
 
 // `call` has the key.
 CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
+  // Percent-encoded, it must fit into the head of a request for a list.
+  constexpr size_t kKeyBytesMax = 4096;
+  if (call.command.key.size() > kKeyBytesMax) {
+    return Refuse(414, fmt::format("a key may have {} bytes", kKeyBytesMax));
+  }
   call.kind = Kind::kWrite;
   call.command.kind =
       request.method == "PUT" ? Command::Kind::kPut : Command::Kind::kDelete;

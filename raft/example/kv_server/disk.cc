@@ -55,7 +55,8 @@ raft::Result<raft::DiskLog::MakeFiles> ChooseFiles(const Flags& flags,
   };
 }
 
-// With those above it, and their names durable.
+}  // namespace
+
 raft::Result<void> MakeDirectories(const std::filesystem::path& path) {
   std::error_code error;
   if (path.empty() || std::filesystem::is_directory(path, error)) return {};
@@ -70,8 +71,6 @@ raft::Result<void> MakeDirectories(const std::filesystem::path& path) {
   return raft::durable::PosixFileSystem().SyncDirectory(
       parent.empty() ? "." : parent.string());
 }
-
-}  // namespace
 
 raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
     const Flags& flags, std::span<const raft::Peer> founders,

@@ -1,6 +1,7 @@
 // Where a server keeps its log and its snapshots.
 #pragma once
 
+#include <filesystem>
 #include <memory>
 #include <span>
 
@@ -12,6 +13,9 @@
 #include "raft/raw_node.h"
 
 namespace kv {
+
+// With those above it, and their names durable.
+raft::Result<void> MakeDirectories(const std::filesystem::path& path);
 
 // Opens what is below flags.data, or makes it: log/ and snap/ of a directory
 // kv-ID, or raftexample-ID and raftexample-ID-snap. `syncs`, which outlives it,

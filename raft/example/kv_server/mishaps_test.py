@@ -10,6 +10,7 @@ import json
 import os
 import pathlib
 import shutil
+import signal
 import socket
 import subprocess
 import sys
@@ -113,6 +114,15 @@ class MishapsTest(unittest.TestCase):
         await_that("it says so", lambda: "under a new id" in
                    cluster.log(lost).read_text())
         self.assertEqual(cluster.ask(lost, "GET", "/-/readyz")[0], 503)
+
+    def test_who_has_just_fallen_silent_is_part_of_no_quorum(self):
+        cluster = self.start(3)
+        leader = cluster.leader()
+        silent, other = cluster.ports.keys() - {leader}
+        cluster.processes[silent].send_signal(signal.SIGSTOP)
+        os.waitpid(cluster.processes[silent].pid, os.WUNTRACED)
+        answer = cluster.retry("DELETE", f"/{other}", members=[leader])
+        self.assertEqual(answer[0], 409)
 
     def test_no_stranger_tells_members_that_they_were_removed(self):
         cluster = self.start(3)

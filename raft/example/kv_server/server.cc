@@ -125,6 +125,7 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   if (!tried) return tried;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
   if (!flags.record.empty()) {
+    if (auto made = MakeDirectories(flags.data); !made) return made;
     auto recorder = raft::Recorder::Open(flags.record, id_, &logger_);
     if (!recorder) return std::unexpected(std::move(recorder.error()));
     recorder_ = *std::move(recorder);
@@ -271,6 +272,7 @@ raft::Result<void> Server::Stop() {
   if (!std::exchange(stopped_, true)) HandOver();
   // First the node, which answers all who wait, then the connections.
   const raft::Result<void> stopped = node_->Stop();
+  if (service_ != nullptr) service_->Stop();
   if (clients_ != nullptr) clients_->Close();
   return stopped;
 }

@@ -86,8 +86,11 @@ Service::Service(ServiceOptions options, raft::Node& node,
       loop_(loop),
       number_(Drawn()) {}
 
-Service::~Service() {
-  loop_.RunAndWait([this] { pause_.reset(); });
+void Service::Stop() {
+  loop_.RunAndWait([this] {
+    pause_.reset();
+    WeighAgain();
+  });
 }
 
 std::optional<Response> Service::Refuse(const Request& request) {
@@ -230,43 +233,48 @@ void Service::Change(Call call, Request&& request, AnswerPtr answer) {
       answer->Send(std::move(response));
     });
   }
-  Weigh(std::move(call), 1, std::move(answer));
+  Weigh({std::move(call), std::move(answer)});
 }
 
-void Service::Weigh(Call call, int looks, AnswerPtr answer) {
-  node_.Read(
-      MembersQuestion(), options_.patience_ticks,
-      [this, call = std::move(call), looks, answer](raft::Answer&& came) {
-        if (came.outcome != raft::Outcome::kApplied) {
-          return answer->Send(FailureOf(came));
-        }
-        loop_.Post([this, call, members = MembersIn(came), looks, answer] {
-          Decide(call, members, looks, answer);
-        });
-      });
-}
-
-void Service::Decide(Call call, Members members, int looks, AnswerPtr answer) {
-  auto report = GetReport();
-  if (!report) return answer->Send(Unavailable(report.error().Text()));
-  report->members = std::move(members);
-  if (auto response = AnswerAtOnce(call, *report, options_.compatible)) {
-    if (response->status == 409 && looks < kLooksMax) {
-      return Postpone([=, this] { Weigh(call, looks + 1, answer); });
+// A new entry shows who has just fallen silent. Beside raftexample there is
+// none that changes nothing, and that takes until its streams time out.
+void Service::Weigh(Wish wish) {
+  const bool is_first = wish.looks++ == 0;
+  raft::Done done = [this, wish, is_first](raft::Answer&& came) mutable {
+    if (came.outcome != raft::Outcome::kApplied) {
+      return wish.answer->Send(FailureOf(came));
     }
-    return answer->Send(*std::move(response));
+    if (is_first) wish.since = came.place.index;
+    loop_.Post([this, wish, known = MembersIn(came)] { Decide(wish, known); });
+  };
+  if (is_first && !options_.compatible) {
+    return ReadBehindAnEntry(MembersQuestion(), std::move(done));
   }
-  const raft::ConfChangeV2 change = ChangeFor(call);
-  node_.Change(change, options_.patience_ticks,
-               Finish(std::move(call), std::move(answer)));
+  node_.Read(MembersQuestion(), options_.patience_ticks, std::move(done));
 }
 
-void Service::Postpone(raft::http::Task task) {
-  postponed_.push_back(std::move(task));
+void Service::Decide(Wish wish, Members members) {
+  auto report = GetReport();
+  if (!report) return wish.answer->Send(Unavailable(report.error().Text()));
+  report->members = std::move(members);
+  for (auto& [id, progress] : report->status.progress) {
+    progress.recent_active &= progress.match >= wish.since;
+  }
+  auto response = AnswerAtOnce(wish.call, *report, options_.compatible);
+  if (!response) {
+    return node_.Change(ChangeFor(wish.call), options_.patience_ticks,
+                        Finish(wish.call, wish.answer));
+  }
+  if (response->status != 409 || wish.looks == kLooksMax) {
+    return wish.answer->Send(*std::move(response));
+  }
+  postponed_.push_back(std::move(wish));
   if (postponed_.size() > 1) return;
-  pause_.emplace(loop_).Set(kBetweenLooks, [this] {
-    for (auto& due : std::exchange(postponed_, {})) due();
-  });
+  pause_.emplace(loop_).Set(kBetweenLooks, [this] { WeighAgain(); });
+}
+
+void Service::WeighAgain() {
+  for (Wish& wish : std::exchange(postponed_, {})) Weigh(std::move(wish));
 }
 
 void Service::WithLeader(
@@ -357,6 +365,9 @@ void Service::Health(Kind kind, AnswerPtr answer) {
     return answer->Send(Refusal(503, "stopped: " + glance.complaint));
   }
   if (kind == Kind::kLive) return answer->Send(Refusal(200, "ok"));
+  if (glance.soft_state.lead == raft::kNone) {
+    return answer->Send(Unavailable("no leader is known"));
+  }
   node_.Read(MembersQuestion(), options_.patience_ticks,
              [answer = std::move(answer)](raft::Answer&& came) {
                answer->Send(came.outcome == raft::Outcome::kApplied

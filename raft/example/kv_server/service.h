@@ -39,7 +39,6 @@ class Service : public raft::http::Handler {
   Service(ServiceOptions options, raft::Node& node,
           raft::http::HttpTransport& transport, Counters& counters,
           raft::http::Loop& loop);
-  ~Service() override;
 
   std::optional<raft::http::Response> Refuse(
       const raft::http::Request& request) override;
@@ -52,17 +51,26 @@ class Service : public raft::http::Handler {
   void Announce(const std::string& address);
   // All but the members. From any thread but the node's own.
   raft::Result<Report> GetReport() const;
+  // To be called when the node has stopped: answers who was put off.
+  void Stop();
 
  private:
   using AnswerPtr = std::shared_ptr<raft::http::Answer>;
+  // A change of the members that is not proposed yet.
+  struct Wish {
+    Call call;
+    AnswerPtr answer;
+    int looks = 0;
+    raft::Index since = 0;  // Who lacks this entry is not reached.
+  };
 
   void Ask(Call call, AnswerPtr answer);
   void ReadBehindAnEntry(std::string question, raft::Done done);
   void Write(Call call, AnswerPtr answer);
   void Change(Call call, raft::http::Request&& request, AnswerPtr answer);
-  void Weigh(Call call, int looks, AnswerPtr answer);
-  void Decide(Call call, Members members, int looks, AnswerPtr answer);
-  void Postpone(raft::http::Task task);
+  void Weigh(Wish wish);
+  void Decide(Wish wish, Members members);
+  void WeighAgain();
   // Hands on where the leader listens for clients; or answers that it is not
   // known.
   void WithLeader(AnswerPtr answer,
@@ -79,8 +87,8 @@ class Service : public raft::http::Handler {
   Counters& counters_;
   raft::http::Loop& loop_;
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
-  std::vector<raft::http::Task> postponed_;
-  std::optional<raft::http::Timer> pause_;  // Until they are done.
+  std::vector<Wish> postponed_;
+  std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
 };
 
 }  // namespace kv

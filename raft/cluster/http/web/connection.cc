@@ -62,15 +62,19 @@ void Connection::MoveTo(Connections& connections) {
 }
 
 // So many bytes of a body or an answer are in memory now. As many as a head may
-// have are what any connection costs.
+// have are what any connection costs. May close this one.
 void Connection::Hold(size_t bytes) {
   if (bytes <= limits_.head_bytes_max) bytes = 0;
   auto& all = holders_->connections;
-  if (held_ == 0 && bytes != 0) all.push_back(this);
+  if (held_ == 0 && bytes != 0) {
+    all.push_back(this);
+    held_since_ = Clock::now();
+  }
   if (held_ != 0 && bytes == 0) all.erase(std::ranges::find(all, this));
   holders_->bytes += bytes - std::exchange(held_, bytes);
   while (bytes != 0 && holders_->bytes > limits_.bytes_max && all.size() > 1) {
-    (*std::next(all.begin(), all.front() == this ? 1 : 0))->Close();
+    const bool dawdles = Clock::now() > all.front()->held_since_ + limits_.head;
+    (dawdles ? all.front() : all.back())->Close();
   }
 }
 
@@ -110,6 +114,7 @@ void Connection::GoOn() {
   if (parser_.has_head() && !head_taken_ && !TakeHead()) return;
   if (head_taken_ && !BodyFits()) return Refuse(TooLong(body_bytes_max_));
   Hold(head_taken_ && !parser_.done() ? parser_.body().size() : 0);
+  if (waiting_ == nullptr) return;
   if (!parser_.done()) return Read();
   MoveTo(*busy_);
   handler_.Handle(std::move(parser_.message()),
@@ -161,6 +166,7 @@ void Connection::Respond(Response response) {
 void Connection::Write(Response response, bool keep_alive) {
   if (response.status == 204) response.body.clear();  // By definition.
   Hold(held_ + response.body.size());  // What was refused is still here.
+  if (waiting_ == nullptr) return;
   std::vector<Piece> pieces(2);
   pieces[0].text = HeadOf(response, response.body.size(), keep_alive);
   if (!head_only_) pieces[1].text = std::move(response.body);

@@ -72,6 +72,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connections::iterator place_;  // and where.
   Holders* holders_ = nullptr;
   size_t held_ = 0;  // Its share of their bytes; 0: it is none of them.
+  Clock::time_point held_since_;
   Parser parser_;
   Clock::time_point
       end_;  // When a head must be there, or who was refused gone.

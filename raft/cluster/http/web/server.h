@@ -27,8 +27,8 @@ struct ServerLimits {
   // longest. Never more than three quarters of the files that the process may
   // have open (ulimit -n).
   size_t connections_max = 16384;
-  // Of long bodies and answers that are on their way, together. Beyond it those
-  // clients are sent away who have been at it for longest.
+  // Of long bodies and answers that are on their way, together. Beyond it a
+  // client is sent away: who has taken longer than `head`, or else the latest.
   size_t bytes_max = SIZE_MAX;
   Milliseconds head{10'000};    // For all of a request's head, and for TLS.
   Milliseconds progress{5000};  // For some bytes of a body or an answer.
