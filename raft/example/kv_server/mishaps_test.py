@@ -124,6 +124,21 @@ class MishapsTest(unittest.TestCase):
         answer = cluster.retry("DELETE", f"/{other}", members=[leader])
         self.assertEqual(answer[0], 409)
 
+    def test_who_was_away_follows_a_leader_that_it_has_never_heard_of(self):
+        cluster = self.start(3)
+        cluster.kill(3)
+        founders = dict(cluster.peers)
+        address = cluster.add_ports(4).encode()
+        cluster.start(4, "--join")
+        for step in (("PUT", "/-/members/4?learner", address),
+                     ("POST", "/-/members/4/promote"),
+                     ("POST", "/-/members/4/lead")):
+            await_that(step, lambda: cluster.retry(
+                *step, members=[cluster.leader()])[0] == 204)
+        cluster.peers = founders
+        cluster.start(3)
+        self.assert_works(3)
+
     def test_no_stranger_tells_members_that_they_were_removed(self):
         cluster = self.start(3)
         cluster.kill(3)

@@ -137,7 +137,9 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   const raft::Index last = (*log)->view().LastIndex();
 
   raft::http::PeerOptions peer_options;
-  peer_options.own = {.cluster = flags.cluster_id, .node = id_};
+  peer_options.own = {.cluster = flags.cluster_id,
+                      .node = id_,
+                      .address = flags.cluster.at(id_)};
   peer_options.tls = tls;
   peer_options.logger = &logger_;
   transport_ = std::make_unique<raft::http::HttpTransport>(

@@ -1,5 +1,6 @@
 #include "raft/cluster/http/peer/http_transport.h"
 
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -43,14 +44,29 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   }
 
   Result<void> SetMember(NodeId id, std::string_view text) {
+    // What is posted has the order of what the members say.
+    const std::lock_guard lock(changing_);
+    return SetLocked(id, text);
+  }
+
+  // A leader that was added while this node was away sends it no entry before
+  // it has an answer, and so not the one with its address.
+  void Introduce(NodeId id, std::string_view address) {
+    constexpr size_t kPeersMax = 64;  // Whatever is posted.
+    const std::lock_guard lock(changing_);
+    if (members_.StandingOf(id) == Members::Standing::kUnknown &&
+        peers_.size() < kPeersMax) {
+      (void)SetLocked(id, address);
+    }
+  }
+
+  Result<void> SetLocked(NodeId id, std::string_view text) {
     auto address = ParseAddress(text);
     if (!address) return std::unexpected(std::move(address.error()));
     if (id == options_.own.node) return {};
     RAFT_CHECK(running_ != nullptr,
                "node {} becomes a member of a transport that has not started",
                IdText(id));
-    // What is posted has the order of what the members say.
-    const std::lock_guard lock(changing_);
     if (stopped_) return Fail(ErrorCode::kStopped);
     auto outbox = members_.Set(id, std::string(text));
     if (outbox == nullptr) return {};
@@ -98,11 +114,13 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   struct Running {
     Running(State& state, Receiver& receiver)
         : context{state.loop_, state.options_, receiver},
-          posts(state.loop_, decoding, state.options_, state.members_, receiver,
-                [&state](NodeId from, size_t bytes) {
-                  const auto peer = state.peers_.find(from);
-                  if (peer != state.peers_.end()) peer->second->HasPosted(bytes);
-                }),
+          posts(
+              state.loop_, decoding, state.options_, state.members_, receiver,
+              [&state](NodeId from, size_t bytes) {
+                const auto peer = state.peers_.find(from);
+                if (peer != state.peers_.end()) peer->second->HasPosted(bytes);
+              },
+              std::bind_front(&State::Introduce, &state)),
           streams(
               state.options_, state.members_,
               [&state](StreamWish wish, std::unique_ptr<OpenAnswer> answer) {

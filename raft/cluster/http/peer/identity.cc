@@ -17,6 +17,7 @@ constexpr std::string_view kVersionMin = "3.0.0";
 
 constexpr std::string_view kCluster = "X-Etcd-Cluster-ID";
 constexpr std::string_view kFrom = "X-Server-From";
+constexpr std::string_view kAddresses = "X-PeerURLs";
 constexpr std::string_view kTo = "X-Raft-To";
 constexpr std::string_view kServerVersion = "X-Server-Version";
 constexpr std::string_view kMinVersion = "X-Min-Cluster-Version";
@@ -76,7 +77,15 @@ Request PostRequest(const Identity& own) {
   request.target = kPostPath;
   request.headers = RequestHeaders(own);
   request.headers.Add("Content-Type", "application/protobuf");
+  if (!own.address.empty()) request.headers.Add(kAddresses, own.address);
   return request;
+}
+
+std::optional<std::pair<NodeId, std::string>> SenderOf(const Request& request) {
+  const NodeId id = IdFrom(request.headers.Get(kFrom)).value_or(kNone);
+  const std::string_view all = request.headers.Get(kAddresses);
+  if (id == kNone || all.empty()) return std::nullopt;
+  return std::pair(id, std::string(all.substr(0, all.find(','))));
 }
 
 Request StreamRequest(const Identity& own, NodeId peer, StreamKind kind) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "raft/cluster/http/web/request.h"
 #include "raft/types.h"
@@ -15,6 +16,9 @@ namespace raft::http {
 struct Identity {
   uint64_t cluster = 0x1000;  // The same on all members; raftexample's.
   NodeId node = kNone;
+  // Where others reach it: said with each post, so that a member that lags, and
+  // has not heard of this one, can answer. Empty: it is not said.
+  std::string address = {};
 };
 
 // The names of the two kinds of streams, in their paths.
@@ -31,6 +35,9 @@ std::optional<uint64_t> IdFrom(std::string_view text);
 
 // A message for a peer, without its body.
 Request PostRequest(const Identity& own);
+// Who has posted, and the first address that it names; nothing if it names
+// none.
+std::optional<std::pair<NodeId, std::string>> SenderOf(const Request& request);
 // What asks `peer` for a stream of its messages to us.
 Request StreamRequest(const Identity& own, NodeId peer, StreamKind kind);
 // What a request for a stream says; nothing if its path is no stream's.

@@ -63,6 +63,7 @@ uint64_t PostedMessages::BodyBytesMax(const Request& request) {
 }
 
 void PostedMessages::Handle(Request&& request, Answer answer) {
+  if (const auto from = SenderOf(request)) named_(from->first, from->second);
   const size_t bytes = request.body.size();
   if (bytes < kLongBytes) {
     return Take(wire::TakeMessage(std::move(request.body)), bytes,

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "raft/base/error.h"
@@ -25,16 +26,21 @@ class PostedMessages : public Handler {
  public:
   // `taken` hears who has sent how many bytes.
   using OnTaken = std::function<void(NodeId, size_t)>;
+  // `named` hears where a sender says that it is.
+  using OnNamed = std::function<void(NodeId, std::string_view)>;
   // All outlive it. Once `decoding` has stopped, what was decoded is with
   // `loop`, and nothing else will be.
-  PostedMessages(Loop& loop, Loop& decoding, const PeerOptions& options,
-                 const Members& members, Receiver& receiver, OnTaken taken)
+  PostedMessages(
+      Loop& loop, Loop& decoding, const PeerOptions& options,
+      const Members& members, Receiver& receiver, OnTaken taken,
+      OnNamed named = [](auto, auto) {})
       : loop_(loop),
         decoding_(decoding),
         options_(options),
         members_(members),
         receiver_(receiver),
-        taken_(std::move(taken)) {}
+        taken_(std::move(taken)),
+        named_(std::move(named)) {}
 
   std::optional<Response> Refuse(const Request& request) override;
   uint64_t BodyBytesMax(const Request& request) override;
@@ -50,6 +56,7 @@ class PostedMessages : public Handler {
   const Members& members_;
   Receiver& receiver_;
   const OnTaken taken_;
+  const OnNamed named_;
 };
 
 // GET /raft/stream/...: a member wants to hear this node.
