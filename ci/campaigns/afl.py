@@ -3,7 +3,6 @@ clang that is too old for them; so clang-19 counts edges as it does, and its
 runtime is linked (ci/oss-fuzz/build.sh, as OSS-Fuzz would)."""
 
 import math
-import os
 import re
 import shutil
 
@@ -52,12 +51,12 @@ class Afl(Engine):
         self.build = build_of(binary)
 
     def inputs(self, folder):
-        """All inputs in one folder, as AFL++ wants them."""
+        """All inputs in one folder, as AFL++ wants them: it follows no link."""
         folder.mkdir()
         for known in (self.store.path / "corpus" / self.target,
                       ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")):
             for path in records.files_in(known):
-                os.symlink(path, folder / path.name)
+                shutil.copyfile(path, folder / path.name)
         return folder
 
     def command(self, budget, folder):
