@@ -27,7 +27,7 @@ def last_night(all_runs):
         return []
     last = ordered[-1]
     return [run for run in ordered if run["start"] == last["start"] and
-            (run["build"] == last["build"] or
+            (run["build"]["sum"] == last["build"]["sum"] or
              (run["shard"] != last["shard"] and
               run["build"]["commit"] == last["build"]["commit"]))]
 
