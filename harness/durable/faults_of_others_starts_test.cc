@@ -128,7 +128,9 @@ TEST(FaultsOfOthers, ANodeWhoseLogOrSnapshotIsGoneDoesNotStart) {
     const std::vector<std::string> segments = disk.Segments();
     const std::string snapshot = options.snapshot_directory +
                                  "/0000000000000001-000000000000000a.snap";
-    if (gone.snapshot) ASSERT_TRUE(disk.files().Remove(snapshot));
+    if (gone.snapshot) {
+      ASSERT_TRUE(disk.files().Remove(snapshot));
+    }
     if (gone.segment != kNone) {
       ASSERT_TRUE(disk.files().Remove(gone.segment == kFirst
                                           ? segments.front()
