@@ -23,6 +23,16 @@ bool Fits(const Command& command, const raft::Payload* value) {
   }
 }
 
+// Sessions are many, and in every snapshot: of a long value that a write has
+// met they keep the beginning, more than anybody compares.
+Outcome Remembered(const Command& command, Outcome outcome) {
+  constexpr size_t kBytesMax = 2048;
+  if (command.kind != Command::Kind::kGet && outcome.value.size() > kBytesMax) {
+    outcome.value = raft::Payload(outcome.value.view().substr(0, kBytesMax));
+  }
+  return outcome;
+}
+
 }  // namespace
 
 Outcome Store::Apply(const Command& command) {
@@ -36,7 +46,7 @@ Outcome Store::Apply(const Command& command) {
   if (last != nullptr && command.sequence == last->sequence) {
     return last->outcome;
   }
-  Outcome outcome = Execute(command);
+  Outcome outcome = Remembered(command, Execute(command));
   sessions_.Put({command.client, command.sequence, outcome});
   return outcome;
 }

@@ -253,5 +253,16 @@ TEST(Store, ItsFingerprintSeesPairsAndSessions) {
   EXPECT_NE(FingerprintOf(store), second);
 }
 
+TEST(Store, SessionsDoNotKeepTheLongValuesThatTheyHaveMet) {
+  Store store;
+  Command put{.key = "a", .value = std::string(100'000, 'x')};
+  put.sequence = 1;
+  for (put.client = 1; put.client <= 20; ++put.client) {
+    const Outcome first = store.Apply(put);
+    EXPECT_EQ(store.Apply(put), first);
+  }
+  EXPECT_LT(store.Snapshot().size(), 2 * put.value.size());
+}
+
 }  // namespace
 }  // namespace kv
