@@ -14,9 +14,6 @@ ETCD, OURS = "raftexample's", "ours"
 # Who alone says it, what it is (of a line of `lines`, a regular expression),
 # and why.
 DIFFERENCES = (
-    (OURS, r"POST .*: header x-peerurls",
-     "as etcd itself, ours says where it is, so that who lags can answer a new "
-     "leader; raftexample gives its transport no address to say"),
     (ETCD, r".*: header (accept-encoding|user-agent|date)",
      "Go's library adds it; nobody reads it"),
     (ETCD, r".*: fields that are 0 are written",
