@@ -108,7 +108,7 @@ class DamageTest(unittest.TestCase):
     def test_a_log_may_lose_what_a_snapshot_covers(self):
         before = (("1", "9", "8"), "intact")
         with tempfile.TemporaryDirectory() as folder:
-            for name in ("0.wal", "1.wal"):
+            for name in ("0-0.wal", "1-5.wal"):
                 frames = (struct.pack("<Q", 8) + b"\x01" * 8) * 50
                 (pathlib.Path(folder) / name).write_bytes(frames)
             for seed in range(1000):
@@ -127,6 +127,9 @@ class DamageTest(unittest.TestCase):
         self.assertEqual(judge(("5", "9", "8"), 7), "")
         self.assertNotEqual(judge(("5", "9", "8"), 3), "")
         self.assertNotEqual(judge(("5", "8", "8"), 7), "")
+        damage.beginning = False  # A gap, which ends at 5.
+        self.assertEqual(judge(("5", "9", "8"), 5), "")
+        self.assertNotEqual(judge(("5", "9", "8"), 4), "")
 
 
 def recorded(asked, answered):

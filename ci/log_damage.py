@@ -1,6 +1,7 @@
 """Damages the logs that etcd wrote in many ways, and judges what `raftproof wal
 verify` says of them."""
 
+import math
 import pathlib
 import re
 import shutil
@@ -44,6 +45,8 @@ def verify(raftproof, log, snapshots):
 class Damage:
     """One way of damaging a log: what was done, and from where to where in its
     last segment; what is cut off reaches to the end of all."""
+
+    gap_until = math.inf  # The index of the segment behind one that was dropped.
 
     def __init__(self, random, log):
         self.segments = sorted(log.glob("*.wal"))
@@ -90,6 +93,9 @@ class Damage:
     def drop(self, _):
         self.path.unlink()
         self.beginning = self.path == self.segments[0]
+        if not self.last:
+            following = self.segments[self.segments.index(self.path) + 1]
+            self.gap_until = int(following.stem.split("-")[1], 16)
         self.cut_off(0)
 
     def may_hide(self):
@@ -105,8 +111,9 @@ def judge(before, damage, said, verdict, newest=0):
     if not damage.changed:
         return "" if (said, verdict) == before else "nothing was changed"
     # A log may begin anywhere up to behind a snapshot: so etcd's purging leaves
-    # it.
-    if (damage.beginning and (said[1:], verdict) == (before[0][1:], before[1])
+    # it, and a crash meanwhile a gap before the snapshot's segment.
+    purged = damage.beginning or damage.gap_until <= newest
+    if (purged and (said[1:], verdict) == (before[0][1:], before[1])
             and int(said[0]) <= newest + 1):
         return ""
     if verdict == "damaged" or damage.may_hide():
