@@ -12,6 +12,7 @@ from wire_record import Recorder
 
 SETTLED_SECONDS = 0.5  # After a deed all that follows from it has been said.
 RUNS = 5               # Of each deed.
+FOUNDINGS = 6          # At most, until one can be compared.
 LOG_KEPT = 1000        # Entries before a snapshot that ours keeps.
 
 
@@ -65,6 +66,17 @@ class RecordedCluster(MixedCluster):
 
 def said(programs, folder, etcds, ours):
     """What members of one kind say, in the lines of wire_differences."""
+    for number in range(FOUNDINGS):
+        frames, heads, deeds = recorded(programs, folder / str(number), etcds,
+                                        ours)
+        if wire_differences.is_plain(frames):
+            return wire_differences.lines_of(frames, heads, deeds)
+        print("the election was no plain one: another cluster", flush=True)
+    raise AssertionError(f"none of {FOUNDINGS} elections was a plain one")
+
+
+def recorded(programs, folder, etcds, ours):
+    """The frames, heads and deeds of a new cluster."""
     folder.mkdir(parents=True)
     with RecordedCluster(programs, folder, etcds, ours) as cluster:
         cluster.write([1])
@@ -84,7 +96,7 @@ def said(programs, folder, etcds, ours):
                 time.sleep(SETTLED_SECONDS)
                 deeds.append(wire_differences.Deed(name, asked, begin,
                                                    time.monotonic()))
-        return wire_differences.lines_of(*cluster.read(), deeds)
+        return *cluster.read(), deeds
 
 
 def compared(programs, folder):
@@ -95,7 +107,7 @@ def compared(programs, folder):
     for (whose, _, why), times in known.items():
         print(f"known: {times} times only {whose}: {why}", flush=True)
     if wrong:
-        raise AssertionError("\n  ".join(["they differ:", *wrong]))
+        raise AssertionError("they differ: " + "; ".join(wrong))
     yield "both say the same, but for what is known"
 
 
@@ -126,8 +138,13 @@ def ours_taken(programs, folder):
         cluster.write()
         cluster.let_lead(2)
         cluster.processes[1].send_signal(signal.SIGSTOP)
-        cluster.fill(2, 2 * LOG_KEPT)
+
+        # A leader keeps its log for a peer that it has heard from lately.
+        def compacted():
+            cluster.fill(2, LOG_KEPT)
+            return cluster.status(2)["first"] > LOG_KEPT
+        await_that("the log that member 1 lacks is gone", compacted)
         cluster.processes[1].send_signal(signal.SIGCONT)
-        cluster.assert_filled(1, 2 * LOG_KEPT)
+        cluster.assert_filled(1, LOG_KEPT)
         cluster.assert_snapshot_for(1)
         yield "raftexample's goes on from it, having been away"

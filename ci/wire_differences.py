@@ -10,6 +10,7 @@ import dataclasses
 import re
 
 ETCD, OURS = "raftexample's", "ours"
+BEATS = ("beat", "Heartbeat", "HeartbeatResp")  # They come when they like.
 
 # Who alone says it, what it is (of a line of `lines`, a regular expression),
 # and why.
@@ -62,6 +63,15 @@ def leader_in(frames):
                 (None, 0))
 
 
+def is_plain(frames):
+    """Whether there was one election, with one candidate, when the streams were
+    open. Timeouts are drawn: some clusters in a hundred have another story."""
+    votes = [frame for frame in frames if frame.kind in ("Vote", "VoteResp")]
+    return (all(frame.way == "message stream" for frame in votes)
+            and len({(frame.source, frame.fields["term"]) for frame in votes
+                     if frame.kind == "Vote"}) == 1)
+
+
 def of_heads(heads):
     return {f"{line}: header {name}" for line, name in heads}
 
@@ -77,7 +87,8 @@ def of_election(frames, leader, term):
     taken."""
     lines = set()
     for frame in frames:
-        if frame.fields.get("term") != term or frame.fields.get("reject"):
+        if (frame.fields.get("term") != term or frame.fields.get("reject")
+                or frame.kind in BEATS):
             continue
         if leader in (frame.source, frame.target):
             who = "candidate" if frame.source == leader else "voter"
@@ -98,13 +109,14 @@ def of_deeds(frames, deeds, leader, term):
         said = collections.defaultdict(list)
         for frame in frames:
             if (not deed.begin < frame.time < deed.end
-                    or frame.kind in ("beat", "Heartbeat", "HeartbeatResp")):
+                    or frame.kind in BEATS):
                 continue
             follower = frame.target if frame.source == leader else frame.source
             who = "who was asked" if follower == deed.asked else "another"
             way = "to" if frame.source == leader else "from"
-            said[f"{deed.name}, {way} {who}"].append(shape(frame, term, base))
-        for way, lines in said.items():
+            said[f"{deed.name}, {way} {who}", follower].append(
+                shape(frame, term, base))
+        for (way, _), lines in said.items():
             seen[way][tuple(lines)] += 1
     return {f"{way}, {place}. {line}" for way, runs in seen.items()
             for place, line in enumerate(runs.most_common(1)[0][0], 1)}
@@ -115,7 +127,7 @@ def lines_of(frames, heads, deeds):
     leader, term = leader_in(frames)
     beats = {shape(frame, term, frame.fields.get("commit", 0))
              for frame in frames if frame.time > deeds[0].begin
-             and frame.kind in ("beat", "Heartbeat", "HeartbeatResp")}
+             and frame.kind in BEATS}
     return (of_heads(heads) | of_fields(frames) | beats
             | of_election(frames, leader, term)
             | of_deeds(frames, deeds, leader, term))
