@@ -73,7 +73,9 @@ def is_plain(frames):
 
 
 def of_heads(heads):
-    return {f"{line}: header {name}" for line, name in heads}
+    """But for the answer to who asks before a member knows its peers."""
+    return {f"{line}: header {name}" for line, name in heads
+            if not line.endswith("404 Not Found")}
 
 
 def of_fields(frames):
