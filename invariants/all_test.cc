@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "invariants/ghost.h"
+#include "invariants/occasions.h"
 #include "invariants/testing.h"
 
 namespace invariants {
@@ -19,6 +20,7 @@ TEST(All, NamesEachInvariantOnceAndClaimsSomething) {
     EXPECT_TRUE(names.insert(invariant.name).second) << invariant.name;
     EXPECT_FALSE(invariant.claim.empty()) << invariant.name;
     EXPECT_TRUE(invariant.check != nullptr) << invariant.name;
+    EXPECT_NE(invariant.occasions, 0u) << invariant.name;
   }
   EXPECT_GE(names.size(), 14u);
 }
@@ -44,6 +46,16 @@ TEST(All, DoesNotRememberAStepInWhichSomethingFell) {
   scene.step.panic = "it is broken";
   EXPECT_TRUE(Falls(CheckAll(scene.View(), ghost), "no_panic", "it is broken"));
   EXPECT_EQ(ghost, Ghost());
+}
+
+TEST(All, AnAuditFindsWhatFallsWithoutItsOccasion) {
+  Scene scene = Quiet(1, 2);
+  scene.step.panic = "it is broken";
+  Invariant row = All().front();
+  EXPECT_TRUE(Holds(Audit(scene.View(), Ghost(), {&row, 1})));
+  row.occasions = on::kCommit;
+  EXPECT_TRUE(Falls(Audit(scene.View(), Ghost(), {&row, 1}), kOverlooked,
+                    "no_panic falls on an occasion"));
 }
 
 // The log of a node that cannot be asked.

@@ -28,11 +28,22 @@ raft::Index Acknowledged(std::span<const raft::NodeId> voters,
   return best;
 }
 
+// False if no majority of the voters is known to have more than is committed.
+// Far cheaper to see than what they do have.
+bool MayCommitMore(const Step& step) {
+  size_t ahead = 0;
+  for (const PeerView& peer : step.peers) {
+    if (peer.match <= step.after.commit) continue;
+    ahead += static_cast<size_t>(std::ranges::count(step.voters, peer.id));
+  }
+  return ahead > step.voters.size() / 2;
+}
+
 }  // namespace
 
 std::optional<Violation> CommitsWhatItMay(const Step& step,
                                           const Ghost& /*ghost*/) {
-  if (step.peers.empty() || step.log == nullptr) return std::nullopt;
+  if (step.log == nullptr || !MayCommitMore(step)) return std::nullopt;
   raft::Index may = Acknowledged(step.voters, step.peers);
   if (!step.voters_outgoing.empty()) {
     may = std::min(may, Acknowledged(step.voters_outgoing, step.peers));

@@ -24,7 +24,7 @@ uint64_t EncodedBytes(const auto& entries) {
 // as the network saw it; empty if nothing is.
 std::string Overfull(const Step& step, const PeerView& peer) {
   const NodeMemory::Window* known = step.memory->WindowOf(peer.id);
-  if (known == nullptr || !peer.replicates) return {};
+  if (known == nullptr) return {};
   const Limits& limits = step.limits;
   NodeMemory::Window window = *known;
   if (const auto index = AcknowledgedIn(step, peer.id)) {
@@ -83,8 +83,9 @@ std::string Broken(const Step& step) {
         step.applying_bytes, limits.max_committed_size);
   }
   for (const PeerView& peer : step.peers) {
-    if (auto overfull = Overfull(step, peer); !overfull.empty()) {
-      return overfull;
+    if (!step.sent.empty() && peer.replicates) {
+      std::string overfull = Overfull(step, peer);
+      if (!overfull.empty()) return overfull;
     }
     if (peer.inflight > limits.max_inflight) {
       return fmt::format("{} appends in flight to node {}, allowed are {}",

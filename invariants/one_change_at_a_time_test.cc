@@ -11,6 +11,7 @@ namespace {
 TEST(OneChangeAtATime, HoldsForOneAndFallsForTwo) {
   Scene scene = Quiet(1, 3);
   EXPECT_TRUE(Holds(OneChangeAtATime(scene.View(), Ghost())));
+  scene.appended = {EntryOf(1, 3)};
   scene.step.unapplied_changes = 1;
   EXPECT_TRUE(Holds(OneChangeAtATime(scene.View(), Ghost())));
   scene.step.unapplied_changes = 2;

@@ -108,9 +108,23 @@ void RememberLeader(const Step& step, const Ghost& ghost, NodeMemory& memory) {
   }
 }
 
+// True if no window opens, closes, fills or empties in the step.
+bool LeavesWindows(const Step& step, const NodeMemory& memory) {
+  const bool answered =
+      step.delivered && step.delivered->type == MessageType::kAppResp;
+  if (answered || step.idle_before) return false;
+  auto window = memory.windows.begin();
+  for (const PeerView& peer : step.peers) {
+    if (window == memory.windows.end()) break;
+    if (peer.replicates && peer.id == window->peer) ++window;
+  }
+  return window == memory.windows.end() && !Sends(step, MessageType::kApp);
+}
+
 // The windows of those that are sent entries before they answer, from a moment
 // on at which nothing that was meant for them before waits to be sent.
 void RememberWindows(const Step& step, NodeMemory& memory) {
+  if (LeavesWindows(step, memory)) return;
   std::vector<NodeMemory::Window> windows;
   for (const PeerView& peer : step.peers) {
     if (!peer.replicates || peer.id == step.node) continue;

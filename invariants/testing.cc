@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "invariants/all.h"
+
 namespace invariants {
 
 const Step& Scene::View() {
@@ -19,6 +21,7 @@ const Step& Scene::View() {
     view->first_index = log.first();
     view->last_index = log.last();
   }
+  EXPECT_TRUE(Holds(Audit(step, Ghost())));
   return step;
 }
 

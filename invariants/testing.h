@@ -46,7 +46,8 @@ struct Scene {
   std::vector<Answer> began;
   std::vector<Answer> answered;
 
-  // Valid until the scene changes. Takes the ends of the log from `log`.
+  // Valid until the scene changes. Takes the ends of the log from `log`. The
+  // test fails if the step breaks an invariant that it gives no occasion to.
   const Step& View();
 };
 
