@@ -90,6 +90,7 @@ def canary(bug, source, library, invariant, runs):
             ":" + bug,
             "//harness/run",
             "//harness/strategy:strategies",
+            "//invariants:all",
             "//raft/base:error",
             "@googletest//:gtest_main",
         ],

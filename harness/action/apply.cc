@@ -13,7 +13,7 @@
 #include "harness/action/settle.h"
 #include "harness/action/work.h"
 #include "harness/world/proposal.h"
-#include "invariants/all.h"
+#include "invariants/ghost.h"
 #include "raft/base/check.h"
 #include "raft/core/read_only.h"
 #include "raft/core/voted_log.h"
@@ -93,13 +93,8 @@ std::optional<invariants::Violation> Applier::ApplyOne(World& world,
                                                        const Action& action) {
   ++world.record.actions;
   asks_ = "the action";
-  output_.Clear();
-  began_.clear();
-  answered_.clear();
-  appended_.clear();
-  peers_before_.clear();
-  peers_.clear();
-  step_ = {};
+  // An action that touched no node has left nothing behind.
+  if (step_.node != raft::kNone || step_.settled) Clear();
   if (!Do(world, action)) {
     ++world.record.no_ops;
     return std::nullopt;
@@ -111,7 +106,7 @@ std::optional<invariants::Violation> Applier::ApplyOne(World& world,
   asks_ = "the milestones";
   invariants::Note(step_, world.ghost, world.record.milestones);
   asks_ = "the invariants";
-  auto violation = invariants::CheckAll(step_, world.ghost);
+  auto violation = Check(world);
   if (!violation) {
     world.Touch(step_.node).Remember(step_, world.ghost);
   }
@@ -143,11 +138,11 @@ std::optional<invariants::Violation> Applier::ApplySettle(
              {.each = watch_settle, .interrupted = interrupted});
   world.record.no_ops = no_ops;  // This action is none, whatever is in it.
   if (result.violation || result.interrupted) return result.violation;
-  step_ = {};
+  Clear();
   step_.settled = std::move(result.settled);
   // A cluster that lost disks owes nothing.
   if (world.setup().reuse_ids != 0) step_.settled->missing.clear();
-  auto violation = invariants::CheckAll(step_, world.ghost);
+  auto violation = Check(world);
   invariants::Note(step_, world.ghost, world.record.milestones);
   return violation;
 }

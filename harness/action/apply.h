@@ -30,6 +30,8 @@ class Applier final : public Doer {
   std::function<void(const World&, const Action&)> watch_settle;
   // If set, a kSettle ends where it is once this is true, and demands nothing.
   const std::atomic<bool>* interrupted = nullptr;
+  // If set, every invariant is asked in every step (see invariants::Audit).
+  bool audits = false;
 
  private:
   // apply.cc
@@ -47,6 +49,8 @@ class Applier final : public Doer {
   bool DoBatch(World& world, const Action& action);
   bool DoTicks(World& world, raft::NodeId node, uint64_t ticks);
   // observe.cc
+  void Clear();
+  std::optional<invariants::Violation> Check(World& world) const;
   void Begin(const World& world, raft::NodeId node);
   void BeginUp(const Replica& replica);
   void BeginChanges(const World& world, raft::NodeId node);

@@ -1,14 +1,36 @@
 // What the invariants are shown of a step; what happens in it is in apply.cc.
 #include <algorithm>
+#include <memory>
+#include <new>
 #include <span>
-#include <utility>
 
 #include "harness/action/apply.h"
 #include "harness/action/change.h"
+#include "invariants/all.h"
 #include "invariants/ghost.h"
 #include "invariants/remember.h"
 
 namespace harness {
+
+void Applier::Clear() {
+  output_.Clear();
+  began_.clear();
+  answered_.clear();
+  appended_.clear();
+  peers_before_.clear();
+  peers_.clear();
+  // In place, and without parentheses: assigning, or zeroing first, would write
+  // its kilobyte twice.
+  std::destroy_at(&step_);
+  new (&step_) invariants::Step;
+}
+
+std::optional<invariants::Violation> Applier::Check(World& world) const {
+  if (audits) {
+    if (auto missed = invariants::Audit(step_, world.ghost)) return missed;
+  }
+  return invariants::CheckAll(step_, world.ghost);
+}
 
 // Before the node is touched.
 void Applier::Begin(const World& world, raft::NodeId node) {
@@ -19,7 +41,7 @@ void Applier::Begin(const World& world, raft::NodeId node) {
   step_.atomic = world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
   step_.election_tick = world.setup().election_tick;
   step_.hard_state_before = replica.DurableHardState();
-  replica.Peers(peers_before_);
+  if (replica.leads()) replica.Peers(peers_before_);
   if (replica.up()) BeginUp(replica);
   asks_ = "the action";
 }
@@ -61,8 +83,8 @@ void Applier::Observe(World& world) {
   step_.proposed = {output_.proposed.data(), output_.proposed.size()};
   step_.events = output_.events;
   step_.crashed |= output_.halted;
-  step_.panic = std::move(output_.panic);
-  step_.impossible = std::move(output_.impossible);
+  if (!output_.panic.empty()) step_.panic = output_.panic;
+  if (!output_.impossible.empty()) step_.impossible = output_.impossible;
   ObserveLog(replica);
   if (replica.up()) {
     ObserveWork(replica);
@@ -217,6 +239,7 @@ void Applier::ObserveLog(const Replica& replica) {
       from = std::min(rewritten, last_before);
       step_.truncated_from = std::max<raft::Index>(from, 1);
     }
+    if (from > last) return;
     replica.Entries(std::max(from, first), last + 1, appended_);
   }
   step_.appended = {appended_.data(), appended_.size()};

@@ -7,6 +7,7 @@
 
 #include "harness/run/run.h"
 #include "harness/strategy/strategies.h"
+#include "invariants/all.h"
 
 namespace harness {
 namespace {
@@ -19,10 +20,13 @@ TEST_P(Canary, FindsThePlantedBug) {
   Runner runner;
   RunSpec spec;
   spec.strategy = GetParam().name;
+  spec.audits = true;
   for (spec.seed = 1; spec.seed <= runs; ++spec.seed) {
     const auto result = runner.Run(spec);
     ASSERT_TRUE(result.has_value()) << result.error().Text();
     if (!result->violation) continue;
+    ASSERT_NE(result->violation->invariant, invariants::kOverlooked)
+        << result->violation->evidence;
     if (result->violation->invariant == invariant) return;
   }
   FAIL() << invariant << " did not fall in " << runs << " runs";

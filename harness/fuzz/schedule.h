@@ -35,6 +35,7 @@ class ScheduleRunner {
   // action, again and again for those that stay.
   template <typename See>
   Result Run(std::string_view bytes, const See& see) {
+    applier_.audits = bytes.size() / kRecordSize % kAuditOneIn == 0;
     ByteReader reader(bytes);
     World world(reader.header().setup);
     Result result;
@@ -51,6 +52,10 @@ class ScheduleRunner {
   }
 
  private:
+  // An audit makes a run a third longer. Which schedules get one goes by their
+  // length, so that one that fell falls again.
+  static constexpr uint64_t kAuditOneIn = 8;
+
   template <typename See>
   void Step(World& world, const Action& action, const See& see,
             Result& result) {

@@ -82,14 +82,18 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
   actions_.clear();
   seen_.clear();
   looks_ = spec.looks;
-  while (actions_.size() < spec.steps && !result.violation) {
+  applier_.audits = spec.audits;
+  for (uint64_t step = 0; step < spec.steps; ++step) {
     if (interrupted != nullptr &&
         interrupted->load(std::memory_order_relaxed)) {
       result.cut_short = true;
       break;
     }
-    result.violation = Step(world, *strategy);
-    if (looks_ && !result.violation) Look(world);
+    if (auto violation = Step(world, *strategy)) {
+      result.violation = std::move(violation);
+      break;
+    }
+    if (looks_) Look(world);
   }
   if (looks_) {
     AddPairs(*setup, seen_);

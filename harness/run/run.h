@@ -31,6 +31,7 @@ struct RunSpec {
   std::vector<std::string> pinned;
   bool looks = false;          // At what RunResult::features says.
   bool keeps_actions = false;  // Though nothing falls.
+  bool audits = false;         // See Applier::audits.
 };
 
 struct RunResult {

@@ -18,6 +18,7 @@ ReplayResult Run(const Trace& trace,
                  const Watcher& watch = nullptr) {
   World world(trace.setup);
   Applier applier;
+  applier.audits = true;
   ReplayResult result;
   if (watch) {
     applier.watch_settle = [&](const World& now, const Action& action) {
