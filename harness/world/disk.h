@@ -37,6 +37,11 @@ class Disk {
   const raft::MemoryStorage& seen() const { return abstract_.storage(); }
   // What a crash that loses all it can would leave.
   const raft::MemoryStorage& durable() const { return abstract_.durable(); }
+  // See SimDisk.
+  raft::Index durable_index() const { return abstract_.durable_index(); }
+  std::optional<raft::Term> durable_term() const {
+    return abstract_.durable_term();
+  }
   // True with the drive `disk`.
   bool on_files() const { return files_ != nullptr; }
   // How many operations were issued and not synced.

@@ -37,12 +37,13 @@ std::optional<size_t> Network::Find(const Link& link,
 }
 
 std::optional<raft::Message> Network::Take(const MessageName& name) {
-  if (!Knows(name.from) || !Knows(name.to)) return std::nullopt;
+  std::optional<raft::Message> message;  // Returned without another move.
+  if (!Knows(name.from) || !Knows(name.to)) return message;
   Link& link = LinkOf(name.from, name.to);
   const auto found = Find(link, name);
-  if (!found.has_value()) return std::nullopt;
+  if (!found.has_value()) return message;
   const auto place = link.messages.begin() + static_cast<ptrdiff_t>(*found);
-  raft::Message message = std::move(*place);
+  message.emplace(std::move(*place));
   link.messages.erase(place);
   --in_flight_;
   return message;

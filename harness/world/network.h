@@ -77,6 +77,8 @@ class Network {
   std::span<const raft::Message> On(raft::NodeId from, raft::NodeId to) const {
     return LinkOf(from, to).messages;
   }
+  // How many there are on a link, by its number: (from - 1) * nodes() + to - 1.
+  size_t CountOn(size_t link) const { return links_[link].messages.size(); }
 
   // A sum over the links.
   void AddTo(raft::Fingerprint& fingerprint) const;

@@ -39,8 +39,8 @@ invariants::DurableView Replica::Durable() const {
   const raft::MemoryStorage& disk = disk_.durable();
   return {.term = disk.hard_state().term,
           .vote = disk.hard_state().vote,
-          .last_index = disk.LastIndex(),
-          .last_term = disk.TermAt(disk.LastIndex()).value(),
+          .last_index = disk_.durable_index(),
+          .last_term = disk_.durable_term().value(),
           .snapshot_index = disk.snapshot_index()};
 }
 
@@ -64,18 +64,17 @@ void Replica::Peers(std::vector<invariants::PeerView>& peers) const {
   if (!leads()) return;
   for (const auto& [id, progress] :
        driver_->node().core().tracker().progress()) {
-    peers.push_back(
-        {.id = id,
-         .match = progress.match,
-         .next = progress.next,
-         .replicates = progress.state == raft::ProgressState::kReplicate,
-         .awaits_snapshot = progress.state == raft::ProgressState::kSnapshot,
-         .active = progress.recent_active,
-         .inflight = progress.inflights.count(),
-         .inflight_bytes = progress.inflights.bytes(),
-         .inflight_bytes_before_newest =
-             progress.inflights.bytes_before_newest(),
-         .durable = {}});
+    invariants::PeerView& peer = peers.emplace_back();
+    peer.id = id;
+    peer.match = progress.match;
+    peer.next = progress.next;
+    peer.replicates = progress.state == raft::ProgressState::kReplicate;
+    peer.awaits_snapshot = progress.state == raft::ProgressState::kSnapshot;
+    peer.active = progress.recent_active;
+    peer.inflight = progress.inflights.count();
+    peer.inflight_bytes = progress.inflights.bytes();
+    peer.inflight_bytes_before_newest =
+        progress.inflights.bytes_before_newest();
   }
 }
 
@@ -153,6 +152,7 @@ uint64_t Replica::ApplyingBytes() const {
 }
 
 std::optional<raft::Term> Replica::DurableTermAt(raft::Index index) const {
+  if (index == disk_.durable_index()) return disk_.durable_term();
   const auto term = disk_.durable().TermAt(index);
   if (!term) return std::nullopt;
   return *term;
@@ -171,7 +171,7 @@ raft::EntryId Replica::LastEntry() const {
 
 raft::EntryId Replica::LogEnd() const {
   if (up()) return LastEntry();
-  const raft::Index last = disk_.durable().LastIndex();
+  const raft::Index last = disk_.durable_index();
   return {.term = DurableTermAt(last).value_or(0), .index = last};
 }
 

@@ -27,9 +27,18 @@ struct Doer {
 
 }  // namespace
 
+void SimDisk::NoteDurableEnd() {
+  durable_index_ = durable().LastIndex();
+  const raft::Result<raft::Term> term = durable().TermAt(durable_index_);
+  durable_term_ = term ? std::optional(*term) : std::nullopt;
+}
+
 void SimDisk::Issue(Operation operation) {
   std::visit(Doer{visible_}, operation);
-  if (write_through_) return;
+  if (write_through_) {
+    NoteDurableEnd();
+    return;
+  }
   operations_.push_back(std::move(operation));
   ++loose_;
 }
@@ -54,6 +63,7 @@ void SimDisk::SyncFirst(size_t count) {
   }
   operations_.erase(operations_.begin(),
                     operations_.begin() + static_cast<ptrdiff_t>(count));
+  NoteDurableEnd();
 }
 
 void SimDisk::SyncOldest() {
@@ -89,6 +99,7 @@ void SimDisk::Compact(raft::Index index, uint64_t keep,
   };
   compact(visible_);
   if (durable_.has_value()) compact(*durable_);
+  NoteDurableEnd();
 }
 
 void SimDisk::Repair() {

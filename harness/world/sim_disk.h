@@ -21,7 +21,9 @@ class SimDisk {
  public:
   // With `write_through` every operation is durable when it is issued.
   SimDisk(raft::MemoryStorage initial, bool write_through)
-      : visible_(std::move(initial)), write_through_(write_through) {}
+      : visible_(std::move(initial)), write_through_(write_through) {
+    NoteDurableEnd();
+  }
 
   // What the node reads.
   const raft::MemoryStorage& storage() const { return visible_; }
@@ -29,6 +31,10 @@ class SimDisk {
   const raft::MemoryStorage& durable() const {
     return durable_.has_value() ? *durable_ : visible_;
   }
+  // Where its log ends, and the term there if it tells one. Kept, because each
+  // step asks for them, and a leader's for those of all its peers.
+  raft::Index durable_index() const { return durable_index_; }
+  std::optional<raft::Term> durable_term() const { return durable_term_; }
   // How many operations a crash may lose.
   size_t unsynced() const { return operations_.size(); }
 
@@ -66,10 +72,13 @@ class SimDisk {
 
   void Issue(Operation operation);
   void SyncFirst(size_t count);
+  void NoteDurableEnd();
 
   raft::MemoryStorage visible_;
   // What is durable; absent while that is all that is visible.
   std::optional<raft::MemoryStorage> durable_;
+  raft::Index durable_index_ = 0;
+  std::optional<raft::Term> durable_term_;
   std::vector<Operation> operations_;
   std::vector<size_t> groups_;  // Sizes of the groups, oldest first.
   size_t loose_ = 0;            // Operations after the last group.

@@ -297,6 +297,9 @@ class Pair {
     while (at_ < choices_.size()) {
       Step();
       RC_ASSERT(disk_.storage() == model_.Visible());
+      const Index end = model_.After(0).LastIndex();
+      RC_ASSERT(disk_.durable_index() == end);
+      RC_ASSERT(disk_.durable_term().value() == *model_.After(0).TermAt(end));
       RC_ASSERT(disk_.unsynced() == model_.operations.size());
       for (size_t keep = 0; keep <= model_.operations.size(); ++keep) {
         SimDisk crashed = disk_;

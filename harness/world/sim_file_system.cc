@@ -31,16 +31,15 @@ std::string NameOf(raft::durable::FileHandle file) {
   return fmt::format("file {}", file);
 }
 
-// The names of a path, the outermost first.
-std::vector<std::string_view> Split(std::string_view path) {
-  std::vector<std::string_view> names;
+// Takes the outermost name off a path; empty if there is none.
+std::string_view TakeName(std::string_view& path) {
   while (!path.empty()) {
     const size_t end = std::min(path.find('/'), path.size());
     const std::string_view name = path.substr(0, end);
-    if (!name.empty() && name != ".") names.push_back(name);
     path.remove_prefix(std::min(end + 1, path.size()));
+    if (!name.empty() && name != ".") return name;
   }
-  return names;
+  return {};
 }
 
 }  // namespace
@@ -67,7 +66,7 @@ std::optional<SimFileSystem::Place> SimFileSystem::Find(
     std::string_view path) const {
   Place place;
   place.number = 0;
-  for (const std::string_view name : Split(path)) {
+  for (auto name = TakeName(path); !name.empty(); name = TakeName(path)) {
     if (!place.number || !At(*place.number).directory) return std::nullopt;
     place.directory = *place.number;
     place.name = name;
@@ -118,7 +117,7 @@ void SimFileSystem::Change(Number directory, NameChange change) {
 
 // Drops those that no name and no handle leads to, nor can after a power cut.
 void SimFileSystem::DropNamelessNodes() {
-  std::vector<bool> named(nodes_.size(), false);
+  std::vector<uint8_t> named(nodes_.size(), false);
   named[0] = true;
   for (const Handle& handle : handles_) {
     if (handle.open) named[Position(handle.number)] = true;

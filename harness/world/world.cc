@@ -23,10 +23,8 @@ World::World(const Setup& setup)
   }
 }
 
-Replica& World::Touch(raft::NodeId id) {
-  std::shared_ptr<Replica>& replica = replicas_[id - 1];
-  if (replica.use_count() > 1) replica = std::make_shared<Replica>(*replica);
-  return *replica;
+void World::Unshare(raft::NodeId id) {
+  replicas_[id - 1] = std::make_shared<Replica>(replica(id));
 }
 
 uint64_t World::SlowestClock() const {

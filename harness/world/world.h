@@ -44,7 +44,10 @@ class World {
   // REQUIRES: id in [1, setup().total()].
   const Replica& replica(raft::NodeId id) const { return *replicas_[id - 1]; }
   // The same for changing it, made private to this world first.
-  Replica& Touch(raft::NodeId id);
+  Replica& Touch(raft::NodeId id) {
+    if (replicas_[id - 1].use_count() > 1) Unshare(id);
+    return *replicas_[id - 1];
+  }
   bool Knows(raft::NodeId id) const {
     return id >= 1 && id <= replicas_.size();
   }
@@ -101,6 +104,7 @@ class World {
   std::string Describe() const;
 
  private:
+  void Unshare(raft::NodeId id);
   uint64_t SlowestClock() const;
 
   Setup setup_;
