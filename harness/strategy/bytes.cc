@@ -109,15 +109,15 @@ class Reader {
   Action Message(Verb verb) const {
     if (world_.network.in_flight() == 0) return Work();
     uint64_t link = (node() - 1) * total_ + peer() - 1;
-    const auto count = [&](uint64_t number) {
-      return world_.network.On(number / total_ + 1, number % total_ + 1).size();
-    };
-    while (count(link) == 0) link = (link + 1) % (total_ * total_);
+    const Network& network = world_.network;
+    while (network.CountOn(link) == 0) {
+      if (++link == total_ * total_) link = 0;
+    }
     // Every other one that seeks takes the oldest.
     const bool oldest = seeks() && (record_[3] & 4) != 0;
-    size_t position = oldest ? 0 : wide() % count(link);
-    for (uint64_t i = 0; i < link; ++i) position += count(i);
-    return Action::About(verb, world_.network.NameOf(position));
+    const size_t position = oldest ? 0 : wide() % network.CountOn(link);
+    return Action::About(
+        verb, network.NameOn(link / total_ + 1, link % total_ + 1, position));
   }
 
   // Retries need an open call, new calls need none: what fits is meant.

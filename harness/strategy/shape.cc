@@ -12,6 +12,7 @@ namespace harness {
 namespace {
 
 constexpr uint64_t kDown = 4;  // After the four roles.
+constexpr size_t kNodesInline = 8;  // Few clusters have more.
 
 // Packs small numbers into one.
 class Packer {
@@ -48,22 +49,33 @@ struct Node {
   const Replica* replica = nullptr;
   invariants::NodeView view;
   raft::EntryId last;
+  uint64_t membership = 0;  // See MembershipOf.
   uint64_t role() const {
     return view.up ? static_cast<uint64_t>(view.role) : kDown;
   }
 };
 
-using Nodes = raft::InlineVector<Node, 8>;
+using Nodes = raft::InlineVector<Node, kNodesInline>;
+
+// 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
+uint64_t MembershipOf(const Replica& replica) {
+  const raft::Configuration& members = replica.configuration();
+  const uint64_t part = members.voters.Contains(replica.id())            ? 0
+                        : raft::Contains(members.learners, replica.id()) ? 1
+                                                                         : 2;
+  return part + (members.voters.joint() ? 3 : 0);
+}
 
 Nodes NodesOf(const World& world) {
   Nodes nodes;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
     const Replica& replica = world.replica(id);
-    Node node;
+    Node& node = nodes.emplace_back();
     node.replica = &replica;
     node.view = replica.View();
-    if (replica.up()) node.last = replica.LastEntry();
-    nodes.push_back(node);
+    if (!replica.up()) continue;
+    node.last = replica.LastEntry();
+    node.membership = MembershipOf(replica);
   }
   return nodes;
 }
@@ -90,20 +102,13 @@ uint64_t WhoIs(raft::NodeId id, raft::NodeId self, raft::NodeId leader) {
   return id == raft::kNone ? 0 : id == self ? 1 : id == leader ? 2 : 3;
 }
 
-// 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
-uint64_t MembershipOf(const Replica& replica) {
-  const raft::Configuration& members = replica.configuration();
-  const uint64_t part = members.voters.Contains(replica.id())            ? 0
-                        : raft::Contains(members.learners, replica.id()) ? 1
-                                                                         : 2;
-  return part + (members.voters.joint() ? 3 : 0);
-}
-
 // How a leader's peers are: how many of them it probes, and how many wait for
 // a snapshot.
 uint64_t PeersOf(const Replica& replica,
                  std::vector<invariants::PeerView>& peers) {
+  if (!replica.leads()) return 0;
   peers.clear();
+  peers.reserve(kNodesInline);
   replica.Peers(peers);
   const uint64_t max_inflight = replica.Limits().max_inflight;
   uint64_t probed = 0;
@@ -130,7 +135,7 @@ uint64_t CoarseOf(const Node& node, const Highest& highest) {
                  .Add(node.last.term < highest.last.term, 2)
                  .Add(highest.last.index - node.last.index, 2)
                  .Add(highest.commit - node.view.commit, 2)
-                 .Add(MembershipOf(*node.replica), 6)
+                 .Add(node.membership, 6)
                  .Get();
 }
 
@@ -151,7 +156,7 @@ uint64_t FineOf(const Node& node, const Highest& highest,
                  .Add(view.commit - view.applied, 2)
                  .Add(view.first_index > view.last_index, 2)
                  .Add(replica.unsynced(), 3)
-                 .Add(MembershipOf(replica), 6)
+                 .Add(node.membership, 6)
                  .Add(view.transferee != raft::kNone, 2)
                  .Add(PeersOf(replica, peers), 24)
                  .Get();
@@ -162,6 +167,7 @@ uint64_t FineOf(const Node& node, const Highest& highest,
 class MessageClasses {
  public:
   MessageClasses(const World& world, const Nodes& nodes) {
+    if (world.network.in_flight() == 0) return;
     const uint64_t total = world.setup().total();
     for (raft::NodeId to = 1; to <= total; ++to) {
       const raft::Term term = nodes[to - 1].view.term;
@@ -244,7 +250,7 @@ class MessageClasses {
 
 Feature WholeOf(const Nodes& nodes, const Highest& highest,
                 const MessageClasses& messages) {
-  raft::InlineVector<uint64_t, 8> parts;
+  raft::InlineVector<uint64_t, kNodesInline> parts;
   for (const Node& node : nodes) parts.push_back(CoarseOf(node, highest));
   std::sort(parts.begin(), parts.end());
   raft::Fingerprint whole;

@@ -62,8 +62,8 @@ Timed::Time Timed::Around(Time mean) {
 void Timed::Watch(const World& world) {
   for (size_t i = 0; i < links_.size(); ++i) {
     Link& link = links_[i];
-    const size_t there =
-        world.network.On(i / total_ + 1, i % total_ + 1).size();
+    const size_t there = world.network.CountOn(i);
+    if (link.due.size() == there) continue;
     if (link.due.size() > there) link.due.resize(there);
     while (link.due.size() < there) {
       const bool slow = random_.Below(kSlowOneIn) == 0;

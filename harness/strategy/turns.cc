@@ -1,5 +1,6 @@
 #include "harness/strategy/turns.h"
 
+#include <bit>
 #include <utility>
 
 #include "harness/action/work.h"
@@ -141,36 +142,41 @@ void Turns::Begin(const World& world) {
   opening_.push_back({.verb = Verb::kMend});
 }
 
-std::optional<MessageName> Turns::Pick(const World& world, raft::NodeId from,
-                                       raft::NodeId to) {
-  const auto messages = world.network.On(from, to);
-  const size_t start =
-      in_order_ || messages.empty() ? 0 : random_.Below(messages.size());
-  for (size_t i = start; i < messages.size(); ++i) {
-    if (!In(now_.logs, to) && IsLarge(messages[i].type)) continue;
-    return world.network.NameOn(from, to, i);
+void Turns::FindWorkOf(const World& world, raft::NodeId node) {
+  const Replica& replica = world.replica(node);
+  if (!replica.up()) return;
+    // Unrolled, what is asked is known and costs no call.
+#pragma GCC unroll 4
+  for (const Work& work : kWork) {
+    if (!(replica.*work.can)()) continue;
+    if (work.verb == Verb::kApply && In(now_.group & ~applies_, node)) continue;
+    flow_.push_back({.verb = work.verb, .to = node});
   }
-  return std::nullopt;
+}
+
+// Of each link from the group one that may arrive.
+void Turns::FindMessagesFor(const World& world, raft::NodeId to) {
+  const uint64_t all = (uint64_t{1} << world.network.nodes()) - 1;
+  for (uint64_t left = now_.group & all; left != 0; left &= left - 1) {
+    const auto from = static_cast<raft::NodeId>(std::countr_zero(left)) + 1;
+    const auto messages = world.network.On(from, to);
+    if (messages.empty()) continue;
+    const size_t start = in_order_ ? 0 : random_.Below(messages.size());
+    for (size_t i = start; i < messages.size(); ++i) {
+      if (!In(now_.logs, to) && IsLarge(messages[i].type)) continue;
+      flow_.push_back({.from = from, .to = to, .position = i});
+      break;
+    }
+  }
 }
 
 void Turns::FindFlow(const World& world) {
   flow_.clear();
   const uint64_t total = world.setup().total();
-  for (raft::NodeId to = 1; to <= total; ++to) {
-    const bool plays = In(now_.group, to);
-    for (const Work& work : kWork) {
-      if (!plays && !others_work_) break;
-      if (plays && work.verb == Verb::kApply && !In(applies_, to)) continue;
-      if (!(world.replica(to).*work.can)()) continue;
-      flow_.push_back({.verb = work.verb, .node = to});
-    }
-    if (!plays) continue;
-    for (raft::NodeId from = 1; from <= total; ++from) {
-      if (!In(now_.group, from)) continue;
-      if (const auto message = Pick(world, from, to)) {
-        flow_.push_back(Action::About(Verb::kDeliver, *message));
-      }
-    }
+  for (raft::NodeId node = 1; node <= total; ++node) {
+    const bool plays = In(now_.group, node);
+    if (plays || others_work_) FindWorkOf(world, node);
+    if (plays && world.network.in_flight() != 0) FindMessagesFor(world, node);
   }
 }
 
@@ -208,7 +214,10 @@ Action Turns::Next(const World& world) {
     left_ /= 4;  // There is little left to wait for.
     return others_.Next(world);
   }
-  return flow_[random_.Below(flow_.size())];
+  const Flow& flow = flow_[random_.Below(flow_.size())];
+  if (flow.verb != Verb::kDeliver) return {.verb = flow.verb, .node = flow.to};
+  return Action::About(Verb::kDeliver,
+                       world.network.NameOn(flow.from, flow.to, flow.position));
 }
 
 }  // namespace harness

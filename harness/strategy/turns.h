@@ -1,8 +1,8 @@
 // Turns: a few nodes at a time are alone with one another.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "harness/strategy/random.h"
@@ -37,15 +37,23 @@ class Turns : public Strategy {
     uint64_t logs = 0;                 // Who of the group gets what is large.
   };
 
+  // Work of node `to`, or a message for it. Only the one that is drawn is made
+  // an action: naming a message takes a walk along its link.
+  struct Flow {
+    Verb verb = Verb::kDeliver;
+    raft::NodeId from = raft::kNone;
+    raft::NodeId to = raft::kNone;
+    size_t position = 0;  // On the link.
+  };
+
   uint64_t DrawLogs(uint64_t group, uint64_t total);
   uint64_t DrawApplies(const World& world);
   void DrawAlongJoint(const World& world);
   bool Parts(const World& world);
   Cast DrawCast(uint64_t total);
   void Begin(const World& world);
-  // One that may arrive; nothing if there is none on the link.
-  std::optional<MessageName> Pick(const World& world, raft::NodeId from,
-                                  raft::NodeId to);
+  void FindWorkOf(const World& world, raft::NodeId node);
+  void FindMessagesFor(const World& world, raft::NodeId to);
   void FindFlow(const World& world);
 
   Random random_;
@@ -59,7 +67,7 @@ class Turns : public Strategy {
   uint64_t applies_ = 0;     // Mask: who applies what is committed.
   bool others_work_ = false;  // Whether those who are not in the group do.
   bool parted_ = false;    // See Parts, at the last look.
-  std::vector<Action> flow_;  // What the group can do, for reuse.
+  std::vector<Flow> flow_;  // What the group can do, for reuse.
 };
 
 }  // namespace harness
