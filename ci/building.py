@@ -35,3 +35,11 @@ def build_go(program, package):
     program.parent.mkdir(parents=True, exist_ok=True)
     run(package, ("go", "build", "-o", program, package), GO)
     return program
+
+
+def build_c(program, source, library):
+    """Returns `program`. The library is linked statically, as ours is."""
+    program.parent.mkdir(parents=True, exist_ok=True)
+    run(source, ("clang-19", "-std=c23", "-O2", "-Wall", "-Wextra", "-Werror",
+                 "-o", program, source, f"-l:lib{library}.a"))
+    return program
