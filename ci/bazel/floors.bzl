@@ -45,6 +45,7 @@ ROOMS = {
     "raft/log": _STORED,
     "raft/core": _STORED + ["raft/log"],
     "raft/raw_node": _CORE,
+    "raft/raw_node_ready": _CORE + ["raft/raw_node"],
     "raft/raw_node_text": _CORE + ["raft/raw_node"],
     "raft/driver": _CORE + ["raft/raw_node"],
     "raft/durable/disk_storage": _DRIVEN + _FILES + ["raft/durable/wal", "raft/durable/snapshots"],
@@ -90,7 +91,12 @@ ROOMS = {
 # the beginnings of those files' paths. Tests and benches may name it anywhere
 # but in invariants/.
 SEALED = {
-    "raft/raw_node.h": ["raft/", "harness/world/replica.", "harness/script/"],
+    "raft/raw_node.h": [
+        "raft/",
+        "harness/world/replica.",
+        "harness/script/",
+        "harness/bench/library_workload.",
+    ],
     "raft/core/raft.h": ["raft/", "harness/world/replica.", "harness/script/"],
 }
 
@@ -103,8 +109,10 @@ LINES_MAX = {"_test.cc": 500, ".cc": 400, ".h": 200}
 
 LONG_FILES = {
     # One class, one struct family, one table of commands, one driver's world.
+    "raft/base/inline_vector.h": 240,
     "raft/core/raft.h": 300,
-    "raft/types.h": 340,
+    "raft/raw_node.h": 210,
+    "raft/types.h": 350,
     "raft/example/kv/shared_map.h": 220,
     "harness/script/interaction_commands.cc": 500,
     "harness/world/replica.h": 220,
@@ -114,6 +122,7 @@ LONG_FILES = {
 _FILE_ROOMS = {
     "raft/types": "raft",
     "raft/raw_node": "raft",
+    "raft/raw_node_ready": "raft",
     "raft/raw_node_text": "raft",
     "raft/driver": "raft",
     "raft/durable/crc32c": "raft/durable",

@@ -9,6 +9,8 @@
 #include <cstdlib>
 #include <new>
 
+#include "harness/bench/cpu_time.h"
+
 namespace {
 
 std::atomic<uint64_t> allocations = 0;
@@ -56,6 +58,7 @@ Reading ReadCounters() {
   reading.allocated = allocated.load(std::memory_order_relaxed);
   reading.nanoseconds = static_cast<uint64_t>(
       std::chrono::steady_clock::now().time_since_epoch().count());
+  reading.cpu_seconds = CpuMilliseconds() / 1000;
   return reading;
 }
 

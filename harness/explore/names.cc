@@ -13,7 +13,8 @@ uint64_t KindOf(const Setup& setup, uint64_t id) {
   for (const uint64_t mask :
        {setup.pre_vote, setup.check_quorum, setup.step_down_on_removal,
         setup.no_proposal_forwarding, setup.batch_appends, setup.v1_changes,
-        setup.disable_conf_change_validation, setup.unlimited}) {
+        setup.disable_conf_change_validation, setup.unlimited,
+        setup.merge_acknowledgements}) {
     kind = kind << 1 | (mask >> (id - 1) & 1);
   }
   return kind;

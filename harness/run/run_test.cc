@@ -170,5 +170,17 @@ TEST(Run, AllDrivesAndSizesElectCommitAndSurviveCrashes) {
   }
 }
 
+// No setup draws the option: all schedules that are known would change.
+TEST(Run, NothingFallsWhereAcknowledgementsMerge) {
+  Runner runner;
+  RunSpec spec;
+  spec.pinned = {"merge_acknowledgements=511"};
+  for (spec.seed = 1; spec.seed <= 100; ++spec.seed) {
+    const auto result = runner.Run(spec);
+    ASSERT_TRUE(result.has_value());
+    EXPECT_FALSE(result->violation.has_value()) << "seed " << spec.seed;
+  }
+}
+
 }  // namespace
 }  // namespace harness

@@ -43,9 +43,7 @@ Replica::Replica(const Replica& other)
 }
 
 raft::Config Replica::ConfigOf(raft::Index applied) const {
-  const auto flag = [this](uint64_t mask) {
-    return (mask >> (id_ - 1) & 1) != 0;
-  };
+  const auto flag = [this](uint64_t mask) { return mask >> (id_ - 1) & 1; };
   raft::Config config;
   config.id = id_;
   config.election_tick = setup_.election_tick;
@@ -68,6 +66,7 @@ raft::Config Replica::ConfigOf(raft::Index applied) const {
   config.disable_conf_change_validation =
       flag(setup_.disable_conf_change_validation);
   config.batch_appends = flag(setup_.batch_appends);
+  config.merge_acknowledgements = flag(setup_.merge_acknowledgements);
   config.step_down_on_removal = flag(setup_.step_down_on_removal);
   config.jitter_seed = setup_.jitter_seed;
   config.jitter = setup_.jitter != 0 ? raft::HashJitter : raft::NoJitter;

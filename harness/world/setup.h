@@ -51,6 +51,7 @@ struct Setup {
   uint64_t step_down_on_removal = 0;    // Mask.
   uint64_t no_proposal_forwarding = 0;  // Mask.
   uint64_t batch_appends = 0;           // Mask.
+  uint64_t merge_acknowledgements = 0;  // Mask.
   uint64_t v1_changes = 0;  // Mask: simple changes travel in the old form.
   // Mask: as leaders they append every membership change that they are asked
   // for. Inside the fault atlas they are asked for one at a time, each after

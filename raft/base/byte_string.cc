@@ -1,18 +1,23 @@
 #include "raft/base/byte_string.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 #include <limits>
 #include <new>
 #include <utility>
 
+#include "raft/base/block_pool.h"
 #include "raft/base/check.h"
 
 namespace raft {
 
 char* PayloadMemory::allocate(size_t size) {
-  void* const memory = ::operator new(sizeof(Payload::Block) + size);
-  return reinterpret_cast<char*>(new (memory) Payload::Block{1, 0, 0} + 1);
+  void* const memory = AllocateBlock(sizeof(Payload::Block) + size);
+  // So that what is large is not taken for small when it is freed.
+  const auto said = static_cast<uint32_t>(
+      std::min<size_t>(size, std::numeric_limits<uint32_t>::max()));
+  return reinterpret_cast<char*>(new (memory) Payload::Block{1, said, 0} + 1);
 }
 
 void PayloadMemory::deallocate(char* bytes, size_t /*size*/) noexcept {
@@ -32,9 +37,10 @@ Payload PayloadMemory::Share(char* bytes, std::string_view part) {
 Payload PayloadOf(ByteString&& bytes, std::string_view part) {
   RAFT_CHECK(part.size() <= bytes.size(), "{} of {} bytes", part.size(),
              bytes.size());
-  // The shortest strings have no memory of their own.
+  // The shortest strings have no memory of their own; and a pool would take a
+  // block for as small as what was last in it.
   if (part.size() <= bytes.capacity() / 2 ||
-      bytes.capacity() == ByteString().capacity() ||
+      part.size() <= kPooledBlockBytesMax ||
       part.size() > std::numeric_limits<uint32_t>::max()) {
     return Payload(part);  // Which refuses what is too long.
   }

@@ -18,8 +18,8 @@ using ByteString =
     std::basic_string<char, std::char_traits<char>, PayloadMemory>;
 
 // The Payload of `part`, which is some of `bytes`. It takes over their memory
-// if it fills over half of that, and is a copy otherwise; what `bytes` are
-// afterwards is not said. REQUIRES: `part` has fewer than 4 GiB.
+// if it has some KiB and fills over half of that, and is a copy otherwise; what
+// `bytes` are afterwards is not said. REQUIRES: `part` has fewer than 4 GiB.
 Payload PayloadOf(ByteString&& bytes, std::string_view part);
 
 // Where the bytes of a ByteString are: in memory that Payloads can share.

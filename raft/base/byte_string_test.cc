@@ -13,7 +13,7 @@
 namespace raft {
 namespace {
 
-constexpr std::string_view kLong = "bytes that need memory of their own";
+const std::string kLong = "too many for a pool" + std::string(5000, '.');
 
 TEST(ByteString, BecomesAPayloadWhereItIs) {
   ByteString bytes(kLong);
@@ -39,7 +39,8 @@ TEST(ByteString, GivesMostOfItsBytesWithoutACopyAndFewWithOne) {
 
 // Also under AddressSanitizer, which sees what is freed early or never.
 RC_GTEST_PROP(ByteStringProperty, AnyPartBecomesThePayloadOfItsBytes,
-              (const std::string& text)) {
+              (std::string text, bool is_long)) {
+  if (is_long) text += kLong;
   const auto begin = *rc::gen::inRange<size_t>(0, text.size() + 1);
   const auto size = *rc::gen::inRange<size_t>(0, text.size() - begin + 1);
   ByteString bytes;

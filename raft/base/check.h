@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "raft/base/inlining.h"
+
 namespace raft {
 
 // A bug of this library or of its caller: an argument that the contract
@@ -17,11 +19,12 @@ class Panic : public std::logic_error {
   using std::logic_error::logic_error;
 };
 
-// Throws a Panic with the formatted text.
+// Throws a Panic with the formatted text. Operands come by value: one whose
+// address is taken must be in memory, also while nothing is wrong.
 template <typename... Args>
-[[noreturn]] void PanicWith(fmt::format_string<Args...> format,
-                            Args&&... args) {
-  throw Panic(fmt::format(format, std::forward<Args>(args)...));
+[[noreturn]] RAFT_COLD void PanicWith(fmt::format_string<Args...> format,
+                                      Args... args) {
+  throw Panic(fmt::format(format, std::move(args)...));
 }
 
 }  // namespace raft

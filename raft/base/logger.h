@@ -7,6 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "raft/base/inlining.h"
+
 namespace raft {
 
 enum class LogLevel : uint8_t { kDebug, kInfo, kWarn, kError, kFatal, kNone };
@@ -23,12 +25,21 @@ class Logger {
   virtual void Write(LogLevel level, std::string_view line) = 0;
 };
 
-// Writes a formatted line, if there is a logger and it wants the level.
+// Writes a formatted line if `logger` wants the level. Operands come by value,
+// as those of PanicWith do.
+template <typename... Args>
+RAFT_COLD void LogTo(Logger& logger, LogLevel level, fmt::string_view format,
+                     Args... args) {
+  if (!logger.Wants(level)) return;
+  logger.Write(level, fmt::vformat(format, fmt::make_format_args(args...)));
+}
+
+// The same if there is a logger, with a format that the compiler checks.
 template <typename... Args>
 void Log(Logger* logger, LogLevel level, fmt::format_string<Args...> format,
          Args&&... args) {
-  if (logger == nullptr || !logger->Wants(level)) return;
-  logger->Write(level, fmt::format(format, std::forward<Args>(args)...));
+  if (logger == nullptr) return;
+  LogTo(*logger, level, format, std::forward<Args>(args)...);
 }
 
 }  // namespace raft

@@ -6,6 +6,7 @@
 #include <limits>
 #include <new>
 
+#include "raft/base/block_pool.h"
 #include "raft/base/check.h"
 
 namespace raft {
@@ -14,21 +15,15 @@ Payload::Payload(std::string_view bytes) {
   if (bytes.empty()) return;
   RAFT_CHECK(bytes.size() <= std::numeric_limits<uint32_t>::max(),
              "a payload of {} bytes is too large", bytes.size());
-  void* memory = ::operator new(sizeof(Block) + bytes.size());
+  void* memory = AllocateBlock(sizeof(Block) + bytes.size());
   block_ = new (memory) Block{1, static_cast<uint32_t>(bytes.size()), 0};
   // The bytes are no part of a Block, which gcc would otherwise take them for.
   std::memcpy(static_cast<void*>(block_ + 1), bytes.data(), bytes.size());
 }
 
-void Payload::Release() {
-  // A sole owner needs no atomic write: nobody else can take a share of it.
-  if (block_->references.load(std::memory_order_acquire) != 1 &&
-      block_->references.fetch_sub(1, std::memory_order_acq_rel) != 1) {
-    return;
-  }
-  block_->~Block();
-  // Its size is not said: there may be more memory than bytes (byte_string.h).
-  ::operator delete(block_);
+[[gnu::noinline]] void Payload::Free(Block* block) noexcept {
+  // What is too large for the pool may have more memory (byte_string.h).
+  FreeBlock(block, sizeof(Block) + block->size);
 }
 
 uint64_t Payload::HashOfBlock() const {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft/behaviour/cluster.h"
@@ -246,6 +247,38 @@ TEST(FlowControl, BatchedProposalsTravelInOneAppend) {
   ASSERT_EQ(appends.size(), 1u);
   EXPECT_EQ(appends[0].entries.size(), 5u);
   EXPECT_EQ(leader.progress(1).match, 6u);
+}
+
+// What a follower answers to appends that all come before its next Ready, each
+// of one entry behind one of `previous`: the indexes, negative if refused.
+std::vector<int> AnswersTo(const std::vector<Index>& previous, bool merges) {
+  Config config = ConfigOf(2);
+  config.merge_acknowledgements = merges;
+  Node follower(config, {.members = Voters(2)});
+  for (const Index index : previous) {
+    Message append = MessageOf(kApp, 1, 2, 1);
+    append.index = index;
+    append.log_term = index == 0 ? 0 : 1;
+    append.entries.push_back({.term = 1, .index = index + 1});
+    EXPECT_TRUE(follower->Step(std::move(append)).has_value());
+  }
+  follower.Settle();
+  std::vector<int> answers;
+  for (const Message& answer : follower.TakeSent(kAppResp)) {
+    answers.push_back(static_cast<int>(answer.index) *
+                      (answer.reject ? -1 : 1));
+  }
+  return answers;
+}
+
+TEST(FlowControl, AcknowledgementsMergeIfThatIsAskedFor) {
+  EXPECT_EQ(AnswersTo({0, 1, 2}, false), (std::vector{1, 2, 3}));
+  EXPECT_EQ(AnswersTo({0, 1, 2}, true), (std::vector{3}));
+}
+
+TEST(FlowControl, NeitherARefusalNorWhatSaysMoreIsMergedAway) {
+  EXPECT_EQ(AnswersTo({0, 2, 1, 2}, true), (std::vector{1, -2, 3}));
+  EXPECT_EQ(AnswersTo({0, 1, 0}, true), (std::vector{2, 1}));
 }
 
 }  // namespace

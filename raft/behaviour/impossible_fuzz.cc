@@ -1,6 +1,7 @@
 // Messages that no correct node, application or storage thread sends, among
 // others, come to a node: by a table of their own (origins.h) they are refused
-// and leave the node as it was.
+// and leave the node as it was. The short cut for frequent messages agrees with
+// the full way.
 #include <fmt/format.h>
 
 #include <cstdint>
@@ -101,6 +102,11 @@ void Check(const Message& message, Node& node) {
       !stepped && stepped.error().code == ErrorCode::kImpossible;
   Require(refused || !impossible, message, "it cannot be, and is taken");
   Require(!refused || core == before, message, "refused, it changed the core");
+
+  Raft quick(before, node.storage);
+  Require(
+      quick.StepFrequent(message) ? stepped && quick == core : quick == before,
+      message, "the short cut leads elsewhere");
 
   RawNode copy(node.raw(), node.storage);
   const auto taken = copy.Step(Message(message));

@@ -127,6 +127,8 @@ struct Pair {
         }
         break;
     }
+    // A copy does not know what happened last, and has to look.
+    RC_ASSERT(node->HasReady() == RawNode(*node, storage).HasReady());
     if (!result) return result.error().code;
     return std::nullopt;
   }
@@ -141,6 +143,7 @@ Config AnyConfig() {
   config.pre_vote = Below(2) == 0;
   config.check_quorum = Below(2) == 0;
   config.batch_appends = Below(2) == 0;
+  config.merge_acknowledgements = Below(2) == 0;
   config.max_inflight_messages = 1 + Below(4);
   if (Below(2) == 0) config.max_size_per_message = Below(60);
   if (config.check_quorum && Below(2) == 0) {
@@ -187,6 +190,25 @@ RC_GTEST_PROP(Value, TheImpossibleChangesNothing, ()) {
     }
   }
   RC_CLASSIFY(impossible > 0);
+}
+
+RC_GTEST_PROP(Value, ShortCutsLeadWhereStepLeads, ()) {
+  const Pair pair = AnyNode();
+  const Raft& before = pair.node->core();
+  for (int i = 0; i < 20; ++i) {
+    Message message = MessageTo(*pair.node);
+    message.type = i % 2 == 0 ? MessageType::kApp : MessageType::kAppResp;
+    Raft quick(before, pair.storage);
+    Raft full(before, pair.storage);
+    if (quick.StepFrequent(message))
+      RC_ASSERT(full.Step(Message(message)).has_value());
+    RC_ASSERT(quick == full);
+  }
+  RawNode quick(*pair.node, pair.storage);
+  RawNode full(*pair.node, pair.storage);
+  RC_ASSERT(quick.Propose(Payload("x")).has_value() ==
+            full.ProposeAll({{.data = Payload("x")}}).has_value());
+  RC_ASSERT(quick == full);
 }
 
 RC_GTEST_PROP(Value, ACopyLivesTheSameLifeAndItsOwn, ()) {

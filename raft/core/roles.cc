@@ -1,10 +1,28 @@
 // What a leader, a candidate and a follower make of a message of their term.
 #include <utility>
 
+#include "raft/base/inlining.h"
 #include "raft/core/raft.h"
 #include "raft/describe/describe.h"
 
 namespace raft {
+
+RAFT_INLINE bool Raft::StepFrequent(const Message& message) {
+  if (message.term != term_) [[unlikely]]
+    return false;
+  if (message.type == MessageType::kApp) {
+    if (role_ != Role::kFollower || WhyImpossible(message)) [[unlikely]]
+      return false;
+    HandleAppend(message);
+    return true;
+  }
+  if (message.type != MessageType::kAppResp || role_ != Role::kLeader ||
+      WhyImpossible(message)) [[unlikely]]
+    return false;
+  Progress* const progress = tracker_.progress().Find(message.from);
+  if (progress != nullptr) HandleAppendResponse(message, *progress);
+  return progress != nullptr;
+}
 
 Result<void> Raft::StepLeader(Message& message) {
   switch (message.type) {
@@ -15,7 +33,7 @@ Result<void> Raft::StepLeader(Message& message) {
       CheckQuorumActive();
       return {};
     case MessageType::kProp:
-      return Propose(message);
+      return Propose(message.entries);
     case MessageType::kReadIndex:
       HandleReadIndex(message);
       return {};
@@ -99,8 +117,6 @@ Result<void> Raft::StepFollower(Message& message) {
       Forward(message);
       return {};
     case MessageType::kApp:
-      election_elapsed_ = 0;
-      lead_ = message.from;
       HandleAppend(message);
       return {};
     case MessageType::kHeartbeat:

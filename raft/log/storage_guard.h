@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "raft/base/error.h"
+#include "raft/base/inlining.h"
 
 namespace raft {
 
@@ -40,10 +41,10 @@ class StorageGuard {
   // What `step` returns (a Result, or nothing), unless storage has failed, now
   // or before.
   template <typename Step>
-  std::invoke_result_t<Step> Run(const Step& step) {
-    if (failure_ == nullptr) {
+  RAFT_INLINE std::invoke_result_t<Step> Run(const Step& step) {
+    if (failure_ == nullptr) [[likely]] {
       try {
-        return step();
+        RAFT_INLINE return step();
       } catch (const StorageFailure& thrown) {
         failure_ = std::make_shared<const Error>(thrown.error());
       }

@@ -51,9 +51,10 @@ void Compare(const Unstable& unstable, const Model& model) {
   RC_ASSERT(
       unstable.MaybeFirstIndex() ==
       (model.snapshot_waits ? std::optional(model.start + 1) : std::nullopt));
-  const bool knows_last = model.last() > model.stable || model.snapshot_waits;
-  RC_ASSERT(unstable.MaybeLastIndex().has_value() == knows_last);
-  if (knows_last) RC_ASSERT(*unstable.MaybeLastIndex() == model.last());
+  RC_ASSERT(unstable.last().index == model.last());
+  for (Index i = unstable.last_term_from(); i <= model.last(); ++i) {
+    RC_ASSERT(unstable.last().term == model.At(i));
+  }
   // What it remembers of the entry before its own is true.
   if (unstable.term_before() != 0 && model.stable >= model.start) {
     RC_ASSERT(unstable.term_before() == model.At(model.stable));

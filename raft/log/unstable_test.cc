@@ -82,11 +82,11 @@ TEST(Unstable, DecidesTheFirstIndexOnlyWithASnapshot) {
   }
 }
 
-TEST(Unstable, DecidesTheLastIndexWithEntriesOrASnapshot) {
-  EXPECT_EQ(Of({5, {}}).MaybeLastIndex(), std::nullopt);
-  EXPECT_EQ(Of({5, {}, 0, State::kFresh}).MaybeLastIndex(), 4u);
-  EXPECT_EQ(Of({5, {4}}).MaybeLastIndex(), 5u);
-  EXPECT_EQ(Of({5, {4, 4}, 0, State::kFresh}).MaybeLastIndex(), 6u);
+TEST(Unstable, KnowsTheLastIndex) {
+  EXPECT_EQ(Of({5, {}}).last().index, 4u);
+  EXPECT_EQ(Of({5, {}, 0, State::kFresh}).last().index, 4u);
+  EXPECT_EQ(Of({5, {4}}).last().index, 5u);
+  EXPECT_EQ(Of({5, {4, 4}, 0, State::kFresh}).last().index, 6u);
 }
 
 TEST(Unstable, KnowsTheTermsOfItsEntriesAndItsSnapshot) {

@@ -24,6 +24,7 @@ struct JointVoters {
 // The largest index that a majority of each half acknowledged.
 template <typename Acked>
 Index CommittedIndex(const JointVoters& voters, const Acked& acked) {
+  if (!voters.joint()) return CommittedIndex(voters.incoming, acked);
   return std::min(CommittedIndex(voters.incoming, acked),
                   CommittedIndex(voters.outgoing, acked));
 }

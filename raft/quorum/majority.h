@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -20,6 +21,22 @@ enum class VoteResult : uint8_t {
 // How many of `voters` make a majority: more than half.
 constexpr size_t MajorityOf(size_t voters) { return voters / 2 + 1; }
 
+// Returns the largest index that a majority of `indexes` reach, and sorts them.
+// REQUIRES: there are some.
+inline Index ReachedByMajority(std::span<Index> indexes) {
+  // Insertion without branches: the lists are short.
+  for (size_t next = 1; next < indexes.size(); ++next) {
+    Index index = indexes[next];
+    for (size_t i = 0; i < next; ++i) {
+      const Index other = indexes[i];
+      indexes[i] = std::min(index, other);
+      index = std::max(index, other);
+    }
+    indexes[next] = index;
+  }
+  return indexes[indexes.size() - MajorityOf(indexes.size())];
+}
+
 // Returns the largest index acknowledged by a majority of `voters`, or
 // kMaxIndex when there are none, so that an empty half of a joint
 // configuration decides nothing. `acked(id)` is the index that `id`
@@ -29,15 +46,8 @@ template <typename Acked>
 Index CommittedIndex(const IdList& voters, const Acked& acked) {
   if (voters.empty()) return kMaxIndex;
   InlineVector<Index, 7> indexes;
-  for (const NodeId id : voters) {
-    indexes.push_back(acked(id));
-    // Sorted insertion: the lists are short.
-    for (size_t i = indexes.size() - 1; i > 0 && indexes[i - 1] > indexes[i];
-         --i) {
-      std::swap(indexes[i - 1], indexes[i]);
-    }
-  }
-  return indexes[indexes.size() - MajorityOf(indexes.size())];
+  for (const NodeId id : voters) indexes.push_back(acked(id));
+  return ReachedByMajority(indexes);
 }
 
 // Returns what the votes decide so far. `vote(id)` is the vote of `id`, or

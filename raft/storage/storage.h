@@ -14,8 +14,9 @@ struct InitialState {
 
 // The durable part of a log, as the application keeps it: a compaction point,
 // and the entries after it, [FirstIndex(), LastIndex()]. The core only reads;
-// the application writes what each Ready asks for. A node calls it from the
-// thread that calls the node.
+// the application writes what each Ready asks for, and no other entries: a node
+// asks for LastIndex() when it starts, and keeps count from then on. It calls
+// storage from the thread that calls the node.
 //
 // A storage that keeps only its newest entries in memory may answer
 // kLogTemporarilyUnavailable for entries that its node has applied, and for the

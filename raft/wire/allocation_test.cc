@@ -51,11 +51,11 @@ TEST(Allocations, EncodingIntoABufferThatIsReusedNeedsNone) {
   EXPECT_EQ(allocations - before, 0);
 }
 
-TEST(Allocations, DecodingAnAppendOfOneEntryNeedsOneForItsData) {
+TEST(Allocations, DecodingAnAppendOfOneEntryNeedsAtMostOneForItsData) {
   const std::string bytes = Encode(AppendOfOneEntry());
   const int before = allocations;
   const auto message = DecodeMessage(bytes);
-  EXPECT_EQ(allocations - before, 1);
+  EXPECT_LE(allocations - before, 1);  // The pool may have a block.
   EXPECT_EQ(message, AppendOfOneEntry());
 }
 

@@ -15,7 +15,7 @@ namespace raft::wire {
 // is all defaults takes 0 bytes.
 
 inline uint64_t EncodedSize(const Entry& entry) {
-  return VarintFieldSize(static_cast<uint64_t>(entry.type)) +
+  return (entry.type == EntryType::kNormal ? 0 : 2) +
          VarintFieldSize(entry.term) + VarintFieldSize(entry.index) +
          BytesFieldSize(entry.data.size());
 }
@@ -25,6 +25,18 @@ uint64_t EncodedSize(std::span<const Entry> entries);
 
 // The bytes of the application in an entry.
 inline uint64_t PayloadSize(const Entry& entry) { return entry.data.size(); }
+inline uint64_t PayloadSize(std::span<const Entry> entries) {
+  if (entries.size() == 1) return PayloadSize(entries.front());
+  uint64_t size = 0;
+  for (const Entry& entry : entries) size += PayloadSize(entry);
+  return size;
+}
+
+// No less than their EncodedSize, and quicker to find out.
+inline uint64_t EncodedSizeBound(std::span<const Entry> entries) {
+  return entries.size() * 4 * VarintFieldSize(kUnlimited) +
+         PayloadSize(entries);
+}
 
 uint64_t EncodedSize(const HardState& state);
 uint64_t EncodedSize(const ConfState& state);

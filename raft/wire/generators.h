@@ -117,15 +117,15 @@ struct Arbitrary<raft::Snapshot> {
 };
 
 template <>
-struct Arbitrary<raft::SnapshotPtr> {
-  static Gen<raft::SnapshotPtr> arbitrary() {
+struct Arbitrary<raft::CarriedSnapshot> {
+  static Gen<raft::CarriedSnapshot> arbitrary() {
     const auto some = gen::map(
         gen::arbitrary<raft::Snapshot>(),
-        [](raft::Snapshot snapshot) -> raft::SnapshotPtr {
+        [](raft::Snapshot snapshot) -> raft::CarriedSnapshot {
           return std::make_shared<const raft::Snapshot>(std::move(snapshot));
         });
-    return gen::weightedOneOf<raft::SnapshotPtr>(
-        {{3, gen::just(raft::SnapshotPtr())}, {1, some}});
+    return gen::weightedOneOf<raft::CarriedSnapshot>(
+        {{3, gen::just(raft::CarriedSnapshot())}, {1, some}});
   }
 };
 

@@ -49,8 +49,10 @@ Reader::Number Reader::LongVarint(Reader reader) {
   const char* at = reader.at_;
   const char* const end = reader.source_->end_;
   uint64_t value = 0;
-  int shift = 0;
-  for (; at != end && shift < 63; shift += 7) {
+  constexpr int kLastShift = 63;
+#pragma GCC unroll 9
+  for (int shift = 0; shift < kLastShift; shift += 7) {
+    if (at == end) break;
     const auto byte = static_cast<uint8_t>(*at++);
     value |= static_cast<uint64_t>(byte & 0x7f) << shift;
     if (byte < 0x80) return {value, at};
@@ -58,7 +60,7 @@ Reader::Number Reader::LongVarint(Reader reader) {
   if (at == end) return FailNumber("a number that does not end", reader);
   // Of the tenth byte only the lowest bit fits.
   if (static_cast<uint8_t>(*at) < 2) {
-    return {value | static_cast<uint64_t>(*at) << shift, at + 1};
+    return {value | static_cast<uint64_t>(*at) << kLastShift, at + 1};
   }
   return FailNumber("a number that does not fit in 64 bits", reader);
 }

@@ -91,6 +91,13 @@ class Reader {
     return !source_->failed();
   }
 
+  // Reads the next tag if it is that one, of one byte.
+  bool TakeTag(uint8_t tag) {
+    if (Done() || Byte(0) != tag) return false;
+    ++at_;
+    return true;
+  }
+
   uint64_t Varint() {
     // Most numbers take one byte, and most others two.
     if (!Done() && Byte(0) < 0x80) [[likely]] {

@@ -30,7 +30,7 @@ Result<Message> Take(std::string_view bytes) {
   return TakeMessage(ByteString(bytes));
 }
 
-const std::string kLong(1000, 'd');
+const std::string kLong(10000, 'd');
 
 TEST(TakeMessage, LeavesTheDataOfALongSnapshotInTheirMemory) {
   Message message = SnapshotOf(kLong);

@@ -1,0 +1,17 @@
+// Counting instructions where the kernel does not: by valgrind.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "raft/base/error.h"
+
+namespace harness {
+
+// How many more instructions this program takes with `ARGUMENTS 2*size` than
+// with `ARGUMENTS size`: its start and its end cancel out. `arguments` go
+// through the shell. kIo if valgrind is not there, or a run fails.
+raft::Result<uint64_t> InstructionSlope(std::string_view arguments,
+                                        uint64_t size);
+
+}  // namespace harness
