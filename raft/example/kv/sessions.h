@@ -18,7 +18,7 @@ struct Outcome {
   bool ok = false;      // It took effect; false for a compare that failed.
   bool found = false;   // There was such a key before it.
   bool stale = false;   // A later command of the client came first: unknown.
-  raft::Payload value;  // The value before it.
+  raft::Payload value;  // The value before it; of a write, its first 2 KiB.
   friend bool operator==(const Outcome&, const Outcome&) = default;
 };
 

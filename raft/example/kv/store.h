@@ -1,6 +1,7 @@
 // Store: a key-value state machine with client sessions.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -37,10 +38,11 @@ class Store {
   std::optional<raft::Payload> Get(std::string_view key) const;
 
   // Calls `each` with the keys that begin with `prefix` and their values, in
-  // order, until it returns false.
+  // order, from the key `first` on, until it returns false.
   template <typename Each>
-  void ForEachWith(std::string_view prefix, const Each& each) const {
-    pairs_.ForEachFrom(prefix, [&](const Pair& pair) {
+  void ForEachWith(std::string_view prefix, const Each& each,
+                   std::string_view first = {}) const {
+    pairs_.ForEachFrom(std::max(prefix, first), [&](const Pair& pair) {
       return pair.key.starts_with(prefix) && each(pair.key, pair.value);
     });
   }

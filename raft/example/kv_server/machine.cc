@@ -112,17 +112,18 @@ std::string Machine::Query(std::string_view bytes) {
   }
   Pairs found;
   size_t listed_bytes = 0;
-  store_.ForEachWith(question.text,
-                     [&](const std::string& key, const raft::Payload& value) {
-                       if (!question.after.empty() && key <= question.after)
-                         return true;
-                       found.more = found.pairs.size() == question.limit ||
-                                    listed_bytes >= kListedBytes;
-                       if (found.more) return false;
-                       found.pairs.emplace_back(key, value.view());
-                       listed_bytes += key.size() + value.size();
-                       return true;
-                     });
+  store_.ForEachWith(
+      question.text,
+      [&](const std::string& key, const raft::Payload& value) {
+        if (!question.after.empty() && key <= question.after) return true;
+        found.more = found.pairs.size() == question.limit ||
+                     listed_bytes >= kListedBytes;
+        if (found.more) return false;
+        found.pairs.emplace_back(key, value.view());
+        listed_bytes += key.size() + value.size();
+        return true;
+      },
+      question.after);
   return EncodePairs(found);
 }
 
