@@ -17,6 +17,12 @@ uint64_t ClientsInOtherWays(const Model& model, const Clients& clients) {
   return ways;
 }
 
+void Prefetch(const Parts& parts, const State& state) {
+  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
+    parts.replicas.Prefetch(state.replica(id));
+  }
+}
+
 }  // namespace
 
 Search::Search(const Model& of, const ExploreOptions& with)
@@ -82,6 +88,7 @@ void Expander::Expand(std::span<const Waiting> batch, uint64_t distance,
   visits_.clear();
   if (!batch.empty()) MakePlan(batch[0].state, plans_[0]);
   for (size_t i = 0; i < batch.size() && !search_.fell; ++i) {
+    if (i + 2 < batch.size()) Prefetch(search_.parts, batch[i + 2].state);
     if (i + 1 < batch.size()) MakePlan(batch[i + 1].state, plans_[(i + 1) % 2]);
     StepAll(batch[i], plans_[i % 2], distance, deviates);
   }
@@ -113,6 +120,7 @@ void Expander::StepAll(const Waiting& waiting, const Plan& plan,
   const std::vector<Move>& moves = plan.moves;
   const size_t usual =
       deviates ? DefaultMove(search_.parts, state, moves) : moves.size();
+  const size_t first = visits_.size();
   for (size_t i = 0; i < moves.size(); ++i) {
     const uint64_t there = i == usual ? distance - 1 : distance;
     // Beyond the last deviation only the default is left.
@@ -120,9 +128,13 @@ void Expander::StepAll(const Waiting& waiting, const Plan& plan,
     if (visits_.size() == reached_.size()) reached_.emplace_back();
     Reached& next = reached_[visits_.size()];
     if (!Step(waiting, moves[i], plan.prepared[i], deviates, next)) continue;
-    visits_.push_back({keys_.OfNext(state, next.state), key, there});
-    next.orbit = keys_.orbit();
+    visits_.emplace_back() = {.key = {}, .parent = key, .distance = there};
     next.is_default = i == usual;
+  }
+  // Meanwhile the keys of their parts have come from memory.
+  for (size_t i = first; i < visits_.size(); ++i) {
+    visits_[i].key = keys_.OfNext(state, reached_[i].state);
+    reached_[i].orbit = keys_.orbit();
   }
 }
 

@@ -26,12 +26,12 @@ class Lister {
         AddRequests(id, part);
         AddChanges(id, part);
         AddCalls(id, part);
-      } else if (!part.replica->broken()) {
-        moves_.push_back(At(Verb::kRestart, id));
+      } else if (!part.broken) {
+        Add(At(Verb::kRestart, id));
       }
     }
     if (parts_.rests[state_.rest()].cut != 0) {
-      moves_.push_back({.verb = Verb::kMend});
+      Add({.verb = Verb::kMend});
     }
   }
 
@@ -42,10 +42,12 @@ class Lister {
   static Move At(Verb verb, raft::NodeId node) {
     return {.verb = verb, .node = static_cast<uint8_t>(node)};
   }
-  void AddIf(Budget budget, Move move) {
+  // Not push_back: a move that is put together in memory is slow to copy.
+  [[gnu::always_inline]] void Add(Move move) { moves_.emplace_back() = move; }
+  [[gnu::always_inline]] void AddIf(Budget budget, Move move) {
     if (!Left(budget)) return;
     move.budget = budget;
-    moves_.push_back(move);
+    Add(move);
   }
 
   void AddMessages() {
@@ -58,7 +60,7 @@ class Lister {
       Move move{.node = static_cast<uint8_t>(part.sender),
                 .peer = static_cast<uint8_t>(to),
                 .message = id};
-      if (parts_.replicas[state_.replica(to)].up) moves_.push_back(move);
+      if (parts_.replicas[state_.replica(to)].up) Add(move);
       move.verb = Verb::kDrop;
       AddIf(Budget::kDrops, move);
       move.verb = Verb::kDuplicate;
@@ -67,10 +69,10 @@ class Lister {
   }
 
   void AddWork(raft::NodeId id, const ReplicaPart& part) {
-    if (part.can_take) moves_.push_back(At(Verb::kReady, id));
-    if (part.can_sync) moves_.push_back(At(Verb::kSync, id));
-    if (part.can_hear) moves_.push_back(At(Verb::kHear, id));
-    if (part.can_apply) moves_.push_back(At(Verb::kApply, id));
+    if (part.can_take) Add(At(Verb::kReady, id));
+    if (part.can_sync) Add(At(Verb::kSync, id));
+    if (part.can_hear) Add(At(Verb::kHear, id));
+    if (part.can_apply) Add(At(Verb::kApply, id));
   }
 
   void AddTime(raft::NodeId id, const ReplicaPart& part) {
@@ -81,6 +83,7 @@ class Lister {
       AddIf(Budget::kTimeouts, At(Verb::kTimeout, id));
     }
     if (part.leads) AddIf(Budget::kBeats, At(Verb::kBeat, id));
+    if (!Left(Budget::kTicks)) return;
     if (part.leads || may_begin || !part.campaigns ||
         part.replica->TicksToTimeout() > 1) {
       AddIf(Budget::kTicks, At(Verb::kTick, id));
@@ -88,26 +91,28 @@ class Lister {
   }
 
   void AddFaults(raft::NodeId id, const ReplicaPart& part) {
-    for (uint32_t keep = 0; keep < part.crash_ends; ++keep) {
+    for (uint32_t keep = 0; Left(Budget::kCrashes) && keep < part.crash_ends;
+         ++keep) {
       Move move = At(Verb::kCrash, id);
       move.option = static_cast<uint16_t>(keep);
       AddIf(Budget::kCrashes, move);
     }
-    if (part.replica->disk().on_files()) {
+    if (part.on_files) {
       AddIf(Budget::kCrashes, At(Verb::kKill, id));
     }
     if (part.can_compact) AddIf(Budget::kSnapshots, At(Verb::kCompact, id));
-    if (part.replica->CanFail()) {
+    if (part.can_fail) {
       AddIf(Budget::kFailures, At(Verb::kFail, id));
     }
-    if (parts_.rests[state_.rest()].cut == 0) {
+    if (Left(Budget::kIsolations) && parts_.rests[state_.rest()].cut == 0) {
       AddIf(Budget::kIsolations, At(Verb::kIsolate, id));
     }
   }
 
   void AddRequests(raft::NodeId id, const ReplicaPart& part) {
     if (part.follows) AddIf(Budget::kForgets, At(Verb::kForget, id));
-    if (!part.leads) return;
+    if (!part.leads || !(Left(Budget::kTransfers) || Left(Budget::kReports)))
+      return;
     for (raft::NodeId peer = 1; peer <= model_.setup.total(); ++peer) {
       if (peer == id) continue;
       Move move = At(Verb::kTransfer, id);
@@ -157,6 +162,9 @@ class Lister {
 
   void AddCalls(raft::NodeId id, const ReplicaPart& part) {
     if (!part.leads && model_.propose_anywhere == 0) return;
+    if (!Left(Budget::kRetries) && !Left(Budget::kProposals) &&
+        !Left(Budget::kReads))
+      return;
     const Clients& clients = parts_.rests[state_.rest()].clients;
     for (uint64_t client = 1; client <= clients.count(); ++client) {
       Move move = At(Verb::kRetry, id);

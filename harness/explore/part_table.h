@@ -69,6 +69,12 @@ class PartTable {
     const auto [number, place] = PlaceOf(id);
     return {keys_[number] + place * width_, width_};
   }
+  // So that neither has to be waited for soon afterwards.
+  void Prefetch(PartId id) const {
+    __builtin_prefetch(&(*this)[id]);
+    __builtin_prefetch(&keys(id).front());
+    __builtin_prefetch(&keys(id).back());
+  }
   size_t size() const { return size_; }
 
  private:
@@ -85,7 +91,7 @@ class PartTable {
 
   static std::pair<size_t, size_t> PlaceOf(size_t id) {
     const size_t shifted = id + (size_t{1} << kFirstBits);
-    const auto bit = static_cast<size_t>(std::bit_width(shifted) - 1);
+    const auto bit = static_cast<size_t>(std::countl_zero(shifted) ^ 63);
     return {bit - kFirstBits, shifted ^ size_t{1} << bit};
   }
   void Open(size_t number) {

@@ -22,7 +22,9 @@ Added Intern(PartTable<T>& table, std::span<const Names> renamings,
   const StateKey own = key_under(renamings.front());
   const PartId known = table.Find(own);
   if (known != PartTable<T>::kNone) return {known, false};
-  std::vector<StateKey> keys = {own};
+  std::vector<StateKey> keys;
+  keys.reserve(renamings.size());
+  keys.push_back(own);
   for (const Names& names : renamings.subspan(1)) {
     keys.push_back(key_under(names));
   }
@@ -52,6 +54,8 @@ uint64_t RenamedCut(uint64_t cut, const raft::Fingerprint& fingerprint) {
 ReplicaPart::ReplicaPart(std::shared_ptr<Replica> of) : replica(std::move(of)) {
   crash_ends = static_cast<uint32_t>(replica->disk().ends());
   up = replica->up();
+  broken = replica->broken();
+  on_files = replica->disk().on_files();
   if (!up) return;
   const invariants::NodeView view = replica->View();
   term = view.term;
@@ -63,6 +67,7 @@ ReplicaPart::ReplicaPart(std::shared_ptr<Replica> of) : replica(std::move(of)) {
   can_hear = replica->CanHear();
   can_apply = replica->CanApply();
   can_compact = replica->CanCompact();
+  can_fail = replica->CanFail();
 }
 
 Added Parts::Add(const std::shared_ptr<Replica>& replica) {

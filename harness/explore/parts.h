@@ -25,6 +25,8 @@ struct ReplicaPart {
   PartId durable = 0;  // Stands for what is durable and promised here.
   uint32_t crash_ends = 1;  // See Disk::ends.
   bool up = false;
+  bool broken = false;
+  bool on_files = false;
   bool leads = false;
   bool follows = false;    // It knows who leads, and that is another.
   bool campaigns = false;  // A timeout would make it a candidate.
@@ -33,6 +35,7 @@ struct ReplicaPart {
   bool can_hear = false;
   bool can_apply = false;
   bool can_compact = false;
+  bool can_fail = false;
 };
 
 struct MessagePart {

@@ -1,6 +1,7 @@
 // State: one state of an exploration, as numbers of parts.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 #include <optional>
@@ -40,23 +41,28 @@ class State {
     return used;
   }
   void Use(Budget budget) {
-    Used used = this->used();
-    ++used[static_cast<size_t>(budget)];
-    std::memcpy(&words_[nodes_ + 2], used.data(), sizeof(used));
+    ++reinterpret_cast<uint8_t*>(
+        &words_[nodes_ + 2])[static_cast<size_t>(budget)];
   }
 
   std::span<const PartId> messages() const {
     return std::span(words_).subspan(nodes_ + kFixed);
   }
+  // Both without branches on the few numbers, which could not be guessed.
   void Put(PartId message) {
-    words_.insert(std::upper_bound(words_.begin() + FirstMessage(),
-                                   words_.end(), message),
-                  message);
+    for (size_t i = nodes_ + kFixed; i < words_.size(); ++i) {
+      const PartId other = words_[i];
+      words_[i] = std::min(message, other);
+      message = std::max(message, other);
+    }
+    words_.push_back(message);
   }
   // REQUIRES: it is there.
   void Take(PartId message) {
-    words_.erase(std::lower_bound(words_.begin() + FirstMessage(), words_.end(),
-                                  message));
+    for (size_t i = nodes_ + kFixed; i + 1 < words_.size(); ++i) {
+      words_[i] = words_[i + (words_[i] >= message)];
+    }
+    words_.pop_back();
   }
 
   size_t nodes() const { return nodes_; }
@@ -70,9 +76,6 @@ class State {
  private:
   // The ghost, the rest, the budgets.
   static constexpr size_t kFixed = 2 + kBudgets / sizeof(uint32_t);
-  ptrdiff_t FirstMessage() const {
-    return static_cast<ptrdiff_t>(nodes_ + kFixed);
-  }
 
   size_t nodes_ = 0;
   std::vector<uint32_t> words_;

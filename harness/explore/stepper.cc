@@ -227,13 +227,19 @@ Stepper::Stepped Stepper::Finish(const State& state, const Move& move,
                                  State& next) {
   if (effect.replica == Effect::kNothing) return {.outcome = Outcome::kNothing};
   sent_ = parts_.sendings[effect.sending];
+  const uint64_t cut = parts_.rests[effect.rest].cut;
+  const size_t most =
+      state.messages().size() + sent_.size() - (move.verb == Verb::kDeliver);
+  const bool none_is_lost = cut == 0 && most <= model_.setup.link_capacity;
+  if (none_is_lost && most > model_.in_flight)
+    return {.outcome = Outcome::kBeyond};
+  parts_.replicas.Prefetch(effect.replica);
   next = state;
   next.set_replica(node, effect.replica);
   next.set_ghost(effect.ghost);
   next.set_rest(effect.rest);
   if (move.verb == Verb::kDeliver) next.Take(move.message);
   if (move.budget) next.Use(*move.budget);
-  const uint64_t cut = parts_.rests[effect.rest].cut;
   for (const PartId id : sent_) {
     const raft::NodeId to = parts_.messages[id].message.to;
     if ((cut & LinkBit(node, to)) != 0) continue;
