@@ -93,6 +93,8 @@ class BadDirectoriesTest(unittest.TestCase):
         with self.cluster() as cluster:
             cluster.retry("PUT", "/a", b"1")
             cluster.processes[1].send_signal(signal.SIGSTOP)
+            # Until all its threads have stopped, it may write.
+            os.waitid(os.P_PID, cluster.processes[1].pid, os.WSTOPPED)
             self.assertIn("is locked: another node uses it", self.refusal())
 
     def test_a_damaged_log(self):
