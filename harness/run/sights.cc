@@ -7,6 +7,7 @@
 #include <span>
 #include <string_view>
 
+#include "harness/strategy/shape.h"
 #include "raft/describe/name.h"
 #include "raft/tracker/tracker.h"
 
@@ -27,14 +28,6 @@ Feature Of(Sight sight, uint64_t number) {
 constexpr std::string_view kMemberships[] = {
     "voter",       "learner",       "no member",
     "joint voter", "joint learner", "joint no member"};
-
-uint64_t MembershipOf(const Replica& replica) {
-  const raft::Configuration& members = replica.configuration();
-  const uint64_t part = members.voters.Contains(replica.id())            ? 0
-                        : raft::Contains(members.learners, replica.id()) ? 1
-                                                                         : 2;
-  return part + (members.voters.joint() ? 3 : 0);
-}
 
 constexpr uint64_t kClasses = 16;  // Of the values of a setting, at most.
 constexpr std::string_view kManyValues[] = {"usual", "some", "all"};

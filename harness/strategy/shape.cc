@@ -57,15 +57,6 @@ struct Node {
 
 using Nodes = raft::InlineVector<Node, kNodesInline>;
 
-// 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
-uint64_t MembershipOf(const Replica& replica) {
-  const raft::Configuration& members = replica.configuration();
-  const uint64_t part = members.voters.Contains(replica.id())            ? 0
-                        : raft::Contains(members.learners, replica.id()) ? 1
-                                                                         : 2;
-  return part + (members.voters.joint() ? 3 : 0);
-}
-
 Nodes NodesOf(const World& world) {
   Nodes nodes;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
@@ -270,6 +261,14 @@ void AddMilestones(const World& world, std::vector<Feature>& features) {
 }
 
 }  // namespace
+
+uint64_t MembershipOf(const Replica& replica) {
+  const raft::Configuration& members = replica.configuration();
+  const uint64_t part = members.voters.Contains(replica.id())            ? 0
+                        : raft::Contains(members.learners, replica.id()) ? 1
+                                                                         : 2;
+  return part + (members.voters.joint() ? 3 : 0);
+}
 
 void AddFeatures(const World& world, std::vector<Feature>& features) {
   const Nodes nodes = NodesOf(world);

@@ -33,4 +33,8 @@ void AddFeatures(const World& world, std::vector<Feature>& features);
 // The shape of the whole alone.
 Feature ShapeOf(const World& world);
 
+// 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
+// REQUIRES: it is up.
+uint64_t MembershipOf(const Replica& replica);
+
 }  // namespace harness
