@@ -144,7 +144,8 @@ def ours_taken(programs, folder):
             cluster.fill(2, LOG_KEPT)
             return cluster.status(2)["first"] > LOG_KEPT
         await_that("the log that member 1 lacks is gone", compacted)
+        cluster.fill(2, 2 * LOG_KEPT)
         cluster.processes[1].send_signal(signal.SIGCONT)
-        cluster.assert_filled(1, LOG_KEPT)
+        cluster.assert_filled(1, 2 * LOG_KEPT)
         cluster.assert_snapshot_for(1)
         yield "raftexample's goes on from it, having been away"

@@ -114,6 +114,9 @@ RAFT_INLINE void RawNode::HandOutUnstable(Ready& ready) {
 }
 
 RAFT_INLINE void RawNode::HandOutCommitted(Ready& ready) {
+  RAFT_CHECK(advanced_.applied_to == 0,
+             "{:x} has not heard that entry {} is applied", raft_.id(),
+             advanced_.applied_to);
   RaftLog& log = raft_.mutable_log();
   EntryList& entries = ready.committed_entries;
   const bool allow_unstable = !async();

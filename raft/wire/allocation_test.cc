@@ -51,11 +51,13 @@ TEST(Allocations, EncodingIntoABufferThatIsReusedNeedsNone) {
   EXPECT_EQ(allocations - before, 0);
 }
 
-TEST(Allocations, DecodingAnAppendOfOneEntryNeedsAtMostOneForItsData) {
-  const std::string bytes = Encode(AppendOfOneEntry());
+TEST(Allocations, DecodingAnAppendOfOneEntryNeedsOneForItsData) {
+  // Kept, or the pool would have its block for the one that is decoded.
+  const Message sent = AppendOfOneEntry();
+  const std::string bytes = Encode(sent);
   const int before = allocations;
   const auto message = DecodeMessage(bytes);
-  EXPECT_LE(allocations - before, 1);  // The pool may have a block.
+  EXPECT_EQ(allocations - before, 1);
   EXPECT_EQ(message, AppendOfOneEntry());
 }
 
