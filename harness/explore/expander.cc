@@ -50,7 +50,7 @@ State Expander::Begin() {
   const State state = stepper_.First();
   const StateKey key = keys_.Of(state);
   if (search_.seen.Insert(key, key, 0) == Seen::kNew) {
-    Found(state, keys_.orbit());
+    Found(state, keys_.same());
   }
   return state;
 }
@@ -59,7 +59,9 @@ bool Expander::IsNearest(const Waiting& waiting) {
   return search_.seen.DistanceOf(keys_.Of(waiting.state)) == waiting.distance;
 }
 
-void Expander::Found(const State& state, uint64_t orbit) {
+void Expander::Found(const State& state, uint32_t same) {
+  // In how many states that differ only in their names it is one.
+  const uint64_t orbit = search_.parts.renamings().size() / same;
   ++counts_.states;
   counts_.with_node_names += orbit;
   counts_.with_all_names += static_cast<double>(
@@ -86,12 +88,17 @@ void Expander::Expand(std::span<const Waiting> batch, uint64_t distance,
                       bool deviates, const Sink& sink) {
   expanded_ += batch.size();
   visits_.clear();
+  size_t keyed = 0;
   if (!batch.empty()) MakePlan(batch[0].state, plans_[0]);
   for (size_t i = 0; i < batch.size() && !search_.fell; ++i) {
     if (i + 2 < batch.size()) Prefetch(search_.parts, batch[i + 2].state);
     if (i + 1 < batch.size()) MakePlan(batch[i + 1].state, plans_[(i + 1) % 2]);
+    const size_t before = visits_.size();
     StepAll(batch[i], plans_[i % 2], distance, deviates);
+    // Meanwhile the keys of their parts have come from memory.
+    while (keyed < before) FindKey(keyed++);
   }
+  while (keyed < visits_.size()) FindKey(keyed++);
   InsertAll(sink);
 }
 
@@ -107,7 +114,8 @@ void Expander::MakePlan(const State& state, Plan& plan) const {
 void Expander::StepAll(const Waiting& waiting, const Plan& plan,
                        uint64_t distance, bool deviates) {
   const State& state = waiting.state;
-  const StateKey key = keys_.Of(state);
+  StateKey key = {.high = waiting.arrival.key};
+  if (key.high == 0 || search_.model.settle != 0) key = keys_.Of(state);
   // Here and not where it was found: a settle phase is one more action, so what
   // falls in it is no shorter than what falls in a move.
   if (IsToSettle(key)) {
@@ -120,7 +128,6 @@ void Expander::StepAll(const Waiting& waiting, const Plan& plan,
   const std::vector<Move>& moves = plan.moves;
   const size_t usual =
       deviates ? DefaultMove(search_.parts, state, moves) : moves.size();
-  const size_t first = visits_.size();
   for (size_t i = 0; i < moves.size(); ++i) {
     const uint64_t there = i == usual ? distance - 1 : distance;
     // Beyond the last deviation only the default is left.
@@ -128,14 +135,16 @@ void Expander::StepAll(const Waiting& waiting, const Plan& plan,
     if (visits_.size() == reached_.size()) reached_.emplace_back();
     Reached& next = reached_[visits_.size()];
     if (!Step(waiting, moves[i], plan.prepared[i], deviates, next)) continue;
-    visits_.emplace_back() = {.key = {}, .parent = key, .distance = there};
+    Visit& visit = visits_.emplace_back();
+    visit.parent = key;
+    visit.distance = there;
     next.is_default = i == usual;
   }
-  // Meanwhile the keys of their parts have come from memory.
-  for (size_t i = first; i < visits_.size(); ++i) {
-    visits_[i].key = keys_.OfNext(state, reached_[i].state);
-    reached_[i].orbit = keys_.orbit();
-  }
+}
+
+void Expander::FindKey(size_t visit) {
+  visits_[visit].key = keys_.Of(reached_[visit].state);
+  reached_[visit].same = keys_.same();
 }
 
 // Fills in where the move leads, and how. False if it is left out.
@@ -162,8 +171,12 @@ bool Expander::Step(const Waiting& waiting, const Move& move,
       break;
   }
   ++counts_.transitions;
-  next.arrival = ArrivalOf(move, stepped, next.state);
-  if (deviates || OrderMatters(waiting, move, next.arrival)) return true;
+  next.move = move;
+  next.sent = stepper_.sent();
+  next.local = search_.model.partial_order != 0 &&
+               search_.options.order == Order::kBreadth &&
+               next.state.messages().size() <= 32 && stepped.local;
+  if (deviates || OrderMatters(waiting, next)) return true;
   ++counts_.skipped;
   return false;
 }
@@ -174,8 +187,8 @@ void Expander::InsertAll(const Sink& sink) {
     if (visits_[i].seen == Seen::kKnown) continue;
     const Reached& reached = reached_[i];
     counts_.depth = std::max(counts_.depth, visits_[i].distance);
-    if (visits_[i].seen == Seen::kNew) Found(reached.state, reached.orbit);
-    sink(reached.state, reached.arrival, reached.is_default);
+    if (visits_[i].seen == Seen::kNew) Found(reached.state, reached.same);
+    sink(reached.state, ArrivalOf(reached, visits_[i].key), reached.is_default);
   }
 }
 
@@ -184,29 +197,23 @@ uint64_t Expander::LabelOf(const Move& move) const {
   raft::Fingerprint label(5);
   label.Add(static_cast<uint64_t>(move.verb) | uint64_t{move.option} << 8);
   if (move.message != PartTable<MessagePart>::kNone) {
-    const auto keys = search_.parts.messages.keys(move.message);
-    label.Add(std::ranges::min(keys, {}, &StateKey::high).low);
+    label.Add(search_.parts.messages[move.message].nameless);
   } else if (search_.parts.renamings().size() == 1) {
     label.Add(move.node);
   }
   return label.Get();
 }
 
-Arrival Expander::ArrivalOf(const Move& move, const Stepper::Stepped& stepped,
-                            const State& next) const {
-  Arrival arrival;
-  const auto messages = next.messages();
-  const auto sent = stepper_.sent();
-  if (search_.model.partial_order == 0 || !stepped.local ||
-      messages.size() > 32 || search_.options.order != Order::kBreadth) {
-    return arrival;
-  }
+Arrival Expander::ArrivalOf(const Reached& reached, const StateKey& key) const {
+  Arrival arrival = {.key = key.high};
+  if (!reached.local) return arrival;
   arrival.local = true;
-  arrival.node = move.touched();
-  arrival.label = LabelOf(move);
-  for (size_t i = 0; i < messages.size(); ++i) {
-    if (std::find(sent.begin(), sent.end(), messages[i]) != sent.end()) {
-      arrival.sent |= uint32_t{1} << i;
+  arrival.node = reached.move.touched();
+  arrival.label = LabelOf(reached.move);
+  const auto messages = reached.state.messages();
+  for (const PartId id : reached.sent) {
+    for (size_t i = 0; i < messages.size(); ++i) {
+      arrival.sent |= uint32_t{messages[i] == id} << i;
     }
   }
   return arrival;
@@ -234,19 +241,19 @@ Arrival Expander::ArrivalOf(const Move& move, const Stepper::Stepped& stepped,
 // That p.x is within the bounds: budgets are used up by both or neither; a
 // state with too many messages may lie between, so where there is hardly room
 // for more, the order matters.
-bool Expander::OrderMatters(const Waiting& waiting, const Move& move,
-                            const Arrival& next) const {
+bool Expander::OrderMatters(const Waiting& waiting, const Reached& next) const {
   const Arrival& last = waiting.arrival;
-  if (!last.local || !next.local || last.node == next.node) return true;
-  if (next.label >= last.label) return true;
+  const Move& move = next.move;
   const auto messages = waiting.state.messages();
-  if (move.message != PartTable<MessagePart>::kNone) {
-    const auto place =
-        std::lower_bound(messages.begin(), messages.end(), move.message);
-    if ((last.sent >> (place - messages.begin()) & 1) != 0) return true;
-  }
   // p had one more, at most, than u without what a sent.
-  return messages.size() + 1 + stepper_.sent().size() > search_.model.in_flight;
+  if (messages.size() + 1 + next.sent.size() > search_.model.in_flight) {
+    return true;
+  }
+  if (!last.local || !next.local || last.node == move.touched()) return true;
+  if (LabelOf(move) >= last.label) return true;
+  if (move.message == PartTable<MessagePart>::kNone) return false;
+  const auto place = std::ranges::lower_bound(messages, move.message);
+  return (last.sent >> (place - messages.begin()) & 1) != 0;
 }
 
 void Expander::AddTo(ExploreCounts& counts) const {

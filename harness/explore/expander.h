@@ -48,8 +48,8 @@ struct Search {
   void Fell(const State& state, std::optional<Move> move);
 };
 
-// One per thread.
-class Expander {
+// One per thread, in lines of the cache of its own.
+class alignas(128) Expander {
  public:
   // Called with each state that is new, or nearer than before, and whether the
   // move there is the default one.
@@ -82,25 +82,26 @@ class Expander {
   // A state that a move led to, and whether it was seen is not asked yet.
   struct Reached {
     State state;
-    Arrival arrival;
-    uint64_t orbit = 0;  // See Keys.
+    Move move;
+    std::span<const PartId> sent;  // By it.
+    bool local = false;            // See Arrival.
+    uint32_t same = 1;             // See Keys.
     bool is_default = false;
   };
 
-  void Found(const State& state, uint64_t orbit);
+  void Found(const State& state, uint32_t same);
   void MakePlan(const State& state, Plan& plan) const;
   void StepAll(const Waiting& waiting, const Plan& plan, uint64_t distance,
                bool deviates);
   bool Step(const Waiting& waiting, const Move& move, const StateKey& prepared,
             bool deviates, Reached& next);
+  void FindKey(size_t visit);
   void InsertAll(const Sink& sink);
   bool IsToSettle(const StateKey& key) const;
   bool Settles(const State& state);
-  bool OrderMatters(const Waiting& waiting, const Move& move,
-                    const Arrival& next) const;
+  bool OrderMatters(const Waiting& waiting, const Reached& next) const;
   uint64_t LabelOf(const Move& move) const;
-  Arrival ArrivalOf(const Move& move, const Stepper::Stepped& stepped,
-                    const State& next) const;
+  Arrival ArrivalOf(const Reached& reached, const StateKey& key) const;
 
   Search& search_;
   Stepper stepper_;

@@ -17,6 +17,7 @@
 #include "harness/explore/frontier.h"
 #include "harness/explore/limits.h"
 #include "harness/explore/restore.h"
+#include "harness/explore/shares.h"
 #include "harness/explore/trail.h"
 
 namespace harness {
@@ -93,20 +94,18 @@ class Explorer {
     if (search_.model.depth == 0) expected_ = EstimateStates(levels_);
     expanded_before_ = Expanded() - (levels_.back() - now_.size());
     blocks_ = now_.TakeBlocks();
-    next_block_ = 0;
     std::vector<Frontier> found(expanders_.size());
     std::vector<std::thread> threads;
     // A thread for a few states costs more than it brings.
     const size_t workers = std::min(expanders_.size(), blocks_.size());
+    shares_ = Shares(blocks_.size(), workers);
     for (size_t i = 1; i < workers; ++i) {
       threads.emplace_back([&, i] { found[i] = Work(i, distance); });
     }
     found[0] = Work(0, distance);
     for (std::thread& thread : threads) thread.join();
     for (Frontier& part : found) next_.Append(std::move(part));
-    for (size_t i = next_block_; i < blocks_.size(); ++i) {
-      now_.PutBack(std::move(blocks_[i]));
-    }
+    for (Frontier::Block& left : blocks_) now_.PutBack(std::move(left));
   }
 
   // Returns what it found.
@@ -118,9 +117,9 @@ class Explorer {
       found.Push(state, arrival, static_cast<uint32_t>(distance));
     };
     while (!Halts()) {
-      const size_t mine = next_block_++;
-      if (mine >= blocks_.size()) break;
-      const Frontier::Block block = std::move(blocks_[mine]);
+      const std::optional<size_t> mine = shares_.Take(worker);
+      if (!mine) break;
+      const Frontier::Block block = std::exchange(blocks_[*mine], {});
       expanders_[worker]->Expand(Frontier::Unpack(block, nodes(), room),
                                  distance, false, sink);
       Look(worker);
@@ -332,7 +331,7 @@ class Explorer {
   ExploreCounts before_;             // Of what a checkpoint had done.
   invariants::Milestones milestones_before_;
   std::vector<Frontier::Block> blocks_;  // Of what is expanded.
-  std::atomic<size_t> next_block_ = 0;
+  Shares shares_;                        // Of them.
   // For showing how far it is, by the thread that changes them:
   uint64_t level_ = 0;  // how many states have the depth that is expanded,
   uint64_t depth_ = 0;

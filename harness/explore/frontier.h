@@ -1,6 +1,7 @@
 // Frontier: states that were seen and are still to be expanded.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -11,12 +12,15 @@
 
 namespace harness {
 
-// How a state was reached, as far as partial order needs it.
+// How a state was reached, as far as expanding it needs that.
 struct Arrival {
   uint64_t label = 0;  // Of the move; see LabelOf in expander.cc.
   uint32_t sent = 0;   // Bit for each message in flight that the move sent.
   uint8_t node = 0;    // The node that the move touched.
   bool local = false;  // See Stepper::Stepped; false: of no use.
+  // The high half of the state's key, which is all that its successors keep of
+  // it; 0: it must be found again.
+  uint64_t key = 0;
 };
 
 struct Waiting {
@@ -41,12 +45,16 @@ class Frontier {
     }
     Block& block = blocks_.back();
     const auto size = static_cast<uint32_t>(words.size());
-    block.push_back(size);
-    block.push_back(static_cast<uint32_t>(arrival.label));
-    block.push_back(static_cast<uint32_t>(arrival.label >> 32));
-    block.push_back(arrival.sent);
-    block.push_back(uint32_t{arrival.node} << 1 | uint32_t{arrival.local});
-    block.push_back(distance);
+    const std::array<uint32_t, kHeader> header = {
+        size,
+        static_cast<uint32_t>(arrival.label),
+        static_cast<uint32_t>(arrival.label >> 32),
+        arrival.sent,
+        uint32_t{arrival.node} << 1 | uint32_t{arrival.local},
+        distance,
+        static_cast<uint32_t>(arrival.key),
+        static_cast<uint32_t>(arrival.key >> 32)};
+    block.insert(block.end(), header.begin(), header.end());
     block.insert(block.end(), words.begin(), words.end());
     // So that the last one can be found.
     block.push_back(size);
@@ -104,7 +112,7 @@ class Frontier {
   }
 
  private:
-  static constexpr size_t kHeader = 6;
+  static constexpr size_t kHeader = 8;
 
   static void Read(const Block& block, size_t at, size_t nodes,
                    Waiting& waiting) {
@@ -113,6 +121,7 @@ class Frontier {
     waiting.arrival.node = static_cast<uint8_t>(block[at + 4] >> 1);
     waiting.arrival.local = (block[at + 4] & 1) != 0;
     waiting.distance = block[at + 5];
+    waiting.arrival.key = block[at + 6] | uint64_t{block[at + 7]} << 32;
     waiting.state.Assign(nodes,
                          std::span(block).subspan(at + kHeader, block[at]));
   }

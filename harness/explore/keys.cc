@@ -20,12 +20,29 @@ StateKey KeyOf(const Used& used) {
   return {high.Get(), low.Get()};
 }
 
-void Add(std::span<const StateKey> keys, std::span<StateKey> sums) {
-  for (size_t i = 0; i < sums.size(); ++i) sums[i] += keys[i];
-}
+// Both halves of a key in one register.
+using Halves = uint64_t __attribute__((vector_size(sizeof(StateKey))));
 
-void Subtract(std::span<const StateKey> keys, std::span<StateKey> sums) {
-  for (size_t i = 0; i < sums.size(); ++i) sums[i] -= keys[i];
+// Under the renamings from `first` on. Adding all parts up is faster than
+// finding those that a move has changed: no branch is guessed wrong.
+template <size_t kCount>
+std::array<Halves, kCount> SumsOf(const Parts& parts, const State& state,
+                                  size_t first) {
+  std::array<Halves, kCount> sums = {};
+  const auto add = [&](std::span<const StateKey> keys) {
+    for (size_t i = 0; i < kCount; ++i) {
+      Halves key;
+      std::memcpy(&key, &keys[first + i], sizeof(key));
+      sums[i] += key;
+    }
+  };
+  add(parts.ghosts.keys(state.ghost()));
+  add(parts.rests.keys(state.rest()));
+  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
+    add(parts.replicas.keys(state.replica(id)));
+  }
+  for (const PartId id : state.messages()) add(parts.messages.keys(id));
+  return sums;
 }
 
 }  // namespace
@@ -33,60 +50,34 @@ void Subtract(std::span<const StateKey> keys, std::span<StateKey> sums) {
 // Without a branch, which would be guessed wrong every other time. Sums with
 // the same high half are the same, all but surely; if not, the key is still one
 // that all renamings have.
-StateKey Keys::Least(const std::vector<StateKey>& sums, const State& state) {
-  StateKey least = {.high = sums.front().high};
-  for (const StateKey& sum : sums) least.high = std::min(least.high, sum.high);
-  same_ = 0;
-  for (const StateKey& sum : sums) {
-    const uint64_t is_least = sum.high == least.high;
-    least.low |= sum.low & -is_least;
-    same_ += static_cast<uint32_t>(is_least);
+template <size_t kAtOnce>
+StateKey Keys::Least(const State& state) {
+  StateKey least = {.high = ~uint64_t{0}};
+  uint64_t same = 0;
+  for (size_t first = 0; first < width_; first += kAtOnce) {
+    const auto sums = SumsOf<kAtOnce>(parts_, state, first);
+    const uint64_t before = least.high;
+    for (const Halves sum : sums) {
+      least.high = std::min(least.high, uint64_t{sum[0]});
+    }
+    const uint64_t stays = least.high == before;
+    least.low &= -stays;
+    same &= -stays;
+    for (const Halves sum : sums) {
+      const uint64_t is_least = sum[0] == least.high;
+      least.low |= sum[1] & -is_least;
+      same += is_least;
+    }
   }
-  least += KeyOf(state.used());
+  same_ = static_cast<uint32_t>(same);
   return least;
 }
 
 StateKey Keys::Of(const State& state) {
-  std::fill(sums_.begin(), sums_.end(), StateKey());
-  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    Add(parts_.replicas.keys(state.replica(id)), sums_);
-  }
-  Add(parts_.ghosts.keys(state.ghost()), sums_);
-  Add(parts_.rests.keys(state.rest()), sums_);
-  for (const PartId id : state.messages()) {
-    Add(parts_.messages.keys(id), sums_);
-  }
-  return Least(sums_, state);
-}
-
-StateKey Keys::OfNext(const State& state, const State& next) {
-  next_ = sums_;
-  const auto change = [&](const auto& table, PartId from, PartId to) {
-    if (from == to) return;
-    Subtract(table.keys(from), next_);
-    Add(table.keys(to), next_);
-  };
-  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    change(parts_.replicas, state.replica(id), next.replica(id));
-  }
-  change(parts_.ghosts, state.ghost(), next.ghost());
-  change(parts_.rests, state.rest(), next.rest());
-  // Both lists are sorted: what is in one of them only was taken or sent.
-  const auto old_messages = state.messages();
-  const auto new_messages = next.messages();
-  auto was = old_messages.begin();
-  auto is = new_messages.begin();
-  while (was != old_messages.end() || is != new_messages.end()) {
-    if (is == new_messages.end() || (was != old_messages.end() && *was < *is)) {
-      Subtract(parts_.messages.keys(*was++), next_);
-    } else if (was == old_messages.end() || *is < *was) {
-      Add(parts_.messages.keys(*is++), next_);
-    } else {
-      ++was;
-      ++is;
-    }
-  }
-  return Least(next_, next);
+  // Three nodes or more that are alike have a multiple of six renamings.
+  StateKey key = width_ % 6 == 0 ? Least<6>(state) : Least<1>(state);
+  key += KeyOf(state.used());
+  return key;
 }
 
 }  // namespace harness

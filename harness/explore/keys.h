@@ -1,8 +1,6 @@
 // Keys: what stands for a state in the set of those that were seen.
 #pragma once
 
-#include <vector>
-
 #include "harness/explore/model.h"
 #include "harness/explore/parts.h"
 #include "harness/explore/state.h"
@@ -15,23 +13,19 @@ namespace harness {
 class Keys {
  public:
   explicit Keys(const Parts& parts)
-      : parts_(parts), sums_(parts.renamings().size()), next_(sums_.size()) {}
+      : parts_(parts), width_(parts.renamings().size()) {}
 
-  // Of a state, whose successors are asked for next.
   StateKey Of(const State& state);
-  // Of a state that differs from that one in a few parts.
-  StateKey OfNext(const State& state, const State& next);
-  // In how many states that differ only in their names the last one asked for
-  // is one.
-  uint64_t orbit() const { return static_cast<uint32_t>(sums_.size()) / same_; }
+  // How many renamings leave the last state that was asked for as it is.
+  uint32_t same() const { return same_; }
 
  private:
-  StateKey Least(const std::vector<StateKey>& sums, const State& state);
+  template <size_t kAtOnce>
+  StateKey Least(const State& state);
 
   const Parts& parts_;
-  std::vector<StateKey> sums_;  // Of the parts, by renaming.
-  std::vector<StateKey> next_;
-  uint32_t same_ = 1;  // Renamings that leave the last state as it is.
+  size_t width_;  // How many renamings there are.
+  uint32_t same_ = 1;
 };
 
 }  // namespace harness

@@ -42,7 +42,7 @@ const char* Limits::Reached(uint64_t states, bool is_first) {
   }
   if (now - weighed_ < kWeighEvery) return nullptr;
   weighed_ = now;
-  if (options_.memory != 0 && Resident() > options_.memory) {
+  if (Resident() > options_.memory && options_.memory != 0) {
     return "the budget of memory is used up";
   }
   return nullptr;

@@ -41,7 +41,9 @@ const Effect* Memo::Find(const StateKey& key) const {
 }
 
 void Memo::Prefetch(const StateKey& key) const {
-  __builtin_prefetch(&(*table_)[Home(table_->size(), key)]);
+  const size_t home = Home(table_->size(), key);
+  __builtin_prefetch(&(*table_)[home]);
+  __builtin_prefetch(&(*table_)[std::min(home + 2, table_->size() - 1)]);
 }
 
 void Memo::Put(const StateKey& key, const Effect& effect) {

@@ -1,5 +1,7 @@
 #include "harness/explore/parts.h"
 
+#include <algorithm>
+
 #include "raft/core/message_hash.h"
 
 namespace harness {
@@ -96,8 +98,13 @@ Added Parts::Add(raft::NodeId sender, const raft::Message& message) {
     f.AddId(sender);
     raft::AddTo(f, message);
   };
-  return Intern(messages, renamings_, Hashing(kMessage, add), [&] {
-    return MessagePart{sender, message};
+  const auto key_under = Hashing(kMessage, add);
+  return Intern(messages, renamings_, key_under, [&] {
+    StateKey least = key_under(renamings_.front());
+    for (const Names& names : renamings_) {
+      least = std::min(least, key_under(names));
+    }
+    return MessagePart{sender, least.low, message};
   });
 }
 

@@ -12,6 +12,7 @@
 #include "harness/world/replica.h"
 #include "harness/world/world.h"
 #include "invariants/ghost.h"
+#include "raft/base/inline_vector.h"
 #include "raft/types.h"
 
 namespace harness {
@@ -40,11 +41,12 @@ struct ReplicaPart {
 
 struct MessagePart {
   raft::NodeId sender = raft::kNone;
+  uint64_t nameless = 0;  // A hash that is the same under all renamings.
   raft::Message message;
 };
 
 // The messages that one move sent, in that order.
-using Sending = std::vector<PartId>;
+using Sending = raft::InlineVector<PartId, 4>;
 
 // What clients wait for, which links are cut, and the world's counts.
 struct RestPart {

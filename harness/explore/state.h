@@ -24,9 +24,18 @@ using Used = std::array<uint8_t, kBudgets>;
 class State {
  public:
   State() = default;
-  State(size_t nodes, std::span<const uint32_t> words)
-      : nodes_(nodes), words_(words.begin(), words.end()) {}
-  explicit State(size_t nodes) : nodes_(nodes), words_(nodes + kFixed) {}
+  State(size_t nodes, std::span<const uint32_t> words) { Assign(nodes, words); }
+  explicit State(size_t nodes) : nodes_(nodes) { Resize(nodes + kFixed); }
+
+  // As assignment, but in whole lines, so mostly in one: it is done for every
+  // transition, and a copy of just so many words is a call and a guess.
+  void Become(const State& other) {
+    nodes_ = other.nodes_;
+    Resize(other.size_);
+    for (size_t at = 0; at < size_; at += kLine) {
+      std::memcpy(&words_[at], &other.words_[at], kLine * sizeof(uint32_t));
+    }
+  }
 
   PartId replica(raft::NodeId id) const { return words_[id - 1]; }
   void set_replica(raft::NodeId id, PartId part) { words_[id - 1] = part; }
@@ -46,39 +55,50 @@ class State {
   }
 
   std::span<const PartId> messages() const {
-    return std::span(words_).subspan(nodes_ + kFixed);
+    return words().subspan(nodes_ + kFixed);
   }
   // Both without branches on the few numbers, which could not be guessed.
   void Put(PartId message) {
-    for (size_t i = nodes_ + kFixed; i < words_.size(); ++i) {
+    for (size_t i = nodes_ + kFixed; i < size_; ++i) {
       const PartId other = words_[i];
       words_[i] = std::min(message, other);
       message = std::max(message, other);
     }
-    words_.push_back(message);
+    Resize(size_ + 1);
+    words_[size_ - 1] = message;
   }
   // REQUIRES: it is there.
   void Take(PartId message) {
-    for (size_t i = nodes_ + kFixed; i + 1 < words_.size(); ++i) {
+    for (size_t i = nodes_ + kFixed; i + 1 < size_; ++i) {
       words_[i] = words_[i + (words_[i] >= message)];
     }
-    words_.pop_back();
+    --size_;
   }
 
   size_t nodes() const { return nodes_; }
-  std::span<const uint32_t> words() const { return words_; }
+  std::span<const uint32_t> words() const { return {words_.data(), size_}; }
   void Assign(size_t nodes, std::span<const uint32_t> words) {
     nodes_ = nodes;
-    words_.assign(words.begin(), words.end());
+    Resize(words.size());
+    std::ranges::copy(words, words_.begin());
   }
-  friend bool operator==(const State&, const State&) = default;
+  friend bool operator==(const State& a, const State& b) {
+    return a.nodes_ == b.nodes_ && std::ranges::equal(a.words(), b.words());
+  }
 
  private:
   // The ghost, the rest, the budgets.
   static constexpr size_t kFixed = 2 + kBudgets / sizeof(uint32_t);
+  static constexpr size_t kLine = 16;  // Words.
+
+  void Resize(size_t size) {
+    size_ = size;
+    if (size > words_.size()) words_.resize(size + -size % kLine);
+  }
 
   size_t nodes_ = 0;
-  std::vector<uint32_t> words_;
+  size_t size_ = 0;
+  std::vector<uint32_t> words_;  // Whole lines; the first `size_` count.
 };
 
 // One thing that can happen to a state: an Action in few bytes.

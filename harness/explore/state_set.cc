@@ -11,11 +11,12 @@ namespace {
 
 constexpr uint64_t kDistanceMask = StateSet::kDistances - 1;
 constexpr size_t kFirstSlots = 16;
+constexpr size_t kChunk = 2048;  // Records.
 
-// Zero marks what is free.
-StateKey NeverZero(StateKey key) {
-  if (key == StateKey()) key.low = 1;
-  return key;
+size_t Home(size_t slots, uint32_t tag) { return tag * slots >> 32; }
+
+auto Is(const StateKey& key) {
+  return [&key](const StateKey& other) { return other == key; };
 }
 
 uint64_t Prefix(uint64_t high) { return high & ~kDistanceMask; }
@@ -36,35 +37,48 @@ size_t StateSet::NumberOf(uint64_t high) {
 }
 
 // By the beginning of the key alone, so that a parent is found by that.
-size_t StateSet::Home(size_t slots, uint64_t high) {
-  __extension__ using Wide = unsigned __int128;
-  const Wide place = static_cast<Wide>(Spread(high) << kShardBits) * slots;
-  return static_cast<size_t>(place >> 64);
+uint32_t StateSet::TagOf(uint64_t high) {
+  return static_cast<uint32_t>(Spread(high) >> (32 - kShardBits));
 }
 
-StateSet::Slot& StateSet::Place(Shard& shard, const StateKey& key) {
-  size_t place = Home(shard.slots.size(), key.high);
-  while (shard.slots[place].key != key &&
-         shard.slots[place].key != StateKey()) {
+auto StateSet::Find(auto& shard, uint64_t high, const auto& fits) {
+  using Found = std::pair<decltype(shard.chunks[0].data()), size_t>;
+  const uint32_t tag = TagOf(high);
+  for (size_t place = Home(shard.slots.size(), tag);;) {
+    const Slot slot = shard.slots[place];
+    if (slot.number == 0) return Found(nullptr, place);
+    if (slot.tag == tag) {
+      const size_t at = slot.number - 1;
+      auto& record = shard.chunks[at / kChunk][at % kChunk];
+      if (fits(record.key)) return Found(&record, place);
+    }
     if (++place == shard.slots.size()) place = 0;
   }
-  return shard.slots[place];
 }
 
-// At most four fifths are used.
-void StateSet::CountOneMore(Shard& shard) {
+// At most three quarters of the slots are used.
+void StateSet::Add(Shard& shard, size_t place, const Record& record) {
   const size_t used = shard.used + 1;
+  if (used % kChunk == 1) shard.chunks.emplace_back().reserve(kChunk);
+  shard.chunks.back().push_back(record);
+  shard.slots[place] = {TagOf(record.key.high), static_cast<uint32_t>(used)};
   shard.used.store(used, std::memory_order_relaxed);
   const size_t slots = shard.slots.size();
-  if (used * 5 > slots * 4) Resize(shard, slots + slots / 3);
+  if (used * 4 > slots * 3) Resize(shard, slots + slots * 3 / 4);
 }
 
 void StateSet::Resize(Shard& shard, size_t slots) {
-  decltype(shard.slots) old(slots);
-  old.swap(shard.slots);
-  for (const Slot& slot : old) {
-    if (slot.key != StateKey()) Place(shard, slot.key) = slot;
+  RAFT_CHECK(slots >> 32 == 0, "{} slots cannot be told apart", slots);
+  decltype(shard.slots) larger(slots);
+  for (const Slot slot : shard.slots) {
+    if (slot.number == 0) continue;
+    size_t place = Home(slots, slot.tag);
+    while (larger[place].number != 0) {
+      if (++place == slots) place = 0;
+    }
+    larger[place] = slot;
   }
+  shard.slots = std::move(larger);
 }
 
 Seen StateSet::Insert(const StateKey& key, const StateKey& parent,
@@ -98,10 +112,10 @@ void StateSet::InsertAll(std::span<Visit> visits) {
 void StateSet::InsertAll(Shard& shard, std::span<Visit* const> visits) {
   const size_t slots = shard.slots.size();
   for (const Visit* visit : visits) {
-    // Most look at a few slots: two lines of the cache.
-    const size_t home = Home(slots, visit->key.high);
+    // Most look at a few slots, which may be in the next line of the cache.
+    const size_t home = Home(slots, TagOf(visit->key.high));
     __builtin_prefetch(&shard.slots[home]);
-    __builtin_prefetch(&shard.slots[std::min(home + 3, slots - 1)]);
+    __builtin_prefetch(&shard.slots[std::min(home + 4, slots - 1)]);
   }
   for (Visit* visit : visits) visit->seen = Insert(shard, *visit);
 }
@@ -110,21 +124,20 @@ Seen StateSet::Insert(Shard& shard, const Visit& visit) {
   const uint64_t distance = visit.distance;
   RAFT_CHECK(distance < kDistances, "a distance of {} cannot be kept",
              distance);
-  const StateKey key = NeverZero(visit.key);
   const uint64_t link = Prefix(visit.parent.high) | distance;
-  Slot& slot = Place(shard, key);
-  if (slot.key == key) {
-    if ((slot.link & kDistanceMask) <= distance) return Seen::kKnown;
-    slot.link = link;
-    return Seen::kNearer;
+  const auto [known, place] = Find(shard, visit.key.high, Is(visit.key));
+  if (known == nullptr) {
+    Add(shard, place, {visit.key, link});
+    return Seen::kNew;
   }
-  slot = {key, link};
-  CountOneMore(shard);
-  return Seen::kNew;
+  if ((known->link & kDistanceMask) <= distance) return Seen::kKnown;
+  known->link = link;
+  return Seen::kNearer;
 }
 
 void StateSet::Reserve(size_t states) {
-  // A third more than in four fifths of it fit, as some have more than others.
+  // A fourth more than in three quarters of it fit, as some have more than
+  // others.
   const size_t slots = kFirstSlots + states / shards_.size() * 5 / 3;
   for (Shard& shard : shards_) {
     if (shard.slots.size() < slots) Resize(shard, slots);
@@ -133,43 +146,35 @@ void StateSet::Reserve(size_t states) {
 
 void StateSet::Restore(const StateKey& key, uint64_t link) {
   Shard& shard = ShardOf(key.high);
-  Slot& slot = Place(shard, key);
-  if (slot.key == key) return;
-  slot = {key, link};
-  CountOneMore(shard);
+  const auto [known, place] = Find(shard, key.high, Is(key));
+  if (known == nullptr) Add(shard, place, {key, link});
 }
 
-std::optional<uint64_t> StateSet::DistanceOf(const StateKey& wanted) const {
-  const StateKey key = NeverZero(wanted);
+std::optional<uint64_t> StateSet::DistanceOf(const StateKey& key) const {
   const Shard& shard = ShardOf(key.high);
   const std::lock_guard lock(shard.mutex);
-  const Slot& slot = Place(const_cast<Shard&>(shard), key);
-  if (slot.key != key) return std::nullopt;
-  return slot.link & kDistanceMask;
+  const Record* known = Find(shard, key.high, Is(key)).first;
+  if (known == nullptr) return std::nullopt;
+  return known->link & kDistanceMask;
 }
 
-std::optional<StateSet::Slot> StateSet::FindPrefix(uint64_t prefix) const {
+std::optional<StateSet::Record> StateSet::FindPrefix(uint64_t prefix) const {
   const Shard& shard = ShardOf(prefix);
   const std::lock_guard lock(shard.mutex);
-  size_t place = Home(shard.slots.size(), prefix);
-  while (shard.slots[place].key != StateKey()) {
-    if (Prefix(shard.slots[place].key.high) == prefix) {
-      return shard.slots[place];
-    }
-    if (++place == shard.slots.size()) place = 0;
-  }
-  return std::nullopt;
+  const auto fits = [&](StateKey key) { return Prefix(key.high) == prefix; };
+  const Record* known = Find(shard, prefix, fits).first;
+  if (known == nullptr) return std::nullopt;
+  return *known;
 }
 
-std::vector<StateKey> StateSet::PathTo(const StateKey& wanted) const {
+std::vector<StateKey> StateSet::PathTo(const StateKey& key) const {
   std::vector<StateKey> path;
-  StateKey key = NeverZero(wanted);
   if (!DistanceOf(key)) return path;
   path.push_back(key);
-  std::optional<Slot> slot = FindPrefix(Prefix(key.high));
-  while (slot && Prefix(slot->key.high) != Prefix(slot->link)) {
-    slot = FindPrefix(Prefix(slot->link));
-    if (slot) path.push_back(slot->key);
+  std::optional<Record> record = FindPrefix(Prefix(key.high));
+  while (record && Prefix(record->key.high) != Prefix(record->link)) {
+    record = FindPrefix(Prefix(record->link));
+    if (record) path.push_back(record->key);
   }
   std::reverse(path.begin(), path.end());
   return path;
@@ -187,7 +192,7 @@ size_t StateSet::bytes() const {
     const std::lock_guard lock(shard.mutex);
     slots += shard.slots.size();
   }
-  return slots * sizeof(Slot);
+  return slots * sizeof(Slot) + size() * sizeof(Record);
 }
 
 double ChanceOfCollision(uint64_t states) {

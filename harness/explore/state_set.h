@@ -26,11 +26,6 @@ struct StateKey {
     low += other.low;
     return *this;
   }
-  StateKey& operator-=(StateKey other) {
-    high -= other.high;
-    low -= other.low;
-    return *this;
-  }
   friend auto operator<=>(const StateKey&, const StateKey&) = default;
 };
 
@@ -49,10 +44,12 @@ struct Visit {
   Seen seen = Seen::kKnown;
 };
 
-// Open addressing over 24 bytes a state: the key, how far it is from the start,
-// and the beginning of the key of the state that it was reached from. Divided
-// into parts that lock and grow each by itself, so any thread may call
-// anything at any time, and growing never needs much memory at once.
+// 24 bytes a state, in the order in which they came: the key, how far it is
+// from the start, and the beginning of the key of the state that it was reached
+// from. Only an index of 8 bytes a slot is looked into at random and made anew
+// when it is full. Divided into parts that lock and grow each by itself, so any
+// thread may call anything at any time, and growing never needs much memory at
+// once.
 class StateSet {
  public:
   // Distances are below this.
@@ -80,8 +77,8 @@ class StateSet {
   template <typename Each>
   void ForEach(const Each& each) const {
     for (const Shard& shard : shards_) {
-      for (const Slot& slot : shard.slots) {
-        if (slot.key != StateKey()) each(slot.key, slot.link);
+      for (const std::vector<Record>& chunk : shard.chunks) {
+        for (const Record& record : chunk) each(record.key, record.link);
       }
     }
   }
@@ -91,13 +88,18 @@ class StateSet {
   void Restore(const StateKey& key, uint64_t link);
 
  private:
-  struct Slot {
-    StateKey key;       // Zero: free.
+  struct Record {
+    StateKey key;
     uint64_t link = 0;  // The high 48 bits of the parent's key, the distance.
+  };
+  struct Slot {
+    uint32_t tag = 0;     // Of the key; it says where the slot belongs.
+    uint32_t number = 0;  // Of the record, from 1 on; 0: free.
   };
   struct alignas(64) Shard {
     mutable std::mutex mutex;
-    std::vector<Slot, HugeAllocator<Slot>> slots;
+    std::vector<Slot, HugeAllocator<Slot>> slots;  // Open addressing.
+    std::vector<std::vector<Record>> chunks;
     std::atomic<size_t> used = 0;  // Read without the lock, too.
   };
   // Few, so that each soon fills huge pages.
@@ -108,14 +110,15 @@ class StateSet {
   static Seen Insert(Shard& shard, const Visit& visit);
   static void InsertAll(Shard& shard, std::span<Visit* const> visits);
   static void Resize(Shard& shard, size_t slots);
-  static void CountOneMore(Shard& shard);
-  // The slot of the key, or the free one where it belongs.
-  static Slot& Place(Shard& shard, const StateKey& key);
-  static size_t Home(size_t slots, uint64_t high);
+  static void Add(Shard& shard, size_t place, const Record& record);
+  // The record that `fits` among those whose keys begin as `high` does; or
+  // null, and the place of the free slot where it belongs.
+  static auto Find(auto& shard, uint64_t high, const auto& fits);
+  static uint32_t TagOf(uint64_t high);
   static size_t NumberOf(uint64_t high);
   Shard& ShardOf(uint64_t high) { return shards_[NumberOf(high)]; }
   const Shard& ShardOf(uint64_t high) const { return shards_[NumberOf(high)]; }
-  std::optional<Slot> FindPrefix(uint64_t prefix) const;
+  std::optional<Record> FindPrefix(uint64_t prefix) const;
 
   std::array<Shard, kShards> shards_;
 };

@@ -57,11 +57,12 @@ bool Stepper::Remembers(const Move& move) const {
   return memo_ && !ReadsTheNetworkOnly(move.verb) && !IsChange(move.verb);
 }
 
-// The key in the memo, if the node's role stays what it is.
+// The key in the memo, if the node's role stays what it is or it crashes.
 StateKey Stepper::Prepare(const State& state, const Move& move) const {
   if (!Remembers(move)) return {};
   const raft::NodeId node = move.touched();
-  const bool leads = parts_.replicas[state.replica(node)].leads;
+  const bool leads =
+      parts_.replicas[state.replica(node)].leads && move.verb != Verb::kCrash;
   const StateKey key =
       KeyOf(state, move, node, leads ? Sees::kDisks : Sees::kItself);
   memo_->Prefetch(key);
@@ -222,6 +223,19 @@ void Stepper::NoteRecipe(const State& state, const Move& move) {
   recipes_->Add(std::move(recipe));
 }
 
+// False if the link is full, or one of those in `cut`.
+bool Stepper::GetsOnItsLink(const State& state, PartId message,
+                            uint64_t cut) const {
+  const auto link_of = [this](PartId id) {
+    const MessagePart& part = parts_.messages[id];
+    return LinkBit(part.sender, part.message.to);
+  };
+  const uint64_t link = link_of(message);
+  const auto there = std::ranges::count(state.messages(), link, link_of);
+  return (cut & link) == 0 &&
+         static_cast<uint64_t>(there) < model_.setup.link_capacity;
+}
+
 Stepper::Stepped Stepper::Finish(const State& state, const Move& move,
                                  raft::NodeId node, const Effect& effect,
                                  State& next) {
@@ -234,25 +248,14 @@ Stepper::Stepped Stepper::Finish(const State& state, const Move& move,
   if (none_is_lost && most > model_.in_flight)
     return {.outcome = Outcome::kBeyond};
   parts_.replicas.Prefetch(effect.replica);
-  next = state;
+  next.Become(state);
   next.set_replica(node, effect.replica);
   next.set_ghost(effect.ghost);
   next.set_rest(effect.rest);
   if (move.verb == Verb::kDeliver) next.Take(move.message);
   if (move.budget) next.Use(*move.budget);
   for (const PartId id : sent_) {
-    const raft::NodeId to = parts_.messages[id].message.to;
-    if ((cut & LinkBit(node, to)) != 0) continue;
-    if (next.messages().size() >= model_.setup.link_capacity) {
-      const auto in_flight = next.messages();
-      const auto on_link = static_cast<uint64_t>(
-          std::count_if(in_flight.begin(), in_flight.end(), [&](PartId other) {
-            const MessagePart& part = parts_.messages[other];
-            return part.sender == node && part.message.to == to;
-          }));
-      if (on_link >= model_.setup.link_capacity) continue;
-    }
-    next.Put(id);
+    if (none_is_lost || GetsOnItsLink(next, id, cut)) next.Put(id);
   }
   if (next.messages().size() > model_.in_flight) {
     return {.outcome = Outcome::kBeyond};
@@ -265,21 +268,14 @@ Stepper::Stepped Stepper::Finish(const State& state, const Move& move,
 
 Stepper::Stepped Stepper::StepNetwork(const State& state, const Move& move,
                                       State& next) {
-  next = state;
+  next.Become(state);
   if (move.budget) next.Use(*move.budget);
   if (move.verb == Verb::kDrop) {
     next.Take(move.message);
     return {.outcome = Outcome::kMoved};
   }
   if (move.verb == Verb::kDuplicate) {
-    const auto in_flight = state.messages();
-    const MessagePart& part = parts_.messages[move.message];
-    const auto on_link = static_cast<uint64_t>(
-        std::count_if(in_flight.begin(), in_flight.end(), [&](PartId other) {
-          return parts_.messages[other].sender == part.sender &&
-                 parts_.messages[other].message.to == part.message.to;
-        }));
-    if (on_link >= model_.setup.link_capacity) return {};
+    if (!GetsOnItsLink(state, move.message, /*cut=*/0)) return {};
     next.Put(move.message);
     const bool fits = next.messages().size() <= model_.in_flight;
     return {.outcome = fits ? Outcome::kMoved : Outcome::kBeyond};

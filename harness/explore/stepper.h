@@ -71,7 +71,8 @@ class Stepper {
   Stepped Step(const State& state, const Move& move, const StateKey& prepared,
                State& next);
 
-  // What fell in the last step, if something did; what it sent, lost or not.
+  // What fell in the last step, if something did; what it sent, lost or not,
+  // which stays valid as long as the parts.
   const std::optional<invariants::Violation>& violation() const {
     return violation_;
   }
@@ -91,6 +92,7 @@ class Stepper {
   Stepped StepNetwork(const State& state, const Move& move, State& next);
   Stepped Finish(const State& state, const Move& move, raft::NodeId node,
                  const Effect& effect, State& next);
+  bool GetsOnItsLink(const State& state, PartId message, uint64_t cut) const;
   bool Remembers(const Move& move) const;
   StateKey KeyOf(const State& state, const Move& move, raft::NodeId node,
                  Sees sees) const;

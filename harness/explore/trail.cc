@@ -21,7 +21,6 @@ bool Follow(const Search& search, Stepper& stepper,
   State next(state.nodes());
   std::vector<Move> moves;
   for (size_t i = 1; i < path.size(); ++i) {
-    (void)keys.Of(state);
     moves.clear();
     MovesOf(search.model, search.parts, state, moves);
     bool found = false;
@@ -29,7 +28,7 @@ bool Follow(const Search& search, Stepper& stepper,
       if (stepper.Step(state, move, next).outcome != Stepper::Outcome::kMoved) {
         continue;
       }
-      if (keys.OfNext(state, next) != path[i]) continue;
+      if (keys.Of(next) != path[i]) continue;
       way.push_back(move);
       state = next;
       found = true;

@@ -1,22 +1,14 @@
 #include "raft/core/message_hash.h"
 
+#include "raft/base/id_hash.h"
+
 namespace raft {
-namespace {
-
-void AddList(Fingerprint& fingerprint, const IdList& ids) {
-  fingerprint.Add(ids.size());
-  ForEachById(
-      fingerprint, ids, [](NodeId id) { return id; },
-      [&](NodeId id) { fingerprint.AddId(id); });
-}
-
-}  // namespace
 
 void AddTo(Fingerprint& fingerprint, const ConfState& conf_state) {
-  AddList(fingerprint, conf_state.voters);
-  AddList(fingerprint, conf_state.learners);
-  AddList(fingerprint, conf_state.voters_outgoing);
-  AddList(fingerprint, conf_state.learners_next);
+  AddIds(fingerprint, conf_state.voters);
+  AddIds(fingerprint, conf_state.learners);
+  AddIds(fingerprint, conf_state.voters_outgoing);
+  AddIds(fingerprint, conf_state.learners_next);
   fingerprint.Add(conf_state.auto_leave);
 }
 
