@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <bit>
 #include <cstddef>
 #include <exception>
 #include <string>
@@ -64,6 +65,7 @@
 #include "invariants/transfers_are_asked_for.h"
 #include "invariants/transfers_end.h"
 #include "invariants/votes_are_for_the_log.h"
+#include "raft/base/inlining.h"
 
 namespace invariants {
 namespace {
@@ -315,6 +317,33 @@ constexpr auto kAll = std::to_array<Invariant>({
      AppliedNeverRetreats, on::kOutOfOrder},
 });
 
+// The rows that wait for an occasion, a bit each, by the byte of the set in
+// which it is and the value of that byte.
+constexpr auto kRowsByByte = [] {
+  static_assert(kAll.size() <= 64);
+  std::array<std::array<uint64_t, 256>, sizeof(Occasions)> rows = {};
+  for (size_t byte = 0; byte < rows.size(); ++byte) {
+    for (size_t value = 0; value < 256; ++value) {
+      uint64_t bit = 1;
+      for (const Invariant& invariant : kAll) {
+        if ((invariant.occasions >> 8 * byte & value) != 0)
+          rows[byte][value] |= bit;
+        bit <<= 1;
+      }
+    }
+  }
+  return rows;
+}();
+
+uint64_t RowsFor(Occasions occasions) {
+  uint64_t rows = 0;
+  for (const auto& by_value : kRowsByByte) {
+    rows |= by_value[occasions & 0xff];
+    occasions >>= 8;
+  }
+  return rows;
+}
+
 Violation Overlooked(const Invariant& invariant, std::string_view evidence) {
   return {std::string(kOverlooked),
           fmt::format("{} falls on an occasion that its row does not name: {}",
@@ -325,23 +354,20 @@ Violation Overlooked(const Invariant& invariant, std::string_view evidence) {
 
 std::span<const Invariant> All() { return kAll; }
 
-std::optional<Violation> CheckAll(const Step& step, Ghost& ghost) {
-  std::string_view asks = "what invariants remember";
+RAFT_INLINE std::optional<Violation> CheckAll(const Step& step, Ghost& ghost) {
+  uint64_t rows = 0;  // That are left; the first is being asked.
   try {
     // Of a new node under an old id there is nothing to compare.
-    const Occasions occasions = step.wiped ? 0 : OccasionsOf(step);
-    // Unrolled, a row that is passed over costs one test of a constant.
-#pragma GCC unroll 128
-    for (size_t row = 0; row < kAll.size(); ++row) {
-      const Invariant& invariant = kAll[row];
-      if ((invariant.occasions & occasions) == 0) continue;
-      asks = invariant.name;
+    if (!step.wiped) rows = RowsFor(OccasionsOf(step));
+    for (; rows != 0; rows &= rows - 1) {
+      const Invariant& invariant = kAll[std::countr_zero(rows)];
       if (auto violation = invariant.check(step, ghost)) return violation;
     }
-    asks = "what invariants remember";
     Remember(step, ghost);
   } catch (const std::exception& thrown) {
     // The views of a step ask the node itself.
+    const std::string_view asks = rows == 0 ? "what invariants remember"
+                                            : kAll[std::countr_zero(rows)].name;
     return Violation{"no_panic", fmt::format("node {}: {}, thrown to {}",
                                              step.node, thrown.what(), asks)};
   }

@@ -38,7 +38,7 @@ TEST(AppliedContiguous, HoldsWhenOneFollowsTheOther) {
 TEST(AppliedContiguous, HoldsAcrossASnapshot) {
   for (Scene scene : {Applies(4, {}, 9), Applies(4, {5}, 9),
                       Applies(4, {5, 10}, 10), Applies(4, {10}, 10)}) {
-    scene.step.installed = SnapshotAt(9);
+    scene.installed = SnapshotAt(9);
     EXPECT_TRUE(Holds(AppliedContiguous(scene.View(), Ghost())));
   }
 }
@@ -65,7 +65,7 @@ TEST(AppliedContiguous, FallsWhenAnEntryIsAppliedAgain) {
 
 TEST(AppliedContiguous, FallsWhenAGapFollowsASnapshot) {
   Scene scene = Applies(4, {11}, 11);
-  scene.step.installed = SnapshotAt(9);
+  scene.installed = SnapshotAt(9);
   EXPECT_TRUE(Falls(AppliedContiguous(scene.View(), Ghost()),
                     "applied_contiguous",
                     "node 1 applied entry 11 where 10 was next"));

@@ -88,7 +88,7 @@ TEST(ChangesAreMade, ASnapshotBringsWhatCameBeforeIt) {
   auto snapshot = std::make_shared<raft::Snapshot>();
   snapshot->index = 5;
   snapshot->conf_state = Of({7, 8});
-  removal.scene.step.installed = snapshot;
+  removal.scene.installed = snapshot;
   EXPECT_TRUE(Holds(removal.Check()));
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "raft/base/inlining.h"
+
 namespace invariants {
 namespace {
 
@@ -215,6 +217,7 @@ bool Ghost::HasAsked(raft::Term term, raft::NodeId candidate) const {
 const Ghost::Seen* Ghost::Find(raft::Index index, raft::Term term) const {
   const Seen sought{index, term, 0, 0};
   if (seen.empty() || Before(seen.back(), sought)) return nullptr;
+  if (!Before(sought, seen.back())) return &seen.back();
   const auto found = std::lower_bound(
       seen.begin(), seen.end(), sought,
       [](const Seen& a, const Seen& b) { return Before(a, b); });
@@ -290,7 +293,7 @@ raft::Index MembershipIndex(const Step& step) {
   return step.after.applied - step.applied.size();
 }
 
-void Remember(const Step& step, Ghost& ghost) {
+RAFT_INLINE void Remember(const Step& step, Ghost& ghost) {
   if (step.wiped) ForgetNode(step.node, ghost);
   RememberLeader(step, ghost);
   RememberLog(step, ghost);

@@ -39,7 +39,7 @@ TEST(LeaderAppendOnly, FallsWhenALeaderCutsItsLog) {
 
 TEST(LeaderAppendOnly, FallsWhenALeaderTakesASnapshotForItsLog) {
   Scene scene = Cut();
-  scene.step.installed = std::make_shared<const raft::Snapshot>();
+  scene.installed = std::make_shared<const raft::Snapshot>();
   EXPECT_FALSE(Holds(LeaderAppendOnly(scene.View(), Ghost())));
 }
 

@@ -9,15 +9,13 @@
 namespace invariants {
 
 std::optional<Violation> LeadersAreAnswered(const Step& step,
-                                            const Ghost& ghost) {
-  const bool owes =
-      step.memory != nullptr &&
-      (step.memory->owes != NodeMemory::kNothing || HearsLeader(step));
-  if (!owes || !step.idle || !step.after.up) return std::nullopt;
-  NodeMemory next = *step.memory;
-  Remember(step, ghost, next);
-  if (next.owes == NodeMemory::kNothing) return std::nullopt;
-  const std::string_view what = (next.owes & NodeMemory::kAppend) != 0
+                                            const Ghost& /*ghost*/) {
+  if (step.memory == nullptr || !step.idle || !step.after.up) {
+    return std::nullopt;
+  }
+  const uint8_t owed = OwedAfter(step, step.memory->owes);
+  if (owed == NodeMemory::kNothing) return std::nullopt;
+  const std::string_view what = (owed & NodeMemory::kAppend) != 0
                                     ? "entries or a snapshot"
                                     : "a heartbeat";
   return Violation{

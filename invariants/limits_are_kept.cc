@@ -58,7 +58,8 @@ std::string Overfull(const Step& step, const PeerView& peer) {
 std::string Broken(const Step& step) {
   const Limits& limits = step.limits;
   for (const raft::Message& message : step.sent) {
-    if (message.type != raft::MessageType::kApp || message.entries.size() < 2) {
+    if (message.type != raft::MessageType::kApp || message.entries.size() < 2 ||
+        limits.max_size_per_message == raft::kUnlimited) {
       continue;
     }
     const uint64_t bytes = EncodedBytes(message.entries);
@@ -82,8 +83,10 @@ std::string Broken(const Step& step) {
         "{} bytes and one more entry handed out to be applied, allowed are {}",
         step.applying_bytes, limits.max_committed_size);
   }
+  const bool may_overfill = !step.sent.empty() && !step.peers.empty() &&
+                            !step.memory->windows.empty();
   for (const PeerView& peer : step.peers) {
-    if (!step.sent.empty() && peer.replicates) {
+    if (may_overfill && peer.replicates) {
       std::string overfull = Overfull(step, peer);
       if (!overfull.empty()) return overfull;
     }

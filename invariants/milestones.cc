@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "raft/base/inlining.h"
 #include "raft/wire/encoded_size.h"
 
 namespace invariants {
@@ -82,14 +83,6 @@ void NoteReplication(const Step& step, Milestones& milestones) {
   if (step.truncated_from != 0 && !step.appended.empty()) {
     milestones.Add(Milestone::kConflictTruncated);
   }
-  for (const PeerView& peer : step.peers) {
-    if (peer.inflight >= step.limits.max_inflight) {
-      milestones.Add(Milestone::kInflightsFull);
-    }
-    if (peer.inflight_bytes >= step.limits.max_inflight_bytes) {
-      milestones.Add(Milestone::kInflightsFullOfBytes);
-    }
-  }
   for (const raft::Message& message : step.sent) {
     if (message.type == MessageType::kAppResp && message.reject) {
       milestones.Add(Milestone::kAppendRejected);
@@ -117,8 +110,16 @@ void NoteReplication(const Step& step, Milestones& milestones) {
   }
 }
 
-// How a leader finds out where a follower is.
+// What holds a leader up, and how it finds out where a follower is.
 void NotePeers(const Step& step, Milestones& milestones) {
+  for (const PeerView& peer : step.peers) {
+    if (peer.inflight >= step.limits.max_inflight) {
+      milestones.Add(Milestone::kInflightsFull);
+    }
+    if (peer.inflight_bytes >= step.limits.max_inflight_bytes) {
+      milestones.Add(Milestone::kInflightsFullOfBytes);
+    }
+  }
   if (step.peers.size() != step.peers_before.size()) return;
   for (size_t i = 0; i < step.peers.size(); ++i) {
     const PeerView& before = step.peers_before[i];
@@ -224,17 +225,18 @@ void NoteMembership(const Step& step, const Ghost& ghost,
 }
 
 void NoteClients(const Step& step, Milestones& milestones) {
+  bool reads = false;
+  bool forwards = false;
   for (const Answer& answer : step.answered) {
+    reads |= answer.is_read;
     milestones.Add(answer.is_read ? Milestone::kReadAnswered
                                   : Milestone::kWriteAcknowledged);
   }
-  const bool reads =
-      std::any_of(step.answered.begin(), step.answered.end(),
-                  [](const Answer& answer) { return answer.is_read; }) ||
-      Sends(step, MessageType::kReadIndexResp);
-  if (Sends(step, MessageType::kReadIndex)) {
-    milestones.Add(Milestone::kReadForwarded);
+  for (const raft::Message& message : step.sent) {
+    reads |= message.type == MessageType::kReadIndexResp;
+    forwards |= message.type == MessageType::kReadIndex;
   }
+  if (forwards) milestones.Add(Milestone::kReadForwarded);
   if (!reads || step.after.role != raft::Role::kLeader) return;
   if (step.delivered && step.delivered->type == MessageType::kHeartbeatResp) {
     milestones.Add(Milestone::kReadByQuorum);
@@ -274,7 +276,8 @@ Milestones& Milestones::operator+=(const Milestones& other) {
   return *this;
 }
 
-void Note(const Step& step, const Ghost& ghost, Milestones& milestones) {
+RAFT_INLINE void Note(const Step& step, const Ghost& ghost,
+                      Milestones& milestones) {
   if (step.settled) milestones.Add(Milestone::kSettled);
   if (step.crashed) NoteCrash(step, milestones);
   if (step.restarted) NoteRestart(step, milestones);
@@ -286,7 +289,7 @@ void Note(const Step& step, const Ghost& ghost, Milestones& milestones) {
   if (!step.before.up || !step.after.up) return;
   NoteRoles(step, ghost, milestones);
   NoteReplication(step, milestones);
-  NotePeers(step, milestones);
+  if (!step.peers.empty()) NotePeers(step, milestones);
   NoteStragglers(step, milestones);
   if (!step.sent.empty() || step.delivered) {
     NoteVotes(step, milestones);

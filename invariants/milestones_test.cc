@@ -169,7 +169,8 @@ TEST(Milestones, NoteWhatTheHarnessDid) {
   EXPECT_EQ(Reached(scene),
             List({Milestone::kProposalDropped, Milestone::kDiskFailed}));
   Scene settled;
-  settled.step.settled = Settled();
+  const Settled how;
+  settled.step.settled = &how;
   EXPECT_EQ(Reached(settled), List{Milestone::kSettled});
 }
 
@@ -258,7 +259,7 @@ TEST(Milestones, TellAConflictFromASnapshotThatReplacesTheLog) {
   EXPECT_EQ(Reached(scene), List{Milestone::kConflictTruncated});
   Scene installs = Quiet(1, 2);
   installs.step.truncated_from = 1;
-  installs.step.installed = std::make_shared<const raft::Snapshot>();
+  installs.installed = std::make_shared<const raft::Snapshot>();
   EXPECT_EQ(Reached(installs),
             List({Milestone::kSnapshotInstalled, Milestone::kNodeJoined}));
 }

@@ -2,6 +2,8 @@
 
 #include <cstddef>
 
+#include "raft/base/inlining.h"
+
 namespace invariants {
 namespace {
 
@@ -104,7 +106,7 @@ Occasions OfChanges(const Step& step) {
 
 }  // namespace
 
-Occasions OccasionsOf(const Step& step) {
+RAFT_INLINE Occasions OccasionsOf(const Step& step) {
   Occasions found =
       on::kEveryStep | OfChanges(step) | OfRole(step) | OfMessages(step);
   if (!step.panic.empty() || !step.impossible.empty() || step.settled ||

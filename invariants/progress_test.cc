@@ -8,19 +8,20 @@
 namespace invariants {
 namespace {
 
-Step SettledStep(const char* missing) {
+std::optional<Violation> AfterSettling(const char* missing) {
+  const Settled settled{.rounds = 240, .bound = 240, .missing = missing};
   Step step;
-  step.settled = Settled{.rounds = 240, .bound = 240, .missing = missing};
-  return step;
+  step.settled = &settled;
+  return Progress(step, Ghost());
 }
 
 TEST(Progress, HoldsWhenNothingIsMissingAndOutsideOfASettlePhase) {
-  EXPECT_TRUE(Holds(Progress(SettledStep(""), Ghost())));
+  EXPECT_TRUE(Holds(AfterSettling("")));
   EXPECT_TRUE(Holds(Progress(Quiet(1, 2).View(), Ghost())));
 }
 
 TEST(Progress, FallsWithWhatIsMissing) {
-  EXPECT_TRUE(Falls(Progress(SettledStep("nobody leads"), Ghost()), "progress",
+  EXPECT_TRUE(Falls(AfterSettling("nobody leads"), "progress",
                     "after 240 rounds without a fault: nobody leads"));
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/base/inlining.h"
+
 namespace invariants {
 namespace {
 
@@ -95,17 +97,7 @@ void RememberLeader(const Step& step, const Ghost& ghost, NodeMemory& memory) {
   memory.hears_leader = step.after.role == raft::Role::kFollower &&
                         (kept || HearsLeader(step));
   if (IsTold(step, ghost)) memory.told = step.delivered->term;
-  if (step.before.term != step.after.term) memory.owes = NodeMemory::kNothing;
-  if (HearsLeader(step)) {
-    memory.owes |= step.delivered->type == MessageType::kHeartbeat
-                       ? NodeMemory::kHeartbeat
-                       : NodeMemory::kAppend;
-  }
-  if (memory.owes == NodeMemory::kNothing) return;
-  if (Sends(step, MessageType::kAppResp)) memory.owes &= ~NodeMemory::kAppend;
-  if (Sends(step, MessageType::kHeartbeatResp)) {
-    memory.owes &= ~NodeMemory::kHeartbeat;
-  }
+  memory.owes = OwedAfter(step, memory.owes);
 }
 
 // True if no window opens, closes, fills or empties in the step.
@@ -125,16 +117,20 @@ bool LeavesWindows(const Step& step, const NodeMemory& memory) {
 // on at which nothing that was meant for them before waits to be sent.
 void RememberWindows(const Step& step, NodeMemory& memory) {
   if (LeavesWindows(step, memory)) return;
-  std::vector<NodeMemory::Window> windows;
+  std::vector<NodeMemory::Window>& windows = memory.windows;
+  auto place = windows.begin();  // Both they and the peers are in order of ids.
   for (const PeerView& peer : step.peers) {
     if (!peer.replicates || peer.id == step.node) continue;
-    const NodeMemory::Window* known = memory.WindowOf(peer.id);
-    const bool opens = step.delivered && step.idle_before &&
-                       step.delivered->from == peer.id;
-    if (known == nullptr && !opens) continue;
-    windows.push_back(known != nullptr ? *known
-                                       : NodeMemory::Window{.peer = peer.id});
-    NodeMemory::Window& window = windows.back();
+    while (place != windows.end() && place->peer < peer.id) {
+      place = windows.erase(place);
+    }
+    if (place == windows.end() || place->peer != peer.id) {
+      const bool opens =
+          step.delivered && step.idle_before && step.delivered->from == peer.id;
+      if (!opens) continue;
+      place = windows.insert(place, {.peer = peer.id});
+    }
+    NodeMemory::Window& window = *place++;
     if (const auto index = AcknowledgedIn(step, peer.id)) {
       Acknowledge(*index, window);
     }
@@ -148,7 +144,7 @@ void RememberWindows(const Step& step, NodeMemory& memory) {
            window);
     }
   }
-  memory.windows = std::move(windows);
+  windows.erase(place, windows.end());
 }
 
 void RememberUnapplied(const Step& step, NodeMemory& memory) {
@@ -169,6 +165,22 @@ bool HearsLeader(const Step& step) {
   const MessageType type = step.delivered->type;
   return type == MessageType::kApp || type == MessageType::kHeartbeat ||
          type == MessageType::kSnap;
+}
+
+uint8_t OwedAfter(const Step& step, uint8_t owed) {
+  if (step.before.term != step.after.term) owed = NodeMemory::kNothing;
+  if (HearsLeader(step)) {
+    owed |= step.delivered->type == MessageType::kHeartbeat
+                ? NodeMemory::kHeartbeat
+                : NodeMemory::kAppend;
+  }
+  for (const raft::Message& message : step.sent) {
+    if (message.type == MessageType::kAppResp) owed &= ~NodeMemory::kAppend;
+    if (message.type == MessageType::kHeartbeatResp) {
+      owed &= ~NodeMemory::kHeartbeat;
+    }
+  }
+  return owed;
 }
 
 bool IsTold(const Step& step, const Ghost& ghost) {
@@ -240,7 +252,8 @@ bool KeepsWindows(const Limits& limits) {
          limits.max_inflight_bytes != raft::kUnlimited;
 }
 
-void Remember(const Step& step, const Ghost& ghost, NodeMemory& memory) {
+RAFT_INLINE void Remember(const Step& step, const Ghost& ghost,
+                          NodeMemory& memory) {
   if (!step.after.up) {
     memory = {};
     return;

@@ -15,6 +15,9 @@ namespace invariants {
 // says, and that the node follows: entries, a snapshot or a heartbeat.
 bool HearsLeader(const Step& step);
 
+// NodeMemory::owes after the step, if it was `owed` before.
+uint8_t OwedAfter(const Step& step, uint8_t owed);
+
 // True if it delivers the order to campaign from who leads the node's term, or
 // a later one.
 bool IsTold(const Step& step, const Ghost& ghost);

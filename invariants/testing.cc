@@ -7,6 +7,7 @@
 namespace invariants {
 
 const Step& Scene::View() {
+  step.installed = installed.get();
   step.appended = appended;
   step.applied = applied;
   step.sent = sent;

@@ -38,6 +38,7 @@ struct Scene {
   Step step;
   NodeMemory memory;
   FakeLog log;
+  raft::SnapshotPtr installed;
   std::vector<raft::Entry> appended;
   std::vector<raft::Entry> applied;
   std::vector<raft::Message> sent;

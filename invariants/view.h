@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "invariants/facts.h"
@@ -34,8 +35,8 @@ struct Delivered {
   std::optional<raft::EntryId> voted_log = {};
 };
 
-// One action's effect on the one replica that it touched. Spans are valid
-// during the check only.
+// One action's effect on the one replica that it touched. It owns nothing:
+// what it points to is valid during the check only.
 struct Step {
   raft::NodeId node = raft::kNone;  // kNone: no replica was touched.
   bool crashed = false;             // `after` is down.
@@ -54,7 +55,7 @@ struct Step {
   raft::Index truncated_from = 0;
   std::span<const raft::Entry> appended;
   // The snapshot that the log was replaced by in this step; null if none was.
-  raft::SnapshotPtr installed;
+  const raft::Snapshot* installed = nullptr;
 
   std::optional<Delivered> delivered;
   DurableView durable;  // After the step; also of a node that is down.
@@ -162,15 +163,15 @@ struct Step {
 
   // The text of a raft::Panic that escaped, or of an error that no correct
   // cluster causes (kImpossible); empty if there was none.
-  std::string panic;
-  std::string impossible;
+  std::string_view panic;
+  std::string_view impossible;
 
   // Set at the end of a settle phase; the step then shows no node.
-  std::optional<Settled> settled;
+  const Settled* settled = nullptr;
 
   // Set at the end of a run: why the history of the clients is not
   // linearizable, in one line; empty if it is. The step then shows no node.
-  std::string no_order;
+  std::string_view no_order;
 
   bool Has(Event event) const {
     return (events >> static_cast<int>(event) & 1) != 0;

@@ -8,6 +8,7 @@
 
 #include "harness/action/batch.h"
 #include "harness/action/change.h"
+#include "harness/action/delivered.h"
 #include "harness/action/lasting.h"
 #include "harness/action/look_at.h"
 #include "harness/action/settle.h"
@@ -15,35 +16,17 @@
 #include "harness/world/proposal.h"
 #include "invariants/ghost.h"
 #include "raft/base/check.h"
-#include "raft/core/read_only.h"
-#include "raft/core/voted_log.h"
+#include "raft/base/inlining.h"
 
 namespace harness {
 namespace {
 
-// What the sender of a refusal knows to be committed (raft/core/raft.h).
-std::optional<raft::EntryId> ClaimIn(const raft::Message& message) {
-  const bool refuses =
-      message.reject && (message.type == raft::MessageType::kVoteResp ||
-                         message.type == raft::MessageType::kPreVoteResp);
-  if (!refuses) return std::nullopt;
-  const std::optional<raft::Term> term = raft::DecodePosition(message.context);
-  if (!term) return std::nullopt;
-  return raft::EntryId{.term = *term, .index = message.commit};
-}
-
-// The end of the log that its sender voted for.
-std::optional<raft::EntryId> VotedLogIn(const raft::Message& message) {
-  if (message.type != raft::MessageType::kVoteResp || message.reject) {
-    return std::nullopt;
-  }
-  return raft::DecodeVotedLog(message.context);
-}
-
-// Up to where the log reaches that it speaks of.
-raft::Index LastIn(const raft::Message& message) {
-  if (message.snapshot != nullptr) return message.snapshot->index;
-  return message.index + message.entries.size();
+// Nothing if the verb is not about time.
+std::optional<uint64_t> TicksOf(Verb verb, const Replica& replica) {
+  if (verb == Verb::kTick) return 1;
+  if (verb == Verb::kTimeout) return replica.TicksToTimeout();
+  if (verb == Verb::kBeat) return replica.TicksToBeat();
+  return std::nullopt;
 }
 
 bool NamesPeer(Verb verb) {
@@ -84,13 +67,13 @@ std::optional<invariants::Violation> Applier::NotStarted(World& world) const {
 }
 
 invariants::Violation Applier::Caught(std::string_view text) const {
-  const std::string& panic = step_.panic.empty() ? output_.panic : step_.panic;
+  const std::string& panic = output_.panic;
   if (panic.empty()) return Thrown(step_.node, text, asks_);
   return {"no_panic", fmt::format("node {}: {}", step_.node, panic)};
 }
 
-std::optional<invariants::Violation> Applier::ApplyOne(World& world,
-                                                       const Action& action) {
+RAFT_INLINE std::optional<invariants::Violation> Applier::ApplyOne(
+    World& world, const Action& action) {
   ++world.record.actions;
   asks_ = "the action";
   // An action that touched no node has left nothing behind.
@@ -109,6 +92,8 @@ std::optional<invariants::Violation> Applier::ApplyOne(World& world,
   auto violation = Check(world);
   if (!violation) {
     world.Touch(step_.node).Remember(step_, world.ghost);
+    RAFT_CHECK(!audits || world.replica(step_.node).IsShownTruly(),
+               "it has work or a membership that no step has shown");
   }
   world.record.highest_commit =
       std::max(world.record.highest_commit, step_.after.commit);
@@ -139,9 +124,9 @@ std::optional<invariants::Violation> Applier::ApplySettle(
   world.record.no_ops = no_ops;  // This action is none, whatever is in it.
   if (result.violation || result.interrupted) return result.violation;
   Clear();
-  step_.settled = std::move(result.settled);
+  step_.settled = &result.settled;
   // A cluster that lost disks owes nothing.
-  if (world.setup().reuse_ids != 0) step_.settled->missing.clear();
+  if (world.setup().reuse_ids != 0) result.settled.missing.clear();
   auto violation = Check(world);
   invariants::Note(step_, world.ghost, world.record.milestones);
   return violation;
@@ -192,18 +177,15 @@ bool Applier::Do(World& world, const Action& action) {
       action.verb == Verb::kCrash && !now.up() && now.disk().ends() > 1;
   if (now.up() == needs_down && !loses_more) return false;
   if (NamesPeer(action.verb) && !world.Knows(action.peer)) return false;
+  if (const auto ticks = TicksOf(action.verb, now)) {
+    return DoTicks(world, action.node, *ticks);
+  }
   Begin(world, action.node);
   if (const Work* work = FindWork(action.verb)) {
     (world.Touch(action.node).*work->does)(output_);
     return output_.took_effect;
   }
   switch (action.verb) {
-    case Verb::kTick:
-      return DoTicks(world, action.node, 1);
-    case Verb::kTimeout:
-      return DoTicks(world, action.node, now.TicksToTimeout());
-    case Verb::kBeat:
-      return DoTicks(world, action.node, now.TicksToBeat());
     case Verb::kCrash:
       world.clients.Disconnect(action.node);
       world.Touch(action.node).Crash(action.option, output_);
@@ -275,8 +257,10 @@ bool Applier::Do(World& world, const Action& action) {
   return output_.took_effect;
 }
 
-bool Applier::DoTicks(World& world, raft::NodeId node, uint64_t ticks) {
+RAFT_INLINE bool Applier::DoTicks(World& world, raft::NodeId node,
+                                  uint64_t ticks) {
   if (ticks == 0 || !world.MayTick(node, ticks)) return false;
+  Begin(world, node);
   step_.ticks = ticks;
   world.Ticked(node, ticks);
   world.Touch(node).Tick(ticks, output_);
@@ -293,20 +277,9 @@ bool Applier::DoMessage(World& world, const Action& action) {
   const Replica& now = world.replica(action.peer);
   if (!now.up()) return true;  // Nobody listens: it is lost.
   Begin(world, action.peer);
-  step_.delivered = {.type = message->type,
-                     .from = message->from,
-                     .term = message->term,
-                     .index = message->index,
-                     .log_term = message->log_term,
-                     .commit = message->commit,
-                     .last = LastIn(*message),
-                     .reject = message->reject,
-                     .for_transfer = message->context.view() ==
-                                     invariants::kTransferContext,
-                     .claimed = ClaimIn(*message),
-                     .voted_log = VotedLogIn(*message)};
-  if (HoldChanges({message->entries.data(), message->entries.size()}) &&
-      message->type == raft::MessageType::kProp) {
+  step_.delivered = FactsOf(*message);
+  if (message->type == raft::MessageType::kProp &&
+      HoldChanges({message->entries.data(), message->entries.size()})) {
     BeginChanges(world, action.peer);
   }
   counted_before_ =

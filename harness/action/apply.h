@@ -30,7 +30,8 @@ class Applier final : public Doer {
   std::function<void(const World&, const Action&)> watch_settle;
   // If set, a kSettle ends where it is once this is true, and demands nothing.
   const std::atomic<bool>* interrupted = nullptr;
-  // If set, every invariant is asked in every step (see invariants::Audit).
+  // If set, every invariant is asked in every step (see invariants::Audit), and
+  // what replicas keep for speed is compared with where it comes from.
   bool audits = false;
 
  private:
@@ -67,25 +68,35 @@ class Applier final : public Doer {
                   const kv::Outcome* outcome);
 
   // The log of the touched replica, for the invariants.
-  class ReplicaLog : public invariants::LogView {
+  class ReplicaLog final : public invariants::LogView {
    public:
-    void Show(const Replica& replica) { replica_ = &replica; }
+    void Show(const Replica& replica) {
+      replica_ = &replica;
+      asked_.reset();
+    }
     std::optional<raft::Term> TermAt(raft::Index index) const override {
-      return replica_->TermAt(index);
+      if (asked_ != index) {
+        answer_ = replica_->TermAt(index);
+        asked_ = index;
+      }
+      return answer_;
     }
 
    private:
     const Replica* replica_ = nullptr;
+    // Most steps ask for the same index twice, and for no other.
+    mutable std::optional<raft::Index> asked_;
+    mutable std::optional<raft::Term> answer_;
   };
 
   Output output_;
-  std::string_view asks_;  // Who asks the world now.
+  const char* asks_ = "";  // Who asks the world now.
   invariants::Step step_;
   ReplicaLog log_;
   raft::EntryId last_before_;
   raft::Index unstable_before_ = 0;
   bool counted_before_ = false;  // The vote that was delivered.
-  raft::ConfState membership_before_;
+  raft::ConfState snapshot_membership_;
   std::optional<raft::ConfState> node_membership_;
   std::vector<invariants::PeerView> peers_before_;
   std::vector<invariants::PeerView> peers_;

@@ -17,18 +17,12 @@ void AskAny(const Replica& replica) {
   (void)replica.View();
   (void)replica.Durable();
   (void)replica.DurableHardState();
-  (void)replica.Limits();
   (void)replica.HoldsLease();
   (void)replica.Promises();
   (void)replica.LogEnd();
   (void)replica.StateHash();
   (void)replica.TicksToTimeout();
   (void)replica.TicksToBeat();
-  (void)replica.HasWork();
-  (void)replica.CanTake();
-  (void)replica.CanSync();
-  (void)replica.CanHear();
-  (void)replica.CanApply();
   (void)replica.CanCompact();
   (void)replica.unsynced();
   (void)replica.disk().ends();

@@ -3,25 +3,25 @@
 #include <memory>
 #include <new>
 #include <span>
+#include <type_traits>
 
 #include "harness/action/apply.h"
 #include "harness/action/change.h"
 #include "invariants/all.h"
 #include "invariants/ghost.h"
 #include "invariants/remember.h"
+#include "raft/base/inlining.h"
 
 namespace harness {
 
-void Applier::Clear() {
+RAFT_INLINE void Applier::Clear() {
   output_.Clear();
   began_.clear();
   answered_.clear();
   appended_.clear();
-  peers_before_.clear();
-  peers_.clear();
   // In place, and without parentheses: assigning, or zeroing first, would write
   // its kilobyte twice.
-  std::destroy_at(&step_);
+  static_assert(std::is_trivially_destructible_v<invariants::Step>);
   new (&step_) invariants::Step;
 }
 
@@ -52,15 +52,14 @@ void Applier::BeginUp(const Replica& replica) {
   step_.checks_quorum = replica.checks_quorum();
   step_.accepted_before = replica.AcceptedSnapshot();
   step_.steps_down = replica.steps_down();
-  membership_before_ = replica.membership();
-  step_.membership_before = &membership_before_;
+  step_.membership_before = &replica.shown_membership();
 }
 
 // Before it is asked for changes.
 void Applier::BeginChanges(const World& world, raft::NodeId node) {
   const Replica& replica = world.replica(node);
   if (!replica.leads()) return;
-  step_.asked_under = &membership_before_;
+  step_.asked_under = step_.membership_before;
   step_.pending_changes = replica.UnappliedChanges();
   const uint64_t all = world.setup().disable_conf_change_validation;
   step_.appends_all_changes = (all >> (node - 1) & 1) != 0;
@@ -79,12 +78,12 @@ void Applier::Observe(World& world) {
   step_.by_lease = replica.reads_by_lease();
   step_.sent = output_.sent;
   step_.applied = {output_.applied.data(), output_.applied.size()};
-  step_.installed = output_.installed;
+  step_.installed = output_.installed.get();
   step_.proposed = {output_.proposed.data(), output_.proposed.size()};
   step_.events = output_.events;
   step_.crashed |= output_.halted;
-  if (!output_.panic.empty()) step_.panic = output_.panic;
-  if (!output_.impossible.empty()) step_.impossible = output_.impossible;
+  step_.panic = output_.panic;
+  step_.impossible = output_.impossible;
   ObserveLog(replica);
   if (replica.up()) {
     ObserveWork(replica);
@@ -153,7 +152,7 @@ void Applier::ObserveLeader(const World& world, const Replica& replica) {
   const bool leads = step_.after.role == raft::Role::kLeader;
   const bool led = step_.before.role == raft::Role::kLeader;
   if (!leads && !led) return;
-  if (!step_.elected_voter) step_.peers_before = peers_before_;
+  if (led && !step_.elected_voter) step_.peers_before = peers_before_;
   const raft::JointVoters& voters = replica.configuration().voters;
   step_.voters = {voters.incoming.data(), voters.incoming.size()};
   step_.voters_outgoing = {voters.outgoing.data(), voters.outgoing.size()};
@@ -161,7 +160,13 @@ void Applier::ObserveLeader(const World& world, const Replica& replica) {
   step_.holds_lease = replica.HoldsLease();
   replica.Peers(peers_);
   for (invariants::PeerView& peer : peers_) {
-    if (!world.Knows(peer.id)) continue;
+    peer.term = 0;
+    peer.last = {};
+    if (!world.Knows(peer.id)) {
+      peer.durable = {};
+      peer.promises = false;
+      continue;
+    }
     const Replica& other = world.replica(peer.id);
     peer.durable = other.Durable();
     peer.promises = other.Promises();
@@ -198,8 +203,8 @@ void Applier::ObserveChanges(const Replica& replica) {
   if (step_.installed != nullptr) {
     step_.membership_began = &step_.installed->conf_state;
   } else if (step_.restarted) {
-    membership_before_ = replica.SnapshotMembership();
-    step_.membership_began = &membership_before_;
+    snapshot_membership_ = replica.SnapshotMembership();
+    step_.membership_began = &snapshot_membership_;
   } else {
     step_.membership_began = step_.membership_before;
   }
@@ -227,11 +232,12 @@ void Applier::ObserveLog(const Replica& replica) {
     }
     // Another term at its end gives a cut away, and so does an entry that is
     // to be written again.
-    const bool kept = last >= last_before &&
-                      (last_before + 1 < first ||
-                       replica.TermAt(last_before) == last_before_.term) &&
-                      (rewritten >= unstable_before_ || step_.accepted_before != 0 ||
-                       replica.AwaitsRestore() || step_.installed != nullptr);
+    const bool kept =
+        last >= last_before &&
+        (last_before + 1 < first ||
+         log_.TermAt(last_before) == last_before_.term) &&
+        (rewritten >= unstable_before_ || step_.accepted_before != 0 ||
+         replica.AwaitsRestore() || step_.installed != nullptr);
     raft::Index from = last_before + 1;
     if (!kept) {
       // Where the conflict began is not known any more: at or after the first

@@ -61,7 +61,7 @@ void Rounds::Drain() {
     }
     busy = false;
     ForEachUp(world_, [&](raft::NodeId id) {
-      if (Rests(id)) return;
+      if (!world_.replica(id).HasWork() || Rests(id)) return;
       const bool stalled = outside_.faults[id - 1] == Fault::kStalled;
       for (const Work& work : kWork) {
         if (stalled && work.verb == Verb::kSync) continue;

@@ -1,6 +1,7 @@
 #include "harness/strategy/random_walk.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "harness/action/batch.h"
 #include "harness/action/change.h"
@@ -60,6 +61,19 @@ bool OnFiles(const World& world) {
   return world.setup().drive == static_cast<uint64_t>(Drive::kDisk);
 }
 
+// The first node that fits, going round from `start` on; none if none does.
+template <typename Fits>
+raft::NodeId FirstFrom(raft::NodeId start, const World& world,
+                       const Fits& fits) {
+  const uint64_t total = world.setup().total();
+  raft::NodeId id = start;
+  do {
+    if (fits(world.replica(id))) return id;
+    id = id == total ? 1 : id + 1;
+  } while (id != start);
+  return raft::kNone;
+}
+
 }  // namespace
 
 Weights DefaultWeights(const Setup& setup) {
@@ -110,15 +124,16 @@ Weights WithoutFlow(Weights weights) {
 }
 
 RandomWalk::RandomWalk(const Weights& weights, Random random)
-    : weights_(weights), random_(random) {
-  for (const uint32_t weight : weights_) total_ += weight;
+    : random_(random) {
+  std::partial_sum(weights.begin(), weights.end(), sums_.begin());
 }
 
 Verb RandomWalk::DrawVerb() {
-  uint64_t place = random_.Below(total_);
-  size_t verb = 0;
-  while (place >= weights_[verb]) place -= weights_[verb++];
-  return static_cast<Verb>(verb);
+  const auto place = static_cast<uint32_t>(random_.Below(sums_.back()));
+  const auto drawn =
+      std::find_if(sums_.begin(), sums_.end(),
+                   [place](uint32_t sum) { return place < sum; });
+  return static_cast<Verb>(drawn - sums_.begin());
 }
 
 raft::NodeId RandomWalk::DrawNode(const World& world) {
@@ -129,11 +144,9 @@ raft::NodeId RandomWalk::DrawNode(const World& world) {
 raft::NodeId RandomWalk::DrawLeader(const World& world) {
   const raft::NodeId node = DrawNode(world);
   if (random_.Below(4) == 0) return node;
-  for (raft::NodeId i = 0; i < world.setup().total(); ++i) {
-    const raft::NodeId candidate = 1 + (node - 1 + i) % world.setup().total();
-    if (world.replica(candidate).leads()) return candidate;
-  }
-  return node;
+  const raft::NodeId leader = FirstFrom(
+      node, world, [](const Replica& replica) { return replica.leads(); });
+  return leader == raft::kNone ? node : leader;
 }
 
 Action RandomWalk::DrawCall(const World& world, Verb verb) {
@@ -255,24 +268,19 @@ bool RandomWalk::NeedsBusy(Verb verb) {
 
 // A node to which the verb can happen; none if there is no such node.
 raft::NodeId RandomWalk::DrawBusy(const World& world, Verb verb) {
-  const raft::NodeId node = DrawNode(world);
-  for (raft::NodeId i = 0; i < world.setup().total(); ++i) {
-    const raft::NodeId candidate = 1 + (node - 1 + i) % world.setup().total();
-    if (IsBusy(world, world.replica(candidate), verb)) return candidate;
-  }
-  return raft::kNone;
+  const bool is_work = IsWork(verb);
+  return FirstFrom(DrawNode(world), world, [&](const Replica& replica) {
+    return (!is_work || replica.HasWork()) && IsBusy(world, replica, verb);
+  });
 }
 
 // A node whose files a power cut would change, up or down; none if there is no
 // such node. Nothing is drawn where there are no files.
 raft::NodeId RandomWalk::DrawUnsure(const World& world) {
   if (!OnFiles(world)) return raft::kNone;
-  const raft::NodeId node = DrawNode(world);
-  for (raft::NodeId i = 0; i < world.setup().total(); ++i) {
-    const raft::NodeId candidate = 1 + (node - 1 + i) % world.setup().total();
-    if (world.replica(candidate).disk().unsure() != 0) return candidate;
-  }
-  return raft::kNone;
+  return FirstFrom(DrawNode(world), world, [](const Replica& replica) {
+    return replica.disk().unsure() != 0;
+  });
 }
 
 // A report about one of the snapshots that the node has sent.

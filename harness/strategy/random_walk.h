@@ -52,8 +52,7 @@ class RandomWalk : public Strategy {
   Action DrawBatch(const World& world);
   Action DrawReport(const World& world, raft::NodeId node);
 
-  Weights weights_;
-  uint32_t total_ = 0;
+  Weights sums_ = {};  // Of each verb's weight and all before it.
   Random random_;
 };
 

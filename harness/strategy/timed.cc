@@ -60,9 +60,9 @@ Timed::Time Timed::Around(Time mean) {
 
 // Messages that were sent since get a time at which they arrive.
 void Timed::Watch(const World& world) {
-  for (size_t i = 0; i < links_.size(); ++i) {
-    Link& link = links_[i];
-    const size_t there = world.network.CountOn(i);
+  size_t number = 0;
+  for (Link& link : links_) {
+    const size_t there = world.network.CountOn(number++);
     if (link.due.size() == there) continue;
     if (link.due.size() > there) link.due.resize(there);
     while (link.due.size() < there) {

@@ -144,8 +144,7 @@ void Turns::Begin(const World& world) {
 
 void Turns::FindWorkOf(const World& world, raft::NodeId node) {
   const Replica& replica = world.replica(node);
-  if (!replica.up()) return;
-    // Unrolled, what is asked is known and costs no call.
+  // Unrolled, what is asked is known and costs no call.
 #pragma GCC unroll 4
   for (const Work& work : kWork) {
     if (!(replica.*work.can)()) continue;
@@ -156,11 +155,10 @@ void Turns::FindWorkOf(const World& world, raft::NodeId node) {
 
 // Of each link from the group one that may arrive.
 void Turns::FindMessagesFor(const World& world, raft::NodeId to) {
-  const uint64_t all = (uint64_t{1} << world.network.nodes()) - 1;
-  for (uint64_t left = now_.group & all; left != 0; left &= left - 1) {
+  const uint64_t senders = now_.group & world.network.SendersTo(to);
+  for (uint64_t left = senders; left != 0; left &= left - 1) {
     const auto from = static_cast<raft::NodeId>(std::countr_zero(left)) + 1;
     const auto messages = world.network.On(from, to);
-    if (messages.empty()) continue;
     const size_t start = in_order_ ? 0 : random_.Below(messages.size());
     for (size_t i = start; i < messages.size(); ++i) {
       if (!In(now_.logs, to) && IsLarge(messages[i].type)) continue;
@@ -175,8 +173,10 @@ void Turns::FindFlow(const World& world) {
   const uint64_t total = world.setup().total();
   for (raft::NodeId node = 1; node <= total; ++node) {
     const bool plays = In(now_.group, node);
-    if (plays || others_work_) FindWorkOf(world, node);
-    if (plays && world.network.in_flight() != 0) FindMessagesFor(world, node);
+    if ((plays || others_work_) && world.replica(node).HasWork()) {
+      FindWorkOf(world, node);
+    }
+    if (plays) FindMessagesFor(world, node);
   }
 }
 

@@ -137,8 +137,9 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     if (part.finding.verdict == lin::Verdict::kUndecided) ++record.undecided;
     if (part.finding.verdict != lin::Verdict::kNot) continue;
     const lin::History told = HistoryOf(record, /*named=*/true);
+    const std::string why = lin::InOneLine(told, model, part);
     invariants::Step step;
-    step.no_order = lin::InOneLine(told, model, part);
+    step.no_order = why;
     return invariants::CheckAll(step, world.ghost);
   }
   return std::nullopt;

@@ -1,5 +1,6 @@
 #include "harness/world/clients.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "harness/world/sim_file.h"
@@ -27,7 +28,7 @@ Call& Clients::Open(uint64_t client, uint64_t key) {
   Call& call = caller.call.emplace();
   call.command.client = client;
   call.command.sequence = ++caller.sequence;
-  call.command.key = fmt::format("k{}", key % caller.seen.size());
+  call.command.key = fmt::format(FMT_COMPILE("k{}"), key % caller.seen.size());
   return call;
 }
 
@@ -38,7 +39,7 @@ const Call& Clients::Write(uint64_t client, kv::Command::Kind kind,
   call.command.kind = kind;
   if (kind != kv::Command::Kind::kDelete) {
     std::string& value = call.command.value;
-    value = fmt::format("v{}.{}", client, caller.sequence);
+    value = fmt::format(FMT_COMPILE("v{}.{}"), client, caller.sequence);
     // No sector of one is as that of another.
     while (is_long && value.size() < kLongValue) value += value;
   }

@@ -20,7 +20,8 @@ bool Network::Send(raft::NodeId sender, raft::Message&& message) {
   if (!Knows(sender) || !Knows(message.to)) return false;
   Link& link = LinkOf(sender, message.to);
   if (link.cut || link.messages.size() >= capacity_) return false;
-  link.messages.push_back(std::move(message));
+  senders_[message.to - 1] |= uint64_t{1} << (sender - 1);
+  link.messages.Push(std::move(message));
   ++in_flight_;
   return true;
 }
@@ -29,7 +30,7 @@ std::optional<size_t> Network::Find(const Link& link,
                                     const MessageName& name) const {
   uint32_t ordinal = 0;
   for (size_t i = 0; i < link.messages.size(); ++i) {
-    if (!Names(name, link.messages[i])) continue;
+    if (!Names(name, link.messages.all()[i])) continue;
     if (ordinal == name.ordinal) return i;
     ++ordinal;
   }
@@ -42,15 +43,18 @@ std::optional<raft::Message> Network::Take(const MessageName& name) {
   Link& link = LinkOf(name.from, name.to);
   const auto found = Find(link, name);
   if (!found.has_value()) return message;
-  const auto place = link.messages.begin() + static_cast<ptrdiff_t>(*found);
-  message.emplace(std::move(*place));
-  link.messages.erase(place);
+  message.emplace(std::move(link.messages[*found]));
+  link.messages.Erase(*found);
+  if (link.messages.empty()) {
+    senders_[name.to - 1] &= ~(uint64_t{1} << (name.from - 1));
+  }
   --in_flight_;
   return message;
 }
 
 void Network::Clear() {
-  for (Link& link : links_) link.messages.clear();
+  for (Link& link : links_) link.messages.Clear();
+  std::ranges::fill(senders_, 0);
   in_flight_ = 0;
 }
 
@@ -60,7 +64,7 @@ bool Network::Duplicate(const MessageName& name) {
   const auto found = Find(link, name);
   if (!found.has_value() || link.messages.size() >= capacity_) return false;
   raft::Message copy = link.messages[*found];
-  link.messages.push_back(std::move(copy));
+  link.messages.Push(std::move(copy));
   ++in_flight_;
   return true;
 }
@@ -82,14 +86,14 @@ MessageName Network::NameOn(raft::NodeId from, raft::NodeId to,
   RAFT_CHECK(position < link.messages.size(),
              "there are {} messages on the link, not {}", link.messages.size(),
              position + 1);
-  const raft::Message& message = link.messages[position];
+  const raft::Message& message = link.messages.all()[position];
   MessageName name{.from = from,
                    .to = to,
                    .type = message.type,
                    .term = message.term,
                    .index = message.index};
   for (size_t i = 0; i < position; ++i) {
-    if (Names(name, link.messages[i])) ++name.ordinal;
+    if (Names(name, link.messages.all()[i])) ++name.ordinal;
   }
   return name;
 }
@@ -131,7 +135,7 @@ bool Network::HealAll() {
 
 bool Network::CarriesChange() const {
   for (const Link& link : links_) {
-    for (const raft::Message& message : link.messages) {
+    for (const raft::Message& message : link.messages.all()) {
       for (const raft::Entry& entry : message.entries) {
         if (entry.type != raft::EntryType::kNormal) return true;
       }
@@ -146,7 +150,7 @@ void Network::AddTo(raft::Fingerprint& fingerprint) const {
     if (link.messages.empty() && !link.cut) continue;
     fingerprint.Add(i << 1 | link.cut);
     fingerprint.Add(link.messages.size());
-    for (const raft::Message& message : link.messages) {
+    for (const raft::Message& message : link.messages.all()) {
       raft::AddTo(fingerprint, message);
     }
   }

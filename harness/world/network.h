@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "harness/world/message_queue.h"
 #include "raft/base/fingerprint.h"
 #include "raft/types.h"
 
@@ -31,7 +32,10 @@ class Network {
  public:
   // Nodes have the ids [1, nodes].
   Network(size_t nodes, size_t capacity)
-      : nodes_(nodes), capacity_(capacity), links_(nodes * nodes) {}
+      : nodes_(nodes),
+        capacity_(capacity),
+        links_(nodes * nodes),
+        senders_(nodes) {}
 
   // Puts the message on the link from `sender`, who may pass on what another
   // node said. Returns false if it is lost.
@@ -75,8 +79,10 @@ class Network {
   // The messages on one link, oldest first; valid until the network changes.
   // REQUIRES: both ids are in range.
   std::span<const raft::Message> On(raft::NodeId from, raft::NodeId to) const {
-    return LinkOf(from, to).messages;
+    return LinkOf(from, to).messages.all();
   }
+  // Bit n - 1 for each node n of which a message is on its way to `to`.
+  uint64_t SendersTo(raft::NodeId to) const { return senders_[to - 1]; }
   // How many there are on a link, by its number: (from - 1) * nodes() + to - 1.
   size_t CountOn(size_t link) const { return links_[link].messages.size(); }
 
@@ -86,7 +92,7 @@ class Network {
 
  private:
   struct Link {
-    std::vector<raft::Message> messages;
+    MessageQueue messages;
     bool cut = false;
     friend bool operator==(const Link&, const Link&) = default;
   };
@@ -108,6 +114,7 @@ class Network {
   size_t capacity_;  // Of a link.
   size_t in_flight_ = 0;
   std::vector<Link> links_;
+  std::vector<uint64_t> senders_;  // By receiver; see SendersTo.
 };
 
 }  // namespace harness

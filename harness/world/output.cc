@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "raft/base/inlining.h"
+
 namespace harness {
 
-void Output::Clear() {
+RAFT_INLINE void Output::Clear() {
   sent.clear();
   applied.clear();
   outcomes.clear();

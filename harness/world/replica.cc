@@ -9,6 +9,7 @@
 #include "harness/world/replica_bytes.h"
 #include "harness/world/replica_effects.h"
 #include "raft/base/check.h"
+#include "raft/base/inlining.h"
 #include "raft/describe/describe.h"
 #include "raft/tracker/tracker.h"
 
@@ -38,7 +39,9 @@ Replica::Replica(const Replica& other)
       last_change_(other.last_change_),
       broken_(other.broken_),
       handed_out_(other.handed_out_),
-      memory_(other.memory_) {
+      work_(other.work_),
+      memory_(other.memory_),
+      shown_membership_(other.shown_membership_) {
   if (other.driver_) driver_.emplace(*other.driver_, disk_.storage());
 }
 
@@ -104,14 +107,19 @@ void Replica::Guarded(Output& output, Function function) {
 void Replica::End() {
   driver_.reset();
   handed_out_ = {};
+  work_ = 0;
 }
 
 // A process whose disk fails ends, also in the middle of what it does.
-void Replica::EndTurn(Output& output) {
+RAFT_INLINE void Replica::EndTurn(Output& output) {
   if (!driver_) return;
   const bool halts = driver_->halted() || driver_->node().failure() != nullptr ||
                      !disk_.Turn(driver_->node().core().log().applied());
-  if (!halts) return;
+  if (!halts) {
+    const bool atomic = setup_.drive == static_cast<uint64_t>(Drive::kAtomic);
+    work_ = atomic ? 0 : FindWork();
+    return;
+  }
   End();
   disk_.Stop();
   output.halted = true;
@@ -152,6 +160,7 @@ void Replica::Start(Output& output, std::optional<uint64_t> fails) {
                node.error().Text());
     driver_.emplace(std::move(*node));
     Settle(output);
+    shown_membership_ = std::make_shared<raft::ConfState>(membership());
   });
 }
 
@@ -172,24 +181,6 @@ void Replica::Tick(uint64_t count, Output& output) {
     for (uint64_t i = 0; i < count; ++i) driver_->node().Tick();
     Settle(output);
   });
-}
-
-uint64_t Replica::TicksToTimeout() const {
-  if (!up()) return 0;
-  const raft::Raft& core = driver_->node().core();
-  const uint64_t timeout = core.role() == raft::Role::kLeader
-                               ? setup_.election_tick
-                               : core.drawn_election_timeout();
-  return timeout > core.election_elapsed() ? timeout - core.election_elapsed()
-                                           : 1;
-}
-
-uint64_t Replica::TicksToBeat() const {
-  if (!leads()) return 0;
-  const raft::Raft& core = driver_->node().core();
-  return setup_.heartbeat_tick > core.heartbeat_elapsed()
-             ? setup_.heartbeat_tick - core.heartbeat_elapsed()
-             : 1;
 }
 
 void Replica::Propose(const kv::Command& command, Output& output) {

@@ -46,16 +46,20 @@ class Replica {
   invariants::NodeView View() const;
   // What the invariants remember of this node: no part of it.
   const invariants::NodeMemory& memory() const { return memory_; }
-  void Remember(const invariants::Step& step, const invariants::Ghost& ghost) {
-    invariants::Remember(step, ghost, memory_);
-  }
+  // membership() as they saw it last, so that no step has to copy it first.
+  // REQUIRES: up().
+  const raft::ConfState& shown_membership() const { return *shown_membership_; }
+  // True if that, and the work that it is said to have, are as its driver says.
+  bool IsShownTruly() const;
+  // Ends a step, which must not be looked at afterwards.
+  void Remember(const invariants::Step& step, const invariants::Ghost& ghost);
   invariants::DurableView Durable() const;
   const raft::HardState& DurableHardState() const {
     return disk_.durable().hard_state();
   }
-  invariants::Limits Limits() const;
-  // What a leader believes of its peers, without how they are; none if it does
-  // not lead.
+  const invariants::Limits& Limits() const { return limits_; }
+  // What a leader believes of its peers, written over `peers`, in which how
+  // they are stays as it was; none if it does not lead.
   void Peers(std::vector<invariants::PeerView>& peers) const;
   // True on a leader that waits to hear how a snapshot for `peer` fared.
   bool AwaitsSnapshot(raft::NodeId peer) const;
@@ -143,13 +147,11 @@ class Replica {
   raft::Index applied() const { return driver_ ? driver_->applied() : 0; }
   const Disk& disk() const { return disk_; }
   size_t unsynced() const { return disk_.unsynced(); }
-  bool CanTake() const { return up() && driver_->CanTake(); }
-  bool CanSync() const { return up() && driver_->CanSync(); }
-  bool CanHear() const { return up() && driver_->CanHear(); }
-  bool CanApply() const {
-    return up() && (driver_->CanApply() || driver_->CanFinishApplying());
-  }
-  bool HasWork() const { return up() && driver_->HasWork(); }
+  bool CanTake() const { return (work_ & kTake) != 0; }
+  bool CanSync() const { return (work_ & kSync) != 0; }
+  bool CanHear() const { return (work_ & kHear) != 0; }
+  bool CanApply() const { return (work_ & kApply) != 0; }
+  bool HasWork() const { return work_ != 0; }
   // True if there is something to make a snapshot of.
   bool CanCompact() const {
     return up() && driver_->applied() > (*disk_.storage().Snapshot())->index;
@@ -173,6 +175,7 @@ class Replica {
 
  private:
   class Effecter;
+  static constexpr int kTake = 1, kSync = 2, kHear = 4, kApply = 8;
 
   raft::Config ConfigOf(raft::Index applied) const;
   void Start(Output& output, std::optional<uint64_t> fails = std::nullopt);
@@ -187,6 +190,8 @@ class Replica {
   bool IsIn(uint64_t mask) const { return (mask >> (id_ - 1) & 1) != 0; }
   void EndTurn(Output& output);
   void End();
+  int FindWork() const;
+  invariants::Limits FindLimits() const;
 
   // replica_threads.cc
   bool HasThreads() const;
@@ -196,6 +201,7 @@ class Replica {
   void SkipHandedOut();
 
   Setup setup_;  // As this node has it.
+  invariants::Limits limits_ = FindLimits();
   raft::NodeId id_;
   Disk disk_;
   kv::Store store_;
@@ -204,7 +210,9 @@ class Replica {
   std::shared_ptr<const std::string> broken_;
   std::optional<raft::Driver> driver_;  // Absent while down.
   HandedOut handed_out_;                // With threads; else empty.
+  int work_ = 0;  // Found once a turn: strategies ask all nodes all the time.
   invariants::NodeMemory memory_;
+  std::shared_ptr<const raft::ConfState> shown_membership_;
 };
 
 }  // namespace harness

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "harness/world/replica.h"
+#include "raft/base/inlining.h"
 #include "raft/describe/describe.h"
 #include "raft/tracker/tracker.h"
 #include "raft/wire/encoded_size.h"
@@ -35,6 +36,42 @@ invariants::NodeView Replica::View() const {
           .election_elapsed = core.election_elapsed()};
 }
 
+uint64_t Replica::TicksToTimeout() const {
+  if (!up()) return 0;
+  const raft::Raft& core = driver_->node().core();
+  const uint64_t timeout = core.role() == raft::Role::kLeader
+                               ? setup_.election_tick
+                               : core.drawn_election_timeout();
+  return timeout > core.election_elapsed() ? timeout - core.election_elapsed()
+                                           : 1;
+}
+
+uint64_t Replica::TicksToBeat() const {
+  if (!leads()) return 0;
+  const raft::Raft& core = driver_->node().core();
+  return setup_.heartbeat_tick > core.heartbeat_elapsed()
+             ? setup_.heartbeat_tick - core.heartbeat_elapsed()
+             : 1;
+}
+
+bool Replica::IsShownTruly() const {
+  if (!up()) return work_ == 0;
+  return work_ == FindWork() && *shown_membership_ == membership();
+}
+
+int Replica::FindWork() const {
+  return (driver_->CanTake() ? kTake : 0) | (driver_->CanSync() ? kSync : 0) |
+         (driver_->CanHear() ? kHear : 0) |
+         (driver_->CanFinishApplying() || driver_->CanApply() ? kApply : 0);
+}
+
+RAFT_INLINE void Replica::Remember(const invariants::Step& step,
+                                   const invariants::Ghost& ghost) {
+  invariants::Remember(step, ghost, memory_);
+  if (step.membership == nullptr) return;
+  shown_membership_ = std::make_shared<raft::ConfState>(*step.membership);
+}
+
 invariants::DurableView Replica::Durable() const {
   const raft::MemoryStorage& disk = disk_.durable();
   return {.term = disk.hard_state().term,
@@ -44,7 +81,7 @@ invariants::DurableView Replica::Durable() const {
           .snapshot_index = disk.snapshot_index()};
 }
 
-invariants::Limits Replica::Limits() const {
+invariants::Limits Replica::FindLimits() const {
   const auto limit = [](uint64_t size) {
     return size == 0 ? raft::kUnlimited : size;
   };
@@ -61,10 +98,12 @@ invariants::Limits Replica::Limits() const {
 }
 
 void Replica::Peers(std::vector<invariants::PeerView>& peers) const {
-  if (!leads()) return;
-  for (const auto& [id, progress] :
-       driver_->node().core().tracker().progress()) {
-    invariants::PeerView& peer = peers.emplace_back();
+  if (!leads()) return peers.clear();
+  const raft::ProgressMap& all = driver_->node().core().tracker().progress();
+  peers.resize(all.size());
+  auto next = peers.begin();
+  for (const auto& [id, progress] : all) {
+    invariants::PeerView& peer = *next++;
     peer.id = id;
     peer.match = progress.match;
     peer.next = progress.next;

@@ -141,12 +141,12 @@ void RequireOrderAndNoStrangers(const Membership& membership) {
   }
 }
 
-Result<Membership> Checked(Membership membership) {
+Result<Membership> Checked(Membership&& membership) {
   if (auto sound = CheckMembership(membership); !sound) {
     return std::unexpected(std::move(sound.error()));
   }
   RequireOrderAndNoStrangers(membership);
-  return membership;
+  return std::move(membership);
 }
 
 // In how many voters two sets differ.

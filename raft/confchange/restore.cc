@@ -3,15 +3,15 @@
 #include <algorithm>
 #include <span>
 #include <utility>
-#include <vector>
 
 #include "raft/base/check.h"
+#include "raft/base/inline_vector.h"
 #include "raft/confchange/changer.h"
 
 namespace raft {
 namespace {
 
-using Changes = std::vector<ConfChangeSingle>;
+using Changes = InlineVector<ConfChangeSingle, 16>;
 
 IdList Sorted(IdList ids) {
   std::sort(ids.begin(), ids.end());
@@ -36,6 +36,7 @@ Result<Membership> OneByOne(Membership membership, const Changes& changes,
 }  // namespace
 
 bool Equivalent(const ConfState& a, const ConfState& b) {
+  if (a == b) return true;
   return Sorted(a.voters) == Sorted(b.voters) &&
          Sorted(a.learners) == Sorted(b.learners) &&
          Sorted(a.voters_outgoing) == Sorted(b.voters_outgoing) &&

@@ -15,15 +15,23 @@ void RequireOrder(const IdList& voters) {
              wrong[1], wrong[0]);
 }
 
+// Voters are few: one walk finds `id` and sees that they are in order.
+bool IsAmong(const IdList& voters, NodeId id) {
+  bool found = false;
+  NodeId previous = kNone;
+  for (const NodeId voter : voters) {
+    if (voter < previous) RequireOrder(voters);
+    found |= voter == id;
+    previous = voter;
+  }
+  return found;
+}
+
 }  // namespace
 
 bool JointVoters::Contains(NodeId id) const {
-  RAFT_CHECK(std::is_sorted(incoming.begin(), incoming.end()) &&
-                 std::is_sorted(outgoing.begin(), outgoing.end()),
-             "{:x} is looked for among {} and {} voters out of order", id,
-             incoming.size(), outgoing.size());
-  return std::binary_search(incoming.begin(), incoming.end(), id) ||
-         std::binary_search(outgoing.begin(), outgoing.end(), id);
+  const bool is_incoming = IsAmong(incoming, id);
+  return IsAmong(outgoing, id) || is_incoming;
 }
 
 IdList JointVoters::All() const {

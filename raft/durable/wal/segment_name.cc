@@ -1,5 +1,6 @@
 #include "raft/durable/wal/segment_name.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <charconv>
@@ -8,7 +9,8 @@
 namespace raft::wal {
 
 std::string FileName(const SegmentName& name) {
-  return fmt::format("{:016x}-{:016x}.wal", name.sequence, name.index);
+  return fmt::format(FMT_COMPILE("{:016x}-{:016x}.wal"), name.sequence,
+                     name.index);
 }
 
 std::optional<SegmentName> ParseSegmentName(std::string_view file_name) {

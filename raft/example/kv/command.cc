@@ -19,13 +19,12 @@ std::string Encode(const Command& command) {
 
 raft::Result<Command> Decode(std::string_view bytes) {
   Reader reader(bytes);
-  Command command;
   const uint64_t kind = reader.Byte();
-  command.client = reader.Number();
-  command.sequence = reader.Number();
-  command.key = reader.String();
-  command.value = reader.String();
-  command.expected = reader.String();
+  const uint64_t client = reader.Number();
+  const uint64_t sequence = reader.Number();
+  const std::string_view key = reader.String();
+  const std::string_view value = reader.String();
+  const std::string_view expected = reader.String();
   if (!reader.Done()) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
                       "a command is cut short, has bytes left over or holds a "
@@ -35,8 +34,12 @@ raft::Result<Command> Decode(std::string_view bytes) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
                       "a command of an unknown kind");
   }
-  command.kind = static_cast<Command::Kind>(kind);
-  return command;
+  return Command{.kind = static_cast<Command::Kind>(kind),
+                 .client = client,
+                 .sequence = sequence,
+                 .key = std::string(key),
+                 .value = std::string(value),
+                 .expected = std::string(expected)};
 }
 
 }  // namespace kv
