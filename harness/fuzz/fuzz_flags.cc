@@ -14,6 +14,8 @@ raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
   constexpr std::string_view kSet = "--set=";
   if (argument == "--no-shapes") {
     flags.shapes = false;
+  } else if (argument == "--no-settle") {
+    flags.settles = false;
   } else if (argument == "--only-set") {
     flags.only_set = true;
   } else if (argument == "--report") {
@@ -50,6 +52,7 @@ raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv) {
 }
 
 Header WithSet(const FuzzFlags& flags, Header header) {
+  if (!flags.settles) header.settling.reset();
   if (flags.only_set) header.setup = Setup();
   for (const std::string& assignment : flags.set) {
     RAFT_CHECK(Set(header.setup, assignment).has_value(), "{} was set before",

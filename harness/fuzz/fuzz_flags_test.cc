@@ -74,5 +74,15 @@ TEST(FuzzFlags, RefuseWhatTheyDoNotKnow) {
   EXPECT_NE(error("--set=nodes=60"), "none");
 }
 
+TEST(FuzzFlags, TakeTheSettlePhaseAwayOnlyIfAsked) {
+  Header header;
+  header.settling = Settling::kAll;
+  EXPECT_EQ(WithSet(FuzzFlags(), header), header);
+  Arguments arguments({"fuzz", "--no-settle"});
+  const auto flags = TakeFuzzFlags(arguments.count, arguments.pointers());
+  ASSERT_TRUE(flags.has_value());
+  EXPECT_FALSE(WithSet(*flags, header).settling);
+}
+
 }  // namespace
 }  // namespace harness

@@ -32,18 +32,19 @@ class ScheduleRunner {
   };
 
   // Runs one; `see(feature)` is called for each feature of the world after each
-  // action, again and again for those that stay.
+  // action, once or more for those that stay.
   template <typename See>
   Result Run(std::string_view bytes, const See& see) {
     applier_.audits = bytes.size() / kRecordSize % kAuditOneIn == 0;
     ByteReader reader(bytes);
     World world(reader.header().setup);
+    FeatureWatch watch;
     Result result;
     try {
       while (!result.violation) {
         const auto action = reader.Next(world);
         if (!action) break;
-        Step(world, *action, see, result);
+        Step(world, *action, watch, see, result);
       }
     } catch (const std::exception& thrown) {
       result.violation = ThrownBetween(world, thrown.what(), "the schedule");
@@ -57,8 +58,8 @@ class ScheduleRunner {
   static constexpr uint64_t kAuditOneIn = 8;
 
   template <typename See>
-  void Step(World& world, const Action& action, const See& see,
-            Result& result) {
+  void Step(World& world, const Action& action, FeatureWatch& watch,
+            const See& see, Result& result) {
     result.violation = applier_.Apply(world, action);
     ++result.actions;
     const bool idle = world.record.no_ops != result.no_ops;
@@ -66,7 +67,7 @@ class ScheduleRunner {
     // Is it over, or the world the one it was?
     if (result.violation || idle) return;
     features_.clear();
-    AddFeatures(world, features_);
+    watch.AddAfter(action, world, features_);
     for (const Feature feature : features_) see(feature);
   }
 

@@ -47,9 +47,9 @@ bool IsCounted(Feature feature) {
 
 }  // namespace
 
-void Runner::Look(const World& world) {
+void Runner::Look(const World& world, FeatureWatch& watch) {
   constexpr size_t kMany = 1 << 16;
-  AddFeatures(world, seen_);
+  watch.AddAfter(actions_.back(), world, seen_);
   if (seen_.size() > kMany) SortUnique(seen_);
 }
 
@@ -81,6 +81,7 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
   result.setup = *setup;
   actions_.clear();
   seen_.clear();
+  FeatureWatch watch;
   looks_ = spec.looks;
   applier_.audits = spec.audits;
   for (uint64_t step = 0; step < spec.steps; ++step) {
@@ -93,7 +94,7 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
       result.violation = std::move(violation);
       break;
     }
-    if (looks_) Look(world);
+    if (looks_) Look(world, watch);
   }
   if (looks_) {
     AddPairs(*setup, seen_);

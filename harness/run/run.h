@@ -60,7 +60,7 @@ class Runner {
 
  private:
   std::optional<invariants::Violation> Step(World& world, Strategy& strategy);
-  void Look(const World& world);
+  void Look(const World& world, FeatureWatch& watch);
 
   Applier applier_;
   bool looks_ = false;

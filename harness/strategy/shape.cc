@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <utility>
 
 #include "raft/base/fingerprint.h"
 #include "raft/base/inline_vector.h"
@@ -43,10 +44,11 @@ struct Highest {
   raft::NodeId leader = raft::kNone;  // Of that term, if there is one.
   raft::EntryId last;
   raft::Index commit = 0;
+  friend bool operator==(const Highest&, const Highest&) = default;
 };
 
 struct Node {
-  const Replica* replica = nullptr;
+  raft::NodeId id = raft::kNone;
   invariants::NodeView view;
   raft::EntryId last;
   uint64_t membership = 0;  // See MembershipOf.
@@ -57,16 +59,16 @@ struct Node {
 
 using Nodes = raft::InlineVector<Node, kNodesInline>;
 
+Node NodeOf(const Replica& replica) {
+  if (!replica.up()) return {replica.id(), {}, {}};
+  return {replica.id(), replica.View(), replica.LastEntry(),
+          MembershipOf(replica)};
+}
+
 Nodes NodesOf(const World& world) {
   Nodes nodes;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    const Replica& replica = world.replica(id);
-    Node& node = nodes.emplace_back();
-    node.replica = &replica;
-    node.view = replica.View();
-    if (!replica.up()) continue;
-    node.last = replica.LastEntry();
-    node.membership = MembershipOf(replica);
+    nodes.push_back(NodeOf(world.replica(id)));
   }
   return nodes;
 }
@@ -82,7 +84,7 @@ Highest HighestOf(const Nodes& nodes) {
   for (const Node& node : nodes) {
     if (node.view.up && node.view.role == raft::Role::kLeader &&
         node.view.term == highest.term) {
-      highest.leader = node.replica->id();
+      highest.leader = node.id;
     }
   }
   return highest;
@@ -98,8 +100,6 @@ uint64_t WhoIs(raft::NodeId id, raft::NodeId self, raft::NodeId leader) {
 uint64_t PeersOf(const Replica& replica,
                  std::vector<invariants::PeerView>& peers) {
   if (!replica.leads()) return 0;
-  peers.clear();
-  peers.reserve(kNodesInline);
   replica.Peers(peers);
   const uint64_t max_inflight = replica.Limits().max_inflight;
   uint64_t probed = 0;
@@ -130,10 +130,10 @@ uint64_t CoarseOf(const Node& node, const Highest& highest) {
                  .Get();
 }
 
-uint64_t FineOf(const Node& node, const Highest& highest,
+uint64_t FineOf(const Node& node, const Replica& replica,
+                const Highest& highest,
                 std::vector<invariants::PeerView>& peers) {
   const invariants::NodeView& view = node.view;
-  const Replica& replica = *node.replica;
   if (!view.up) return Packer().Add(replica.unsynced(), 2).Get();
   return 2 + Packer()
                  .Add(node.role(), 4)
@@ -162,7 +162,9 @@ class MessageClasses {
     const uint64_t total = world.setup().total();
     for (raft::NodeId to = 1; to <= total; ++to) {
       const raft::Term term = nodes[to - 1].view.term;
-      for (raft::NodeId from = 1; from <= total; ++from) {
+      for (uint64_t left = world.network.SendersTo(to); left != 0;
+           left &= left - 1) {
+        const auto from = static_cast<raft::NodeId>(std::countr_zero(left)) + 1;
         for (const auto& message : world.network.On(from, to)) {
           Add(message, term);
         }
@@ -250,11 +252,23 @@ Feature WholeOf(const Nodes& nodes, const Highest& highest,
   return MakeFeature(Domain::kWorld, whole.Get());
 }
 
-void AddMilestones(const World& world, std::vector<Feature>& features) {
+// It tells whether there are more. Comparing would call memcmp, which libFuzzer
+// intercepts.
+uint64_t SumOf(const invariants::Milestones& milestones) {
+  uint64_t sum = 0;
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    const uint64_t count =
-        world.record.milestones.Count(static_cast<invariants::Milestone>(i));
-    if (count == 0) continue;
+    sum += milestones.Count(static_cast<invariants::Milestone>(i));
+  }
+  return sum;
+}
+
+void AddMilestones(const invariants::Milestones& before,
+                   const invariants::Milestones& now,
+                   std::vector<Feature>& features) {
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    const auto milestone = static_cast<invariants::Milestone>(i);
+    const uint64_t count = now.Count(milestone);
+    if (count == before.Count(milestone)) continue;
     features.push_back(
         MakeFeature(Domain::kMilestone, i << 2 | CountClass(count)));
   }
@@ -270,19 +284,48 @@ uint64_t MembershipOf(const Replica& replica) {
   return part + (members.voters.joint() ? 3 : 0);
 }
 
-void AddFeatures(const World& world, std::vector<Feature>& features) {
-  const Nodes nodes = NodesOf(world);
-  const Highest highest = HighestOf(nodes);
-  std::vector<invariants::PeerView> peers;
+struct FeatureWatch::Seen {
+  Nodes nodes;
+  Highest highest;
+  invariants::Milestones milestones;
+  uint64_t reached = 0;                     // Their sum.
+  std::vector<invariants::PeerView> peers;  // For reuse.
+};
+
+FeatureWatch::FeatureWatch() : seen_(std::make_unique<Seen>()) {}
+FeatureWatch::~FeatureWatch() = default;
+
+void FeatureWatch::AddAfter(const Action& action, const World& world,
+                            std::vector<Feature>& features) {
+  auto& [nodes, highest, milestones, reached, peers] = *seen_;
+  const raft::NodeId touched =
+      action.verb == Verb::kDeliver ? action.peer : action.node;
+  bool all = nodes.empty() || action.verb == Verb::kSettle;
+  if (all) {
+    nodes = NodesOf(world);
+  } else if (world.Knows(touched)) {
+    nodes[touched - 1] = NodeOf(world.replica(touched));
+  }
+  const Highest before = std::exchange(highest, HighestOf(nodes));
+  all |= highest != before;
   for (const Node& node : nodes) {
+    if (!all && node.id != touched) continue;
     raft::Fingerprint part;
-    part.Add(FineOf(node, highest, peers));
+    part.Add(FineOf(node, world.replica(node.id), highest, peers));
     features.push_back(MakeFeature(Domain::kNode, part.Get()));
   }
   const MessageClasses messages(world, nodes);
   messages.AddTo(features);
-  AddMilestones(world, features);
+  if (const uint64_t now = SumOf(world.record.milestones); now != reached) {
+    reached = now;
+    AddMilestones(milestones, world.record.milestones, features);
+    milestones = world.record.milestones;
+  }
   features.push_back(WholeOf(nodes, highest, messages));
+}
+
+void AddFeatures(const World& world, std::vector<Feature>& features) {
+  FeatureWatch().AddAfter({}, world, features);
 }
 
 Feature ShapeOf(const World& world) {

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <vector>
 
+#include "harness/action/action.h"
 #include "harness/world/world.h"
 
 namespace harness {
@@ -29,6 +31,21 @@ inline Domain DomainOf(Feature feature) {
 // Appends the features of a world as it is. The same for worlds that differ in
 // the names of nodes only. The last of them is the shape of the whole.
 void AddFeatures(const World& world, std::vector<Feature>& features);
+
+// The same for one world, action after action, for less: it looks only
+// at the node that was touched, and leaves out most of what it has told before.
+class FeatureWatch {
+ public:
+  FeatureWatch();
+  ~FeatureWatch();
+  // REQUIRES: since the last call, if any, only `action` has changed `world`.
+  void AddAfter(const Action& action, const World& world,
+                std::vector<Feature>& features);
+
+ private:
+  struct Seen;
+  std::unique_ptr<Seen> seen_;
+};
 
 // The shape of the whole alone.
 Feature ShapeOf(const World& world);

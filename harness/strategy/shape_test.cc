@@ -108,5 +108,29 @@ TEST(Shape, ThereAreNeitherFewNorMany) {
   EXPECT_LT(wholes.size(), worlds / 2);
 }
 
+TEST(FeatureWatch, HasAlwaysToldWhatLookingAtEverythingTells) {
+  Applier applier;
+  for (uint64_t seed = 1; seed <= 60; ++seed) {
+    Random random(seed);
+    std::string bytes(kHeaderSize + 200 * kRecordSize, 0);
+    for (char& byte : bytes) byte = static_cast<char>(random.Below(256));
+    ByteReader reader(bytes);
+    World world(reader.header().setup);
+    FeatureWatch watch;
+    std::set<Feature> told;
+    while (const auto action = reader.Next(world)) {
+      const World shares_its_replicas = world;
+      ASSERT_FALSE(applier.Apply(world, *action));
+      std::vector<Feature> news;
+      watch.AddAfter(*action, world, news);
+      told.insert(news.begin(), news.end());
+      const std::vector<Feature> all = FeaturesOf(world);
+      for (const Feature each : all) ASSERT_TRUE(told.contains(each)) << seed;
+      std::ranges::sort(news);
+      ASSERT_TRUE(std::ranges::includes(all, news)) << seed;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace harness
