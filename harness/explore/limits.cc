@@ -42,7 +42,8 @@ const char* Limits::Reached(uint64_t states, bool is_first) {
   }
   if (now - weighed_ < kWeighEvery) return nullptr;
   weighed_ = now;
-  if (Resident() > options_.memory && options_.memory != 0) {
+  const uint64_t bytes = Resident();  // Also without a budget: for BytesMost.
+  if (options_.memory != 0 && bytes > options_.memory) {
     return "the budget of memory is used up";
   }
   return nullptr;

@@ -3,8 +3,7 @@
 //   --set=FIELD=VALUE   only schedules of such setups (may come repeatedly)
 //   --only-set          the other fields have their default values
 //   --no-settle         only schedules without a settle phase: more of them,
-//   and
-//                       nothing is asked of progress
+//                       and nothing is asked of progress
 //   --no-shapes         told nothing of the shapes of worlds: code coverage
 //                       alone
 //   --report            at the end, or when something falls, one line:

@@ -116,8 +116,7 @@ RAFT_INLINE void Replica::EndTurn(Output& output) {
   const bool halts = driver_->halted() || driver_->node().failure() != nullptr ||
                      !disk_.Turn(driver_->node().core().log().applied());
   if (!halts) {
-    const bool atomic = setup_.drive == static_cast<uint64_t>(Drive::kAtomic);
-    work_ = atomic ? 0 : FindWork();
+    work_ = FindWork();
     return;
   }
   End();
