@@ -11,11 +11,6 @@ namespace {
 
 // True if its leader knows the peer since this step.
 bool IsNew(const Step& step, const PeerView& peer) {
-  const auto place = static_cast<size_t>(&peer - step.peers.data());
-  if (place < step.peers_before.size() &&
-      step.peers_before[place].id == peer.id) {
-    return false;
-  }
   return !step.peers_before.empty() &&
          std::none_of(
              step.peers_before.begin(), step.peers_before.end(),

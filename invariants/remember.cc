@@ -1,7 +1,6 @@
 #include "invariants/remember.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "raft/base/inlining.h"
 

@@ -77,7 +77,7 @@ RAFT_INLINE std::optional<invariants::Violation> Applier::ApplyOne(
   ++world.record.actions;
   asks_ = "the action";
   // An action that touched no node has left nothing behind.
-  if (step_.node != raft::kNone || step_.settled) Clear();
+  if (step_.node != raft::kNone) Clear();
   if (!Do(world, action)) {
     ++world.record.no_ops;
     return std::nullopt;
@@ -129,6 +129,7 @@ std::optional<invariants::Violation> Applier::ApplySettle(
   if (world.setup().reuse_ids != 0) result.settled.missing.clear();
   auto violation = Check(world);
   invariants::Note(step_, world.ghost, world.record.milestones);
+  Clear();  // The step points into `result`.
   return violation;
 }
 

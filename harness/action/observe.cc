@@ -1,6 +1,5 @@
 // What the invariants are shown of a step; what happens in it is in apply.cc.
 #include <algorithm>
-#include <memory>
 #include <new>
 #include <span>
 #include <type_traits>

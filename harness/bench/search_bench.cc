@@ -62,12 +62,14 @@ class BySeeds : public Searcher {
     Random random(seed_++);
     World world(setup_);
     const auto strategy = row_.make(setup_, kSteps, random);
+    FeatureWatch watch;
     for (uint64_t step = 0; step < kSteps; ++step) {
-      const auto violation = applier_.Apply(world, strategy->Next(world));
+      const Action action = strategy->Next(world);
+      const auto violation = applier_.Apply(world, action);
       ++seen.actions;
       if (violation) return Fell(row_.name, *violation);
       features_.clear();
-      AddFeatures(world, features_);
+      watch.AddAfter(action, world, features_);
       for (const Feature feature : features_) seen.Add(feature);
     }
   }

@@ -82,8 +82,7 @@ class StateSet {
       }
     }
   }
-  // So that so many may come in any order: room that grows with ordered keys
-  // is crowded where they begin.
+  // Room for so many at once, so that the index is not made again and again.
   void Reserve(size_t states);
   void Restore(const StateKey& key, uint64_t link);
 

@@ -10,6 +10,7 @@
 #include "harness/action/work.h"
 #include "harness/strategy/byte_settling.h"
 #include "harness/strategy/byte_verbs.h"
+#include "harness/strategy/first_from.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/world/file_disk.h"
 
@@ -41,9 +42,10 @@ class Reader {
     if (of_files && !on_files()) return Message(Verb::kDeliver);
     Action action = ReadFields(verb);
     if (!RandomWalk::NeedsBusy(verb)) return action;
-    const auto busy = Find(action.node, [&](const Replica& replica) {
-      return RandomWalk::IsBusy(world_, replica, verb);
-    });
+    const auto busy =
+        FirstFrom(action.node, world_, [&](const Replica& replica) {
+          return RandomWalk::IsBusy(world_, replica, verb);
+        });
     if (!busy) return Message(Verb::kDeliver);
     action.node = *busy;
     if (verb == Verb::kReport) FindReported(action);
@@ -62,18 +64,9 @@ class Reader {
   uint64_t all() const { return (uint64_t{1} << total_) - 1; }
   bool on_files() const { return world_.replica(1).disk().on_files(); }
 
-  // The first node from `start` on that fits.
-  template <typename Fits>
-  std::optional<raft::NodeId> Find(raft::NodeId start, const Fits& fits) const {
-    for (uint64_t i = 0; i < total_; ++i) {
-      const raft::NodeId id = 1 + (start - 1 + i) % total_;
-      if (fits(world_.replica(id))) return id;
-    }
-    return std::nullopt;
-  }
   template <typename Fits>
   raft::NodeId Seek(const Fits& fits) const {
-    return seeks() ? Find(node(), fits).value_or(node()) : node();
+    return seeks() ? FirstFrom(node(), world_, fits).value_or(node()) : node();
   }
   raft::NodeId Leader() const {
     return Seek([](const Replica& replica) { return replica.leads(); });
@@ -83,7 +76,7 @@ class Reader {
   // time.
   Action Work() const {
     for (const harness::Work& work : kWork) {
-      const auto busy = Find(node(), [&](const Replica& replica) {
+      const auto busy = FirstFrom(node(), world_, [&](const Replica& replica) {
         return (replica.*work.can)();
       });
       if (busy) return {.verb = work.verb, .node = *busy};
@@ -99,7 +92,7 @@ class Reader {
                            : verb == Verb::kBeat  ? replica.TicksToBeat()
                                                   : 1;
     if (world_.MayTick(id, ticks)) return {.verb = verb, .node = id};
-    const auto behind = Find(id, [&](const Replica& other) {
+    const auto behind = FirstFrom(id, world_, [&](const Replica& other) {
       return other.up() && world_.MayTick(other.id(), 1);
     });
     return {.verb = Verb::kTick, .node = behind.value_or(id)};

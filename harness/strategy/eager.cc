@@ -70,7 +70,7 @@ Action Eager::Next(const World& world) {
   if (habits_.writes || habits_.changes || habits_.reads) {
     GreetNewLeaders(world);
   }
-  if (habits_.reads && std::bit_floor(leaders_) != leaders_ &&
+  if (habits_.reads && std::popcount(leaders_) > 1 &&
       random_.Below(kOlderReadOneIn) == 0) {
     AskOlderLeader(world);
   }

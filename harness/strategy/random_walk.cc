@@ -6,6 +6,7 @@
 #include "harness/action/batch.h"
 #include "harness/action/change.h"
 #include "harness/action/work.h"
+#include "harness/strategy/first_from.h"
 #include "harness/world/file_disk.h"
 
 namespace harness {
@@ -59,19 +60,6 @@ bool MayBeLeftOut(Verb verb) {
 
 bool OnFiles(const World& world) {
   return world.setup().drive == static_cast<uint64_t>(Drive::kDisk);
-}
-
-// The first node that fits, going round from `start` on; none if none does.
-template <typename Fits>
-raft::NodeId FirstFrom(raft::NodeId start, const World& world,
-                       const Fits& fits) {
-  const uint64_t total = world.setup().total();
-  raft::NodeId id = start;
-  do {
-    if (fits(world.replica(id))) return id;
-    id = id == total ? 1 : id + 1;
-  } while (id != start);
-  return raft::kNone;
 }
 
 }  // namespace
@@ -144,9 +132,8 @@ raft::NodeId RandomWalk::DrawNode(const World& world) {
 raft::NodeId RandomWalk::DrawLeader(const World& world) {
   const raft::NodeId node = DrawNode(world);
   if (random_.Below(4) == 0) return node;
-  const raft::NodeId leader = FirstFrom(
-      node, world, [](const Replica& replica) { return replica.leads(); });
-  return leader == raft::kNone ? node : leader;
+  const auto leads = [](const Replica& replica) { return replica.leads(); };
+  return FirstFrom(node, world, leads).value_or(node);
 }
 
 Action RandomWalk::DrawCall(const World& world, Verb verb) {
@@ -269,18 +256,20 @@ bool RandomWalk::NeedsBusy(Verb verb) {
 // A node to which the verb can happen; none if there is no such node.
 raft::NodeId RandomWalk::DrawBusy(const World& world, Verb verb) {
   const bool is_work = IsWork(verb);
-  return FirstFrom(DrawNode(world), world, [&](const Replica& replica) {
+  const auto fits = [&](const Replica& replica) {
     return (!is_work || replica.HasWork()) && IsBusy(world, replica, verb);
-  });
+  };
+  return FirstFrom(DrawNode(world), world, fits).value_or(raft::kNone);
 }
 
 // A node whose files a power cut would change, up or down; none if there is no
 // such node. Nothing is drawn where there are no files.
 raft::NodeId RandomWalk::DrawUnsure(const World& world) {
   if (!OnFiles(world)) return raft::kNone;
-  return FirstFrom(DrawNode(world), world, [](const Replica& replica) {
+  const auto fits = [](const Replica& replica) {
     return replica.disk().unsure() != 0;
-  });
+  };
+  return FirstFrom(DrawNode(world), world, fits).value_or(raft::kNone);
 }
 
 // A report about one of the snapshots that the node has sent.

@@ -146,7 +146,7 @@ Result<Membership> Checked(Membership&& membership) {
     return std::unexpected(std::move(sound.error()));
   }
   RequireOrderAndNoStrangers(membership);
-  return std::move(membership);
+  return membership;
 }
 
 // In how many voters two sets differ.
