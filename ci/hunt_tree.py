@@ -28,7 +28,7 @@ SOURCES = ("WORKSPACE", "BUILD.bazel", ".bazelrc", ".bazelversion", "raft",
            "harness", "invariants", "ci", "corpus/BUILD.bazel", "corpus/fuzz")
 SAY_SECONDS = 30
 PROGRAM = ("--config=hunt", "harness", "raftproof")
-FUZZER = ("--config=fuzz-fast", "harness/fuzz", "schedule_fuzz")
+FUZZER = ("--config=fuzz-hunt", "harness/fuzz", "schedule_fuzz")
 
 
 @dataclasses.dataclass

@@ -55,7 +55,6 @@ _FLAGS = " ".join([
     "-U_FORTIFY_SOURCE",
     "-fstack-protector",
     "-fno-omit-frame-pointer",
-    "-fPIC",
     "-std=c++23",
     "-D_GLIBCXX_ASSERTIONS",
     "-Wno-builtin-macro-redefined",

@@ -21,6 +21,9 @@ _LIBRARIES = {
     "zlib": ("/usr/include/zlib.h", "zlib1g-dev"),
 }
 
+# With --compilation_mode=opt Bazel leaves -fPIC out of what programs are made of.
+_OPTIMIZED = "-O2 -D_FORTIFY_SOURCE=1 -DNDEBUG -fno-stack-protector -U_GLIBCXX_ASSERTIONS"
+
 def _require(ctx, path, package):
     if not ctx.path(path).exists:
         fail("%s is missing: run ci/setup, or install %s" % (path, package))
@@ -82,17 +85,24 @@ def debian_repositories():
         name = "clang",
         compiler = "clang-19",
         precompiled = [
-            "-O0 -fmodules-strict-decluse",
-            "-O1 -fmodules-strict-decluse",
-            "-O0 -fsanitize=address,undefined -fno-sanitize=vptr",
-            "-O1 -fsanitize=address,undefined -fno-sanitize=vptr",
+            "-O0 -fPIC -fmodules-strict-decluse",
+            "-O1 -fPIC -fmodules-strict-decluse",
+            "-O0 -fPIC -fsanitize=address,undefined -fno-sanitize=vptr",
+            "-O1 -fPIC -fsanitize=address,undefined -fno-sanitize=vptr",
         ],
     )
     compiler(
         name = "clang_opt",
         compiler = "clang-19",
+        precompiled = [_OPTIMIZED],
+    )
+    compiler(
+        name = "clang_fuzz",
+        compiler = "clang-19",
         precompiled = [
-            "-O2 -D_FORTIFY_SOURCE=1 -DNDEBUG -fno-stack-protector -U_GLIBCXX_ASSERTIONS",
+            "-O2 -fPIC -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize=vptr",
+            _OPTIMIZED + " -fsanitize=fuzzer-no-link",
+            _OPTIMIZED,
         ],
     )
     compiler(name = "gcc", compiler = "gcc-12")
