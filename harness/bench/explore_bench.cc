@@ -3,28 +3,31 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <cstdio>
 #include <string>
 
 #include "harness/bench/cpu_time.h"
+#include "harness/bench/instructions.h"
+#include "harness/bench/scaling.h"
 #include "harness/explore/explore.h"
 #include "harness/explore/model.h"
 
 namespace harness {
 namespace {
 
+struct Wishes {
+  std::string path;
+  ExploreOptions options;
+  bool instructions = false;
+  uint64_t scaling_rounds = 0;
+};
+
 int Refuse(const raft::Error& error) {
   fmt::print(stderr, "explore_bench: {}\n", error.Text());
   return 2;
 }
 
-int Measure(const std::string& path, const ExploreOptions& options) {
-  const auto model = ReadModel(path);
-  if (!model) return Refuse(model.error());
-  const double before = CpuMilliseconds();
-  const auto explored = Explore(*model, options);
-  if (!explored) return Refuse(explored.error());
-  const double cpu_seconds = (CpuMilliseconds() - before) / 1000;
-  const ExploreCounts& counts = explored->counts;
+void PrintSpeed(const ExploreCounts& counts, double cpu_seconds) {
   fmt::print(
       "{} states, {} bytes each; {} transitions; {} moves executed, all others "
       "recalled\n",
@@ -33,7 +36,52 @@ int Measure(const std::string& path, const ExploreOptions& options) {
   fmt::print("{:.2f} M transitions a second, {:.2f} M a second of CPU\n",
              counts.transitions / counts.seconds / 1e6,
              counts.transitions / cpu_seconds / 1e6);
-  return explored->end == Exploration::End::kFell ? 1 : 0;
+  std::fflush(stdout);
+}
+
+// Of one thread, in the second half of so many states.
+raft::Result<void> PrintInstructions(const std::string& path,
+                                     const Model& model, uint64_t states) {
+  const uint64_t half = states / 2;
+  const auto first = Explore(model, {.states = half});
+  if (!first) return std::unexpected(first.error());
+  const auto both = Explore(model, {.states = 2 * half});
+  if (!both) return std::unexpected(both.error());
+  const uint64_t between = both->counts.transitions - first->counts.transitions;
+  if (between == 0) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "--instructions needs more states");
+  }
+  const auto counted =
+      InstructionSlope(fmt::format("'{}' --states", path), half);
+  if (!counted) return std::unexpected(counted.error());
+  fmt::print("{} instructions a transition\n", *counted / between);
+  return {};
+}
+
+int Measure(const Wishes& wishes) {
+  const auto model = ReadModel(wishes.path);
+  if (!model) return Refuse(model.error());
+  if (wishes.scaling_rounds != 0) {
+    const auto explore = [&](uint64_t jobs) {
+      ExploreOptions options = wishes.options;
+      options.jobs = jobs;
+      const auto explored = Explore(*model, options);
+      return explored && explored->end != Exploration::End::kFell;
+    };
+    const auto printed =
+        PrintScaling(explore, wishes.options.jobs, wishes.scaling_rounds);
+    return printed ? 0 : Refuse(printed.error());
+  }
+  const double before = CpuMilliseconds();
+  const auto explored = Explore(*model, wishes.options);
+  if (!explored) return Refuse(explored.error());
+  PrintSpeed(explored->counts, (CpuMilliseconds() - before) / 1000);
+  if (explored->end == Exploration::End::kFell) return 1;
+  if (!wishes.instructions) return 0;
+  const auto printed =
+      PrintInstructions(wishes.path, *model, explored->counts.states);
+  return printed ? 0 : Refuse(printed.error());
 }
 
 }  // namespace
@@ -41,11 +89,20 @@ int Measure(const std::string& path, const ExploreOptions& options) {
 
 int main(int argc, char** argv) {
   CLI::App app("How fast a model is explored", "explore_bench");
-  std::string path;
-  harness::ExploreOptions options;
-  app.add_option("model", path, "as in corpus/models/")->required();
-  app.add_option("--jobs", options.jobs, "threads")->check(CLI::Range(1, 256));
-  app.add_option("--states", options.states, "at most; 0: all");
+  harness::Wishes wishes;
+  app.add_option("model", wishes.path, "as in corpus/models/")->required();
+  auto* const jobs = app.add_option("--jobs", wishes.options.jobs, "threads")
+                         ->check(CLI::Range(1, 256));
+  app.add_option("--states", wishes.options.states, "at most; 0: all");
+  auto* const instructions = app.add_flag(
+      "--instructions", wishes.instructions,
+      "counts them by two runs under valgrind: takes thirty times as long");
+  app.add_option("--scaling", wishes.scaling_rounds,
+                 "so many rounds of what --jobs gains over one thread, and what "
+                 "as many processes do")
+      ->check(CLI::PositiveNumber)
+      ->needs(jobs)
+      ->excludes(instructions);
   CLI11_PARSE(app, argc, argv);
-  return harness::Measure(path, options);
+  return harness::Measure(wishes);
 }
