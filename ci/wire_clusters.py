@@ -116,6 +116,8 @@ def theirs_taken(programs, folder):
     with RecordedCluster(programs, folder, 2, 1) as cluster:
         cluster.write()
         cluster.processes[3].send_signal(signal.SIGSTOP)
+        # It may have led: until another does, what they are told is lost.
+        cluster.write(cluster.etcds)
         # It keeps as many entries before a snapshot.
         keys = 2 * SNAPSHOT_EVERY + 1000
         cluster.fill(1, keys)
