@@ -227,6 +227,21 @@ Result<Membership> Changer::Simple(
   return Checked(std::move(next));
 }
 
+Result<Membership> Changer::OneByOne(
+    std::span<const ConfChangeSingle> changes) const {
+  if (membership_.configuration.voters.joint()) {
+    return Refuse("can't apply simple config change in joint config");
+  }
+  Membership next = membership_;
+  Editor editor(next, last_index_, limits_);
+  for (const ConfChangeSingle& change : changes) {
+    if (auto made = editor.Make({&change, 1}); !made) {
+      return std::unexpected(std::move(made.error()));
+    }
+  }
+  return Checked(std::move(next));
+}
+
 Result<Membership> Changer::EnterJoint(
     bool auto_leave, std::span<const ConfChangeSingle> changes) const {
   if (membership_.configuration.voters.joint()) {

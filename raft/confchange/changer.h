@@ -22,6 +22,8 @@ class Changer {
 
   // Makes changes of which at most one adds or removes a voter.
   Result<Membership> Simple(std::span<const ConfChangeSingle> changes) const;
+  // Makes each of the changes as a simple one of its own.
+  Result<Membership> OneByOne(std::span<const ConfChangeSingle> changes) const;
   // Goes from a simple to a joint configuration: the old voters become the
   // outgoing half, the changes are made to the incoming one.
   Result<Membership> EnterJoint(

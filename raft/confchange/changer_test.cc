@@ -72,6 +72,20 @@ TEST(Changer, MakesSimpleChanges) {
             "voters=(1 2 3 5) learners=(6)");
 }
 
+TEST(Changer, MakesChangesOneByOne) {
+  const auto made = [](const Membership& before, const Changes& changes) {
+    return TextOf(ChangerOf(before).OneByOne(changes));
+  };
+  EXPECT_EQ(made({}, {{kAddNode, 2}, {kAddNode, 1}, {kAddLearnerNode, 3}}),
+            "voters=(1 2) learners=(3)");
+  // Each must leave a voter, whatever comes after it.
+  EXPECT_EQ(made(Members({1}), {{kRemoveNode, 1}, {kAddNode, 2}}),
+            "removed all voters");
+  const Membership one = Members({1});
+  EXPECT_EQ(made(ChangerOf(one).EnterJoint(false, {}).value(), {{kAddNode, 2}}),
+            "can't apply simple config change in joint config");
+}
+
 TEST(Changer, SkipsAChangeOfNobody) {
   EXPECT_EQ(Simply({{kRemoveNode, kNone}, {kAddNode, kNone}}),
             "voters=(1 2 3) learners=(4)");

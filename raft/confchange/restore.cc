@@ -1,8 +1,6 @@
 #include "raft/confchange/restore.h"
 
 #include <algorithm>
-#include <span>
-#include <utility>
 
 #include "raft/base/check.h"
 #include "raft/base/inline_vector.h"
@@ -22,15 +20,21 @@ void Append(Changes& changes, ConfChangeType type, const IdList& ids) {
   for (const NodeId id : ids) changes.push_back({type, id});
 }
 
-// Makes the changes one by one, each a simple one.
-Result<Membership> OneByOne(Membership membership, const Changes& changes,
-                            Index last_index, const InflightLimits& limits) {
-  for (const ConfChangeSingle& change : changes) {
-    auto next = Changer(membership, last_index, limits).Simple({&change, 1});
-    if (!next) return next;
-    membership = std::move(*next);
-  }
-  return membership;
+// What the changes make of a membership without members.
+Result<Membership> FromNothing(const Changes& changes, Index last_index,
+                               const InflightLimits& limits) {
+  const Membership nobody;
+  return Changer(nobody, last_index, limits).OneByOne(changes);
+}
+
+Result<Membership> Joint(const ConfState& conf_state, const Changes& incoming,
+                         Index last_index, const InflightLimits& limits) {
+  Changes outgoing;
+  Append(outgoing, ConfChangeType::kAddNode, conf_state.voters_outgoing);
+  Result<Membership> before = FromNothing(outgoing, last_index, limits);
+  if (!before) return before;
+  return Changer(*before, last_index, limits)
+      .EnterJoint(conf_state.auto_leave, incoming);
 }
 
 }  // namespace
@@ -54,23 +58,14 @@ Result<Membership> Restore(const ConfState& conf_state, Index last_index,
   Append(incoming, ConfChangeType::kAddLearnerNode, conf_state.learners);
   Append(incoming, ConfChangeType::kAddLearnerNode, conf_state.learners_next);
 
-  Result<Membership> restored;
-  if (conf_state.voters_outgoing.empty()) {
-    restored = OneByOne({}, incoming, last_index, limits);
-  } else {
-    Changes outgoing;
-    Append(outgoing, ConfChangeType::kAddNode, conf_state.voters_outgoing);
-    restored = OneByOne({}, outgoing, last_index, limits);
-    if (restored) {
-      const Membership before = std::move(*restored);
-      restored = Changer(before, last_index, limits)
-                     .EnterJoint(conf_state.auto_leave, incoming);
-    }
-  }
+  Result<Membership> restored =
+      conf_state.voters_outgoing.empty()
+          ? FromNothing(incoming, last_index, limits)
+          : Joint(conf_state, incoming, last_index, limits);
   if (restored &&
       !Equivalent(conf_state, ToConfState(restored->configuration))) {
-    return Fail(ErrorCode::kBadConfChange,
-                "no membership is equivalent to this ConfState");
+    restored = Fail(ErrorCode::kBadConfChange,
+                    "no membership is equivalent to this ConfState");
   }
   RAFT_CHECK(!restored || restored->configuration.voters.joint() ==
                               !conf_state.voters_outgoing.empty(),
