@@ -28,19 +28,21 @@ Schedule Parse(std::string_view bytes) {
   Schedule schedule;
   const size_t header = std::min(bytes.size(), kHeaderSize);
   std::copy_n(bytes.begin(), header, schedule.header.begin());
-  for (size_t at = kHeaderSize; at + kRecordSize <= bytes.size();
-       at += kRecordSize) {
-    std::copy_n(bytes.begin() + static_cast<ptrdiff_t>(at), kRecordSize,
-                schedule.records.emplace_back().begin());
+  schedule.records.resize((bytes.size() - header) / kRecordSize);
+  for (size_t i = 0; i < schedule.records.size(); ++i) {
+    std::copy_n(bytes.data() + header + i * kRecordSize, kRecordSize,
+                schedule.records[i].begin());
   }
   return schedule;
 }
 
 std::string Write(const Schedule& schedule, size_t size_max) {
-  std::string bytes(schedule.header.begin(), schedule.header.end());
-  for (const RecordBytes& record : schedule.records) {
-    if (bytes.size() + kRecordSize > size_max) break;
-    bytes.append(record.begin(), record.end());
+  const size_t count =
+      std::min(schedule.records.size(), (size_max - kHeaderSize) / kRecordSize);
+  std::string bytes(kHeaderSize + count * kRecordSize, '\0');
+  char* end = std::ranges::copy(schedule.header, bytes.data()).out;
+  for (size_t i = 0; i < count; ++i) {
+    end = std::ranges::copy(schedule.records[i], end).out;
   }
   return bytes;
 }

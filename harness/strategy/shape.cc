@@ -241,38 +241,52 @@ class MessageClasses {
   uint64_t kinds_ = 0;
 };
 
-Feature WholeOf(const Nodes& nodes, const Highest& highest,
-                const MessageClasses& messages) {
+// The nodes' part of the whole.
+raft::Fingerprint OutlineOf(const Nodes& nodes, const Highest& highest) {
   raft::InlineVector<uint64_t, kNodesInline> parts;
   for (const Node& node : nodes) parts.push_back(CoarseOf(node, highest));
   std::sort(parts.begin(), parts.end());
-  raft::Fingerprint whole;
-  for (const uint64_t part : parts) whole.Add(part);
-  whole.Add(messages.Kinds());
-  return MakeFeature(Domain::kWorld, whole.Get());
+  raft::Fingerprint outline;
+  for (const uint64_t part : parts) outline.Add(part);
+  return outline;
 }
 
-// It tells whether there are more. Comparing would call memcmp, which libFuzzer
-// intercepts.
-uint64_t SumOf(const invariants::Milestones& milestones) {
-  uint64_t sum = 0;
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    sum += milestones.Count(static_cast<invariants::Milestone>(i));
-  }
-  return sum;
+Feature WholeOf(raft::Fingerprint outline, const MessageClasses& messages) {
+  outline.Add(messages.Kinds());
+  return MakeFeature(Domain::kWorld, outline.Get());
 }
 
-void AddMilestones(const invariants::Milestones& before,
-                   const invariants::Milestones& now,
-                   std::vector<Feature>& features) {
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    const auto milestone = static_cast<invariants::Milestone>(i);
-    const uint64_t count = now.Count(milestone);
-    if (count == before.Count(milestone)) continue;
-    features.push_back(
-        MakeFeature(Domain::kMilestone, i << 2 | CountClass(count)));
+// Follows the milestones of one world, whose counts only grow.
+class MilestoneWatch {
+ public:
+  // Appends a feature for each that was reached since the last call.
+  void AddNew(const invariants::Milestones& now,
+              std::vector<Feature>& features) {
+    const uint64_t sum = SumOf(now);
+    for (size_t i = 0; sum_ != sum && i < invariants::kMilestones; ++i) {
+      const auto milestone = static_cast<invariants::Milestone>(i);
+      const uint64_t count = now.Count(milestone);
+      const uint64_t more = count - seen_.Count(milestone);
+      if (more == 0) continue;
+      seen_.Add(milestone, more);
+      sum_ += more;
+      features.push_back(
+          MakeFeature(Domain::kMilestone, i << 2 | CountClass(count)));
+    }
   }
-}
+
+ private:
+  static uint64_t SumOf(const invariants::Milestones& milestones) {
+    uint64_t sum = 0;
+    for (size_t i = 0; i < invariants::kMilestones; ++i) {
+      sum += milestones.Count(static_cast<invariants::Milestone>(i));
+    }
+    return sum;
+  }
+
+  invariants::Milestones seen_;
+  uint64_t sum_ = 0;  // Of `seen_`: it tells whether there are more to find.
+};
 
 }  // namespace
 
@@ -287,8 +301,8 @@ uint64_t MembershipOf(const Replica& replica) {
 struct FeatureWatch::Seen {
   Nodes nodes;
   Highest highest;
-  invariants::Milestones milestones;
-  uint64_t reached = 0;                     // Their sum.
+  raft::Fingerprint outline;
+  MilestoneWatch milestones;
   std::vector<invariants::PeerView> peers;  // For reuse.
 };
 
@@ -297,17 +311,22 @@ FeatureWatch::~FeatureWatch() = default;
 
 void FeatureWatch::AddAfter(const Action& action, const World& world,
                             std::vector<Feature>& features) {
-  auto& [nodes, highest, milestones, reached, peers] = *seen_;
+  auto& [nodes, highest, outline, milestones, peers] = *seen_;
   const raft::NodeId touched =
       action.verb == Verb::kDeliver ? action.peer : action.node;
   bool all = nodes.empty() || action.verb == Verb::kSettle;
+  bool reshaped = false;
   if (all) {
     nodes = NodesOf(world);
   } else if (world.Knows(touched)) {
-    nodes[touched - 1] = NodeOf(world.replica(touched));
+    Node& node = nodes[touched - 1];
+    const uint64_t coarse = CoarseOf(node, highest);
+    node = NodeOf(world.replica(touched));
+    reshaped = CoarseOf(node, highest) != coarse;
   }
   const Highest before = std::exchange(highest, HighestOf(nodes));
   all |= highest != before;
+  if (all || reshaped) outline = OutlineOf(nodes, highest);
   for (const Node& node : nodes) {
     if (!all && node.id != touched) continue;
     raft::Fingerprint part;
@@ -316,12 +335,8 @@ void FeatureWatch::AddAfter(const Action& action, const World& world,
   }
   const MessageClasses messages(world, nodes);
   messages.AddTo(features);
-  if (const uint64_t now = SumOf(world.record.milestones); now != reached) {
-    reached = now;
-    AddMilestones(milestones, world.record.milestones, features);
-    milestones = world.record.milestones;
-  }
-  features.push_back(WholeOf(nodes, highest, messages));
+  milestones.AddNew(world.record.milestones, features);
+  features.push_back(WholeOf(outline, messages));
 }
 
 void AddFeatures(const World& world, std::vector<Feature>& features) {
@@ -330,7 +345,8 @@ void AddFeatures(const World& world, std::vector<Feature>& features) {
 
 Feature ShapeOf(const World& world) {
   const Nodes nodes = NodesOf(world);
-  return WholeOf(nodes, HighestOf(nodes), MessageClasses(world, nodes));
+  return WholeOf(OutlineOf(nodes, HighestOf(nodes)),
+                 MessageClasses(world, nodes));
 }
 
 }  // namespace harness
