@@ -231,8 +231,8 @@ def test_falls_are_replayed_by_turns_and_the_others_are_named(
 
 
 def test_targets_get_their_dictionary_and_their_options():
-    assert fuzzers.flags_of("schedule_async_fuzz") == ["-entropic=0",
-                                                       "-max_len=4824"]
+    assert fuzzers.flags_of("schedule_async_fuzz") == [
+        "-entropic=0", "-reduce_inputs=0", "-max_len=4824"]
     words, = fuzzers.flags_of("http_fuzz")
     assert words.startswith("-dict=") and words.endswith("/http.dict"), words
     assert fuzzers.flags_of("wire_fuzz") == []

@@ -8,7 +8,8 @@ PLANTED and SOUND are schedule_fuzz with and without the bug. From nothing and
 within RUNS executions PLANTED must fall as INVARIANT, and so again when it is
 given what it left; SOUND must not, either way. Told of nothing SOUND must come
 to far fewer states, or new ones are not kept and built upon. (--instrumented:
-it is told of lines then, which leads to states as well.)
+it is told of lines then, which leads to states as well.) Shown only the coverage
+that is new, it must keep the very inputs that it keeps when it is shown all.
 """
 
 import os
@@ -51,6 +52,15 @@ def check(holds, claim):
         sys.exit(f"not so: {claim}")
 
 
+def kept(name, *flags):
+    """The inputs that SOUND keeps, by their hashes."""
+    folder = TEMPORARY / name
+    folder.mkdir()
+    run(SOUND, *OPTIONS, "-runs=1500", "-reduce_inputs=0", "-reload=0", *flags,
+        folder)
+    return {path.name for path in folder.iterdir()}
+
+
 def main():
     runs, _, fell = run(PLANTED, *OPTIONS)
     check(fell and fell[1] == INVARIANT, f"{INVARIANT} falls")
@@ -67,6 +77,10 @@ def main():
     if not INSTRUMENTED:
         _, untold, _ = run(SOUND, *OPTIONS, "--no-shapes")
         check(told > 4 * untold, f"{told} shapes are many more than {untold}")
+
+    sifted = kept("sifted")
+    check(len(sifted) > 100, "inputs are kept")
+    check(sifted == kept("whole", "--no-sieve"), "the sieve loses nothing")
 
 
 if __name__ == "__main__":

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
 #include <string_view>
 
 #include "harness/world/setup.h"
@@ -10,12 +12,37 @@
 namespace harness {
 namespace {
 
+struct FlagOfLibFuzzer {
+  std::string_view begin;
+  bool by_default;
+};
+
+// With each of these it asks for features that it has seen before.
+constexpr FlagOfLibFuzzer kAskForAll[] = {
+    {"-entropic=", true},        {"-reduce_inputs=", true},
+    {"-shrink=", false},         {"-set_cover_merge=", false},
+    {"-focus_function=", false}, {"-print_full_coverage=", false},
+};
+
+bool AsksForAll(std::span<char* const> arguments) {
+  return std::ranges::any_of(kAskForAll, [&](const FlagOfLibFuzzer& flag) {
+    bool set = flag.by_default;
+    for (const std::string_view argument : arguments) {
+      if (!argument.starts_with(flag.begin)) continue;
+      set = argument.substr(flag.begin.size()) != "0";  // The last one counts.
+    }
+    return set;
+  });
+}
+
 raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
   constexpr std::string_view kSet = "--set=";
   if (argument == "--no-shapes") {
     flags.shapes = false;
   } else if (argument == "--no-settle") {
     flags.settles = false;
+  } else if (argument == "--no-sieve") {
+    flags.sifts = false;
   } else if (argument == "--only-set") {
     flags.only_set = true;
   } else if (argument == "--report") {
@@ -35,6 +62,7 @@ raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
 
 raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv) {
   FuzzFlags flags;
+  flags.sifts = !AsksForAll({argv, argv + argc});
   int kept = 1;
   for (int i = 1; i < argc; ++i) {
     if (!std::string_view(argv[i]).starts_with("--")) {

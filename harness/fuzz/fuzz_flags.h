@@ -6,6 +6,8 @@
 //                       and nothing is asked of progress
 //   --no-shapes         told nothing of the shapes of worlds: code coverage
 //                       alone
+//   --no-sieve          libFuzzer is shown all coverage, though it has use for
+//                       what is new only: the same runs, more slowly
 //   --report            at the end, or when something falls, one line:
 //                       runs, actions, distinct features, distinct
 //                       shapes of worlds, and the time
@@ -25,6 +27,9 @@ struct FuzzFlags {
   bool settles = true;
   bool shapes = true;
   bool report = false;
+  // Coverage may go through a Sieve: by its own flags libFuzzer has no use for
+  // what it knows. That takes -entropic=0 and -reduce_inputs=0.
+  bool sifts = false;
 };
 
 // Takes its flags out of the arguments of the program and leaves the rest.

@@ -84,5 +84,23 @@ TEST(FuzzFlags, TakeTheSettlePhaseAwayOnlyIfAsked) {
   EXPECT_FALSE(WithSet(*flags, header).settling);
 }
 
+TEST(FuzzFlags, SiftOnlyWhereLibFuzzerWantsNothingButNews) {
+  const auto sifts = [](std::vector<std::string> words) {
+    words.insert(words.begin(), "fuzz");
+    Arguments arguments(std::move(words));
+    return TakeFuzzFlags(arguments.count, arguments.pointers()).value().sifts;
+  };
+  EXPECT_FALSE(sifts({}));
+  EXPECT_FALSE(sifts({"-entropic=0"}));
+  EXPECT_FALSE(sifts({"-reduce_inputs=0"}));
+  EXPECT_TRUE(sifts({"-entropic=0", "-reduce_inputs=0"}));
+  EXPECT_TRUE(sifts({"-entropic=1", "-reduce_inputs=0", "-entropic=0"}));
+  for (const char* more :
+       {"--no-sieve", "-entropic=1", "-shrink=1", "-set_cover_merge=1",
+        "-focus_function=Step", "-print_full_coverage=1"}) {
+    EXPECT_FALSE(sifts({"-entropic=0", "-reduce_inputs=0", more})) << more;
+  }
+}
+
 }  // namespace
 }  // namespace harness

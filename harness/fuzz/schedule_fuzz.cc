@@ -19,6 +19,7 @@
 #include "harness/fuzz/fuzz_flags.h"
 #include "harness/fuzz/mutate.h"
 #include "harness/fuzz/schedule.h"
+#include "harness/fuzz/sieve.h"
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
@@ -26,6 +27,11 @@
 #ifndef TARGET
 #define TARGET kAny
 #endif
+
+// The counters of the lines, as the linker names their bounds. Both are null
+// where nothing is instrumented.
+extern "C" [[gnu::weak]] uint8_t __start___sancov_cntrs[];
+extern "C" [[gnu::weak]] uint8_t __stop___sancov_cntrs[];
 
 namespace {
 
@@ -70,6 +76,13 @@ class Features {
  private:
   inline static size_t used_ = 0;  // Of `features`, by the last run.
 };
+
+void LeaveOnlyNews() {
+  static harness::Sieve lines({__start___sancov_cntrs, __stop___sancov_cntrs});
+  static harness::Sieve shapes(counters);
+  shapes.Sift();
+  lines.Sift();
+}
 
 // What --report tells.
 struct Tally {
@@ -143,6 +156,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   });
   ++tally.runs;
   tally.actions += result.actions;
+  // libFuzzer begins with the empty input, and does not look at its coverage.
+  if (flags.sifts && size != 0) LeaveOnlyNews();
   if (!result.violation) return 0;
   if (flags.report) Report();
   fmt::print(stderr, "schedule_fuzz: {} fell at action {}: {}\n",
