@@ -52,8 +52,7 @@ raft::Result<void> PrintInstructions(const std::string& path,
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "--instructions needs more states");
   }
-  const auto counted =
-      InstructionSlope(fmt::format("'{}' --states", path), half);
+  const auto counted = InstructionSlope({path, "--states"}, half);
   if (!counted) return std::unexpected(counted.error());
   fmt::print("{} instructions a transition\n", *counted / between);
   return {};
@@ -67,7 +66,10 @@ int Measure(const Wishes& wishes) {
       ExploreOptions options = wishes.options;
       options.jobs = jobs;
       const auto explored = Explore(*model, options);
-      return explored && explored->end != Exploration::End::kFell;
+      if (!explored) Refuse(explored.error());
+      const bool fell = explored && explored->end == Exploration::End::kFell;
+      if (fell) fmt::print(stderr, "explore_bench: an invariant has fallen\n");
+      return explored && !fell;
     };
     const auto printed =
         PrintScaling(explore, wishes.options.jobs, wishes.scaling_rounds);
@@ -97,9 +99,10 @@ int main(int argc, char** argv) {
   auto* const instructions = app.add_flag(
       "--instructions", wishes.instructions,
       "counts them by two runs under valgrind: takes thirty times as long");
-  app.add_option("--scaling", wishes.scaling_rounds,
-                 "so many rounds of what --jobs gains over one thread, and what "
-                 "as many processes do")
+  app.add_option(
+         "--scaling", wishes.scaling_rounds,
+         "so many rounds of what --jobs gains over one thread, and what "
+         "as many processes do")
       ->check(CLI::PositiveNumber)
       ->needs(jobs)
       ->excludes(instructions);

@@ -6,9 +6,23 @@
 #include <cinttypes>
 #include <cstdio>
 #include <string>
+#include <string_view>
 
 namespace harness {
 namespace {
+
+// As the shell takes them, whatever is in them.
+std::string Quoted(const std::vector<std::string>& words) {
+  std::string line;
+  for (const std::string& word : words) {
+    line += line.empty() ? "'" : " '";
+    for (const char letter : word) {
+      line += letter == '\'' ? R"('\'')" : std::string(1, letter);
+    }
+    line += '\'';
+  }
+  return line;
+}
 
 raft::Result<uint64_t> Count(std::string_view arguments, uint64_t size) {
   const std::string command = fmt::format(
@@ -30,11 +44,12 @@ raft::Result<uint64_t> Count(std::string_view arguments, uint64_t size) {
 
 }  // namespace
 
-raft::Result<uint64_t> InstructionSlope(std::string_view arguments,
-                                        uint64_t size) {
-  const auto once = Count(arguments, size);
+raft::Result<uint64_t> InstructionSlope(
+    const std::vector<std::string>& arguments, uint64_t size) {
+  const std::string line = Quoted(arguments);
+  const auto once = Count(line, size);
   if (!once) return once;
-  const auto twice = Count(arguments, 2 * size);
+  const auto twice = Count(line, 2 * size);
   if (!twice) return twice;
   return *twice - *once;
 }

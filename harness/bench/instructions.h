@@ -2,16 +2,17 @@
 #pragma once
 
 #include <cstdint>
-#include <string_view>
+#include <string>
+#include <vector>
 
 #include "raft/base/error.h"
 
 namespace harness {
 
 // How many more instructions this program takes with `ARGUMENTS 2*size` than
-// with `ARGUMENTS size`: its start and its end cancel out. `arguments` go
-// through the shell. kIo if valgrind is not there, or a run fails.
-raft::Result<uint64_t> InstructionSlope(std::string_view arguments,
-                                        uint64_t size);
+// with `ARGUMENTS size`: its start and its end cancel out. kIo if valgrind is
+// not there, or a run fails.
+raft::Result<uint64_t> InstructionSlope(
+    const std::vector<std::string>& arguments, uint64_t size);
 
 }  // namespace harness

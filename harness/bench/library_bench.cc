@@ -74,7 +74,7 @@ int PrintAll(bool by_valgrind) {
     if (!by_valgrind) {
       PrintRow(kRows[row], rounds);
     } else if (const auto counted = InstructionSlope(
-                   fmt::format("--row {} --rounds", row), rounds)) {
+                   {"--row", std::to_string(row), "--rounds"}, rounds)) {
       PrintRow(kRows[row], rounds, *counted);
     } else {
       fmt::print(stderr, "library_bench: {}\n", counted.error().Text());

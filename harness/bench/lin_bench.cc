@@ -1,6 +1,7 @@
 // What it costs to check histories, as numbers:
 //
 //     bazel run --config=opt //harness/bench:lin_bench [FOLDER OF LOGS]
+//     bazel run --config=opt //harness/bench:lin_bench -- --instructions
 //
 // The histories are made here, the same ones every time, and the times are
 // those of processors, so that other work on the machine changes them little.
@@ -8,14 +9,17 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cstdint>
 #include <cstdio>
 #include <filesystem>
 #include <string>
 #include <vector>
 
 #include "harness/bench/cpu_time.h"
+#include "harness/bench/instructions.h"
 #include "harness/bench/lin_engines.h"
 #include "harness/bench/lin_reading.h"
+#include "harness/bench/lin_samples.h"
 #include "harness/lin/read_history.h"
 #include "invariants/linearizability/check.h"
 
@@ -44,6 +48,30 @@ void MeasureLogs(const std::string& folder) {
              least);
 }
 
+// What valgrind runs. Returns the exit code.
+int RunOnce(uint64_t operations, bool checks) {
+  lin::History history =
+      harness::MakeRegister(harness::BusyRegister(operations));
+  if (!checks) return 0;
+  const auto report = lin::Check(history, *lin::FindModel("register"), {});
+  return report.verdict == lin::Verdict::kLinearizable ? 0 : 1;
+}
+
+// Without those that make the history. Returns the exit code.
+int PrintInstructions() {
+  constexpr uint64_t kOperations = 500'000;
+  const auto both = harness::InstructionSlope({"--check"}, kOperations);
+  const auto making = harness::InstructionSlope({"--make"}, kOperations);
+  if (!both || !making) {
+    fmt::print(stderr, "lin_bench: {}\n",
+               (both ? making : both).error().Text());
+    return 2;
+  }
+  fmt::print("{} instructions an operation of a register with 100 clients\n",
+             (*both - *making) / kOperations);
+  return 0;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -52,7 +80,19 @@ int main(int argc, char** argv) {
   std::string logs;
   app.add_option("folder", logs, "Jepsen's logs of etcd, to be checked, too")
       ->check(CLI::ExistingDirectory);
+  bool instructions = false;
+  app.add_flag(
+      "--instructions", instructions,
+      "counts those of a long history under valgrind, and that is all");
+  uint64_t operations = 0;
+  auto* const make =
+      app.add_option("--make", operations, "only makes so long a history");
+  app.add_option("--check", operations, "only makes one, and checks it")
+      ->check(CLI::PositiveNumber)
+      ->excludes(make->check(CLI::PositiveNumber));
   CLI11_PARSE(app, argc, argv);
+  if (instructions) return PrintInstructions();
+  if (operations != 0) return RunOnce(operations, /*checks=*/!*make);
   // While this process is small: the peak of one that it starts counts it in.
   harness::MeasureLargeFile();
   if (!logs.empty()) MeasureLogs(logs);

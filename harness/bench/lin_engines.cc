@@ -111,9 +111,12 @@ void MeasureHard(const std::string& name, RegisterShape shape) {
 
 }  // namespace
 
+RegisterShape BusyRegister(uint64_t operations) {
+  return {.operations = operations, .clients = 100, .unknown_of = 50};
+}
+
 void MeasureRegisters() {
-  RegisterShape shape = {
-      .operations = 1'000'000, .clients = 100, .unknown_of = 50};
+  RegisterShape shape = BusyRegister(1'000'000);
   const auto measure_both = [&](const std::string& name, std::string_view aim) {
     shape.violated = false;
     MeasureRegister(name, aim, shape);

@@ -60,7 +60,7 @@ Actions Run(const Row& row, uint64_t first_seed, uint64_t last_seed) {
 std::string InstructionsAnAction(size_t row) {
   constexpr uint64_t kSeeds = 200;
   const auto counted =
-      InstructionSlope(fmt::format("--row {} --seeds", row), kSeeds);
+      InstructionSlope({"--row", std::to_string(row), "--seeds"}, kSeeds);
   if (!counted) End(counted.error().Text());
   return fmt::format("{:.0f}",
                      *counted / Run(kRows[row], kSeeds + 1, 2 * kSeeds).all);
