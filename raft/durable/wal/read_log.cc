@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <utility>
+#include <variant>
 
 #include "raft/base/check.h"
 #include "raft/durable/file_system/in_order.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/wal/damaged_entry.h"
+#include "raft/durable/wal/late_snapshot.h"
 #include "raft/durable/wal/segment_reader.h"
 #include "raft/durable/wal/tail_file.h"
 #include "raft/durable/wal/torn_tail.h"
@@ -25,6 +27,13 @@ bool InHead(const SegmentReader& reader, uint64_t sequence) {
   if (reader.records() == 2 && (sequence == 0 || reader.number())) return true;
   return sequence == 0 && reader.last_type() == RecordType::kEntry &&
          reader.last_mark() && reader.last_mark()->synced_to == 1;
+}
+
+// True for an entry of etcd's that does not follow on what there is.
+bool Leaps(const SegmentRecord& record, const Contents& contents) {
+  const auto* const entry = std::get_if<Entry>(&record.content);
+  return entry != nullptr && !record.record.mark &&
+         entry->index > contents.last_index() + 1;
 }
 
 class LogReader {
@@ -94,8 +103,15 @@ std::unexpected<Error> LogReader::Damaged(uint64_t offset,
 }
 
 Result<void> LogReader::AddRecords(SegmentReader& reader) {
+  Contents& contents = reading_.contents;
+  std::optional<SegmentRecord> late;  // Added before its turn.
   while (const std::optional<SegmentRecord> record = reader.Next()) {
-    const std::string wrong = reading_.contents.Add(*record);
+    if (late && late->begin == record->begin) continue;
+    if (Leaps(*record, contents)) {
+      late = LateSnapshot(std::get<Entry>(record->content).index, reader);
+      if (late) contents.Add(*late);  // No snapshot is refused.
+    }
+    const std::string wrong = contents.Add(*record);
     if (!wrong.empty()) return Damaged(record->begin, wrong);
   }
   reading_.numbered = reader.number().has_value();
