@@ -8,21 +8,10 @@
 #include <string>
 #include <string_view>
 
+#include "harness/flags/shell_word.h"
+
 namespace harness {
 namespace {
-
-// As the shell takes them, whatever is in them.
-std::string Quoted(const std::vector<std::string>& words) {
-  std::string line;
-  for (const std::string& word : words) {
-    line += line.empty() ? "'" : " '";
-    for (const char letter : word) {
-      line += letter == '\'' ? R"('\'')" : std::string(1, letter);
-    }
-    line += '\'';
-  }
-  return line;
-}
 
 raft::Result<uint64_t> Count(std::string_view arguments, uint64_t size) {
   const std::string command = fmt::format(
@@ -46,7 +35,10 @@ raft::Result<uint64_t> Count(std::string_view arguments, uint64_t size) {
 
 raft::Result<uint64_t> InstructionSlope(
     const std::vector<std::string>& arguments, uint64_t size) {
-  const std::string line = Quoted(arguments);
+  std::string line;
+  for (const std::string& argument : arguments) {
+    line += (line.empty() ? "" : " ") + ShellWord(argument);
+  }
   const auto once = Count(line, size);
   if (!once) return once;
   const auto twice = Count(line, 2 * size);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/flags/called.h"
+#include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
@@ -47,23 +48,6 @@ int Refuse(std::string_view why) {
   return 2;
 }
 
-// As a shell reads it.
-std::string Quoted(const std::string& path) {
-  const bool plain = path.find_first_not_of(
-                         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                         "0123456789_-+=:,./@%") == std::string::npos;
-  if (plain) return path;
-  std::string quoted = "'";
-  for (const char c : path) {
-    if (c == '\'') {
-      quoted += "'\\''";
-    } else {
-      quoted += c;
-    }
-  }
-  return quoted + "'";
-}
-
 std::string NameOf(const std::string& path) {
   return std::filesystem::path(path).filename().string();
 }
@@ -74,7 +58,7 @@ raft::Result<Frames> FramesOfTrace(const std::string& text,
   if (!trace) return std::unexpected(trace.error());
   Frames frames = FramesOf(*trace, NameOf(path));
   frames.replay = fmt::format("{} replay {} --verbose",
-                              Quoted(std::string(Called())), Quoted(path));
+                              ShellWord(Called()), ShellWord(path));
   return frames;
 }
 
