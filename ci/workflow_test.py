@@ -21,6 +21,7 @@ from campaigns.store import Store
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
+CHECKS = ROOT / ".github/workflows/checks.yml"
 KEYS = {  # What may stand where.
     "workflow": {"name", "on", "permissions", "env", "jobs"},
     "on": {"pull_request", "schedule", "workflow_dispatch"},
@@ -34,6 +35,8 @@ KEYS = {  # What may stand where.
     "actions/cache/save@v4": {"path", "key"},
     "actions/upload-artifact@v4": {"name", "path"},
     "actions/download-artifact@v4": {"pattern", "path"},
+    "mamba-org/setup-micromamba@v2": {"micromamba-binary-path", "init-shell",
+                                      "post-cleanup"},
 }
 BAZEL = """#!/bin/sh
 case "$*" in
@@ -54,6 +57,9 @@ NIGHTLY = f"""#!/bin/sh
 "{ROOT}/ci/nightly" --only "$2" --help >/dev/null || exit
 mkdir -p "$4" && echo "$2" >"$4/nightly.md"
 """
+# Stands in for a check, and logs the call.
+CHECK = '#!/bin/sh\necho "$0" >>"$HOME/checks"\n'
+NEEDS_CONDA = 'test "$(micromamba)" = "from the action"\n'
 EXPRESSION = re.compile(r"\$\{\{ (\S+) \}\}")
 
 
@@ -84,7 +90,8 @@ def check_keys(workflow):
 def check_namespaces(workflow):
     """Docker forbids them, and so bwrap, unless it is told otherwise."""
     for name, job in workflow["jobs"].items():
-        if any("ci/nightly" in step.get("run", "") for step in job["steps"]):
+        if any(re.search("ci/(nightly|test)", step.get("run", ""))
+               for step in job["steps"]):
             container = job["container"]
             assert "--privileged" in container["options"].split(), name
 
@@ -161,6 +168,9 @@ class Host:
                 to.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy2(ROOT / name, to)
         self.write("origin/ci/nightly", NIGHTLY)
+        self.write("origin/ci/test", CHECK)
+        self.write("origin/ci/lint", CHECK + NEEDS_CONDA)
+        self.write("origin/ci/lint_test.py", CHECK)
         for branch, change in (("main", ""), ("change", "// Changed.\n")):
             with open(self.origin / "raft/raw_node.cc", "a") as file:
                 file.write(change)
@@ -182,6 +192,9 @@ class Host:
         if name == "checkout":
             subprocess.run(("git", "clone", "-q", self.origin, work),
                            check=True)
+        elif name == "mamba-org/setup-micromamba":
+            self.write(work / options["micromamba-binary-path"],
+                       "#!/bin/sh\necho from the action\n")
         elif name == "cache/restore":
             found = sorted(self.folder.glob(
                 f"caches/{options['restore-keys']}*"))
@@ -206,7 +219,7 @@ class Host:
                "GITHUB_WORKSPACE": str(work),
                "GITHUB_STEP_SUMMARY": str(self.summary),
                **{key: str(value) for key, value
-                  in self.workflow["env"].items()},
+                  in self.workflow.get("env", {}).items()},
                "CHANGE_TIME": "1s", "NIGHT_TIME": "1s"}
         for step in self.workflow["jobs"][name]["steps"]:
             if "uses" in step:
@@ -224,6 +237,20 @@ class Host:
                 stderr=subprocess.STDOUT)
             assert done.returncode == 0, (
                 f"{name}: {step}:\n{done.stdout[-4000:]}")
+
+
+def check_pull_requests(host):
+    """Each pull request runs the tests and the linters."""
+    host.workflow = workflow = yaml.safe_load(CHECKS.read_text())
+    check_keys(workflow)
+    check_namespaces(workflow)
+    check_python(workflow)
+    assert "pull_request" in workflow[True]
+    for name, job in workflow["jobs"].items():
+        assert not any("if" in part for part in (job, *job["steps"])), name
+        host.job(name)
+    called = (host.folder / "home/checks").read_text().split()
+    assert called == ["ci/test", "ci/lint", "ci/lint_test.py"], called
 
 
 def main():
@@ -251,6 +278,7 @@ def main():
                    host.folder.glob("artefacts/report/*")}
         assert {"report.html", "nightly.md"} <= reports, reports
         assert host.summary.read_text().count("## Green") == 2
+        check_pull_requests(host)
     print("the workflow does what it should")
 
 

@@ -1,0 +1,48 @@
+# The tests and the linters, on each pull request. ci/workflow_test.py runs
+# these jobs with stand-in programs.
+name: checks
+
+on:
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      # Some tests create namespaces.
+      options: --privileged
+    timeout-minutes: 120
+    steps:
+      - name: Install git and Python
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - uses: actions/checkout@v4
+      - name: Trust the checkout
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Run the tests
+        run: ci/test --keep_going
+
+  lint:
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 60
+    steps:
+      - name: Install git and Python
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - uses: actions/checkout@v4
+      - name: Trust the checkout
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # ci/lint installs ruff from conda-forge with micromamba.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: out/bin/micromamba
+          init-shell: none
+          post-cleanup: none
+      - name: Run the linters
+        run: PATH="$PWD/out/bin:$PATH" ci/lint
+      - name: Test the linters
+        run: ci/lint_test.py

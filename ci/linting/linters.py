@@ -1,0 +1,124 @@
+"""The linters. Each takes a path and returns its findings, or None."""
+
+import dataclasses
+import hashlib
+import os
+import pathlib
+import re
+import threading
+from collections.abc import Callable
+
+from linting import sources, tools
+from linting.tools import ROOT, WORK, LintError, run
+
+GENERATED = WORK / "generated"
+TIDY_PASSED = WORK / "clang-tidy-passed"
+# The static analyzer is off because it takes four times as long as the rest.
+# A header is checked as a file of its own, so exempt headers stay silent.
+TIDY = ("clang-tidy-19", "--quiet", "--checks=-clang-analyzer-*",
+        "--warnings-as-errors=*", "--header-filter=^$")
+GO_MAIN = re.compile(r"^func main\(", re.MULTILINE)
+
+_mypy_cache_lock = threading.Lock()
+
+
+def findings(*command: str | pathlib.Path, **env: str) -> str | None:
+    done = run(*command, env={**os.environ, **env})
+    return done.stdout.rstrip() if done.returncode != 0 else None
+
+
+def clang_format(path: str) -> str | None:
+    return findings("clang-format-19", "--dry-run", "--Werror", path)
+
+
+def clang_tidy(path: str) -> str | None:
+    """Skips a file that passed with the same text, includes and rules."""
+    flags = ("-xc++-header" if path.endswith(".h") else "-xc++", "-std=c++23",
+             "-iquote", ".", "-iquote", str(GENERATED))
+    expanded = run("clang++-19", "-E", "-dD", *flags, path)
+    if expanded.returncode != 0:
+        return findings("clang++-19", "-fsyntax-only", *flags,
+                        path) or "the preprocessor failed"
+    inputs = (TIDY, run(TIDY[0], "--version").stdout, expanded.stdout,
+              (ROOT / ".clang-tidy").read_bytes(), (ROOT / path).read_bytes())
+    marker = TIDY_PASSED / hashlib.sha256(repr(inputs).encode()).hexdigest()
+    if marker.exists():
+        return None
+    found = findings(*TIDY, path, "--", *flags)
+    if found is None:
+        TIDY_PASSED.mkdir(exist_ok=True)
+        marker.touch()
+    return found
+
+
+def ruff(path: str) -> str | None:
+    return findings(str(tools.ruff()), "check", "--no-cache",
+                    "--output-format=concise", path)
+
+
+def mypy(path: str) -> str | None:
+    # Scripts in different folders may share a module name, so each file gets
+    # a run of its own.
+    with _mypy_cache_lock:
+        return findings("mypy", "--disallow-untyped-defs",
+                        "--follow-imports=silent", "--scripts-are-modules",
+                        f"--cache-dir={WORK / 'mypy'}", path, MYPYPATH="ci")
+
+
+def shellcheck(path: str) -> str | None:
+    return findings("shellcheck", "--external-sources", "--format=gcc", path)
+
+
+def gofmt(path: str) -> str | None:
+    # The exit code is 0 even if there is a difference.
+    done = run("gofmt", "-d", path)
+    return done.stdout.rstrip() if done.returncode or done.stdout else None
+
+
+def go_vet(path: str) -> str | None:
+    """Vets the file's package, or the file alone in a folder of programs."""
+    package = sorted((ROOT / path).parent.glob("*.go"))
+    if sum(bool(GO_MAIN.search(file.read_text())) for file in package) > 1:
+        package = [ROOT / path]
+    return findings("go", "vet", *package, GO111MODULE="off",
+                    GOPATH="/usr/share/gocode",
+                    GOCACHE=str(ROOT / "out/go_cache"))
+
+
+LINTERS: dict[str, dict[str, Callable[[str], str | None]]] = {
+    "c++": {"clang-format": clang_format, "clang-tidy": clang_tidy},
+    "python": {"ruff": ruff, "mypy": mypy},
+    "shell": {"shellcheck": shellcheck},
+    "go": {"gofmt": gofmt, "go vet": go_vet},
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class Check:
+    """One linter on one file."""
+
+    linter: str
+    path: str
+    function: Callable[[str], str | None]
+
+    def run(self) -> str | None:
+        return self.function(self.path)
+
+
+def generate_headers() -> None:
+    """Runs protoc directly, so that linting needs no Bazel build."""
+    GENERATED.mkdir(exist_ok=True)
+    for path in sources.tree():
+        if path.endswith(".proto"):
+            if error := findings("protoc", f"--cpp_out={GENERATED}", path):
+                raise LintError(f"protoc failed: {error.splitlines()[0]}")
+
+
+def checks_for(files: list[str]) -> list[Check]:
+    """Also generates the headers that the checks need."""
+    checks = [Check(name, path, function) for path in files
+              for name, function in LINTERS[str(sources.language(path))].items()
+              if not (name == "mypy" and path.endswith("_test.py"))]
+    if any(check.linter == "clang-tidy" for check in checks):
+        generate_headers()
+    return checks
