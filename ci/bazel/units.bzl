@@ -1,0 +1,185 @@
+"""Unity builds: a package's library sources are compiled as one unit.
+
+The files of a package instantiate mostly the same templates, so compiling them
+together is several times faster. `--define=units=1` turns this on (.bazelrc).
+Without it, `cc_library` below is the ordinary rule.
+
+A BUILD file loads `cc_library` from here and ends with `compile_as_units()`.
+See docs/build-time.md.
+"""
+
+load("@rules_cc//cc:defs.bzl", plain_cc_library = "cc_library")
+
+_ENABLED = "//ci/bazel:units"
+
+# Subcommands have a unit of their own. They have many more dependencies than
+# the rest of their package, and .bazelrc selects their flags by the file name.
+_LIBRARY_UNIT = "unit"
+_COMMAND_UNIT = "unit_command"
+
+def _unit_label(unit):
+    return Label(unit)
+
+def _member_impl(ctx):
+    return [CcInfo(linking_context = ctx.attr._unit[CcInfo].linking_context)]
+
+# Links a library to its unit, and records the library's attributes for
+# compile_as_units, which cannot read them through a select(). The dependency is
+# implicit so that `query --noimplicit_deps` lists only a target's own sources.
+_unit_member = rule(
+    implementation = _member_impl,
+    attrs = {
+        "library": attr.string(),
+        "library_deps": attr.string_list(),
+        "library_hdrs": attr.string_list(),
+        "library_srcs": attr.string_list(),
+        "unit": attr.string(),
+        "_unit": attr.label(default = _unit_label, providers = [CcInfo]),
+    },
+)
+
+def _unit_source_impl(ctx):
+    ctx.actions.write(ctx.outputs.out, "".join([
+        '#include "%s/%s"\n' % (ctx.label.package, source)
+        for source in ctx.attr.sources
+    ]))
+
+_unit_source = rule(
+    implementation = _unit_source_impl,
+    attrs = {"out": attr.output(), "sources": attr.string_list()},
+)
+
+def cc_library(name, srcs = [], hdrs = [], deps = [], visibility = None, **kwargs):
+    """A cc_library whose sources join the package's unit in a unity build.
+
+    Args:
+      name: as in cc_library.
+      srcs: as in cc_library, without select().
+      hdrs: as in cc_library, without select().
+      deps: as in cc_library, without select().
+      visibility: as in cc_library.
+      **kwargs: any other attribute, such as `testonly`, `alwayslink` or `copts`,
+        keeps the library out of the unit.
+    """
+    sources = [source for source in srcs if source.endswith(".cc")]
+    if sources and not kwargs:
+        is_command = any([source.endswith("_command.cc") for source in sources])
+        _unit_member(
+            name = name + "_unit_member",
+            library = name,
+            library_deps = deps,
+            library_hdrs = hdrs,
+            library_srcs = srcs,
+            tags = ["manual"],
+            unit = "//%s:%s" % (
+                native.package_name(),
+                _COMMAND_UNIT if is_command else _LIBRARY_UNIT,
+            ),
+            visibility = ["//visibility:private"],
+        )
+        srcs = select({
+            _ENABLED: [source for source in srcs if source not in sources],
+            "//conditions:default": srcs,
+        })
+        deps = deps + select({
+            _ENABLED: [":%s_unit_member" % name],
+            "//conditions:default": [],
+        })
+    plain_cc_library(
+        name = name,
+        srcs = srcs,
+        hdrs = hdrs,
+        deps = deps,
+        visibility = visibility,
+        **kwargs
+    )
+
+def _normalize(label):
+    """Returns one spelling per label: a bare name for this package's targets."""
+    if label.startswith("//") and ":" not in label:
+        label += ":" + label.rpartition("/")[2]
+    package, _, name = label.rpartition(":")
+    return name if package in ("", "//" + native.package_name()) else label
+
+def _inputs(members, rules):
+    """Returns the files and the dependencies of the unit of `members`.
+
+    The members depend on the unit, so the unit cannot depend on them, nor on a
+    header-only library that uses them. It takes their files instead.
+    """
+    libraries = {
+        name: (rule["hdrs"], rule["deps"])
+        for name, rule in rules.items()
+        if rule["kind"] == "cc_library" and rule["srcs"] == ()
+    }
+    for member in members:
+        libraries[member["library"]] = (
+            member["library_hdrs"] + member["library_srcs"],
+            member["library_deps"],
+        )
+    files = {}
+    deps = {member["library"]: True for member in members}
+    for _ in range(len(libraries)):
+        for name in [name for name in deps if name in libraries]:
+            deps.pop(name)
+            own_files, own_deps = libraries[name]
+            files.update({_normalize(file): True for file in own_files})
+            deps.update({_normalize(dep): True for dep in own_deps})
+    return sorted(files), sorted(deps)
+
+def _declare_unit(name, members, rules, apart):
+    """Declares one unit's library and returns its .cc files."""
+    files, deps = _inputs(members, rules)
+    sources = [file for file in files if file.endswith(".cc")]
+    listed = [source for group in apart for source in group]
+    groups = [[source for source in sources if source not in listed]]
+    groups += [[source for source in group if source in sources] for group in apart]
+    compiled = []
+    for number, group in enumerate(groups):
+        if len(group) > 1:
+            out = "part%d_%s.cc" % (number, name)
+            _unit_source(
+                name = "%s_part%d" % (name, number),
+                out = out,
+                sources = group,
+                tags = ["manual"],
+                visibility = ["//visibility:private"],
+            )
+            compiled.append(out)
+        else:
+            compiled += group
+
+    # One archive holds all parts, so they can call each other with any linker.
+    plain_cc_library(
+        name = name,
+        srcs = compiled,
+        textual_hdrs = [file for file in files if file not in compiled],
+        tags = ["manual"],
+        visibility = ["//visibility:private"],
+        deps = deps,
+    )
+    return sources
+
+def compile_as_units(apart = []):
+    """Declares the package's units. Must follow the last cc_library.
+
+    Args:
+      apart: lists of .cc files that stay out of the main unit. Each list is
+        compiled as a further unit. A file needs this if one of its local names
+        clashes with another file's. It needs a list of its own if it has flags
+        of its own, or if a mutant replaces it in a unity build.
+    """
+    rules = native.existing_rules()
+    sources = []
+    for name in (_LIBRARY_UNIT, _COMMAND_UNIT):
+        members = [
+            rule
+            for rule in rules.values()
+            if rule["kind"] == "_unit_member" and rule["unit"].endswith(":" + name)
+        ]
+        if members:
+            sources += _declare_unit(name, members, rules, apart)
+    for group in apart:
+        for source in group:
+            if source not in sources:
+                fail("compile_as_units: %s is not a source of a unit" % source)
