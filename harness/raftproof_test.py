@@ -379,6 +379,25 @@ def explores_and_says_with_what_result():
            "bad.model:2: there is no bound 'foo'")
 
 
+def a_count_of_other_semantics_is_only_a_warning():
+    model = TEMPORARY / "counted.model"
+
+    def explore(lines, *more):
+        model.write_text("timeouts=1\nterms=1\n" + lines)
+        return raftproof("explore", model, "--out", TEMPORARY, *more)
+
+    now = json.loads(explore("", "--json")[1])["semantics"]
+    expect(explore(f"states=1\nsemantics={now}\n"), 1, "109 states, not 1")
+    expect(explore("states=1\n"), 0, "warning: the model has 109 states, and "
+           "its file has 1 from an unknown semantics version")
+    for other in (now - 1, now + 1):
+        expect(explore(f"states=1\nsemantics={other}\n"), 0,
+               f"has 1 from semantics version {other}")
+    expect(explore("states=1\nsemantics=0\n", "--set", "states=1"), 1,
+           "109 states, not 1")
+    assert "warning" not in explore("states=109\n")[1]
+
+
 # What it counts, with a checkpoint in the middle or without.
 def goes_on_with_an_exploration_from_its_checkpoint():
     file, cut = TEMPORARY / "checkpoint", TEMPORARY / "cut"
@@ -441,7 +460,8 @@ def prints_what_pct_guarantees_at_the_depth_that_is_chosen():
 
 
 def main():
-    tests = (explains_what_it_reports,
+    tests = (a_count_of_other_semantics_is_only_a_warning,
+             explains_what_it_reports,
              explores_and_says_with_what_result,
              goes_on_with_an_exploration_from_its_checkpoint,
              helps_whoever_asks,

@@ -238,6 +238,7 @@ class Explorer {
   Checkpoint ForThis() const {
     Model model = search_.model;
     model.states.reset();
+    model.semantics.reset();
     model.fall_depth.reset();
     model.falls.clear();
     model.bug.clear();

@@ -140,6 +140,7 @@ void ShowJson(const Exploration& found, const std::string& trace) {
       {"reason", found.reason},
       {"depth_bound", found.depth_bound},
       {"states", c.states},
+      {"semantics", kCountSemantics},
       {"waiting", c.waiting},
       {"transitions", c.transitions},
       {"applied", c.applied},
@@ -177,13 +178,44 @@ raft::Result<Model> ModelOf(const Options& options) {
   auto model = options.model.empty() ? raft::Result<Model>(DefaultModel())
                                      : ReadModel(options.model);
   if (!model) return model;
+  const Model stored = *model;
+  model->states.reset();
+  model->semantics.reset();
   for (const std::string& assignment : options.set) {
     if (auto set = Set(*model, assignment); !set) {
       set.error().detail = "--set: " + set.error().detail;
       return std::unexpected(set.error());
     }
   }
+  // A count on the command line is a claim about this build.
+  if (!model->semantics) {
+    model->semantics = model->states ? kCountSemantics : stored.semantics;
+  }
+  if (!model->states) model->states = stored.states;
   return model;
+}
+
+// Returns the exit code. Counts of different semantics are not comparable, so
+// a difference between them is only a warning.
+int CompareCount(const Model& model, uint64_t states) {
+  if (!model.states || *model.states == states) return 0;
+  if (model.semantics == kCountSemantics) {
+    fmt::print(stderr,
+               "raftproof explore: the model has {} states, not {} as its file "
+               "says\n",
+               states, *model.states);
+    return 1;
+  }
+  fmt::print(stderr,
+             "raftproof explore: warning: the model has {0} states, and its "
+             "file has {1} from {2}; to update the file, write states={0} and "
+             "semantics={3}\n",
+             states, *model.states,
+             model.semantics
+                 ? fmt::format("semantics version {}", *model.semantics)
+                 : "an unknown semantics version",
+             kCountSemantics);
+  return 0;
 }
 
 // How to go on with what is unfinished.
@@ -232,19 +264,13 @@ int Finish(const Options& options, const Model& model,
   }
   if (found.end == Exploration::End::kFell) return 1;
   if (found.end == Exploration::End::kUndecided) return 3;
-  if (model.states && *model.states != found.counts.states) {
-    fmt::print(stderr,
-               "raftproof explore: the model has {} states, not {} as its file "
-               "says\n",
-               found.counts.states, *model.states);
-    return 1;
-  }
-  return 0;
+  return CompareCount(model, found.counts.states);
 }
 
 // What is wrong with the names of --set, in a line.
 std::string WrongSetting(const Options& options) {
-  std::vector<std::string_view> names = {"states", "fall_depth", "falls", "bug"};
+  std::vector<std::string_view> names = {"states", "semantics", "fall_depth",
+                                         "falls", "bug"};
   for (const Bound& bound : Bounds()) names.push_back(bound.name);
   for (const SetupField& field : SetupFields()) names.push_back(field.name);
   return WrongNames(options.set, names);
@@ -302,7 +328,9 @@ void AddExploreCommand(CLI::App& app, int& exit_code) {
       "explore", "every schedule within the bounds of a model");
   explore->footer(
       "Exit codes: 0 nothing fell, 1 a violation or other counts than the "
-      "model's, 2 bad input, 3 undecided within the budgets.");
+      "model's, 2 bad input, 3 undecided within the budgets. A differing count "
+      "is only a warning if the file's semantics= is missing or from another "
+      "version.");
   explore->add_option("model", options->model,
                       "a file of corpus/models; the default one if not given");
   explore->add_option("--set", options->set, SetHelp());

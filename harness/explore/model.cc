@@ -104,12 +104,17 @@ raft::Result<bool> SetExpected(Model& model, std::string_view name,
     (name == "bug" ? model.bug : model.falls) = value;
     return true;
   }
-  if (name != "states" && name != "fall_depth") return false;
+  std::optional<uint64_t>* const field = name == "states"      ? &model.states
+                                         : name == "semantics" ? &model.semantics
+                                         : name == "fall_depth"
+                                             ? &model.fall_depth
+                                             : nullptr;
+  if (field == nullptr) return false;
   const auto number = Number(value);
   if (!number) {
     return Wrong(fmt::format("{} must be a number, not '{}'", name, value));
   }
-  (name == "states" ? model.states : model.fall_depth) = *number;
+  *field = *number;
   return true;
 }
 
@@ -216,6 +221,7 @@ std::string ToText(const Model& model) {
     text += fmt::format("{}={}\n", bound.name, bound.of(copy));
   }
   if (model.states) text += fmt::format("states={}\n", *model.states);
+  if (model.semantics) text += fmt::format("semantics={}\n", *model.semantics);
   if (model.fall_depth) {
     text += fmt::format("fall_depth={}\n", *model.fall_depth);
   }

@@ -40,6 +40,10 @@ inline constexpr size_t kBudgets = 16;
 // The links of so many nodes have a bit each in 64.
 inline constexpr uint64_t kMostNodes = 8;
 
+// The version of the rules by which states are counted. Raise it when a change
+// of the library or the simulator changes the count of any model.
+inline constexpr uint64_t kCountSemantics = 1;
+
 // Numbers only, like a setup.
 struct Model {
   Setup setup;
@@ -67,6 +71,7 @@ struct Model {
 
   // What must come of it, if it is known.
   std::optional<uint64_t> states;      // Distinct ones.
+  std::optional<uint64_t> semantics;   // kCountSemantics when it was counted.
   std::optional<uint64_t> fall_depth;  // Of the shortest violation.
   std::string falls;                   // The invariant; empty: none.
   std::string bug;  // The planted bug that it is for; empty: none.

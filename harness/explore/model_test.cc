@@ -23,6 +23,14 @@ TEST(Model, IsReadFromLinesWithRemarks) {
   EXPECT_EQ(model->states, 12u);
 }
 
+TEST(Model, KeepsTheSemanticsVersionOfItsCount) {
+  EXPECT_EQ(ParseModel("states=12\n", "m")->semantics, std::nullopt);
+  EXPECT_EQ(ToText(*ParseModel("semantics=7\nstates=12\n", "m")),
+            "states=12\nsemantics=7\n");
+  EXPECT_EQ(ErrorOf("semantics=new"),
+            "file.model:1: semantics must be a number, not 'new'");
+}
+
 TEST(Model, ErrorsNameFileLineAndReason) {
   EXPECT_EQ(ErrorOf("nodes=3\n\nfoo=1\n"),
             "file.model:3: there is no bound 'foo'");
