@@ -84,10 +84,10 @@ set(PACKAGE_VERSION {version})
 if(PACKAGE_FIND_VERSION VERSION_EQUAL PACKAGE_VERSION)
   set(PACKAGE_VERSION_EXACT TRUE)
 endif()
-# Before 1.0.0 a minor version may change interfaces.
+# Every version keeps the interfaces of those since 0.3.0.
 if(PACKAGE_FIND_VERSION VERSION_LESS_EQUAL PACKAGE_VERSION AND
    PACKAGE_FIND_VERSION_MAJOR EQUAL {major} AND
-   PACKAGE_FIND_VERSION_MINOR EQUAL {minor})
+   PACKAGE_FIND_VERSION VERSION_GREATER_EQUAL 0.3)
   set(PACKAGE_VERSION_COMPATIBLE TRUE)
 endif()
 """
@@ -153,7 +153,7 @@ def install(root, archives, prefix, names=tuple(COMPONENTS)):
                           archives / f"{name}_archive.headers", prefix, version)
     folder = prefix / "lib/cmake/Raftproof"
     write(folder / "RaftproofConfig.cmake", CMAKE)
-    major, minor, _ = version.split(".")
+    major = version.split(".")[0]
     write(folder / "RaftproofConfigVersion.cmake",
-          CMAKE_VERSION.format(version=version, major=major, minor=minor))
+          CMAKE_VERSION.format(version=version, major=major))
     return names

@@ -5,8 +5,8 @@
 
 namespace raft {
 
-// Major, minor and patch, as semver.org has them: before 1.0.0 a minor version
-// may change interfaces.
-inline constexpr std::string_view kVersion = "0.3.0";
+// Major, minor and patch, as semver.org has them. docs/compatibility.md lists
+// what a new version keeps.
+inline constexpr std::string_view kVersion = "0.4.0";
 
 }  // namespace raft
