@@ -38,7 +38,10 @@ def embedded_library(name, libraries, above = []):
         name = name + "_archive",
         above = above,
         library = ":" + name,
-        visibility = ["//ci:__pkg__"],
+        visibility = [
+            "//ci:__pkg__",
+            "//harness/compat:__pkg__",
+        ],
     )
 
 def _objects(library):

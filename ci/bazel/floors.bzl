@@ -82,6 +82,8 @@ ROOMS = {
     "harness/bench": _SEARCH + ["harness/fuzz", "harness/lin"],
     "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos": ["raft/example/kv_server"],
+    "harness/compat": ["raft/example/kv_server"],
+    "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording"],
     "harness/wal": _WORLD + ["harness/durable"],
     "harness/interop": _STORED + _DURABLE,
     "harness/raftproof": _TESTED + ["harness/view", "harness/bugs", "harness/lin", "harness/wal"],

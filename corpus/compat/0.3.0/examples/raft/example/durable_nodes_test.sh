@@ -1,0 +1,2 @@
+#!/bin/sh
+exec "$1" "$TEST_TMPDIR/data"

@@ -1,0 +1,66 @@
+#include "raft/example/kv_server/changes.h"
+
+#include <fmt/format.h>
+
+#include <string>
+
+namespace kv {
+namespace {
+
+using raft::http::Refusal;
+using raft::http::Response;
+using Kind = Call::Kind;
+
+// These two say why not; empty: it may be.
+std::string ClashOfAdding(const Call& call, const Report& report) {
+  if (report.members.removed.contains(call.member)) {
+    return "that member was removed, and ids never come back: take a new one";
+  }
+  for (const auto& [id, member] : report.members.there) {
+    if (member.peers.empty()) continue;
+    if ((id == call.member) != (member.peers == call.address)) {
+      return fmt::format("member {} is at {}", id, member.peers);
+    }
+  }
+  const bool votes = report.status.configuration.voters.Contains(call.member);
+  return call.learner && votes ? "that member votes already" : "";
+}
+
+std::string QuorumLostBy(const Call& call, const Report& report) {
+  const bool adds = call.kind != Kind::kRemove;
+  size_t voters = adds;
+  size_t reached = adds && Reaches(report, call.member);
+  for (const raft::NodeId id : report.status.configuration.voters.All()) {
+    if (id == call.member) continue;
+    ++voters;
+    reached += Reaches(report, id);
+  }
+  const size_t quorum = voters / 2 + 1;
+  if (reached >= quorum || (call.kind == Kind::kAdd && voters == 2)) return {};
+  if (voters == 0) return "that is the last voter";
+  return fmt::format(
+      "then {} of {} voters would have to agree, and {} can be reached", quorum,
+      voters, reached);
+}
+
+}  // namespace
+
+std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
+                                     bool compatible) {
+  const Members& members = report.members;
+  // Whoever was removed stays so, however often that is asked for. An id that
+  // was never used must not be lost by a slip.
+  if (call.kind == Kind::kRemove && members.removed.contains(call.member)) {
+    return Response{.status = 204};
+  }
+  if (call.kind != Kind::kAdd && !compatible &&
+      !members.there.contains(call.member)) {
+    return Refusal(404, "there is no such member");
+  }
+  std::string why = call.kind == Kind::kAdd ? ClashOfAdding(call, report) : "";
+  if (why.empty() && !call.learner) why = QuorumLostBy(call, report);
+  if (why.empty()) return std::nullopt;
+  return Refusal(409, why);
+}
+
+}  // namespace kv

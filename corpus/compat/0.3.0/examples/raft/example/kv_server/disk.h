@@ -1,0 +1,28 @@
+// Where a server keeps its log and its snapshots.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+#include <span>
+
+#include "raft/base/error.h"
+#include "raft/base/histogram.h"
+#include "raft/base/logger.h"
+#include "raft/cluster/node/log_store.h"
+#include "raft/example/kv_server/flags.h"
+#include "raft/raw_node.h"
+
+namespace kv {
+
+// With those above it, and their names durable.
+raft::Result<void> MakeDirectories(const std::filesystem::path& path);
+
+// Opens what is below flags.data, or makes it: log/ and snap/ of a directory
+// kv-ID, or raftexample-ID and raftexample-ID-snap. `syncs`, which outlives it,
+// counts how long the disk takes. An error names the file.
+// A new log is born with `founders`.
+raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
+    const Flags& flags, std::span<const raft::Peer> founders,
+    raft::Histogram& syncs, raft::Logger& logger);
+
+}  // namespace kv

@@ -1,0 +1,178 @@
+#include "raft/example/kv_server/flags.h"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <string_view>
+#include <utility>
+
+#include "raft/example/kv_server/text.h"
+
+namespace kv {
+namespace {
+
+std::unexpected<raft::Error> Bad(std::string detail) {
+  return raft::Fail(raft::ErrorCode::kBadConfig, std::move(detail));
+}
+
+// URL,URL... are the members 1, 2 and so on; ID=URL says which it is.
+raft::Result<std::map<raft::NodeId, std::string>> MembersIn(
+    std::string_view list, bool secure) {
+  std::map<raft::NodeId, std::string> members;
+  uint64_t place = 0;
+  for (const std::string& item : CLI::detail::split(std::string(list), ',')) {
+    ++place;
+    const size_t equals = item.find('=');
+    const bool named = equals != std::string::npos;
+    const auto id =
+        named ? NumberFrom(std::string_view(item).substr(0, equals)) : place;
+    const std::string address = named ? item.substr(equals + 1) : item;
+    if (!id || *id == raft::kNone || raft::IsLocalTarget(*id)) {
+      return Bad(fmt::format("--cluster: {}: an id is a number above 0", item));
+    }
+    const auto parsed = raft::http::ParseAddress(address);
+    if (!parsed) {
+      return Bad(fmt::format("--cluster: {}", parsed.error().Text()));
+    }
+    if (parsed->tls != secure) {
+      return Bad(fmt::format("--cluster: {}: {}", item,
+                             secure ? "with --tls-cert all members have https://"
+                                    : "https:// needs --tls-cert, --tls-key and "
+                                      "--tls-ca"));
+    }
+    for (const auto& [other, there] : members) {
+      if (there != address) continue;
+      return Bad(fmt::format("--cluster: the members {} and {} are both at {}",
+                             other, *id, address));
+    }
+    if (!members.emplace(*id, address).second) {
+      return Bad(fmt::format("--cluster: the member {} is there twice", *id));
+    }
+  }
+  return members;
+}
+
+raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
+                            const std::string& listen_peers,
+                            const std::string& compat) {
+  const auto& [certificate, key, authority] = flags.tls;
+  const int files = !certificate.empty() + !key.empty() + !authority.empty();
+  if (files != 0 && files != 3) {
+    return Bad("--tls-cert, --tls-key and --tls-ca go together");
+  }
+  auto members = MembersIn(cluster, flags.secure());
+  if (!members) return std::unexpected(std::move(members.error()));
+  flags.cluster = *std::move(members);
+  const auto self = flags.cluster.find(flags.id);
+  if (self == flags.cluster.end()) {
+    return Bad(fmt::format(
+        "--id {} is not in --cluster, which has to say where it listens",
+        flags.id));
+  }
+  const bool elsewhere = !listen_peers.empty();
+  const std::string& address = elsewhere ? listen_peers : self->second;
+  auto own = raft::http::ParseAddress(address);
+  if (!own) {
+    return Bad(fmt::format("--listen-peers: {}", own.error().Text()));
+  }
+  flags.own = *std::move(own);
+  if (!compat.empty() && compat != "raftexample") {
+    return Bad(fmt::format("--compat {}: only raftexample is known", compat));
+  }
+  flags.compatible = !compat.empty();
+  if (flags.compatible && flags.lease_reads) {
+    return Bad("--lease-reads: members of raftexample's do not respect leases");
+  }
+  if (flags.own.tls != flags.secure()) {
+    return Bad(fmt::format("--listen-peers: {}: as the members of --cluster, it "
+                           "begins with {}",
+                           address, flags.secure() ? "https://" : "http://"));
+  }
+  if (flags.compatible && flags.cluster_id != Flags().cluster_id) {
+    return Bad("--cluster-id: members of raftexample's have no other than "
+               "0x1000");
+  }
+  return flags;
+}
+
+// The help has the bounds in its words, not in CLI11's.
+CLI::Validator Between(int least, int most) {
+  return CLI::Range(least, most).description("");
+}
+
+}  // namespace
+
+raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
+                               std::string& help) {
+  CLI::App app("A replicated key-value store: one member of its cluster");
+  app.name("kv_server");
+  app.option_defaults()->always_capture_default();
+  app.get_formatter()->label("UINT", "NUMBER");
+  Flags flags;
+  std::string cluster = "http://127.0.0.1:9021";
+  std::string listen_peers;
+  std::string compat;
+  flags.host = "127.0.0.1";
+  app.add_option("--id", flags.id, "which member of --cluster this is");
+  app.add_option("--cluster", cluster,
+                 "where the members listen for each other: URL,URL... or "
+                 "ID=URL,ID=URL...");
+  app.add_option("--listen-peers", listen_peers,
+                 "the URL where it listens for the other members, if they "
+                 "reach it by another one");
+  app.add_option("--port", flags.port,
+                 "where it listens for clients; 0: a free "
+                 "one, which it says");
+  app.add_flag("--join", flags.join,
+               "join a cluster that runs, and that is told to add this member");
+  app.add_option("--listen", flags.host,
+                 "the IP address of this machine for clients");
+  app.add_option("--data", flags.data, "the directory of its files");
+  app.add_option("--cluster-id", flags.cluster_id,
+                 "the same number on all members: those of other clusters are "
+                 "refused");
+  app.add_option("--segment-bytes", flags.segment_bytes,
+                 "how long a file of the log is (4096 to 1000000000)")
+      ->check(Between(4'096, 1'000'000'000));
+  app.add_option("--unsynced-in-memory", flags.forgetful,
+                 "for tests: what is not synced is lost in a kill, as in a "
+                 "power cut, by this seed");
+  app.add_option("--snapshot-every", flags.snapshot_every,
+                 "make a snapshot after so many entries")
+      ->check(Between(0, 1'000'000'000));
+  app.add_option("--tick", flags.tick_ms,
+                 "a heartbeat, in milliseconds (1 to 10000)")
+      ->check(Between(1, 10'000));
+  app.add_option("--election-ticks", flags.election_ticks,
+                 "how many without a leader begin an election (2 to 1000)")
+      ->check(Between(2, 1'000));
+  app.add_option("--timeout", flags.patience_ms,
+                 "how long a request may take, in milliseconds (1 to 3600000)")
+      ->check(Between(1, 3'600'000));
+  app.add_option("--compat", compat,
+                 "raftexample: members of etcd's example take part");
+  app.add_flag("--lease-reads", flags.lease_reads,
+               "?level=lease asks no quorum, trusting clocks, and other reads "
+               "cost as much as a write; on all members or none");
+  app.add_option("--record", flags.record,
+                 "write all that this member does to a file, for raftproof "
+                 "view; it grows without end");
+  app.add_flag("--log-json", flags.log_json, "log lines are JSON");
+  app.add_flag("--log-debug", flags.log_debug, "log more");
+  app.add_option("--tls-cert", flags.tls.certificate,
+                 "PEM file of this member");
+  app.add_option("--tls-key", flags.tls.key, "PEM file with its key");
+  app.add_option("--tls-ca", flags.tls.authority,
+                 "PEM file of who signs the certificates of all");
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::CallForHelp&) {
+    help = app.help();
+    return flags;
+  } catch (const CLI::ParseError& error) {
+    return Bad(fmt::format("{}; see --help", error.what()));
+  }
+  return Checked(std::move(flags), cluster, listen_peers, compat);
+}
+
+}  // namespace kv

@@ -1,0 +1,255 @@
+// kv: puts, gets and changes what a cluster of kv_server keeps.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <chrono>
+#include <cstdio>
+#include <functional>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <utility>
+
+#include "raft/cluster/http/web/request.h"
+#include "raft/example/kv_server/kv_client.h"
+#include "raft/example/kv_server/text.h"
+
+namespace {
+
+using kv::KvClient;
+using raft::http::Request;
+using raft::http::Response;
+
+constexpr int kDone = 0;
+constexpr int kNotDone = 1;
+constexpr int kBadInput = 2;
+constexpr int kUnknown = 3;
+
+struct Arguments {
+  std::string key;
+  std::string value;
+  std::string expected;
+  std::string id;
+  std::string address;
+  bool learner = false;
+  bool stale = false;
+};
+
+Request Ask(std::string method, std::string target,
+            std::string_view body = "") {
+  Request request = {std::move(method), std::move(target), {}, {}};
+  request.body = body;
+  return request;
+}
+
+std::string PathOf(const std::string& key) {
+  return "/-/kv/" + kv::PercentEncode(key);
+}
+
+int Say(const std::string& line) {
+  fmt::print(stderr, "kv: {}\n", line);
+  return kNotDone;
+}
+
+// Prints the body of a success, or why there was none.
+int Show(const raft::Result<Response>& answer, bool prints = false) {
+  if (!answer && answer.error().code == raft::ErrorCode::kUnavailable) {
+    return Say(fmt::format("it was not done: {}", answer.error().Text()));
+  }
+  if (!answer) {
+    Say(fmt::format("nobody knows whether it was done: {}",
+                    answer.error().Text()));
+    return kUnknown;
+  }
+  std::string body = answer->body;
+  if (answer->status / 100 == 2) {
+    if (!prints) return kDone;
+    // A value is printed as it is, but no prompt is to stand behind it.
+    if (isatty(STDOUT_FILENO) != 0 && !body.ends_with('\n')) body += '\n';
+    std::fwrite(body.data(), 1, body.size(), stdout);
+    return kDone;
+  }
+  while (body.ends_with('\n')) body.pop_back();
+  Say(body);
+  return answer->status == 400 ? kBadInput : kNotDone;
+}
+
+int Get(KvClient& client, const Arguments& given) {
+  const std::string level = given.stale ? "?level=stale" : "";
+  return Show(client.Call(Ask("GET", PathOf(given.key) + level)), true);
+}
+
+int Put(KvClient& client, const Arguments& given) {
+  return Show(client.Write(Ask("PUT", PathOf(given.key), given.value)));
+}
+
+// An empty value that is expected stands for no such key.
+int CompareAndSet(KvClient& client, const Arguments& given) {
+  Request request = Ask("PUT", PathOf(given.key), given.value);
+  if (given.expected.empty()) {
+    request.headers.Add("If-None-Match", "*");
+  } else {
+    request.headers.Add(
+        "If-Match", fmt::format("\"{}\"", kv::PercentEncode(given.expected)));
+  }
+  return Show(client.Write(std::move(request)));
+}
+
+int Delete(KvClient& client, const Arguments& given) {
+  return Show(client.Write(Ask("DELETE", PathOf(given.key))));
+}
+
+// A line for each pair: the key as `get` takes it, a tab, and the value. A long
+// list is asked for in pieces, between which others may write.
+int List(KvClient& client, const Arguments& given) {
+  for (std::string key;;) {
+    std::string target =
+        fmt::format("/-/kv/?prefix={}&after=", kv::PercentEncode(given.key));
+    for (const char c : kv::PercentEncode(key)) {
+      target += c == '&' ? "%26" : std::string(1, c);
+    }
+    const auto answer = client.Call(Ask("GET", target));
+    if (!answer || answer->status != 200) return Show(answer);
+    const auto list = nlohmann::json::parse(answer->body, nullptr, false);
+    if (!list.contains("pairs")) return Say("the answer is no list");
+    for (const auto& pair : list["pairs"]) {
+      const auto raw = kv::PercentDecode(pair.value("key_percent_encoded", ""));
+      key = pair.value("key", raw.value_or(""));
+      fmt::print("{}\t{}\n",
+                 kv::PercentDecode(key).value_or(key).substr(!key.empty()),
+                 pair.value("value", pair.value("value_percent_encoded", "")));
+    }
+    if (!list.value("more", false)) return kDone;
+  }
+}
+
+int Members(KvClient& client, const Arguments&) {
+  return Show(client.Call(Ask("GET", "/-/members")), true);
+}
+
+int Add(KvClient& client, const Arguments& given) {
+  const std::string vote = given.learner ? "?learner" : "";
+  return Show(
+      client.Call(Ask("PUT", "/-/members/" + given.id + vote, given.address)));
+}
+
+int Promote(KvClient& client, const Arguments& given) {
+  return Show(client.Call(Ask("POST", "/-/members/" + given.id + "/promote")));
+}
+
+int Remove(KvClient& client, const Arguments& given) {
+  return Show(client.Call(Ask("DELETE", "/-/members/" + given.id)));
+}
+
+int Transfer(KvClient& client, const Arguments& given) {
+  return Show(client.Call(Ask("POST", "/-/members/" + given.id + "/lead")));
+}
+
+int Status(KvClient& client, const Arguments&) {
+  return Show(client.Call(Ask("GET", "/-/status")), true);
+}
+
+// A line whenever another member leads, until it is interrupted.
+int WatchLeader(KvClient& client, const Arguments&) {
+  std::string last;
+  while (true) {
+    const auto answer = client.Call(Ask("GET", "/-/status"));
+    if (!answer || answer->status != 200) return Show(answer);
+    const auto status = nlohmann::json::parse(answer->body, nullptr, false);
+    if (!status.is_object()) return Say("the answer is no status");
+    const uint64_t leader = status.value("leader", uint64_t{0});
+    const std::string line =
+        leader == 0 ? "nobody leads"
+                    : fmt::format("member {} leads in term {}", leader,
+                                  status.value("term", uint64_t{0}));
+    if (line != last) {
+      fmt::print("{}\n", line);
+      std::fflush(stdout);
+    }
+    last = line;
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  CLI::App app("Asks a cluster of kv_server");
+  app.name("kv")->fallthrough()->require_subcommand(0, 1);
+  app.option_defaults()->always_capture_default();
+  app.get_formatter()->label("UINT", "NUMBER");
+  app.footer("Exit codes: 0 done, 1 not done, 2 bad usage, 3 nobody knows.");
+  std::string servers =
+      "http://127.0.0.1:12380,http://127.0.0.1:22380,http://127.0.0.1:32380";
+  uint64_t patience_ms = 10'000;
+  raft::http::TlsFiles tls;
+  app.add_option("--servers", servers, "where they listen for clients: URL,URL")
+      ->envname("KV_SERVERS");
+  app.add_option("--timeout", patience_ms,
+                 "how long to try, in milliseconds (1 to 3600000)")
+      ->check(CLI::Range(1, 3'600'000).description(""));
+  app.add_option("--tls-cert", tls.certificate, "PEM file of this client");
+  app.add_option("--tls-key", tls.key, "PEM file with its key");
+  app.add_option("--tls-ca", tls.authority, "PEM file of who signs all");
+
+  Arguments given;
+  std::function<int(KvClient&, const Arguments&)> chosen;
+  const auto add = [&](const char* name, const char* what, auto command) {
+    CLI::App* const sub = app.add_subcommand(name, what);
+    sub->callback([&chosen, command] { chosen = command; });
+    return sub;
+  };
+  const auto key = [&](CLI::App* sub) {
+    sub->add_option("key", given.key)->required();
+    return sub;
+  };
+  const auto member = [&](CLI::App* sub) {
+    sub->add_option("id", given.id)->required();
+    return sub;
+  };
+  key(add("put", "write a value", Put))
+      ->add_option("value", given.value)
+      ->required();
+  key(add("get", "print a value", Get))
+      ->add_flag("--stale", given.stale, "as that server has it, maybe old");
+  CLI::App* const cas =
+      key(add("cas", "write a value if it is what you think", CompareAndSet));
+  cas->add_option("expected", given.expected, "empty: there is no such key")
+      ->required();
+  cas->add_option("value", given.value)->required();
+  key(add("delete", "delete a key", Delete));
+  add("list", "print what begins alike", List)->add_option("prefix", given.key);
+  add("members", "print who belongs to the cluster", Members);
+  CLI::App* const joins = member(add("add", "add a member", Add));
+  joins->add_option("address", given.address, "where it listens for members")
+      ->required();
+  joins->add_flag("--learner", given.learner, "without a vote, for now");
+  member(add("promote", "give a learner its vote", Promote));
+  member(add("remove", "remove a member for ever", Remove));
+  member(add("transfer", "let this member lead", Transfer));
+  add("status", "print what one server knows", Status);
+  add("watch-leader", "say who leads, whenever that changes", WatchLeader);
+
+  try {
+    app.parse(argc, argv);
+    if (!chosen) throw CLI::RequiredError("a command");
+  } catch (const CLI::ParseError& error) {
+    if (error.get_exit_code() == 0) return app.exit(error);  // --help.
+    Say(fmt::format("{}; see --help", error.what()));
+    return kBadInput;
+  }
+  kv::KvClientOptions options;
+  options.servers = CLI::detail::split(servers, ',');
+  options.patience = std::chrono::milliseconds(patience_ms);
+  if (!(tls.certificate + tls.key + tls.authority).empty()) {
+    auto loaded = raft::http::Tls::Load(tls);
+    if (!loaded) return Say(std::string(loaded.error().Text())), kBadInput;
+    options.tls = *std::move(loaded);
+  }
+  const auto client = KvClient::Make(std::move(options));
+  if (!client) return Say(std::string(client.error().Text())), kBadInput;
+  return chosen(**client, given);
+}

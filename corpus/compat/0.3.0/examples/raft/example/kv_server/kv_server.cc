@@ -1,0 +1,72 @@
+// kv_server: a member of a replicated key-value store.
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <cstdio>
+#include <ctime>
+#include <memory>
+#include <string>
+
+#include "raft/base/logger.h"
+#include "raft/example/kv_server/flags.h"
+#include "raft/example/kv_server/log_lines.h"
+#include "raft/example/kv_server/server.h"
+
+namespace {
+
+constexpr timespec kBetweenLooks = {.tv_sec = 0, .tv_nsec = 100'000'000};
+
+// Says why, as the last line, whatever form the lines before it have.
+int Fail(int code, std::string_view why) {
+  fmt::print(stderr, "kv_server: {}\n", why);
+  return code;
+}
+
+// Signals are for this thread: the others are born with them blocked.
+sigset_t BlockSignals() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGTERM);
+  sigaddset(&signals, SIGINT);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  return signals;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  // A file that may not grow any longer is as a full disk: an error.
+  signal(SIGXFSZ, SIG_IGN);
+  const sigset_t signals = BlockSignals();
+  std::string help;
+  const auto flags = kv::ParseFlags(argc, argv, help);
+  if (!flags) return Fail(2, flags.error().Text());
+  if (!help.empty()) {
+    std::fputs(help.c_str(), stdout);
+    return 0;
+  }
+  kv::LogLines logger(
+      stderr, flags->log_debug ? raft::LogLevel::kDebug : raft::LogLevel::kInfo,
+      flags->log_json);
+  auto server = kv::Server::Start(*flags, logger);
+  if (!server) return Fail(2, server.error().Text());
+  raft::Log(&logger, raft::LogLevel::kInfo, "member {} serves clients at {}",
+            flags->id, (*server)->address());
+
+  bool removed = false;
+  while (!removed && sigtimedwait(&signals, nullptr, &kBetweenLooks) < 0) {
+    if (const auto failure = (*server)->Look(removed)) {
+      server->reset();  // It may have something to say, too.
+      return Fail(1, *failure);
+    }
+  }
+  if (removed) {
+    raft::Log(&logger, raft::LogLevel::kWarn,
+              "member {} was removed from the cluster", flags->id);
+  }
+  if (const auto stopped = (*server)->Stop(); !stopped) {
+    return Fail(1, stopped.error().Text());
+  }
+  raft::Log(&logger, raft::LogLevel::kInfo, "member {} has stopped", flags->id);
+  return 0;
+}

@@ -1,0 +1,32 @@
+// Members: who belongs to the cluster and where to find them, as all nodes know
+// it at the same place of the log.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "raft/example/kv/bytes.h"
+#include "raft/types.h"
+
+namespace kv {
+
+struct Member {
+  std::string peers;    // Where it listens for its peers: http://HOST:PORT.
+  std::string clients;  // The same for clients; empty: it has not said so yet.
+  friend bool operator==(const Member&, const Member&) = default;
+};
+
+struct Members {
+  std::map<raft::NodeId, Member> there;
+  // Whoever was removed does not come back: a request to add it that was late
+  // would bring in a node without a memory.
+  std::set<raft::NodeId> removed;
+  friend bool operator==(const Members&, const Members&) = default;
+};
+
+void AppendTo(std::string& bytes, const Members& members);
+// The reverse. What is cut short fails the reader.
+Members ReadMembers(Reader& reader);
+
+}  // namespace kv

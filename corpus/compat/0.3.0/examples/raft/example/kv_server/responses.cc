@@ -1,0 +1,120 @@
+#include "raft/example/kv_server/responses.h"
+
+#include <fmt/format.h>
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/text.h"
+
+namespace kv {
+namespace {
+
+using raft::http::Refusal;
+using raft::http::Response;
+using Kind = Call::Kind;
+
+void AddTag(Response& response, std::string_view value) {
+  if (value.size() > kTaggedBytesMax) return;
+  response.headers.Add("ETag", fmt::format("\"{}\"", PercentEncode(value)));
+}
+
+Response ToGet(const std::string& answer) {
+  const auto value = DecodeValue(answer);
+  if (!value) return Refusal(404, "there is no such key");
+  Response response{.status = 200, .body = std::string(*value)};
+  response.headers.Add("Content-Type", "application/octet-stream");
+  AddTag(response, *value);
+  return response;
+}
+
+// JSON holds text only: other bytes are written as a path would have them.
+void AddText(nlohmann::ordered_json& pair, const std::string& name,
+             const std::string& text) {
+  if (IsUtf8(text)) {
+    pair[name] = text;
+  } else {
+    pair[name + "_percent_encoded"] = PercentEncode(text);
+  }
+}
+
+Response ToList(const std::string& answer) {
+  const Pairs found = DecodePairs(answer);
+  auto pairs = nlohmann::ordered_json::array();
+  for (const auto& [key, value] : found.pairs) {
+    nlohmann::ordered_json pair;
+    AddText(pair, "key", key);
+    AddText(pair, "value", value);
+    pairs.push_back(std::move(pair));
+  }
+  const nlohmann::ordered_json list = {{"pairs", std::move(pairs)},
+                                       {"more", found.more}};
+  Response response{.status = 200, .body = list.dump() + "\n"};
+  response.headers.Add("Content-Type", "application/json");
+  return response;
+}
+
+Response ToMembers(const std::string& answer) {
+  Reader reader(answer);
+  auto members = nlohmann::ordered_json::array();
+  for (const auto& [id, member] : ReadMembers(reader).there) {
+    members.push_back(
+        {{"id", id}, {"peers", member.peers}, {"clients", member.clients}});
+  }
+  Response response{.status = 200, .body = members.dump() + "\n"};
+  response.headers.Add("Content-Type", "application/json");
+  return response;
+}
+
+Response ToWrite(const Call& call, const std::string& answer) {
+  const Outcome outcome = DecodeOutcome(answer);
+  if (outcome.stale) {
+    return Refusal(
+        504,
+        "a later command of this client has come first: whether this "
+        "one was done nobody remembers");
+  }
+  if (!outcome.ok && !outcome.found) {
+    return Refusal(412, "there is no such key");
+  }
+  if (!outcome.ok) {
+    Response response = Refusal(412, "the key has another value");
+    AddTag(response, outcome.value.view());
+    return response;
+  }
+  if (call.command.kind == Command::Kind::kDelete && !outcome.found) {
+    return Refusal(404, "there was no such key");
+  }
+  return {.status = 204};
+}
+
+}  // namespace
+
+Response FailureOf(const raft::Answer& answer) {
+  if (answer.outcome == raft::Outcome::kUnknown) {
+    return Refusal(504, fmt::format("it may still happen: {}", answer.detail));
+  }
+  if (answer.reason == raft::Reason::kRejected) {
+    return Refusal(409, answer.detail);
+  }
+  Response response = Refusal(503, answer.detail);
+  response.headers.Add("Retry-After", "1");
+  return response;
+}
+
+Response ResponseTo(const Call& call, const raft::Answer& answer) {
+  if (answer.outcome != raft::Outcome::kApplied) return FailureOf(answer);
+  Response response = call.kind == Kind::kGet       ? ToGet(answer.value)
+                      : call.kind == Kind::kList    ? ToList(answer.value)
+                      : call.kind == Kind::kMembers ? ToMembers(answer.value)
+                      : call.kind == Kind::kWrite ? ToWrite(call, answer.value)
+                                                  : Response{.status = 204};
+  response.headers.Add("Raft-Term", fmt::to_string(answer.place.term));
+  response.headers.Add("Raft-Index", fmt::to_string(answer.place.index));
+  return response;
+}
+
+}  // namespace kv

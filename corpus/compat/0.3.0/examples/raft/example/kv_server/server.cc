@@ -1,0 +1,282 @@
+#include "raft/example/kv_server/server.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <random>
+#include <thread>
+#include <utility>
+
+#include "raft/cluster/http/net/address.h"
+#include "raft/cluster/http/net/socket.h"
+#include "raft/cluster/http/net/tls.h"
+#include "raft/cluster/node/name_thread.h"
+#include "raft/example/kv_server/disk.h"
+#include "raft/example/kv_server/exchange.h"
+
+namespace kv {
+namespace {
+
+using raft::LogLevel;
+using raft::http::Tls;
+
+constexpr std::chrono::seconds kAnnounceEvery{1};
+// Each peer has six, and clients need the files.
+constexpr size_t kPeerConnectionsMax = 100;
+constexpr size_t kClientsBytesMax = 128 << 20;
+
+// The founders' entries say where they are, but for those of raftexample, which
+// are the same in all its members.
+raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
+  raft::NodeOptions options;
+  raft::Config& config = options.config;
+  config.id = flags.id;
+  config.election_tick = flags.election_ticks;
+  config.heartbeat_tick = 1;
+  config.max_size_per_message = 1 << 20;
+  config.max_inflight_messages = 256;
+  config.max_uncommitted_entries_size = 1 << 30;
+  config.check_quorum = true;
+  config.pre_vote = true;
+  config.batch_appends = true;
+  config.step_down_on_removal = true;
+  config.jitter_seed = std::random_device()();
+  config.logger = &logger;
+  if (flags.lease_reads) {
+    config.read_only_option = raft::ReadOnlyOption::kLeaseBased;
+    config.lease_margin = flags.election_ticks / 4 + 1;
+  }
+  options.old_changes = flags.compatible;
+  options.tick = std::chrono::milliseconds(flags.tick_ms);
+  options.snapshot_every = flags.snapshot_every;
+  if (!flags.join) {
+    for (const auto& [id, address] : flags.cluster) {
+      options.founders.push_back(
+          {id, flags.compatible ? raft::Payload() : raft::Payload(address)});
+    }
+  }
+  return options;
+}
+
+// A member is known by name to others, but listens at an address.
+std::string HostToListenAt(const std::string& host) {
+  return host == "localhost" ? "127.0.0.1" : host;
+}
+
+uint64_t TicksIn(uint64_t milliseconds, const Flags& flags) {
+  return std::max<uint64_t>(milliseconds / flags.tick_ms, 1);
+}
+
+// Null if there is to be none.
+raft::Result<std::shared_ptr<Tls>> TlsOf(const Flags& flags) {
+  if (!flags.secure()) return nullptr;
+  auto tls = Tls::Load(flags.tls);
+  if (!tls) return tls;
+  const raft::Result<void> verified = (*tls)->VerifyOwn();
+  if (verified) return tls;
+  return raft::Fail(raft::ErrorCode::kBadConfig,
+                    fmt::format("--tls-cert {} is refused by --tls-ca {}: {}",
+                                flags.tls.certificate, flags.tls.authority,
+                                verified.error().Text()));
+}
+
+// Listens at both addresses for a moment. REQUIRES: the loop's thread.
+raft::Result<void> TryAddresses(const Flags& flags, raft::http::Loop& loop) {
+  const auto open = [&](const std::string& host, uint16_t port) {
+    return raft::http::Listener::Open(loop, HostToListenAt(host), port, nullptr,
+                                      [](auto) {});
+  };
+  const auto peers = open(flags.own.host, flags.own.port);
+  const auto clients = open(flags.host, flags.port);
+  if (peers && clients) return {};
+  return raft::Fail(
+      raft::ErrorCode::kIo,
+      fmt::format("{}: {}",
+                  peers ? "--listen, --port" : "--cluster or --listen-peers",
+                  (peers ? clients : peers).error().Text()));
+}
+
+}  // namespace
+
+Server::Server(const Flags& flags, raft::Logger& logger)
+    : id_(flags.id),
+      compatible_(flags.compatible),
+      patience_ticks_(TicksIn(flags.patience_ms, flags)),
+      logger_(logger) {}
+
+Server::~Server() { (void)Stop(); }
+
+raft::Result<std::unique_ptr<Server>> Server::Start(const Flags& flags,
+                                                    raft::Logger& logger) {
+  std::unique_ptr<Server> server(new Server(flags, logger));
+  const raft::Result<void> begun = server->Begin(flags);
+  if (!begun) return std::unexpected(begun.error());
+  return server;
+}
+
+raft::Result<void> Server::Begin(const Flags& flags) {
+  peer_loop_.Post([] { raft::NameThread("http-peers"); });
+  client_loop_.Post([] { raft::NameThread("http-clients"); });
+  const auto loaded = TlsOf(flags);
+  if (!loaded) return std::unexpected(loaded.error());
+  const std::shared_ptr<Tls>& tls = *loaded;
+  raft::Result<void> tried;
+  peer_loop_.RunAndWait([&] { tried = TryAddresses(flags, peer_loop_); });
+  if (!tried) return tried;
+  raft::NodeOptions options = NodeOptionsOf(flags, logger_);
+  if (!flags.record.empty()) {
+    if (auto made = MakeDirectories(flags.data); !made) return made;
+    auto recorder = raft::Recorder::Open(flags.record, id_, &logger_);
+    if (!recorder) return std::unexpected(std::move(recorder.error()));
+    recorder_ = *std::move(recorder);
+    options.watcher = recorder_.get();
+  }
+  // Only now: a new log founds the cluster as these flags have it, for good.
+  auto log = OpenLog(flags, options.founders, counters_.syncs, logger_);
+  if (!log) return std::unexpected(std::move(log.error()));
+  const raft::Index last = (*log)->view().LastIndex();
+
+  raft::http::PeerOptions peer_options;
+  peer_options.own = {.cluster = flags.cluster_id,
+                      .node = id_,
+                      .address = flags.cluster.at(id_)};
+  peer_options.tls = tls;
+  peer_options.logger = &logger_;
+  transport_ = std::make_unique<raft::http::HttpTransport>(
+      peer_loop_, peer_options,
+      raft::http::ServerOptions{
+          .host = HostToListenAt(flags.own.host),
+          .port = flags.own.port,
+          .tls = tls,
+          .limits = {.connections_max = kPeerConnectionsMax}});
+  peers_ = std::make_unique<Peers>(*transport_, flags.cluster);
+  machine_ =
+      std::make_unique<Machine>(MachineOptions{.compatible = flags.compatible,
+                                               .addresses = flags.cluster},
+                                *peers_);
+  auto node = raft::Node::Start(std::move(options), *std::move(log), *peers_,
+                                *machine_);
+  if (!node) return std::unexpected(std::move(node.error()));
+  node_ = *std::move(node);
+  AwaitWhatWasShown(last);
+  if (!flags.join) WarnOfOtherMembers(flags);
+
+  service_ = std::make_unique<Service>(
+      ServiceOptions{.id = id_,
+                     .compatible = flags.compatible,
+                     .lease_reads = flags.lease_reads,
+                     .patience_ticks = patience_ticks_,
+                     .tls = tls},
+      *node_, *transport_, counters_, client_loop_);
+  auto clients =
+      raft::http::Server::Open(client_loop_, *service_,
+                               {.host = HostToListenAt(flags.host),
+                                .port = flags.port,
+                                .tls = tls,
+                                .limits = {.bytes_max = kClientsBytesMax}});
+  if (!clients) return std::unexpected(std::move(clients.error()));
+  clients_ = *std::move(clients);
+  address_ = fmt::format("{}://{}", tls == nullptr ? "http" : "https",
+                         raft::http::HostAndPort({.tls = tls != nullptr,
+                                                  .host = flags.host,
+                                                  .port = clients_->port()}));
+  return {};
+}
+
+// What clients were shown before a restart is in the log, which ends at `last`:
+// not even those who take stale answers are to see less, as far as this member
+// alone can know. Of a cluster that is nobody else all of it was committed. Who
+// that is may change with each entry applied, so it is asked anew every time: a
+// voter whom the log adds may be away, and is not waited for.
+void Server::AwaitWhatWasShown(raft::Index last) {
+  std::optional<raft::Index> committed;
+  while (const auto status = node_->GetStatus()) {
+    if (!committed) committed = status->hard_state.commit;
+    const bool alone = status->configuration.voters.All() == raft::IdList{id_};
+    if (status->applied >= (alone ? last : *committed)) return;
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+}
+
+// No error: this member may have been away while the members changed.
+void Server::WarnOfOtherMembers(const Flags& flags) {
+  const raft::Answer answer = node_->ReadLocally(
+      EncodeQuestion({.kind = Question::Kind::kMembers}), patience_ticks_);
+  if (answer.outcome != raft::Outcome::kApplied) return;
+  Reader reader(answer.value);
+  Members members = ReadMembers(reader);
+  for (const auto& [id, address] : flags.cluster) {
+    const std::string& known = members.there[id].peers;
+    if (known == address || members.removed.contains(id)) continue;
+    Log(&logger_, LogLevel::kWarn,
+        "--cluster has member {} at {}, but the log in {} counts, which has {}",
+        id, address, flags.data, known.empty() ? "no such member" : known);
+  }
+}
+
+std::optional<std::string> Server::Look(bool& removed) {
+  const auto now = std::chrono::steady_clock::now();
+  const raft::Glance glance = node_->GetGlance();
+  if (glance.stopped) return glance.complaint;
+  if (glance.soft_state.lead != leader_) {
+    leader_ = glance.soft_state.lead;
+    if (leader_ == raft::kNone) {
+      Log(&logger_, LogLevel::kWarn, "no leader is known in term {}",
+          glance.term);
+    } else {
+      ++counters_.leader_changes;
+      Log(&logger_, LogLevel::kInfo, "member {} leads in term {}", leader_,
+          glance.term);
+    }
+  }
+  if (glance.complaint != complaint_) {
+    complaint_ = glance.complaint;
+    if (!complaint_.empty()) {
+      Log(&logger_, LogLevel::kError, "{}", complaint_);
+    }
+  }
+  if (now >= announced_ + kAnnounceEvery) {
+    announced_ = now;
+    service_->Announce(address_);
+  }
+  removed = peers_->EndFarewells(id_, now);
+  // Where ids come back, a peer that lags may take this member for its
+  // predecessor.
+  if (!compatible_) removed |= glance.removed;
+  return std::nullopt;
+}
+
+// To the voter that knows most, so that nobody has to wait for an election.
+void Server::HandOver() {
+  if (service_ == nullptr) return;
+  const auto report = service_->GetReport();
+  if (!report || report->status.soft_state.role != raft::Role::kLeader) return;
+  raft::NodeId to = raft::kNone;
+  raft::Index most = 0;
+  for (const auto& [id, progress] : report->status.progress) {
+    if (id == id_ || progress.is_learner || !Reaches(*report, id)) continue;
+    if (to != raft::kNone && progress.match <= most) continue;
+    to = id;
+    most = progress.match;
+  }
+  if (to == raft::kNone) return;
+  const raft::Answer answer = node_->Transfer(to, patience_ticks_);
+  if (answer.outcome == raft::Outcome::kApplied) {
+    Log(&logger_, LogLevel::kInfo, "member {} has taken over", to);
+  } else {
+    Log(&logger_, LogLevel::kWarn, "member {} has not taken over: {}", to,
+        answer.detail);
+  }
+}
+
+raft::Result<void> Server::Stop() {
+  if (node_ == nullptr) return {};
+  if (!std::exchange(stopped_, true)) HandOver();
+  // First the node, which answers all who wait, then the connections.
+  const raft::Result<void> stopped = node_->Stop();
+  if (service_ != nullptr) service_->Stop();
+  if (clients_ != nullptr) clients_->Close();
+  return stopped;
+}
+
+}  // namespace kv

@@ -1,0 +1,397 @@
+#include "raft/example/kv_server/service.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <fstream>
+#include <random>
+#include <utility>
+
+#include "raft/cluster/http/net/address.h"
+#include "raft/cluster/http/web/client.h"
+#include "raft/example/kv/command.h"
+#include "raft/example/kv/gob.h"
+#include "raft/example/kv_server/changes.h"
+#include "raft/example/kv_server/page.h"
+#include "raft/example/kv_server/responses.h"
+
+namespace kv {
+namespace {
+
+using raft::http::Refusal;
+using raft::http::Request;
+using raft::http::Response;
+using Kind = Call::Kind;
+
+constexpr uint64_t kAddressBytesMax = 4096;
+constexpr raft::http::Milliseconds kLeaderPatience{10'000};
+// Who has just been added or started, or has not answered since the last check
+// of the quorum, is reached a moment later: a change is not refused at once.
+constexpr int kLooksMax = 10;
+constexpr raft::http::Milliseconds kBetweenLooks{150};
+
+uint64_t Drawn() {
+  std::random_device random;
+  return uint64_t{random()} << 32 | random();
+}
+
+// How much memory this process has.
+uint64_t ResidentBytes() {
+  uint64_t pages = 0;
+  uint64_t resident = 0;
+  std::ifstream("/proc/self/statm") >> pages >> resident;
+  return resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
+}
+
+std::string MembersQuestion() {
+  return EncodeQuestion({.kind = Question::Kind::kMembers});
+}
+
+Members MembersIn(const raft::Answer& answer) {
+  Reader reader(answer.value);
+  return ReadMembers(reader);
+}
+
+raft::ConfChangeV2 ChangeFor(const Call& call) {
+  using Type = raft::ConfChangeType;
+  raft::ConfChangeV2 change;
+  const Type type = call.kind == Kind::kRemove ? Type::kRemoveNode
+                    : call.learner             ? Type::kAddLearnerNode
+                                               : Type::kAddNode;
+  change.changes.push_back({type, call.member});
+  change.context = raft::Payload(call.address);
+  return change;
+}
+
+Response Unavailable(std::string_view why) {
+  return FailureOf(
+      {.outcome = raft::Outcome::kRefused, .detail = std::string(why)});
+}
+
+Response Page(std::string type, std::string body) {
+  Response response{.status = 200, .body = std::move(body)};
+  response.headers.Add("Content-Type", type);
+  return response;
+}
+
+}  // namespace
+
+Service::Service(ServiceOptions options, raft::Node& node,
+                 raft::http::HttpTransport& transport, Counters& counters,
+                 raft::http::Loop& loop)
+    : options_(std::move(options)),
+      node_(node),
+      transport_(transport),
+      counters_(counters),
+      loop_(loop),
+      number_(Drawn()) {}
+
+void Service::Stop() {
+  loop_.RunAndWait([this] {
+    pause_.reset();
+    WeighAgain();
+  });
+}
+
+std::optional<Response> Service::Refuse(const Request& request) {
+  auto call = CallFrom(request, options_.compatible);
+  if (!call) return std::move(call.error());
+  if (call->level == Call::Level::kLease && !options_.lease_reads) {
+    return Refusal(400,
+                   "this cluster reads without leases: all its members would "
+                   "have to be started with --lease-reads");
+  }
+  return std::nullopt;
+}
+
+uint64_t Service::BodyBytesMax(const Request& request) {
+  const auto call = CallFrom(request, options_.compatible);
+  return call && call->kind == Kind::kWrite ? options_.value_bytes_max
+                                            : kAddressBytesMax;
+}
+
+void Service::Handle(Request&& request, raft::http::Answer answer) {
+  auto call = CallFrom(request, options_.compatible);
+  if (call) {
+    call = WithBody(*std::move(call), request.body, options_.compatible);
+  }
+  if (!call) return answer.Send(std::move(call.error()));
+  if (call->kind == Kind::kAdd &&
+      raft::http::ParseAddress(call->address)->tls != (options_.tls != nullptr)) {
+    return answer.Send(Refusal(
+        400, fmt::format("members of this cluster have addresses with {}",
+                         options_.tls == nullptr ? "http://" : "https://")));
+  }
+  const auto shared = std::make_shared<raft::http::Answer>(std::move(answer));
+  switch (call->kind) {
+    case Kind::kGet:
+    case Kind::kList:
+    case Kind::kMembers:
+      return Ask(*std::move(call), shared);
+    case Kind::kWrite:
+      return Write(*std::move(call), shared);
+    case Kind::kAdd:
+    case Kind::kPromote:
+    case Kind::kRemove:
+      return Change(*std::move(call), std::move(request), shared);
+    case Kind::kTransfer: {
+      const raft::NodeId to = call->member;
+      return node_.Transfer(to, options_.patience_ticks,
+                            Finish(*std::move(call), shared));
+    }
+    case Kind::kStatus:
+    case Kind::kMetrics:
+      return Show(call->kind, shared);
+    case Kind::kLive:
+    case Kind::kReady:
+      return Health(call->kind, shared);
+    case Kind::kPage:
+      return shared->Send(
+          Page("text/html; charset=utf-8", std::string(LivePage())));
+  }
+}
+
+raft::Done Service::Finish(Call call, AnswerPtr answer) {
+  const bool proposes = call.kind != Kind::kGet && call.kind != Kind::kList &&
+                        call.kind != Kind::kMembers;
+  if (proposes) ++counters_.pending;
+  return [this, proposes, call = std::move(call),
+          answer = std::move(answer)](raft::Answer&& came) {
+    if (proposes) --counters_.pending;
+    if (came.outcome != raft::Outcome::kApplied) {
+      ++(proposes ? counters_.proposals_failed : counters_.reads_failed);
+    }
+    if (call.kind != Kind::kList) return answer->Send(ResponseTo(call, came));
+    // No heartbeat is to wait for so much JSON.
+    loop_.Post([call, answer, came = std::move(came)] {
+      answer->Send(ResponseTo(call, came));
+    });
+  };
+}
+
+void Service::Ask(Call call, AnswerPtr answer) {
+  const bool trusts_no_lease =
+      options_.lease_reads && call.level == Call::Level::kLinearizable;
+  Question question{.after = call.after};
+  if (call.kind == Kind::kMembers) question.kind = Question::Kind::kMembers;
+  if (call.kind == Kind::kList) question.kind = Question::Kind::kPairs;
+  question.text = call.command.key;
+  question.limit = call.limit;
+  const bool stale = call.level == Call::Level::kStale;
+  raft::Done done = Finish(std::move(call), std::move(answer));
+  if (stale) {
+    node_.ReadLocally(EncodeQuestion(question), options_.patience_ticks,
+                      std::move(done));
+  } else if (trusts_no_lease) {
+    ReadBehindAnEntry(EncodeQuestion(question), std::move(done));
+  } else {
+    node_.Read(EncodeQuestion(question), options_.patience_ticks,
+               std::move(done));
+  }
+}
+
+// A node that has leases confirms all reads by them. What holds whatever clocks
+// do is then read behind an entry that changes nothing.
+void Service::ReadBehindAnEntry(std::string question, raft::Done done) {
+  const raft::Payload nothing(EncodeAnnouncement({raft::kNone, "", number_++}));
+  node_.Propose(nothing, options_.patience_ticks,
+                [this, question = std::move(question),
+                 done = std::move(done)](raft::Answer&& came) mutable {
+                  if (came.outcome != raft::Outcome::kApplied) {
+                    came.outcome = raft::Outcome::kRefused;
+                    return done(std::move(came));
+                  }
+                  node_.ReadLocally(std::move(question),
+                                    options_.patience_ticks, std::move(done));
+                });
+}
+
+void Service::Write(Call call, AnswerPtr answer) {
+  Command& command = call.command;
+  if (command.sequence == 0) command.client = number_++;
+  const raft::Payload data(
+      options_.compatible
+          ? EncodeGob({command.key, command.value, command.client, 0})
+          : Encode(command));
+  command.value.clear();  // Who writes much need not hold it twice.
+  node_.Propose(data, options_.patience_ticks,
+                Finish(std::move(call), std::move(answer)));
+}
+
+// Only the leader knows who can be reached. Our own clients are sent to it.
+// raftexample's follow no redirection, so theirs are passed on, once; where the
+// leader may be one of raftexample's, too, as a proposal of this node.
+void Service::Change(Call call, Request&& request, AnswerPtr answer) {
+  if (!options_.compatible &&
+      node_.GetGlance().soft_state.lead != options_.id) {
+    return WithLeader(answer, [this, call = std::move(call),
+                               target = std::move(request.target),
+                               answer](const std::string& leader) {
+      if (call.old) return PassOn(call, leader, answer);
+      Response response = Refusal(307, "the leader decides on members");
+      response.headers.Add("Location", leader + target);
+      answer->Send(std::move(response));
+    });
+  }
+  Weigh({std::move(call), std::move(answer)});
+}
+
+// A new entry shows who has just fallen silent. Beside raftexample there is
+// none that changes nothing, and that takes until its streams time out.
+void Service::Weigh(Wish wish) {
+  const bool is_first = wish.looks++ == 0;
+  raft::Done done = [this, wish, is_first](raft::Answer&& came) mutable {
+    if (came.outcome != raft::Outcome::kApplied) {
+      return wish.answer->Send(FailureOf(came));
+    }
+    if (is_first) wish.since = came.place.index;
+    loop_.Post([this, wish, known = MembersIn(came)] { Decide(wish, known); });
+  };
+  if (is_first && !options_.compatible) {
+    return ReadBehindAnEntry(MembersQuestion(), std::move(done));
+  }
+  node_.Read(MembersQuestion(), options_.patience_ticks, std::move(done));
+}
+
+void Service::Decide(Wish wish, Members members) {
+  auto report = GetReport();
+  if (!report) return wish.answer->Send(Unavailable(report.error().Text()));
+  report->members = std::move(members);
+  for (auto& [id, progress] : report->status.progress) {
+    progress.recent_active &= progress.match >= wish.since;
+  }
+  auto response = AnswerAtOnce(wish.call, *report, options_.compatible);
+  if (!response) {
+    return node_.Change(ChangeFor(wish.call), options_.patience_ticks,
+                        Finish(wish.call, wish.answer));
+  }
+  if (response->status != 409 || wish.looks == kLooksMax) {
+    return wish.answer->Send(*std::move(response));
+  }
+  postponed_.push_back(std::move(wish));
+  if (postponed_.size() > 1) return;
+  pause_.emplace(loop_).Set(kBetweenLooks, [this] { WeighAgain(); });
+}
+
+void Service::WeighAgain() {
+  for (Wish& wish : std::exchange(postponed_, {})) Weigh(std::move(wish));
+}
+
+void Service::WithLeader(
+    AnswerPtr answer, std::function<void(const std::string& address)> then) {
+  node_.ReadLocally(
+      MembersQuestion(), options_.patience_ticks,
+      [this, answer = std::move(answer),
+       then = std::move(then)](raft::Answer&& came) {
+        if (came.outcome != raft::Outcome::kApplied) {
+          return answer->Send(FailureOf(came));
+        }
+        const Members members = MembersIn(came);
+        const auto leader =
+            members.there.find(node_.GetGlance().soft_state.lead);
+        if (leader != members.there.end() && !leader->second.clients.empty()) {
+          return then(leader->second.clients);
+        }
+        answer->Send(
+            Unavailable("the leader decides on members, and is not known"));
+      });
+}
+
+// In the newer interface, whose calls nobody passes on a second time.
+void Service::PassOn(const Call& call, const std::string& leader,
+                     AnswerPtr answer) {
+  Request request;
+  request.method = call.kind == Kind::kRemove ? "DELETE" : "PUT";
+  request.target = fmt::format("/-/members/{}", call.member);
+  request.body = call.address;
+  loop_.Post([this, leader, answer = std::move(answer),
+              request = std::move(request)]() mutable {
+    const auto address = raft::http::ParseAddress(leader);
+    if (!address) return answer->Send(Refusal(503, address.error().Text()));
+    const auto client = std::make_shared<raft::http::Client>(
+        loop_, *address, raft::http::ClientOptions{.tls = options_.tls});
+    client->Call(std::move(request), {}, kLeaderPatience,
+                 [client, answer](raft::Result<Response> came) {
+                   if (came && came->status == 307) {
+                     came = Unavailable("the leader has changed");
+                   } else if (!came && !client->has_sent()) {
+                     came = Unavailable(came.error().Text());
+                   }
+                   answer->Send(came ? *std::move(came)
+                                     : Refusal(504, came.error().Text()));
+                 });
+  });
+}
+
+raft::Result<Report> Service::GetReport() const {
+  auto status = node_.GetStatus();
+  if (!status) return std::unexpected(std::move(status.error()));
+  const raft::Glance glance = node_.GetGlance();
+  return Report{.status = *std::move(status),
+                .snapshot = glance.snapshot,
+                .first = glance.first,
+                .complaint = glance.complaint,
+                .members = {},
+                .peers = transport_.Status(),
+                .memory_bytes = ResidentBytes()};
+}
+
+void Service::Show(Kind kind, AnswerPtr answer) {
+  auto report = GetReport();
+  if (!report) return answer->Send(Unavailable(report.error().Text()));
+  node_.ReadLocally(MembersQuestion(), options_.patience_ticks,
+                    [this, kind, answer = std::move(answer),
+                     report = *std::move(report)](raft::Answer&& came) mutable {
+                      if (came.outcome != raft::Outcome::kApplied) {
+                        return answer->Send(FailureOf(came));
+                      }
+                      report.members = MembersIn(came);
+                      Response response =
+                          kind == Kind::kStatus
+                              ? Page("application/json", StatusJson(report))
+                              : Page("text/plain; version=0.0.4",
+                                     MetricsText(report, counters_));
+                      // The page of any member looks at all of them. There is
+                      // no secret in it.
+                      response.headers.Add("Access-Control-Allow-Origin", "*");
+                      answer->Send(std::move(response));
+                    });
+}
+
+// Live: the node works. Ready: it can be read from, too.
+void Service::Health(Kind kind, AnswerPtr answer) {
+  const raft::Glance glance = node_.GetGlance();
+  if (glance.stopped) {
+    return answer->Send(Refusal(503, "stopped: " + glance.complaint));
+  }
+  if (kind == Kind::kLive) return answer->Send(Refusal(200, "ok"));
+  if (glance.soft_state.lead == raft::kNone) {
+    return answer->Send(Unavailable("no leader is known"));
+  }
+  node_.Read(MembersQuestion(), options_.patience_ticks,
+             [answer = std::move(answer)](raft::Answer&& came) {
+               answer->Send(came.outcome == raft::Outcome::kApplied
+                                ? Refusal(200, "ok")
+                                : Unavailable(came.detail));
+             });
+}
+
+void Service::Announce(const std::string& address) {
+  const raft::Glance glance = node_.GetGlance();
+  if (options_.compatible || glance.soft_state.lead == raft::kNone) return;
+  node_.ReadLocally(
+      MembersQuestion(), options_.patience_ticks,
+      [this, address](raft::Answer&& came) {
+        if (came.outcome != raft::Outcome::kApplied) return;
+        const Members members = MembersIn(came);
+        const auto self = members.there.find(options_.id);
+        if (self == members.there.end() || self->second.clients == address) {
+          return;
+        }
+        const raft::Payload data(
+            EncodeAnnouncement({options_.id, address, number_++}));
+        node_.Propose(data, options_.patience_ticks, [](raft::Answer&&) {});
+      });
+}
+
+}  // namespace kv

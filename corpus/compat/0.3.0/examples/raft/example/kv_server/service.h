@@ -1,0 +1,94 @@
+// Service: answers the clients of one member of the cluster.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "raft/cluster/http/net/loop.h"
+#include "raft/cluster/http/net/tls.h"
+#include "raft/cluster/http/peer/http_transport.h"
+#include "raft/cluster/http/web/request.h"
+#include "raft/cluster/http/web/server.h"
+#include "raft/cluster/node/node.h"
+#include "raft/example/kv_server/call.h"
+#include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/report.h"
+
+namespace kv {
+
+struct ServiceOptions {
+  raft::NodeId id = raft::kNone;
+  bool compatible = false;   // There are members of raftexample's.
+  bool lease_reads = false;  // The node reads by leases.
+  uint64_t patience_ticks = 50;
+  uint64_t value_bytes_max = 8 << 20;
+  std::shared_ptr<raft::http::Tls> tls = nullptr;  // Null: no https.
+};
+
+// Called on the thread of `loop`, which is its server's. Each request is asked of the node
+// once, and answered when the node has said what became of it.
+class Service : public raft::http::Handler {
+ public:
+  // All of them outlive it, and the last call of the node.
+  Service(ServiceOptions options, raft::Node& node,
+          raft::http::HttpTransport& transport, Counters& counters,
+          raft::http::Loop& loop);
+
+  std::optional<raft::http::Response> Refuse(
+      const raft::http::Request& request) override;
+  uint64_t BodyBytesMax(const raft::http::Request& request) override;
+  void Handle(raft::http::Request&& request,
+              raft::http::Answer answer) override;
+
+  // Tells the cluster where clients reach this service, unless it knows. To be
+  // called now and then, from any thread.
+  void Announce(const std::string& address);
+  // All but the members. From any thread but the node's own.
+  raft::Result<Report> GetReport() const;
+  // To be called when the node has stopped: answers who was put off.
+  void Stop();
+
+ private:
+  using AnswerPtr = std::shared_ptr<raft::http::Answer>;
+  // A change of the members that is not proposed yet.
+  struct Wish {
+    Call call;
+    AnswerPtr answer;
+    int looks = 0;
+    raft::Index since = 0;  // Who lacks this entry is not reached.
+  };
+
+  void Ask(Call call, AnswerPtr answer);
+  void ReadBehindAnEntry(std::string question, raft::Done done);
+  void Write(Call call, AnswerPtr answer);
+  void Change(Call call, raft::http::Request&& request, AnswerPtr answer);
+  void Weigh(Wish wish);
+  void Decide(Wish wish, Members members);
+  void WeighAgain();
+  // Hands on where the leader listens for clients; or answers that it is not
+  // known.
+  void WithLeader(AnswerPtr answer,
+                  std::function<void(const std::string& address)> then);
+  void PassOn(const Call& call, const std::string& leader, AnswerPtr answer);
+  void Show(Call::Kind kind, AnswerPtr answer);
+  void Health(Call::Kind kind, AnswerPtr answer);
+  // What a node is to call when it has an answer to `call`.
+  raft::Done Finish(Call call, AnswerPtr answer);
+
+  const ServiceOptions options_;
+  raft::Node& node_;
+  raft::http::HttpTransport& transport_;
+  Counters& counters_;
+  raft::http::Loop& loop_;
+  std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
+  std::vector<Wish> postponed_;
+  std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
+};
+
+}  // namespace kv

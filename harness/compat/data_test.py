@@ -1,0 +1,91 @@
+"""kv_server opens the data directories of release 0.3.0 with nothing lost."""
+
+import json
+import pathlib
+import tempfile
+import unittest
+
+from harness.compat import data_directories, namespace
+from harness.compat.data_directories import MEMBERS, PARTS, pairs_of
+from harness.compat.programs import FIXTURES, under_test
+
+
+class DataTest(unittest.TestCase):
+    fixture = FIXTURES / "data"
+    raftexample = False
+
+    def setUp(self):
+        scratch = self.enterContext(tempfile.TemporaryDirectory())
+        self.cluster = self.enterContext(data_directories.open_copy(
+            under_test().path("kv_server"), self.fixture,
+            pathlib.Path(scratch, "data"), self.raftexample))
+        self.contents = json.loads((self.fixture / "contents.json").read_text())
+
+    def launch_all(self):
+        for member in MEMBERS:
+            self.cluster.launch(member)
+
+    def expect_contents(self, member):
+        response = self.cluster.request(member, "GET", b"/-/members")
+        self.assertEqual([(one["id"], one["peers"])
+                          for one in json.loads(response.body)],
+                         [(one["id"], one["peers"])
+                          for one in self.contents["members"]])
+        for part in PARTS:
+            for target, value in pairs_of(part, self.raftexample).items():
+                response = self.cluster.request(member, "GET", target)
+                self.assertEqual((response.status, response.body), (200, value),
+                                 target)
+
+    def test_each_member_has_every_pair_without_help_from_a_peer(self):
+        for member in MEMBERS:
+            self.cluster.launch(member)
+            self.assertEqual(self.cluster.pairs(member), self.contents["pairs"])
+            status = self.cluster.status(member)
+            self.assertGreater(status["snapshot"], 0)
+            self.assertEqual([one["id"] for one in status["members"]
+                              if one.get("voter")], list(MEMBERS))
+            self.assertEqual(self.cluster.stop(member), 0)
+
+    def test_the_cluster_writes_takes_snapshots_and_restarts(self):
+        self.cluster.flags += ["--snapshot-every", "5"]
+        self.launch_all()
+        first = data_directories.put(self.cluster, b"/new", b"value")
+        for _ in range(1000):
+            if all(self.cluster.status(member)["snapshot"] >= first
+                   for member in MEMBERS):
+                break
+            data_directories.put(self.cluster, b"/new", b"value")
+        else:
+            self.fail("a member takes no snapshot")
+        for member in MEMBERS:
+            self.cluster.kill(member)
+        self.launch_all()
+        for member in MEMBERS:
+            self.expect_contents(member)
+            self.assertEqual(self.cluster.request(member, "GET", b"/new").body,
+                             b"value")
+            self.expect_history(member)
+
+    def expect_history(self, member):
+        """The client sessions and the removal of member 1 are remembered."""
+        self.cluster.transfer(member)
+        for part in PARTS:
+            self.assertEqual(
+                data_directories.session_write(self.cluster, member, part), 204)
+        response = self.cluster.request(member, "PUT", b"/-/members/1?learner",
+                                        self.cluster.peers[1].encode())
+        self.assertEqual(response.status, 409, response.body)
+
+
+class RaftexampleDataTest(DataTest):
+    fixture = FIXTURES / "data_raftexample"
+    raftexample = True
+
+    def expect_history(self, member):
+        """raftexample's format stores neither sessions nor removed ids."""
+
+
+if __name__ == "__main__":
+    namespace.enter()
+    unittest.main()
