@@ -97,6 +97,9 @@ jobs:
       - name: Git for the history, Python for ci/campaign
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v4
+        with:
+          # ci/upgrade builds release 0.3.0 from the history.
+          fetch-depth: 0
       - name: Whose tree this is
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/download-artifact@v4
@@ -123,7 +126,7 @@ jobs:
         if: always()
         run: |
           apt-get install -y --no-install-recommends afl++
-          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz --out report
+          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade --out report
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -1,0 +1,226 @@
+"""Upgrades running clusters member by member while clients write.
+
+ci/upgrade builds both versions of kv_server and then runs this module:
+
+    python3 -m harness.compat.upgrade OLD_SERVER NEW_SERVER FOLDER
+"""
+
+import json
+import pathlib
+import re
+import shutil
+import sys
+from collections.abc import Callable, Iterator
+
+from ci import children
+from harness.compat import data_directories, namespace
+from harness.compat.cluster import (
+    INITIAL_MEMBERS,
+    RAFTEXAMPLE,
+    Cluster,
+    require,
+)
+from harness.compat.writers import Writers
+from raft.example.kv_server.processes import await_that
+
+FLAGS = ("--snapshot-every", "200", "--timeout", "2000")
+# A whole number that is not a part of a version such as 0.4.0.
+MEMBER_ID = re.compile(r"(?<![\w.])\d+(?!\.?\w)")
+
+
+class Upgrade:
+    """The steps of the scenarios. A failed step raises AssertionError."""
+
+    def __init__(self, cluster: Cluster, writers: Writers, old: pathlib.Path,
+                 new: pathlib.Path) -> None:
+        self.cluster, self.writers = cluster, writers
+        self.old, self.new = old, new
+        self.members = list(INITIAL_MEMBERS)
+
+    def on(self, server: pathlib.Path) -> list[int]:
+        return [member for member in self.members
+                if self.cluster.servers[member] == server]
+
+    def await_status(self, member: int, key: str, above: int) -> None:
+        def reached() -> bool:
+            require(self.cluster.runs(member), f"member {member} exited")
+            return self.cluster.status(member).get(key, 0) > above
+        await_that(f"member {member} has {key} above {above}", reached)
+
+    def committed(self) -> int:
+        return data_directories.put(self.cluster, b"/marker", b"x",
+                                    self.cluster.leader())
+
+    def check(self) -> None:
+        exited = set(self.members) - set(self.cluster.running())
+        require(not exited, f"members exited: {sorted(exited)}")
+        self.writers.verify()
+
+    def restart(self, member: int, server: pathlib.Path) -> None:
+        require(self.cluster.stop(member) == 0, f"member {member}: bad stop")
+        self.cluster.launch(member, server=server)
+
+    def join(self, member: int, server: pathlib.Path, leader: int,
+             learner: bool = True) -> None:
+        self.cluster.transfer(leader)
+        self.cluster.add(member, learner, server)
+        self.members.append(member)
+
+    def remove(self, member: int) -> None:
+        self.cluster.change("DELETE", f"/-/members/{member}")
+        self.cluster.kill(member)
+        self.members.remove(member)
+
+    def rotate_leader(self) -> None:
+        """Each initial member leads until all have a snapshot, then crashes."""
+        for leader in INITIAL_MEMBERS:
+            self.cluster.transfer(leader)
+            index = self.committed()
+            for member in self.members:
+                self.await_status(member, "snapshot", index)
+            self.cluster.kill(leader)
+            self.committed()
+            self.cluster.launch(leader)
+
+    def catch_up_by_snapshot(self, member: int, leader: int) -> None:
+        """The leader compacts its log past a stopped member's last entry."""
+        def under_one_leader() -> bool:
+            self.cluster.transfer(leader)
+            term = self.cluster.status(leader)["term"]
+            require(self.cluster.stop(member) == 0, f"member {member}: bad stop")
+            index = self.committed()
+            self.await_status(leader, "first", index + 1)
+            self.cluster.launch(member)
+            self.await_status(member, "applied", index)
+            return self.cluster.status(leader)["term"] == term
+        # After an election another version may have sent the snapshot.
+        require(any(under_one_leader() for _ in range(3)),
+                f"member {leader} lost its leadership in each of 3 attempts")
+
+    def identity(self, member: int) -> tuple[int, str]:
+        answer = self.cluster.ask(member, "GET", "/-/identity")
+        return (answer[0], answer[2].decode()) if answer else (0, "")
+
+    def expect_no_identity(self) -> None:
+        """Each upgraded member answers 503 and names exactly the old ones."""
+        for member in self.on(self.new):
+            def names_old_members(member: int = member) -> bool:
+                status, text = self.identity(member)
+                require(status in (0, 503),
+                        f"/-/identity at member {member}: {status} {text}")
+                return (sorted(map(int, MEMBER_ID.findall(text))) ==
+                        self.on(self.old))
+            await_that(f"/-/identity at member {member} names "
+                       f"{self.on(self.old)}", names_old_members)
+
+    def published_identity(self, member: int) -> dict[str, object]:
+        def published() -> dict[str, object] | None:
+            status, text = self.identity(member)
+            return json.loads(text) if status == 200 else None
+        return await_that(f"/-/identity at member {member} is 200", published)
+
+    def crash_all(self) -> None:
+        for member in self.members:
+            self.cluster.kill(member)
+        for member in self.members:
+            self.cluster.launch(member)
+
+    def mixed_phase(self, upgraded: int, old: int) -> Iterator[str]:
+        self.restart(upgraded, self.new)
+        yield f"member {upgraded} is upgraded"
+        self.rotate_leader()
+        yield "both versions lead, take snapshots and crash"
+        self.catch_up_by_snapshot(old, leader=upgraded)
+        yield "an old member catches up from a new leader's snapshot"
+        self.catch_up_by_snapshot(upgraded, leader=old)
+        yield "a new member catches up from an old leader's snapshot"
+
+
+def native(upgrade: Upgrade) -> Iterator[str]:
+    """Yields a description after each step."""
+    cluster, old, new = upgrade.cluster, upgrade.old, upgrade.new
+    require(data_directories.session_write(cluster, 1, b"log") == 204,
+            "the session's write failed")
+    upgrade.join(4, old, leader=1)
+    upgrade.join(5, new, leader=1)
+    yield "a new learner joins an old cluster"
+    cluster.change("POST", "/-/members/5/promote")
+    for member in (1, 2):
+        yield from upgrade.mixed_phase(member, old=3)
+        cluster.transfer(member)
+        upgrade.expect_no_identity()
+        yield "/-/identity names the old members"
+    upgrade.join(6, new, leader=2)
+    upgrade.join(7, old, leader=2)
+    upgrade.remove(7)
+    yield "both versions join a mixed cluster under a new leader"
+    upgrade.restart(3, new)
+    upgrade.rotate_leader()
+    upgrade.catch_up_by_snapshot(4, leader=3)
+    upgrade.expect_no_identity()
+    yield "one old learner is enough to hold back the ids"
+    upgrade.restart(4, new)
+    before = [upgrade.published_identity(member) for member in upgrade.members]
+    yield "the ids are published after the last upgrade"
+    upgrade.rotate_leader()
+    upgrade.crash_all()
+    after = [upgrade.published_identity(member) for member in upgrade.members]
+    require(before == after, f"the ids changed from {before} to {after}")
+    require(data_directories.session_write(cluster, 1, b"log") == 204,
+            "the session from before the upgrade is forgotten")
+    yield "ids and sessions survive snapshots and a crash of all members"
+    upgrade.join(8, new, leader=1)
+    upgrade.published_identity(8)
+    yield "a new learner joins the upgraded cluster"
+
+
+def raftexample(upgrade: Upgrade) -> Iterator[str]:
+    """With `--compat raftexample` no member ever writes a new format."""
+    yield from upgrade.mixed_phase(1, old=3)
+    for member in (2, 3):
+        upgrade.restart(member, upgrade.new)
+    upgrade.rotate_leader()
+    upgrade.crash_all()
+    yield "all members are upgraded"
+    upgrade.join(4, upgrade.old, leader=1, learner=False)
+    yield "an old member can still join"
+
+
+def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
+        old: pathlib.Path, new: pathlib.Path,
+        folder: pathlib.Path) -> tuple[int, int]:
+    """Returns the passed and failed steps. A failure keeps the files."""
+    name, passed = scenario.__name__, 0
+    shutil.rmtree(folder / name, ignore_errors=True)
+    try:
+        with (Cluster(old, folder / name, (*FLAGS, *flags)) as cluster,
+              Writers(cluster) as writers):
+            for member in INITIAL_MEMBERS:
+                cluster.launch(member)
+            upgrade = Upgrade(cluster, writers, old, new)
+            upgrade.await_status(1, "snapshot", 0)
+            for step in scenario(upgrade):
+                upgrade.check()
+                passed += 1
+                print(f"{name}: {step} ({len(writers.acknowledged)} "
+                      "acknowledged writes verified)", flush=True)
+    except (AssertionError, OSError) as error:
+        print(f"failed: {name}, step {passed + 1}: {error}\n"
+              f"logs and data: {folder / name}", flush=True)
+        return passed, 1
+    shutil.rmtree(folder / name)
+    return passed, 0
+
+
+def main() -> None:
+    old, new, folder = map(pathlib.Path, sys.argv[1:])
+    namespace.enter()
+    results = (run(native, (), old, new, folder),
+               run(raftexample, RAFTEXAMPLE, old, new, folder))
+    passed, failed = (sum(counts) for counts in zip(*results))
+    print(f"{passed} passed, {failed} failed")
+    sys.exit(1 if failed else 0)
+
+
+if __name__ == "__main__":
+    children.run_tool("ci/upgrade", main)
