@@ -26,12 +26,13 @@ KNOWN = {
     "kPieceBytes": "at most DiskOptions::page_bytes are read",
     "kPagesMax": "a number of pages, which small ones soon pass",
     "kPlacesMax": "a number of places, which near ones soon pass",
+    "kLongRecordBytes": "longer records are accepted too, after one more check",
 }
 # What cannot be otherwise in a log that others can read.
 FORMAT = {"kDigits", "kEntryFieldsMax", "kFrameUnit", "kPadded",
           "kPaddingShift", "kRecordBytesLimit", "kRecordFieldsMax",
           "kSectorBytes", "kTypeTag", "kCrcTag", "kDataTag", "kNumberTag",
-          "kCheckTag", "kMarkTag"}
+          "kCheckTag", "kMarkTag", "kHeaderBytesMax", "kSnapshotBytesMax"}
 # Texts limit nothing.
 CONSTANT = re.compile(r"\bconstexpr\b(?! std::string_view)[^;(]*?"
                       r"\b(k[A-Z]\w*)\s*[=;{]")

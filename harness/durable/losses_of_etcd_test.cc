@@ -265,29 +265,14 @@ TEST(LossesOfEtcd, NothingInANewSegmentIsAnsweredBeforeTheTailNamesIt) {
   EXPECT_GT(answered, 0);
 }
 
-TEST(LossesOfEtcd, AnEntryOfElevenMegabytesIsRefusedWhenItIsSaved) {
+TEST(LossesOfEtcd, AnEntryOfElevenMegabytesIsOpenedAgain) {
   TrialDisk disk;
   ASSERT_TRUE(disk.Save(1, 2, 1));
-  const auto saved = disk.Save(3, 3, 1, 11'000'000);
-  ASSERT_FALSE(saved);
-  EXPECT_THAT(saved.error().detail, HasSubstr("entry 3 of 11000000 bytes"));
+  ASSERT_TRUE(disk.Save(3, 3, 1, 11'000'000));
   disk.Kill();
-  EXPECT_EQ(disk.Start(), "");
-  EXPECT_EQ(disk.storage().LastIndex(), 2);
-}
-
-// There is one bound, for the save and for the open.
-TEST(LossesOfEtcd, TheLongestEntryThatIsSavedIsOpenedAgain) {
-  for (size_t size = 10'485'760;; --size) {
-    ASSERT_GT(size, 10'485'760 - 200);
-    TrialDisk disk;
-    const bool saved = disk.Save(1, 1, 1, size).has_value();
-    disk.Kill();
-    ASSERT_EQ(disk.Start(), "");
-    EXPECT_EQ(disk.storage().LastIndex(), saved ? 1 : 0);
-    EXPECT_TRUE(disk.ShowsWhatWasWritten());
-    if (saved) break;
-  }
+  ASSERT_EQ(disk.Start(), "");
+  EXPECT_EQ(disk.storage().LastIndex(), 3);
+  EXPECT_TRUE(disk.ShowsWhatWasWritten());
 }
 
 TEST(LossesOfEtcd, ASyncedPayloadWithAChangedBitIsNamedAndSaidToBeCommitted) {

@@ -79,7 +79,9 @@ raft::durable::DiskOptions FileDisk::Options(bool marks) const {
                   .marks = marks,
                   .number = id_,
                   .write_bytes = kWriteBytes,
-                  .place_bytes = kPlaceBytes}};
+                  .place_bytes = kPlaceBytes},
+          // No volume is mounted here: an empty directory has lost its files.
+          .create_in_empty_directory = false};
   if (threads_) options.cache_bytes = kCacheBytes;
   return options;
 }
@@ -215,6 +217,9 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
     const raft::MemoryStorage& initial, std::optional<uint64_t> fails,
     Output& output) {
   const bool is_new = std::exchange(is_new_, false);
+  // The worst case for a restart. Stored traces number the outcomes of a power
+  // cut with these files present.
+  files_.KeepDiscardedFiles();
   const auto left = raft::durable::ListSnapshots(files_, kSnapshots);
   RAFT_CHECK(is_new || left.has_value(), "the disk is refused: {}",
              left.error().Text());

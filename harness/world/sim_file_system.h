@@ -77,6 +77,9 @@ class SimFileSystem : public raft::durable::FileSystem {
   Result<std::vector<std::string>> List(std::string_view directory) override;
   Result<void> MakeDirectory(std::string_view path) override;
   Result<void> SyncDirectory(std::string_view path) override;
+  void Discard(std::string_view path) override {
+    if (!keeps_discarded_) (void)Remove(path);
+  }
 
   // In how many ways each thing may end that is not sure: what a power cut
   // leaves is one choice below each of them. Way 0 is as it was synced.
@@ -88,6 +91,8 @@ class SimFileSystem : public raft::durable::FileSystem {
   // The process ends: handles and locks are gone, nothing else is.
   void Kill();
 
+  // Makes every Discard fail, so that the next start finds the temporary files.
+  void KeepDiscardedFiles() { keeps_discarded_ = true; }
   void SetFault(const FileFault& fault) { fault_ = fault; }
   void ClearFault() { fault_.reset(); }
   // True until it has struck, or for as long as it lasts.
@@ -167,6 +172,7 @@ class SimFileSystem : public raft::durable::FileSystem {
   std::optional<FileFault> fault_;
   std::optional<uint64_t> space_;
   uint64_t calls_ = 0;
+  bool keeps_discarded_ = false;
 };
 
 }  // namespace harness

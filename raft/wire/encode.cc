@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <string>
 
 #include "raft/base/check.h"
@@ -123,6 +124,10 @@ uint64_t SizeBound(const Message& message) {
 template <typename T>
 void Append(const T& value, std::string& out) {
   const uint64_t bound = SizeBound(value);
+  constexpr uint64_t kBytesMax = std::numeric_limits<int32_t>::max();
+  RAFT_CHECK(bound <= kBytesMax || EncodedSize(value) <= kBytesMax,
+             "cannot encode {} bytes: no reader accepts more than {}",
+             EncodedSize(value), kBytesMax);
   const size_t before = out.size();
   uint64_t size = 0;
   // Like resize, without filling what is about to be written.

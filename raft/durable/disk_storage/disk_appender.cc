@@ -26,6 +26,14 @@ DiskAnswer DiskAppender::Record(const DiskRecord& record) {
   return answer;
 }
 
+DiskAnswer DiskAppender::DropOlderSnapshots() {
+  DiskAnswer answer = Finish();
+  if (!answer.durable) return answer;
+  const Result<void> dropped = writer_.DropOlderSnapshots();
+  if (!dropped) answer.durable = std::unexpected(dropped.error());
+  return answer;
+}
+
 Result<void> DiskAppender::Close() {
   (void)Finish();  // Its failure is remembered.
   return writer_.Close();

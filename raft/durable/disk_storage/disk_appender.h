@@ -45,7 +45,9 @@ class DiskAppender {
   DiskAnswer Finish();
   // The same, and records a snapshot (DiskWriter::Record).
   DiskAnswer Record(const DiskRecord& record);
-  // The same, and stops in order.
+  // Finish, and then DiskWriter::DropOlderSnapshots.
+  DiskAnswer DropOlderSnapshots();
+  // Finish, and stops in order.
   Result<void> Close();
 
   const DiskWriter& writer() const { return writer_; }

@@ -37,6 +37,13 @@ struct DiskOptions {
   // then. At least one entry is read: with 0, just that.
   uint64_t page_bytes = 1 << 20;
   wal::LogOptions log = {};
+  // Whether StartDisk creates a log in an existing empty directory, such as a
+  // mounted volume. If false, it reports the directory as a lost log.
+  bool create_in_empty_directory = true;
+  // How many bytes DiskLog reserves for log writes on a full disk, besides room
+  // for the next snapshot (docs/limits.md). Absent: two segments, within bounds.
+  // 0: no space is reserved or monitored.
+  std::optional<uint64_t> reserve_bytes = {};
 };
 
 // What a storage is born with: a first boot's entries and state.

@@ -156,20 +156,18 @@ Result<DiskStorage> DiskStorage::Create(FileSystem& files,
       ListSnapshots(files, options.snapshot_directory);
   if (!names) return std::unexpected(names.error());
   if (!names->snapshots.empty()) {
+    const bool exists =
+        files.Kind(options.log_directory) == PathKind::kDirectory;
     return Fail(ErrorCode::kBadState,
-                fmt::format("{} has snapshots, but {} is not there",
-                            options.snapshot_directory,
-                            options.log_directory));
+                fmt::format("{} has snapshots, but {} {}",
+                            options.snapshot_directory, options.log_directory,
+                            exists ? "has no log for them" : "is not there"));
   }
   Result<wal::Log> log = wal::Log::Create(
       files, options.log_directory, options.log,
       {.metadata = options.metadata, .entries = birth.entries,
        .state = birth.state});
-  if (!log) {
-    // Or a disk that is full gets a little fuller with each start.
-    wal::Log::RemoveUnborn(files, options.log_directory, options.log);
-    return std::unexpected(log.error());
-  }
+  if (!log) return std::unexpected(log.error());
   DiskView view(files, ViewOptionsOf(options, *log), nullptr, Contents(1));
   if (!birth.entries.empty()) {
     view.Show(view.Prepare(nullptr, birth.entries, &birth.state, true));

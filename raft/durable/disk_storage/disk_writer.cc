@@ -124,6 +124,14 @@ Result<void> DiskWriter::Record(const DiskRecord& record) {
   });
 }
 
+Result<void> DiskWriter::DropOlderSnapshots() {
+  const size_t kept = std::exchange(options_.snapshots_kept, 1);
+  has_old_ = !snapshots_.empty();
+  const Result<void> dropped = Sync();
+  options_.snapshots_kept = kept;
+  return dropped;
+}
+
 // Removes the snapshots that are too many, durably, and then the log that leads
 // to them: those that are left, and their records, are durable.
 Result<void> DiskWriter::DropOld() {

@@ -62,6 +62,9 @@ class DiskWriter {
   // Records a snapshot whose file is there, durably, and removes what is older
   // than is kept. One that is older than the newest only loses its file.
   Result<void> Record(const DiskRecord& record);
+  // Frees disk space: syncs, and removes all snapshots but the newest and the
+  // segments that only they need.
+  Result<void> DropOlderSnapshots();
   // An orderly stop: all is durable, and the log says so. After a failure only
   // the files are given up.
   Result<void> Close();

@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "raft/driver.h"
+#include "raft/durable/wal/directory.h"
+#include "raft/durable/wal/log.h"
 #include "raft/types.h"
 
 namespace raft::durable {
@@ -10,15 +12,26 @@ namespace {
 
 Result<OpenedDisk> OpenOrCreate(FileSystem& files, const DiskOptions& options,
                                 const DiskBirth& birth) {
-  const Result<PathKind> kind = files.Kind(options.log_directory);
-  if (!kind) return std::unexpected(kind.error());
-  if (*kind != PathKind::kNothing) return DiskStorage::Open(files, options);
+  const Result<bool> is_new = IsNewDisk(files, options);
+  if (!is_new) return std::unexpected(is_new.error());
+  if (!*is_new) return DiskStorage::Open(files, options);
   Result<DiskStorage> made = DiskStorage::Create(files, options, birth);
   if (!made) return std::unexpected(std::move(made.error()));
   return OpenedDisk{std::move(*made), {}};
 }
 
 }  // namespace
+
+Result<bool> IsNewDisk(FileSystem& files, const DiskOptions& options) {
+  const Result<PathKind> kind = files.Kind(options.log_directory);
+  if (!kind) return std::unexpected(kind.error());
+  if (*kind != PathKind::kDirectory || !options.create_in_empty_directory) {
+    return *kind == PathKind::kNothing;
+  }
+  const auto names = files.List(options.log_directory);
+  if (!names) return std::unexpected(names.error());
+  return wal::IsEmptyLogDirectory(*names);
+}
 
 Result<OpenedDisk> StartDisk(FileSystem& files, const DiskOptions& options,
                              const DiskBirth& birth) {
@@ -32,7 +45,11 @@ Result<OpenedDisk> StartDisk(FileSystem& files, const DiskOptions& options,
   }
   // Also removes what a crash has left of snapshots that are too many.
   if (done) done = storage.Sync();
-  if (!done) return std::unexpected(std::move(done.error()));
+  if (!done) {
+    storage.Abandon();
+    return std::unexpected(std::move(done.error()));
+  }
+  wal::Log::RemoveAttempts(files, options.log_directory);
   return disk;
 }
 

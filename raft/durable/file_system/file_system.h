@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,6 +26,14 @@ enum class OpenMode : uint8_t {
 };
 
 enum class PathKind : uint8_t { kNothing, kFile, kDirectory, kOther };
+
+// The volume that holds a path. Sizes are in bytes.
+struct DiskSpace {
+  uint64_t device = 0;  // Equal for paths on one volume.
+  uint64_t total = 0;
+  uint64_t free = 0;       // For unprivileged users.
+  uint64_t allocated = 0;  // To the path itself; holes do not count.
+};
 
 // Files, their directories, and when they are durable. What is written, and
 // what becomes of names, is seen at once and durable after a sync only: of a
@@ -74,6 +83,14 @@ class FileSystem {
   // For its owner alone (0700).
   virtual Result<void> MakeDirectory(std::string_view path) = 0;
   virtual Result<void> SyncDirectory(std::string_view path) = 0;
+
+  // Removes a temporary file after an error. Best effort: the next start
+  // removes the file if it is still there.
+  virtual void Discard(std::string_view path) { (void)Remove(path); }
+  // Returns nothing if `path` is missing or this file system cannot tell.
+  virtual std::optional<DiskSpace> SpaceAt(std::string_view /*path*/) {
+    return std::nullopt;
+  }
 };
 
 }  // namespace raft::durable

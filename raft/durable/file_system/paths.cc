@@ -140,11 +140,13 @@ Result<void> ReplaceFile(FileSystem& files, std::string_view path,
         [&] { return writer.Finish(); },
         [&] { return files.SyncData(file); });
   };
-  return InOrder(
+  const Result<void> replaced = InOrder(
       [&] { return RemoveIfThere(files, temporary); },
       [&] { return With(files, temporary, OpenMode::kCreate, write); },
       [&] { return files.Rename(temporary, path); },
       [&] { return files.SyncDirectory(ParentOf(path)); });
+  if (!replaced) files.Discard(temporary);
+  return replaced;
 }
 
 }  // namespace raft::durable

@@ -13,6 +13,11 @@
 
 namespace raft::durable {
 
+// Names that a log or snapshot directory may contain without a warning: the
+// file of reserved space, and the directory that mkfs puts on a new volume.
+inline constexpr std::string_view kReserveFile = "reserve";
+inline constexpr std::string_view kLostAndFound = "lost+found";
+
 // `directory/name`.
 std::string Join(std::string_view directory, std::string_view name);
 // `a` of `a//`; the root stays what it is.
@@ -29,7 +34,7 @@ Result<ByteString> ReadFileToKeep(FileSystem& files, std::string_view path);
 // Gives `path` these bytes, one part behind the other, as a whole: written and
 // synced under another name (`path` with ".tmp"), renamed, and the directory
 // synced. After a crash the file is the old or the new one. A left-over of an
-// attempt before is replaced.
+// attempt before is replaced. A failure removes the temporary file.
 Result<void> ReplaceFile(FileSystem& files, std::string_view path,
                          std::initializer_list<std::string_view> parts);
 inline Result<void> ReplaceFile(FileSystem& files, std::string_view path,

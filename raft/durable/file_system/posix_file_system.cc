@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -214,6 +215,22 @@ Result<void> PosixFileSystem::SyncDirectory(std::string_view path) {
   errno = reason;
   if (!synced) return Failed("sync the directory", path);
   return {};
+}
+
+std::optional<DiskSpace> PosixFileSystem::SpaceAt(std::string_view path) {
+  const std::string name(path);
+  struct stat status{};
+  struct statvfs volume{};
+  // A tmpfs without a size limit reports 0 blocks.
+  if (::stat(name.c_str(), &status) != 0 ||
+      ::statvfs(name.c_str(), &volume) != 0 || volume.f_blocks == 0) {
+    return std::nullopt;
+  }
+  return DiskSpace{
+      .device = status.st_dev,
+      .total = uint64_t{volume.f_blocks} * volume.f_frsize,
+      .free = uint64_t{volume.f_bavail} * volume.f_frsize,
+      .allocated = static_cast<uint64_t>(status.st_blocks) * S_BLKSIZE};
 }
 
 }  // namespace raft::durable

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,7 @@ class PosixFileSystem : public FileSystem {
   Result<std::vector<std::string>> List(std::string_view directory) override;
   Result<void> MakeDirectory(std::string_view path) override;
   Result<void> SyncDirectory(std::string_view path) override;
+  std::optional<DiskSpace> SpaceAt(std::string_view path) override;
 
  private:
   const std::string& PathOf(FileHandle file) const;

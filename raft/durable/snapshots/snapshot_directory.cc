@@ -23,7 +23,11 @@ constexpr std::string_view kTemporary = ".tmp";
 bool IsLeftOver(std::string_view name) {
   if (!name.ends_with(kTemporary)) return false;
   name.remove_suffix(kTemporary.size());
-  return ParseSnapshotFileName(name).has_value();
+  return name == kIdentityFile || ParseSnapshotFileName(name).has_value();
+}
+
+bool IsIgnored(std::string_view name) {
+  return name == kIdentityFile || name == kReserveFile || name == kLostAndFound;
 }
 
 }  // namespace
@@ -38,7 +42,7 @@ Result<SnapshotNames> ListSnapshots(FileSystem& files,
       found.snapshots.push_back(*end);
     } else if (IsLeftOver(name)) {
       found.left_overs.push_back(name);
-    } else {
+    } else if (!IsIgnored(name)) {
       found.others.push_back(name);
     }
   }
@@ -70,6 +74,12 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
   RAFT_CHECK(head.data.empty() || head.data.size() == sum.size,
              "a snapshot at {} has data of {} bytes, and {} others", head.index,
              head.data.size(), sum.size);
+  const uint64_t bytes = EncodedSnapshotBytes(head, sum.size);
+  if (bytes > kSnapshotBytesMax) {
+    return Fail(ErrorCode::kBadBytes,
+                fmt::format("cannot save {}: its {} bytes exceed the limit of {}",
+                            path, bytes, kSnapshotBytesMax));
+  }
   const SnapshotFrame frame = FrameOf(head, sum);
   const Pieces framed = [&](const Put& put) -> Result<void> {
     DataSum written;

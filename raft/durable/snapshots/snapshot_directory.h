@@ -14,7 +14,10 @@
 
 namespace raft::durable {
 
-// What is in it.
+// The file in which a member stores its identity, beside its snapshots.
+inline constexpr std::string_view kIdentityFile = "identity";
+
+// What is in it, without kIdentityFile, kReserveFile and kLostAndFound.
 struct SnapshotNames {
   std::vector<EntryId> snapshots;        // By index, the newest first.
   std::vector<std::string> left_overs;   // A crash's: never a snapshot.
@@ -27,6 +30,7 @@ Result<SnapshotNames> ListSnapshots(FileSystem& files,
 
 // Makes the file of `snapshot`, durably and as a whole; one of the same name is
 // replaced. `write_bytes`: as for ReplaceFile. REQUIRES: its index is not 0.
+// kBadBytes, before anything is written, if it exceeds kSnapshotBytesMax.
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
                           const Snapshot& snapshot,
                           uint64_t write_bytes = kUsualWriteBytes);

@@ -49,6 +49,11 @@ std::string EncodeMetadata(const Snapshot& snapshot) {
 
 }  // namespace
 
+uint64_t EncodedSnapshotBytes(const Snapshot& head, uint64_t data_bytes) {
+  return wire::BytesFieldSize(data_bytes) +
+         wire::NestedFieldSize(EncodeMetadata(head).size());
+}
+
 std::string SnapshotFileName(EntryId end) {
   RAFT_CHECK(end.index != 0, "a file for a snapshot of nothing, term {}",
              end.term);
@@ -105,6 +110,11 @@ Result<Snapshot> DecodeSnapshotFile(ByteString&& bytes, EntryId end) {
   if (reader.NextIs(wire::BytesTag(2))) data = reader.Bytes();
   if (!reader.Finished() || data.empty()) {
     return Fail(ErrorCode::kBadBytes, "its bytes are not a snapshot file's");
+  }
+  if (data.size() > kSnapshotBytesMax) {
+    return Fail(ErrorCode::kBadBytes,
+                fmt::format("its {} bytes exceed the limit of {}", data.size(),
+                            kSnapshotBytesMax));
   }
   if (ExtendCrc32c(0, data) != crc) {
     return Fail(ErrorCode::kBadBytes, "its checksum does not fit its data");

@@ -12,6 +12,13 @@
 
 namespace raft::durable {
 
+// The longest encoded snapshot (data, membership, index and term) that is saved
+// or loaded, in bytes. This is protobuf's limit.
+inline constexpr uint64_t kSnapshotBytesMax = (uint64_t{1} << 31) - 1;
+
+// The size that kSnapshotBytesMax limits, for `head` with `data_bytes` of data.
+uint64_t EncodedSnapshotBytes(const Snapshot& head, uint64_t data_bytes);
+
 // `%016x-%016x.snap`: term and index of the entry that the snapshot ends with.
 std::string SnapshotFileName(EntryId end);
 // Nothing if it is no snapshot's name.

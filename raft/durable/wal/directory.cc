@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
 #include <string>
 
@@ -15,10 +16,16 @@ namespace {
 
 constexpr std::string_view kBroken = ".broken";
 constexpr std::string_view kTemporary = ".tmp";
+constexpr std::string_view kFirst = "first.";
+
+bool IsIgnored(std::string_view name) {
+  return name == durable::kLostAndFound || name == durable::kReserveFile;
+}
 
 // What a crash may have left of a segment, of `tail` or of a repair.
 bool IsLeftOver(std::string_view name) {
   if (name == "0.tmp" || name == "1.tmp") return true;
+  if (IsFirstSegmentTemporary(name)) return true;
   if (!name.ends_with(kTemporary)) return false;
   name.remove_suffix(kTemporary.size());
   if (name == kTailFile) return true;
@@ -65,7 +72,7 @@ Result<Directory> ReadDirectory(durable::FileSystem& files,
       has_tail = true;
     } else if (IsLeftOver(name)) {
       directory.left_overs.push_back(name);
-    } else if (!IsBroken(name)) {
+    } else if (!IsBroken(name) && !IsIgnored(name)) {
       directory.others.push_back(name);
     }
   }
@@ -84,6 +91,24 @@ Result<Directory> ReadDirectory(durable::FileSystem& files,
   return Damaged(path,
                  fmt::format("the segment {} is missing, which `tail` names",
                              FileName(*directory.tail)));
+}
+
+std::string FirstSegmentTemporary(uint64_t number) {
+  return fmt::format("{}{:016x}{}", kFirst, number, kTemporary);
+}
+
+bool IsFirstSegmentTemporary(std::string_view name) {
+  if (!name.starts_with(kFirst)) return false;
+  uint64_t number = 0;
+  std::from_chars(name.data() + kFirst.size(), name.data() + name.size(),
+                  number, 16);
+  return name == FirstSegmentTemporary(number);
+}
+
+bool IsEmptyLogDirectory(const std::vector<std::string>& names) {
+  return std::ranges::all_of(names, [](const std::string& name) {
+    return IsIgnored(name) || IsFirstSegmentTemporary(name);
+  });
 }
 
 Index OldestReached(const std::vector<SegmentName>& segments,

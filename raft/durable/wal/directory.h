@@ -1,6 +1,7 @@
 // What is in the directory of a log.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -25,6 +26,15 @@ struct Directory {
 // kIo if it cannot be read, kBadBytes if it holds no segment.
 Result<Directory> ReadDirectory(durable::FileSystem& files,
                                 std::string_view path);
+
+// The temporary name of the first segment of log `number`, while the log is
+// created in an existing directory.
+std::string FirstSegmentTemporary(uint64_t number);
+bool IsFirstSegmentTemporary(std::string_view name);
+
+// True if a log may be created in a directory that contains `names`: nothing
+// but lost+found, reserved space and temporary first segments.
+bool IsEmptyLogDirectory(const std::vector<std::string>& names);
 
 // The oldest of `snapshots` that a log with these segments may lead on from, as
 // an index; 0 if there is none. (Where etcd removed old files, snapshots may be

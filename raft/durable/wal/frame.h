@@ -13,8 +13,12 @@ namespace raft::wal {
 // Frames begin at multiples of this, and a length word is as long.
 inline constexpr uint64_t kFrameUnit = 8;
 // A record with its padding is below this, when it is saved and when it is
-// read. In bytes.
-inline constexpr uint64_t kRecordBytesLimit = 10'485'760;
+// read. In bytes. This is protobuf's limit; etcd has had no lower one since
+// 3.5.5.
+inline constexpr uint64_t kRecordBytesLimit = uint64_t{1} << 31;
+// A length of this many bytes or more is more often damaged than real, so
+// readers verify it before they allocate memory or cut off a torn tail.
+inline constexpr uint64_t kLongRecordBytes = 10'485'760;
 
 // How long a frame is whose length word has been read.
 struct FrameLength {

@@ -7,6 +7,8 @@
 #include <fstream>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
@@ -32,16 +34,18 @@ class Story {
       : writer_(number, 0, 0) {
     writer_.AppendHead(bytes_);
     writer_.Append(RecordType::kMetadata, std::nullopt, bytes_);
-    Snapshot(0, 0).Entries(1, 2).State(2);
+    Snapshot(0, 0).Entries(1, 2, 1).State(2);
   }
 
-  Story& Entries(Index first, Index last) {
+  Story& Entries(Index first, Index last, Term term = 3) {
     for (Index index = first; index <= last; ++index) {
       std::string data;
-      AppendEntry({.term = 3, .index = index, .data = Payload("x"), .type = {}},
-                  data);
+      AppendEntry(
+          {.term = term, .index = index, .data = Payload("x"), .type = {}},
+          data);
       writer_.Append(RecordType::kEntry, data, bytes_);
     }
+    last_ = last;
     return *this;
   }
   Story& State(Index commit) {
@@ -57,11 +61,24 @@ class Story {
     return *this;
   }
 
+  // Starts the next segment as etcd does, with a copy of the last state.
+  Story& Cut(Index commit) {
+    full_.emplace_back(name_, std::exchange(bytes_, {}));
+    name_ = {name_.sequence + 1, last_ + 1};
+    writer_ = SegmentWriter(writer_.number(), name_.sequence, writer_.crc());
+    writer_.AppendHead(bytes_);
+    writer_.Append(RecordType::kMetadata, std::nullopt, bytes_);
+    return State(commit);
+  }
+
   Result<LogReading> Read() const {
     const std::string path = durable::Join(std::getenv("TEST_TMPDIR"), "log");
+    std::filesystem::remove_all(path);
     std::filesystem::create_directory(path);
-    std::ofstream(durable::Join(path, FileName({0, 0})), std::ios::binary)
-        << bytes_;
+    for (const auto& [name, bytes] : full_) {
+      std::ofstream(durable::Join(path, FileName(name))) << bytes;
+    }
+    std::ofstream(durable::Join(path, FileName(name_))) << bytes_;
     durable::PosixFileSystem files;
     return ReadLog(files, path, 0);
   }
@@ -70,8 +87,20 @@ class Story {
     const Result<LogReading> reading = Read();
     return reading ? "" : reading.error().detail;
   }
+  // The snapshot that the log starts after, and its last index.
+  std::string Range() const {
+    const Result<LogReading> reading = Read();
+    if (!reading) return reading.error().detail;
+    const Contents& contents = reading->contents;
+    return std::to_string(contents.base().index) + "@" +
+           std::to_string(contents.base().term) + ".." +
+           std::to_string(contents.last_index());
+  }
 
  private:
+  std::vector<std::pair<SegmentName, std::string>> full_;
+  SegmentName name_;
+  Index last_ = 0;
   SegmentWriter writer_;
   std::string bytes_;
 };
@@ -108,6 +137,64 @@ TEST(LateSnapshot, ExcusesNoOtherGap) {
 TEST(LateSnapshot, IsOfNoLaterTermThanItsEntries) {
   EXPECT_THAT(Story().Entries(51, 51).Snapshot(50, 4).Refusal(),
               HasSubstr("entry 51 of term 3 behind one of term 4"));
+}
+
+TEST(LateSnapshot, MayBeginTheNextSegment) {
+  const Story cut = Story().Entries(51, 53).State(53).Cut(53);
+  EXPECT_EQ(Story(cut).Snapshot(50).Range(), "50@3..53");
+  EXPECT_EQ(Story(cut).Snapshot(50).Entries(54, 55).Range(), "50@3..55");
+  const Result<LogReading> reading = Story(cut).Snapshot(50).Read();
+  ASSERT_TRUE(reading);
+  EXPECT_EQ(reading->contents.snapshots().size(), 2);
+}
+
+TEST(LateSnapshot, ExcusesNoOtherGapBeforeTheNextSegment) {
+  const auto gap = HasSubstr("entry 51 behind entry 2");
+  const Story cut = Story().Entries(51, 53).State(53).Cut(53);
+  EXPECT_THAT(cut.Refusal(), gap);
+  EXPECT_THAT(Story(cut).Snapshot(49).Refusal(), gap);
+  EXPECT_THAT(Story(cut).Entries(54, 54).Snapshot(50).Refusal(), gap);
+}
+
+TEST(LateSnapshot, KeepsItsEntriesWhenAConflictingLogReachesItsIndex) {
+  for (const Index old_end : {49, 50, 51, 60}) {
+    SCOPED_TRACE(old_end);
+    const Story saved = Story().Entries(3, old_end, 2).Entries(51, 53);
+    EXPECT_EQ(Story(saved).State(50).Snapshot(50).Range(), "50@3..53");
+    EXPECT_EQ(Story(saved).State(53).Snapshot(50).Range(), "50@3..53");
+    EXPECT_EQ(Story(saved).State(50).Cut(50).Snapshot(50).Range(), "50@3..53");
+    EXPECT_EQ(Story(saved).State(50).Snapshot(50).Entries(54, 54).Range(),
+              "50@3..54");
+  }
+}
+
+TEST(LateSnapshot, KeepsItsEntriesWhenTheConflictingLogHasALaterTerm) {
+  EXPECT_EQ(Story()
+                .Entries(3, 50, 3)
+                .Entries(51, 53, 2)
+                .State(50)
+                .Snapshot(50, 2)
+                .Range(),
+            "50@2..53");
+}
+
+TEST(LateSnapshot, DoesNotReviveTheSuffixThatASnapshotReplaces) {
+  const Story old = Story().Entries(3, 50, 1);
+  EXPECT_EQ(Story(old).Entries(51, 53, 2).State(50).Snapshot(50).Range(),
+            "50@3..50")
+      << "entries of an earlier term cannot follow the snapshot";
+  const Story later = Story(old).Entries(51, 53, 3);
+  EXPECT_EQ(Story(later).State(2).Snapshot(50, 2).State(50).Range(), "50@2..50")
+      << "etcd's order: the snapshot comes before the state that commits it";
+  EXPECT_EQ(Story(later).Snapshot(50, 2).State(50).Range(), "50@2..50");
+  EXPECT_EQ(Story(later).State(2).State(50).Snapshot(50, 2).Range(), "50@2..50")
+      << "the entries belong to an earlier save";
+}
+
+TEST(LateSnapshot, ALocalSnapshotKeepsTheLogBeforeIt) {
+  EXPECT_EQ(
+      Story().Entries(3, 50, 2).Entries(51, 53).State(53).Snapshot(50, 2).Range(),
+      "0@0..53");
 }
 
 }  // namespace

@@ -23,6 +23,9 @@ constexpr std::string_view kNextSegment = "0.tmp";
 Log::Log(durable::FileSystem& files, std::string_view directory,
          const LogOptions& options)
     : files_(&files) {
+  RAFT_CHECK(options.open_segments_max >= 2,
+             "open_segments_max is {}, but a new segment needs 2",
+             options.open_segments_max);
   state_.directory = durable::WithoutLastSlashes(directory);
   state_.options = options;
   state_.places = EntryPlaces(options.place_bytes);
@@ -162,14 +165,24 @@ Result<FileHandle> Log::MakeSegment(const std::string& path,
       [&] { return MakeRoom(*file); },
       [&] { return files_->SyncData(*file); });
   if (made) return file;
+  files_->Discard(path);
   files_->Close(*file);
   return std::unexpected(made.error());
+}
+
+void Log::CloseOldestSegment() {
+  files_->Close(state_.handles.front());
+  state_.handles.erase(state_.handles.begin());
 }
 
 // What is in the old segment, its length included, is durable before the new
 // one has its name, and the new one's head before that, too; so a segment with
 // its name has its head, and those before it end where their records do.
 Result<void> Log::Cut() {
+  // Every opener locks the last segment, so that lock alone excludes them.
+  if (state_.handles.size() >= state_.options.open_segments_max) {
+    CloseOldestSegment();
+  }
   SegmentWriter& writer = state_.writer;
   const Index index = std::max(state_.last_entry, state_.last_snapshot) + 1;
   const SegmentName name = {writer.sequence() + 1, index};
@@ -191,12 +204,14 @@ Result<void> Log::Cut() {
   writer = next;
   writer.Synced(writer.end());
   state_.dirty = false;
-  return durable::InOrder(
+  const Result<void> named = durable::InOrder(
       [&] {
         return files_->Rename(PathOf(kNextSegment), PathOf(FileName(name)));
       },
       [&] { return files_->SyncDirectory(state_.directory); },
       [&] { return WriteTail(*files_, state_.directory, name); });
+  if (!named) files_->Discard(PathOf(kNextSegment));
+  return named;
 }
 
 Result<void> Log::Compact(Index oldest) {
@@ -206,11 +221,10 @@ Result<void> Log::Compact(Index oldest) {
     for (size_t count = FirstKept(state_.segments, oldest); count > 0;
          --count) {
       RAFT_CHECK(state_.segments.size() > 1, "the last segment is to go");
-      RAFT_CHECK(state_.segments.size() == state_.handles.size(),
+      RAFT_CHECK(state_.segments.size() >= state_.handles.size(),
                  "{} segments have {} locks", state_.segments.size(),
                  state_.handles.size());
-      files_->Close(state_.handles.front());
-      state_.handles.erase(state_.handles.begin());
+      if (state_.segments.size() == state_.handles.size()) CloseOldestSegment();
       const SegmentName name = state_.segments.front();
       state_.segments.erase(state_.segments.begin());
       const Result<void> removed = durable::InOrder(

@@ -15,38 +15,13 @@
 #include "raft/durable/wal/contents.h"
 #include "raft/durable/wal/directory.h"
 #include "raft/durable/wal/entry_places.h"
+#include "raft/durable/wal/log_options.h"
 #include "raft/durable/wal/read_log.h"
 #include "raft/durable/wal/segment_name.h"
 #include "raft/durable/wal/segment_writer.h"
 #include "raft/types.h"
 
 namespace raft::wal {
-
-struct LogOptions {
-  // After a write that makes a segment longer than this, the next one begins.
-  // In bytes, at least 1.
-  uint64_t segment_bytes = 64'000'000;
-  // Whether a segment has its whole length from the beginning.
-  bool preallocate = true;
-  // Whether records say what was synced (field 15). Without, torn writes that
-  // leave later records readable are taken for damage.
-  bool marks = true;
-  // The log's own number, of a new log, and of one that has none yet. It must
-  // not be one that clients can guess, or their values could pass for records
-  // where a crash has torn others.
-  uint64_t number = 0;
-  // How many bytes of entries are in memory, at most, when a log was opened.
-  uint64_t entry_bytes = kUnlimited;
-  // A save that is longer than this is written in pieces of about so many
-  // bytes, each up to the end of a record; so much of it is in memory a second
-  // time. 0: each entry by itself.
-  uint64_t write_bytes = 1 << 20;
-  // How many bytes of a file are read, at most, to find an entry that is no
-  // longer in memory; where one stands in so many is remembered. 0: where each
-  // one does.
-  uint64_t place_bytes = kPlaceBytes;
-  friend bool operator==(const LogOptions&, const LogOptions&) = default;
-};
 
 // What a log is born with, durable before anybody can see that there is one.
 struct LogBirth {
@@ -67,8 +42,9 @@ using AcceptContents = std::function<Result<void>(const Contents&)>;
 // Abandon, or its process ends: the files stay locked until then.
 class Log {
  public:
-  // Makes a log in `directory`, which must not exist, with all that it is born
-  // with. kIo; then there is none.
+  // Makes a log in `directory`, which must be missing or empty
+  // (IsEmptyLogDirectory), with all that it is born with. kIo; then there is
+  // none, and no temporary file.
   static Result<Log> Create(durable::FileSystem& files,
                             std::string_view directory,
                             const LogOptions& options, const LogBirth& birth);
@@ -76,6 +52,10 @@ class Log {
   static void RemoveUnborn(durable::FileSystem& files,
                            std::string_view directory,
                            const LogOptions& options);
+  // Removes what interrupted calls of Create have left beside `directory`. Best
+  // effort. REQUIRES: `directory` holds a log.
+  static void RemoveAttempts(durable::FileSystem& files,
+                             std::string_view directory);
   // Opens the log in `directory` to write to it: makes durable what was read,
   // and cuts off what a crash has torn (a copy of that is kept beside it).
   // `oldest` is the oldest snapshot that is kept (0: none). kBadBytes if the
@@ -140,7 +120,7 @@ class Log {
     Index last_snapshot = 0;   // The highest that was recorded.
     SegmentWriter writer{{}, 0, 0};
     EntryPlaces places;
-    // Those that are kept, by sequence, and their handles, which hold locks.
+    // Those that are kept, by sequence, and locked handles of the last ones.
     std::vector<SegmentName> segments;
     std::vector<durable::FileHandle> handles;
     bool dirty = false;
@@ -167,11 +147,13 @@ class Log {
   Result<void> WriteOut(std::string& bytes);
   Result<void> SyncAll();
   Result<void> Cut();
+  void CloseOldestSegment();
   // Runs `change` unless there was a failure, and remembers one.
   template <typename Change>
   Result<void> Guarded(const Change& change);
 
-  Result<void> Bear(const LogBirth& birth);
+  Result<void> Bear(const LogBirth& birth, bool in_place);
+  Result<void> CreateInPlace(std::string_view first_segment);
   Result<LogReading> LockAndRead(Index oldest);
   Result<void> Recover(const LogReading& reading);
   Result<void> RemoveLeftOvers(const Directory& directory);

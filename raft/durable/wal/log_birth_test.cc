@@ -26,15 +26,5 @@ TEST(LogBirth, RemovesOlderAttemptsAndNothingThatOnlyLooksSo) {
   for (const char* end : others) EXPECT_TRUE(fs::exists(path + end)) << end;
 }
 
-TEST(LogBirth, RefusesMetadataThatCouldNotBeReadAgain) {
-  const std::string path = ::testing::TempDir() + "/long";
-  durable::PosixFileSystem files;
-  const auto log =
-      Log::Create(files, path, {}, {.metadata = std::string(11 << 20, 'x')});
-  ASSERT_FALSE(log);
-  EXPECT_EQ(log.error().detail, "the metadata are too long for a log");
-  EXPECT_FALSE(fs::exists(path));
-}
-
 }  // namespace
 }  // namespace raft::wal

@@ -35,12 +35,43 @@ Result<void> RemoveAttempt(FileSystem& files, const std::string& directory) {
   return files.Remove(directory);
 }
 
+std::unexpected<Error> AlreadyExists(std::string_view directory) {
+  return Fail(ErrorCode::kIo, fmt::format("{} is there already", directory));
+}
+
 Result<void> CheckThatNothingIsThere(FileSystem& files,
                                      std::string_view directory) {
   const Result<PathKind> kind = files.Kind(directory);
   if (!kind) return std::unexpected(kind.error());
   if (*kind == PathKind::kNothing) return {};
-  return Fail(ErrorCode::kIo, fmt::format("{} is there already", directory));
+  return AlreadyExists(directory);
+}
+
+// Fails if another process has `path` locked.
+Result<void> RemoveUnlessLocked(FileSystem& files, const std::string& path) {
+  const Result<FileHandle> file = files.Open(path, OpenMode::kWrite);
+  if (!file) return std::unexpected(file.error());
+  const Result<void> removed = durable::InOrder(
+      [&] { return files.Lock(*file); }, [&] { return files.Remove(path); });
+  files.Close(*file);
+  return removed;
+}
+
+// Removes abandoned temporary first segments other than `own`. Fails if
+// `directory` is not empty, or if another process is creating a log in it.
+Result<void> ClaimEmptyDirectory(FileSystem& files,
+                                 const std::string& directory,
+                                 std::string_view own) {
+  const auto names = files.List(directory);
+  if (!names) return std::unexpected(names.error());
+  if (!IsEmptyLogDirectory(*names)) return AlreadyExists(directory);
+  for (const std::string& name : *names) {
+    if (name == own || !IsFirstSegmentTemporary(name)) continue;
+    const Result<void> removed =
+        RemoveUnlessLocked(files, durable::Join(directory, name));
+    if (!removed) return removed;
+  }
+  return {};
 }
 
 // Where a log is made that is to be `directory`. Whoever makes one at the same
@@ -89,12 +120,10 @@ void RemoveOtherAttempts(FileSystem& files, const std::string& directory) {
 
 // Makes the log in a directory of another name, so that with its name it has
 // all that it is born with.
-Result<void> Log::Bear(const LogBirth& birth) {
+Result<void> Log::Bear(const LogBirth& birth, bool in_place) {
   if (birth.metadata && !DataFits(birth.metadata->size())) {
     return Fail(ErrorCode::kBadBytes, "the metadata are too long for a log");
   }
-  const std::string directory = state_.directory;
-  state_.directory = AttemptAt(directory, state_.options.number);
   SegmentWriter& writer = state_.writer;
   std::string bytes;
   std::string data;
@@ -123,6 +152,9 @@ Result<void> Log::Bear(const LogBirth& birth) {
     writer.Append(RecordType::kState, data, bytes);
     state_.hard_state = birth.state;
   }
+  if (in_place) return CreateInPlace(bytes);
+  const std::string directory = state_.directory;
+  state_.directory = AttemptAt(directory, state_.options.number);
   const Result<void> begun = durable::InOrder(
       [&] { return RemoveAttempt(*files_, state_.directory); },
       [&] { return files_->MakeDirectory(state_.directory); });
@@ -142,6 +174,30 @@ Result<void> Log::Bear(const LogBirth& birth) {
   return born;
 }
 
+// A mount point cannot be replaced by a rename, so here the log begins to exist
+// when its first segment is renamed. A rename overwrites, so each creator looks
+// for other creators once more after it has locked its own file.
+Result<void> Log::CreateInPlace(std::string_view first_segment) {
+  const std::string& directory = state_.directory;
+  const std::string own = FirstSegmentTemporary(state_.options.number);
+  const Result<void> empty = ClaimEmptyDirectory(*files_, directory, "");
+  if (!empty) return empty;
+  const Result<FileHandle> file = MakeSegment(PathOf(own), first_segment);
+  if (!file) return std::unexpected(file.error());
+  const SegmentName name;
+  state_.segments.push_back(name);
+  state_.handles.push_back(*file);
+  state_.writer.Synced(state_.writer.end());
+  const Result<void> created = durable::InOrder(
+      [&] { return ClaimEmptyDirectory(*files_, directory, own); },
+      [&] { return files_->Rename(PathOf(own), PathOf(FileName(name))); },
+      [&] { return files_->SyncDirectory(directory); },
+      [&] { return WriteTail(*files_, directory, name); },
+      [&] { return files_->SyncDirectory(durable::ParentOf(directory)); });
+  if (!created) files_->Discard(PathOf(own));
+  return created;
+}
+
 Result<Log> Log::Create(FileSystem& files, std::string_view directory,
                         const LogOptions& options, const LogBirth& birth) {
   Log log(files, directory, options);
@@ -149,11 +205,20 @@ Result<Log> Log::Create(FileSystem& files, std::string_view directory,
   if (options.marks) state.number = state.marked_with = options.number;
   state.metadata = birth.metadata;
   state.writer = SegmentWriter(state.number, 0, 0);
-  const Result<void> born = durable::InOrder(
-      [&] { return CheckThatNothingIsThere(files, directory); },
-      [&] { return log.Bear(birth); });
+  const auto bear = [&]() -> Result<void> {
+    const Result<PathKind> kind = files.Kind(directory);
+    if (!kind) return std::unexpected(kind.error());
+    const bool in_place = *kind == PathKind::kDirectory;
+    if (in_place || *kind == PathKind::kNothing) {
+      return log.Bear(birth, in_place);
+    }
+    return AlreadyExists(directory);
+  };
+  const Result<void> born = bear();
   if (born) return log;
   log.Abandon();
+  // Or a disk that is full gets a little fuller with each start.
+  RemoveUnborn(files, directory, options);
   return std::unexpected(born.error());
 }
 
@@ -162,8 +227,13 @@ void Log::RemoveUnborn(FileSystem& files, std::string_view directory,
   (void)RemoveAttempt(files, AttemptAt(directory, options.number));
 }
 
-// Locks what is to be read, and then reads it: who holds the locks is the only
-// one to change it.
+void Log::RemoveAttempts(FileSystem& files, std::string_view directory) {
+  RemoveOtherAttempts(files,
+                      std::string(durable::WithoutLastSlashes(directory)));
+}
+
+// Locks the last segments, and then reads the log: who holds the locks is the
+// only one to change it.
 Result<LogReading> Log::LockAndRead(Index oldest) {
   const Result<Directory> directory =
       ReadDirectory(*files_, state_.directory);
@@ -177,6 +247,10 @@ Result<LogReading> Log::LockAndRead(Index oldest) {
       directory->segments.size(), range->begin, range->end);
   for (size_t i = range->begin; i < range->end; ++i) {
     const SegmentName& name = directory->segments[i];
+    if (range->end - i > state_.options.open_segments_max) {
+      state_.segments.push_back(name);
+      continue;
+    }
     const Result<FileHandle> file =
         files_->Open(PathOf(FileName(name)), OpenMode::kWrite);
     if (!file) return std::unexpected(file.error());
@@ -198,6 +272,7 @@ Result<LogReading> Log::LockAndRead(Index oldest) {
 
 Result<void> Log::KeepTorn(const LogReading& reading) {
   if (!reading.torn || reading.torn->bytes == 0) return {};
+  if (!state_.options.copy_torn_tail) return {};
   RAFT_CHECK(reading.end + reading.torn->bytes <= reading.last.size(),
              "{} bytes are torn at {} of {}", reading.torn->bytes, reading.end,
              reading.last.size());

@@ -197,20 +197,6 @@ TEST_F(LogTest, EntriesThatLeaveAGapAreAPanic) {
   EXPECT_THROW((void)log.Append(std::vector{EntryAt(4, 1)}, nullptr), Panic);
 }
 
-// etcd saves it, and never opens again.
-TEST_F(LogTest, AnEntryThatIsTooLongIsRefusedAndTheLogGoesOn) {
-  Log log = Create();
-  const Entry longest = EntryAt(1, 1, std::string(10'485'760 - 100, 'x'));
-  const auto refused =
-      log.Append(std::vector{EntryAt(1, 1, std::string(10'485'760, 'x'))},
-                 nullptr);
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, ErrorCode::kBadBytes);
-  Save(log, {longest}, {1, 0, 0});
-  ASSERT_TRUE(log.Close());
-  EXPECT_THAT(ReadBack().entries(), ElementsAre(longest));
-}
-
 TEST_F(LogTest, IsLockedUntilItIsClosed) {
   Log log = Create();
   EXPECT_THAT(Refusal(), HasSubstr("is locked"));

@@ -98,6 +98,12 @@ Result<std::string_view> EntryFetcher::BytesAt(uint64_t offset,
                      offset + count <= piece_begin_ + piece_.size();
   if (!there) {
     RAFT_CHECK(file_.has_value(), "{} is read before it is open", path_);
+    if (count >= kLongRecordBytes) {
+      // A damaged length must not allocate more than the file holds.
+      const Result<uint64_t> end = files_.Size(*file_);
+      if (!end) return std::unexpected(end.error());
+      count = std::min(count, *end - std::min(*end, offset));
+    }
     piece_.resize(std::max(std::min(kPieceBytes, what_.max_bytes), count));
     piece_begin_ = offset;
     const Result<size_t> size = files_.Read(*file_, offset, piece_);

@@ -29,11 +29,30 @@ bool InHead(const SegmentReader& reader, uint64_t sequence) {
          reader.last_mark() && reader.last_mark()->synced_to == 1;
 }
 
-// True for an entry of etcd's that does not follow on what there is.
-bool Leaps(const SegmentRecord& record, const Contents& contents) {
+// The entry of `record` if etcd wrote it and a late snapshot may precede it:
+// after a gap, or at a change of term. Null otherwise.
+const Entry* MayFollowSnapshot(const SegmentRecord& record,
+                               const Contents& contents) {
   const auto* const entry = std::get_if<Entry>(&record.content);
-  return entry != nullptr && !record.record.mark &&
-         entry->index > contents.last_index() + 1;
+  if (entry == nullptr || record.record.mark) return nullptr;
+  if (entry->index <= contents.base().index) return nullptr;
+  const bool continues = entry->index <= contents.last_index() + 1 &&
+                         contents.terms().At(entry->index - 1) == entry->term;
+  return continues ? nullptr : entry;
+}
+
+// True if the snapshot at `end` came in the same Ready as `entry`. Without a
+// gap, `entry` may instead be the old suffix that the snapshot replaces. That
+// is certain if its term is lower than the snapshot's, or if it was saved
+// without the state that commits the snapshot. Otherwise it stays, as in etcd.
+bool FollowsSnapshot(const Entry& entry, const RunEnd& end,
+                     const Contents& contents) {
+  if (!end.snapshot) return false;
+  const auto& snapshot = std::get<SnapshotRecord>(end.snapshot->content);
+  if (snapshot.index != entry.index - 1) return false;
+  if (snapshot.index > contents.last_index()) return true;
+  return contents.terms().At(snapshot.index) != snapshot.term &&
+         entry.term >= snapshot.term && end.commit >= snapshot.index;
 }
 
 class LogReader {
@@ -49,6 +68,7 @@ class LogReader {
 
  private:
   Result<void> AddRecords(SegmentReader& reader);
+  Result<void> AddLateSnapshot(const Entry& entry, const SegmentReader& reader);
   Result<void> JudgeEnd(const SegmentReader& reader);
   std::unexpected<Error> Damaged(uint64_t offset, std::string_view reason);
   Index CommitFrom(uint64_t offset) const;
@@ -60,6 +80,11 @@ class LogReader {
   SegmentName name_;
   std::string bytes_;
   std::optional<uint32_t> crc_;  // Of what was read; absent before.
+  size_t position_ = 0;          // Of `name_` in the directory.
+  RunEnd run_end_;               // Of the last run that was read ahead.
+  std::string next_bytes_;       // The next segment, if it was read ahead.
+  // Sequence and offset of the snapshot record that was added before its turn.
+  std::optional<std::pair<uint64_t, uint64_t>> late_;
 };
 
 // The highest commit index, as far as it can be told: what is lost depends on
@@ -102,14 +127,38 @@ std::unexpected<Error> LogReader::Damaged(uint64_t offset,
                   contents.last_index(), contents.state().commit));
 }
 
+// `reader` has just read `entry`.
+Result<void> LogReader::AddLateSnapshot(const Entry& entry,
+                                        const SegmentReader& reader) {
+  Result<void> read;
+  const auto next_segment = [&](uint32_t crc) -> std::optional<SegmentReader> {
+    if (position_ + 1 == reading_.range.end) return std::nullopt;
+    const SegmentName& next = reading_.directory.segments[position_ + 1];
+    auto bytes = durable::ReadFile(files_, durable::Join(path_, FileName(next)));
+    if (!bytes) read = std::unexpected(bytes.error());
+    next_bytes_ = std::move(bytes).value_or("");
+    return SegmentReader(next_bytes_, next.sequence, crc);
+  };
+  // Once for each run, however many terms it has.
+  if (reader.position() > run_end_.offset) {
+    run_end_ = FindRunEnd(entry.index, reader, next_segment);
+  }
+  if (FollowsSnapshot(entry, run_end_, reading_.contents)) {
+    reading_.contents.Add(*run_end_.snapshot);  // No snapshot is refused.
+    late_ = {name_.sequence + (run_end_.in_next_segment ? 1 : 0),
+             run_end_.snapshot->begin};
+  }
+  return read;
+}
+
 Result<void> LogReader::AddRecords(SegmentReader& reader) {
   Contents& contents = reading_.contents;
-  std::optional<SegmentRecord> late;  // Added before its turn.
+  run_end_ = {};
   while (const std::optional<SegmentRecord> record = reader.Next()) {
-    if (late && late->begin == record->begin) continue;
-    if (Leaps(*record, contents)) {
-      late = LateSnapshot(std::get<Entry>(record->content).index, reader);
-      if (late) contents.Add(*late);  // No snapshot is refused.
+    if (late_ == std::pair(name_.sequence, record->begin)) continue;
+    if (const Entry* const entry = MayFollowSnapshot(*record, contents)) {
+      const Result<void> added = AddLateSnapshot(*entry, reader);
+      if (!added) return added;
     }
     const std::string wrong = contents.Add(*record);
     if (!wrong.empty()) return Damaged(record->begin, wrong);
@@ -159,6 +208,7 @@ Result<void> LogReader::Read(size_t position) {
   const std::vector<SegmentName>& segments = reading_.directory.segments;
   RAFT_CHECK(position < segments.size(), "segment {} of {} is read", position,
              segments.size());
+  position_ = position;
   name_ = segments[position];
   reading_.contents.Enter(name_);
   // In the memory of the one before it: new memory costs more than reading.

@@ -32,6 +32,10 @@ void AppendIds(int field, const IdList& ids, std::string& out) {
   for (const NodeId id : ids) AppendNumber(field, id, out);
 }
 
+uint64_t NumberOrZero(int field, CanonicalReader& reader) {
+  return reader.NextIs(Number(field)) ? reader.Varint() : 0;
+}
+
 IdList ParseIds(int field, CanonicalReader& reader) {
   IdList ids;
   while (reader.NextIs(Number(field))) ids.push_back(reader.Varint());
@@ -45,7 +49,7 @@ std::optional<ConfState> ParseConfState(std::string_view bytes) {
   state.learners = ParseIds(2, reader);
   state.voters_outgoing = ParseIds(3, reader);
   state.learners_next = ParseIds(4, reader);
-  const uint64_t auto_leave = reader.VarintField(Number(5));
+  const uint64_t auto_leave = NumberOrZero(5, reader);
   state.auto_leave = auto_leave == 1;
   if (auto_leave > 1 || !reader.Finished()) return std::nullopt;
   return state;
@@ -98,8 +102,8 @@ void AppendSnapshotRecord(const SnapshotRecord& snapshot, std::string& out) {
 std::optional<Entry> ParseEntry(std::string_view bytes) {
   CanonicalReader reader(bytes);
   Entry entry;
-  const uint64_t type = reader.VarintField(Number(1));
-  entry.term = reader.VarintField(Number(2));
+  const uint64_t type = NumberOrZero(1, reader);
+  entry.term = NumberOrZero(2, reader);
   entry.index = reader.VarintField(Number(3));
   std::string_view data;
   if (reader.NextIs(wire::BytesTag(4))) data = reader.Bytes();
@@ -113,8 +117,8 @@ std::optional<HardState> ParseState(std::string_view bytes) {
   CanonicalReader reader(bytes);
   HardState state;
   state.term = reader.VarintField(Number(1));
-  state.vote = reader.VarintField(Number(2));
-  state.commit = reader.VarintField(Number(3));
+  state.vote = NumberOrZero(2, reader);
+  state.commit = NumberOrZero(3, reader);
   if (!reader.Finished()) return std::nullopt;
   return state;
 }
@@ -122,8 +126,8 @@ std::optional<HardState> ParseState(std::string_view bytes) {
 std::optional<SnapshotRecord> ParseSnapshotRecord(std::string_view bytes) {
   CanonicalReader reader(bytes);
   SnapshotRecord snapshot;
-  snapshot.index = reader.VarintField(Number(1));
-  snapshot.term = reader.VarintField(Number(2));
+  snapshot.index = NumberOrZero(1, reader);
+  snapshot.term = NumberOrZero(2, reader);
   if (reader.NextIs(wire::BytesTag(3))) {
     snapshot.conf_state = ParseConfState(reader.Bytes());
     if (!snapshot.conf_state) return std::nullopt;

@@ -35,6 +35,8 @@ void AppendSnapshotRecord(const SnapshotRecord& snapshot, std::string& out);
 
 // What `bytes` say; nothing unless they are what the functions above append for
 // it. (An entry may also have data of no bytes, which Go tells from none.)
+// etcd 3.7 omits fields that are not set, so a missing number reads as 0. Only
+// an entry's index and a state's term must be present.
 std::optional<Entry> ParseEntry(std::string_view bytes);
 std::optional<HardState> ParseState(std::string_view bytes);
 std::optional<SnapshotRecord> ParseSnapshotRecord(std::string_view bytes);

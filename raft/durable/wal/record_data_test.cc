@@ -56,17 +56,32 @@ TEST(RecordData, AMembershipIsWrittenAsLaterEtcdsWriteIt) {
 TEST(RecordData, OnlyTheCanonicalFormIsRead) {
   EXPECT_FALSE(ParseEntry(""));
   EXPECT_FALSE(ParseEntry(FromHex("080310001800"))) << "no such type";
-  EXPECT_FALSE(ParseEntry(FromHex("10001800"))) << "a field left out";
+  EXPECT_FALSE(ParseEntry(FromHex("08001000"))) << "no index";
+  EXPECT_FALSE(ParseEntry(FromHex("18011001"))) << "fields out of order";
   EXPECT_FALSE(ParseEntry(FromHex("08001080001800"))) << "a long varint";
   EXPECT_FALSE(ParseEntry(FromHex("08001000180022056162"))) << "cut data";
   EXPECT_FALSE(ParseEntry(FromHex("0800100018002800"))) << "another field";
-  EXPECT_FALSE(ParseState(FromHex("08001000")));
+  EXPECT_FALSE(ParseState(""));
+  EXPECT_FALSE(ParseState(FromHex("10021803"))) << "an empty entry of etcd 3.7";
   EXPECT_FALSE(ParseState(FromHex("0800100018002200")));
-  EXPECT_FALSE(ParseSnapshotRecord(FromHex("0800")));
-  EXPECT_FALSE(ParseSnapshotRecord(FromHex("080010001a00")))
-      << "a membership says whether it is left automatically";
+  EXPECT_FALSE(ParseSnapshotRecord(FromHex("080110011801"))) << "a state";
   EXPECT_FALSE(ParseSnapshotRecord(FromHex("080010001a022802")));
   EXPECT_FALSE(ParseSnapshotRecord(FromHex("080010001a0410010801")));
+}
+
+TEST(RecordData, FieldsThatEtcd37OmitsAreZero) {
+  EXPECT_EQ(ParseEntry(FromHex("10021803")),
+            (Entry{.term = 2, .index = 3, .data = {}, .type = {}}));
+  EXPECT_EQ(ParseEntry(FromHex("10021803220178")),
+            (Entry{.term = 2, .index = 3, .data = Payload("x"), .type = {}}));
+  EXPECT_EQ(ParseState(FromHex("0802")), (HardState{2, 0, 0}));
+  EXPECT_EQ(ParseState(FromHex("08021001")), (HardState{2, 1, 0}));
+  EXPECT_EQ(ParseState(FromHex("08021803")), (HardState{2, 0, 3}));
+  EXPECT_EQ(ParseSnapshotRecord(""), SnapshotRecord{});
+  SnapshotRecord snapshot{.index = 5, .term = 2, .conf_state = ConfState{}};
+  EXPECT_EQ(ParseSnapshotRecord(FromHex("080510021a00")), snapshot);
+  snapshot.conf_state->voters = {1};
+  EXPECT_EQ(ParseSnapshotRecord(FromHex("080510021a020801")), snapshot);
 }
 
 rc::Gen<IdList> AnyIds() {

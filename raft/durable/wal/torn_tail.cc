@@ -7,9 +7,11 @@
 #include <vector>
 
 #include "raft/base/check.h"
+#include "raft/durable/wal/canonical_reader.h"
 #include "raft/durable/wal/frame.h"
 #include "raft/durable/wal/mark.h"
 #include "raft/durable/wal/record.h"
+#include "raft/wire/wire_format.h"
 
 namespace raft::wal {
 namespace {
@@ -71,9 +73,27 @@ bool IsBeginningOfWord(std::string_view file, uint64_t begin) {
   return AllZeros(file.substr(begin + kFrameUnit - 1, rest - kFrameUnit + 1));
 }
 
+// True unless the record's own data length contradicts the length word. A torn
+// write may have replaced the end of the record's header by zeros.
+bool HeaderAllows(std::string_view file, uint64_t begin, uint64_t length) {
+  constexpr size_t kHeaderBytesMax = 14;  // Type, checksum and data length.
+  std::string_view header = file.substr(begin + kFrameUnit, kHeaderBytesMax);
+  header = header.substr(0, header.find_last_not_of('\0') + 1);
+  CanonicalReader reader(header);
+  reader.VarintField(wire::VarintTag(1));
+  reader.VarintField(wire::VarintTag(2));
+  const uint64_t data = reader.VarintField(wire::BytesTag(3));
+  if (data == 0) return header.size() < kHeaderBytesMax;
+  return data < length && length - data <= kRecordFieldsMax;
+}
+
 // True if a crash may have left the frame as it is of one that was written.
 bool TearingExplains(std::string_view file, uint64_t begin) {
   const Frame frame = ReadFrame(file, begin);
+  if (frame.length.total() - kFrameUnit >= kLongRecordBytes &&
+      !HeaderAllows(file, begin, frame.length.record)) {
+    return false;
+  }
   switch (frame.state) {
     case FrameState::kCutWord:
     case FrameState::kCutRecord:

@@ -1,5 +1,6 @@
 // Any bytes: a frame is never read outside of them, and a record or its data
-// are read only if they are, to the byte, what is written for what was read.
+// are read only if they are, to the byte, what is written for what was read,
+// apart from the zero fields that etcd 3.7 omits.
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -14,23 +15,38 @@
 namespace raft::wal {
 namespace {
 
+// True if `part` is `whole` with some bytes left out.
+bool IsSubsequence(std::string_view part, std::string_view whole) {
+  for (const char byte : whole) {
+    if (part.starts_with(byte)) part.remove_prefix(1);
+  }
+  return part.empty();
+}
+
+// A snapshot's membership is nested, so its length changes with an omitted
+// field: only the bytes of `flat` types are compared.
 template <typename T>
-void CheckData(std::string_view bytes, std::string_view exception,
+void CheckData(std::string_view bytes, std::string_view exception, bool flat,
                std::optional<T> (*parse)(std::string_view),
                void (*append)(const T&, std::string&)) {
   const std::optional<T> value = parse(bytes);
   if (!value) return;
   std::string again;
   append(*value, again);
-  RAFT_CHECK(again == bytes || again + std::string(exception) == bytes,
+  RAFT_CHECK(parse(again) == value, "another value is read back");
+  again += exception;
+  RAFT_CHECK(flat ? IsSubsequence(bytes, again) : bytes.size() <= again.size(),
              "other bytes are written for what was read");
+  RAFT_CHECK(bytes.size() != again.size() || bytes == again,
+             "nothing was omitted, and other bytes are written");
 }
 
 void CheckRecord(std::string_view bytes) {
   // Data that is there and empty is not told from none.
-  CheckData(bytes, std::string_view("\x22\0", 2), ParseEntry, AppendEntry);
-  CheckData(bytes, "", ParseState, AppendState);
-  CheckData(bytes, "", ParseSnapshotRecord, AppendSnapshotRecord);
+  CheckData(bytes, std::string_view("\x22\0", 2), true, ParseEntry,
+            AppendEntry);
+  CheckData(bytes, "", true, ParseState, AppendState);
+  CheckData(bytes, "", false, ParseSnapshotRecord, AppendSnapshotRecord);
   const std::optional<Record> record = ParseRecord(bytes);
   if (!record) return;
   std::string again;
