@@ -59,7 +59,7 @@ Recorder::Recorder(std::string path, File file, NodeId node, Logger* logger)
 
 Result<std::unique_ptr<Recorder>> Recorder::Open(const std::string& path,
                                                  NodeId node, Logger* logger) {
-  File file(std::fopen(path.c_str(), "a+"));
+  File file(std::fopen(path.c_str(), "a+e"));
   if (file == nullptr) return std::unexpected(Refusal(path));
   std::fseek(file.get(), 0, SEEK_END);
   const bool is_new = std::ftell(file.get()) == 0;

@@ -3,7 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <fstream>
+#include <cinttypes>
+#include <cstdio>
 #include <random>
 #include <utility>
 
@@ -37,9 +38,11 @@ uint64_t Drawn() {
 
 // How much memory this process has.
 uint64_t ResidentBytes() {
-  uint64_t pages = 0;
+  std::FILE* const file = std::fopen("/proc/self/statm", "re");
+  if (file == nullptr) return 0;
   uint64_t resident = 0;
-  std::ifstream("/proc/self/statm") >> pages >> resident;
+  if (std::fscanf(file, "%*s %" SCNu64, &resident) != 1) resident = 0;
+  std::fclose(file);
   return resident * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 }
 

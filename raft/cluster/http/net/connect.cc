@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -14,6 +13,7 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/net/make_socket.h"
+#include "raft/cluster/http/net/open_socket.h"
 #include "raft/cluster/http/net/socket.h"
 
 namespace raft::http {
@@ -96,11 +96,27 @@ class Connecting : public std::enable_shared_from_this<Connecting> {
       error_code ignored;
       socket_.close(ignored);
     });
-    asio::async_connect(socket_, endpoints,
-                        [self = shared_from_this()](const error_code& error,
-                                                    const tcp::endpoint&) {
-                          self->HasConnected(error);
-                        });
+    endpoints_ = endpoints;
+    TryEndpoint(0, asio::error::not_found);
+  }
+
+  // Tries the endpoints from `index` on; `error` is the last failure so far.
+  // asio::async_connect would open its sockets without close-on-exec.
+  void TryEndpoint(size_t index, error_code error) {
+    for (; index < endpoints_.size(); ++index) {
+      socket_.close(error);
+      error = OpenSocket(socket_, endpoints_[index].protocol());
+      if (!error) break;
+    }
+    if (error) return HasConnected(error);
+    socket_.async_connect(endpoints_[index], [self = shared_from_this(),
+                                              index](const error_code& result) {
+      if (!self->socket_.is_open()) {  // The timer closed it.
+        return self->HasConnected(asio::error::operation_aborted);
+      }
+      if (result) return self->TryEndpoint(index + 1, result);
+      self->HasConnected(result);
+    });
   }
 
   void HasConnected(const error_code& error) {
@@ -125,6 +141,7 @@ class Connecting : public std::enable_shared_from_this<Connecting> {
   asio::steady_timer looking_up_;
   Timer timer_;
   Address address_;
+  Endpoints endpoints_;
   std::shared_ptr<Tls> tls_;
   Milliseconds limit_;
   OnConnected done_;

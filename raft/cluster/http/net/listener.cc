@@ -3,10 +3,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <utility>
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/net/make_socket.h"
+#include "raft/cluster/http/net/open_socket.h"
 #include "raft/cluster/http/net/socket.h"
 
 namespace raft::http {
@@ -39,7 +41,8 @@ struct Listener::State : std::enable_shared_from_this<State> {
                   text + ": expected an IP address of this machine");
     }
     const tcp::endpoint endpoint(ip, port);
-    acceptor.open(endpoint.protocol(), error);
+    protocol = endpoint.protocol();
+    error = OpenSocket(acceptor, protocol);
     // What a node that ended has left of its connections keeps no successor
     // from its address.
     if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
@@ -50,20 +53,40 @@ struct Listener::State : std::enable_shared_from_this<State> {
   }
 
   void Accept() {
-    acceptor.async_accept([self = shared_from_this()](const error_code& error,
-                                                      tcp::socket socket) {
-      if (!self->acceptor.is_open()) return;
-      if (error) {
-        return self->pause.Set(kPauseWithoutFiles,
-                               [raw = self.get()] { raw->Accept(); });
-      }
-      RAFT_CHECK(self->on_accepted != nullptr,
-                 "nobody is there for a connection that was accepted");
-      self->on_accepted(MakeSocket(std::move(socket), self->tls, ""));
-      self->Accept();
+    if (!acceptor.is_open()) return;
+    tcp::socket socket(acceptor.get_executor());
+    const error_code error = Adopt(
+        socket, protocol,
+        ::accept4(acceptor.native_handle(), nullptr, nullptr, kSocketFlags));
+    if (error == asio::error::would_block ||
+        error == asio::error::connection_aborted) {
+      return AcceptWhenReady();
+    }
+    if (error) return AcceptAfterPause();
+    RAFT_CHECK(on_accepted != nullptr,
+               "nobody is there for a connection that was accepted");
+    on_accepted(MakeSocket(std::move(socket), tls, ""));
+    // Posted, so that a flood of connections does not starve the loop.
+    asio::post(acceptor.get_executor(),
+               [self = shared_from_this()] { self->Accept(); });
+  }
+
+  void AcceptWhenReady() {
+    acceptor.async_wait(tcp::acceptor::wait_read,
+                        [self = shared_from_this()](const error_code& error) {
+                          if (!self->acceptor.is_open()) return;
+                          if (error) return self->AcceptAfterPause();
+                          self->Accept();
+                        });
+  }
+
+  void AcceptAfterPause() {
+    pause.Set(kPauseWithoutFiles, [self = weak_from_this()] {
+      if (const auto state = self.lock()) state->Accept();
     });
   }
 
+  tcp protocol = tcp::v4();
   tcp::acceptor acceptor;
   Timer pause;
   std::shared_ptr<Tls> tls;

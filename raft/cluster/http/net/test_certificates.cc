@@ -29,7 +29,7 @@ std::string PathOf(const std::string& name) {
 template <typename Write>
 std::string WriteFile(const std::string& name, Write write) {
   const std::string path = PathOf(name);
-  std::FILE* file = std::fopen(path.c_str(), "w");
+  std::FILE* file = std::fopen(path.c_str(), "we");
   RAFT_CHECK(file != nullptr, "cannot write {}", path);
   write(file);
   std::fclose(file);

@@ -6,6 +6,8 @@
 #include <boost/asio/ssl/context.hpp>
 #include <utility>
 
+#include "raft/cluster/http/net/pem_files.h"
+
 namespace raft::http {
 namespace {
 
@@ -29,16 +31,16 @@ Result<void> Prepare(const TlsFiles& files, ssl::context& context) {
   constexpr unsigned char kSessions[] = "raft";
   SSL_CTX_set_session_id_context(context.native_handle(), kSessions,
                                  sizeof kSessions);
-  context.use_certificate_chain_file(files.certificate, error);
+  error = UseCertificateChain(context.native_handle(), files.certificate);
   if (error) return Bad("the TLS certificate", files.certificate, error);
-  context.use_private_key_file(files.key, ssl::context::pem, error);
+  error = UsePrivateKey(context.native_handle(), files.key);
   if (error) return Bad("the TLS key", files.key, error);
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
     return Fail(ErrorCode::kBadConfig,
                 fmt::format("the TLS key '{}' is not that of '{}'", files.key,
                             files.certificate));
   }
-  context.load_verify_file(files.authority, error);
+  error = TrustAuthorities(context.native_handle(), files.authority);
   if (error) return Bad("the TLS authority", files.authority, error);
   return {};
 }
