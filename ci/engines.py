@@ -13,6 +13,7 @@ import pathlib
 import re
 import shutil
 
+import crash_report
 import scoreboard
 from hunt_tree import CACHE
 from ran import Ran, call, ended
@@ -91,7 +92,8 @@ def campaign(built, bug, engine, seed, budget, watch=None):
     except (IndexError, ValueError):
         if ran.code == REFUSED:
             raise refused(ran, seed)
-        return died(ran, seed, SO_FAR)
+        crash = crash_report.parse(ran.errors)
+        return died(ran, crash.seed if crash else seed, SO_FAR)
     if not report["violations"]:
         return Hunted(scoreboard.Miss(seed, report["runs"], report["actions"],
                                       report["seconds"]), ran)

@@ -5,6 +5,7 @@ import re
 import shlex
 import signal
 
+import crash_report
 from campaigns import sightings
 from campaigns.engine import Engine, Fell, Outcome, last_words
 from campaigns.store import Refused
@@ -27,7 +28,9 @@ def died(code, words):
     """The signature and the words for a program that ended without a report,
     saying these last."""
     how = signal.Signals(-code).name if code < 0 else f"exit code {code}"
-    last = re.sub(r"\d+", "#", words.splitlines()[-1] if words else "")
+    # The command differs from run to run, so it stays out of the signature.
+    before = crash_report.without_report(words)
+    last = re.sub(r"\d+", "#", before.splitlines()[-1] if before else "")
     return f"died: {how}: {last[:200]}", f"{how}\n{words}"
 
 
@@ -58,8 +61,12 @@ class Strategy(Engine):
             report = json.loads((folder / "said").read_text().splitlines()[-1])
         except (IndexError, ValueError):
             signature, words = died(code, last_words(folder))
-            fell = Fell(signature, "died", True, first, self.again(first),
-                        words, replays=False)
+            crash = crash_report.parse(words)
+            seed = crash.seed if crash else first
+            command = (shlex.join(["ci/raftproof", *crash.arguments]) if crash
+                       else self.again(first))
+            fell = Fell(signature, "died", True, seed, command, words,
+                        replays=False)
             return Outcome(end=budget.seeds[1], falls=[fell], died=words)
         found = report["discovery"]
         return Outcome(

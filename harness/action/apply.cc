@@ -11,6 +11,7 @@
 #include "harness/action/delivered.h"
 #include "harness/action/lasting.h"
 #include "harness/action/look_at.h"
+#include "harness/action/progress.h"
 #include "harness/action/settle.h"
 #include "harness/action/work.h"
 #include "harness/world/proposal.h"
@@ -38,6 +39,7 @@ bool NamesPeer(Verb verb) {
 
 std::optional<invariants::Violation> Applier::Apply(World& world,
                                                     const Action& action) {
+  NoteProgress();
   if (world.record.actions == 0) {
     if (auto violation = NotStarted(world)) return violation;
   }

@@ -1,6 +1,6 @@
 #include "harness/flags/given.h"
 
-#include <fmt/format.h>
+#include "harness/flags/shell_word.h"
 
 namespace harness {
 
@@ -15,10 +15,7 @@ std::string GivenOptions(const CLI::App& command) {
       if (option->nonpositional()) given += name;
       if (is_flag) break;
       if (option->nonpositional()) given += ' ';
-      const bool is_plain =
-          !value.empty() &&
-          value.find_first_of(" \t\n'\"$\\*?;&|<>()") == std::string::npos;
-      given += is_plain ? value : fmt::format("'{}'", value);
+      given += value.empty() ? "''" : ShellWord(value);
     }
   }
   return given;

@@ -36,6 +36,7 @@ TEST(GivenOptions, AreThoseThatWereWritten) {
             "--set a=1 --set b=2 --for 120 --json");
   EXPECT_EQ(Flags().Given("name"), "name");
   EXPECT_EQ(Flags().Given("'two words'"), "'two words'");
+  EXPECT_EQ(Flags().Given("\"it's\""), "'it'\\''s'");
 }
 
 }  // namespace

@@ -5,7 +5,9 @@
 #include <thread>
 #include <utility>
 
+#include "harness/run/reproduce.h"
 #include "harness/run/schedule_input.h"
+#include "harness/run/watchdog.h"
 #include "harness/trace/signature.h"
 
 namespace harness {
@@ -27,11 +29,19 @@ class Campaign {
 
   void Work() {
     Runner runner;
+    std::optional<Watchdog> watchdog;
+    if (spec_.watched) watchdog.emplace();
     while (const auto seed = NextSeed()) {
       RunSpec run = spec_.first;
       run.seed = *seed;
       run.keeps_actions = !spec_.inputs.empty();
       run.looks = spec_.first.looks && Discovery::Looks(*seed);
+      if (watchdog) {
+        watchdog->Watch(
+            "the run",
+            ReproduceCommand(run, spec_.inputs, spec_.watchdog_seconds),
+            spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
+      }
       const auto began = Clock::now();
       raft::Result<RunResult> result = runner.Run(run, spec_.interrupted);
       if (!result) return Fail(result.error());

@@ -30,6 +30,9 @@ struct CampaignSpec {
   bool until_violation = false;  // The first one ends it.
   // Set from outside to end it early; what was found is kept.
   const std::atomic<bool>* interrupted = nullptr;
+  // If true, each thread has a Watchdog, which installs signal handlers.
+  bool watched = false;
+  std::optional<double> watchdog_seconds;  // Empty: the default limit.
 };
 
 struct Fallen {

@@ -10,15 +10,20 @@
 #include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <system_error>
 
 #include "harness/explore/certify.h"
 #include "harness/explore/model.h"
 #include "harness/flags/called.h"
+#include "harness/flags/given.h"
+#include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/minimized.h"
-#include "harness/strategy/bytes.h"
+#include "harness/run/watchdog.h"
+#include "harness/run/watchdog_option.h"
+#include "harness/run/watched_trace.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 
@@ -33,6 +38,8 @@ struct Options {
   bool json = false;
   bool certify = false;
   double seconds = 60;  // For certifying.
+  std::optional<double> watchdog_seconds;
+  std::string command;  // The command line, for a crash report.
 };
 
 // Looks for a shorter trace, and puts it into `trace` if there is one. Returns
@@ -84,7 +91,10 @@ std::string OutOf(const Options& options) {
 
 int Run(const Options& options) {
   const std::string out = OutOf(options);
-  const auto trace = ReadTraceOrBytes(options.path);
+  Watchdog watchdog;
+  const auto trace =
+      ReadWatchedTrace(options.path, watchdog, "the minimization",
+                       options.command, options.watchdog_seconds);
   if (!trace) {
     fmt::print(stderr, "raftproof minimize: {}\n", trace.error().Text());
     return 2;
@@ -107,6 +117,10 @@ int Run(const Options& options) {
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   Trace minimized = MinimizeAloud(exact, interrupted);
+  if (options.certify) {
+    // Exploration may grow its tables for a long time between two actions.
+    watchdog.Watch("the certification", options.command, std::nullopt);
+  }
   const std::string certified =
       options.certify ? CertifiedText(options, minimized) : "";
   const bool cut_short = interrupted;
@@ -164,7 +178,12 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code) {
       ->default_str("60s")
       ->transform(Time());
   minimize->add_flag("--json", options->json, "the result as one JSON object");
-  minimize->callback([options, &exit_code] { exit_code = Run(*options); });
+  AddWatchdogOption(*minimize, options->watchdog_seconds);
+  minimize->callback([options, minimize, &exit_code] {
+    options->command = fmt::format("{} minimize {}", ShellWord(Called()),
+                                   GivenOptions(*minimize));
+    exit_code = Run(*options);
+  });
 }
 
 }  // namespace harness

@@ -6,11 +6,17 @@
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/flags/called.h"
+#include "harness/flags/given.h"
+#include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
-#include "harness/strategy/bytes.h"
+#include "harness/run/watchdog.h"
+#include "harness/run/watchdog_option.h"
+#include "harness/run/watched_trace.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 
@@ -28,6 +34,8 @@ struct Options {
   uint64_t step = 0;  // 0: none in particular.
   bool fingerprints = false;
   bool json = false;
+  std::optional<double> watchdog_seconds;
+  std::string command;  // The command line, for a crash report.
 };
 
 // How many fingerprints were compared and found equal.
@@ -124,7 +132,10 @@ int CodeOf(const Trace& trace, const ReplayResult& result,
 }
 
 int Replay(const Options& options) {
-  const auto trace = ReadTraceOrBytes(options.path);
+  Watchdog watchdog;
+  const auto trace =
+      ReadWatchedTrace(options.path, watchdog, "the replay", options.command,
+                       options.watchdog_seconds);
   if (!trace) {
     fmt::print(stderr, "raftproof replay: {}\n", trace.error().Text());
     return 2;
@@ -191,7 +202,12 @@ void AddReplayCommand(CLI::App& app, int& exit_code) {
   replay->add_flag("--json", options->json, "the result as one JSON object")
       ->excludes(verbose)
       ->excludes(fingerprints);
-  replay->callback([options, &exit_code] { exit_code = Replay(*options); });
+  AddWatchdogOption(*replay, options->watchdog_seconds);
+  replay->callback([options, replay, &exit_code] {
+    options->command =
+        fmt::format("{} replay {}", ShellWord(Called()), GivenOptions(*replay));
+    exit_code = Replay(*options);
+  });
 }
 
 }  // namespace harness

@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -26,6 +27,9 @@
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
 #include "harness/run/minimized.h"
+#include "harness/run/reproduce.h"
+#include "harness/run/watchdog.h"
+#include "harness/run/watchdog_option.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
 #include "raft/base/error.h"
@@ -90,12 +94,18 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
 std::vector<Shortened> MinimizeEach(const Options& options,
                                     const CampaignResult& result) {
   std::vector<Shortened> all;
+  Watchdog watchdog;
   for (const Fallen& fallen : result.fallen) {
     if (interrupted) break;
     if (!fallen.trace.violation) {
       all.emplace_back();  // Nothing falls under it, so nothing is left out.
       continue;
     }
+    RunSpec run = options.spec.first;
+    run.seed = fallen.seed;
+    const std::optional<double> limit = options.spec.watchdog_seconds;
+    watchdog.Watch("the minimization", ReproduceCommand(run, "", limit),
+                   limit.value_or(DefaultWatchdogSeconds(run.steps)));
     Trace exact = fallen.trace;
     exact.fingerprints.clear();
     const Trace minimized = MinimizeAloud(exact, interrupted);
@@ -156,6 +166,7 @@ int Run(Options& options) {
     return 2;
   }
   spec.interrupted = &interrupted;
+  spec.watched = true;
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   std::signal(SIGHUP, [](int) { interrupted = true; });
@@ -267,6 +278,7 @@ void AddRunCommand(CLI::App& app, int& exit_code) {
       ->check(CLI::ExistingDirectory);
   run->add_flag("--discovery", spec.first.looks,
                 "let one run in 16 look at what it sees, for the JSON report");
+  AddWatchdogOption(*run, spec.watchdog_seconds);
   run->callback([options, run, &exit_code] {
     options->given = GivenOptions(*run);
     exit_code = Run(*options);

@@ -1,0 +1,30 @@
+#include "harness/run/reproduce.h"
+
+#include <fmt/format.h>
+
+#include "harness/flags/called.h"
+#include "harness/flags/shell_word.h"
+
+namespace harness {
+
+std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
+                             std::optional<double> watchdog_seconds) {
+  std::string command =
+      fmt::format("{} run --seed {} --runs 1", ShellWord(Called()), run.seed);
+  if (run.steps != RunSpec().steps) {
+    command += fmt::format(" --steps {}", run.steps);
+  }
+  if (!run.strategy.empty()) command += " --strategy " + run.strategy;
+  if (run.depth) command += fmt::format(" --depth {}", *run.depth);
+  for (const std::string& assignment : run.pinned) {
+    command += " --set " + ShellWord(assignment);
+  }
+  if (run.looks) command += " --discovery";
+  if (!inputs.empty()) command += " --inputs " + ShellWord(inputs);
+  if (watchdog_seconds) {
+    command += fmt::format(" --watchdog {}", *watchdog_seconds);
+  }
+  return command;
+}
+
+}  // namespace harness

@@ -1,0 +1,98 @@
+// The accounting of CPU time. harness/crash_test.py tests whole commands.
+#include "harness/run/watchdog.h"
+
+#include <gtest/gtest.h>
+
+#include <csignal>
+#include <cstdlib>
+#include <ctime>
+#include <thread>
+
+#include "harness/action/progress.h"
+
+namespace harness {
+namespace {
+
+constexpr double kLimit = 0.2;
+constexpr double kBeyondLimit = 0.6;
+
+double ThreadCpuSeconds() {
+  timespec now = {};
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
+  return static_cast<double>(now.tv_sec) +
+         (static_cast<double>(now.tv_nsec) / 1e9);
+}
+
+void Spin(double cpu_seconds, bool progress) {
+  const double end = ThreadCpuSeconds() + cpu_seconds;
+  while (ThreadCpuSeconds() < end) {
+    if (progress) NoteProgress();
+  }
+}
+
+// Runs `work` under a watchdog, and exits with 0 if the process survives it.
+template <typename Work>
+[[noreturn]] void Watched(const Work& work) {
+  Watchdog watchdog;
+  watchdog.Watch("the test", "first command", kLimit);
+  work(watchdog);
+  std::_Exit(0);
+}
+
+TEST(WatchdogDeathTest, ReportsAStallWithTheLatestCommand) {
+  EXPECT_EXIT(Watched([](Watchdog& watchdog) {
+                watchdog.Watch("the test", "second command", kLimit);
+                Spin(60, false);
+              }),
+              testing::KilledBySignal(SIGXCPU),
+              "the test hangs: no action finished in 0.2 s of CPU time.*\n"
+              "  reproduce it: second command\n");
+}
+
+TEST(WatchdogDeathTest, AllowsALongRunThatMakesProgress) {
+  EXPECT_EXIT(Watched([](Watchdog&) { Spin(kBeyondLimit, true); }),
+              testing::ExitedWithCode(0), "");
+}
+
+TEST(WatchdogDeathTest, CountsNeitherWaitingNorOtherThreads) {
+  EXPECT_EXIT(
+      Watched([](Watchdog&) { std::thread(Spin, kBeyondLimit, false).join(); }),
+      testing::ExitedWithCode(0), "");
+}
+
+TEST(WatchdogDeathTest, ProgressOfAnotherThreadDoesNotHideAStall) {
+  EXPECT_EXIT(Watched([](Watchdog&) {
+                std::thread(Spin, 60, true).detach();
+                Spin(10, false);
+              }),
+              testing::KilledBySignal(SIGXCPU), "first command");
+}
+
+TEST(WatchdogDeathTest, ReportsOnlyCrashesWithoutALimit) {
+  EXPECT_EXIT(Watched([](Watchdog& watchdog) {
+                watchdog.Watch("the test", "second command", std::nullopt);
+                Spin(kBeyondLimit, false);
+                std::abort();
+              }),
+              testing::KilledBySignal(SIGABRT),
+              "crashed with SIGABRT\n  reproduce it: second command\n");
+}
+
+TEST(WatchdogTest, StopsWatchingWhenDestroyed) {
+  EXPECT_EXIT(
+      {
+        Watchdog().Watch("the test", "command", kLimit);
+        Spin(kBeyondLimit, false);
+        std::_Exit(0);
+      },
+      testing::ExitedWithCode(0), "");
+}
+
+TEST(WatchdogTest, DefaultLimitGrowsWithTheRun) {
+  EXPECT_GE(DefaultWatchdogSeconds(2000), 10);
+  EXPECT_EQ(DefaultWatchdogSeconds(100'000'000),
+            101 * DefaultWatchdogSeconds(2000));
+}
+
+}  // namespace
+}  // namespace harness
