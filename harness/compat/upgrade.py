@@ -114,10 +114,22 @@ class Upgrade:
                        f"{self.on(self.old)}", names_old_members)
 
     def published_identity(self, member: int) -> dict[str, object]:
+        """Waits until the member lists a directory id of every member."""
         def published() -> dict[str, object] | None:
             status, text = self.identity(member)
-            return json.loads(text) if status == 200 else None
-        return await_that(f"/-/identity at member {member} is 200", published)
+            if status != 200:
+                return None
+            identity = json.loads(text)
+            listed = {one["id"] for one in identity["members"]}
+            return identity if listed >= set(self.members) else None
+        return await_that(f"member {member} has the ids of all", published)
+
+    def published_identities(self) -> list[dict[str, object]]:
+        """The members agree, and the cluster has kept its id on the wire."""
+        found = [self.published_identity(member) for member in self.members]
+        require({(one["cluster"], one["history"]) for one in found} ==
+                {("0x1000", found[0]["history"])}, f"unexpected ids: {found}")
+        return found
 
     def crash_all(self) -> None:
         for member in self.members:
@@ -160,17 +172,17 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.expect_no_identity()
     yield "one old learner is enough to hold back the ids"
     upgrade.restart(4, new)
-    before = [upgrade.published_identity(member) for member in upgrade.members]
+    before = upgrade.published_identities()
     yield "the ids are published after the last upgrade"
     upgrade.rotate_leader()
     upgrade.crash_all()
-    after = [upgrade.published_identity(member) for member in upgrade.members]
+    after = upgrade.published_identities()
     require(before == after, f"the ids changed from {before} to {after}")
     require(data_directories.session_write(cluster, 1, b"log") == 204,
             "the session from before the upgrade is forgotten")
     yield "ids and sessions survive snapshots and a crash of all members"
     upgrade.join(8, new, leader=1)
-    upgrade.published_identity(8)
+    upgrade.published_identities()
     yield "a new learner joins the upgraded cluster"
 
 
