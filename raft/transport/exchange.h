@@ -1,13 +1,16 @@
 // Exchange: a transport between the nodes of one process, for many threads.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string_view>
 #include <utility>
 
 #include "raft/base/check.h"
 #include "raft/base/error.h"
+#include "raft/transport/peer_identity.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
 
@@ -30,7 +33,12 @@ class Exchange {
                  id_);
       receiver_ = &receiver;
       exchange_.receivers_[id_] = receiver_;
+      exchange_.gates_[id_] = gate_;
       return {};
+    }
+    std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override {
+      gate_ = &gate;
+      return 0;
     }
     void Send(Message&& message) override {
       exchange_.Carry(std::move(message));
@@ -44,15 +52,36 @@ class Exchange {
       const auto it = exchange_.receivers_.find(id_);
       if (it == exchange_.receivers_.end() || it->second != receiver_) return;
       exchange_.receivers_.erase(it);
+      exchange_.gates_.erase(id_);
     }
 
    private:
     Exchange& exchange_;
     const NodeId id_;
     Receiver* receiver_ = nullptr;
+    IdentityGate* gate_ = nullptr;
   };
 
  private:
+  PeerIdentity IdentityOf(NodeId from, NodeId to) const {
+    const IdentityGate* const gate = gates_.at(from);
+    if (gate == nullptr) return {.from = from, .to = to};
+    return gate->IdentityFor(to);
+  }
+
+  // After a refusal the sender sees the receiver's ids, and so the reason.
+  bool Admits(const Message& message) const {
+    const NodeId from = message.from;
+    const NodeId to = message.to;
+    IdentityGate* const gate = gates_.at(to);
+    if (gate == nullptr || gate->Admit(IdentityOf(from, to), message)) {
+      return true;
+    }
+    IdentityGate* const sender = gates_.at(from);
+    if (sender != nullptr) (void)sender->Check(IdentityOf(to, from));
+    return false;
+  }
+
   void Carry(Message&& message) {
     const std::lock_guard lock(mutex_);
     const auto sender = receivers_.find(message.from);
@@ -60,7 +89,7 @@ class Exchange {
     const NodeId to = message.to;
     const bool snapshot = message.type == MessageType::kSnap;
     const auto receiver = receivers_.find(to);
-    const bool taken = receiver != receivers_.end() &&
+    const bool taken = receiver != receivers_.end() && Admits(message) &&
                        receiver->second->Deliver(std::move(message));
     if (snapshot) sender->second->SnapshotEnded(to, taken);
     if (!taken) sender->second->Unreachable(to);
@@ -68,6 +97,7 @@ class Exchange {
 
   std::mutex mutex_;  // Held while a receiver is called, which returns at once.
   std::map<NodeId, Receiver*> receivers_;
+  std::map<NodeId, IdentityGate*> gates_;  // Of the same nodes; may be null.
 };
 
 }  // namespace raft

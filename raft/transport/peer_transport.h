@@ -4,9 +4,12 @@
 // field's; a test's own may hand messages over inside a process.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/transport/peer_identity.h"
 #include "raft/transport/transport.h"
 #include "raft/types.h"
 
@@ -58,6 +61,13 @@ class PeerTransport : public Transport {
   // that is under way, and for nothing else. From then on Send drops what it
   // gets. A second Stop does nothing.
   virtual void Stop() = 0;
+  // Called before Start. A transport that carries ids sends those of `gate`,
+  // which outlives Stop, and delivers only what the gate admits. It returns its
+  // configured cluster id (0 if its protocol has none). Other transports return
+  // nothing, and their nodes do not check peers. A wrapper forwards this call.
+  virtual std::optional<uint64_t> CarryIdentity(IdentityGate& /*gate*/) {
+    return std::nullopt;
+  }
 };
 
 }  // namespace raft

@@ -32,6 +32,12 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     return {};
   }
 
+  uint64_t CarryIdentity(IdentityGate& gate) {
+    RAFT_CHECK(running_ == nullptr, "a transport gets its gate after Start");
+    options_.gate = &gate;
+    return options_.own.cluster;
+  }
+
   void Send(Message&& message) {
     const NodeId to = message.to;
     const bool snapshot = message.type == MessageType::kSnap;
@@ -172,7 +178,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   }
 
   Loop& loop_;
-  const PeerOptions options_;
+  PeerOptions options_;  // Does not change after Start.
   const ServerOptions server_options_;
   Members members_;
   std::mutex changing_;
@@ -202,6 +208,9 @@ Result<void> HttpTransport::SetMember(NodeId id, std::string_view address) {
 }
 void HttpTransport::RemoveMember(NodeId id) { state_->RemoveMember(id); }
 void HttpTransport::Stop() { state_->Stop(); }
+std::optional<uint64_t> HttpTransport::CarryIdentity(IdentityGate& gate) {
+  return state_->CarryIdentity(gate);
+}
 uint16_t HttpTransport::port() const { return state_->port(); }
 std::vector<PeerStatus> HttpTransport::Status() { return state_->Status(); }
 

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,7 @@ class HttpTransport : public PeerTransport {
   void RemoveMember(NodeId id) override;
   // REQUIRES: the loop runs, and this is not its thread.
   void Stop() override;
+  std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override;
 
   // Where it listens. REQUIRES: it has started.
   uint16_t port() const;

@@ -9,6 +9,7 @@
 #include "raft/cluster/http/net/tls.h"
 #include "raft/cluster/http/peer/identity.h"
 #include "raft/cluster/http/peer/outbox.h"
+#include "raft/transport/peer_identity.h"
 #include "raft/transport/peer_transport.h"
 
 namespace raft::http {
@@ -35,6 +36,8 @@ struct PeerOptions {
   PeerTimes times;
   std::shared_ptr<Tls> tls;  // Null: no member has an https address.
   Logger* logger = nullptr;  // Written to on the loop's thread. Null: none.
+  // Set by HttpTransport::CarryIdentity. Its cluster id replaces that of `own`.
+  IdentityGate* gate = nullptr;
 };
 
 // All of it belongs to the loop's thread, and outlives the peers.

@@ -8,6 +8,7 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/peer/message_body.h"
+#include "raft/cluster/http/peer/peer_checks.h"
 #include "raft/wire/codec.h"
 
 namespace raft::http {
@@ -27,10 +28,10 @@ std::string Now() {
                      rest.count());
 }
 
-std::optional<Response> RefuseStream(const Identity& own,
+std::optional<Response> RefuseStream(const PeerOptions& options,
                                      const Members& members,
                                      const Request& request) {
-  if (auto refusal = RefuseStranger(own, request)) return refusal;
+  if (auto refusal = RefuseSender(options, request)) return refusal;
   const auto wish = StreamWishOf(request);
   if (!wish) {
     return Refusal(404,
@@ -46,7 +47,21 @@ std::optional<Response> RefuseStream(const Identity& own,
     return Refusal(
         404, fmt::format("node {} is not known here yet", IdText(wish->from)));
   }
-  return RefuseMisdirected(own, request);
+  return RefuseMisdirected(options.own, request);
+}
+
+// What RefuseSender has accepted is well-formed wherever there is a gate.
+PeerIdentity SenderOrNobody(const PeerOptions& options,
+                            const Request& request) {
+  return SenderIdentity(options, request).value_or(PeerIdentity());
+}
+
+// Go's dialer looks at the version before it looks at the status.
+void AddStreamHeaders(const PeerOptions& options, const Request& request,
+                      Headers& headers) {
+  constexpr std::string_view kVersion = "X-Server-Version";
+  headers.Add(kVersion, AnswerHeaders(options.own).Get(kVersion));
+  AddOwnIdentity(options, SenderOrNobody(options, request), headers);
 }
 
 }  // namespace
@@ -54,7 +69,7 @@ std::optional<Response> RefuseStream(const Identity& own,
 // Who sends may be unknown: a node that was away for long hears of a new leader
 // only so.
 std::optional<Response> PostedMessages::Refuse(const Request& request) {
-  return RefuseStranger(options_.own, request);
+  return RefuseSender(options_, request);
 }
 
 uint64_t PostedMessages::BodyBytesMax(const Request& request) {
@@ -65,28 +80,30 @@ uint64_t PostedMessages::BodyBytesMax(const Request& request) {
 void PostedMessages::Handle(Request&& request, Answer answer) {
   if (const auto from = SenderOf(request)) named_(from->first, from->second);
   const size_t bytes = request.body.size();
+  const PeerIdentity sender = SenderOrNobody(options_, request);
   if (bytes < kLongBytes) {
-    return Take(wire::TakeMessage(std::move(request.body)), bytes,
+    return Take(sender, wire::TakeMessage(std::move(request.body)), bytes,
                 std::move(answer));
   }
-  decoding_.Post([this, bytes, body = std::move(request.body),
+  decoding_.Post([this, sender, bytes, body = std::move(request.body),
                   answer = std::move(answer)]() mutable {
     auto message = wire::TakeMessage(std::move(body));
-    loop_.Post([this, bytes, message = std::move(message),
+    loop_.Post([this, sender, bytes, message = std::move(message),
                 answer = std::move(answer)]() mutable {
-      Take(std::move(message), bytes, std::move(answer));
+      Take(sender, std::move(message), bytes, std::move(answer));
     });
   });
 }
 
-void PostedMessages::Take(Result<Message> message, size_t bytes,
-                          Answer answer) {
-  Response response = Judge(std::move(message), bytes);
-  response.headers.Add("X-Etcd-Cluster-ID", IdText(options_.own.cluster));
+void PostedMessages::Take(const PeerIdentity& sender, Result<Message> message,
+                          size_t bytes, Answer answer) {
+  Response response = Judge(sender, std::move(message), bytes);
+  AddOwnIdentity(options_, sender, response.headers);
   answer.Send(std::move(response));
 }
 
-Response PostedMessages::Judge(Result<Message> message, size_t bytes) {
+Response PostedMessages::Judge(const PeerIdentity& sender,
+                               Result<Message> message, size_t bytes) {
   if (!message) return Refusal(400, message.error().Text());
   if (message->to != options_.own.node) {
     return Refusal(412,
@@ -97,19 +114,17 @@ Response PostedMessages::Judge(Result<Message> message, size_t bytes) {
     return Refusal(403, fmt::format("node {} was removed from the cluster",
                                     IdText(message->from)));
   }
+  const Result<void> admitted = AdmitMessage(options_, sender, *message);
+  if (!admitted) return Refusal(412, admitted.error().Text());
   taken_(message->from, bytes);
   const auto delivered = receiver_.Deliver(*std::move(message));
   if (!delivered) return Refusal(500, delivered.error().Text());
   return {.status = 204};
 }
 
-// Go's dialer looks at the version before it looks at the status.
 std::optional<Response> WantedStreams::Refuse(const Request& request) {
-  auto refusal = RefuseStream(options_.own, members_, request);
-  if (!refusal) return std::nullopt;
-  for (const auto& [name, value] : AnswerHeaders(options_.own)) {
-    if (refusal->headers.Get(name).empty()) refusal->headers.Add(name, value);
-  }
+  auto refusal = RefuseStream(options_, members_, request);
+  if (refusal) AddStreamHeaders(options_, request, refusal->headers);
   return refusal;
 }
 
@@ -118,7 +133,7 @@ void WantedStreams::Handle(Request&& request, Answer answer) {
   RAFT_CHECK(wish.has_value(), "{} was let in as the path of a stream",
              request.target);
   Response head;
-  head.headers = AnswerHeaders(options_.own);
+  AddStreamHeaders(options_, request, head.headers);
   if (auto stream = answer.Begin(head)) attach_(*wish, std::move(stream));
 }
 

@@ -15,6 +15,7 @@
 #include "raft/cluster/http/peer/peer_options.h"
 #include "raft/cluster/http/web/routes.h"
 #include "raft/cluster/http/web/server.h"
+#include "raft/transport/peer_identity.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
 
@@ -47,8 +48,10 @@ class PostedMessages : public Handler {
   void Handle(Request&& request, Answer answer) override;
 
  private:
-  void Take(Result<Message> message, size_t bytes, Answer answer);
-  Response Judge(Result<Message> message, size_t bytes);
+  void Take(const PeerIdentity& sender, Result<Message> message, size_t bytes,
+            Answer answer);
+  Response Judge(const PeerIdentity& sender, Result<Message> message,
+                 size_t bytes);
 
   Loop& loop_;
   Loop& decoding_;

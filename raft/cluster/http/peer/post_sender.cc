@@ -4,6 +4,7 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/peer/message_body.h"
+#include "raft/cluster/http/peer/peer_checks.h"
 
 namespace raft::http {
 
@@ -37,7 +38,7 @@ void PostSender::Send(const Message& message) {
   }
   MessageBody body = BodyOf(message);
   sent_bytes_ += body.text.size() + body.more.size();
-  Request request = PostRequest(context_.options.own);
+  Request request = IdentifiedPost(context_.options, peer_);
   request.body = body.text;
   client_->Call(std::move(request), std::move(body.more),
                 snapshot ? times.snapshot_answer : times.progress,
@@ -50,8 +51,8 @@ void PostSender::HasAnswer(bool snapshot, const Result<Response>& answer) {
   RAFT_CHECK(sending_, "node {} answers what it was not sent", IdText(peer_));
   sending_ = false;
   const bool arrived = answer.has_value() && answer->status == 204;
-  if (answer.has_value() && answer->status == 403 &&
-      IsOfCluster(context_.options.own, *answer)) {
+  if (answer.has_value() && CheckResponder(context_.options, peer_, *answer) &&
+      answer->status == 403) {
     context_.TellRemoved();
   }
   if (!arrived) context_.receiver.Unreachable(peer_);

@@ -9,6 +9,7 @@
 #include "raft/base/check.h"
 #include "raft/cluster/http/append_stream.h"
 #include "raft/cluster/http/message_stream.h"
+#include "raft/cluster/http/peer/peer_checks.h"
 
 namespace raft::http {
 
@@ -28,22 +29,25 @@ void StreamReceiver::Dial() {
   RAFT_CHECK(!hears_, "dials the {} stream of node {}, which it hears",
              NameOf(kind_), IdText(peer_));
   client_.Hear(
-      StreamRequest(context_.options.own, peer_, kind_),
+      IdentifiedStream(context_.options, peer_, kind_),
       [this](const Response& head) { return Look(head); }, Reader(),
       [this](Result<Response> answer) { HasEnded(answer); });
 }
 
 Result<void> StreamReceiver::Look(const Response& head) {
-  if (head.status == 410 && IsOfCluster(context_.options.own, head)) {
-    context_.TellRemoved();
+  const auto speaker = CheckResponder(context_.options, peer_, head);
+  if (head.status == 410 && speaker) context_.TellRemoved();
+  if (!speaker && speaker.error().code == ErrorCode::kBadState) {
+    return std::unexpected(speaker.error());
   }
   if (head.status != 200) {
     return Fail(ErrorCode::kIo,
                 fmt::format("it answers with status {}", head.status));
   }
-  if (!IsStreamAnswer(context_.options.own, head)) {
+  if (!speaker || !IsStreamAnswer({.cluster = speaker->cluster}, head)) {
     return Fail(ErrorCode::kIo, "it is no member of this cluster");
   }
+  speaker_ = *speaker;
   hears_ = true;
   last_problem_.clear();
   Log(context_.options.logger, LogLevel::kInfo, "hears node {}'s {} stream",
@@ -76,6 +80,8 @@ Result<void> StreamReceiver::Deliver(Message&& message) {
     return Fail(ErrorCode::kBadBytes,
                 fmt::format("a message for node {}", IdText(message.to)));
   }
+  Result<void> admitted = AdmitMessage(context_.options, speaker_, message);
+  if (!admitted) return admitted;
   // What is not taken is lost, as messages may be.
   (void)context_.receiver.Deliver(std::move(message));
   return {};

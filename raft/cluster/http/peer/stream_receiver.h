@@ -10,6 +10,7 @@
 #include "raft/cluster/http/peer/identity.h"
 #include "raft/cluster/http/peer/peer_options.h"
 #include "raft/cluster/http/web/client.h"
+#include "raft/transport/peer_identity.h"
 #include "raft/types.h"
 
 namespace raft::http {
@@ -38,6 +39,7 @@ class StreamReceiver {
   Client client_;
   Timer redial_;
   bool hears_ = false;
+  PeerIdentity speaker_;      // As it was when the stream began.
   uint64_t heard_bytes_ = 0;  // On all streams.
   std::string last_problem_;  // Logged already.
 };
