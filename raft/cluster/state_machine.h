@@ -25,6 +25,9 @@ struct MembershipChange {
 // where it says otherwise; it may take its time, and may call the node, but for
 // its own entries it cannot wait there.
 //
+// An exception from any of these functions stops the node. The library's own
+// entries are skipped, so the indexes of commands have gaps.
+//
 // Restart: the node restores the newest snapshot and applies what follows, so
 // nothing that is kept elsewhere may tell the state machine what it has seen.
 class StateMachine {
@@ -37,7 +40,7 @@ class StateMachine {
   virtual Result<std::string> Apply(const Entry& entry) = 0;
   // Says whether a committed membership change is to be made; all nodes must
   // say the same. Called from the node's loop, which waits for it, while
-  // nothing is being applied or restored: it may read the state, as Query does.
+  // the apply thread is idle: it may read the state, as Query does.
   virtual bool Accepts(const Entry& /*entry*/, const ConfChangeV2& /*change*/) {
     return true;
   }

@@ -25,6 +25,7 @@ enum class Reason : uint8_t {
   kDeadline,   // Its time was up.
   kOvertaken,  // Another entry, or a snapshot, came in its place.
   kStopped,    // The node has stopped.
+  kNoSpace,    // NodeOptions::admit has refused it.
 };
 
 struct Answer {
@@ -37,7 +38,10 @@ struct Answer {
 };
 
 // Hears the answer: once, whatever happens. Called from the node's loop, or
-// from within the call if that is refused at once, so it must not wait.
+// from within the call if that is refused at once, so it must not wait. It may
+// call the node again; on a stopped node, a chain of such retries is cut off
+// after kImmediateRetriesMax. An exception that it throws in the loop stops the
+// node.
 using Done = std::function<void(Answer&&)>;
 
 inline Answer Refused(Reason reason, std::string detail) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/identity_record.h"
 
 namespace raft {
 
@@ -18,6 +19,8 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
                  "nothing says what came of the membership change at {}",
                  entry.index);
       answer = machine_->Changed(entry, *batch.change);
+    } else if (IsLibraryEntry(entry.data.view())) {
+      answer = std::string();
     } else if (!entry.data.empty()) {  // A new leader's first entry is empty.
       answer = machine_->Apply(entry);
     }

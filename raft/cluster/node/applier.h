@@ -43,6 +43,10 @@ class Applier {
   PictureAt TakePicture() {
     return {machine_->TakePicture(), place_, members_};
   }
+  // Records that the state machine has thrown, which leaves its state unknown.
+  void SetFailure(const Error& error) { failure_ = error; }
+  // After a failure the state machine is neither queried nor snapshotted.
+  bool failed() const { return failure_.has_value(); }
   // The last entry that was applied.
   const EntryId& place() const { return place_; }
 

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/name_thread.h"
 #include "raft/confchange/founding.h"
 #include "raft/durable/disk_storage/start_disk.h"
+#include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/wal/read_entries.h"
 
@@ -38,25 +40,40 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(
     options.log.number = uint64_t{random()} << 32 | random();
   }
   Files files = {make_files(), make_files(), make_files(), make_files()};
+  bool created = false;
+  auto identity = OpenIdentityFile(*files.writer, options, created);
+  if (!identity) return std::unexpected(std::move(identity.error()));
   Result<durable::OpenedDisk> disk =
       durable::StartDisk(*files.writer, options, BirthOf(founders));
-  if (!disk) return std::unexpected(std::move(disk.error()));
+  if (!disk) {
+    if (created) UndoIdentityFile(*files.writer, options);
+    return std::unexpected(std::move(disk.error()));
+  }
   durable::DiskHalves halves = std::move(disk->storage).Split(*files.view);
-  return std::unique_ptr<DiskLog>(
-      new DiskLog(std::move(files), options.snapshot_directory,
-                  std::move(halves), std::move(disk->warnings)));
+  return std::unique_ptr<DiskLog>(new DiskLog(
+      std::move(files), options.snapshot_directory, std::move(halves),
+      std::move(disk->warnings), *std::move(identity)));
 }
 
 DiskLog::DiskLog(Files files, std::string snapshot_directory,
-                 durable::DiskHalves halves, std::vector<std::string> warnings)
+                 durable::DiskHalves halves, std::vector<std::string> warnings,
+                 std::optional<std::string> identity)
     : files_(std::move(files)),
       snapshot_directory_(std::move(snapshot_directory)),
       warnings_(std::move(warnings)),
+      identity_(std::move(identity)),
       view_(std::move(halves.view)),
       appender_(std::move(halves.writer)),
-      append_([this] {
-        if (!appender_.empty()) Answer(appender_.Finish());
-      }) {}
+      append_(
+          [this] {
+            if (append_failure_) return;
+            if (!appender_.empty()) Answer(appender_.Finish());
+          },
+          [this](const Error& error) {
+            append_failure_ = error;
+            ReportFailure(error);
+          }),
+      reader_([] {}, [this](const Error& error) { ReportFailure(error); }) {}
 
 DiskLog::~DiskLog() {
   reader_.Close();
@@ -98,6 +115,27 @@ void DiskLog::Answer(durable::DiskAnswer answer) {
     view_.Hear(answer);
     written_(answer.durable);
   });
+}
+
+void DiskLog::ReportFailure(const Error& error) {
+  if (loop_ == nullptr) return;
+  loop_->Post([this, error] { written_(std::unexpected(error)); });
+}
+
+Result<void> DiskLog::SaveIdentity(std::string bytes) {
+  const auto save = [this](const std::string& contents) {
+    return durable::ReplaceFile(*files_.writer,
+                                IdentityPath(snapshot_directory_), contents);
+  };
+  if (loop_ == nullptr) return save(bytes);
+  append_.Post([this, save, bytes = std::move(bytes)] {
+    if (append_failure_) return;
+    if (const Result<void> saved = save(bytes); !saved) {
+      append_failure_ = saved.error();
+      ReportFailure(saved.error());
+    }
+  });
+  return {};
 }
 
 void DiskLog::ReadSnapshot(EntryId end) {
@@ -148,19 +186,21 @@ void DiskLog::Compact(const SnapshotPtr& snapshot, uint64_t keep) {
              "another thread than the loop's shows a snapshot at {}",
              snapshot->index);
   append_.Post([this, record = view_.Compact(snapshot, keep)] {
-    Answer(appender_.Record(record));
+    if (!append_failure_) Answer(appender_.Record(record));
   });
 }
 
 Result<void> DiskLog::Stop(std::chrono::steady_clock::time_point deadline) {
   reader_.Close();
   append_.Post([this] {
+    if (append_failure_) return;
     (void)appender_.Close();  // Its failure is remembered.
   });
   append_.Close();
   if (!append_.EndsBefore(deadline) || !reader_.EndsBefore(deadline)) {
     return Fail(ErrorCode::kIo, "the disk has not answered in time");
   }
+  if (append_failure_) return std::unexpected(*append_failure_);
   const std::optional<Error>& failure = appender_.writer().failure();
   if (failure) return std::unexpected(*failure);
   return {};

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -56,6 +57,9 @@ class DiskLog : public LogStore {
   Result<SnapshotPtr> Save(Snapshot head,
                            const StateMachine::Pieces& data) override;
   void Compact(const SnapshotPtr& snapshot, uint64_t keep) override;
+  bool keeps_identity() const override { return true; }
+  std::optional<std::string> identity() const override { return identity_; }
+  Result<void> SaveIdentity(std::string bytes) override;
   Result<void> Stop(std::chrono::steady_clock::time_point deadline) override;
 
  private:
@@ -69,14 +73,20 @@ class DiskLog : public LogStore {
   };
 
   DiskLog(Files files, std::string snapshot_directory,
-          durable::DiskHalves halves, std::vector<std::string> warnings);
+          durable::DiskHalves halves, std::vector<std::string> warnings,
+          std::optional<std::string> identity);
   void ReadSnapshot(EntryId end);
   // In the append thread.
   void Answer(durable::DiskAnswer answer);
+  // In the append or the reader thread: stops the node.
+  void ReportFailure(const Error& error);
 
   const Files files_;
   const std::string snapshot_directory_;
   const std::vector<std::string> warnings_;
+  const std::optional<std::string> identity_;
+  // The append thread's. After it is set, nothing more is written.
+  std::optional<Error> append_failure_;
   LeanView view_;                   // The loop's.
   durable::DiskAppender appender_;  // The append thread's.
   Worker* loop_ = nullptr;

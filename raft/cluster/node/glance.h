@@ -1,11 +1,19 @@
 // Glance: how a node is, in a few words.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "raft/types.h"
 
 namespace raft {
+
+// What an application needs to decide whether there is room for a write.
+struct LogLoad {
+  // About the size of the entries that are in the log but not applied yet.
+  uint64_t unapplied_bytes = 0;
+  bool low_on_space = false;  // See LogStore::low_on_space.
+};
 
 // What anybody may know of a node at any time; a little behind.
 struct Glance {
@@ -19,8 +27,10 @@ struct Glance {
   // A peer says that this node was removed from the cluster. The log need not:
   // who was away at that time hears it from nobody else.
   bool removed = false;
-  // Why it has failed, or why the last snapshot was not made; else empty.
+  // Why it has failed, why the last snapshot was not made, or why peers are
+  // refused; else empty.
   std::string complaint;
+  LogLoad load = {};
 };
 
 }  // namespace raft

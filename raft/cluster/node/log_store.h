@@ -6,7 +6,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
+#include <string>
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/worker.h"
@@ -50,6 +52,20 @@ class LogStore {
   // Shows what Save has returned, and forgets the log up to its end but for the
   // last `keep` entries. Does nothing if there is a newer one.
   virtual void Compact(const SnapshotPtr& snapshot, uint64_t keep) = 0;
+
+  // True while the disk is nearly full. The node then compacts as early and as
+  // far as it can, and NodeOptions::admit should refuse what can wait.
+  virtual bool low_on_space() const { return false; }
+
+  // True if the store keeps what SaveIdentity is given. A member without that
+  // has no directory id, and its peers cannot tell when it was wiped.
+  virtual bool keeps_identity() const { return false; }
+  // What was saved last before the store was opened. Empty for a new log, and
+  // nothing for a log that was created without it.
+  virtual std::optional<std::string> identity() const { return std::nullopt; }
+  // Replaces that. Before Start it is durable on return. Afterwards it becomes
+  // durable before any later Write or Compact, and `written` reports a failure.
+  virtual Result<void> SaveIdentity(std::string /*bytes*/) { return {}; }
 
   // Writes what it has, and closes. Called from any thread, after all else.
   // kIo if a write has failed, or if that is not done before `deadline`: then

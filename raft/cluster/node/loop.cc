@@ -10,14 +10,17 @@
 namespace raft {
 
 Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
-           Transport& transport, StateMachine& machine, Workers workers)
+           Transport& transport, StateMachine& machine, Workers workers,
+           IdentityKeeper* identity)
     : options_(options),
       driver_(std::move(driver)),
       log_(log),
       transport_(transport),
       machine_(machine),
       workers_(workers),
-      applier_(machine) {
+      applier_(machine),
+      no_identity_(options.config.id, {}, 1),
+      identity_(identity != nullptr ? *identity : no_identity_) {
   std::random_device random;
   life_ = uint64_t{random()} << 32 | random();
 }
@@ -40,6 +43,7 @@ void Loop::End(const std::string& why) {
   ended_ = true;
   new_reads_.clear();
   reads_.clear();
+  answerable_.clear();
   transfers_.clear();
   calls_.FailAll(Reason::kStopped, why);
   Publish();
@@ -49,13 +53,31 @@ void Loop::Halt(const Error& error) {
   if (ended_) return;
   complaint_ = error.Text();
   End(complaint_);
-  options_.on_failure(error);
+  if (!std::exchange(failure_reported_, true)) options_.on_failure(error);
+}
+
+void Loop::Abort(const Error& error) {
+  const bool stopped_in_order = ended_ && complaint_.empty();
+  if (!std::exchange(ended_, true)) complaint_ = error.Text();
+  calls_.FailAll(Reason::kStopped, complaint_);
+  {
+    const std::lock_guard lock(glance_mutex_);
+    glance_.stopped = true;
+    glance_.complaint = complaint_;
+  }
+  if (stopped_in_order || std::exchange(failure_reported_, true)) return;
+  // The node has ended, so nothing is left to stop if this throws too.
+  CatchInto([](const Error&) {}, [&] { options_.on_failure(error); });
 }
 
 void Loop::Work() {
   RAFT_CHECK(workers_.loop.IsThisThread(),
              "another thread does the work of node {:x}", core().id());
   if (!begun_ || ended_) return;
+  // Ids that came with a message are stored before the entries that did.
+  SaveIdentity();
+  if (ended_) return;
+  PublishIds();
   AskForReads();
   do {
     while (driver_.CanHear()) driver_.Hear();
@@ -67,6 +89,8 @@ void Loop::Work() {
     Halt(write_failure_ ? *write_failure_ : *driver_.node().failure());
   }
   if (ended_) return;
+  proposed_bytes_ = 0;
+  Query();
   EndTransfers();
   MakeSnapshot();
   // Who joins may ask for a snapshot before the one for it can be begun.
@@ -88,6 +112,7 @@ void Loop::Tick(uint64_t missed) {
   }
   driver_.node().Tick();
   calls_.Expire(now_);
+  identity_.Tick();
   AskAgain();
 }
 
@@ -103,21 +128,37 @@ void Loop::Deliver(Message&& message) {
     contacts_[message.from].awaited_until =
         now_ + 2 * options_.config.election_tick;
   }
-  if (message.type == MessageType::kHeartbeat) {
-    lost_entries_ = message.commit > core().log().LastIndex();
+  if (message.type == MessageType::kSnap) {
+    identity_.TakeSnapshotContext(std::exchange(message.context, {}).view());
   }
   if (options_.watcher != nullptr) options_.watcher->Heard(message);
+  if (ShowsLostData(message)) return SaveIdentity();
   // An error means that the node has no use for it.
   (void)driver_.node().Step(std::move(message));
 }
 
 // An entry that cannot be written or applied ends the node. Strangers are heard
 // for the sake of new leaders, who propose nothing to others.
-bool Loop::MayPropose(const Message& proposal) const {
+bool Loop::MayPropose(const Message& proposal) {
   return core().tracker().progress().Find(proposal.from) != nullptr &&
          std::ranges::all_of(proposal.entries, [this](const Entry& entry) {
-           return entry.data.size() <= options_.command_bytes_max;
+           return entry.data.size() <= options_.command_bytes_max &&
+                  (entry.type != EntryType::kNormal ||
+                   (!IsLibraryEntry(entry.data.view()) && Admit(entry.data)));
          });
+}
+
+LogLoad Loop::Load() const {
+  return {.unapplied_bytes =
+              unapplied_sizes_.BytesAfter(driver_.applied()) + proposed_bytes_,
+          .low_on_space = log_.low_on_space()};
+}
+
+Result<void> Loop::Admit(const Payload& command) {
+  if (options_.admit == nullptr || command.empty()) return {};
+  Result<void> admitted = options_.admit(command.view(), Load());
+  if (admitted) proposed_bytes_ += command.size() + LogSizes::kOverheadBytes;
+  return admitted;
 }
 
 void Loop::Unreachable(NodeId id) {
@@ -188,6 +229,15 @@ void Loop::Propose(Payload data, uint64_t ticks, Reply reply) {
                                       " bytes is too long");
     return;
   }
+  if (IsLibraryEntry(data.view())) {
+    reply.Fail(Reason::kRejected,
+               "the command has the prefix of the library's own entries");
+    return;
+  }
+  if (const Result<void> admitted = Admit(data); !admitted) {
+    reply.Fail(Reason::kNoSpace, std::string(admitted.error().Text()));
+    return;
+  }
   const Result<void> proposed = driver_.node().Propose(data);
   if (!proposed) {
     Refuse(std::move(reply), proposed.error());
@@ -202,10 +252,6 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
     reply.Fail(Reason::kRejected, "a change in the old form is of one node");
     return;
   }
-  if (change.context.size() > options_.command_bytes_max) {
-    reply.Fail(Reason::kRejected, "the context of the change is too long");
-    return;
-  }
   ConfChange old;
   if (options_.old_changes) {
     old = {.id = life_ + ++asked_,
@@ -215,6 +261,11 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
   }
   const Payload data(options_.old_changes ? wire::Encode(old)
                                           : wire::Encode(change));
+  // The leader measures a forwarded change by its encoded size.
+  if (data.size() > options_.command_bytes_max) {
+    reply.Fail(Reason::kRejected, "the context of the change is too long");
+    return;
+  }
   const Result<void> proposed = options_.old_changes
                                     ? driver_.node().ProposeConfChange(old)
                                     : driver_.node().ProposeConfChange(change);
@@ -274,6 +325,7 @@ Result<void> Loop::Write(const SnapshotPtr& snapshot,
   if (options_.watcher != nullptr) {
     options_.watcher->Wrote(snapshot, entries, hard_state);
   }
+  unapplied_sizes_.Add(entries);
   Result<void> written = log_.Write(snapshot, entries, hard_state, waits);
   if (!written) write_failure_ = written.error();
   return written;
@@ -289,11 +341,8 @@ void Loop::Publish() {
   glance.first = log_.view().FirstIndex();
   glance.stopped = ended_;
   glance.complaint = complaint_;
-  if (lost_entries_ && !ended_) {
-    glance.complaint =
-        "this member has lost entries that it had acknowledged: remove it, and "
-        "add it under a new id";
-  }
+  if (complaint_.empty() && !ended_) glance.complaint = identity_.Refusals();
+  if (!ended_) glance.load = Load();
   RAFT_CHECK(glance.applied <= glance.commit,
              "node {:x} has applied {}, and {} is committed", core().id(),
              glance.applied, glance.commit);

@@ -14,10 +14,13 @@
 #include "raft/base/error.h"
 #include "raft/cluster/node/applier.h"
 #include "raft/cluster/node/glance.h"
+#include "raft/cluster/node/identity_keeper.h"
+#include "raft/cluster/node/log_sizes.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
 #include "raft/cluster/node/reply.h"
+#include "raft/cluster/node/save_picture.h"
 #include "raft/cluster/node/worker.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/driver.h"
@@ -39,14 +42,20 @@ struct Workers {
 // (Stop, or a failure) every call is refused and nothing else happens.
 class Loop : private Effects {
  public:
+  // Without `identity`, which outlives it, the loop exchanges no ids.
   Loop(const NodeOptions& options, Driver driver, LogStore& log,
-       Transport& transport, StateMachine& machine, Workers workers);
+       Transport& transport, StateMachine& machine, Workers workers,
+       IdentityKeeper* identity = nullptr);
 
   // Restores the newest snapshot. Until then nothing is written, sent or
   // applied, whatever else is called.
   void Begin();
   // Ends all calls.
   void Stop();
+  // Ends the node after an exception, without using the driver again.
+  void Abort(const Error& error);
+  // Called in the apply thread: the state machine is not used again.
+  void MachineThrew(const Error& error) { applier_.SetFailure(error); }
   // Does what there is to do after something has happened.
   void Work();
 
@@ -92,19 +101,28 @@ class Loop : private Effects {
   CallId Open(uint64_t ticks, Reply reply);
   void Await(const Payload& data, uint64_t ticks, Reply reply);
   void Refuse(Reply reply, const Error& error) const;
-  bool MayPropose(const Message& proposal) const;
+  bool MayPropose(const Message& proposal);
+  Result<void> Admit(const Payload& command);
+  LogLoad Load() const;
   void ReportUnnamed();
+  // loop_identity.cc
+  bool ShowsLostData(const Message& message);
+  void SaveIdentity();
+  void PublishIds();
+  Result<void> ApplyToIdentity(const Batch& batch);
   // loop_reads.cc
   void AskForReads();
   void AskAgain();
-  void Query(std::vector<Question> questions);
+  bool MayAskForReads();
+  void Query();
   // loop_applying.cc
+  bool ChangeMustWait() const;
   void HandOut();
   void Applied(const Batch& batch, Result<std::vector<std::string>> answers);
   void Restore(const SnapshotPtr& snapshot);
+  bool IsSnapshotDue() const;
   void MakeSnapshot();
-  Result<SnapshotPtr> Save(const PictureAt& taken);  // In its own thread.
-  void Saved(const Result<SnapshotPtr>& saved);
+  void Saved(const Result<SavedSnapshot>& saved);
   uint64_t LogToKeep(Index end) const;
 
   void EndTransfers();
@@ -117,17 +135,24 @@ class Loop : private Effects {
   StateMachine& machine_;
   Workers workers_;
   Applier applier_;  // Only the apply thread uses it.
+  IdentityKeeper no_identity_;
+  IdentityKeeper& identity_;
+  EntryId publishing_;  // The last entry with ids that this node proposed.
 
   bool begun_ = false;
   bool ended_ = false;
+  bool failure_reported_ = false;
   uint64_t now_ = 0;  // In ticks.
   OpenCalls calls_;
 
   std::vector<Question> new_reads_;     // Not asked for yet.
   std::map<std::string, Reads> reads_;  // By their context.
+  std::vector<Question> answerable_;    // They wait for the apply thread.
+  bool querying_ = false;               // The apply thread has queries.
   uint64_t life_;  // In contexts: answers to an earlier life mean nothing here.
   uint64_t asked_ = 0;       // How often reads were asked for.
   NodeId asked_of_ = kNone;  // The leader then.
+  size_t asked_while_behind_ = 0;  // Since the state machine last advanced.
 
   struct Handover {
     NodeId to = kNone;
@@ -142,19 +167,25 @@ class Loop : private Effects {
     Index snapshot = 0;          // The end of the last one that it was sent.
   };
   std::map<NodeId, Contact> contacts_;
-  bool lost_entries_ = false;  // Says the last heartbeat.
 
   size_t batches_out_ = 0;                  // What the apply thread has, and
   size_t restoring_ = 0;                    // snapshots among it.
   std::optional<MembershipChange> change_;  // Of the batch that is handed out.
 
+  LogSizes applied_sizes_;    // Of applied entries that are still in the log.
+  LogSizes unapplied_sizes_;  // Of written entries that are not applied.
+  uint64_t proposed_bytes_ = 0;  // Admitted in this round, and not written yet.
+
   bool making_snapshot_ = false;
+  bool taking_picture_ = false;   // Its first step, in the apply thread.
   bool snapshot_wanted_ = false;  // The newest one does not name somebody.
   bool making_wanted_ = false;    // One that does is being made.
   Index last_change_ = 0;  // Of the members, that was handed out.
   std::vector<NodeId> unnamed_;   // A snapshot for them does not name them.
   Index snapshot_ = 0;            // The end of the newest one.
   Index tried_ = 0;               // Where the last one was begun.
+  uint64_t tried_tick_ = 0;       // When it was begun.
+  uint64_t snapshot_bytes_ = 0;   // Of the newest one's data.
   std::string complaint_;
   std::optional<Error> write_failure_;
 

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <memory>
 #include <string>
-#include <variant>
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/loop.h"
@@ -30,9 +29,19 @@ bool NamesAll(const Storage& log, const ConfState& members) {
 
 }  // namespace
 
+// StateMachine::Accepts runs in the loop and reads the state, so a membership
+// change waits until the apply thread is idle. The driver sees to its batches.
+bool Loop::ChangeMustWait() const {
+  if (batches_out_ > 0 || !(querying_ || taking_picture_)) return false;
+  const EntryList& entries = driver_.applying().front().entries;
+  const auto next =
+      std::ranges::upper_bound(entries, driver_.applied(), {}, &Entry::index);
+  return next != entries.end() && next->type != EntryType::kNormal;
+}
+
 void Loop::HandOut() {
   while (restoring_ == 0 && batches_out_ < options_.batches_max &&
-         driver_.CanStartApplying()) {
+         driver_.CanStartApplying() && !ChangeMustWait()) {
     Batch batch;
     change_.reset();
     const std::span<const Entry> entries = driver_.StartApplying(*this);
@@ -81,7 +90,14 @@ void Loop::Applied(const Batch& batch,
   RAFT_CHECK(answers->size() == batch.entries.size(),
              "{} answers to {} entries", answers->size(),
              batch.entries.size());
+  if (const Result<void> applied = ApplyToIdentity(batch); !applied) {
+    Halt(applied.error());
+    return;
+  }
   driver_.FinishApplying(*this);
+  asked_while_behind_ = 0;
+  applied_sizes_.Add(batch.entries);
+  unapplied_sizes_.DropThrough(driver_.applied());
   // Who joins has nothing: where the log has lost its beginning it needs a
   // snapshot, and one that names it.
   snapshot_wanted_ |= batch.change && core().role() == Role::kLeader &&
@@ -110,6 +126,9 @@ void Loop::Restore(const SnapshotPtr& snapshot) {
              "a snapshot at {} takes the place of one at {}", snapshot->index,
              snapshot_);
   snapshot_ = snapshot->index;
+  snapshot_bytes_ = snapshot->data.size();
+  applied_sizes_.DropThrough(snapshot_);
+  identity_.SetMembers(snapshot->conf_state, snapshot_);
   ++restoring_;
   calls_.SkipTo(snapshot->index);
   workers_.apply.Post([this, snapshot] {
@@ -136,6 +155,9 @@ void Loop::Send(Message&& message) {
     contacts_[message.to].snapshot = message.snapshot->index;
   }
   if (options_.watcher != nullptr) options_.watcher->Said(message);
+  if (message.type == MessageType::kSnap) {
+    message.context = Payload(identity_.SnapshotContext());
+  }
   transport_.Send(std::move(message));
 }
 
@@ -146,59 +168,63 @@ void Loop::ReportUnnamed() {
   }
 }
 
-void Loop::MakeSnapshot() {
+// By default the log between two snapshots is as large as a snapshot, so each
+// byte of log costs one byte of snapshot whatever the size of the state.
+bool Loop::IsSnapshotDue() const {
   const Index applied = driver_.applied();
   const Index last = std::max(snapshot_, tried_);
-  const bool due =
-      options_.snapshot_every > 0 && applied >= last + options_.snapshot_every;
+  if (options_.snapshot_every == 0 || applied <= last) return false;
+  if (log_.low_on_space() &&
+      now_ >= tried_tick_ + options_.config.election_tick) {
+    return true;
+  }
+  if (options_.snapshot_every != kSnapshotAutomatically) {
+    return applied - last >= options_.snapshot_every;
+  }
+  const bool last_failed = tried_ > snapshot_;
+  return applied_sizes_.BytesAfter(last) >=
+         std::max(options_.snapshot_log_bytes_min,
+                  last_failed ? snapshot_bytes_ / 8 : snapshot_bytes_);
+}
+
+void Loop::MakeSnapshot() {
+  const Index applied = driver_.applied();
   if (making_snapshot_ || restoring_ > 0 || applied <= snapshot_ ||
-      !(due || snapshot_wanted_)) {
+      !(snapshot_wanted_ || IsSnapshotDue())) {
     return;
   }
   making_snapshot_ = true;
+  taking_picture_ = true;
   making_wanted_ = std::exchange(snapshot_wanted_, false);
   tried_ = applied;
+  tried_tick_ = now_;
   workers_.apply.Post([this] {
-    workers_.pictures.Post([this, taken = applier_.TakePicture()] {
-      Result<SnapshotPtr> saved = Save(taken);
-      workers_.loop.Post(
-          [this, saved = std::move(saved)] { Saved(saved); });
+    if (applier_.failed()) return;
+    PictureAt taken = applier_.TakePicture();
+    workers_.loop.Post([this] { taking_picture_ = false; });
+    workers_.pictures.Post([this, taken = std::move(taken)] {
+      auto saved = SavePicture(log_, taken, options_.snapshot_bytes_max);
+      workers_.loop.Post([this, saved = std::move(saved)] { Saved(saved); });
     });
   });
 }
 
-Result<SnapshotPtr> Loop::Save(const PictureAt& taken) {
-  RAFT_CHECK(taken.place.index != 0, "a snapshot is of no entry");
-  Snapshot head;
-  head.index = taken.place.index;
-  head.term = taken.place.term;
-  head.conf_state = taken.members;
-  const auto* const bytes = std::get_if<StateMachine::Bytes>(&taken.picture);
-  if (bytes == nullptr) {
-    return log_.Save(std::move(head),
-                     std::get<StateMachine::Pieces>(taken.picture));
-  }
-  const Result<std::string> all = (*bytes)();
-  if (!all) return std::unexpected(all.error());
-  return log_.Save(std::move(head),
-                   [&](const StateMachine::Put& put) -> Result<void> {
-                     put(*all);
-                     return {};
-                   });
-}
-
-void Loop::Saved(const Result<SnapshotPtr>& saved) {
+void Loop::Saved(const Result<SavedSnapshot>& saved) {
   RAFT_CHECK(making_snapshot_, "a snapshot was saved that nobody has made");
   making_snapshot_ = false;
   making_wanted_ = false;
+  // The ids must be stored before the entries that published them are dropped.
+  if (!ended_) SaveIdentity();
   if (ended_) return;
   complaint_ = saved ? "" : saved.error().Text();
-  if (!saved || (*saved)->index <= snapshot_) return;
-  RAFT_CHECK((*saved)->index <= driver_.applied(),
-             "a snapshot at {} is of a state at {}", (*saved)->index,
+  if (!saved || saved->snapshot->index <= snapshot_) return;
+  RAFT_CHECK(saved->snapshot->index <= driver_.applied(),
+             "a snapshot at {} is of a state at {}", saved->snapshot->index,
              driver_.applied());
-  snapshot_ = (*saved)->index;
-  log_.Compact(*saved, LogToKeep(snapshot_));
+  snapshot_ = saved->snapshot->index;
+  snapshot_bytes_ = saved->data_bytes;
+  log_.Compact(saved->snapshot, LogToKeep(snapshot_));
+  applied_sizes_.DropThrough(log_.view().FirstIndex() - 1);
 }
 
 // Who is being brought up to date must find what follows on what it has, or
@@ -206,7 +232,9 @@ void Loop::Saved(const Result<SnapshotPtr>& saved) {
 // overtake that one, for ever. And the node itself looks at the entries that it
 // does not know to be applied: it hears of whole messages only (raft/driver.h).
 uint64_t Loop::LogToKeep(Index end) const {
-  Index first = end + 1 - std::min(end, options_.log_kept);
+  Index first =
+      std::max(end + 1 - std::min(end, options_.log_kept),
+               applied_sizes_.FirstWithin(end, options_.log_kept_bytes));
   if (core().role() == Role::kLeader) {
     for (const auto& [id, contact] : contacts_) {
       const Progress* const progress = core().tracker().progress().Find(id);
@@ -215,6 +243,11 @@ uint64_t Loop::LogToKeep(Index end) const {
       if (has + 1 >= log_.view().FirstIndex()) first = std::min(first, has + 1);
     }
   }
+  const uint64_t bytes_max =
+      log_.low_on_space()
+          ? 0
+          : std::max(options_.log_kept_bytes_max, 2 * snapshot_bytes_);
+  first = std::max(first, applied_sizes_.FirstWithin(end, bytes_max));
   RAFT_CHECK(first > 0 && first <= end + 1,
              "the log is kept from {} on behind a snapshot at {}", first, end);
   const Index applied = std::min(core().log().applied(), end);

@@ -1,6 +1,7 @@
 // Reads (Raft thesis §6.4): all that have come since the last round are asked
 // for at once, and answered from the state machine when they are confirmed.
 #include <algorithm>
+#include <iterator>
 #include <string_view>
 
 #include "raft/cluster/node/loop.h"
@@ -14,14 +15,18 @@ void Loop::Read(std::string question, uint64_t ticks, Reply reply) {
 
 void Loop::ReadLocally(std::string question, uint64_t ticks, Reply reply) {
   if (ended_) return;
-  const CallId call = Open(ticks, std::move(reply));
-  std::vector<Question> questions;
-  questions.emplace_back(call, std::move(question));
-  Query(std::move(questions));
+  answerable_.emplace_back(Open(ticks, std::move(reply)), std::move(question));
+}
+
+// The driver keeps each confirmation until its index is applied, also after the
+// reads have expired. A stalled state machine must not let them pile up.
+bool Loop::MayAskForReads() {
+  return driver_.applied() >= core().log().committed() ||
+         ++asked_while_behind_ <= options_.calls_max;
 }
 
 void Loop::AskForReads() {
-  if (new_reads_.empty()) return;
+  if (new_reads_.empty() || !MayAskForReads()) return;
   const uint64_t name[] = {life_, ++asked_};
   const std::string context(reinterpret_cast<const char*>(name), sizeof(name));
   reads_[context] = {std::exchange(new_reads_, {}), now_};
@@ -34,18 +39,20 @@ void Loop::AskForReads() {
 void Loop::AskAgain() {
   const bool other = core().lead() != asked_of_;
   asked_of_ = core().lead();
+  const auto expired = [this](const Question& question) {
+    return !calls_.Has(question.first);
+  };
+  std::erase_if(new_reads_, expired);
+  std::erase_if(answerable_, expired);
   for (auto it = reads_.begin(); it != reads_.end();) {
     auto& [context, reads] = *it;
-    const bool open =
-        std::any_of(reads.questions.begin(), reads.questions.end(),
-                    [this](const Question& question) {
-                      return calls_.Has(question.first);
-                    });
-    if (!open) {
+    std::erase_if(reads.questions, expired);
+    if (reads.questions.empty()) {
       it = reads_.erase(it);
       continue;
     }
-    if (other || reads.asked + options_.config.election_tick <= now_) {
+    if ((other || reads.asked + options_.config.election_tick <= now_) &&
+        MayAskForReads()) {
       reads.asked = now_;
       driver_.node().ReadIndex(Payload(context));
     }
@@ -57,11 +64,17 @@ void Loop::AskAgain() {
 // apply thread already.
 void Loop::Read(const Payload& context) {
   auto reads = reads_.extract(std::string(context.view()));
-  if (!reads.empty()) Query(std::move(reads.mapped().questions));
+  if (reads.empty()) return;
+  std::ranges::move(reads.mapped().questions, std::back_inserter(answerable_));
 }
 
-void Loop::Query(std::vector<Question> questions) {
-  workers_.apply.Post([this, questions = std::move(questions)] {
+// The apply thread has one round of queries at a time. The others wait here,
+// where they can expire.
+void Loop::Query() {
+  if (querying_ || answerable_.empty()) return;
+  querying_ = true;
+  workers_.apply.Post([this, questions = std::exchange(answerable_, {})] {
+    if (applier_.failed()) return;
     std::vector<std::pair<CallId, Answer>> answers;
     for (const auto& [call, question] : questions) {
       answers.emplace_back(call, Answer{.outcome = Outcome::kApplied,
@@ -69,6 +82,7 @@ void Loop::Query(std::vector<Question> questions) {
                                         .value = applier_.Query(question)});
     }
     workers_.loop.Post([this, answers = std::move(answers)]() mutable {
+      querying_ = false;
       for (auto& [call, answer] : answers) calls_.Give(call, std::move(answer));
     });
   });

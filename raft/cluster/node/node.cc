@@ -1,9 +1,12 @@
 #include "raft/cluster/node/node.h"
 
+#include <algorithm>
 #include <condition_variable>
+#include <random>
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/immediate_answers.h"
 #include "raft/cluster/node/name_thread.h"
 
 namespace raft {
@@ -45,6 +48,35 @@ Result<Driver> MakeDriver(NodeOptions& options, LogStore& log) {
   return Driver(std::move(*node));
 }
 
+// A new directory id is durable before any peer sees it.
+Result<IdentityRecord> LoadIdentity(const NodeOptions& options, LogStore& log) {
+  std::random_device random;
+  const uint64_t directory = uint64_t{random()} << 32 | random() | 1;
+  const std::optional<std::string> stored = log.identity();
+  Result<IdentityRecord> record =
+      InitialIdentity(options, stored, log.view().LastIndex() == 0,
+                      log.keeps_identity() ? directory : 0);
+  if (!record || record->directory != directory) return record;
+  const Result<void> saved = log.SaveIdentity(EncodeIdentityRecord(*record));
+  if (!saved) return std::unexpected(saved.error());
+  return record;
+}
+
+// Longer than a transport waits before it connects to a refused peer again.
+uint64_t RefusalTicks(const NodeOptions& options) {
+  const uint64_t ticks =
+      5 * std::max<uint64_t>(options.config.election_tick, 1);
+  if (options.tick.count() == 0) return ticks;
+  return std::max<uint64_t>(ticks, std::chrono::seconds(5) / options.tick);
+}
+
+uint64_t PayloadBytes(const Message& message) {
+  uint64_t bytes = message.context.size();
+  if (message.snapshot != nullptr) bytes += message.snapshot->data.size();
+  for (const Entry& entry : message.entries) bytes += entry.data.size();
+  return bytes;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
@@ -52,13 +84,21 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
                                           PeerTransport& transport,
                                           StateMachine& machine) {
   RAFT_CHECK(log != nullptr, "node {:x} has no log", options.config.id);
+  if (options.old_changes) options.identity = IdentityMode::kOff;
   if (options.watcher != nullptr) {
     options.watcher->Began(log->view());
   }
   Result<Driver> driver = MakeDriver(options, *log);
   if (!driver) return std::unexpected(std::move(driver.error()));
+  Result<IdentityRecord> identity = LoadIdentity(options, *log);
+  if (!identity) return std::unexpected(std::move(identity.error()));
   std::unique_ptr<Node> node(new Node(std::move(options), std::move(log),
-                                      transport, machine, std::move(*driver)));
+                                      transport, machine, std::move(*driver),
+                                      *std::move(identity)));
+  if (node->options_.identity != IdentityMode::kOff) {
+    const auto cluster = transport.CarryIdentity(node->identity_);
+    if (cluster) node->identity_.Enable(*cluster);
+  }
   const Result<void> started = transport.Start(*node);
   if (!started) return std::unexpected(started.error());
   node->Run();
@@ -66,14 +106,27 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
 }
 
 Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
-           PeerTransport& transport, StateMachine& machine, Driver driver)
+           PeerTransport& transport, StateMachine& machine, Driver driver,
+           IdentityRecord identity)
     : options_(std::move(options)),
       transport_(transport),
+      stop_on_exception_([this](const Error& error) {
+        loop_thread_.Post([this, error] { loop_->Abort(error); });
+      }),
+      identity_(options_.config.id, std::move(identity),
+                RefusalTicks(options_)),
       log_(std::move(log)),
-      loop_thread_([this] { loop_->Work(); }) {
-  loop_ =
-      std::make_unique<Loop>(options_, std::move(driver), *log_, transport_,
-                             machine, Workers{loop_thread_, apply_, pictures_});
+      pictures_([] {}, stop_on_exception_),
+      apply_([] {},
+             [this](const Error& error) {
+               loop_->MachineThrew(error);
+               stop_on_exception_(error);
+             }),
+      loop_thread_([this] { loop_->Work(); },
+                   [this](const Error& error) { loop_->Abort(error); }) {
+  loop_ = std::make_unique<Loop>(
+      options_, std::move(driver), *log_, transport_, machine,
+      Workers{loop_thread_, apply_, pictures_}, &identity_);
   log_->Start(loop_thread_,
               [this](const Result<size_t>& writes) { loop_->Written(writes); });
 }
@@ -85,7 +138,8 @@ void Node::Run() {
   pictures_.Post([] { NameThread("raft-snapshot"); });
   loop_thread_.Post([this] { loop_->Begin(); });
   if (options_.tick.count() == 0) return;
-  loop_thread_.Post([this] { stopwatch_.emplace(options_.tick); });
+  loop_thread_.Post(
+      [this] { stopwatch_.emplace(options_.tick, options_.clock); });
   pulse_.emplace(options_.tick, [this] {
     loop_thread_.Post([this] { LetTimePass(); });
   });
@@ -137,10 +191,13 @@ Glance Node::GetGlance() const {
 }
 
 void Node::Begin(Done done, std::move_only_function<void(Reply)> call) {
-  Reply reply(std::move(done), open_calls_);
+  if (loop_thread_.IsClosed()) {
+    return AnswerImmediately(std::move(done),
+                             Refused(Reason::kStopped, "the node has stopped"));
+  }
+  Reply reply(std::move(done), open_calls_, &stop_on_exception_);
   if (open_calls_.load() > options_.calls_max) {
-    reply.Fail(Reason::kBusy, "too many calls are open");
-    return;
+    return RefuseAsBusy(reply.Release());
   }
   // A task that is not taken any more drops the reply, which says so.
   loop_thread_.Post(
@@ -149,12 +206,26 @@ void Node::Begin(Done done, std::move_only_function<void(Reply)> call) {
       });
 }
 
+// A retry from inside a refusal is refused by the loop, which ends other calls
+// in between.
+void Node::RefuseAsBusy(Done done) {
+  Answer busy = Refused(Reason::kBusy, "too many calls are open");
+  if (!IsAnsweringImmediately()) {
+    return AnswerImmediately(std::move(done), std::move(busy));
+  }
+  loop_thread_.Post(
+      [reply = Reply(std::move(done), deferred_refusals_, &stop_on_exception_),
+       busy = std::move(busy)]() mutable { reply.Give(std::move(busy)); });
+}
+
 Answer Node::Wait(const std::function<void(Done)>& begin) {
   if (loop_thread_.IsThisThread()) {
     return Refused(Reason::kBusy, "the node's loop cannot wait for itself");
   }
   const auto mailbox = std::make_shared<Mailbox<Answer>>();
-  begin([mailbox](Answer&& answer) { mailbox->Put(std::move(answer)); });
+  RunOutsideAnswers([&] {
+    begin([mailbox](Answer&& answer) { mailbox->Put(std::move(answer)); });
+  });
   return mailbox->Take();
 }
 
@@ -229,13 +300,19 @@ void Node::Tick() {
 }
 
 Result<void> Node::Deliver(Message&& message) {
-  if (messages_.fetch_add(1) >= options_.messages_max) {
+  if (messages_.fetch_add(1) >= options_.messages_max ||
+      message_bytes_ >= options_.message_bytes_max) {
     messages_.fetch_sub(1);
     return raft::Fail(ErrorCode::kUnavailable, "too many messages wait");
   }
+  const uint64_t bytes = PayloadBytes(message);
+  message_bytes_ += bytes;
   const bool posted =
-      loop_thread_.Post([this, message = std::move(message)]() mutable {
+      loop_thread_.Post([this, bytes, message = std::move(message)]() mutable {
         messages_.fetch_sub(1);
+        message_bytes_ -= bytes;
+        // A follower's read must not meet a lease that ended during a pause.
+        LetTimePass();
         loop_->Deliver(std::move(message));
       });
   if (!posted) return raft::Fail(ErrorCode::kStopped);

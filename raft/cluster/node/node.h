@@ -23,6 +23,8 @@
 #include "raft/base/error.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/clock.h"
+#include "raft/cluster/node/exceptions.h"
+#include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/loop.h"
 #include "raft/cluster/node/node_options.h"
@@ -82,12 +84,15 @@ class Node : private Receiver {
   Result<Status> GetStatus();
   // The most of it, without waiting.
   Glance GetGlance() const;
+  // The ids of this member and its cluster, without waiting.
+  IdentityStatus GetIdentity() const { return identity_.Status(); }
   // Lets a tick pass: where no clock does.
   void Tick();
 
  private:
   Node(NodeOptions options, std::unique_ptr<LogStore> log,
-       PeerTransport& transport, StateMachine& machine, Driver driver);
+       PeerTransport& transport, StateMachine& machine, Driver driver,
+       IdentityRecord identity);
 
   Result<void> Deliver(Message&& message) override;
   void Unreachable(NodeId id) override;
@@ -100,6 +105,7 @@ class Node : private Receiver {
   void LetTimePass();
   // Hands `call` to the loop, unless there are too many.
   void Begin(Done done, std::move_only_function<void(Reply)> call);
+  void RefuseAsBusy(Done done);
   // Waits for the answer of a call that `begin` begins.
   Answer Wait(const std::function<void(Done)>& begin);
 
@@ -107,7 +113,11 @@ class Node : private Receiver {
   PeerTransport& transport_;
   std::atomic<size_t> open_calls_ = 0;
   std::atomic<size_t> messages_ = 0;  // That the loop has not seen.
+  std::atomic<uint64_t> message_bytes_ = 0;  // Of those messages.
+  std::atomic<size_t> deferred_refusals_ = 0;
   std::atomic<bool> removed_ = false;
+  const OnException stop_on_exception_;  // From any thread.
+  IdentityKeeper identity_;
   std::unique_ptr<LogStore> log_;
   std::unique_ptr<Loop> loop_;
   Worker pictures_;

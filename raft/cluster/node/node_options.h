@@ -5,14 +5,37 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <string_view>
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/clock.h"
+#include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/watcher.h"
 #include "raft/core/config.h"
 #include "raft/raw_node.h"
 
 namespace raft {
+
+// How a node tells its own cluster from others (docs/identity.md).
+enum class IdentityMode : uint8_t {
+  // It exchanges no ids and writes no library entries.
+  kOff,
+  // Peers compare ids. The transport keeps its configured cluster id.
+  kChecked,
+  // In addition, new founders derive the transport's cluster id from
+  // `founders`, and a joining member learns it from the leader.
+  kDerivedClusterId,
+  // As kChecked, where the operator has chosen the transport's cluster id. The
+  // founders may then disagree on their contexts.
+  kExplicitClusterId,
+};
+
+// The value of NodeOptions::snapshot_every that triggers snapshots by bytes.
+inline constexpr uint64_t kSnapshotAutomatically = kUnlimited - 1;
+// The most data that a snapshot file and a snapshot message can both hold:
+// protobuf's limit of 2 GiB, less 1 MiB for their other fields.
+inline constexpr uint64_t kSnapshotDataBytesMax = uint64_t{2047} << 20;
 
 struct NodeOptions {
   // The node's id and ticks, and all that the library lets one choose. Its
@@ -43,8 +66,9 @@ struct NodeOptions {
   // in the log has to end.
   size_t command_bytes_max = 8 << 20;
 
-  // A snapshot is made after so many entries; 0: only when a peer needs one.
-  uint64_t snapshot_every = 10'000;
+  // A snapshot is made after so many entries; 0: only when a peer needs one;
+  // kSnapshotAutomatically: by the size of the log.
+  uint64_t snapshot_every = kSnapshotAutomatically;
   // So many entries before a snapshot are kept, for those who lag a little, and
   // as many more as a peer that is heard from still needs, up to the second.
   uint64_t log_kept = 1'000;
@@ -56,8 +80,35 @@ struct NodeOptions {
   // How long Stop waits for the disk and the state machine.
   std::chrono::milliseconds stop_timeout{5'000};
   // Hears why the node has stopped by itself: its disk or its state machine has
-  // failed. Called from the loop, after all calls have ended; does not wait.
+  // failed, one of its threads has thrown, or it has lost data.
+  // Called from the loop, after all calls have ended; does not wait.
   std::function<void(const Error&)> on_failure = [](const Error&) {};
+
+  // `old_changes` implies kOff, because members of etcd take part.
+  IdentityMode identity = IdentityMode::kChecked;
+
+  // With kSnapshotAutomatically, a snapshot is due once the log since the last
+  // one is as large as that snapshot, and has at least this many bytes.
+  uint64_t snapshot_log_bytes_min = 16 << 20;
+  // A larger snapshot is not made: the log stays, and Glance::complaint reports
+  // it. Must not exceed what the log can load and the transport can send.
+  uint64_t snapshot_bytes_max = kSnapshotDataBytesMax;
+  // The bounds in bytes that go with `log_kept` and `log_kept_max`. The second
+  // grows to twice the snapshot's size, so that a peer can receive a snapshot
+  // and then continue from the log.
+  uint64_t log_kept_bytes = 16 << 20;
+  uint64_t log_kept_bytes_max = 64 << 20;
+  // Messages are dropped while the loop has this many bytes of them waiting.
+  uint64_t message_bytes_max = 256 << 20;
+
+  // Decides whether a command may enter the log; null admits all. The loop
+  // calls it before it proposes a command, and on the leader for a forwarded
+  // one. An error refuses the first with Reason::kNoSpace and drops the second.
+  std::function<Result<void>(std::string_view command, const LogLoad& load)>
+      admit = nullptr;
+
+  // The clock that ticks are counted on.
+  TimeSource clock = TimeSinceBoot;
 };
 
 }  // namespace raft

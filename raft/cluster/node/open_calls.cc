@@ -30,6 +30,8 @@ void OpenCalls::Expire(uint64_t now) {
   }
   std::erase_if(copies_,
                 [this](const auto& copy) { return !Has(copy.second.call); });
+  std::erase_if(places_,
+                [this](const auto& place) { return !Has(place.second.call); });
 }
 
 void OpenCalls::FailAll(Reason reason, const std::string& detail) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "raft/cluster/node/answer.h"
+#include "raft/cluster/node/exceptions.h"
 
 namespace raft {
 
@@ -15,13 +16,16 @@ namespace raft {
 class Reply {
  public:
   // Counts among `open`, which outlives it, until it has answered.
-  Reply(Done done, std::atomic<size_t>& open)
-      : done_(std::move(done)), open_(&open) {
+  // `on_exception`, if any, outlives it too, and gets what `done` throws.
+  Reply(Done done, std::atomic<size_t>& open,
+        const OnException* on_exception = nullptr)
+      : done_(std::move(done)), open_(&open), on_exception_(on_exception) {
     open.fetch_add(1);
   }
   Reply(Reply&& other) noexcept
       : done_(std::exchange(other.done_, nullptr)),
         open_(other.open_),
+        on_exception_(other.on_exception_),
         begun_(other.begun_) {}
   Reply& operator=(Reply&&) = delete;
   ~Reply() { Fail(Reason::kStopped, "the node has stopped"); }
@@ -29,11 +33,18 @@ class Reply {
   // From now on what was asked for may happen without this node.
   void SetBegun() { begun_ = true; }
 
+  // Hands the duty back to the caller.
+  Done Release() {
+    if (done_ != nullptr) open_->fetch_sub(1);
+    return std::exchange(done_, nullptr);
+  }
+
   // Answers, unless that was done.
   void Give(Answer&& answer) {
     if (done_ == nullptr) return;
-    open_->fetch_sub(1);
-    std::exchange(done_, nullptr)(std::move(answer));
+    const Done done = Release();
+    if (on_exception_ == nullptr) return done(std::move(answer));
+    CatchInto(*on_exception_, [&] { done(std::move(answer)); });
   }
   // The same, without success: refused if nothing has begun, else unknown.
   void Fail(Reason reason, const std::string& detail) {
@@ -44,6 +55,7 @@ class Reply {
  private:
   Done done_;  // Null: it was answered.
   std::atomic<size_t>* open_;
+  const OnException* on_exception_;
   bool begun_ = false;
 };
 

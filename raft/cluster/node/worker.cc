@@ -6,8 +6,10 @@
 
 namespace raft {
 
-Worker::Worker(std::function<void()> after_round)
-    : after_round_(std::move(after_round)), thread_([this] { Run(); }) {}
+Worker::Worker(std::function<void()> after_round, OnException on_exception)
+    : after_round_(std::move(after_round)),
+      on_exception_(std::move(on_exception)),
+      thread_([this] { Run(); }) {}
 
 Worker::~Worker() {
   Close();
@@ -29,6 +31,11 @@ void Worker::Close() {
   changed_.notify_all();
 }
 
+bool Worker::IsClosed() {
+  const std::lock_guard lock(mutex_);
+  return closed_;
+}
+
 bool Worker::EndsBefore(std::chrono::steady_clock::time_point deadline) {
   std::unique_lock lock(mutex_);
   return changed_.wait_until(lock, deadline, [this] { return ended_; });
@@ -48,9 +55,9 @@ void Worker::Run() {
       if (tasks_.empty()) break;
       std::swap(round, tasks_);
     }
-    for (Task& task : round) task();
+    for (Task& task : round) CatchInto(on_exception_, task);
     round.clear();
-    after_round_();
+    CatchInto(on_exception_, after_round_);
   }
   const std::lock_guard lock(mutex_);
   ended_ = true;

@@ -8,6 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "raft/cluster/node/exceptions.h"
+
 namespace raft {
 
 // Any thread may hand it tasks; handing over never waits. It has no limit of
@@ -18,7 +20,11 @@ class Worker {
   using Task = std::move_only_function<void()>;
 
   // `after_round` is run after all tasks that had come together.
-  explicit Worker(std::function<void()> after_round = [] {});
+  // `on_exception` is called in the thread for what a task or `after_round`
+  // throws, and the thread goes on; without it the process ends.
+  explicit Worker(
+      std::function<void()> after_round = [] {},
+      OnException on_exception = nullptr);
   // Closes it, and waits for its end.
   ~Worker();
   Worker(const Worker&) = delete;
@@ -28,6 +34,7 @@ class Worker {
   bool Post(Task task);
   // Takes no more tasks. Those that it has are run, then the thread ends.
   void Close();
+  bool IsClosed();
   // True if the thread has run its last task, or does before `deadline`.
   bool EndsBefore(std::chrono::steady_clock::time_point deadline);
   // Waits for the end, for as long as it takes. REQUIRES: another thread.
@@ -41,6 +48,7 @@ class Worker {
   void Run();
 
   const std::function<void()> after_round_;
+  const OnException on_exception_;
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<Task> tasks_;  // Under mutex_, as the next two.

@@ -1,0 +1,363 @@
+#include "raft/cluster/node/identity_keeper.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace raft {
+namespace {
+
+// Any process that reaches the peer port can add to these two lists.
+constexpr size_t kRefusalsMax = 8;
+constexpr size_t kPeersMax = 256;
+
+// True if both ids are known and differ.
+bool Conflict(uint64_t a, uint64_t b) { return a != 0 && b != 0 && a != b; }
+
+bool IsFromLeader(const Message& message) {
+  return message.type == MessageType::kApp ||
+         message.type == MessageType::kHeartbeat ||
+         message.type == MessageType::kSnap;
+}
+
+Result<IdentityRecord> StoredIdentity(const NodeOptions& options,
+                                      const std::string& stored) {
+  Result<IdentityRecord> record = DecodeIdentityRecord(stored);
+  if (!record) {
+    return Fail(
+        ErrorCode::kBadBytes,
+        fmt::format("the file 'identity' in the snapshot directory of member "
+                    "{} cannot be read: {}",
+                    options.config.id, record.error().Text()));
+  }
+  if (!record->stop_reason.empty()) {
+    return Fail(ErrorCode::kBadState, record->stop_reason);
+  }
+  if (options.identity == IdentityMode::kExplicitClusterId && record->cluster) {
+    return Fail(
+        ErrorCode::kBadConfig,
+        fmt::format("this data directory was created without an explicit "
+                    "cluster id and has the id {:#x}: start without one",
+                    *record->cluster));
+  }
+  return record;
+}
+
+}  // namespace
+
+Result<IdentityRecord> InitialIdentity(const NodeOptions& options,
+                                       const std::optional<std::string>& stored,
+                                       bool fresh_log, uint64_t directory) {
+  if (stored && !stored->empty()) return StoredIdentity(options, *stored);
+  IdentityRecord record;
+  if (options.identity == IdentityMode::kOff) return record;
+  record.directory = directory;
+  const bool derives = options.identity == IdentityMode::kDerivedClusterId;
+  if (options.founders.empty()) {
+    record.joining = derives;
+  } else if (stored || fresh_log) {
+    record.founders = HashOfFounders(
+        options.founders, options.identity != IdentityMode::kExplicitClusterId);
+    if (derives) record.cluster = record.founders;
+  }
+  return record;
+}
+
+IdentityKeeper::IdentityKeeper(NodeId self, IdentityRecord record,
+                               uint64_t refusal_ticks)
+    : self_(self), refusal_ticks_(refusal_ticks), record_(std::move(record)) {}
+
+void IdentityKeeper::Enable(uint64_t cluster) {
+  const std::lock_guard lock(mutex_);
+  transport_cluster_ = cluster;
+}
+
+uint64_t IdentityKeeper::ClusterId() const {
+  return record_.cluster.value_or(transport_cluster_.value_or(0));
+}
+
+PeerIdentity IdentityKeeper::LastIdsOf(NodeId id) const {
+  const auto peer = peers_.find(id);
+  return peer == peers_.end() ? PeerIdentity() : peer->second;
+}
+
+Index IdentityKeeper::PublishedAt() const {
+  const auto& directories = record_.registry.directories;
+  const auto own = directories.find(self_);
+  if (own == directories.end() || own->second.id != record_.directory) return 0;
+  return own->second.index;
+}
+
+PeerIdentity IdentityKeeper::IdentityFor(NodeId to) const {
+  const std::lock_guard lock(mutex_);
+  const auto& directories = record_.registry.directories;
+  const auto known = directories.find(to);
+  return {
+      .from = self_,
+      .to = to,
+      .version = kPeerVersion,
+      .cluster = ClusterId(),
+      .joining = record_.joining,
+      .founders = record_.founders,
+      .history = record_.registry.history,
+      .directory = record_.directory,
+      .published_at = PublishedAt(),
+      .receiver_directory = known == directories.end() ? 0 : known->second.id};
+}
+
+std::string IdentityKeeper::ClusterMismatch(const PeerIdentity& peer) const {
+  constexpr std::string_view kAdvice =
+      "Either a peer address is wrong, or a new member was started as a "
+      "founder; such a member must join with an empty data directory";
+  if (!record_.joining && !peer.joining && peer.cluster != ClusterId()) {
+    return fmt::format(
+        "it belongs to another cluster (its cluster id is {:#x}, this member's "
+        "is {:#x}). {}",
+        peer.cluster, ClusterId(), kAdvice);
+  }
+  if (Conflict(peer.founders, record_.founders)) {
+    return fmt::format(
+        "it belongs to another cluster (it has other initial members). {}",
+        kAdvice);
+  }
+  if (Conflict(peer.history, record_.registry.history)) {
+    return fmt::format(
+        "it belongs to another cluster with the same initial members (its "
+        "history id is {:#x}, this member's is {:#x}). The cluster was founded "
+        "again while a member kept its old data directory",
+        peer.history, record_.registry.history);
+  }
+  if (peer.version == 0 && record_.registry.history != 0) {
+    return "it sends no ids, so it belongs to another cluster or runs a "
+           "version older than 0.4.0, which cannot apply this cluster's log";
+  }
+  return {};
+}
+
+// A later publication wins: this member has missed that the id was removed and
+// given to a new member.
+std::string IdentityKeeper::DirectoryMismatch(const PeerIdentity& peer) const {
+  const auto& directories = record_.registry.directories;
+  const auto known = directories.find(peer.from);
+  if (known == directories.end() || known->second.id == peer.directory ||
+      peer.published_at > known->second.index) {
+    return {};
+  }
+  return fmt::format(
+      "it runs on another data directory than before, so it has lost its votes "
+      "and acknowledged entries. Remove member {} and add a member with a new "
+      "id",
+      peer.from);
+}
+
+Result<void> IdentityKeeper::CheckLocked(const PeerIdentity& peer) {
+  std::string reason = ClusterMismatch(peer);
+  const bool for_this_member = reason.empty() && peer.to == self_;
+  if (for_this_member && peer.receiver_directory != 0 &&
+      peer.receiver_directory != record_.directory && PublishedAt() == 0) {
+    StopLocked(fmt::format(
+        "member {} knows it by another data directory, so this one is empty or "
+        "a replacement",
+        peer.from));
+  }
+  if (!record_.stop_reason.empty()) {
+    return Fail(ErrorCode::kBadState, record_.stop_reason);
+  }
+  if (reason.empty()) reason = DirectoryMismatch(peer);
+  if (reason.empty()) {
+    if (for_this_member &&
+        (peers_.size() < kPeersMax || members_.contains(peer.from))) {
+      peers_[peer.from] = peer;
+    }
+    return {};
+  }
+  reason = fmt::format("peer {} is refused: {}", peer.from, reason);
+  if (refusals_.size() < kRefusalsMax || refusals_.contains(reason)) {
+    refusals_[reason] = refusal_ticks_;
+  }
+  return Fail(ErrorCode::kBadState, std::move(reason));
+}
+
+Result<void> IdentityKeeper::Check(const PeerIdentity& peer) {
+  const std::lock_guard lock(mutex_);
+  return CheckLocked(peer);
+}
+
+Result<void> IdentityKeeper::Admit(const PeerIdentity& peer,
+                                   const Message& message) {
+  const std::lock_guard lock(mutex_);
+  Result<void> checked = CheckLocked(peer);
+  if (checked && message.to == self_) Learn(peer, message);
+  return checked;
+}
+
+// Only a leader has shown that a quorum shares its ids. The history id comes
+// from a committed entry, so a member of a known cluster takes it from anyone.
+void IdentityKeeper::Learn(const PeerIdentity& peer, const Message& message) {
+  const auto learn = [this](uint64_t& own, uint64_t theirs) {
+    if (own != 0 || theirs == 0) return;
+    own = theirs;
+    unsaved_ = true;
+  };
+  if (IsFromLeader(message)) {
+    if (record_.joining && !peer.joining) {
+      record_.joining = false;
+      record_.cluster = peer.cluster;
+      unsaved_ = true;
+    }
+    learn(record_.founders, peer.founders);
+  }
+  if (IsFromLeader(message) || !members_.empty()) {
+    learn(record_.registry.history, peer.history);
+  }
+}
+
+Result<void> IdentityKeeper::Apply(const Entry& entry) {
+  const Result<IdRegistry> published = DecodeRegistryEntry(entry.data.view());
+  if (!published) {
+    return Fail(ErrorCode::kBadBytes,
+                fmt::format("entry {} cannot be applied: {}", entry.index,
+                            published.error().Text()));
+  }
+  const std::lock_guard lock(mutex_);
+  IdRegistry& registry = record_.registry;
+  if (entry.index <= registry.index) return {};
+  registry.index = entry.index;
+  if (registry.history == 0) registry.history = published->history;
+  for (const auto& [id, directory] : published->directories) {
+    if (!members_.contains(id)) continue;
+    registry.directories.insert({id, {directory.id, entry.index}});
+  }
+  unsaved_ = true;
+  return {};
+}
+
+void IdentityKeeper::SetMembers(const ConfState& members, Index index) {
+  const std::lock_guard lock(mutex_);
+  const std::set<NodeId> before = std::exchange(members_, {});
+  for (const IdList* ids :
+       {&members.voters, &members.voters_outgoing, &members.learners}) {
+    members_.insert(ids->begin(), ids->end());
+  }
+  for (const NodeId id : before) {
+    if (!members_.contains(id)) peers_.erase(id);
+  }
+  // A member of 0.3.0 that is still started as a joiner has nothing to learn.
+  if (record_.joining && members_.contains(self_)) {
+    record_.joining = false;
+    unsaved_ = true;
+  }
+  IdRegistry& registry = record_.registry;
+  const auto removed = [this](const auto& member) {
+    return !members_.contains(member.first);
+  };
+  if (index > registry.index &&
+      std::erase_if(registry.directories, removed) > 0) {
+    registry.index = index;
+    unsaved_ = true;
+  }
+}
+
+std::string IdentityKeeper::SnapshotContext() const {
+  const std::lock_guard lock(mutex_);
+  if (record_.registry.index == 0) return {};
+  return EncodeRegistryEntry(record_.registry);
+}
+
+void IdentityKeeper::TakeSnapshotContext(std::string_view context) {
+  Result<IdRegistry> sent = DecodeRegistryEntry(context);
+  const std::lock_guard lock(mutex_);
+  IdRegistry& registry = record_.registry;
+  if (!sent || sent->index <= registry.index) return;
+  if (registry.history != 0) sent->history = registry.history;
+  registry = *std::move(sent);
+  unsaved_ = true;
+}
+
+// Members of older versions cannot be part of a cluster with a derived id, nor
+// of one that has published ids.
+std::vector<NodeId> IdentityKeeper::Unannounced() const {
+  const bool derived =
+      record_.founders != 0 && record_.cluster == record_.founders;
+  std::vector<NodeId> ids;
+  if (derived || record_.registry.history != 0) return ids;
+  for (const NodeId id : members_) {
+    if (id != self_ && LastIdsOf(id).version < kPeerVersion) ids.push_back(id);
+  }
+  return ids;
+}
+
+std::optional<std::string> IdentityKeeper::Proposal(
+    std::span<const NodeId> confirmed, uint64_t history) const {
+  const std::lock_guard lock(mutex_);
+  // A leader that cannot store ids may have forgotten the published ones.
+  if (!transport_cluster_ || record_.directory == 0 || !Unannounced().empty()) {
+    return std::nullopt;
+  }
+  const IdRegistry& registry = record_.registry;
+  IdRegistry news{.history = registry.history};
+  for (const NodeId id : members_) {
+    if (registry.directories.contains(id)) continue;
+    if (std::ranges::find(confirmed, id) == confirmed.end()) continue;
+    const uint64_t directory =
+        id == self_ ? record_.directory : LastIdsOf(id).directory;
+    if (directory != 0) news.directories[id].id = directory;
+  }
+  if (news.directories.empty()) return std::nullopt;
+  if (news.history == 0) news.history = history;
+  return EncodeRegistryEntry(news);
+}
+
+void IdentityKeeper::StopLocked(const std::string& evidence) {
+  if (!record_.stop_reason.empty()) return;
+  record_.stop_reason = fmt::format(
+      "member {0} has lost entries or votes and must not run: {1}. If its own "
+      "data directory still exists, start it there. Otherwise remove member "
+      "{0}, add a member with a new id, and let it join with an empty data "
+      "directory",
+      self_, evidence);
+  unsaved_ = true;
+}
+
+void IdentityKeeper::StopForGood(const std::string& evidence) {
+  const std::lock_guard lock(mutex_);
+  StopLocked(evidence);
+}
+
+std::string IdentityKeeper::stop_reason() const {
+  const std::lock_guard lock(mutex_);
+  return record_.stop_reason;
+}
+
+std::optional<std::string> IdentityKeeper::TakeUnsaved() {
+  const std::lock_guard lock(mutex_);
+  if (!std::exchange(unsaved_, false)) return std::nullopt;
+  return EncodeIdentityRecord(record_);
+}
+
+void IdentityKeeper::Tick() {
+  const std::lock_guard lock(mutex_);
+  for (auto& [reason, ticks] : refusals_) --ticks;
+  std::erase_if(refusals_, [](const auto& one) { return one.second == 0; });
+}
+
+std::string IdentityKeeper::Refusals() const {
+  const std::lock_guard lock(mutex_);
+  std::string line;
+  for (const auto& [reason, ticks] : refusals_) {
+    line += (line.empty() ? "" : "; ") + reason;
+  }
+  return line;
+}
+
+IdentityStatus IdentityKeeper::Status() const {
+  const std::lock_guard lock(mutex_);
+  return {.enabled = transport_cluster_.has_value(),
+          .cluster = ClusterId(),
+          .directory = record_.directory,
+          .registry = record_.registry,
+          .unannounced = Unannounced()};
+}
+
+}  // namespace raft

@@ -1,0 +1,105 @@
+// IdentityKeeper: knows the ids of a member and its cluster, and refuses peers
+// whose ids differ. docs/identity.md describes the protocol.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/identity_record.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/transport/peer_identity.h"
+#include "raft/types.h"
+
+namespace raft {
+
+struct IdentityStatus {
+  bool enabled = false;  // False: this member exchanges no ids.
+  uint64_t cluster = 0;
+  uint64_t directory = 0;
+  IdRegistry registry = {};
+  // Members that have not announced kPeerVersion, and so delay every new kind
+  // of entry.
+  std::vector<NodeId> unannounced = {};
+};
+
+// Returns the record that a member starts with. `stored` is the result of
+// LogStore::identity, and `fresh_log` is true if the log has no entries.
+// `directory` is the id of a directory that has none yet. An error is the
+// reason why the member must not start.
+Result<IdentityRecord> InitialIdentity(const NodeOptions& options,
+                                       const std::optional<std::string>& stored,
+                                       bool fresh_log, uint64_t directory);
+
+// Thread-safe. It does no I/O and draws no random numbers. The transport calls
+// the IdentityGate functions, and the node's loop calls the others.
+class IdentityKeeper : public IdentityGate {
+ public:
+  // A refusal is reported for `refusal_ticks` after it was last repeated.
+  IdentityKeeper(NodeId self, IdentityRecord record, uint64_t refusal_ticks);
+
+  // Called once if the transport carries ids; `cluster` is its cluster id.
+  void Enable(uint64_t cluster);
+
+  PeerIdentity IdentityFor(NodeId to) const override;
+  Result<void> Check(const PeerIdentity& peer) override;
+  Result<void> Admit(const PeerIdentity& peer, const Message& message) override;
+
+  // Applies a committed library entry. kBadBytes if its kind is unknown.
+  Result<void> Apply(const Entry& entry);
+  // Sets the membership that is in force from entry `index` on.
+  void SetMembers(const ConfState& members, Index index);
+  // A snapshot replaces library entries too, so its message carries the
+  // registry. These two write and read that context; empty: nothing to carry.
+  std::string SnapshotContext() const;
+  void TakeSnapshotContext(std::string_view context);
+
+  // Returns the entry that a leader should propose now, if any. `confirmed`
+  // are the members that have acknowledged an entry to this leader, itself
+  // included. `history` is the random id for a cluster that has none.
+  std::optional<std::string> Proposal(std::span<const NodeId> confirmed,
+                                      uint64_t history) const;
+
+  // Stops the member for good, because of `evidence`.
+  void StopForGood(const std::string& evidence);
+  // Empty unless the member must stop.
+  std::string stop_reason() const;
+  // Returns the identity file if it has changed since the last call.
+  std::optional<std::string> TakeUnsaved();
+
+  void Tick();
+  // The recent refusals, as one line; empty if there are none.
+  std::string Refusals() const;
+  IdentityStatus Status() const;
+
+ private:
+  // REQUIRES for all of these: mutex_ is held.
+  Result<void> CheckLocked(const PeerIdentity& peer);
+  std::string ClusterMismatch(const PeerIdentity& peer) const;
+  std::string DirectoryMismatch(const PeerIdentity& peer) const;
+  void StopLocked(const std::string& evidence);
+  void Learn(const PeerIdentity& peer, const Message& message);
+  PeerIdentity LastIdsOf(NodeId id) const;
+  Index PublishedAt() const;
+  std::vector<NodeId> Unannounced() const;
+  uint64_t ClusterId() const;
+
+  const NodeId self_;
+  const uint64_t refusal_ticks_;
+  mutable std::mutex mutex_;  // Guards everything below.
+  IdentityRecord record_;
+  bool unsaved_ = false;
+  std::optional<uint64_t> transport_cluster_;  // None: not enabled.
+  std::set<NodeId> members_;
+  // The last accepted ids of each member, and of peers that may become one.
+  std::map<NodeId, PeerIdentity> peers_;
+  std::map<std::string, uint64_t> refusals_;  // Reason, and ticks left.
+};
+
+}  // namespace raft

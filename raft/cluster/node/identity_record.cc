@@ -1,0 +1,103 @@
+#include "raft/cluster/node/identity_record.h"
+
+#include <fmt/format.h>
+
+#include <sstream>
+
+#include "raft/base/payload.h"
+
+namespace raft {
+namespace {
+
+constexpr std::string_view kFileHeader = "raftproof-identity 1\n";
+constexpr std::string_view kLibraryPrefix =
+    "\xff\xfe raftproof library entry\n";
+
+std::unexpected<Error> Corrupt() {
+  return Fail(ErrorCode::kBadBytes,
+              "it is corrupt, or a newer version has written it");
+}
+
+std::string RegistryLines(const IdRegistry& registry) {
+  std::string text =
+      fmt::format("registry {:x} {:x}\n", registry.index, registry.history);
+  for (const auto& [id, directory] : registry.directories) {
+    text += fmt::format("member {:x} {:x} {:x}\n", id, directory.id,
+                        directory.index);
+  }
+  return text;
+}
+
+// Accepts too much. Callers encode the result again and compare it with their
+// input, which also verifies the checksum.
+IdentityRecord ParseLines(std::string_view text) {
+  IdentityRecord record;
+  std::istringstream lines{std::string(text)};
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream words(line);
+    std::string key;
+    words >> key >> std::hex;
+    if (key == "cluster") words >> record.cluster.emplace();
+    if (key == "joining") record.joining = true;
+    if (key == "founders") words >> record.founders;
+    if (key == "directory") words >> record.directory;
+    if (key == "stopped") std::getline(words >> std::ws, record.stop_reason);
+    if (key == "registry") {
+      words >> record.registry.index >> record.registry.history;
+    }
+    if (NodeId id = kNone; key == "member" && words >> id) {
+      PublishedDirectory& directory = record.registry.directories[id];
+      words >> directory.id >> directory.index;
+    }
+  }
+  return record;
+}
+
+}  // namespace
+
+std::string EncodeIdentityRecord(const IdentityRecord& record) {
+  std::string text(kFileHeader);
+  if (record.cluster) text += fmt::format("cluster {:x}\n", *record.cluster);
+  if (record.joining) text += "joining\n";
+  text += fmt::format("founders {:x}\ndirectory {:x}\n", record.founders,
+                      record.directory);
+  text += RegistryLines(record.registry);
+  if (!record.stop_reason.empty()) {
+    text += fmt::format("stopped {}\n", record.stop_reason);
+  }
+  return text + fmt::format("checksum {:016x}\n", Payload(text).Hash());
+}
+
+Result<IdentityRecord> DecodeIdentityRecord(std::string_view bytes) {
+  IdentityRecord record = ParseLines(bytes);
+  if (EncodeIdentityRecord(record) != bytes) return Corrupt();
+  return record;
+}
+
+bool IsLibraryEntry(std::string_view data) {
+  return data.starts_with(kLibraryPrefix);
+}
+
+std::string EncodeRegistryEntry(const IdRegistry& registry) {
+  return std::string(kLibraryPrefix) + RegistryLines(registry);
+}
+
+Result<IdRegistry> DecodeRegistryEntry(std::string_view data) {
+  IdRegistry registry = ParseLines(data).registry;
+  if (EncodeRegistryEntry(registry) != data) return Corrupt();
+  return registry;
+}
+
+uint64_t HashOfFounders(std::span<const Peer> founders, bool with_contexts) {
+  std::map<NodeId, std::string_view> sorted;
+  for (const Peer& founder : founders) {
+    sorted[founder.id] = with_contexts ? founder.context.view() : "";
+  }
+  std::string text = "founders";
+  for (const auto& [id, context] : sorted) {
+    text += fmt::format(" {:x} {}:{}", id, context.size(), context);
+  }
+  return Payload(text).Hash();
+}
+
+}  // namespace raft

@@ -1,0 +1,60 @@
+// The ids of a member and its cluster, as stored on disk and in the log.
+// docs/identity.md describes the formats.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "raft/base/error.h"
+#include "raft/raw_node.h"
+#include "raft/types.h"
+
+namespace raft {
+
+struct PublishedDirectory {
+  uint64_t id = 0;
+  Index index = 0;  // The entry that published it.
+  friend bool operator==(const PublishedDirectory&,
+                         const PublishedDirectory&) = default;
+};
+
+// The ids that leaders have published through the log.
+struct IdRegistry {
+  Index index = 0;       // The last entry that changed it.
+  uint64_t history = 0;  // 0: not published yet.
+  std::map<NodeId, PublishedDirectory> directories = {};
+  friend bool operator==(const IdRegistry&, const IdRegistry&) = default;
+};
+
+// The contents of a member's identity file. PeerIdentity explains the ids.
+struct IdentityRecord {
+  std::optional<uint64_t> cluster = {};  // None: the transport's own.
+  bool joining = false;
+  uint64_t founders = 0;
+  uint64_t directory = 0;
+  IdRegistry registry = {};
+  std::string stop_reason = {};  // One line. Not empty: the member never runs.
+  friend bool operator==(const IdentityRecord&,
+                         const IdentityRecord&) = default;
+};
+
+std::string EncodeIdentityRecord(const IdentityRecord& record);
+// kBadBytes if `bytes` are corrupt or have a newer format.
+Result<IdentityRecord> DecodeIdentityRecord(std::string_view bytes);
+
+// True if `data` has the prefix that is reserved for the library's entries.
+bool IsLibraryEntry(std::string_view data);
+// Returns the data of a library entry that carries `registry`.
+std::string EncodeRegistryEntry(const IdRegistry& registry);
+// kBadBytes for anything else, such as the entry of a newer version.
+Result<IdRegistry> DecodeRegistryEntry(std::string_view data);
+
+// Returns a hash of the founders' ids and, if `with_contexts`, their contexts.
+// It is never 0, ignores their order, and is the same in every release.
+uint64_t HashOfFounders(std::span<const Peer> founders, bool with_contexts);
+
+}  // namespace raft
