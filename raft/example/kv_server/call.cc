@@ -277,12 +277,13 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
     return MemberCall(request, path.substr(11), compatible);
   }
   if (path.starts_with("/-/")) {
-    constexpr std::array<std::pair<std::string_view, Kind>, 5> kPages = {{
+    constexpr std::array<std::pair<std::string_view, Kind>, 6> kPages = {{
         {"", Kind::kPage},
         {"status", Kind::kStatus},
         {"livez", Kind::kLive},
         {"readyz", Kind::kReady},
         {"metrics", Kind::kMetrics},
+        {"identity", Kind::kIdentity},
     }};
     for (const auto& [name, kind] : kPages) {
       if (path.substr(3) != name) continue;

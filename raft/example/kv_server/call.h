@@ -12,7 +12,7 @@
 //   GET /-/members
 //   PUT /-/members/ID            its address as the body; ?learner
 //   DELETE /-/members/ID         POST /-/members/ID/promote, or .../lead
-//   GET /-/ /-/status /-/livez /-/readyz /-/metrics
+//   GET /-/ /-/status /-/livez /-/readyz /-/metrics /-/identity
 // PUT /KEY takes conditions and sessions, too. The sessions of the last 10,000
 // clients are kept: what an earlier one sends again takes effect again.
 #pragma once
@@ -47,6 +47,7 @@ struct Call {
     kReady,
     kMetrics,
     kPage,
+    kIdentity,
   };
   enum class Level : uint8_t { kLinearizable, kLease, kStale };
 

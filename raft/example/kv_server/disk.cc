@@ -79,7 +79,7 @@ raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
       fmt::format("{}/{}-{}", flags.data,
                   flags.compatible ? "raftexample" : "kv", flags.id);
   raft::durable::DiskOptions options;
-  options.log_directory = flags.compatible ? own : own + "/log";
+  options.log_directory = LogDirectory(flags, flags.compatible);
   options.snapshot_directory = own + (flags.compatible ? "-snap" : "/snap");
   if (!flags.compatible) {
     options.metadata =

@@ -100,7 +100,24 @@ CLI::Validator Between(int least, int most) {
   return CLI::Range(least, most).description("");
 }
 
+raft::Result<uint64_t> SnapshotEveryIn(const std::string& text) {
+  constexpr uint64_t kEntriesMax = 1'000'000'000;
+  if (text == "automatic") return raft::kSnapshotAutomatically;
+  uint64_t entries = 0;
+  if (CLI::detail::lexical_cast(text, entries) && entries <= kEntriesMax) {
+    return entries;
+  }
+  return Bad(fmt::format(
+      "--snapshot-every: {} is neither 'automatic' nor a number from 0 to {}",
+      text, kEntriesMax));
+}
+
 }  // namespace
+
+std::string LogDirectory(const Flags& flags, bool compatible) {
+  return compatible ? fmt::format("{}/raftexample-{}", flags.data, flags.id)
+                    : fmt::format("{}/kv-{}/log", flags.data, flags.id);
+}
 
 raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                                std::string& help) {
@@ -112,6 +129,7 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   std::string cluster = "http://127.0.0.1:9021";
   std::string listen_peers;
   std::string compat;
+  std::string snapshot_every = "automatic";
   flags.host = "127.0.0.1";
   app.add_option("--id", flags.id, "which member of --cluster this is");
   app.add_option("--cluster", cluster,
@@ -129,17 +147,22 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                  "the IP address of this machine for clients");
   app.add_option("--data", flags.data, "the directory of its files");
   app.add_option("--cluster-id", flags.cluster_id,
-                 "the same number on all members: those of other clusters are "
-                 "refused");
+                 "the same number on all members; without it, founders derive "
+                 "one from --cluster and joining members learn it")
+      ->default_str("");
   app.add_option("--segment-bytes", flags.segment_bytes,
                  "how long a file of the log is (4096 to 1000000000)")
       ->check(Between(4'096, 1'000'000'000));
   app.add_option("--unsynced-in-memory", flags.forgetful,
                  "for tests: what is not synced is lost in a kill, as in a "
                  "power cut, by this seed");
-  app.add_option("--snapshot-every", flags.snapshot_every,
-                 "make a snapshot after so many entries")
-      ->check(Between(0, 1'000'000'000));
+  app.add_option("--snapshot-every", snapshot_every,
+                 "make a snapshot after this many entries; automatic: when the "
+                 "log is as large as the last snapshot, or 16 MiB");
+  app.add_option("--quota-bytes", flags.quota_bytes,
+                 "refuse with 507 the writes that grow keys and values past "
+                 "this size; the default is also the maximum")
+      ->check(Between(1, kQuotaBytesMax));
   app.add_option("--tick", flags.tick_ms,
                  "a heartbeat, in milliseconds (1 to 10000)")
       ->check(Between(1, 10'000));
@@ -172,6 +195,10 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   } catch (const CLI::ParseError& error) {
     return Bad(fmt::format("{}; see --help", error.what()));
   }
+  const raft::Result<uint64_t> every = SnapshotEveryIn(snapshot_every);
+  if (!every) return std::unexpected(every.error());
+  flags.snapshot_every = *every;
+  flags.explicit_cluster_id = app.count("--cluster-id") > 0;
   return Checked(std::move(flags), cluster, listen_peers, compat);
 }
 

@@ -10,6 +10,8 @@
 #include "raft/base/error.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/net/tls.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/example/kv_server/quota.h"
 #include "raft/types.h"
 
 namespace kv {
@@ -25,7 +27,7 @@ struct Flags {
   uint64_t cluster_id = 0x1000;  // raftexample's.
   // Of a file of the log, which is made as long as that at once.
   uint64_t segment_bytes = 16'000'000;
-  uint64_t snapshot_every = 10'000;
+  uint64_t snapshot_every = raft::kSnapshotAutomatically;
   uint64_t tick_ms = 100;
   uint64_t election_ticks = 10;
   uint64_t patience_ms = 5'000;
@@ -38,9 +40,14 @@ struct Flags {
   bool log_json = false;
   bool log_debug = false;
   raft::http::TlsFiles tls;  // All empty: none.
+  bool explicit_cluster_id = false;  // --cluster-id was given.
+  uint64_t quota_bytes = kQuotaBytesMax;
 
   bool secure() const { return !tls.certificate.empty(); }
 };
+
+// The directory of the member's log, with or without --compat.
+std::string LogDirectory(const Flags& flags, bool compatible);
 
 // What the command line says. kBadConfig, with a line that names the flag and
 // what was expected. For --help, which is no error, `help` has the text.

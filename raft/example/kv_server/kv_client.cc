@@ -86,6 +86,10 @@ raft::Result<Response> KvClient::Call(Request request) {
       leader = ServerIn(answer->headers.Get("Location"));
       if (raft::http::ParseAddress(leader)) continue;
       leader.clear();
+    } else if (answer && answer->status == 507 &&
+               failure == raft::ErrorCode::kIo) {
+      // The refusal is about this attempt only; an earlier one may take effect.
+      return raft::Fail(failure, heard);
     } else if (answer && !IsOpen(answer->status)) {
       return answer;
     }

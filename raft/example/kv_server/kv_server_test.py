@@ -199,7 +199,7 @@ class KvServerTest(unittest.TestCase):
                           cluster.log(2).read_text())
             shutil.rmtree(pathlib.Path(self.scratch, "kv-2"))
             cluster.start(2)
-            await_that("it hears why", lambda: "it answers with status 412" in
+            await_that("it hears why", lambda: "belongs to another cluster" in
                        cluster.log(2).read_text())
             # Its peers may answer before it listens to clients.
             self.assert_status(503, await_that(

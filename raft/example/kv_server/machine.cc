@@ -1,12 +1,14 @@
 #include "raft/example/kv_server/machine.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "raft/example/kv/command.h"
 #include "raft/example/kv/gob.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/json_snapshot.h"
+#include "raft/example/kv_server/quota.h"
 
 namespace kv {
 namespace {
@@ -56,7 +58,25 @@ raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
   }
   const raft::Result<Command> command = CommandIn(data);
   if (!command) return std::unexpected(command.error());
-  return EncodeOutcome(store_.Apply(*command));
+  const uint64_t others = pair_bytes_ - BytesUnder(command->key);
+  const Outcome outcome = store_.Apply(*command);
+  pair_bytes_ = others + BytesUnder(command->key);
+  return EncodeOutcome(outcome);
+}
+
+uint64_t Machine::BytesUnder(std::string_view key) const {
+  const std::optional<raft::Payload> value = store_.Get(key);
+  return value ? PairBytes(key, value->view(), options_.compatible) : 0;
+}
+
+void Machine::CountPairBytes() {
+  uint64_t bytes = 0;
+  store_.ForEachWith(
+      "", [&](const std::string& key, const raft::Payload& value) {
+        bytes += PairBytes(key, value.view(), options_.compatible);
+        return true;
+      });
+  pair_bytes_ = bytes;
 }
 
 bool Machine::Accepts(const raft::Entry& /*entry*/,
@@ -169,6 +189,7 @@ raft::Result<void> Machine::Restore(const raft::Snapshot& snapshot) {
   for (const auto& [id, member] : members_.there) {
     if (!member.peers.empty()) roster_.Joined(id, member.peers);
   }
+  CountPairBytes();
   return {};
 }
 

@@ -2,7 +2,9 @@
 // the cluster's members.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -58,7 +60,12 @@ class Machine : public raft::StateMachine {
   Picture TakePicture() override;
   raft::Result<void> Restore(const raft::Snapshot& snapshot) override;
 
+  // An upper bound of what the pairs take in a snapshot. From any thread.
+  uint64_t pair_bytes() const { return pair_bytes_; }
+
  private:
+  uint64_t BytesUnder(std::string_view key) const;
+  void CountPairBytes();
   void Add(raft::NodeId id, std::string_view address);
   void Remove(raft::NodeId id);
 
@@ -66,6 +73,7 @@ class Machine : public raft::StateMachine {
   Roster& roster_;
   Store store_;
   Members members_;
+  std::atomic<uint64_t> pair_bytes_ = 0;
 };
 
 }  // namespace kv

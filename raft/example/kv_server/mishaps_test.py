@@ -24,6 +24,8 @@ from processes import Cluster, await_that  # noqa: E402
 KV_SERVER = None
 KV = None
 AS_PEER = {"X-Server-Version": "3.4.23", "X-Etcd-Cluster-ID": "1000"}
+# Of a member 9 that knows no ids yet.
+IDENTITY = {"X-Raftproof-Identity": "1 9 1 0 0 0 0 0 0"}
 
 
 def field(tag, data):
@@ -74,7 +76,7 @@ class MishapsTest(unittest.TestCase):
     def ask_as_peer(self, method, target, body=None):
         connection = self.cluster.connection(self.peer_port(1), 60)
         self.addCleanup(connection.close)
-        connection.request(method, target, body, AS_PEER)
+        connection.request(method, target, body, AS_PEER | IDENTITY)
         return connection.getresponse()
 
     def kv(self, *words, port=None):
@@ -99,7 +101,7 @@ class MishapsTest(unittest.TestCase):
         self.assert_works(1)
         self.assertIn("--cluster has member 2", cluster.log(1).read_text())
 
-    def test_who_has_lost_its_directory_says_so_and_is_not_ready(self):
+    def test_who_has_lost_its_directory_says_so_and_stops(self):
         # Another leader would not know what it once had.
         cluster = self.start(3, "--election-ticks", "60")
         lost = cluster.leader() % 3 + 1
@@ -111,9 +113,8 @@ class MishapsTest(unittest.TestCase):
         cluster.kill(lost)
         shutil.rmtree(cluster.directory / f"kv-{lost}")
         cluster.start(lost)
-        await_that("it says so", lambda: "under a new id" in
-                   cluster.log(lost).read_text())
-        self.assertEqual(cluster.ask(lost, "GET", "/-/readyz")[0], 503)
+        self.assertEqual(cluster.processes[lost].wait(60), 1)
+        self.assertIn("with a new id", cluster.log(lost).read_text())
 
     def test_who_has_just_fallen_silent_is_part_of_no_quorum(self):
         cluster = self.start(3)
@@ -151,7 +152,7 @@ class MishapsTest(unittest.TestCase):
         self.assert_works(1, 2)
 
     def test_proposals_of_strangers_and_overlong_ones_are_dropped(self):
-        cluster = self.start(2)
+        cluster = self.start(2, "--cluster-id", "0x1000")
         cluster.retry("POST", "/-/members/1/lead")
         for sender, data in (9, b"\xffno command"), (2, b"x" * (11 << 20)):
             proposal = bytes([8, 2, 16, 1, 24, sender]) + field(7, field(4, data))
@@ -160,7 +161,7 @@ class MishapsTest(unittest.TestCase):
             self.assert_works(1, 2)
 
     def test_a_stream_that_is_refused_says_by_whom(self):
-        self.start(1)
+        self.start(1, "--cluster-id", "0x1000")
         answer = self.ask_as_peer("GET", "/raft/stream/message/9")
         self.assertEqual(answer.status, 404)
         self.assertLessEqual(AS_PEER.items(), dict(answer.headers).items())

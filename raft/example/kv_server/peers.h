@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -36,6 +37,9 @@ class Peers : public raft::PeerTransport, public Roster {
                                std::string_view address) override;
   void RemoveMember(raft::NodeId id) override;
   void Stop() override { transport_.Stop(); }
+  std::optional<uint64_t> CarryIdentity(raft::IdentityGate& gate) override {
+    return transport_.CarryIdentity(gate);
+  }
 
   void Joined(raft::NodeId id, const std::string& address) override;
   void Left(raft::NodeId id) override;

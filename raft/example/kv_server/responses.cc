@@ -100,6 +100,9 @@ Response FailureOf(const raft::Answer& answer) {
   if (answer.reason == raft::Reason::kRejected) {
     return Refusal(409, answer.detail);
   }
+  if (answer.reason == raft::Reason::kNoSpace) {
+    return Refusal(507, answer.detail);
+  }
   Response response = Refusal(503, answer.detail);
   response.headers.Add("Retry-After", "1");
   return response;

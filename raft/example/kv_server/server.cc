@@ -13,6 +13,8 @@
 #include "raft/cluster/node/name_thread.h"
 #include "raft/example/kv_server/disk.h"
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/other_store.h"
+#include "raft/example/kv_server/quota.h"
 
 namespace kv {
 namespace {
@@ -24,6 +26,9 @@ constexpr std::chrono::seconds kAnnounceEvery{1};
 // Each peer has six, and clients need the files.
 constexpr size_t kPeerConnectionsMax = 100;
 constexpr size_t kClientsBytesMax = 128 << 20;
+// The longest value, with room for its key, condition and session. Members of
+// release 0.3.0 drop a forwarded command of over 8 MiB, and store up to 10 MiB.
+constexpr size_t kCommandBytesMax = (8 << 20) + (16 << 10);
 
 // The founders' entries say where they are, but for those of raftexample, which
 // are the same in all its members.
@@ -47,6 +52,10 @@ raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
     config.lease_margin = flags.election_ticks / 4 + 1;
   }
   options.old_changes = flags.compatible;
+  options.identity = flags.explicit_cluster_id
+                         ? raft::IdentityMode::kExplicitClusterId
+                         : raft::IdentityMode::kDerivedClusterId;
+  options.command_bytes_max = kCommandBytesMax;
   options.tick = std::chrono::milliseconds(flags.tick_ms);
   options.snapshot_every = flags.snapshot_every;
   if (!flags.join) {
@@ -123,6 +132,7 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   raft::Result<void> tried;
   peer_loop_.RunAndWait([&] { tried = TryAddresses(flags, peer_loop_); });
   if (!tried) return tried;
+  if (auto alone = CheckForOtherStore(flags); !alone) return alone;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
   if (!flags.record.empty()) {
     if (auto made = MakeDirectories(flags.data); !made) return made;
@@ -154,6 +164,9 @@ raft::Result<void> Server::Begin(const Flags& flags) {
       std::make_unique<Machine>(MachineOptions{.compatible = flags.compatible,
                                                .addresses = flags.cluster},
                                 *peers_);
+  options.admit = [this](std::string_view command, const raft::LogLoad& load) {
+    return AdmitCommand(command, load, machine_->pair_bytes(), compatible_);
+  };
   auto node = raft::Node::Start(std::move(options), *std::move(log), *peers_,
                                 *machine_);
   if (!node) return std::unexpected(std::move(node.error()));
@@ -166,7 +179,9 @@ raft::Result<void> Server::Begin(const Flags& flags) {
                      .compatible = flags.compatible,
                      .lease_reads = flags.lease_reads,
                      .patience_ticks = patience_ticks_,
-                     .tls = tls},
+                     .tls = tls,
+                     .quota_bytes = flags.quota_bytes,
+                     .pair_bytes = [this] { return machine_->pair_bytes(); }},
       *node_, *transport_, counters_, client_loop_);
   auto clients =
       raft::http::Server::Open(client_loop_, *service_,

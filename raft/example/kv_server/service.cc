@@ -10,9 +10,8 @@
 
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/web/client.h"
-#include "raft/example/kv/command.h"
-#include "raft/example/kv/gob.h"
 #include "raft/example/kv_server/changes.h"
+#include "raft/example/kv_server/identity_page.h"
 #include "raft/example/kv_server/page.h"
 #include "raft/example/kv_server/responses.h"
 
@@ -148,6 +147,8 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
     case Kind::kLive:
     case Kind::kReady:
       return Health(call->kind, shared);
+    case Kind::kIdentity:
+      return shared->Send(IdentityResponse(node_.GetIdentity()));
     case Kind::kPage:
       return shared->Send(
           Page("text/html; charset=utf-8", std::string(LivePage())));
@@ -207,18 +208,6 @@ void Service::ReadBehindAnEntry(std::string question, raft::Done done) {
                   node_.ReadLocally(std::move(question),
                                     options_.patience_ticks, std::move(done));
                 });
-}
-
-void Service::Write(Call call, AnswerPtr answer) {
-  Command& command = call.command;
-  if (command.sequence == 0) command.client = number_++;
-  const raft::Payload data(
-      options_.compatible
-          ? EncodeGob({command.key, command.value, command.client, 0})
-          : Encode(command));
-  command.value.clear();  // Who writes much need not hold it twice.
-  node_.Propose(data, options_.patience_ticks,
-                Finish(std::move(call), std::move(answer)));
 }
 
 // Only the leader knows who can be reached. Our own clients are sent to it.

@@ -18,6 +18,7 @@
 #include "raft/cluster/node/node.h"
 #include "raft/example/kv_server/call.h"
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/quota.h"
 #include "raft/example/kv_server/report.h"
 
 namespace kv {
@@ -29,6 +30,9 @@ struct ServiceOptions {
   uint64_t patience_ticks = 50;
   uint64_t value_bytes_max = 8 << 20;
   std::shared_ptr<raft::http::Tls> tls = nullptr;  // Null: no https.
+  uint64_t quota_bytes = kQuotaBytesMax;
+  // Returns Machine::pair_bytes.
+  std::function<uint64_t()> pair_bytes = [] { return uint64_t{0}; };
 };
 
 // Called on the thread of `loop`, which is its server's. Each request is asked of the node
@@ -66,7 +70,11 @@ class Service : public raft::http::Handler {
 
   void Ask(Call call, AnswerPtr answer);
   void ReadBehindAnEntry(std::string question, raft::Done done);
+  // service_writes.cc
   void Write(Call call, AnswerPtr answer);
+  void ProposeUnlessGrowing(Call call, AnswerPtr answer);
+  void Propose(Call call, AnswerPtr answer);
+
   void Change(Call call, raft::http::Request&& request, AnswerPtr answer);
   void Weigh(Wish wish);
   void Decide(Wish wish, Members members);

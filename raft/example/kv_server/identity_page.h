@@ -1,0 +1,13 @@
+// The response to GET /-/identity.
+#pragma once
+
+#include "raft/cluster/http/web/request.h"
+#include "raft/cluster/node/identity_keeper.h"
+
+namespace kv {
+
+// 200 with the ids as JSON once the cluster has published them. Until then 503,
+// which names the members that have not announced support.
+raft::http::Response IdentityResponse(const raft::IdentityStatus& status);
+
+}  // namespace kv

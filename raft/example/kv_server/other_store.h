@@ -1,0 +1,13 @@
+// Finds a member's store in the layout that its flags do not select.
+#pragma once
+
+#include "raft/base/error.h"
+#include "raft/example/kv_server/flags.h"
+
+namespace kv {
+
+// kBadConfig if this start would create an empty store next to an existing one
+// of the same member, because --compat was added or dropped. Changes nothing.
+raft::Result<void> CheckForOtherStore(const Flags& flags);
+
+}  // namespace kv

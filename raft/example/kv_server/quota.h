@@ -1,0 +1,44 @@
+// Decides, before a write is proposed, whether there is room for it.
+//
+// A write that was proposed is always applied: members would diverge if each
+// decided by its own disk or flags.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/glance.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/example/kv/command.h"
+
+namespace kv {
+
+// The leader lets the pairs grow to this size. The rest of a snapshot is for
+// members and client sessions, which need 42 MB at most.
+inline constexpr uint64_t kPairBytesMax =
+    raft::kSnapshotDataBytesMax - (64 << 20);
+// The default and the largest --quota-bytes. A member that receives a write
+// checks the quota against its own state, which may lag behind the leader's.
+inline constexpr uint64_t kQuotaBytesMax = kPairBytesMax - (64 << 20);
+
+// Returns an upper bound of the bytes that a pair takes in a snapshot.
+// `compatible`: in raftexample's JSON.
+uint64_t PairBytes(std::string_view key, std::string_view value,
+                   bool compatible);
+
+bool IsDelete(Command::Kind kind);
+
+// Returns an upper bound of the pairs' size once the log is applied, and then a
+// command of `command_bytes`. `pair_bytes` is their size now.
+uint64_t PairBytesAfter(uint64_t pair_bytes, const raft::LogLoad& load,
+                        uint64_t command_bytes, bool compatible);
+
+// The server's NodeOptions::admit. It admits deletes and announcements always,
+// and other commands unless the disk is nearly full or they could take the
+// pairs past kPairBytesMax.
+raft::Result<void> AdmitCommand(std::string_view command,
+                                const raft::LogLoad& load, uint64_t pair_bytes,
+                                bool compatible);
+
+}  // namespace kv

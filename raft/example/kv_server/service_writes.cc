@@ -1,0 +1,63 @@
+// Writes of keys: the quota, and their proposal.
+#include <fmt/format.h>
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "raft/example/kv/command.h"
+#include "raft/example/kv/gob.h"
+#include "raft/example/kv_server/responses.h"
+#include "raft/example/kv_server/service.h"
+
+namespace kv {
+
+void Service::Write(Call call, AnswerPtr answer) {
+  const Command& command = call.command;
+  // In this order, an entry that is applied in between counts twice.
+  const raft::LogLoad load = node_.GetGlance().load;
+  const uint64_t after = PairBytesAfter(
+      options_.pair_bytes(), load, command.key.size() + command.value.size(),
+      options_.compatible);
+  if (IsDelete(command.kind) || after <= options_.quota_bytes) {
+    return Propose(std::move(call), std::move(answer));
+  }
+  ProposeUnlessGrowing(std::move(call), std::move(answer));
+}
+
+void Service::ProposeUnlessGrowing(Call call, AnswerPtr answer) {
+  std::string question = EncodeQuestion({.text = call.command.key});
+  node_.ReadLocally(
+      std::move(question), options_.patience_ticks,
+      [this, call = std::move(call),
+       answer = std::move(answer)](raft::Answer&& came) mutable {
+        if (came.outcome != raft::Outcome::kApplied) {
+          return answer->Send(FailureOf(came));
+        }
+        const std::optional<std::string_view> old = DecodeValue(came.value);
+        if (old && PairBytes("", call.command.value, options_.compatible) <=
+                       PairBytes("", *old, options_.compatible)) {
+          return Propose(std::move(call), std::move(answer));
+        }
+        ++counters_.proposals_failed;
+        answer->Send(raft::http::Refusal(
+            507, fmt::format("the store holds {} bytes, and this write could "
+                             "take it past its quota of {}: delete keys",
+                             options_.pair_bytes(), options_.quota_bytes)));
+      });
+}
+
+void Service::Propose(Call call, AnswerPtr answer) {
+  Command& command = call.command;
+  if (command.sequence == 0) command.client = number_++;
+  const raft::Payload data(
+      options_.compatible
+          ? EncodeGob({command.key, command.value, command.client, 0})
+          : Encode(command));
+  command.value.clear();  // Who writes much need not hold it twice.
+  node_.Propose(data, options_.patience_ticks,
+                Finish(std::move(call), std::move(answer)));
+}
+
+}  // namespace kv
