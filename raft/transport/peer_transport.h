@@ -38,6 +38,12 @@ class Receiver {
   virtual void Removed() = 0;
 };
 
+// The longest encoded messages that a transport's receiver accepts.
+struct TransportLimits {
+  uint64_t message_bytes_max = kUnlimited;
+  uint64_t snapshot_bytes_max = kUnlimited;  // Of a message with a snapshot.
+};
+
 // All calls from any thread. Send, SetMember and RemoveMember never wait.
 class PeerTransport : public Transport {
  public:
@@ -68,6 +74,8 @@ class PeerTransport : public Transport {
   virtual std::optional<uint64_t> CarryIdentity(IdentityGate& /*gate*/) {
     return std::nullopt;
   }
+  // The node keeps its messages within these. A wrapper forwards this call.
+  virtual TransportLimits limits() const { return {}; }
 };
 
 }  // namespace raft

@@ -48,6 +48,22 @@ Result<Driver> MakeDriver(NodeOptions& options, LogStore& log) {
   return Driver(std::move(*node));
 }
 
+// A message that its receiver refuses would be sent again for ever.
+void FitToTransport(NodeOptions& options, const TransportLimits& limits) {
+  const auto less = [](uint64_t bytes, uint64_t overhead) {
+    return std::min(bytes - std::min(bytes, overhead), kSnapshotDataBytesMax);
+  };
+  options.command_bytes_max =
+      std::min<uint64_t>(options.command_bytes_max,
+                         less(limits.message_bytes_max, kCommandOverheadBytes));
+  options.snapshot_bytes_max =
+      std::min(options.snapshot_bytes_max,
+               less(limits.snapshot_bytes_max, kSnapshotOverheadBytes));
+  // The framing of very small entries can be as large as the entries.
+  options.config.max_size_per_message = std::min(
+      options.config.max_size_per_message, limits.message_bytes_max / 4);
+}
+
 // A new directory id is durable before any peer sees it.
 Result<IdentityRecord> LoadIdentity(const NodeOptions& options, LogStore& log) {
   std::random_device random;
@@ -84,6 +100,7 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
                                           PeerTransport& transport,
                                           StateMachine& machine) {
   RAFT_CHECK(log != nullptr, "node {:x} has no log", options.config.id);
+  FitToTransport(options, transport.limits());
   if (options.old_changes) options.identity = IdentityMode::kOff;
   if (options.watcher != nullptr) {
     options.watcher->Began(log->view());

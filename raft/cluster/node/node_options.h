@@ -33,9 +33,14 @@ enum class IdentityMode : uint8_t {
 
 // The value of NodeOptions::snapshot_every that triggers snapshots by bytes.
 inline constexpr uint64_t kSnapshotAutomatically = kUnlimited - 1;
-// The most data that a snapshot file and a snapshot message can both hold:
-// protobuf's limit of 2 GiB, less 1 MiB for their other fields.
-inline constexpr uint64_t kSnapshotDataBytesMax = uint64_t{2047} << 20;
+// Room for the other fields of a message or record that holds one command, and
+// of one that holds a snapshot.
+inline constexpr uint64_t kCommandOverheadBytes = 256;
+inline constexpr uint64_t kSnapshotOverheadBytes = 1 << 20;
+// The most data that a snapshot or an entry can have: protobuf reads no message
+// of 2 GiB or more.
+inline constexpr uint64_t kSnapshotDataBytesMax =
+    (uint64_t{1} << 31) - 1 - kSnapshotOverheadBytes;
 
 struct NodeOptions {
   // The node's id and ticks, and all that the library lets one choose. Its
@@ -61,9 +66,9 @@ struct NodeOptions {
   size_t calls_max = 8192;
   size_t messages_max = 4096;
   size_t batches_max = 64;
-  // Longer commands are refused, or dropped if a peer passes them on, in bytes:
-  // no log can hold those of over 10 MB, and a node that cannot write what is
-  // in the log has to end.
+  // Longer commands are refused, or dropped if a peer passes them on, in bytes.
+  // Node::Start lowers this, `snapshot_bytes_max` and
+  // `config.max_size_per_message` to what the transport can carry.
   size_t command_bytes_max = 8 << 20;
 
   // A snapshot is made after so many entries; 0: only when a peer needs one;
@@ -91,7 +96,7 @@ struct NodeOptions {
   // one is as large as that snapshot, and has at least this many bytes.
   uint64_t snapshot_log_bytes_min = 16 << 20;
   // A larger snapshot is not made: the log stays, and Glance::complaint reports
-  // it. Must not exceed what the log can load and the transport can send.
+  // it.
   uint64_t snapshot_bytes_max = kSnapshotDataBytesMax;
   // The bounds in bytes that go with `log_kept` and `log_kept_max`. The second
   // grows to twice the snapshot's size, so that a peer can receive a snapshot

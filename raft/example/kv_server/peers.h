@@ -40,6 +40,7 @@ class Peers : public raft::PeerTransport, public Roster {
   std::optional<uint64_t> CarryIdentity(raft::IdentityGate& gate) override {
     return transport_.CarryIdentity(gate);
   }
+  raft::TransportLimits limits() const override { return transport_.limits(); }
 
   void Joined(raft::NodeId id, const std::string& address) override;
   void Left(raft::NodeId id) override;

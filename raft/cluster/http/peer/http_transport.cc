@@ -102,6 +102,10 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     });
   }
 
+  TransportLimits limits() const {
+    return {options_.frame_bytes_max, options_.snapshot_bytes_max};
+  }
+
   uint16_t port() const {
     RAFT_CHECK(server_ != nullptr, "a transport listens once it has started");
     return server_->port();
@@ -211,6 +215,7 @@ void HttpTransport::Stop() { state_->Stop(); }
 std::optional<uint64_t> HttpTransport::CarryIdentity(IdentityGate& gate) {
   return state_->CarryIdentity(gate);
 }
+TransportLimits HttpTransport::limits() const { return state_->limits(); }
 uint16_t HttpTransport::port() const { return state_->port(); }
 std::vector<PeerStatus> HttpTransport::Status() { return state_->Status(); }
 

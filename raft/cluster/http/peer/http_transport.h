@@ -40,6 +40,7 @@ class HttpTransport : public PeerTransport {
   // REQUIRES: the loop runs, and this is not its thread.
   void Stop() override;
   std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override;
+  TransportLimits limits() const override;
 
   // Where it listens. REQUIRES: it has started.
   uint16_t port() const;
