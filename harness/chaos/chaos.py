@@ -31,7 +31,7 @@ import mixed  # noqa: E402
 from faults import FAULTS  # noqa: E402
 from page import write_page  # noqa: E402
 from report import summary, untested, write_json, write_junit  # noqa: E402
-from trial import SUBJECTS, Trial  # noqa: E402
+from trial import SUBJECTS, Trial, members_of  # noqa: E402
 from units import seconds  # noqa: E402
 
 SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
@@ -73,8 +73,9 @@ def parse(arguments=None):
     parser.add_argument("--subject", choices=SUBJECTS, default="kv_server",
                         help="etcd, Debian's, is the control; mixed: every "
                         "second member is its raftexample")
-    parser.add_argument("--members", type=int, default=3, metavar="N",
-                        help="of each cluster (3)")
+    parser.add_argument("--members", type=int, metavar="N",
+                        help="of each cluster (3, or 5 in a trial with the "
+                        "lease fault)")
     parser.add_argument("--clients", type=int, default=5, metavar="N",
                         help="that write and read (5)")
     parser.add_argument("--until-fall", action="store_true",
@@ -87,6 +88,9 @@ def parse(arguments=None):
                         default=pathlib.Path(
                             os.environ.get("TEST_TMPDIR", "out"), "chaos"))
     options = parser.parse_args(arguments)
+    options.members_given = options.members is not None
+    if not options.members_given:
+        options.members = 3
     if options.members < 1 or options.clients < 1:
         parser.error("--members and --clients begin at 1")
     if not options.pace > 0:
@@ -120,7 +124,7 @@ def again(options, seed):
         chosen += f" --build {options.build}"
     length = f"{options.round_seconds:g}s"
     return (f"ci/chaos --seed {seed} --for {length} --trial {length} --members "
-            f"{options.members} --clients {options.clients}{chosen}")
+            f"{members_of(options, seed)} --clients {options.clients}{chosen}")
 
 
 def verdict(results):

@@ -10,6 +10,7 @@ import signal
 import typing
 
 import aimed
+import lease
 
 
 def some(draw, members, most=None):
@@ -207,4 +208,6 @@ FAULTS = {
     "snapshot": Fault(aimed.snapshot, 1, 0,
                       "a member is killed as it saves its leader's snapshot"),
     "stranger": Fault(aimed.stranger, 1, 0, "another cluster's leader appends"),
+    "lease": Fault(lease.stale_read, 6, 0,
+                   "a lease read as a deposed leader wakes from a pause"),
 }

@@ -30,7 +30,9 @@ class KvStore:
     def call(self, client, does, key, argument, new):
         """Returns ok, fail or unknown, and what was read."""
         if does == "r":
-            answer = self.ask(client, "GET", key, None, {})
+            leased = self.members.lease_client and client.random.random() < 0.5
+            target = f"{key}?level=lease" if leased else key
+            answer = self.ask(client, "GET", target, None, {})
         else:
             headers = self.session(client)
             if does == "cas":
@@ -70,7 +72,7 @@ class KvStore:
         again = method == "GET" or bool(self.session(client))
         give_up = time.monotonic() + GIVE_UP_SECONDS
         while time.monotonic() < give_up:
-            member = client.random.choice(self.members.serving())
+            member = client.random.choice(self.members.offered())
             answer = self.members.ask(member, method, f"/-/kv/{key}", body,
                                       headers, patience=PATIENCE_SECONDS)
             if answer and answer[0] in (200, 204, 404, 412):

@@ -34,6 +34,8 @@ class Members(Cluster):
         self.wanted = set()  # Those that are to run.
         self.faulty = set()  # Their disk has failed since they were started.
         self.listens = {}
+        self.hidden = set()  # Clients send no new request to these.
+        self.lease_client = None  # A Client, if the members use leases.
         for member in range(1, size + 1):
             self.add_ports(member)
         self.founders = dict(self.peers)
@@ -55,6 +57,17 @@ class Members(Cluster):
     def serving(self):
         """Those that clients may ask, and that come back when they are ended."""
         return self.all()
+
+    def offered(self):
+        """The members that a client chooses from."""
+        serving = self.serving()
+        return [member for member in serving
+                if member not in self.hidden] or serving
+
+    def use_leases(self, client):
+        """Before the first start. `client` makes the calls of lease.py."""
+        self.flags.append("--lease-reads")
+        self.lease_client = client
 
     def runs(self, member):
         # One that joins has its ports first.

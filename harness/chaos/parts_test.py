@@ -27,7 +27,7 @@ from proxies import Proxies  # noqa: E402
 from report import (  # noqa: E402
     POWER_LOSSES_ENOUGH, untested, write_json, write_junit)
 from schedule import CALM, steps  # noqa: E402
-from trial import Result  # noqa: E402
+from trial import Result, faults_of, members_of  # noqa: E402
 from values import name_of, value_of  # noqa: E402
 
 HEAD = b"GET /raft/stream HTTP/1.1\r\nX-Server-From: 2\r\n\r\n"
@@ -62,6 +62,19 @@ class OptionsTest(unittest.TestCase):
         options = chaos.parse(["a", "b", "--subject", "mixed", "--faults",
                                "cut,replace"])
         self.assertEqual(options.faults, ["cut"])
+
+    def test_every_fourth_trial_has_leases_and_five_members(self):
+        options = chaos.parse(["a", "b"])
+        self.assertEqual([seed for seed in range(8)
+                          if "lease" in faults_of(options, seed)], [2, 6])
+        self.assertEqual([members_of(options, seed) for seed in (1, 2)], [3, 5])
+        self.assertIn("--members 5", chaos.again(options, 2))
+
+    def test_a_short_list_of_faults_has_leases_in_every_trial(self):
+        options = chaos.parse(["a", "b", "--faults", "lease,kill", "--members",
+                               "3"])
+        self.assertEqual(faults_of(options, 1), ["lease", "kill"])
+        self.assertEqual(members_of(options, 1), 3)
 
     def test_a_trial_can_be_repeated_as_it_says(self):
         options = chaos.parse(["a", "b", "--for", "1h", "--trial", "5m",

@@ -1,6 +1,7 @@
 """One cluster, from one seed, from its first start to the verdict."""
 
 import collections
+import copy
 import dataclasses
 import random
 import shutil
@@ -8,8 +9,10 @@ import subprocess
 import time
 
 import checks
+import lease
 from clients import Client
 from etcd import EtcdMembers, EtcdStore
+from faults import FAULTS
 from history import History
 from kv_store import KvStore
 from members import Members
@@ -20,6 +23,21 @@ NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
 SLEEPER = 999_999  # The number of a client that has a session, and writes once.
 SUBJECTS = {"kv_server": (Members, KvStore), "etcd": (EtcdMembers, EtcdStore),
             "mixed": (MixedMembers, MixedStore)}
+
+
+def faults_of(options, seed):
+    """The faults of one trial. With leases no read uses ReadIndex, so among
+    many faults only every fourth trial has `lease`."""
+    if 2 * len(options.faults) <= len(FAULTS) or seed % 4 == 2:
+        return options.faults
+    return [name for name in options.faults if name != "lease"]
+
+
+def members_of(options, seed):
+    """The size of one trial's cluster."""
+    if options.members_given or "lease" not in faults_of(options, seed):
+        return options.members
+    return lease.MEMBERS
 
 
 @dataclasses.dataclass
@@ -69,12 +87,18 @@ class Trial:
         result = self.result
         members, store = SUBJECTS[self.options.subject]
         with members(self.options.kv_server, self.directory,
-                     self.options.members, self.forgets,
+                     members_of(self.options, result.seed), self.forgets,
                      self.options.record) as cluster:
             store = store(cluster)
             clients = [Client(i + 1, store, self.history, result.seed)
                        for i in range(self.options.clients)]
-            nemesis = Nemesis(cluster, self.options, result.seed, self.say,
+            faults = faults_of(self.options, result.seed)
+            if "lease" in faults:
+                cluster.use_leases(
+                    Client(lease.CLIENT, store, self.history, result.seed))
+            options = copy.copy(self.options)
+            options.faults = faults
+            nemesis = Nemesis(cluster, options, result.seed, self.say,
                               lambda: "{:,} answers".format(sum(
                                   len(client.times) for client in clients)))
             sleeper = Client(SLEEPER, store, self.history, result.seed)
