@@ -5,6 +5,7 @@ up: only what a member says or does falls, never that it is late.
 """
 
 import contextlib
+import json
 import queue
 import threading
 import time
@@ -116,14 +117,35 @@ def snapshot(cluster, draw):
     return f"kill {member}, and {cuts} times more as a snapshot comes", None
 
 
+def foreign_ids(cluster, source, target, draw):
+    """Yields the identifying headers of members of other clusters."""
+    def headers(cluster_id, founders):
+        # The fields of raft/cluster/http/peer/peer_checks.cc. The history and
+        # both directories are the other cluster's.
+        history, own, receivers = (draw.getrandbits(64) | 1 for _ in range(3))
+        fields = (1, source, target, 0, founders, history, own, 2**40, receivers)
+        return {messages.CLUSTER_HEADER: f"{cluster_id:x}",
+                messages.IDENTITY_HEADER: " ".join(f"{n:x}" for n in fields)}
+    other = draw.getrandbits(64)
+    yield {messages.CLUSTER_HEADER: f"{other:x}"}  # etcd, or release 0.3.0.
+    yield headers(other, other)
+    # Once ids are published, the same cluster id is not enough either.
+    answer = cluster.ask(target, "GET", "/-/identity", patience=1)
+    if answer and answer[0] == 200:
+        same = int(json.loads(answer[2])["cluster"], 16)
+        yield {messages.CLUSTER_HEADER: f"{same:x}"}
+        yield headers(same, 0)
+
+
 def stranger(cluster, draw):
     """The leader of another cluster, whose members have the same ids, has the
     address of one of these."""
     member, status = follower(cluster, draw)
     if not member:
         return None
-    messages.post(cluster, messages.APPEND, status["leader"], member,
-                  cluster_id=messages.CLUSTER_ID + 1, term=STRANGE_TERM)
+    for ids in foreign_ids(cluster, status["leader"], member, draw):
+        messages.post(cluster, messages.APPEND, status["leader"], member,
+                      ids=ids, term=STRANGE_TERM)
     if cluster.glance(member).get("term", 0) >= STRANGE_TERM:
         raise AssertionError(f"member {member} follows the leader of another "
                              f"cluster into term {STRANGE_TERM}")

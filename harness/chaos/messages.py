@@ -6,7 +6,7 @@ import http.client
 import re
 
 PROPOSAL, APPEND, VOTE_ANSWER, SNAPSHOT = 2, 3, 6, 7
-CLUSTER_ID = 0x1000
+CLUSTER_HEADER, IDENTITY_HEADER = "x-etcd-cluster-id", "x-raftproof-identity"
 
 
 def varint(number):
@@ -39,8 +39,10 @@ def term_in(bytes_, kind, source, target):
                          for place, byte in enumerate(found[1]))
 
 
-def post(cluster, kind, source, target, cluster_id=CLUSTER_ID, **fields):
-    """Past the proxies. It may be lost, as any message."""
+def post(cluster, kind, source, target, ids=None, **fields):
+    """Past the proxies. It may be lost, as any message. `ids` are the headers
+    that identify the sender; by default those that `source` itself sends."""
+    ids = ids or cluster.proxies.links[source, target].ids
     connection = cluster.connection(cluster.listens[target], patience=1)
     with (contextlib.closing(connection),
           contextlib.suppress(OSError, http.client.HTTPException)):
@@ -48,6 +50,5 @@ def post(cluster, kind, source, target, cluster_id=CLUSTER_ID, **fields):
             "POST", "/raft", message(kind, source, target, **fields),
             {"Content-Type": "application/protobuf",
              "X-Server-From": f"{source:x}", "X-Server-Version": "3.4.23",
-             "X-Min-Cluster-Version": "3.0.0",
-             "X-Etcd-Cluster-ID": f"{cluster_id:x}"})
+             "X-Min-Cluster-Version": "3.0.0", **ids})
         connection.getresponse().read()

@@ -14,6 +14,8 @@ from proxied import Half
 
 HEAD_BYTES_MAX = 65536
 SENDER = re.compile(rb"\r\nx-server-from: *(\w+)\r\n", re.IGNORECASE)
+IDS = re.compile(r"^(x-etcd-cluster-id|x-raftproof-identity): *(.*?)\r?$",
+                 re.IGNORECASE | re.MULTILINE)
 
 
 class Link:
@@ -21,6 +23,8 @@ class Link:
 
     def __init__(self):
         self.listener = None  # Called with the bytes that have gone through.
+        # The headers with which the sender last identified itself on this link.
+        self.ids = {}
         self.heal()
 
     def heal(self):
@@ -49,8 +53,12 @@ class Dialled(Half):
                     self.transport.abort()
                 return
             data, self.head = self.head, None
-            sender = SENDER.search(data.partition(b"\r\n\r\n")[0] + b"\r\n")
+            head = data.partition(b"\r\n\r\n")[0] + b"\r\n"
+            sender = SENDER.search(head)
             source = sender and self.proxies.names.get(sender[1].decode())
+            self.proxies.links[source, self.target].ids = {
+                name.lower(): value
+                for name, value in IDS.findall(head.decode("latin-1"))}
             asyncio.get_running_loop().create_task(self.dial(source))
         super().data_received(data)
 
