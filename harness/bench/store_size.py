@@ -1,0 +1,160 @@
+"""Checks kv_server at sizes that are too large for a unit test.
+
+ci/store_size runs this module: python3 -m harness.bench.store_size SERVER CHECK...
+"""
+
+import collections
+import contextlib
+import pathlib
+import socket
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+
+from raft.example.kv_server.processes import Cluster, await_that
+
+VALUE_BYTES = 100
+SNAPSHOTS_MEASURED = 3
+RATIO_MAX = 1.5
+
+
+class Writer:
+    """Puts the keys 0 to `keys` - 1 in a cycle, one on each connection at a time."""
+
+    def __init__(self, port: int, keys: int, value_bytes: int, connections: int):
+        self.keys = keys
+        self.puts = 0
+        self.statuses: collections.Counter[int] = collections.Counter()
+        self.tail = b" HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s" % (
+            value_bytes,
+            b"v" * value_bytes,
+        )
+        self.sockets = [
+            socket.create_connection(("127.0.0.1", port), timeout=120)
+            for _ in range(connections)
+        ]
+
+    def round(self) -> None:
+        for connection in self.sockets:
+            connection.sendall(b"PUT /%08d%s" % (self.puts % self.keys, self.tail))
+            self.puts += 1
+        for connection in self.sockets:
+            response = connection.recv(4096)
+            # A 204 ends with its head, and a refusal with its one line of text.
+            while not response.endswith(b"\n"):
+                more = connection.recv(4096)
+                require(bool(more), "the server has closed a connection")
+                response += more
+            self.statuses[int(response[9:12])] += 1
+
+    def close(self) -> None:
+        for connection in self.sockets:
+            connection.close()
+
+
+def require(holds: bool, failure: str) -> None:
+    if not holds:
+        raise AssertionError(failure)
+
+
+@contextlib.contextmanager
+def one_member(server: str) -> Iterator[Cluster]:
+    with tempfile.TemporaryDirectory() as scratch:
+        with Cluster(server, scratch, 1, ("--timeout", "60000")) as cluster:
+            cluster.leader()
+            yield cluster
+
+
+def bytes_written(pid: int) -> int:
+    lines = pathlib.Path(f"/proc/{pid}/io").read_text().splitlines()
+    return int(dict(line.split(": ") for line in lines)["wchar"])
+
+
+def write_amplification(server: str, keys: int) -> float:
+    """Bytes written per byte put, from the end of one snapshot to a later one."""
+    with one_member(server) as cluster:
+        writer = Writer(cluster.ports[1], keys, VALUE_BYTES, 500)
+        while writer.puts < keys:
+            writer.round()
+        marks: list[tuple[int, int]] = []
+        snapshot = cluster.status(1)["snapshot"]
+        while len(marks) <= SNAPSHOTS_MEASURED:
+            writer.round()
+            require(writer.puts < 50 * keys, "snapshots are too rare")
+            before, snapshot = snapshot, cluster.status(1)["snapshot"]
+            # A snapshot that began while the store was filling is smaller.
+            if snapshot != before and snapshot >= keys:
+                marks.append((writer.puts, bytes_written(cluster.processes[1].pid)))
+        writer.close()
+    require(set(writer.statuses) == {204}, f"puts failed: {writer.statuses}")
+    puts, written = (last - first for first, last in zip(marks[0], marks[-1]))
+    ratio = written / (puts * VALUE_BYTES)
+    print(f"{keys:9,} keys: {ratio:.2f} bytes written per byte put, {puts:,} puts")
+    return ratio
+
+
+def check_writes(server: str) -> None:
+    small = write_amplification(server, 100_000)
+    large = write_amplification(server, 1_000_000)
+    require(large <= RATIO_MAX * small, f"the ratio is {large / small:.2f}")
+
+
+def check_limit(server: str) -> None:
+    """Fills the store to its limit, then restarts it and adds a member."""
+    keys, value_bytes = 10_000, 220_000
+    with one_member(server) as cluster:
+        writer = Writer(cluster.ports[1], keys, value_bytes, 8)
+        while writer.puts < keys:
+            writer.round()
+        print(f"{keys:,} puts of {value_bytes:,} bytes: {dict(writer.statuses)}")
+        require(set(writer.statuses) == {204, 507}, "expected 204 and then 507")
+        full = cluster.status(1)["applied"]
+        # Overwrites still succeed, and lead to a snapshot of the full store.
+        writer.keys = 100
+        writer.statuses.clear()
+        while cluster.status(1)["snapshot"] < full:
+            writer.round()
+            require(writer.puts < 5 * keys, "the full store gets no snapshot")
+        writer.close()
+        require(set(writer.statuses) == {204}, f"overwrites: {writer.statuses}")
+
+        cluster.kill(1)
+        cluster.start(1)
+        address = cluster.add_ports(2)
+        added = cluster.retry("PUT", "/-/members/2?learner", address)
+        require(added[0] == 204, f"a learner is not added: {added}")
+        cluster.start(2, "--join")
+        await_that("a snapshot arrives", lambda: cluster.status(2).get("applied"))
+        value = cluster.retry("GET", "/00009000", members=[2])[2]
+        require(len(value) == value_bytes, "the learner lacks a key")
+        for method, target, status in (
+            ("PUT", "/new", 507),
+            ("DELETE", "/-/kv/00000000", 204),
+            ("PUT", "/new", 204),
+        ):
+            body = value if method == "PUT" else None
+            answer = cluster.retry(method, target, body, members=[2])
+            require(answer[0] == status, f"{method} {target}: {answer[0]}")
+
+
+CHECKS: dict[str, Callable[[str], None]] = {
+    "writes": check_writes,
+    "limit": check_limit,
+}
+
+
+def main() -> None:
+    server, *names = sys.argv[1:]
+    failed = 0
+    for name in names:
+        try:
+            CHECKS[name](server)
+        except (AssertionError, OSError) as error:
+            print(f"failed: {name}: {error}")
+            failed += 1
+    print(f"{len(names) - failed} passed, {failed} failed")
+    sys.exit(1 if failed else 0)
+
+
+if __name__ == "__main__":
+    main()
