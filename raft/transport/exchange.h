@@ -78,7 +78,9 @@ class Exchange {
       return true;
     }
     IdentityGate* const sender = gates_.at(from);
-    if (sender != nullptr) (void)sender->Check(IdentityOf(to, from));
+    PeerIdentity response = IdentityOf(to, from);
+    response.in_response = true;
+    if (sender != nullptr) (void)sender->Check(response);
     return false;
   }
 

@@ -33,6 +33,9 @@ struct PeerIdentity {
   Index published_at = 0;  // The entry that published `directory`.
   // The directory id that the sender has on record for the receiver.
   uint64_t receiver_directory = 0;
+  // Set by the receiving transport if the ids came in a response. Otherwise the
+  // sender has this member's address on record for the id `to`.
+  bool in_response = false;
 
   friend bool operator==(const PeerIdentity&, const PeerIdentity&) = default;
 };

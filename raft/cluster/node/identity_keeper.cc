@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 namespace raft {
@@ -34,12 +33,11 @@ Result<IdentityRecord> StoredIdentity(const NodeOptions& options,
   if (!record->stop_reason.empty()) {
     return Fail(ErrorCode::kBadState, record->stop_reason);
   }
-  if (options.identity == IdentityMode::kExplicitClusterId && record->cluster) {
-    return Fail(
-        ErrorCode::kBadConfig,
-        fmt::format("this data directory was created without an explicit "
-                    "cluster id and has the id {:#x}: start without one",
-                    *record->cluster));
+  // A copy of a log that was first started without joining can still join.
+  if (options.identity == IdentityMode::kDerivedClusterId &&
+      options.founders.empty() && !record->cluster &&
+      !record->registry.directories.contains(options.config.id)) {
+    record->joining = true;
   }
   return record;
 }
@@ -51,8 +49,8 @@ Result<IdentityRecord> InitialIdentity(const NodeOptions& options,
                                        bool fresh_log, uint64_t directory) {
   if (stored && !stored->empty()) return StoredIdentity(options, *stored);
   IdentityRecord record;
-  if (options.identity == IdentityMode::kOff) return record;
   record.directory = directory;
+  if (options.identity == IdentityMode::kOff) return record;
   const bool derives = options.identity == IdentityMode::kDerivedClusterId;
   if (options.founders.empty()) {
     record.joining = derives;
@@ -68,18 +66,29 @@ IdentityKeeper::IdentityKeeper(NodeId self, IdentityRecord record,
                                uint64_t refusal_ticks)
     : self_(self), refusal_ticks_(refusal_ticks), record_(std::move(record)) {}
 
-void IdentityKeeper::Enable(uint64_t cluster) {
+Result<void> IdentityKeeper::Enable(uint64_t cluster, bool is_explicit) {
   const std::lock_guard lock(mutex_);
   transport_cluster_ = cluster;
+  if (!is_explicit || ClusterId() == cluster) return {};
+  return Fail(ErrorCode::kBadConfig,
+              fmt::format("this data directory was created without an explicit "
+                          "cluster id and has the id {:#x}: start without one",
+                          ClusterId()));
+}
+
+void IdentityKeeper::SetUnused(bool unused) {
+  const std::lock_guard lock(mutex_);
+  unused_ = unused;
 }
 
 uint64_t IdentityKeeper::ClusterId() const {
   return record_.cluster.value_or(transport_cluster_.value_or(0));
 }
 
-PeerIdentity IdentityKeeper::LastIdsOf(NodeId id) const {
+IdentityKeeper::Contact IdentityKeeper::ContactOf(NodeId id) const {
+  if (id == self_) return {kPeerVersion, record_.directory, true};
   const auto peer = peers_.find(id);
-  return peer == peers_.end() ? PeerIdentity() : peer->second;
+  return peer == peers_.end() ? Contact() : peer->second;
 }
 
 Index IdentityKeeper::PublishedAt() const {
@@ -151,11 +160,18 @@ std::string IdentityKeeper::DirectoryMismatch(const PeerIdentity& peer) const {
       peer.from);
 }
 
+// A wiped founder may derive other ids than its cluster has. That cluster still
+// connects to it, which a cluster that it reaches by a wrong address does not.
+bool IdentityKeeper::ShowsWipe(const PeerIdentity& peer,
+                               bool same_cluster) const {
+  return peer.to == self_ && peer.receiver_directory != 0 &&
+         peer.receiver_directory != record_.directory && PublishedAt() == 0 &&
+         (same_cluster || (unused_ && !peer.in_response));
+}
+
 Result<void> IdentityKeeper::CheckLocked(const PeerIdentity& peer) {
   std::string reason = ClusterMismatch(peer);
-  const bool for_this_member = reason.empty() && peer.to == self_;
-  if (for_this_member && peer.receiver_directory != 0 &&
-      peer.receiver_directory != record_.directory && PublishedAt() == 0) {
+  if (ShowsWipe(peer, reason.empty())) {
     StopLocked(fmt::format(
         "member {} knows it by another data directory, so this one is empty or "
         "a replacement",
@@ -166,9 +182,12 @@ Result<void> IdentityKeeper::CheckLocked(const PeerIdentity& peer) {
   }
   if (reason.empty()) reason = DirectoryMismatch(peer);
   if (reason.empty()) {
-    if (for_this_member &&
+    if (peer.to == self_ &&
         (peers_.size() < kPeersMax || members_.contains(peer.from))) {
-      peers_[peer.from] = peer;
+      Contact& contact = peers_[peer.from];
+      if (contact.directory != peer.directory) contact.acknowledged = false;
+      contact.version = peer.version;
+      contact.directory = peer.directory;
     }
     return {};
   }
@@ -188,7 +207,12 @@ Result<void> IdentityKeeper::Admit(const PeerIdentity& peer,
                                    const Message& message) {
   const std::lock_guard lock(mutex_);
   Result<void> checked = CheckLocked(peer);
-  if (checked && message.to == self_) Learn(peer, message);
+  if (!checked || message.to != self_) return checked;
+  if (record_.joining && peer.joining && IsFromLeader(message)) {
+    return Fail(ErrorCode::kUnavailable,
+                "the leader's ids date from before it joined: connect again");
+  }
+  Learn(peer, message);
   return checked;
 }
 
@@ -201,12 +225,17 @@ void IdentityKeeper::Learn(const PeerIdentity& peer, const Message& message) {
     unsaved_ = true;
   };
   if (IsFromLeader(message)) {
-    if (record_.joining && !peer.joining) {
+    if (record_.joining) {
       record_.joining = false;
       record_.cluster = peer.cluster;
       unsaved_ = true;
     }
     learn(record_.founders, peer.founders);
+  }
+  const auto contact = peers_.find(peer.from);
+  if (message.type == MessageType::kAppResp && !message.reject &&
+      message.index > 0 && contact != peers_.end()) {
+    contact->second.acknowledged = true;
   }
   if (IsFromLeader(message) || !members_.empty()) {
     learn(record_.registry.history, peer.history);
@@ -283,13 +312,12 @@ std::vector<NodeId> IdentityKeeper::Unannounced() const {
   std::vector<NodeId> ids;
   if (derived || record_.registry.history != 0) return ids;
   for (const NodeId id : members_) {
-    if (id != self_ && LastIdsOf(id).version < kPeerVersion) ids.push_back(id);
+    if (ContactOf(id).version < kPeerVersion) ids.push_back(id);
   }
   return ids;
 }
 
-std::optional<std::string> IdentityKeeper::Proposal(
-    std::span<const NodeId> confirmed, uint64_t history) const {
+std::optional<std::string> IdentityKeeper::Proposal(uint64_t history) const {
   const std::lock_guard lock(mutex_);
   // A leader that cannot store ids may have forgotten the published ones.
   if (!transport_cluster_ || record_.directory == 0 || !Unannounced().empty()) {
@@ -299,10 +327,10 @@ std::optional<std::string> IdentityKeeper::Proposal(
   IdRegistry news{.history = registry.history};
   for (const NodeId id : members_) {
     if (registry.directories.contains(id)) continue;
-    if (std::ranges::find(confirmed, id) == confirmed.end()) continue;
-    const uint64_t directory =
-        id == self_ ? record_.directory : LastIdsOf(id).directory;
-    if (directory != 0) news.directories[id].id = directory;
+    const Contact contact = ContactOf(id);
+    if (contact.acknowledged && contact.directory != 0) {
+      news.directories[id].id = contact.directory;
+    }
   }
   if (news.directories.empty()) return std::nullopt;
   if (news.history == 0) news.history = history;

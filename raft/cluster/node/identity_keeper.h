@@ -7,7 +7,6 @@
 #include <mutex>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -45,7 +44,11 @@ class IdentityKeeper : public IdentityGate {
   IdentityKeeper(NodeId self, IdentityRecord record, uint64_t refusal_ticks);
 
   // Called once if the transport carries ids; `cluster` is its cluster id.
-  void Enable(uint64_t cluster);
+  // kBadConfig if that id `is_explicit` and the directory has another one.
+  Result<void> Enable(uint64_t cluster, bool is_explicit);
+  // `unused`: the log has no entry of an elected leader, so nothing is lost if
+  // the member stops by mistake.
+  void SetUnused(bool unused);
 
   PeerIdentity IdentityFor(NodeId to) const override;
   Result<void> Check(const PeerIdentity& peer) override;
@@ -60,11 +63,9 @@ class IdentityKeeper : public IdentityGate {
   std::string SnapshotContext() const;
   void TakeSnapshotContext(std::string_view context);
 
-  // Returns the entry that a leader should propose now, if any. `confirmed`
-  // are the members that have acknowledged an entry to this leader, itself
-  // included. `history` is the random id for a cluster that has none.
-  std::optional<std::string> Proposal(std::span<const NodeId> confirmed,
-                                      uint64_t history) const;
+  // Returns the entry that a leader should propose now, if any. `history` is
+  // the random id for a cluster that has none.
+  std::optional<std::string> Proposal(uint64_t history) const;
 
   // Stops the member for good, because of `evidence`.
   void StopForGood(const std::string& evidence);
@@ -79,13 +80,21 @@ class IdentityKeeper : public IdentityGate {
   IdentityStatus Status() const;
 
  private:
+  // What a peer has sent last.
+  struct Contact {
+    uint64_t version = 0;
+    uint64_t directory = 0;
+    bool acknowledged = false;  // It has stored entries in that directory.
+  };
+
   // REQUIRES for all of these: mutex_ is held.
   Result<void> CheckLocked(const PeerIdentity& peer);
   std::string ClusterMismatch(const PeerIdentity& peer) const;
   std::string DirectoryMismatch(const PeerIdentity& peer) const;
   void StopLocked(const std::string& evidence);
   void Learn(const PeerIdentity& peer, const Message& message);
-  PeerIdentity LastIdsOf(NodeId id) const;
+  bool ShowsWipe(const PeerIdentity& peer, bool same_cluster) const;
+  Contact ContactOf(NodeId id) const;
   Index PublishedAt() const;
   std::vector<NodeId> Unannounced() const;
   uint64_t ClusterId() const;
@@ -95,10 +104,10 @@ class IdentityKeeper : public IdentityGate {
   mutable std::mutex mutex_;  // Guards everything below.
   IdentityRecord record_;
   bool unsaved_ = false;
+  bool unused_ = false;
   std::optional<uint64_t> transport_cluster_;  // None: not enabled.
   std::set<NodeId> members_;
-  // The last accepted ids of each member, and of peers that may become one.
-  std::map<NodeId, PeerIdentity> peers_;
+  std::map<NodeId, Contact> peers_;  // Members, and peers that may become one.
   std::map<std::string, uint64_t> refusals_;  // Reason, and ticks left.
 };
 

@@ -248,6 +248,8 @@ TEST_F(ClusterIdentity, AForeignLogIsNoticedWithoutIds) {
             "");
   ASSERT_TRUE(Stops(4));
   EXPECT_TRUE(Complaint(4).contains("committed entry 4 differs"));
+  Stop(4);
+  EXPECT_EQ(Start(4, IsOld), "") << "the leader may be the foreign one";
 }
 
 TEST_F(ClusterIdentity, AClusterThatIsFoundedAgainRefusesAnOldMember) {
@@ -290,6 +292,38 @@ TEST_F(ClusterIdentity, NothingIsPublishedWhileALearnerIsOld) {
   Stop(4);
   ASSERT_EQ(Start(4, IsOld), "");
   EXPECT_TRUE(Reports(Write(), "peer 4 is refused: it sends no ids"));
+}
+
+// The leader remembers the member's progress from its real directory.
+TEST_F(ClusterIdentity, ADirectoryThatHasStoredNothingIsNotPublished) {
+  const Adapt patient = [](NodeOptions& options) {
+    options.config.election_tick = options.config.id == 1 ? 200 : 1'000'000;
+    options.config.check_quorum = false;
+  };
+  for (NodeId id = 1; id <= 2; ++id) ASSERT_EQ(Start(id, patient), "");
+  ASSERT_EQ(Start(3,
+                  [&](NodeOptions& options) {
+                    patient(options);
+                    IsOld(options);
+                  }),
+            "");
+  Write("before");
+  ASSERT_TRUE(Applies(3, "before"));
+  Stop(3);
+  fs::rename(Directory(3), root_ / "real");
+  ASSERT_EQ(Start(3, patient), "");
+  // A rejected append shows the leader the new directory before any heartbeat.
+  At(1).Propose(Payload("x"), kElection, [](Answer&&) {});
+  ASSERT_TRUE(Until([&] {
+    return !At(1).GetIdentity().registry.directories.empty() ||
+           At(3).GetGlance().stopped;
+  }));
+  Wipe(3);
+  fs::rename(root_ / "real", Directory(3));
+  ASSERT_EQ(Start(3, patient), "");
+  ASSERT_TRUE(Knows(1, 3));
+  EXPECT_EQ(At(1).GetIdentity().registry.directories.at(3).id,
+            At(3).GetIdentity().directory);
 }
 
 TEST_F(ClusterIdentity, IdsSurviveCompactionAndTravelWithASnapshot) {

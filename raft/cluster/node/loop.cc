@@ -341,7 +341,10 @@ void Loop::Publish() {
   glance.first = log_.view().FirstIndex();
   glance.stopped = ended_;
   glance.complaint = complaint_;
-  if (complaint_.empty() && !ended_) glance.complaint = identity_.Refusals();
+  if (const std::string refusals = identity_.Refusals();
+      !refusals.empty() && !ended_) {
+    glance.complaint += (complaint_.empty() ? "" : "; ") + refusals;
+  }
   if (!ended_) glance.load = Load();
   RAFT_CHECK(glance.applied <= glance.commit,
              "node {:x} has applied {}, and {} is committed", core().id(),

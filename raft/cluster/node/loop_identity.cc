@@ -29,15 +29,19 @@ bool Loop::ShowsLostData(const Message& message) {
           message.log_term) {
     return false;
   }
-  identity_.StopForGood(fmt::format(
-      "its committed entry {} differs from that of the leader, member {}, so "
-      "its data directory belongs to another cluster",
-      message.index, message.from));
+  // Either side may be the foreign one, so this stop is not stored.
+  Halt({ErrorCode::kBadState,
+        fmt::format("committed entry {} differs from that of leader {}. Either "
+                    "a leader of another cluster has this member's address, or "
+                    "this data directory belongs to another cluster; a new "
+                    "member must join with an empty one",
+                    message.index, message.from)});
   return true;
 }
 
 // The reason to stop is read first, so that it is among what is saved.
 void Loop::SaveIdentity() {
+  identity_.SetUnused(core().log().LastEntryId().term <= 1);
   const std::string stop_reason = identity_.stop_reason();
   if (std::optional<std::string> bytes = identity_.TakeUnsaved()) {
     const Result<void> saved = log_.SaveIdentity(*std::move(bytes));
@@ -55,12 +59,7 @@ void Loop::PublishIds() {
        publishing_.index > driver_.applied())) {
     return;
   }
-  IdList confirmed;
-  for (const auto& [id, progress] : core().tracker().progress()) {
-    if (id == core().id() || progress.match > 0) confirmed.push_back(id);
-  }
-  const std::optional<std::string> entry =
-      identity_.Proposal({confirmed.begin(), confirmed.end()}, life_ | 1);
+  const std::optional<std::string> entry = identity_.Proposal(life_ | 1);
   if (entry && driver_.node().Propose(Payload(*entry))) {
     publishing_ = core().log().LastEntryId();
   }

@@ -114,7 +114,12 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
                                       *std::move(identity)));
   if (node->options_.identity != IdentityMode::kOff) {
     const auto cluster = transport.CarryIdentity(node->identity_);
-    if (cluster) node->identity_.Enable(*cluster);
+    const bool is_explicit =
+        node->options_.identity == IdentityMode::kExplicitClusterId;
+    const Result<void> enabled =
+        cluster ? node->identity_.Enable(*cluster, is_explicit)
+                : Result<void>();
+    if (!enabled) return std::unexpected(enabled.error());
   }
   const Result<void> started = transport.Start(*node);
   if (!started) return std::unexpected(started.error());

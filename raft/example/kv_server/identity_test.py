@@ -84,6 +84,30 @@ class IdentityTest(unittest.TestCase):
             self.assertEqual(cluster.retry("GET", "/k")[2], b"acknowledged")
             cluster.__exit__()
 
+    def test_a_wiped_founder_stops_although_it_derives_another_id(self):
+        cluster = self.founded()
+        self.wipe(cluster, 3)
+        cluster.add_ports(4)
+        cluster.start(3)
+        self.assert_exits(cluster, 3, 1, "knows it by another data directory")
+
+    def test_a_joiner_learns_from_a_leader_that_joined_after_they_met(self):
+        cluster = self.founded(1)
+        addresses = {member: cluster.add_ports(member) for member in (2, 3)}
+        for member in addresses:
+            cluster.start(member, "--join")
+        self.assert_logs(cluster, 3, "hears node 2's msgapp stream")
+        self.add(cluster, 2, addresses[2])
+        for step in ("promote", "lead"):
+            target = f"/-/members/2/{step}"
+            await_that(
+                step, lambda t=target: cluster.retry("POST", t, members=[1])[0] == 204
+            )
+        self.add(cluster, 3, addresses[3])
+        self.assertEqual(
+            self.ids(cluster, 3, 3)["cluster"], self.ids(cluster, 1, 3)["cluster"]
+        )
+
     def test_a_wrong_address_does_not_connect_two_clusters(self):
         a = self.founded()
         b = self.cluster()
@@ -152,6 +176,16 @@ class IdentityTest(unittest.TestCase):
             cluster.kill(1)
             cluster.start(2)
             self.assertEqual(self.ids(cluster, 2, 2), second)
+
+    def test_a_joiner_may_later_name_the_id_that_it_has_learned(self):
+        cluster = self.founded(1, "--cluster-id", "0x1000")
+        self.add(cluster, 2, cluster.add_ports(2))
+        cluster.flags = list(FAST)
+        cluster.start(2, "--join")
+        learned = self.ids(cluster, 2, 2)
+        self.assertEqual(cluster.stop(2), 0)
+        cluster.start(2, "--join", "--cluster-id", "0x1000")
+        self.assertEqual(self.ids(cluster, 2, 2), learned)
 
     def test_a_joiner_with_another_explicit_id_is_refused(self):
         cluster = self.founded(1)

@@ -71,6 +71,7 @@ class Service : public raft::http::Handler {
   void Ask(Call call, AnswerPtr answer);
   void ReadBehindAnEntry(std::string question, raft::Done done);
   // service_writes.cc
+  bool FitsQuota(const Command& command, uint64_t replaced_bytes) const;
   void Write(Call call, AnswerPtr answer);
   void ProposeUnlessGrowing(Call call, AnswerPtr answer);
   void Propose(Call call, AnswerPtr answer);

@@ -13,14 +13,17 @@
 
 namespace kv {
 
-void Service::Write(Call call, AnswerPtr answer) {
-  const Command& command = call.command;
+bool Service::FitsQuota(const Command& command, uint64_t replaced_bytes) const {
   // In this order, an entry that is applied in between counts twice.
   const raft::LogLoad load = node_.GetGlance().load;
-  const uint64_t after = PairBytesAfter(
-      options_.pair_bytes(), load, command.key.size() + command.value.size(),
-      options_.compatible);
-  if (IsDelete(command.kind) || after <= options_.quota_bytes) {
+  return PairBytesAfter(options_.pair_bytes(), load,
+                        command.key.size() + command.value.size(),
+                        options_.compatible) <=
+         options_.quota_bytes + replaced_bytes;
+}
+
+void Service::Write(Call call, AnswerPtr answer) {
+  if (IsDelete(call.command.kind) || FitsQuota(call.command, 0)) {
     return Propose(std::move(call), std::move(answer));
   }
   ProposeUnlessGrowing(std::move(call), std::move(answer));
@@ -36,8 +39,11 @@ void Service::ProposeUnlessGrowing(Call call, AnswerPtr answer) {
           return answer->Send(FailureOf(came));
         }
         const std::optional<std::string_view> old = DecodeValue(came.value);
-        if (old && PairBytes("", call.command.value, options_.compatible) <=
-                       PairBytes("", *old, options_.compatible)) {
+        const Command& command = call.command;
+        const bool json = options_.compatible;
+        const uint64_t replaced = old ? PairBytes(command.key, *old, json) : 0;
+        if (PairBytes(command.key, command.value, json) <= replaced ||
+            FitsQuota(command, replaced)) {
           return Propose(std::move(call), std::move(answer));
         }
         ++counters_.proposals_failed;

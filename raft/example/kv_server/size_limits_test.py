@@ -65,8 +65,8 @@ class SizeLimitsTest(unittest.TestCase):
         for member in cluster.ports:
             self.assertEqual(cluster.retry("GET", "/10", members=[member])[0], 404)
             self.assertEqual(put("/10", 10_000, member), 507)
-        self.assertEqual(put("/0", 10_001), 507)
-        self.assertEqual(put("/0", 10_000), 204)
+        self.assertEqual(put("/0", 16_000), 507)
+        self.assertEqual(put("/0", 10_001), 204)
         server = f"http://127.0.0.1:{cluster.ports[1]}"
         refused = subprocess.run(
             [KV, "--servers", server, "put", "k", "x" * 10_000],

@@ -119,11 +119,12 @@ void AddOwnIdentity(const PeerOptions& options, const PeerIdentity& sender,
 
 Result<PeerIdentity> CheckResponder(const PeerOptions& options, NodeId peer,
                                     const Response& head) {
-  const std::optional<PeerIdentity> ids =
+  std::optional<PeerIdentity> ids =
       IdentityIn(head.headers, peer, options.own.node);
   if (!ids || (options.gate == nullptr && !IsOfCluster(options.own, head))) {
     return Fail(ErrorCode::kIo, "it is no member of this cluster");
   }
+  ids->in_response = true;
   if (options.gate == nullptr) return *ids;
   const Result<void> checked = options.gate->Check(*ids);
   if (!checked) return std::unexpected(checked.error());
