@@ -35,8 +35,24 @@ bool AsksForAll(std::span<char* const> arguments) {
   });
 }
 
+// With these flags libFuzzer does its work in child processes, which it starts
+// with the arguments that remain.
+constexpr std::string_view kStartChildren[] = {
+    "-merge=", "-set_cover_merge=", "-fork=",
+    "-jobs=",  "-minimize_crash=",  "-cleanse_crash=",
+};
+
+bool StartsChildren(std::span<char* const> arguments) {
+  return std::ranges::any_of(arguments, [](std::string_view argument) {
+    return std::ranges::any_of(kStartChildren, [&](std::string_view flag) {
+      return argument.starts_with(flag);
+    });
+  });
+}
+
 raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
   constexpr std::string_view kSet = "--set=";
+  if (argument == "--") return {};  // OSS-Fuzz runs `TARGET -- ARGS`.
   if (argument == "--no-shapes") {
     flags.shapes = false;
   } else if (argument == "--no-settle") {
@@ -63,12 +79,15 @@ raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
 raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv) {
   FuzzFlags flags;
   flags.sifts = !AsksForAll({argv, argv + argc});
+  const bool pass_on = StartsChildren({argv, argv + argc});
   int kept = 1;
   for (int i = 1; i < argc; ++i) {
     if (!std::string_view(argv[i]).starts_with("--")) {
       argv[kept++] = argv[i];
     } else if (const auto took = Take(argv[i], flags); !took) {
       return std::unexpected(took.error());
+    } else if (pass_on) {
+      argv[kept++] = argv[i];  // libFuzzer ignores it.
     }
   }
   argc = kept;

@@ -34,7 +34,8 @@ struct FuzzFlags {
 
 // Takes its flags out of the arguments of the program and leaves the rest.
 // kBadConfig names one that it does not know, or a field that no schedule in
-// bytes can have so.
+// bytes can have so. The flags stay in place if libFuzzer will start child
+// processes (-merge, -fork and the like), which need them, too.
 raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv);
 
 // The header with the fields that are set. REQUIRES: TakeFuzzFlags took `set`.

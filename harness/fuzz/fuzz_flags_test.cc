@@ -44,6 +44,28 @@ TEST(FuzzFlags, AreTakenFromAmongTheOthers) {
   EXPECT_EQ(arguments.pointers()[3], nullptr);
 }
 
+TEST(FuzzFlags, SkipTheSeparatorThatOssFuzzPasses) {
+  Arguments arguments({"fuzz", "--", "-runs=1", "--report", "corpus"});
+  const auto flags = TakeFuzzFlags(arguments.count, arguments.pointers());
+  ASSERT_TRUE(flags.has_value());
+  EXPECT_TRUE(flags->report);
+  ASSERT_EQ(arguments.count, 3);
+  EXPECT_STREQ(arguments.pointers()[1], "-runs=1");
+  EXPECT_STREQ(arguments.pointers()[2], "corpus");
+}
+
+TEST(FuzzFlags, ReachTheChildProcessesOfLibFuzzer) {
+  for (const char* mode : {"-merge=1", "-set_cover_merge=1", "-fork=2",
+                           "-jobs=2", "-minimize_crash=1"}) {
+    Arguments arguments({"fuzz", "--no-shapes", mode});
+    const auto flags = TakeFuzzFlags(arguments.count, arguments.pointers());
+    ASSERT_TRUE(flags.has_value());
+    EXPECT_FALSE(flags->shapes);
+    ASSERT_EQ(arguments.count, 3) << mode;
+    EXPECT_STREQ(arguments.pointers()[1], "--no-shapes");
+  }
+}
+
 TEST(FuzzFlags, SetFieldsOfAnyHeader) {
   Arguments arguments({"fuzz", "--set=drive=2"});
   const auto flags = TakeFuzzFlags(arguments.count, arguments.pointers());

@@ -16,6 +16,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "harness/fuzz/edge_counters.h"
 #include "harness/fuzz/fuzz_flags.h"
 #include "harness/fuzz/mutate.h"
 #include "harness/fuzz/schedule.h"
@@ -27,11 +28,6 @@
 #ifndef TARGET
 #define TARGET kAny
 #endif
-
-// The counters of the lines, as the linker names their bounds. Both are null
-// where nothing is instrumented.
-extern "C" [[gnu::weak]] uint8_t __start___sancov_cntrs[];
-extern "C" [[gnu::weak]] uint8_t __stop___sancov_cntrs[];
 
 namespace {
 
@@ -78,7 +74,8 @@ class Features {
 };
 
 void LeaveOnlyNews() {
-  static harness::Sieve lines({__start___sancov_cntrs, __stop___sancov_cntrs});
+  static const harness::CounterRange edges = harness::EdgeCounters();
+  static harness::Sieve lines({edges.begin, edges.end});
   static harness::Sieve shapes(counters);
   shapes.Sift();
   lines.Sift();
