@@ -159,6 +159,22 @@ def test_a_death_is_known_by_target_kind_and_place(folder, store, program):
         assert falls.state(store.falls()[name]) == state
 
 
+@with_store
+def test_a_fuzzer_without_coverage_is_a_dead_engine(folder, store, program):
+    binary = fake_fuzzer.write(folder / "target")
+    binary.write_text(binary.read_text().replace("cov: 5 ", ""))
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", binary, store, program)
+    with open(os.devnull, "w") as nowhere:
+        campaign = Campaign(store, Plan(90, runs=90), [fuzzer], program.build,
+                            Progress(nowhere))
+        campaign.run()
+        run = campaign.close()
+    assert run["engines"]["wire_fuzz"]["died"], run
+    failure, = campaign.failed.values()
+    assert failure.startswith(
+        "wire_fuzz died: libFuzzer reports no edge coverage"), failure
+
+
 def test_stacks_name_our_functions_only():
     assert fuzzers.signature_of("wire_fuzz", STACK) == (
         "wire_fuzz: index # out of bounds for type 'int [#]' < "

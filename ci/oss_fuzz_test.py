@@ -16,6 +16,7 @@ import sys
 import tempfile
 import zipfile
 
+import fuzz_coverage
 import oss_fuzz
 from campaigns.fuzzers import flags_of
 
@@ -54,7 +55,7 @@ def alone(out, binary, *words):
         "bwrap", "--unshare-all", "--die-with-parent", "--ro-bind", out, "/out",
         *bound, "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp",
         "--setenv", "UBSAN_OPTIONS", "silence_unsigned_overflow=1", "--",
-        f"/out/{binary.name}", *words)
+        f"/out/{binary.name}", "--", *words)
 
 
 def companions(name):
@@ -99,6 +100,19 @@ def check(out, name, sanitizer):
                  *(["Dictionary: "] if words else [])):
         if said not in done.stdout:
             raise Wrong(f"expected '{said}' in:\n{done.stdout[:2000]}")
+    if sanitizer not in COUNTERS:
+        check_coverage(out, binary, words)
+
+
+def check_coverage(out, binary, words):
+    """Raises Wrong unless edge coverage grows from an empty corpus."""
+    def run(*flags):
+        done = alone(out, binary, "-max_total_time=60", *words, *flags)
+        return done.returncode, done.stdout
+
+    grows, evidence = fuzz_coverage.check_growth(run)
+    if not grows:
+        raise Wrong(evidence)
 
 
 def check_all(sanitizer, targets):

@@ -9,6 +9,7 @@ import configparser
 import math
 import re
 
+import fuzz_coverage
 from campaigns import records
 from campaigns.engine import Engine, Fell, Outcome, fell_in, last_words
 from campaigns.program import ROOT, build_of
@@ -141,6 +142,11 @@ class Fuzzer(Engine):
             outcome.falls = [Fell(f"{self.name}: ended with {code}", "died",
                                   True, budget.seeds[0], self.name,
                                   outcome.died, replays=False)]
+        elif fuzz_coverage.lacks_coverage(code, errors):
+            outcome.died = f"{fuzz_coverage.NO_COVERAGE}\n{last_words(folder)}"
+            outcome.falls = [Fell(f"{self.name}: no coverage", "died", True,
+                                  budget.seeds[0], self.name, outcome.died,
+                                  replays=False)]
         return outcome
 
     def keep_new(self, folder):
