@@ -75,6 +75,7 @@ TEST_F(BadDisksTest, ACopyThatFailsIsNoCopyAndTheLogStaysWhereverItDoes) {
     ExpectOneLine(cut.error());
     files.ClearFault();
     files.SetSpace({});
+    EXPECT_EQ(*files.Kind("copy.tmp"), raft::durable::PathKind::kNothing);
     const bool is_there =
         *files.Kind(request.to) != raft::durable::PathKind::kNothing;
     EXPECT_THAT(cut.error().detail,
@@ -97,6 +98,20 @@ TEST_F(BadDisksTest, ACopyThatFailsIsNoCopyAndTheLogStaysWhereverItDoes) {
     if (!expect_no_copy(files)) break;
   }
   EXPECT_GT(room, 1000u);
+}
+
+TEST_F(BadDisksTest, TheIdentityAndReservedSpaceAreNotReported) {
+  const auto without = ReportOn(disk_.files(), Log(), Snapshots());
+  for (const char* const name : {"/identity", "/identity.tmp", "/reserve"}) {
+    disk_.SetBytes(Snapshots() + name, "x");
+  }
+  disk_.SetBytes(Log() + "/reserve", "x");
+  ASSERT_TRUE(disk_.files().MakeDirectory(Log() + "/lost+found"));
+  const auto with = ReportOn(disk_.files(), Log(), Snapshots());
+  ASSERT_TRUE(without && with);
+  EXPECT_EQ(Conclusion(*with), Conclusion(*without));
+  EXPECT_EQ(with->unread, without->unread);
+  EXPECT_EQ(with->snapshots.size(), without->snapshots.size());
 }
 
 // The node would not start.

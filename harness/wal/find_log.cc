@@ -84,6 +84,7 @@ raft::Result<std::vector<std::string>> FindNodes(FileSystem& files,
   const auto parent = directory.substr(0, directory.size() - has_slash);
   Names nodes;
   for (const std::string& name : *names) {
+    if (name == raft::durable::kLostAndFound) continue;  // Only root reads it.
     const std::string path = Join(parent, name);
     const auto is_directory = IsDirectory(files, path);
     if (!is_directory) return std::unexpected(is_directory.error());

@@ -42,6 +42,12 @@ TEST_F(FindLogTest, TheNodesInADirectoryAreFound) {
   EXPECT_THAT(*FindNodes(files_, "/c/"), ElementsAre("/c/kv-1", "/c/kv-2"));
 }
 
+TEST_F(FindLogTest, LostAndFoundIsNoNode) {
+  ASSERT_TRUE(files_.MakeDirectory("/c/lost+found"));
+  AddFile("/c/lost+found/", kSegment);
+  EXPECT_THAT(*FindNodes(files_, "/c"), ElementsAre("/c/kv-1", "/c/kv-2"));
+}
+
 TEST_F(FindLogTest, ANodeOrALogIsItself) {
   EXPECT_THAT(*FindNodes(files_, "/c/kv-1"), ElementsAre("/c/kv-1"));
   EXPECT_THAT(*FindNodes(files_, "/c/kv-1/log"), ElementsAre("/c/kv-1/log"));

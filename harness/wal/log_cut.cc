@@ -153,6 +153,19 @@ Result<void> CheckThatNothingIsThere(FileSystem& files,
   return raft::Fail(raft::ErrorCode::kIo, path + " is there already");
 }
 
+// Removes an unfinished copy: a file, or a directory with all that is in it.
+Result<void> RemoveTree(FileSystem& files, const std::string& path) {
+  if (files.Kind(path) == raft::durable::PathKind::kDirectory) {
+    const auto names = files.List(path);
+    if (!names) return std::unexpected(names.error());
+    for (const std::string& name : *names) {
+      const Result<void> removed = RemoveTree(files, Join(path, name));
+      if (!removed) return removed;
+    }
+  }
+  return files.Remove(path);
+}
+
 Result<LogReading> Read(FileSystem& files, const CutRequest& request) {
   const auto oldest =
       OldestSnapshot(files, request.directory, request.snapshots);
@@ -210,8 +223,9 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
   if (!cut) return cut;
   const DiskView from = ViewOf(files, request.directory, *reading);
   std::vector<SnapshotRecord> snapshots;
+  const Result<void> made = files.MakeDirectory(unfinished);
+  if (!made) return std::unexpected(made.error());
   const Result<void> written = InOrder(
-      [&] { return files.MakeDirectory(unfinished); },
       [&] {
         return CopySnapshots(files, request.snapshots, Join(unfinished, "snap"),
                              cut->snapshots, snapshots);
@@ -222,6 +236,7 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
       },
       [&] { return files.Rename(unfinished, request.to); });
   if (!written) {
+    if (RemoveTree(files, unfinished)) return std::unexpected(written.error());
     return raft::Fail(written.error().code,
                       fmt::format("{} (what there is of {} is incomplete: "
                                   "remove it)",
