@@ -14,7 +14,7 @@ _PARTS = _WORDS + ["raft/quorum"]
 _CONFIGURATIONS = _PARTS + ["raft/tracker", "raft/confchange"]
 _STORED = _CONFIGURATIONS + ["raft/storage"]
 _FILES = ["raft/durable/crc32c", "raft/durable/file_system"]
-_DURABLE = _FILES + ["raft/durable/forgetful", "raft/durable/wal", "raft/durable/snapshots", "raft/durable/disk_storage"]
+_DURABLE = _FILES + ["raft/durable/forgetful", "raft/durable/wal", "raft/durable/snapshots", "raft/durable/disk_storage", "raft/durable/reserve"]
 _CORE = _STORED + ["raft/log", "raft/core"]
 _DRIVEN = _CORE + ["raft/raw_node", "raft/driver"]
 _LIBRARY = _DRIVEN + ["raft/transport", "raft/example"]
@@ -49,6 +49,7 @@ ROOMS = {
     "raft/raw_node_text": _CORE + ["raft/raw_node"],
     "raft/driver": _CORE + ["raft/raw_node"],
     "raft/durable/disk_storage": _DRIVEN + _FILES + ["raft/durable/wal", "raft/durable/snapshots"],
+    "raft/durable/reserve": _WORDS + _FILES + ["raft/durable/wal", "raft/durable/snapshots", "raft/durable/disk_storage"],
     "raft/transport": _DRIVEN,
     "raft/example": _DRIVEN + ["raft/transport"],
     "raft/cluster/http": _WORDS,
