@@ -1,5 +1,6 @@
 #include "raft/cluster/node/disk_log.h"
 
+#include <algorithm>
 #include <optional>
 #include <random>
 #include <utility>
@@ -8,14 +9,18 @@
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/name_thread.h"
 #include "raft/confchange/founding.h"
-#include "raft/durable/disk_storage/start_disk.h"
 #include "raft/durable/file_system/paths.h"
+#include "raft/durable/reserve/reserve_file_system.h"
+#include "raft/durable/reserve/start_with_reserve.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/wal/read_entries.h"
 
 namespace raft {
 
 namespace {
+
+// How often an idle log looks at its disk, which other programs may fill.
+constexpr std::chrono::milliseconds kSpaceCheckInterval{100};
 
 // As RawNode::Bootstrap has it.
 durable::DiskBirth BirthOf(std::span<const Peer> founders) {
@@ -39,17 +44,27 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(
     std::random_device random;
     options.log.number = uint64_t{random()} << 32 | random();
   }
-  Files files = {make_files(), make_files(), make_files(), make_files()};
+  const auto reserve =
+      std::make_shared<durable::DiskReserve>(make_files(), options);
+  const auto with_reserve = [&] {
+    return std::make_unique<durable::ReserveFileSystem>(make_files(), reserve);
+  };
+  Files files = {with_reserve(), make_files(), make_files(), with_reserve(),
+                 reserve};
   bool created = false;
   auto identity = OpenIdentityFile(*files.writer, options, created);
   if (!identity) return std::unexpected(std::move(identity.error()));
-  Result<durable::OpenedDisk> disk =
-      durable::StartDisk(*files.writer, options, BirthOf(founders));
+  Result<durable::OpenedDisk> disk = durable::StartWithReserve(
+      *files.writer, *reserve, options, BirthOf(founders));
   if (!disk) {
     if (created) UndoIdentityFile(*files.writer, options);
     return std::unexpected(std::move(disk.error()));
   }
   durable::DiskHalves halves = std::move(disk->storage).Split(*files.view);
+  if (reserve->Refill()) {
+    const Result<void> dropped = halves.writer.DropOlderSnapshots();
+    if (!dropped) return std::unexpected(dropped.error());
+  }
   return std::unique_ptr<DiskLog>(new DiskLog(
       std::move(files), options.snapshot_directory, std::move(halves),
       std::move(disk->warnings), *std::move(identity)));
@@ -64,10 +79,12 @@ DiskLog::DiskLog(Files files, std::string snapshot_directory,
       identity_(std::move(identity)),
       view_(std::move(halves.view)),
       appender_(std::move(halves.writer)),
+      low_on_space_(files_.reserve->Refill()),
       append_(
           [this] {
             if (append_failure_) return;
             if (!appender_.empty()) Answer(appender_.Finish());
+            if (files_.reserve->IsRefillDue()) CheckSpace();
           },
           [this](const Error& error) {
             append_failure_ = error;
@@ -102,6 +119,11 @@ Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
   view_.Show(write);
   if (write.snapshot != nullptr) view_.Borrow(write.snapshot);
   append_.Post([this, write = std::move(write)]() mutable {
+    if (write.snapshot != nullptr) {
+      files_.reserve->Installed(*write.snapshot);
+      CheckSpace();
+    }
+    files_.reserve->Logged(write.entries);
     appender_.Add(std::move(write));
   });
   return {};
@@ -115,6 +137,25 @@ void DiskLog::Answer(durable::DiskAnswer answer) {
     view_.Hear(answer);
     written_(answer.durable);
   });
+}
+
+// An older snapshot only serves if the newest is damaged, and the log before
+// the newest only spares a follower that snapshot. Both go before any write is
+// refused.
+void DiskLog::CheckSpace() {
+  const durable::DiskWriter& writer = appender_.writer();
+  // After a failure or Stop, the directory may belong to another process.
+  if (append_failure_ || writer.failure() || writer.log().failure()) return;
+  bool low = files_.reserve->Refill();
+  if (low && writer.snapshots().size() > 1) {
+    Answer(appender_.DropOlderSnapshots());
+    low = files_.reserve->Refill();
+  }
+  if (low && std::exchange(may_drop_kept_log_, false)) {
+    loop_->Post([this] { DropKeptLog(); });  // Which checks again.
+    return;
+  }
+  low_on_space_ = low;
 }
 
 void DiskLog::ReportFailure(const Error& error) {
@@ -153,8 +194,17 @@ void DiskLog::Turn(Index applied, bool outdated) {
   RAFT_CHECK(loop_ != nullptr && loop_->IsThisThread(),
              "another thread than the loop's has applied all up to {}",
              applied);
+  applied_ = applied;
   view_.SetApplied(applied);
   view_.Rest();
+  const auto now = std::chrono::steady_clock::now();
+  if (now >= next_space_check_ && !space_check_posted_.exchange(true)) {
+    next_space_check_ = now + kSpaceCheckInterval;
+    append_.Post([this] {
+      space_check_posted_ = false;
+      CheckSpace();
+    });
+  }
   if (!outdated) {
     if (const auto end = view_.TakeWantedSnapshot()) ReadSnapshot(*end);
   }
@@ -175,8 +225,8 @@ Result<SnapshotPtr> DiskLog::Save(Snapshot head,
   RAFT_CHECK(loop_ == nullptr || !loop_->IsThisThread(),
              "the loop waits for the disk to save a snapshot at {}",
              head.index);
-  const Result<void> saved = durable::SaveSnapshot(
-      *files_.snapshots, snapshot_directory_, head, data);
+  const Result<void> saved =
+      files_.reserve->Save(*files_.snapshots, head, data);
   if (!saved) return std::unexpected(saved.error());
   return std::make_shared<const Snapshot>(std::move(head));
 }
@@ -185,8 +235,24 @@ void DiskLog::Compact(const SnapshotPtr& snapshot, uint64_t keep) {
   RAFT_CHECK(loop_ != nullptr && loop_->IsThisThread(),
              "another thread than the loop's shows a snapshot at {}",
              snapshot->index);
-  append_.Post([this, record = view_.Compact(snapshot, keep)] {
-    if (!append_failure_) Answer(appender_.Record(record));
+  Record(view_.Compact(snapshot, keep), /*may_drop_kept_log=*/keep > 0);
+}
+
+// The node compacts only after it has applied something, and nothing is applied
+// while writes are refused.
+void DiskLog::DropKeptLog() {
+  const SnapshotPtr shown = *view_.DiskView::Snapshot();
+  const uint64_t unapplied = shown->index - std::min(shown->index, applied_);
+  Record(view_.Compact(shown, unapplied), /*may_drop_kept_log=*/false);
+}
+
+void DiskLog::Record(durable::DiskRecord record, bool may_drop_kept_log) {
+  append_.Post([this, record = std::move(record), may_drop_kept_log] {
+    if (append_failure_) return;
+    Answer(appender_.Record(record));
+    files_.reserve->Recorded(record.snapshot.index);
+    may_drop_kept_log_ = may_drop_kept_log;
+    CheckSpace();
   });
 }
 

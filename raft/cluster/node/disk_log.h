@@ -1,6 +1,7 @@
 // DiskLog: a LogStore whose log and snapshots are files.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -20,6 +21,7 @@
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/disk_storage/disk_write.h"
 #include "raft/durable/file_system/file_system.h"
+#include "raft/durable/reserve/disk_reserve.h"
 #include "raft/raw_node.h"
 #include "raft/storage/storage.h"
 #include "raft/types.h"
@@ -28,7 +30,8 @@ namespace raft {
 
 // The loop has the view. An append thread has the writer, and syncs once for
 // all that has come meanwhile; a reader thread brings back what is not in
-// memory: old entries, and the data of the snapshot.
+// memory: old entries, and the data of the snapshot. Disk space is reserved in
+// advance (docs/limits.md).
 class DiskLog : public LogStore {
  public:
   // Makes a file system for one thread.
@@ -57,6 +60,7 @@ class DiskLog : public LogStore {
   Result<SnapshotPtr> Save(Snapshot head,
                            const StateMachine::Pieces& data) override;
   void Compact(const SnapshotPtr& snapshot, uint64_t keep) override;
+  bool low_on_space() const override { return low_on_space_; }
   bool keeps_identity() const override { return true; }
   std::optional<std::string> identity() const override { return identity_; }
   Result<void> SaveIdentity(std::string bytes) override;
@@ -70,6 +74,8 @@ class DiskLog : public LogStore {
     std::unique_ptr<durable::FileSystem> view;
     std::unique_ptr<durable::FileSystem> reader;
     std::unique_ptr<durable::FileSystem> snapshots;
+    // `writer` and `snapshots` draw on it.
+    std::shared_ptr<durable::DiskReserve> reserve;
   };
 
   DiskLog(Files files, std::string snapshot_directory,
@@ -78,6 +84,11 @@ class DiskLog : public LogStore {
   void ReadSnapshot(EntryId end);
   // In the append thread.
   void Answer(durable::DiskAnswer answer);
+  // In the append thread: refills the reserve and sets `low_on_space_`.
+  void CheckSpace();
+  // In the loop: forgets the entries that were kept before the snapshot.
+  void DropKeptLog();
+  void Record(durable::DiskRecord record, bool may_drop_kept_log);
   // In the append or the reader thread: stops the node.
   void ReportFailure(const Error& error);
 
@@ -91,6 +102,12 @@ class DiskLog : public LogStore {
   durable::DiskAppender appender_;  // The append thread's.
   Worker* loop_ = nullptr;
   Written written_;
+  std::atomic<bool> low_on_space_ = false;
+  std::atomic<bool> space_check_posted_ = false;
+  std::chrono::steady_clock::time_point next_space_check_;  // The loop's.
+  Index applied_ = 0;                                       // The loop's.
+  // The append thread's: DropKeptLog would forget entries.
+  bool may_drop_kept_log_ = false;
   Worker append_;
   Worker reader_;
 };

@@ -6,10 +6,12 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <filesystem>
 #include <fstream>
 #include <future>
 #include <iterator>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -278,6 +280,74 @@ TEST(DiskLog, ANodeThatCannotReadWhatItIsToApplyStopsAndSaysWhy) {
   EXPECT_NE(said->get_future().get().detail.find("bad sector"),
             std::string::npos);
   EXPECT_TRUE(cluster.node(1).GetGlance().stopped);
+}
+
+// Reports a large volume that is either empty or full.
+class FillingFiles : public durable::PosixFileSystem {
+ public:
+  explicit FillingFiles(const std::atomic<bool>& full)
+      : PosixFileSystem(/*syncs=*/false), full_(full) {}
+  std::optional<durable::DiskSpace> SpaceAt(std::string_view path) override {
+    std::optional<durable::DiskSpace> space = PosixFileSystem::SpaceAt(path);
+    if (!space) return space;
+    space->total = 1 << 30;
+    space->free = full_ ? 0 : space->total;
+    return space;
+  }
+
+ private:
+  const std::atomic<bool>& full_;
+};
+
+int CountFiles(const std::string& directory, std::string_view extension) {
+  int count = 0;
+  for (const auto& file : std::filesystem::directory_iterator(directory)) {
+    count += file.path().extension() == extension ? 1 : 0;
+  }
+  return count;
+}
+
+TEST(DiskLog, AnIdleLogFreesWhatItCanAndReportsLowSpaceUntilSpaceReturns) {
+  std::atomic<bool> full = false;
+  const durable::DiskOptions options = OptionsFor("filling");
+  const LogStore* log = nullptr;
+  TestCluster cluster(
+      1, [](NodeOptions& node) { node.snapshot_every = 10; },
+      [&](NodeId) {
+        auto opened = DiskLog::Open(
+            options, [&] { return std::make_unique<FillingFiles>(full); });
+        log = opened->get();
+        return std::move(*opened);
+      });
+  const auto glance = [&] { return cluster.node(1).GetGlance(); };
+  (void)cluster.Leader();
+  // Each entry fills a segment. The last one is the end of a snapshot.
+  for (int snapshots = 0; snapshots < 3; ++snapshots) {
+    const Index end = glance().snapshot + 10;
+    while (glance().commit < end) {
+      Ticket ticket;
+      cluster.node(1).Propose(Payload(std::string(5000, 'x')), kUnlimited / 2,
+                              ticket.TakeDone());
+      ASSERT_EQ(cluster.Wait(ticket).outcome, Outcome::kApplied);
+      cluster.Tick();
+    }
+    ASSERT_TRUE(cluster.Until([&] { return glance().snapshot >= end; }));
+  }
+  EXPECT_FALSE(log->low_on_space());
+  EXPECT_GT(CountFiles(options.log_directory, ".wal"), 20);
+
+  full = true;
+  ASSERT_TRUE(cluster.Until([&] { return log->low_on_space(); }));
+  EXPECT_EQ(CountFiles(options.snapshot_directory, ".snap"), 1);
+  EXPECT_LE(CountFiles(options.log_directory, ".wal"), 6);
+  full = false;
+  EXPECT_TRUE(cluster.Until([&] { return !log->low_on_space(); }));
+
+  const std::string state = cluster.Converge();
+  cluster.Stop(1);
+  cluster.Start(1);
+  (void)cluster.Leader();
+  EXPECT_TRUE(cluster.Converge() == state);
 }
 
 TEST(DiskLog, ALogThatIsInUseIsRefused) {

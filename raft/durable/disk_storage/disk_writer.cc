@@ -109,6 +109,13 @@ Result<void> DiskWriter::Record(const DiskRecord& record) {
   RAFT_CHECK(end.index <= end_, "a snapshot at {} is of a log up to {}",
              end.index, end_);
   return Guarded([&]() -> Result<void> {
+    if (!snapshots_.empty() && end == snapshots_.back() &&
+        record.first > shown_from_) {
+      // The view keeps less of the log before this snapshot than it did.
+      shown_from_ = record.first;
+      has_old_ = true;
+      return DropOld();
+    }
     if (!snapshots_.empty() && end.index <= snapshots_.back().index) {
       if (std::ranges::find(snapshots_, end) != snapshots_.end()) return {};
       return RemoveSnapshot(*files_, options_.snapshot_directory, end);
