@@ -64,9 +64,9 @@ DiskReserve::Volume& DiskReserve::VolumeOf(std::string_view path) {
 }
 
 uint64_t DiskReserve::LogPart(const DiskSpace& space) const {
-  if (reserve_bytes_) return std::min(*reserve_bytes_, space.total);
   const uint64_t segments = 2 * std::min(segment_bytes_, kLogPartBytesMax / 2);
-  return std::min(std::max(segments, kLogPartBytesMin), space.total / 8);
+  return std::min(reserve_bytes_.value_or(std::max(segments, kLogPartBytesMin)),
+                  space.total / 8);
 }
 
 uint64_t DiskReserve::Target(const Volume& volume,

@@ -319,6 +319,15 @@ TEST_F(DiskReserveTest, ADiskSmallerThanTwoSegmentsIsNotLow) {
   EXPECT_NEAR(Reserved(), 4.25 * kMiB, 0.25 * kMiB);
 }
 
+TEST_F(DiskReserveTest, ReserveBytesSetsTheLogPartUpToAnEighthOfTheVolume) {
+  for (const uint64_t bytes : {2 * kMiB, 100 * kMiB}) {
+    options.reserve_bytes = bytes;
+    Restart();
+    EXPECT_FALSE(reserve->Refill());
+    EXPECT_EQ(Reserved(), std::min(bytes, 4 * kMiB) * 9 / 8);
+  }
+}
+
 TEST_F(DiskReserveTest, ReserveBytesOfZeroTurnsItOff) {
   options.reserve_bytes = 0;
   Restart();

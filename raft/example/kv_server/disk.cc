@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <system_error>
@@ -86,6 +88,9 @@ raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
         fmt::format("kv {} of cluster {:x}", flags.id, flags.cluster_id);
   }
   options.log.segment_bytes = flags.segment_bytes;
+  // One segment instead of two, so that a new member takes little room.
+  options.reserve_bytes =
+      std::clamp<uint64_t>(flags.segment_bytes, 1 << 20, 64 << 20);
 
   const std::string parent = flags.compatible ? flags.data : own;
   if (const auto made = MakeDirectories(parent); !made) {
