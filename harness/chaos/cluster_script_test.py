@@ -7,36 +7,36 @@
 import os
 import pathlib
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
 import unittest
 
+sys.path.insert(0, str(pathlib.Path("ci").resolve()))
+
+from raftexample import bring_up_loopback  # noqa: E402
+
 PROGRAMS = []
-PORTS = [int(f"{member}{port}") for member in (1, 2, 3)
-         for port in (2379, 2380)]
+ISOLATED = "RAFTPROOF_OWN_NETWORK"
 # As far as the script asks it.
 BAZEL = """#!/bin/sh
 case $1 in info) echo "$BUILT" ;; esac
 """
 
 
-def taken(port):
-    with socket.socket() as one:
-        one.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            one.bind(("127.0.0.1", port))
-        except OSError:
-            return True
-    return False
+def isolate():
+    """Restarts this program in a private network namespace, where the fixed
+    ports of ci/cluster are free."""
+    if ISOLATED not in os.environ:
+        os.execvpe("unshare", ["unshare", "--map-root-user", "--net",
+                               sys.executable, *sys.argv],
+                   {**os.environ, ISOLATED: "1"})
+    bring_up_loopback()
 
 
 class ClusterTest(unittest.TestCase):
 
     def setUp(self):
-        if any(map(taken, PORTS)):
-            self.skipTest("another cluster runs on this machine")
         self.root = pathlib.Path(
             tempfile.mkdtemp(dir=os.environ.get("TEST_TMPDIR")))
         self.addCleanup(shutil.rmtree, self.root, ignore_errors=True)
@@ -87,5 +87,6 @@ class ClusterTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    isolate()
     PROGRAMS = [os.path.abspath(path) for path in sys.argv[1:3]]
     unittest.main(argv=sys.argv[:1] + sys.argv[3:])
