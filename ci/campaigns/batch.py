@@ -14,6 +14,7 @@ from campaigns.options import parser_of_campaigns
 from campaigns.program import Program
 from campaigns.progress import Progress, tell
 from campaigns.signals import cut_short, on_signals
+from campaigns.slurm.options import add_slurm, is_requested
 from campaigns.store import Refused, Store, usable_folder
 
 SECONDS = 60
@@ -115,7 +116,16 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
         return conclude(store, program, running, options, judge)
 
 
-def main(words, description):
+def parser_of_batch(description):
     parser = parser_of_campaigns(description)
     parser.set_defaults(seconds=SECONDS)
+    add_slurm(parser)
+    return parser
+
+
+def main(words, description):
+    parser = parser_of_batch(description)
+    if is_requested(split(words)[0]):
+        from campaigns.slurm import command  # It imports this module.
+        return command.main(parser, words)
     return campaign(parser, words, "batch", choose.choose)

@@ -13,10 +13,14 @@ CALLED = "ci/raftproof"
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 REPLAY_SECONDS = 60
 MINIMIZE_SECONDS = 30
+# Slurm jobs set this variable: the checkout may change while they are queued.
+PINNED_COMMIT = "RAFTPROOF_PINNED_COMMIT"
 
 
 def commit():
     """The tree's, as ci/raftproof says it; empty if it is in no repository."""
+    if PINNED_COMMIT in os.environ:
+        return os.environ[PINNED_COMMIT]
     done = subprocess.run(
         ("git", "-C", str(ROOT), "describe", "--always", "--dirty"), text=True,
         stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)

@@ -25,6 +25,16 @@ each new fall its trace or input, and of a trace a page. What
 $GITHUB_STEP_SUMMARY names gets the Markdown, too."""
 
 
+def write_report(store, folder, program, say):
+    """Writes the report in every format. Returns its overview."""
+    usable_folder(folder)
+    view = overview(store)
+    add_pages(store, view["falls"], folder, program, say)
+    for name, form in FORMS.items():
+        records.write_whole(folder / name, form(view))
+    return view
+
+
 def main(words, _):
     parser = argparse.ArgumentParser(
         prog="ci/campaign report", description=DESCRIPTION)
@@ -40,11 +50,7 @@ def main(words, _):
     try:
         store = Store(options.store, say, read=True)
         folder = options.out or store.path / "report"
-        usable_folder(folder)
-        view = overview(store)
-        add_pages(store, view["falls"], folder, options.program, say)
-        for name, form in FORMS.items():
-            records.write_whole(folder / name, form(view))
+        view = write_report(store, folder, options.program, say)
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
             with open(summary, "a") as file:
                 file.write(markdown(view))

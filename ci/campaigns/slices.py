@@ -41,7 +41,8 @@ class Slice:
         return time.monotonic() - self.began
 
     def stop(self):
-        if self.asked is None and self.process.poll() is None:
+        # Also if it has ended: Slurm sends SIGTERM to every process of a job.
+        if self.asked is None:
             self.asked = time.monotonic()
             self.process.terminate()
 

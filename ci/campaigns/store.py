@@ -24,6 +24,7 @@ import contextlib
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import time
 
@@ -89,7 +90,8 @@ class Store:
 
     def option(self):
         """What commands need to be told to find it."""
-        return "" if self.path == USUAL else f" --store {self.path}"
+        return ("" if self.path == USUAL
+                else f" --store {shlex.quote(str(self.path))}")
 
     def is_full(self):
         """Whether a program may have ended because it could not write."""
