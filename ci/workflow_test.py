@@ -23,19 +23,20 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
 CHECKS = ROOT / ".github/workflows/checks.yml"
 KEYS = {  # What may stand where.
-    "workflow": {"name", "on", "permissions", "env", "jobs"},
+    "workflow": {"name", "on", "permissions", "concurrency", "env", "jobs"},
+    "concurrency": {"group", "cancel-in-progress"},
     "on": {"pull_request", "schedule", "workflow_dispatch"},
     "job": {"if", "runs-on", "container", "timeout-minutes", "strategy",
             "needs", "steps"},
     "container": {"image", "options"},
     "strategy": {"fail-fast", "matrix"},
     "step": {"name", "id", "if", "uses", "with", "run", "env"},
-    "actions/checkout@v4": {"fetch-depth"},
-    "actions/cache/restore@v4": {"path", "key", "restore-keys"},
-    "actions/cache/save@v4": {"path", "key"},
-    "actions/upload-artifact@v4": {"name", "path"},
-    "actions/download-artifact@v4": {"pattern", "path"},
-    "mamba-org/setup-micromamba@v2": {"micromamba-binary-path", "init-shell",
+    "actions/checkout@v7": {"fetch-depth"},
+    "actions/cache/restore@v6": {"path", "key", "restore-keys"},
+    "actions/cache/save@v6": {"path", "key"},
+    "actions/upload-artifact@v7": {"name", "path"},
+    "actions/download-artifact@v8": {"pattern", "path"},
+    "mamba-org/setup-micromamba@v3": {"micromamba-binary-path", "init-shell",
                                       "post-cleanup"},
 }
 BAZEL = """#!/bin/sh
@@ -60,6 +61,7 @@ mkdir -p "$4" && echo "$2" >"$4/nightly.md"
 # Stands in for a check, and logs the call.
 CHECK = '#!/bin/sh\necho "$0" >>"$HOME/checks"\n'
 NEEDS_CONDA = 'test "$(micromamba)" = "from the action"\n'
+NO_STORE = "::warning::No campaign store was restored"
 EXPRESSION = re.compile(r"\$\{\{ (\S+) \}\}")
 
 
@@ -74,12 +76,15 @@ def known(what, table):
 def check_keys(workflow):
     known("workflow", workflow)
     known("on", workflow[True])
+    # A nightly run must not be cancelled: its store would be lost.
+    assert known("concurrency", workflow["concurrency"]) == {
+        "group": "${{ github.workflow }}-${{ github.ref }}",
+        "cancel-in-progress": "${{ github.event_name == 'pull_request' }}"}
     for job in workflow["jobs"].values():
         known("job", job)
         known("strategy", job.get("strategy", {}))
-        container = job["container"]
-        if isinstance(container, dict):
-            known("container", container)
+        container = known("container", job["container"])
+        assert "--init" in container["options"].split(), container
         for step in job["steps"]:
             known("step", step)
             assert ("run" in step) != ("uses" in step), step
@@ -105,11 +110,13 @@ def check_python(workflow):
 def check_memory(workflow):
     """Only a store that was merged is kept, and before time can run out."""
     steps = workflow["jobs"]["morning"]["steps"]
-    merge, save, nightly = (
+    merge, save, upload, nightly = (
         next(step for step in steps if word in str(step))
-        for word in ("ci/campaign merge", "cache/save", "ci/nightly"))
-    assert f"steps.{merge['id']}.outcome == 'success'" in save["if"], save
-    assert steps.index(save) < steps.index(nightly)
+        for word in ("ci/campaign merge", "cache/save", "merged-store",
+                     "ci/nightly"))
+    for step in (save, upload):
+        assert f"steps.{merge['id']}.outcome == 'success'" in step["if"], step
+        assert steps.index(step) < steps.index(nightly)
 
 
 def check_shell(script):
@@ -206,11 +213,13 @@ class Host:
             shutil.copytree(path, self.folder / "artefacts" / options["name"],
                             dirs_exist_ok=True)
         elif name == "download-artifact":
-            for found in self.folder.glob(f"artefacts/{options['pattern']}"):
-                shutil.copytree(found, path / found.name)
+            found = list(self.folder.glob(f"artefacts/{options['pattern']}"))
+            for one in found:
+                shutil.copytree(one, path / one.name if found[1:] else path)
 
-    def job(self, name, **matrix):
-        """Runs its steps in order; each must do well."""
+    def job(self, name, until=None, **matrix):
+        """Runs its steps in order; each must do well. Returns the output."""
+        output = ""
         work = self.folder / "-".join([name, self.run_id,
                                        *map(str, matrix.values())])
         env = {**os.environ, "PATH": f"{self.folder}/bin:{os.environ['PATH']}",
@@ -237,6 +246,10 @@ class Host:
                 stderr=subprocess.STDOUT)
             assert done.returncode == 0, (
                 f"{name}: {step}:\n{done.stdout[-4000:]}")
+            output += done.stdout
+            if until and step.get("id") == until:
+                break
+        return output
 
 
 def check_pull_requests(host):
@@ -264,20 +277,26 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         host = Host(pathlib.Path(folder), workflow)
         for shard in shards[:2]:
-            host.job("night", shard=shard)
+            assert NO_STORE in host.job("night", shard=shard)
         host.job("morning")
-        host.job("change")
+        assert NO_STORE not in host.job("change")
         caches = list(host.folder.glob("caches/*"))
         assert [path.name for path in caches] == ["campaigns-71-2"], caches
         assert len(Store(caches[0]).runs()) == 2
+        kept = host.folder / "artefacts/merged-store"
+        assert Store(kept).runs() == Store(caches[0]).runs()
         host.run_id = "72"
-        host.job("night", shard=shards[0])
+        assert NO_STORE not in host.job("night", shard=shards[0])
         store = Store(host.folder / "artefacts/store-1")
         assert len(store.runs()) == 3 and not list(doubled(store))
         reports = {path.name for path in
                    host.folder.glob("artefacts/report/*")}
         assert {"report.html", "nightly.md"} <= reports, reports
         assert host.summary.read_text().count("## Green") == 2
+        # Only one shard of this night uploads its store.
+        shutil.rmtree(host.folder / "artefacts/store-2")
+        host.job("morning", until="merge")
+        assert len(Store(host.folder / "morning-72/out/campaign").runs()) == 3
         check_pull_requests(host)
     print("the workflow does what it should")
 

@@ -13,37 +13,53 @@ on:
 permissions:
   contents: read
 
+# A push replaces its pull request's run. Nightly runs wait for each other, so
+# that each begins with the store of the last.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 env:
   CHANGE_TIME: 10m
   NIGHT_TIME: 3h
   SHARDS: 4
+  NO_STORE: >-
+    No campaign store was restored, so known violations count as new. Unused
+    caches expire; each nightly run keeps its store as the artifact
+    merged-store.
 
+# Containers need --init: without it nothing reaps Bazel's server, and
+# `bazel shutdown` fails.
 jobs:
   change:
     if: github.event_name == 'pull_request'
     runs-on: ubuntu-latest
-    container: debian:12
+    container:
+      image: debian:12
+      options: --init
     timeout-minutes: 120
     steps:
       - name: Git for the history, Python for ci/campaign
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - name: Whose tree this is
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: What campaigns know
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: out/campaign
           key: campaigns-
           restore-keys: campaigns-
+      - name: Warn if no store was restored
+        run: test -f out/campaign/format || echo "::warning::$NO_STORE"
       - name: A campaign about the change
         run: ci/campaign pr --base "origin/$GITHUB_BASE_REF" --for "$CHANGE_TIME"
       - name: The report
         if: always()
         run: ci/campaign report --out report
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: report
@@ -52,7 +68,9 @@ jobs:
   night:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-latest
-    container: debian:12
+    container:
+      image: debian:12
+      options: --init
     timeout-minutes: 350
     strategy:
       fail-fast: false
@@ -61,15 +79,17 @@ jobs:
     steps:
       - name: Git for the history, Python for ci/campaign
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Whose tree this is
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: What campaigns know
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@v6
         with:
           path: out/campaign
           key: campaigns-
           restore-keys: campaigns-
+      - name: Warn if no store was restored
+        run: test -f out/campaign/format || echo "::warning::$NO_STORE"
       - name: A part of the campaign
         env:
           SHARD: ${{ matrix.shard }}
@@ -78,7 +98,7 @@ jobs:
           ci/campaign batch --seed "$GITHUB_RUN_ID$GITHUB_RUN_ATTEMPT" \
             --shard "$SHARD/$SHARDS" --engines strategies,fuzz,explore \
             --for "$NIGHT_TIME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: store-${{ matrix.shard }}
@@ -91,24 +111,30 @@ jobs:
     container:
       image: debian:12
       # ci/nightly runs fuzz targets in namespaces of their own.
-      options: --privileged
+      options: --init --privileged
     timeout-minutes: 350
     steps:
       - name: Git for the history, Python for ci/campaign
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # ci/upgrade builds release 0.3.0 from the history.
           fetch-depth: 0
       - name: Whose tree this is
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: store-*
           path: stores
       - name: One store of all
         id: merge
-        run: ci/campaign merge stores/store-*
+        run: |
+          # A single artifact is extracted without a folder of its own.
+          if [ -f stores/format ]; then
+            ci/campaign merge stores
+          else
+            ci/campaign merge stores/store-*
+          fi
       - name: Inputs that cover no more than others go
         run: ci/campaign prune
       - name: Which code each engine reaches
@@ -117,17 +143,22 @@ jobs:
         if: always()
         run: ci/campaign report --out report
       # After a night without stores, an empty one would replace all that is known.
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v6
         if: always() && steps.merge.outcome == 'success'
         with:
           path: out/campaign
           key: campaigns-${{ github.run_id }}-${{ github.run_attempt }}
+      - uses: actions/upload-artifact@v7
+        if: always() && steps.merge.outcome == 'success'
+        with:
+          name: merged-store
+          path: out/campaign
       - name: What takes too long for each change
         if: always()
         run: |
           apt-get install -y --no-install-recommends afl++
-          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade --out report
-      - uses: actions/upload-artifact@v4
+          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade,slurm --out report
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: report
