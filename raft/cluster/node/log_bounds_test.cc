@@ -81,6 +81,25 @@ TEST(LogBounds, TheLogKeptBehindASnapshotIsBoundedInBytes) {
   EXPECT_EQ(cluster.node(1).GetGlance().first, 18U);
 }
 
+// A follower keeps answering heartbeats, but its disk stores nothing.
+TEST(LogBounds, TheLogKeptForALaggingPeerIsBoundedInBytes) {
+  constexpr uint64_t kEntryBytes = kCommandBytes + LogSizes::kOverheadBytes;
+  TestCluster cluster(3, [](NodeOptions& options) {
+    options.snapshot_every = 10;
+    options.log_kept = 0;
+    options.log_kept_bytes_max = 25 * kEntryBytes;
+  });
+  const NodeId leader = cluster.Leader();
+  const NodeId lagging = leader % 3 + 1;
+  cluster.Converge();
+  cluster.machine(leader).keeps_commands = false;
+  cluster.disk(lagging).Hold();
+  const auto is_due = [](Index since, Index) { return since >= 10; };
+  const Index last = SnapshotsOf(cluster, 36, is_due).back();
+  EXPECT_EQ(cluster.node(leader).GetGlance().first, last - 24);
+  cluster.disk(lagging).Release();
+}
+
 TEST(LogBounds, NothingIsCompactedBehindASnapshotThatIsTooLarge) {
   TestCluster cluster(1, [](NodeOptions& options) {
     options.snapshot_every = 3;

@@ -49,6 +49,8 @@ class SizeLimitsTest(unittest.TestCase):
         self.assertEqual(cluster.retry("PUT", "/" + "k" * KEY_BYTES_MAX, "v")[0], 414)
         tag = {"If-Match": '"' + "o" * 1025 + '"'}
         self.assertEqual(cluster.retry("PUT", "/k", "v", tag)[0], 400)
+        for size, status in ((4096, 400), (4097, 413)):
+            self.assertEqual(cluster.retry("PUT", "/-/members/2", "?" * size)[0], status)
         self.assertEqual(cluster.retry("GET", "/-/kv/?limit=1000")[0], 200)
         self.assertEqual(cluster.retry("GET", "/-/kv/?limit=1001")[0], 400)
 

@@ -127,5 +127,17 @@ TEST(TransportLimits, AReceiverTakesAFrameAtItsLimitAndNoLongerOne) {
   }
 }
 
+TEST(TransportLimits, AReceiverTakesASnapshotAtItsLimitAndNoLongerOne) {
+  http::TestNode one(http::TestOptions(1));
+  http::TestNode two(Limited(2));
+  ASSERT_TRUE(one.transport.SetMember(2, two.address()));
+  const uint64_t overhead =
+      wire::EncodedSize(http::SnapshotTo(2, kSnapshotBytes)) - kSnapshotBytes;
+  for (const uint64_t excess : {0, 1}) {
+    one.transport.Send(http::SnapshotTo(2, kSnapshotBytes - overhead + excess));
+    EXPECT_EQ(one.snapshots.Take().second, excess == 0);
+  }
+}
+
 }  // namespace
 }  // namespace raft

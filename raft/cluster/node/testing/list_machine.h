@@ -19,6 +19,8 @@ class ListMachine : public StateMachine {
   // Called before each command, and before each picture is made.
   std::function<void(const Entry&)> on_apply = [](const Entry&) {};
   std::function<Result<void>()> on_picture = [] { return Result<void>(); };
+  // False: the state does not grow.
+  bool keeps_commands = true;
   // Whether a membership change is accepted.
   std::function<bool(const ConfChangeV2&)> accepts = [](const ConfChangeV2&) {
     return true;
@@ -29,7 +31,7 @@ class ListMachine : public StateMachine {
     if (entry.data.view() == "fail") {
       return Fail(ErrorCode::kIo, "the state machine is out of space");
     }
-    text_ += std::string(entry.data.view()) + "\n";
+    if (keeps_commands) text_ += std::string(entry.data.view()) + "\n";
     return std::to_string(++count_);
   }
   bool Accepts(const Entry&, const ConfChangeV2& change) override {
