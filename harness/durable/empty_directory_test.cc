@@ -126,8 +126,8 @@ class InterruptedFiles : public raft::durable::PosixFileSystem {
     return PosixFileSystem::Rename(from, to);
   }
 
-  bool interrupted() const { return nth_ <= 0; }
-  bool second_created() const { return second_created_; }
+  bool Interrupted() const { return nth_ <= 0; }
+  bool SecondCreated() const { return second_created_; }
 
  private:
   void Step() {
@@ -153,8 +153,8 @@ TEST(EmptyDirectory, OfTwoCreatorsExactlyOneSucceeds) {
         raft::wal::Log::Create(files, path, {.preallocate = false, .number = 1},
                                {})
             .has_value();
-    EXPECT_NE(created, files.second_created()) << nth;
-    if (!files.interrupted()) break;
+    EXPECT_NE(created, files.SecondCreated()) << nth;
+    if (!files.Interrupted()) break;
     EXPECT_EQ(raft::wal::ReadLog(files, path, 0).value().number,
               created ? 1 : 2);
   }
