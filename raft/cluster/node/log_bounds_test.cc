@@ -87,7 +87,7 @@ TEST(LogBounds, TheLogKeptForALaggingPeerIsBoundedInBytes) {
   TestCluster cluster(3, [](NodeOptions& options) {
     options.snapshot_every = 10;
     options.log_kept = 0;
-    options.log_kept_bytes_max = 25 * kEntryBytes;
+    options.log_kept_bytes_max = 20 * kEntryBytes;
   });
   const NodeId leader = cluster.Leader();
   const NodeId lagging = leader % 3 + 1;
@@ -95,8 +95,8 @@ TEST(LogBounds, TheLogKeptForALaggingPeerIsBoundedInBytes) {
   cluster.machine(leader).keeps_commands = false;
   cluster.disk(lagging).Hold();
   const auto is_due = [](Index since, Index) { return since >= 10; };
-  const Index last = SnapshotsOf(cluster, 36, is_due).back();
-  EXPECT_EQ(cluster.node(leader).GetGlance().first, last - 24);
+  const Index last = SnapshotsOf(cluster, 26, is_due).back();
+  EXPECT_EQ(cluster.node(leader).GetGlance().first, last - 19);
   cluster.disk(lagging).Release();
 }
 
