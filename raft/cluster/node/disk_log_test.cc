@@ -350,6 +350,48 @@ TEST(DiskLog, AnIdleLogFreesWhatItCanAndReportsLowSpaceUntilSpaceReturns) {
   EXPECT_TRUE(cluster.Converge() == state);
 }
 
+TEST(DiskLog, ASnapshotThatTheLeadersOvertakesLeavesNoFile) {
+  Gate gate;
+  TestCluster cluster(
+      3,
+      [](NodeOptions& options) {
+        options.snapshot_every = 10;
+        options.log_kept = options.log_kept_max = 0;
+      },
+      [](NodeId id) { return Open("overtaken-" + std::to_string(id)); });
+  const NodeId slow = cluster.Leader() % 3 + 1;
+  std::atomic<bool> making = false;
+  gate.Close();
+  cluster.machine(slow).on_picture = [&] {
+    making = true;
+    gate.Pass();
+    return Result<void>();
+  };
+  TestWrites writes(cluster);
+  while (!making) writes.Complete();
+  cluster.network().Cut(slow);
+  const Index had = cluster.node(slow).GetGlance().commit;
+  while (cluster.node(cluster.Leader()).GetGlance().first < had + 10) {
+    writes.Complete();
+  }
+  cluster.network().Cut(slow, false);
+  EXPECT_TRUE(cluster.Until(
+      [&] { return cluster.node(slow).GetGlance().snapshot > had; }));
+  // The next snapshot begins only after the overtaken one has ended.
+  const Index installed = cluster.node(slow).GetGlance().snapshot;
+  gate.Open();
+  while (cluster.node(slow).GetGlance().snapshot == installed)
+    writes.Complete();
+  cluster.Stop(slow);
+  size_t files = 0;
+  for (const auto& file : std::filesystem::directory_iterator(
+           OptionsFor("overtaken-" + std::to_string(slow))
+               .snapshot_directory)) {
+    files += file.path().extension() == ".snap" ? 1 : 0;
+  }
+  EXPECT_EQ(files, 2u);
+}
+
 TEST(DiskLog, ALogThatIsInUseIsRefused) {
   const std::unique_ptr<LogStore> first = Open("used");
   const auto second = DiskLog::Open(OptionsFor("used"), MakeFiles);

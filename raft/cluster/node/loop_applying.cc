@@ -217,6 +217,10 @@ void Loop::Saved(const Result<SavedSnapshot>& saved) {
   if (!ended_) SaveIdentity();
   if (ended_) return;
   complaint_ = saved ? "" : saved.error().Text();
+  // The leader's snapshot has overtaken this one. The log removes its file.
+  if (saved && saved->snapshot->index < snapshot_) {
+    log_.Compact(saved->snapshot, kUnlimited);
+  }
   if (!saved || saved->snapshot->index <= snapshot_) return;
   RAFT_CHECK(saved->snapshot->index <= driver_.applied(),
              "a snapshot at {} is of a state at {}", saved->snapshot->index,
