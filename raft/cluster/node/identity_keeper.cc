@@ -353,7 +353,7 @@ void IdentityKeeper::StopForGood(const std::string& evidence) {
   StopLocked(evidence);
 }
 
-std::string IdentityKeeper::stop_reason() const {
+std::string IdentityKeeper::StopReason() const {
   const std::lock_guard lock(mutex_);
   return record_.stop_reason;
 }

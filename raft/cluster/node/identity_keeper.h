@@ -70,7 +70,7 @@ class IdentityKeeper : public IdentityGate {
   // Stops the member for good, because of `evidence`.
   void StopForGood(const std::string& evidence);
   // Empty unless the member must stop.
-  std::string stop_reason() const;
+  std::string StopReason() const;
   // Returns the identity file if it has changed since the last call.
   std::optional<std::string> TakeUnsaved();
 

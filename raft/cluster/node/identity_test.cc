@@ -71,12 +71,12 @@ class ClusterIdentity : public testing::Test {
   }
 
   // Returns why the member does not start; empty if it does.
-  std::string Start(NodeId id, const Adapt& adapt = [](NodeOptions&) {}) {
+  std::string Start(NodeId id, const Adapt& adapt = nullptr) {
     NodeOptions options = TestOptions(id, 3);
     options.snapshot_every = snapshot_every_;
     options.log_kept = 0;
     options.identity = mode_;
-    adapt(options);
+    if (adapt != nullptr) adapt(options);
     auto log = OpenLog(id, options);
     if (!log) return std::string(log.error().Text());
     Member& member = members_[id];

@@ -42,7 +42,7 @@ bool Loop::ShowsLostData(const Message& message) {
 // The reason to stop is read first, so that it is among what is saved.
 void Loop::SaveIdentity() {
   identity_.SetUnused(core().log().LastEntryId().term <= 1);
-  const std::string stop_reason = identity_.stop_reason();
+  const std::string stop_reason = identity_.StopReason();
   if (std::optional<std::string> bytes = identity_.TakeUnsaved()) {
     const Result<void> saved = log_.SaveIdentity(*std::move(bytes));
     if (!saved) Halt(saved.error());

@@ -137,6 +137,8 @@ TEST(TransportLimits, AReceiverTakesASnapshotAtItsLimitAndNoLongerOne) {
     one.transport.Send(http::SnapshotTo(2, kSnapshotBytes - overhead + excess));
     EXPECT_EQ(one.snapshots.Take().second, excess == 0);
   }
+  EXPECT_EQ(wire::EncodedSize(two.messages.Take()), kSnapshotBytes);
+  EXPECT_EQ(two.messages.size(), 0U);
 }
 
 }  // namespace
