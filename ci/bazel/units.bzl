@@ -20,6 +20,9 @@ _COMMAND_UNIT = "unit_command"
 def _unit_label(unit):
     return Label(unit)
 
+def _is_generated(source):
+    return source.startswith(":")
+
 def _member_impl(ctx):
     return [CcInfo(linking_context = ctx.attr._unit[CcInfo].linking_context)]
 
@@ -78,7 +81,11 @@ def cc_library(name, srcs = [], hdrs = [], deps = [], visibility = None, **kwarg
             visibility = ["//visibility:private"],
         )
         srcs = select({
-            _ENABLED: [source for source in srcs if source not in sources],
+            _ENABLED: [
+                source
+                for source in srcs
+                if source not in sources and not _is_generated(source)
+            ],
             "//conditions:default": srcs,
         })
         deps = deps + select({
@@ -134,7 +141,14 @@ def _declare_unit(name, members, rules, apart):
     listed = [source for group in apart for source in group]
     groups = [[source for source in sources if source not in listed]]
     groups += [[source for source in group if source in sources] for group in apart]
-    compiled = []
+
+    # A program may link the unit without the library that lists a generated file.
+    compiled = [
+        _normalize(source)
+        for member in members
+        for source in member["library_srcs"]
+        if _is_generated(source)
+    ]
     for number, group in enumerate(groups):
         if len(group) > 1:
             out = "part%d_%s.cc" % (number, name)
