@@ -103,7 +103,8 @@ class ClusterIdentity : public testing::Test {
     return holds();
   }
 
-  // Has whoever leads apply the call that `begin` makes; returns that member.
+  // Repeats the call that `begin` makes until a leader applies it; returns the
+  // leader.
   NodeId AtLeader(const std::function<void(Node&, Done)>& begin) {
     NodeId leader = kNone;
     EXPECT_TRUE(Until([&] {
