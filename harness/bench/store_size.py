@@ -11,6 +11,7 @@ import sys
 import tempfile
 from collections.abc import Callable, Iterator
 
+from raft.example.kv_server import processes
 from raft.example.kv_server.processes import Cluster, await_that
 
 VALUE_BYTES = 100
@@ -101,9 +102,9 @@ def check_writes(server: str) -> None:
 
 def check_limit(server: str) -> None:
     """Fills the store to its limit, then restarts it and adds a member."""
-    keys, value_bytes = 10_000, 220_000
+    keys, value_bytes, connections = 10_000, 220_000, 8
     with one_member(server) as cluster:
-        writer = Writer(cluster.ports[1], keys, value_bytes, 8)
+        writer = Writer(cluster.ports[1], keys, value_bytes, connections)
         while writer.puts < keys:
             writer.round()
         print(f"{keys:,} puts of {value_bytes:,} bytes: {dict(writer.statuses)}")
@@ -127,14 +128,16 @@ def check_limit(server: str) -> None:
         await_that("a snapshot arrives", lambda: cluster.status(2).get("applied"))
         value = cluster.retry("GET", "/00009000", members=[2])[2]
         require(len(value) == value_bytes, "the learner lacks a key")
-        for method, target, status in (
-            ("PUT", "/new", 507),
-            ("DELETE", "/-/kv/00000000", 204),
-            ("PUT", "/new", 204),
-        ):
-            body = value if method == "PUT" else None
+
+        def expect(status: int, method: str, target: str, body: bytes = b"") -> None:
             answer = cluster.retry(method, target, body, members=[2])
             require(answer[0] == status, f"{method} {target}: {answer[0]}")
+
+        expect(507, "PUT", "/new", value)
+        # Each connection's last put may have passed the quota.
+        for key in range(connections + 1):
+            expect(204, "DELETE", f"/-/kv/{key:08}")
+        expect(204, "PUT", "/new", value)
 
 
 CHECKS: dict[str, Callable[[str], None]] = {
@@ -145,6 +148,8 @@ CHECKS: dict[str, Callable[[str], None]] = {
 
 def main() -> None:
     server, *names = sys.argv[1:]
+    # Saving, sending and restoring 2 GB can take minutes on a busy machine.
+    processes.AWAIT_SECONDS = 600
     failed = 0
     for name in names:
         try:
