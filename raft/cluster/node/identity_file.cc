@@ -28,7 +28,7 @@ Result<bool> HasLog(durable::FileSystem& files, const std::string& directory) {
 }  // namespace
 
 std::string IdentityPath(std::string_view snapshot_directory) {
-  return durable::Join(snapshot_directory, "identity");
+  return durable::Join(snapshot_directory, durable::kIdentityFile);
 }
 
 Result<std::optional<std::string>> OpenIdentityFile(
