@@ -10,7 +10,7 @@
 #include "harness/bench/cpu_time.h"
 #include "harness/bench/lin_samples.h"
 #include "invariants/linearizability/check.h"
-#include "invariants/linearizability/sample.h"
+#include "invariants/linearizability/testing/sample.h"
 
 namespace harness {
 namespace {

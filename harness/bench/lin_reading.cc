@@ -17,8 +17,8 @@
 #include "harness/bench/cpu_time.h"
 #include "harness/lin/read_history.h"
 #include "invariants/linearizability/check.h"
-#include "invariants/linearizability/sample.h"
 #include "invariants/linearizability/shrink.h"
+#include "invariants/linearizability/testing/sample.h"
 
 namespace harness {
 namespace {

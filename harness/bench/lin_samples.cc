@@ -3,7 +3,7 @@
 #include <optional>
 #include <vector>
 
-#include "invariants/linearizability/sample.h"
+#include "invariants/linearizability/testing/sample.h"
 
 namespace harness {
 namespace {

@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "invariants/linearizability/etcd/etcd_store.h"
 #include "invariants/linearizability/etcd_request.h"
-#include "invariants/linearizability/etcd_store.h"
 
 namespace harness {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "harness/lin/testing.h"
 #include "harness/lin/write_lin_ops.h"
-#include "invariants/linearizability/sample.h"
+#include "invariants/linearizability/testing/sample.h"
 
 namespace harness {
 namespace {

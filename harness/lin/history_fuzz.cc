@@ -6,10 +6,10 @@
 
 #include "harness/lin/read_history.h"
 #include "harness/lin/write_lin_ops.h"
-#include "invariants/linearizability/brute_force.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/explain.h"
-#include "invariants/linearizability/testing.h"
+#include "invariants/linearizability/testing/brute_force.h"
+#include "invariants/linearizability/testing/testing.h"
 #include "raft/base/check.h"
 
 namespace harness {

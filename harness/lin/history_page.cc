@@ -9,7 +9,7 @@
 #include "harness/lin/page.h"
 #include "harness/lin/verdict.h"
 #include "invariants/linearizability/explain.h"
-#include "invariants/linearizability/words.h"
+#include "invariants/linearizability/explain/words.h"
 
 namespace harness {
 namespace {

@@ -4,13 +4,13 @@
 #include <cstdint>
 #include <span>
 
-#include "invariants/linearizability/brute_conflict.h"
-#include "invariants/linearizability/byte_draw.h"
-#include "invariants/linearizability/clash.h"
 #include "invariants/linearizability/decide.h"
-#include "invariants/linearizability/sample.h"
+#include "invariants/linearizability/explain/clash.h"
 #include "invariants/linearizability/shrink.h"
-#include "invariants/linearizability/testing.h"
+#include "invariants/linearizability/testing/brute_conflict.h"
+#include "invariants/linearizability/testing/byte_draw.h"
+#include "invariants/linearizability/testing/sample.h"
+#include "invariants/linearizability/testing/testing.h"
 #include "raft/base/check.h"
 
 namespace lin {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "invariants/linearizability/finding.h"
-#include "invariants/linearizability/register_part.h"
+#include "invariants/linearizability/registers/register_part.h"
 
 namespace lin {
 

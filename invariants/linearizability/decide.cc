@@ -6,21 +6,21 @@
 #include <utility>
 #include <vector>
 
-#include "invariants/linearizability/bag_order.h"
-#include "invariants/linearizability/configurations.h"
+#include "invariants/linearizability/collections/bag_order.h"
+#include "invariants/linearizability/collections/growth.h"
+#include "invariants/linearizability/collections/priority_order.h"
+#include "invariants/linearizability/collections/queue_order.h"
+#include "invariants/linearizability/collections/stack_order.h"
+#include "invariants/linearizability/collections/stays.h"
+#include "invariants/linearizability/collections/unheard.h"
 #include "invariants/linearizability/cut.h"
-#include "invariants/linearizability/etcd_clash.h"
-#include "invariants/linearizability/growth.h"
-#include "invariants/linearizability/list_part.h"
-#include "invariants/linearizability/priority_order.h"
-#include "invariants/linearizability/queue_order.h"
-#include "invariants/linearizability/register_part.h"
-#include "invariants/linearizability/search.h"
-#include "invariants/linearizability/stack_order.h"
-#include "invariants/linearizability/stays.h"
-#include "invariants/linearizability/unheard.h"
+#include "invariants/linearizability/etcd/etcd_clash.h"
+#include "invariants/linearizability/registers/configurations.h"
+#include "invariants/linearizability/registers/list_part.h"
+#include "invariants/linearizability/registers/register_part.h"
+#include "invariants/linearizability/registers/zones.h"
+#include "invariants/linearizability/search/search.h"
 #include "invariants/linearizability/verify.h"
-#include "invariants/linearizability/zones.h"
 
 namespace lin {
 namespace {

@@ -2,12 +2,12 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
-#include "invariants/linearizability/brute_force.h"
-#include "invariants/linearizability/configurations.h"
-#include "invariants/linearizability/sample.h"
-#include "invariants/linearizability/search.h"
-#include "invariants/linearizability/testing.h"
-#include "invariants/linearizability/zones.h"
+#include "invariants/linearizability/registers/configurations.h"
+#include "invariants/linearizability/registers/zones.h"
+#include "invariants/linearizability/search/search.h"
+#include "invariants/linearizability/testing/brute_force.h"
+#include "invariants/linearizability/testing/sample.h"
+#include "invariants/linearizability/testing/testing.h"
 
 namespace lin {
 namespace {

@@ -8,7 +8,7 @@
 #include <set>
 #include <vector>
 
-#include "invariants/linearizability/words.h"
+#include "invariants/linearizability/explain/words.h"
 
 namespace lin {
 namespace {

@@ -3,15 +3,15 @@
 #include <cstdint>
 #include <span>
 
-#include "invariants/linearizability/brute_force.h"
-#include "invariants/linearizability/byte_draw.h"
-#include "invariants/linearizability/configurations.h"
 #include "invariants/linearizability/decide.h"
-#include "invariants/linearizability/sample.h"
-#include "invariants/linearizability/search.h"
+#include "invariants/linearizability/registers/configurations.h"
+#include "invariants/linearizability/registers/zones.h"
+#include "invariants/linearizability/search/search.h"
 #include "invariants/linearizability/shrink.h"
-#include "invariants/linearizability/testing.h"
-#include "invariants/linearizability/zones.h"
+#include "invariants/linearizability/testing/brute_force.h"
+#include "invariants/linearizability/testing/byte_draw.h"
+#include "invariants/linearizability/testing/sample.h"
+#include "invariants/linearizability/testing/testing.h"
 #include "raft/base/check.h"
 
 namespace lin {

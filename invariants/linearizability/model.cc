@@ -5,7 +5,7 @@
 #include <array>
 #include <vector>
 
-#include "invariants/linearizability/model_tables.h"
+#include "invariants/linearizability/models/model_tables.h"
 
 namespace lin {
 

@@ -7,10 +7,10 @@
 
 #include <algorithm>
 
-#include "invariants/linearizability/brute_force.h"
 #include "invariants/linearizability/check.h"
-#include "invariants/linearizability/sample.h"
-#include "invariants/linearizability/testing.h"
+#include "invariants/linearizability/testing/brute_force.h"
+#include "invariants/linearizability/testing/sample.h"
+#include "invariants/linearizability/testing/testing.h"
 #include "invariants/linearizability/transaction.h"
 
 namespace lin {

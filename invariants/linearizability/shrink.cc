@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "invariants/linearizability/check.h"
-#include "invariants/linearizability/clash.h"
-#include "invariants/linearizability/counts.h"
-#include "invariants/linearizability/etcd_clash.h"
-#include "invariants/linearizability/list_clash.h"
-#include "invariants/linearizability/one_key.h"
+#include "invariants/linearizability/etcd/etcd_clash.h"
+#include "invariants/linearizability/explain/clash.h"
+#include "invariants/linearizability/explain/counts.h"
+#include "invariants/linearizability/explain/list_clash.h"
+#include "invariants/linearizability/explain/one_key.h"
 
 namespace lin {
 namespace {

@@ -8,16 +8,16 @@
 #include <utility>
 #include <vector>
 
-#include "invariants/linearizability/brute_conflict.h"
 #include "invariants/linearizability/check.h"
-#include "invariants/linearizability/clash.h"
-#include "invariants/linearizability/counts.h"
 #include "invariants/linearizability/decide.h"
-#include "invariants/linearizability/etcd_clash.h"
+#include "invariants/linearizability/etcd/etcd_clash.h"
 #include "invariants/linearizability/etcd_request.h"
-#include "invariants/linearizability/list_clash.h"
-#include "invariants/linearizability/sample.h"
-#include "invariants/linearizability/testing.h"
+#include "invariants/linearizability/explain/clash.h"
+#include "invariants/linearizability/explain/counts.h"
+#include "invariants/linearizability/explain/list_clash.h"
+#include "invariants/linearizability/testing/brute_conflict.h"
+#include "invariants/linearizability/testing/sample.h"
+#include "invariants/linearizability/testing/testing.h"
 #include "invariants/linearizability/transaction.h"
 
 namespace lin {

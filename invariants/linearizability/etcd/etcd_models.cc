@@ -1,0 +1,81 @@
+// The model of etcd: one store with one revision.
+#include <array>
+#include <vector>
+
+#include "invariants/linearizability/etcd/etcd_store.h"
+#include "invariants/linearizability/etcd_request.h"
+#include "invariants/linearizability/models/model_tables.h"
+
+namespace lin {
+namespace {
+
+using etcd::Response;
+
+// Whether an answer may have been the one that was seen, which may leave out
+// versions.
+bool Fits(const Response& seen, Response answer) {
+  if (seen.revision != answer.revision) return false;
+  if (!seen.whole || !answer.whole) return true;
+  if (seen.failed != answer.failed ||
+      seen.found.size() != answer.found.size()) {
+    return false;
+  }
+  for (size_t i = 0; i < seen.found.size(); ++i) {
+    auto& entries = answer.found[i].entries;
+    const auto& told = seen.found[i].entries;
+    if (entries.size() != told.size()) return false;
+    for (size_t j = 0; j < told.size(); ++j) {
+      if (told[j].version == 0) entries[j].version = 0;
+    }
+    if (seen.found[i] != answer.found[i]) return false;
+  }
+  return true;
+}
+
+bool Step(State& state, const Operation& operation, Values& values) {
+  const auto request = etcd::RequestOf(values, operation.argument);
+  if (!request) return false;
+  etcd::Store store(state, values);
+  // Of a revision that is still to come there is no answer.
+  if (request->revision > store.revision()) return false;
+  const Response answer = store.Answer(*request);
+  if (operation.result != kUnseen) {
+    const auto seen = etcd::ResponseOf(values, operation.result);
+    if (!seen || !Fits(*seen, answer)) return false;
+  }
+  if (!request->Reads()) {
+    const std::vector<Value> after = store.Put();
+    state.assign(after.begin(), after.end());
+  }
+  return true;
+}
+
+bool IsPure(const Operation& operation, const Values& values) {
+  const auto request = etcd::RequestOf(values, operation.argument);
+  return request && request->Reads();
+}
+
+std::string_view Wrong(const Operation& operation, const Values& values) {
+  if (!etcd::RequestOf(values, operation.argument)) {
+    return "its argument is no request to etcd";
+  }
+  return operation.result == kUnseen ||
+                 etcd::ResponseOf(values, operation.result)
+             ? ""
+             : "what it saw is no response of etcd";
+}
+
+constexpr auto kModels = std::to_array<Model>({
+    {.name = "etcd",
+     .claim = "etcd's store of all keys, with its revisions and leases",
+     .verbs = BitOf(Verb::kTransaction),
+     .step = Step,
+     .is_pure = IsPure,
+     .wrong = Wrong},
+});
+
+}  // namespace
+
+std::span<const Model> EtcdModels() { return kModels; }
+
+}  // namespace lin
