@@ -2,6 +2,7 @@
 // in all.cc.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -12,6 +13,20 @@
 
 namespace invariants {
 
+// The section of docs/invariants.md that lists an invariant.
+enum class Topic : uint8_t {
+  kGeneral,
+  kElections,
+  kReplication,
+  kCommitment,
+  kApplying,
+  kDurability,
+  kMembership,
+  kLeases,
+  kTransfer,
+  kClients,
+};
+
 struct Invariant {
   std::string_view name;
   std::string_view claim;
@@ -19,6 +34,7 @@ struct Invariant {
   // In a step with none of these `check` neither falls nor throws, whatever
   // the library did. In doubt: on::kEveryStep.
   Occasions occasions;
+  Topic topic = Topic::kGeneral;
 };
 
 std::span<const Invariant> All();

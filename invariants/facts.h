@@ -33,6 +33,7 @@ struct Settled {
   uint64_t rounds = 0;  // In each of which every node ticked once.
   uint64_t bound = 0;   // How many it could have had.
   std::string missing;  // One line; empty if all that is demanded was there.
+  std::string key = {};  // The Violation::key for `missing`.
 };
 
 // A client's call that was answered in this step.

@@ -182,7 +182,14 @@ struct Step {
 struct Violation {
   std::string invariant;  // The name in the table.
   std::string evidence;   // One line.
-  friend bool operator==(const Violation&, const Violation&) = default;
+  // Identifies the form of the evidence among those of this invariant, however
+  // the evidence is worded. Campaign stores keep it, so it must never change.
+  // Trace files do not store it: it is empty in a violation read from one.
+  std::string key = {};
+  // Ignores the key, so that a trace equals its stored copy.
+  friend bool operator==(const Violation& a, const Violation& b) {
+    return a.invariant == b.invariant && a.evidence == b.evidence;
+  }
 };
 
 }  // namespace invariants

@@ -15,25 +15,27 @@ constexpr uint64_t kTimeoutsToBeHeard = 4;
 uint64_t LongestTimeout(const Setup& setup) { return 2 * setup.election_tick; }
 
 // A member of `ids` in the core that has not applied what the leader has.
-std::string MissingOn(const World& world, const Outside& outside,
-                      const raft::IdList& ids, raft::NodeId leader) {
+Unmet MissingOn(const World& world, const Outside& outside,
+                const raft::IdList& ids, raft::NodeId leader) {
   const raft::Index applied = world.replica(leader).View().applied;
   for (const raft::NodeId id : ids) {
     if (!world.Knows(id) || !outside.IsCore(id)) continue;
     const invariants::NodeView view = world.replica(id).View();
     if (!view.up || view.applied == applied) continue;
-    return fmt::format("node {} has applied {} entries, leader {} {}", id,
-                       view.applied, leader, applied);
+    return {"member_behind",
+            fmt::format("node {} has applied {} entries, leader {} {}", id,
+                        view.applied, leader, applied)};
   }
   return {};
 }
 
-std::string MissingAnswer(const World& world) {
+Unmet MissingAnswer(const World& world) {
   for (uint64_t client = 1; client <= world.clients.count(); ++client) {
     const Call* call = world.clients.OpenCall(client);
     if (call == nullptr) continue;
-    return fmt::format("client {} has no answer to its {}", client,
-                       call->is_read ? "read" : "write");
+    return {call->is_read ? "read_unanswered" : "write_unanswered",
+            fmt::format("client {} has no answer to its {}", client,
+                        call->is_read ? "read" : "write")};
   }
   return {};
 }
@@ -44,7 +46,7 @@ class Transfer {
   Transfer(const World& world, const Outside& outside, Rounds& rounds)
       : world_(world), outside_(outside), rounds_(rounds) {}
 
-  std::string Run() {
+  Unmet Run() {
     const raft::NodeId leader = rounds_.Leader();
     heir_ = leader == raft::kNone ? raft::kNone : HeirOf(leader);
     if (heir_ == raft::kNone) return {};
@@ -53,8 +55,9 @@ class Transfer {
       rounds_.Pass([this] { return Done(); });
     }
     if (rounds_.over() || rounds_.Leader() == heir_) return {};
-    return fmt::format("leader {} does not hand over to node {}", leader,
-                       heir_);
+    return {
+        "transfer_stuck",
+        fmt::format("leader {} does not hand over to node {}", leader, heir_)};
   }
 
  private:
@@ -108,28 +111,29 @@ class Transfer {
 
 }  // namespace
 
-std::string Missing(const World& world, const Outside& outside,
-                    const Rounds& rounds) {
+Unmet Missing(const World& world, const Outside& outside,
+              const Rounds& rounds) {
   const raft::NodeId leader = rounds.Leader();
-  if (leader == raft::kNone) return "nobody leads";
-  if (std::string missing = MissingAnswer(world); !missing.empty()) {
+  if (leader == raft::kNone) return {"no_leader", "nobody leads"};
+  if (Unmet missing = MissingAnswer(world); !missing.key.empty()) {
     return missing;
   }
-  if (!rounds.wrote()) return "no new write was asked for";
+  if (!rounds.wrote()) return {"no_new_write", "no new write was asked for"};
   const Replica& first = world.replica(leader);
   const invariants::NodeView ahead = first.View();
   if (ahead.applied < ahead.commit || ahead.commit < ahead.last_index) {
-    return fmt::format(
-        "leader {} has entries up to {}, committed {} and "
-        "applied {}",
-        leader, ahead.last_index, ahead.commit, ahead.applied);
+    return {"leader_behind",
+            fmt::format("leader {} has entries up to {}, committed {} and "
+                        "applied {}",
+                        leader, ahead.last_index, ahead.commit, ahead.applied)};
   }
   const raft::ConfState& members = first.membership();
-  if (members.auto_leave) return "a joint membership is not left";
+  if (members.auto_leave)
+    return {"joint_not_left", "a joint membership is not left"};
   for (const raft::IdList* ids :
        {&members.voters, &members.voters_outgoing, &members.learners}) {
-    std::string missing = MissingOn(world, outside, *ids, leader);
-    if (!missing.empty()) return missing;
+    Unmet missing = MissingOn(world, outside, *ids, leader);
+    if (!missing.key.empty()) return missing;
   }
   return {};
 }
@@ -143,14 +147,13 @@ raft::Index HighestCommit(const World& world, const Outside& outside) {
   return highest;
 }
 
-std::string MissingCommit(const World& world, const Outside& outside,
-                          raft::Index before) {
+Unmet MissingCommit(const World& world, const Outside& outside,
+                    raft::Index before) {
   if (HighestCommit(world, outside) > before) return {};
-  return fmt::format("nothing commits after entry {}", before);
+  return {"no_commit", fmt::format("nothing commits after entry {}", before)};
 }
 
-std::string HandOver(const World& world, const Outside& outside,
-                     Rounds& rounds) {
+Unmet HandOver(const World& world, const Outside& outside, Rounds& rounds) {
   return Transfer(world, outside, rounds).Run();
 }
 

@@ -83,17 +83,20 @@ SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
   SettleResult result;
   invariants::Settled& settled = result.settled;
   settled.bound = SettleBound(world.setup(), outside.deaf || outside.frayed);
+  Unmet unmet;
   while (!rounds.over()) {
-    settled.missing = outside.frayed ? MissingCommit(world, outside, before)
-                                     : Missing(world, outside, rounds);
-    if (settled.missing.empty() || rounds.passed() == settled.bound) break;
+    unmet = outside.frayed ? MissingCommit(world, outside, before)
+                           : Missing(world, outside, rounds);
+    if (unmet.key.empty() || rounds.passed() == settled.bound) break;
     rounds.Pass();
   }
-  if (settled.missing.empty() && !outside.frayed && !rounds.over()) {
-    settled.missing = HandOver(world, outside, rounds);
+  if (unmet.key.empty() && !outside.frayed && !rounds.over()) {
+    unmet = HandOver(world, outside, rounds);
   }
   const std::string storm = rounds.Storm();
-  if (!storm.empty()) settled.missing = storm;
+  if (!storm.empty()) unmet = {"message_storm", storm};
+  settled.missing = unmet.text;
+  settled.key = unmet.key;
   settled.rounds = rounds.passed();
   result.violation = rounds.violation();
   result.interrupted = rounds.interrupted();
