@@ -133,7 +133,7 @@ class Finder {
     Positions others = replacements_;
     for (const Read& read : reads_) others.push_back(read.position);
     std::sort(others.begin(), others.end(), [&](uint32_t a, uint32_t b) {
-      return At(a).returned_at < At(b).returned_at;
+      return std::pair(At(a).returned_at, a) < std::pair(At(b).returned_at, b);
     });
     size_t over = 0;
     uint32_t last = kNoOne;  // Of those that were over, who was called last.
@@ -177,10 +177,11 @@ class Finder {
     const Read* longest = nullptr;  // Of those that were over.
     std::vector<const Read*> by_return;
     for (const Read& read : reads) by_return.push_back(&read);
-    std::sort(
-        by_return.begin(), by_return.end(), [&](const Read* a, const Read* b) {
-          return At(a->position).returned_at < At(b->position).returned_at;
-        });
+    std::sort(by_return.begin(), by_return.end(),
+              [&](const Read* a, const Read* b) {
+                return std::pair(At(a->position).returned_at, a->position) <
+                       std::pair(At(b->position).returned_at, b->position);
+              });
     size_t over = 0;
     for (const Read& read : reads) {
       const Time called_at = At(read.position).called_at;

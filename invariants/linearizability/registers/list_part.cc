@@ -130,8 +130,8 @@ class Reader {
     const std::vector<uint32_t>& appends = appends_[element];
     std::vector<Value>& lists = seen_[element];
     std::sort(lists.begin(), lists.end(), [&](Value a, Value b) {
-      return history_.values.Elements(a).size() <
-             history_.values.Elements(b).size();
+      return std::pair(history_.values.Elements(a).size(), a) <
+             std::pair(history_.values.Elements(b).size(), b);
     });
     for (size_t i = 0; i < std::min(appends.size(), lists.size()); ++i) {
       matched_[appends[i]] = lists[i];

@@ -100,7 +100,10 @@ void ForgetfulDisk::Pause(std::unique_lock<std::mutex>& lock, uint64_t parts) {
 Result<void> ForgetfulDisk::Sync(ForgetfulFile& file, std::string_view path,
                                  std::unique_lock<std::mutex>& lock) {
   std::vector<uint64_t> sectors = file.Dirty();
-  std::shuffle(sectors.begin(), sectors.end(), random_);
+  // Fisher-Yates. The result of std::shuffle depends on the standard library.
+  for (size_t left = sectors.size(); left > 1; --left) {
+    std::swap(sectors[left - 1], sectors[Below(left)]);
+  }
   const size_t stride = sectors.size() / kPausesMax + 1;
   const uint64_t parts = std::min<uint64_t>(sectors.size(), kPausesMax) + 1;
   Pause(lock, parts);

@@ -125,6 +125,24 @@ TEST_F(Forgetful, ASyncThatFailsIsNotMadeGoodByTheNextOne) {
   EXPECT_LT(kept, 40);
 }
 
+// The surviving sectors depend on the order in which the sync visits them.
+TEST_F(Forgetful, ASeedKeepsTheSameSectorsWithEveryStandardLibrary) {
+  constexpr size_t kBytes = 32 * kDiskSectorBytes;
+  std::ofstream(Path("a")) << std::string(kBytes, '.');
+  ForgetfulFileSystem files = Start(/*seed=*/7);
+  const auto file = files.Open(Path("a"), OpenMode::kWrite);
+  ASSERT_TRUE(file);
+  ASSERT_TRUE(files.Write(*file, 0, std::string(kBytes, 'x')));
+  Break("sync");
+  ASSERT_FALSE(files.SyncData(*file));
+  const std::string bytes = OnMachine("a");
+  std::string sectors;
+  for (size_t at = 0; at < bytes.size(); at += kDiskSectorBytes) {
+    sectors += bytes[at];
+  }
+  EXPECT_EQ(sectors, "..xx.xx.xxxxx.xxxxxxxx......x.x.");
+}
+
 TEST_F(Forgetful, AFullDiskTakesWhatNeedsNoSpace) {
   ForgetfulFileSystem files = Start();
   ASSERT_TRUE(ReplaceFile(files, Path("a"), "bytes"));
