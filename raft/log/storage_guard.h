@@ -26,7 +26,7 @@ class StorageFailure : public std::exception {
 
   const Error& error() const { return error_; }
   const char* what() const noexcept override {
-    return "the storage of a log cannot be read";
+    return "cannot read the log storage";
   }
 
  private:

@@ -29,7 +29,7 @@ class Exchange {
 
     Result<void> Start(Receiver& receiver) override {
       const std::lock_guard lock(exchange_.mutex_);
-      RAFT_CHECK(receiver_ == nullptr, "the line of node {:x} is started twice",
+      RAFT_CHECK(receiver_ == nullptr, "transport of node {:x} started twice",
                  id_);
       receiver_ = &receiver;
       exchange_.receivers_[id_] = receiver_;

@@ -39,7 +39,8 @@ class Stopwatch {
   explicit Stopwatch(std::chrono::milliseconds tick,
                      TimeSource now = TimeSinceBoot)
       : tick_(tick), now_(std::move(now)) {
-    RAFT_CHECK(tick.count() > 0, "a tick of {} ms", tick.count());
+    RAFT_CHECK(tick.count() > 0, "tick must be positive, got {} ms",
+               tick.count());
   }
 
   // How many whole ones there were since they were taken last.

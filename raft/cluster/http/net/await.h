@@ -28,7 +28,7 @@ class Arrivals {
   T Take() {
     std::unique_lock lock(mutex_);
     if (!came_.wait_for(lock, kAwaitMax, [this] { return !values_.empty(); })) {
-      throw std::runtime_error("what was waited for never came");
+      throw std::runtime_error("timed out waiting for a result");
     }
     T value = std::move(values_.front());
     values_.pop_front();
