@@ -1,6 +1,7 @@
 #include "harness/run/explain_command.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>

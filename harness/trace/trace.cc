@@ -28,8 +28,13 @@ std::unexpected<raft::Error> Refuse(
 // Keeps the first thing that the parser complains of.
 class FirstError : public google::protobuf::io::ErrorCollector {
  public:
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  void RecordError(int line, google::protobuf::io::ColumnNumber column,
+                   absl::string_view message) override {
+#else
   void AddError(int line, google::protobuf::io::ColumnNumber column,
                 const std::string& message) override {
+#endif
     if (text_.empty()) {
       text_ =
           fmt::format("line {}, column {}: {}", line + 1, column + 1, message);

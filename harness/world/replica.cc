@@ -311,7 +311,7 @@ void Replica::Campaign(Output& output) {
   if (!up()) return;
   const bool led = leads();  // It is told all the same, and ignores it.
   Guarded(output, [&] {
-    driver_->node().Campaign();
+    (void)driver_->node().Campaign();  // A refusal changes nothing.
     if (!led && driver_->node().core().role() != raft::Role::kFollower) {
       output.Note(invariants::Event::kCampaignForced);
     }

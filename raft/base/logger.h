@@ -39,7 +39,11 @@ template <typename... Args>
 void Log(Logger* logger, LogLevel level, fmt::format_string<Args...> format,
          Args&&... args) {
   if (logger == nullptr) return;
+#if FMT_VERSION >= 100000
+  LogTo(*logger, level, format.get(), std::forward<Args>(args)...);
+#else
   LogTo(*logger, level, format, std::forward<Args>(args)...);
+#endif
 }
 
 }  // namespace raft

@@ -1,6 +1,7 @@
 #include "raft/describe/describe.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <iterator>
 #include <utility>

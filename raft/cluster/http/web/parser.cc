@@ -5,6 +5,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
+#include <boost/version.hpp>
 #include <limits>
 #include <utility>
 
@@ -79,6 +80,11 @@ class ParserOf final : public AnyParser,
     message.headers.Add({name.data(), name.size()},
                         {value.data(), value.size()});
   }
+#if BOOST_VERSION >= 109000
+  // Trailers are ignored. Older versions pass them to on_field_impl.
+  void on_trailer_field_impl(beast::http::field, string_view, string_view,
+                             error_code&) override {}
+#endif
   void on_header_impl(error_code&) override {
     head_ended_ = true;
     between_chunks_ = this->chunked();
