@@ -212,7 +212,7 @@ Glance Node::GetGlance() const {
   return glance;
 }
 
-void Node::Begin(Done done, std::move_only_function<void(Reply)> call) {
+void Node::Begin(Done done, MoveOnlyFunction<void(Reply)> call) {
   if (loop_thread_.IsClosed()) {
     return AnswerImmediately(std::move(done),
                              Refused(Reason::kStopped, "the node has stopped"));

@@ -21,6 +21,7 @@
 #include <string>
 
 #include "raft/base/error.h"
+#include "raft/base/move_only_function.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/clock.h"
 #include "raft/cluster/node/exceptions.h"
@@ -104,7 +105,7 @@ class Node : private Receiver {
   // In the loop: tells it of the time that has passed.
   void LetTimePass();
   // Hands `call` to the loop, unless there are too many.
-  void Begin(Done done, std::move_only_function<void(Reply)> call);
+  void Begin(Done done, MoveOnlyFunction<void(Reply)> call);
   void RefuseAsBusy(Done done);
   // Waits for the answer of a call that `begin` begins.
   Answer Wait(const std::function<void(Done)>& begin);

@@ -8,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include "raft/base/move_only_function.h"
 #include "raft/cluster/node/exceptions.h"
 
 namespace raft {
@@ -17,7 +18,7 @@ namespace raft {
 // the queue or the queue is taken out, never while a task runs.
 class Worker {
  public:
-  using Task = std::move_only_function<void()>;
+  using Task = MoveOnlyFunction<void()>;
 
   // `after_round` is run after all tasks that had come together.
   // `on_exception` is called in the thread for what a task or `after_round`

@@ -7,6 +7,8 @@
 #include <mutex>
 #include <thread>
 
+#include "raft/base/move_only_function.h"
+
 namespace boost::asio {
 class io_context;
 }  // namespace boost::asio
@@ -14,7 +16,7 @@ class io_context;
 namespace raft::http {
 
 using Milliseconds = std::chrono::milliseconds;
-using Task = std::move_only_function<void()>;
+using Task = MoveOnlyFunction<void()>;
 
 // Hands tasks to a loop's thread, from any thread. May outlive the loop: what
 // is posted once it has stopped is dropped.

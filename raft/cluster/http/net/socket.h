@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/base/move_only_function.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/net/loop.h"
@@ -31,10 +32,10 @@ struct Piece {
 // read and one write may be under way at a time.
 class Socket {
  public:
-  using OnOpen = std::move_only_function<void(Result<void>)>;
+  using OnOpen = MoveOnlyFunction<void(Result<void>)>;
   // The bytes are good until the next Read; none: the other end has closed.
-  using OnRead = std::move_only_function<void(Result<std::string_view>)>;
-  using OnWritten = std::move_only_function<void(Result<void>)>;
+  using OnRead = MoveOnlyFunction<void(Result<std::string_view>)>;
+  using OnWritten = MoveOnlyFunction<void(Result<void>)>;
 
   virtual ~Socket() = default;
   // What an accepted socket needs before it reads and writes: with TLS both
@@ -55,7 +56,7 @@ class Socket {
 };
 
 using SocketPtr = std::shared_ptr<Socket>;
-using OnConnected = std::move_only_function<void(Result<SocketPtr>)>;
+using OnConnected = MoveOnlyFunction<void(Result<SocketPtr>)>;
 
 // Connects to `address`, within `limit`; looking up its name has the resolver's
 // own patience, in a thread of its own, so that a slow one delays nobody.

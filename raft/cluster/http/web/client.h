@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/base/move_only_function.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/net/loop.h"
@@ -29,11 +30,11 @@ struct ClientOptions {
 // there, later than the call, and none once it is destroyed.
 class Client {
  public:
-  using OnAnswer = std::move_only_function<void(Result<Response>)>;
+  using OnAnswer = MoveOnlyFunction<void(Result<Response>)>;
   // Sees the head of an answer; an error ends the call.
-  using OnHead = std::move_only_function<Result<void>(const Response&)>;
+  using OnHead = MoveOnlyFunction<Result<void>(const Response&)>;
   // Sees the next bytes of its body; the same.
-  using OnBytes = std::move_only_function<Result<void>(std::string_view)>;
+  using OnBytes = MoveOnlyFunction<Result<void>(std::string_view)>;
 
   Client(Loop& loop, Address address, ClientOptions options);
   ~Client();
