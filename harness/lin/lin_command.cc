@@ -253,7 +253,7 @@ void AddLinCommand(CLI::App& app, int& exit_code) {
       ->default_str("1G")
       ->transform(Size());
   lin->footer(
-      "Formats: harness/lin/FORMATS.md.\n"
+      "Formats: docs/history-formats.md.\n"
       "Exit codes: 0 linearizable, 1 not, 2 bad input, 3 undecided within the "
       "budget, or nothing to check; of several histories the worst, and 2 is "
       "worse than 1, 1 than 3.");

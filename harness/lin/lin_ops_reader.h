@@ -1,5 +1,5 @@
 // LinOpsReader: makes calls of the lines of lin-ops-1, the project's own format
-// (FORMATS.md).
+// (docs/history-formats.md).
 #pragma once
 
 #include "harness/lin/calls.h"

@@ -1,4 +1,4 @@
-// Reads histories of all formats (FORMATS.md).
+// Reads histories of all formats (docs/history-formats.md).
 //
 //     bytes -> records (record.h) -> calls (calls.h) -> a history (assemble.h)
 #pragma once

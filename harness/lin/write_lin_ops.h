@@ -1,5 +1,5 @@
-// Writes a history as lin-ops-1 (FORMATS.md), in the notation of EDN, which has
-// one for every value.
+// Writes a history as lin-ops-1 (docs/history-formats.md), in the notation of
+// EDN, which has one for every value.
 #pragma once
 
 #include <string>

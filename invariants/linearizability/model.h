@@ -1,10 +1,10 @@
 // Model: what an object does when it is asked one thing after the other.
 //
 // To add one: write its step, a pure function of a state and an operation, and
-// hand the model to Check (check.h); OWN_MODEL.md shows a whole program. A
-// model that everybody should have is a row of a table beside its step
-// (register_models.cc and so on): the readers of files and the command line go
-// by these tables.
+// hand the model to Check (check.h); docs/linearizability.md shows a whole
+// program. A model that everybody should have is a row of a table beside its
+// step (register_models.cc and so on): the readers of files and the command
+// line go by these tables.
 //
 // How the operations of each model are put (history.h has the verbs):
 //

@@ -1,4 +1,4 @@
-// A model of one's own, and a history of it: OWN_MODEL.md says more.
+// A model of one's own, and a history of it: docs/linearizability.md says more.
 #include <cstdio>
 
 #include "invariants/linearizability/check.h"
