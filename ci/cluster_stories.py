@@ -1,64 +1,11 @@
 #!/usr/bin/env python3
-"""Runs clusters of etcd's raftexample and of ours, and of both.
+"""Runs harness/interop/cluster_stories.py."""
 
-    cluster_stories.py RAFTEXAMPLE KV_SERVER RAFTPROOF FOLDER
-
-The last line is `N passed, N failed`.
-
-raftexample listens on every interface: `run` gives this a network of its own.
-"""
-
+import os
 import pathlib
-import signal
-import subprocess
 import sys
 
-import mixed_clusters
-import wire_clusters
-from raftexample import bring_up_loopback
+MODULE = "harness.interop.cluster_stories"
+RUNNER = pathlib.Path(__file__).resolve().with_name("run_module.sh")
 
-# What it is, its folder, and who yields what was shown; an AssertionError says
-# what was not.
-STORIES = (
-    ("2 of raftexample's and 1 of ours", "2-1", mixed_clusters.mixed, (2, 1)),
-    ("1 of raftexample's and 2 of ours", "1-2", mixed_clusters.mixed, (1, 2)),
-    ("one after the other", "one", mixed_clusters.taken_over, ()),
-    ("snapshot of raftexample's", "theirs", wire_clusters.theirs_taken, ()),
-    ("snapshot of ours", "ours", wire_clusters.ours_taken, ()),
-    ("3 of each", "wire", wire_clusters.compared, ()),
-)
-
-
-def run(raftexample, kv_server, raftproof, folder):
-    """Runs this file in a network of its own. Returns its exit code."""
-    return subprocess.run(
-        ("unshare", "--map-root-user", "--net", sys.executable, __file__,
-         raftexample, kv_server, raftproof, folder)).returncode
-
-
-def main():
-    raftexample, kv_server, raftproof = sys.argv[1:4]
-    folder = pathlib.Path(sys.argv[4])
-    bring_up_loopback()
-    # Ctrl-C and SIGTERM end the members, too.
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    passed = failed = 0
-    for name, place, story, sizes in STORIES:
-        place = folder / place
-        try:
-            for shown in story((raftexample, kv_server), place, *sizes):
-                passed += 1
-                print(f"{name}: {shown}", flush=True)
-            mixed_clusters.logs_are_sound(raftproof, place)
-            passed += 1
-            print(f"{name}: raftproof reads the logs of all", flush=True)
-        except AssertionError as error:
-            failed += 1
-            print(f"failed: {name}: {error}; their logs are in {place}",
-                  flush=True)
-    print(f"{passed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == "__main__":
-    main()
+os.execv(RUNNER, [RUNNER, MODULE, *sys.argv[1:]])

@@ -4,7 +4,6 @@
 crash_test.py RAFTPROOF_WITH_CRASHES_PATCH
 """
 
-import importlib
 import json
 import os
 import pathlib
@@ -20,11 +19,10 @@ import types
 import unittest
 from unittest import mock
 
-PROGRAM = pathlib.Path(sys.argv[1]).absolute()
-sys.path.insert(0, str(pathlib.Path("ci").absolute()))
-strategies = importlib.import_module("campaigns.strategies")
-engines = importlib.import_module("engines")
+from harness.campaign.engines import strategies
+from harness.mutation import engines
 
+PROGRAM = pathlib.Path(sys.argv[1]).absolute()
 SANITIZED = re.search(rb"__[at]san_init", PROGRAM.read_bytes()) is not None
 REPORT = re.compile(r"^raftproof: (the .*)\n  reproduce it: (.*)\n", re.MULTILINE)
 SIGNALS = {

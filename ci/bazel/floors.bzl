@@ -1,8 +1,8 @@
 """The floors of the house: which room may use which.
 
 One table for two readers: BUILD files take their visibility from it, and
-ci/layers_test.py holds every #include against it (so this file keeps to what
-Bazel and Python both understand).
+ci/checks/layers_test.py holds every #include against it (so this file keeps to
+what Bazel and Python both understand).
 
 A room is a folder, or one pair of files where a folder holds several rooms
 (raft/types.h is `raft/types`). The rooms stand lowest first, each with the

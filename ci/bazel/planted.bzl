@@ -210,7 +210,7 @@ def falling_test(bug, source, library, deps, says, srcs = [], args = [], data = 
     """The test that another test falls over a bug.
 
     For bugs that no run of the harness can tell from the library: its patch
-    names this test (`# test:`, see ci/planted_bugs.py).
+    names this test (`# test:`, see harness/mutation/planted_bugs.py).
 
     Args:
       bug: see planted_library. The test is called so, with `_falls_test`.

@@ -8,8 +8,8 @@ import re
 import threading
 from collections.abc import Callable
 
-from linting import sources, tools
-from linting.tools import ROOT, WORK, LintError, run
+from ci.linting import sources, tools
+from ci.linting.tools import ROOT, WORK, LintError, run
 
 GENERATED = WORK / "generated"
 TIDY_PASSED = WORK / "clang-tidy-passed"
@@ -62,7 +62,7 @@ def mypy(path: str) -> str | None:
     with _mypy_cache_lock:
         return findings("mypy", "--disallow-untyped-defs",
                         "--follow-imports=silent", "--scripts-are-modules",
-                        f"--cache-dir={WORK / 'mypy'}", path, MYPYPATH="ci")
+                        f"--cache-dir={WORK / 'mypy'}", path)
 
 
 def shellcheck(path: str) -> str | None:

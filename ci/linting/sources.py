@@ -3,7 +3,7 @@
 import pathlib
 import re
 
-from linting.tools import ROOT, LintError, run
+from ci.linting.tools import ROOT, LintError, run
 
 EXEMPT = ROOT / "ci/linting/exempt.txt"
 SUFFIXES = {".cc": "c++", ".h": "c++", ".py": "python", ".sh": "shell",

@@ -4,7 +4,7 @@ import pathlib
 import shutil
 import subprocess
 
-import children
+from harness.support import children
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 WORK = ROOT / "out/lint"

@@ -54,7 +54,8 @@ def isolate(*words: str) -> NoReturn:
     os.execvpe("unshare", [
         "unshare", "--net", "--uts", "--pid", "--kill-child", "--mount-proc",
         # As process 1 the shell reaps orphans, which Slurm waits for.
-        "sh", "-c", '"$@"; exit', "sh", sys.executable, *sys.argv, *words
+        "sh", "-c", '"$@"; exit', "sh", sys.executable, *sys.orig_argv[1:],
+        *words
     ], {**os.environ, MARKER: "1"})
 
 

@@ -5,17 +5,16 @@ import os
 import pathlib
 import shlex
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
 from collections.abc import Callable
 from typing import Any
 
-from campaigns import records
-from campaigns.merge import doubled
-from campaigns.program import ROOT
-from campaigns.store import Store
+from harness.campaign import records
+from harness.campaign.merge import doubled
+from harness.campaign.store import Store
+from harness.support.paths import ROOT
 
 # A shell or Slurm would change this name if it interpreted it.
 STORE = "a 'store' \"%j\" $(touch expanded) `touch expanded`;\n#SBATCH -H *"
@@ -52,7 +51,7 @@ class Fixture(unittest.TestCase):
     def start(self, *words: str) -> subprocess.Popen[str]:
         with open(self.folder / "progress", "w") as progress:
             process = subprocess.Popen(
-                (sys.executable, ROOT / "ci/campaign", "batch", "--store",
+                (ROOT / "ci/campaign", "batch", "--store",
                  STORE, "--program", "raftproof", *words), cwd=self.folder,
                 env=self.environment, text=True, stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE, stderr=progress)
@@ -84,7 +83,7 @@ class Fixture(unittest.TestCase):
         self.assertTrue((self.store / "report/report.html").is_file())
         self.assertFalse(list(self.store.glob("work/slurm/*/*/")))
         self.assertFalse([*self.folder.rglob("expanded"),
-                          *ROOT.glob("ci/expanded")])
+                          *ROOT.glob("expanded")])
         return result
 
     def refused(self, message: str, *words: str) -> None:

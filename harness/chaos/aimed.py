@@ -10,7 +10,7 @@ import queue
 import threading
 import time
 
-import messages
+from harness.chaos import messages
 
 AIM_SECONDS = 2  # How long a moment is waited for.
 STRANGE_TERM = 10**9

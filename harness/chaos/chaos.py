@@ -22,17 +22,13 @@ import sys
 import time
 import traceback
 
-ROOT = pathlib.Path(__file__).absolute().parents[2]
-sys.path[:0] = [str(ROOT / folder) for folder in
-                ("harness/chaos", "ci", "raft/example/kv_server")]
-import children  # noqa: E402
-import etcd  # noqa: E402
-import mixed  # noqa: E402
-from faults import FAULTS  # noqa: E402
-from page import write_page  # noqa: E402
-from report import summary, untested, write_json, write_junit  # noqa: E402
-from trial import SUBJECTS, Trial, members_of  # noqa: E402
-from units import seconds  # noqa: E402
+from harness.chaos import etcd, mixed
+from harness.chaos.faults import FAULTS
+from harness.chaos.page import write_page
+from harness.chaos.report import summary, untested, write_json, write_junit
+from harness.chaos.trial import SUBJECTS, Trial, members_of
+from harness.support import children
+from harness.support.units import seconds
 
 SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
 

@@ -2,10 +2,10 @@
 
 import itertools
 
-import messages
-from clients import KEYS
-from kv_store import LISTED_MAX
-from processes import await_that
+from harness.chaos import messages
+from harness.chaos.clients import KEYS
+from harness.chaos.kv_store import LISTED_MAX
+from raft.example.kv_server.processes import await_that
 
 ASKED_AGAIN = 10  # Each time of any member.
 NO_COMMAND = b"\x0f"

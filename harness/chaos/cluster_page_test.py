@@ -5,16 +5,13 @@
 """
 
 import os
-import pathlib
 import shutil
 import sys
 import tempfile
 import unittest
 
-sys.path += [str(pathlib.Path(folder).resolve())
-             for folder in ("harness/view", "raft/example/kv_server")]
-from browser import require_browser, start_browser  # noqa: E402
-from processes import Cluster, await_that  # noqa: E402
+from harness.view.browser import require_browser, start_browser
+from raft.example.kv_server.processes import Cluster, await_that
 
 KV_SERVER = None
 

@@ -12,9 +12,7 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path("ci").resolve()))
-
-from raftexample import bring_up_loopback  # noqa: E402
+from harness.support.loopback import bring_up_loopback
 
 PROGRAMS = []
 ISOLATED = "RAFTPROOF_OWN_NETWORK"
@@ -45,7 +43,8 @@ class ClusterTest(unittest.TestCase):
         for program in PROGRAMS:
             shutil.copy(program, built)
         (self.root / "ci").mkdir()
-        shutil.copy("ci/cluster", self.root / "ci")
+        for script in "ci/cluster", "ci/env.sh":
+            shutil.copy(script, self.root / "ci")
         for name, text in ("ci/setup", "#!/bin/sh\n"), ("bazel", BAZEL):
             file = self.root / name
             file.write_text(text)

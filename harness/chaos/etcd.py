@@ -10,9 +10,10 @@ import signal
 import subprocess
 import time
 
-from kv_store import GIVE_UP_SECONDS, LISTED_MAX, PATIENCE_SECONDS, key_of_once
-from members import Members
-from values import name_of, value_of
+from harness.chaos.kv_store import (GIVE_UP_SECONDS, LISTED_MAX,
+                                    PATIENCE_SECONDS, key_of_once)
+from harness.chaos.members import Members
+from harness.chaos.values import name_of, value_of
 
 # What can be done to it without its help.
 FAULTS = ("kill", "pause", "restart", "handover", "cut", "oneway", "delay",

@@ -9,8 +9,7 @@ import random
 import signal
 import typing
 
-import aimed
-import lease
+from harness.chaos import aimed, lease
 
 
 def some(draw, members, most=None):

@@ -7,7 +7,7 @@ nothing was done: so it shows whether that is true.
 import json
 import time
 
-from values import name_of, value_of
+from harness.chaos.values import name_of, value_of
 
 GIVE_UP_SECONDS = 8  # After this a client takes what it does not know as so.
 PATIENCE_SECONDS = 3

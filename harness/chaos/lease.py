@@ -20,11 +20,11 @@ import threading
 import time
 from collections.abc import Iterator
 
-import messages
-from aimed import AIM_SECONDS, follower, soon
-from clients import KEYS
-from members import Members
-from values import name_of
+from harness.chaos import messages
+from harness.chaos.aimed import AIM_SECONDS, follower, soon
+from harness.chaos.clients import KEYS
+from harness.chaos.members import Members
+from harness.chaos.values import name_of
 
 MEMBERS = 5  # The smallest cluster that has a quorum without two members.
 KEY = KEYS  # No other client uses it.

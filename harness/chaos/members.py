@@ -6,11 +6,11 @@ import json
 import signal
 import threading
 
-from leftovers import Leftovers
-from ports import Ports
-from processes import Cluster, await_that
-from proxies import Proxies
-from replacement import Replacement
+from harness.chaos.leftovers import Leftovers
+from harness.chaos.ports import Ports
+from harness.chaos.proxies import Proxies
+from harness.chaos.replacement import Replacement
+from raft.example.kv_server.processes import Cluster, await_that
 
 # Files of the log and snapshots are begun all the time.
 FLAGS = ("--snapshot-every", "50", "--segment-bytes", "20000", "--tick", "50",

@@ -10,9 +10,9 @@ import os
 import subprocess
 import sys
 
-from kv_store import KvStore
-from members import Members
-from raftexample import bring_up_loopback
+from harness.chaos.kv_store import KvStore
+from harness.chaos.members import Members
+from harness.support.loopback import bring_up_loopback
 
 FAULTS = ("kill", "pause", "restart", "handover", "cut", "oneway", "delay",
           "slow", "reset", "close", "stranger")
@@ -27,7 +27,7 @@ def isolate():
     raftexample listens on every interface."""
     if ISOLATED not in os.environ:
         os.execvpe("unshare", ["unshare", "--map-root-user", "--net",
-                               sys.executable, *sys.argv],
+                               sys.executable, *sys.orig_argv[1:]],
                    {**os.environ, ISOLATED: "1"})
     bring_up_loopback()
 

@@ -4,9 +4,9 @@ import collections
 import heapq
 import time
 
-from faults import FAULTS
-from processes import await_that
-from schedule import CALM, steps
+from harness.chaos.faults import FAULTS
+from harness.chaos.schedule import CALM, steps
+from raft.example.kv_server.processes import await_that
 
 CHECK_SECONDS = 0.1
 

@@ -3,7 +3,7 @@
 import collections
 import html
 
-from report import state, summary
+from harness.chaos.report import state, summary
 
 STYLE = """
 body { font: 15px/1.5 system-ui, sans-serif; max-width: 60em; margin: 2em auto;

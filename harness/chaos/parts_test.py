@@ -8,27 +8,23 @@ import json
 import os
 import pathlib
 import socket
-import sys
 import tempfile
 import threading
 import time
 import unittest
 import xml.etree.ElementTree as xml
 
-sys.path.insert(0, str(pathlib.Path(__file__).absolute().parent))
-import chaos  # noqa: E402
-import leftovers  # noqa: E402
-import messages  # noqa: E402
-from faults import FAULTS  # noqa: E402
-from history import History  # noqa: E402
-from page import write_page  # noqa: E402
-from ports import Ports  # noqa: E402
-from proxies import Proxies  # noqa: E402
-from report import (  # noqa: E402
-    POWER_LOSSES_ENOUGH, untested, write_json, write_junit)
-from schedule import CALM, steps  # noqa: E402
-from trial import Result, faults_of, members_of  # noqa: E402
-from values import name_of, value_of  # noqa: E402
+from harness.chaos import chaos, leftovers, messages
+from harness.chaos.faults import FAULTS
+from harness.chaos.history import History
+from harness.chaos.page import write_page
+from harness.chaos.ports import Ports
+from harness.chaos.proxies import Proxies
+from harness.chaos.report import (POWER_LOSSES_ENOUGH, untested, write_json,
+                                  write_junit)
+from harness.chaos.schedule import CALM, steps
+from harness.chaos.trial import Result, faults_of, members_of
+from harness.chaos.values import name_of, value_of
 
 HEAD = b"GET /raft/stream HTTP/1.1\r\nX-Server-From: 2\r\n\r\n"
 

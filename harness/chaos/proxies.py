@@ -10,7 +10,7 @@ import collections
 import re
 import threading
 
-from proxied import Half
+from harness.chaos.proxied import Half
 
 HEAD_BYTES_MAX = 65536
 SENDER = re.compile(rb"\r\nx-server-from: *(\w+)\r\n", re.IGNORECASE)

@@ -13,8 +13,7 @@ import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path("raft/example/kv_server").resolve()))
-from processes import Cluster, await_that  # noqa: E402
+from raft.example.kv_server.processes import Cluster, await_that
 
 KV_SERVER = RAFTPROOF = None
 

@@ -8,16 +8,15 @@ import shutil
 import subprocess
 import time
 
-import checks
-import lease
-from clients import Client
-from etcd import EtcdMembers, EtcdStore
-from faults import FAULTS
-from history import History
-from kv_store import KvStore
-from members import Members
-from mixed import MixedMembers, MixedStore
-from nemesis import Nemesis
+from harness.chaos import checks, lease
+from harness.chaos.clients import Client
+from harness.chaos.etcd import EtcdMembers, EtcdStore
+from harness.chaos.faults import FAULTS
+from harness.chaos.history import History
+from harness.chaos.kv_store import KvStore
+from harness.chaos.members import Members
+from harness.chaos.mixed import MixedMembers, MixedStore
+from harness.chaos.nemesis import Nemesis
 
 NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
 SLEEPER = 999_999  # The number of a client that has a session, and writes once.

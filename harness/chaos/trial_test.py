@@ -5,17 +5,14 @@
 """
 
 import os
-import pathlib
 import sys
 import tempfile
 import unittest
 from unittest import mock
 
-sys.path.insert(0, str(pathlib.Path(__file__).absolute().parent))
-import chaos  # noqa: E402
-import messages  # noqa: E402
-from members import Members  # noqa: E402
-from trial import Trial  # noqa: E402
+from harness.chaos import chaos, messages
+from harness.chaos.members import Members
+from harness.chaos.trial import Trial
 
 
 def fell():
@@ -34,17 +31,19 @@ class TrialTest(unittest.TestCase):
             if (member, method) == (2, "PUT"):
                 return 503, {}, b""
             return ask(cluster, member, method, *arguments, **options)
-        with (mock.patch("members.Members.ask", refuse),
-              mock.patch("processes.AWAIT_SECONDS", 15)):
+        with (mock.patch("harness.chaos.members.Members.ask", refuse),
+              mock.patch("raft.example.kv_server.processes.AWAIT_SECONDS", 15)):
             self.assertEqual(fell(), "never happened: PUT /-/kv/through/2")
 
     def test_what_ends_a_client_ends_the_trial(self):
-        with (mock.patch("clients.Client.call", side_effect=ZeroDivisionError),
+        with (mock.patch("harness.chaos.clients.Client.call",
+                         side_effect=ZeroDivisionError),
               self.assertRaises(ZeroDivisionError)):
             fell()
 
     def test_members_that_go_on_behind_the_last_entry_fall(self):
-        with mock.patch("checks.NO_COMMAND", messages.put("/harmless")):
+        with mock.patch("harness.chaos.checks.NO_COMMAND",
+                        messages.put("/harmless")):
             self.assertIn("has gone on behind an entry", fell())
 
 

@@ -4,7 +4,7 @@ import os
 import socket
 import sys
 
-from ci.raftexample import bring_up_loopback
+from harness.support.loopback import bring_up_loopback
 
 MARKER = "RAFTPROOF_COMPAT_NAMESPACE"
 

@@ -12,4 +12,5 @@ for file in "$@"; do
   ln -sf "$(readlink -f "$file")" "$RAFTPROOF_PROGRAMS/$(basename "$file")"
 done
 cd "$(dirname "$(readlink -f "$0")")/../.."
-exec python3 -B -m "harness.compat.$module"
+export PYTHONDONTWRITEBYTECODE=1
+exec ci/run_module.sh "harness.compat.$module"

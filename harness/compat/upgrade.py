@@ -12,7 +12,6 @@ import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from ci import children
 from harness.compat import data_directories, namespace
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
@@ -21,6 +20,7 @@ from harness.compat.cluster import (
     require,
 )
 from harness.compat.writers import Writers
+from harness.support import children
 from raft.example.kv_server.processes import await_that
 
 FLAGS = ("--snapshot-every", "200", "--timeout", "2000")

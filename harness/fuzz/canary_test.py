@@ -22,7 +22,7 @@ PLANTED, SOUND, INVARIANT, RUNS = sys.argv[1:5]
 INSTRUMENTED = sys.argv[5:] == ["--instrumented"]
 TEMPORARY = pathlib.Path(os.environ["TEST_TMPDIR"])
 
-# As in every hunt (ci/engines.py): a header and at most 200 actions. Looking
+# As in every hunt (harness/mutation/engines.py): a header and at most 200 actions. Looking
 # for leaks would run inputs twice, with sanitizers only.
 OPTIONS = ("-seed=2", f"-runs={RUNS}", "-max_len=1624", "-entropic=0",
            "-detect_leaks=0", f"-artifact_prefix={TEMPORARY}/", "--report")

@@ -26,7 +26,7 @@ double DefaultWatchdogSeconds(uint64_t actions);
 //
 // The process then ends as it would have without a watchdog. A thread that
 // exceeds its limit gets a similar report, and the process ends with SIGXCPU.
-// ci/crash_report.py parses these lines.
+// harness/support/crash_report.py parses these lines.
 //
 // The limit counts this thread's CPU time since its last action began, so
 // neither a long run nor a paused process nor a loaded machine exceeds it.

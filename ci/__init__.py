@@ -1,0 +1,1 @@
+"""The Python that checks and packages the repository."""

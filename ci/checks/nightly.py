@@ -1,0 +1,249 @@
+"""All that takes too long for .ci/run. For a night, or a part of one.
+
+    ci/nightly                          every part, for as long as it says below
+    ci/nightly --only chaos --for 8h    one of them, for longer
+    ci/nightly --only stress,fuzz
+
+Goes on after a failure. Then stand each part's time and count; the last line is
+`N passed, N failed`.
+"""
+
+import argparse
+import dataclasses
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import textwrap
+import time
+import typing
+
+from harness.support import children
+from harness.support.paths import ROOT
+from harness.support.units import seconds
+
+COUNTED = re.compile(r"(\d+) passed, (\d+) failed")
+STRESSED = "//raft/cluster/... //raft/example/kv_server/..."
+# Where else there is more than one thread.
+THREADED = ("//raft/base:payload_test", "//raft/durable/wal:log_test",
+            "//raft/durable/disk_storage:disk_halves_test",
+            "//raft/example/guide:threads_test", "//harness/run:campaign_test",
+            "//harness/explore:explore_test", "//harness/explore:memo_test",
+            "//harness/explore:part_table_test",
+            "//harness/explore:state_set_test", "//harness/lin:in_order_test")
+# Of the tests in raft/cluster/node; by day they have far fewer.
+ROUNDS = 3000
+STOPS = 10000
+
+
+def call(*command):
+    """Shows what a command says. Returns its exit code and its last line."""
+    print("$", *command, flush=True)
+    last = ""
+    with subprocess.Popen(command, cwd=ROOT, text=True, errors="replace",
+                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT) as process:
+        for line in process.stdout:
+            print(line, end="", flush=True)
+            last = line.strip() or last
+    return process.returncode, last
+
+
+def counted(*command):
+    """A command whose last line counts; else its exit code does."""
+    code, last = call(*command)
+    if match := COUNTED.fullmatch(last):
+        return int(match[1]), int(match[2])
+    return (0, 1) if code else (1, 0)
+
+
+def test(config, *labels, options=()):
+    """Runs tests under a configuration, and counts them."""
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    with tempfile.TemporaryDirectory() as scratch:
+        events = f"{scratch}/events"
+        code, _ = call("bazel", "test", f"--config={config}", "--keep_going",
+                       "--color=no", f"--build_event_json_file={events}",
+                       *options, "--", *labels)
+        tests = f"tests({' + '.join(labels)})"
+        query = subprocess.run(
+            ["bazel", "query", "--noshow_progress", "--keep_going",
+             rf"{tests} except attr(tags, '\bmanual\b', {tests})"],
+            cwd=ROOT, text=True, stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL).stdout
+        done = subprocess.run(
+            [sys.executable, ROOT / "ci/count_tests.py", events, str(code)],
+            input=query, text=True, stdout=subprocess.PIPE).stdout
+    print(done, end="", flush=True)
+    match = COUNTED.fullmatch(done.splitlines()[-1])
+    return int(match[1]), int(match[2])
+
+
+def chaos(length, *options):
+    """Each trial counts, and so does a run that fails though no trial has."""
+    code, _ = call("ci/chaos", "--for", f"{length:g}s", *options)
+    report = ROOT / "out/chaos/report.json"
+    if code not in (0, 1, 3) or not report.exists():
+        return 0, 1
+    numbers = json.loads(report.read_text())
+    failed = len(numbers["fell"]) + len(numbers["undecided"])
+    return numbers["trials"] - failed, failed or int(code != 0)
+
+
+def stress(length):
+    """Again and again: threads never meet in the same way twice."""
+    end = time.monotonic() + length
+    passed = failed = 0
+    while time.monotonic() < end and not failed:
+        more, failed = test("tsan", *STRESSED.split(), options=(
+            "--nocache_test_results", "--test_timeout=3600",
+            f"--test_env=RAFT_NODE_ROUNDS={ROUNDS}",
+            f"--test_env=RAFT_NODE_STOPS={STOPS}"))
+        passed += more
+    return passed, failed
+
+
+def sanitizers(_):
+    passed = failed = 0
+    for words in (("asan", "//..."), ("tsan", *THREADED), ("gcc", "//...")):
+        more = test(*words)
+        passed, failed = passed + more[0], failed + more[1]
+    return passed, failed
+
+
+def huge_limits(_):
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    return counted("bazel", "test", "//harness/durable:huge_limits_test")
+
+
+def histories(length):
+    """About as many as fit in the time: a thousand take two minutes."""
+    return counted("ci/interop", "wal", "--seed", str(int(time.time())),
+                   "--histories", str(max(int(length * 8), 100)))
+
+
+def afl(length):
+    """Whether AFL++ takes our targets: new inputs of it join the store."""
+    return counted("ci/campaign", "--engines", "wire_fuzz-afl", "--for",
+                   f"{length:g}s")
+
+
+@dataclasses.dataclass(frozen=True)
+class Part:
+    run: typing.Callable  # With the seconds that it may take: passed, failed.
+    minutes: int          # If nobody says how long.
+    help: str
+
+
+PARTS = {
+    "chaos": Part(chaos, 60, "real processes under fire (ci/chaos)"),
+    "chaos-asan": Part(lambda length: chaos(length, "--build", "asan"), 20,
+                       "the same, built with AddressSanitizer"),
+    "chaos-tsan": Part(lambda length: chaos(length, "--build", "tsan"), 20,
+                       "the same, built with ThreadSanitizer"),
+    "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"), 10,
+                        "the same, with members of raftexample's"),
+    "stress": Part(stress, 10, "node, transport and service under "
+                               "ThreadSanitizer, at least once"),
+    "fuzz": Part(lambda length: counted("ci/fuzz", "--share", f"{length:g}s"),
+                 60, "all fuzz targets (ci/fuzz)"),
+    "fuzz-edges": Part(
+        lambda _: counted("ci/fuzz", "--check-coverage", "--all-configs"), 90,
+        "edge coverage grows for every fuzz target in every fuzz configuration; "
+        "takes as long as it takes"),
+    "campaign": Part(
+        lambda length: counted("ci/campaign", "--for", f"{length:g}s"), 60,
+        "simulated clusters (ci/campaign)"),
+    "canary": Part(lambda _: counted("ci/campaign", "canary"), 5,
+                   "campaigns find a planted bug"),
+    "life": Part(
+        lambda length: counted("ci/campaign_life_test.py", "--for",
+                               f"{length:g}s"), 10,
+        "campaigns killed and merged, while a bug is found, mended, and back"),
+    "coverage": Part(
+        lambda length: counted("ci/campaign", "coverage"), 30,
+        "which code each engine reaches; takes as long as it takes"),
+    "afl": Part(afl, 1, "AFL++ on one target; needs afl++"),
+    "oss-fuzz": Part(
+        lambda _: counted("ci/oss_fuzz_test.py"), 90, "all fuzz targets as OSS-Fuzz "
+        "builds and runs them; takes as long as it takes"),
+    "sanitizers": Part(sanitizers, 60, "all tests under asan and gcc, those "
+                       "with threads under tsan; takes as long as it takes"),
+    "interop": Part(histories, 20, "logs beside etcd's packages (ci/interop)"),
+    "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
+                    "from release 0.3.0; takes as long as it takes"),
+    "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
+                        "12 GiB of memory"),
+    "store-size": Part(lambda _: counted("ci/store_size"), 10, "stores of a "
+                       "million keys and of 2 GB; takes as long as it takes"),
+    "slurm": Part(lambda _: counted("ci/run_module.sh",
+                                    "ci.slurm.campaign_slurm_cluster_test"), 2,
+                  "campaigns on a private Slurm, with cancelled, requeued and "
+                  "killed tasks; needs root"),
+    "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
+                 "planted bugs under fire; takes as long as it takes"),
+}
+
+
+def part_names(text):
+    names = text.split(",")
+    for name in names:
+        if name not in PARTS:
+            raise argparse.ArgumentTypeError(
+                f"no part is called '{name}': {' '.join(PARTS)}")
+    return names
+
+
+def parse():
+    parts = "".join("\n" + textwrap.fill(
+        part.help, 79, initial_indent=f"  {name:12}{part.minutes:3}m  ",
+        subsequent_indent=" " * 20) for name, part in PARTS.items())
+    parser = argparse.ArgumentParser(
+        prog="ci/nightly", description=__doc__, epilog=f"parts:{parts}",
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", type=part_names, default=list(PARTS),
+                        metavar="PART,PART", help="these parts (all)")
+    parser.add_argument("--for", dest="seconds", type=seconds, metavar="TIME",
+                        help="how long each part takes, like 30s, 10m, 8h")
+    parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
+                        help="write nightly.md there; what $GITHUB_STEP_SUMMARY "
+                             "names gets it, too")
+    return parser.parse_args()
+
+
+def report(lines, passed, failed, folder):
+    """The parts' times and counts as Markdown."""
+    text = "\n".join([f"## Nightly: {passed} passed, {failed} failed", "",
+                      "```", *lines, "```", ""])
+    if folder:
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / "nightly.md").write_text(text)
+    if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
+        with open(summary, "a") as file:
+            file.write(text)
+
+
+def main():
+    options = parse()
+    passed = failed = 0
+    lines = []
+    for name in options.only:
+        print(f"\n== {name}", flush=True)
+        began = time.monotonic()
+        part = PARTS[name]
+        more, fell = part.run(options.seconds or part.minutes * 60)
+        passed, failed = passed + more, failed + fell
+        took = int(time.monotonic() - began)
+        lines.append(f"{name:12}{took // 60:4}m{took % 60:02}s  "
+                     f"{more} passed, {fell} failed")
+    print("\n== all", *lines, sep="\n")
+    report(lines, passed, failed, options.out)
+    print(f"{passed} passed, {failed} failed")
+    sys.exit(1 if failed else 0)
+
+
+if __name__ == "__main__":
+    children.run_tool("ci/nightly", main)

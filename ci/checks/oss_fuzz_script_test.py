@@ -1,0 +1,77 @@
+"""What ci/oss-fuzz/build.sh asks of a compiler that only writes it down: to
+build all targets takes too long for each change."""
+
+import pathlib
+import re
+import tempfile
+
+from harness.support import oss_fuzz
+from harness.support.oss_fuzz import ROOT
+
+COMPILER = """#!/bin/sh
+for last; do :; done
+[ "$last" = - ] || echo "$@" >"$last"
+"""
+# By how the names of its headers begin: the package, and what is linked.
+LIBRARIES = {
+    "boost/asio/ssl": ("libssl-dev", "-lssl", "-lcrypto"),
+    "boost/": ("libboost",),
+    "fmt/": ("libfmt-dev",),
+    "google/protobuf/": ("libprotobuf-dev", "-lprotobuf"),
+    "isa-l/": ("libisal-dev",),
+    "nlohmann/": ("nlohmann-json3-dev",),
+    "xxhash.h": ("libxxhash-dev", "-lxxhash"),
+    "zlib.h": ("zlib1g-dev", "-lz"),
+}
+LIBC = "sys/", "fcntl.h", "pthread.h", "unistd.h"
+
+
+def build(folder, flags):
+    """Returns what the linker was told."""
+    for name, text in (("c++", COMPILER), ("protoc", "#!/bin/sh\n")):
+        (folder / name).write_text(text)
+        (folder / name).chmod(0o755)
+    out = oss_fuzz.build(folder, flags, "-engine", ["quorum_fuzz"],
+                         CXX=str(folder / "c++"), PATH=f"{folder}:/usr/bin:/bin")
+    return (out / "quorum_fuzz").read_text()
+
+
+def headers():
+    """Those of third parties that the sources of any target name."""
+    listed = (ROOT / "ci/oss-fuzz/sources.txt").read_text()
+    return {header for name in re.findall(r"\S+\.cc\b", listed)
+            for header in re.findall(r"^#include <(.*\..*)>",
+                                     (ROOT / name).read_text(), re.M)
+            if not header.startswith(LIBC)}
+
+
+def test_what_is_included_is_installed_and_linked_statically(folder):
+    static = re.search("-Bstatic(.*)-Bdynamic", build(folder, ""))[1].split()
+    for header in headers():
+        rows = [row for name, row in LIBRARIES.items()
+                if header.startswith(name)]
+        assert rows, f"{header}: of which library is it?"
+        for package, *linked in rows:
+            assert set(linked) <= set(static), f"{header} needs {linked}"
+            for place in ("ci/oss-fuzz", ".clusterfuzzlite"):
+                assert package in (ROOT / place / "Dockerfile").read_text()
+
+
+def test_nothing_stays_of_a_build_with_another_sanitizer(folder):
+    build(folder, "-fsanitize=address")
+    build(folder, "-fsanitize=undefined")
+    objects = [path.read_text() for path in folder.rglob("*.o")]
+    assert objects and all("=undefined" in told for told in objects), objects
+
+
+def main():
+    tests = [test for name, test in globals().items()
+             if name.startswith("test_")]
+    for test in tests:
+        with tempfile.TemporaryDirectory() as folder:
+            test(pathlib.Path(folder))
+    print(f"{len(tests)} claims hold")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,150 @@
+"""Fuzz targets are built as OSS-Fuzz does it, and each runs where there is
+nothing but what was built, libc and its loader.
+
+    oss_fuzz_test.py [--sanitizers A,B] [TARGET...]
+
+Without names: all sanitizers, all targets. The last line is `N passed, N
+failed`.
+"""
+
+import argparse
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import zipfile
+
+from harness.campaign.engines.fuzzers import flags_of
+from harness.support import fuzz_coverage, oss_fuzz
+
+# What glibc consists of.
+LIBC = re.compile(r"(?:lib(?:c|m|dl|rt|pthread|resolv)\.so\.\d|ld-linux.*)")
+RUNS = 2000
+CENTIPEDE = "__centipede_extra_features"  # What schedules have reached.
+COUNTERS = {"coverage": "__llvm_prf_cnts"}  # Others: __sancov_cntrs.
+
+
+class Wrong(Exception):
+    """What a target lacks."""
+
+
+def output_of(*words):
+    return subprocess.run(list(map(str, words)), text=True, errors="replace",
+                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT)
+
+
+def libraries(binary):
+    """Where the libraries are that it needs. Raises Wrong if any is not
+    libc's."""
+    paths = re.findall(r"(/\S+) \(0x", output_of("ldd", binary).stdout)
+    for path in paths:
+        if not LIBC.fullmatch(pathlib.Path(path).name):
+            raise Wrong(f"it needs {path}")
+    return paths
+
+
+def alone(out, binary, *words):
+    """Runs it in a namespace that holds nothing else."""
+    bound = [word for path in libraries(binary)
+             for word in ("--ro-bind", path, path)]
+    return output_of(
+        "bwrap", "--unshare-all", "--die-with-parent", "--ro-bind", out, "/out",
+        *bound, "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp",
+        "--setenv", "UBSAN_OPTIONS", "silence_unsigned_overflow=1", "--",
+        f"/out/{binary.name}", "--", *words)
+
+
+def companions(name):
+    """What must stand beside a target, for campaigns here have it."""
+    flags = flags_of(name)
+    return [f"{name}.{ending}" for ending, is_there in (
+        ("dict", any(flag.startswith("-dict=") for flag in flags)),
+        ("options", any(not flag.startswith("-dict=") for flag in flags)))
+            if is_there]
+
+
+def check_files(out, name, sanitizer):
+    """Raises Wrong."""
+    sections = output_of("readelf", "-SW", out / name).stdout
+    wanted = [COUNTERS.get(sanitizer, "__sancov_cntrs")]
+    if name.startswith("schedule"):
+        wanted.append(CENTIPEDE)
+    for section in wanted:
+        if section not in sections:
+            raise Wrong(f"it has no section {section}")
+    for file in companions(name):
+        if not (out / file).is_file():
+            raise Wrong(f"{file} is missing")
+
+
+def check(out, name, sanitizer):
+    """Raises Wrong."""
+    check_files(out, name, sanitizer)
+    binary = out / name
+    seeds = out / f"{name}_seeds"
+    with zipfile.ZipFile(out / f"{name}_seed_corpus.zip") as packed:
+        packed.extractall(seeds)
+    # libFuzzer does not count an empty one.
+    count = sum(path.is_file() and path.stat().st_size > 0
+                for path in seeds.rglob("*"))
+    words = [f"-dict=/out/{path.name}" for path in out.glob(f"{name}.dict")]
+    done = alone(out, binary, "-seed=1", f"-runs={RUNS}", "-timeout=60", *words,
+                 f"/out/{seeds.name}")
+    if done.returncode:
+        raise Wrong(f"it ends with {done.returncode}:\n{done.stdout[-3000:]}")
+    for said in (f"{count} files found in /out/{seeds.name}",
+                 *(["Dictionary: "] if words else [])):
+        if said not in done.stdout:
+            raise Wrong(f"expected '{said}' in:\n{done.stdout[:2000]}")
+    if sanitizer not in COUNTERS:
+        check_coverage(out, binary, words)
+
+
+def check_coverage(out, binary, words):
+    """Raises Wrong unless edge coverage grows from an empty corpus."""
+    def run(*flags):
+        done = alone(out, binary, "-max_total_time=60", *words, *flags)
+        return done.returncode, done.stdout
+
+    grows, evidence = fuzz_coverage.check_growth(run)
+    if not grows:
+        raise Wrong(evidence)
+
+
+def check_all(sanitizer, targets):
+    """Returns how many passed and failed."""
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            out = oss_fuzz.build_for(sanitizer, pathlib.Path(folder), targets)
+        except oss_fuzz.Unbuilt as unbuilt:
+            print(f"{sanitizer}: it does not build:\n{unbuilt}")
+            return 0, 1
+        failed, found = 0, sorted(out.glob("*_seed_corpus.zip"))
+        for path in found:
+            name = path.name.removesuffix("_seed_corpus.zip")
+            try:
+                check(out, name, sanitizer)
+                print(f"{sanitizer}: {name} runs", flush=True)
+            except Wrong as wrong:
+                failed += 1
+                print(f"{sanitizer}: {name}: {wrong}", flush=True)
+    return len(found) - failed, failed
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--sanitizers", default=",".join(oss_fuzz.SANITIZERS))
+    parser.add_argument("target", nargs="*")
+    options = parser.parse_args()
+    results = [check_all(sanitizer, options.target)
+               for sanitizer in options.sanitizers.split(",")]
+    passed, failed = map(sum, zip(*results))
+    print(f"{passed} passed, {failed} failed")
+    sys.exit(failed > 0 or not passed)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,303 @@
+"""The workflows for GitHub's CI say only what is known, and do what they
+should: all their steps run here, job after job, with programs that stand for
+Bazel's and folders for caches and artefacts."""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+import yaml
+
+from harness.campaign.engines import targets
+from harness.campaign.merge import doubled
+from harness.campaign.store import Store
+from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.support.paths import ROOT
+
+WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
+CHECKS = ROOT / ".github/workflows/checks.yml"
+KEYS = {  # What may stand where.
+    "workflow": {"name", "on", "permissions", "concurrency", "env", "jobs"},
+    "concurrency": {"group", "cancel-in-progress"},
+    "on": {"pull_request", "schedule", "workflow_dispatch"},
+    "job": {"if", "runs-on", "container", "timeout-minutes", "strategy",
+            "needs", "steps"},
+    "container": {"image", "options"},
+    "strategy": {"fail-fast", "matrix"},
+    "step": {"name", "id", "if", "uses", "with", "run", "env"},
+    "actions/checkout@v7": {"fetch-depth"},
+    "actions/cache/restore@v6": {"path", "key", "restore-keys"},
+    "actions/cache/save@v6": {"path", "key"},
+    "actions/upload-artifact@v7": {"name", "path"},
+    "actions/download-artifact@v8": {"pattern", "path"},
+    "mamba-org/setup-micromamba@v3": {"micromamba-binary-path", "init-shell",
+                                      "post-cleanup"},
+}
+BAZEL = """#!/bin/sh
+case "$*" in
+  "info --config=cover "*) echo "{folder}/covered" ;;
+  info*) echo "{folder}/built" ;;
+esac
+"""
+# Stands for all programs whose lines are counted.
+COUNTED = """#include <cstring>
+#include <iostream>
+int main(int, char** words) {
+  if (!words[1]) return 1;
+  if (!strcmp(words[1], "explain")) std::cout << "calm (strategy)\\n";
+}
+"""
+# It knows its parts, as the real one does.
+NIGHTLY = f"""#!/bin/sh
+"{ROOT}/ci/nightly" --only "$2" --help >/dev/null || exit
+mkdir -p "$4" && echo "$2" >"$4/nightly.md"
+"""
+# Stands in for a check, and logs the call.
+CHECK = '#!/bin/sh\necho "$0" >>"$HOME/checks"\n'
+NEEDS_CONDA = 'test "$(micromamba)" = "from the action"\n'
+NO_STORE = "::warning::No campaign store was restored"
+EXPRESSION = re.compile(r"\$\{\{ (\S+) \}\}")
+
+
+def known(what, table):
+    """Returns the table, which must have known keys only."""
+    # YAML takes a bare `on` for true.
+    wrong = {"on" if key is True else key for key in table} - KEYS[what]
+    assert not wrong, f"{what}: unknown: {' '.join(map(str, wrong))}"
+    return table
+
+
+def check_keys(workflow):
+    known("workflow", workflow)
+    known("on", workflow[True])
+    # A nightly run must not be cancelled: its store would be lost.
+    assert known("concurrency", workflow["concurrency"]) == {
+        "group": "${{ github.workflow }}-${{ github.ref }}",
+        "cancel-in-progress": "${{ github.event_name == 'pull_request' }}"}
+    for job in workflow["jobs"].values():
+        known("job", job)
+        known("strategy", job.get("strategy", {}))
+        container = known("container", job["container"])
+        assert "--init" in container["options"].split(), container
+        for step in job["steps"]:
+            known("step", step)
+            assert ("run" in step) != ("uses" in step), step
+            if "uses" in step:
+                known(step["uses"], step.get("with", {}))
+
+
+def check_namespaces(workflow):
+    """Docker forbids them, and so bwrap, unless it is told otherwise."""
+    for name, job in workflow["jobs"].items():
+        if any(re.search("ci/(nightly|test)", step.get("run", ""))
+               for step in job["steps"]):
+            container = job["container"]
+            assert "--privileged" in container["options"].split(), name
+
+
+def check_python(workflow):
+    """Debian's image has none, and ci/campaign needs it to call ci/setup."""
+    for name, job in workflow["jobs"].items():
+        assert "python3" in job["steps"][0]["run"].split(), name
+
+
+def check_memory(workflow):
+    """Only a store that was merged is kept, and before time can run out."""
+    steps = workflow["jobs"]["morning"]["steps"]
+    merge, save, upload, nightly = (
+        next(step for step in steps if word in str(step))
+        for word in ("ci/campaign merge", "cache/save", "merged-store",
+                     "ci/nightly"))
+    for step in (save, upload):
+        assert f"steps.{merge['id']}.outcome == 'success'" in step["if"], step
+        assert steps.index(step) < steps.index(nightly)
+
+
+def check_shell(script):
+    """In a container GitHub gives it to sh."""
+    done = subprocess.run(("shellcheck", "--shell=sh", "-"), input=script,
+                          text=True, stdout=subprocess.PIPE)
+    assert done.returncode == 0, done.stdout
+
+
+class Host:
+    """Runs jobs in `folder`, as GitHub would."""
+
+    def __init__(self, folder, workflow):
+        self.folder, self.workflow = folder, workflow
+        self.summary = folder / "summary"
+        self.run_id = "71"  # The next one's is a little higher.
+        for name in ("bin", "home", "caches", "artefacts"):
+            (folder / name).mkdir()
+        self.write("bin/bazel", BAZEL.format(folder=folder))
+        self.write("bin/apt-get", "#!/bin/sh\n")
+        self.build()
+        self.origin = folder / "origin"
+        self.make_origin()
+
+    def write(self, name, text):
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        path.chmod(0o755)
+
+    def build(self):
+        """What the false Bazel has built."""
+        self.write("raft/counted.cc", COUNTED)
+        subprocess.run(("clang++-19", "-fprofile-instr-generate",
+                        "-fcoverage-mapping", "raft/counted.cc", "-o",
+                        "bin/counted"), cwd=self.folder, check=True)
+        for label in ["//harness:raftproof", *targets.targets().values()]:
+            name = label[2:].replace(":", "/")
+            for folder in ("built", "covered"):
+                (self.folder / folder / name).parent.mkdir(parents=True,
+                                                           exist_ok=True)
+            write = (fake_fuzzer if name.endswith("_fuzz") else
+                     fake_raftproof).write
+            write(self.folder / "built" / name)
+            os.symlink(self.folder / "bin/counted",
+                       self.folder / "covered" / name)
+
+    def make_origin(self):
+        """A repository with the tree as it is, and a change upon it."""
+        files = subprocess.run(
+            ("git", "-C", ROOT, "ls-files", "-zco", "--exclude-standard"),
+            stdout=subprocess.PIPE, check=True).stdout.decode().split("\0")
+        for name in filter(None, files):
+            if (ROOT / name).is_file():
+                to = self.origin / name
+                to.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copy2(ROOT / name, to)
+        self.write("origin/ci/nightly", NIGHTLY)
+        self.write("origin/ci/test", CHECK)
+        self.write("origin/ci/lint", CHECK + NEEDS_CONDA)
+        self.write("origin/ci/lint_test.py", CHECK)
+        for branch, change in (("main", ""), ("change", "// Changed.\n")):
+            with open(self.origin / "raft/raw_node.cc", "a") as file:
+                file.write(change)
+            for words in (("init", "-q"), ("checkout", "-qB", branch),
+                          ("add", "-A"), ("commit", "-qm", branch)):
+                subprocess.run(
+                    ("git", "-c", "user.name=x", "-c", "user.email=x@x",
+                     *words), cwd=self.origin, check=True)
+
+    def value(self, text, matrix):
+        values = {"github.run_id": self.run_id, "github.run_attempt": "2",
+                  **{f"matrix.{key}": value for key, value in matrix.items()}}
+        return EXPRESSION.sub(lambda found: str(values[found[1]]), str(text))
+
+    def use(self, work, action, options):
+        """What the actions do, with folders here."""
+        name = action.split("@")[0].removeprefix("actions/")
+        path = work / options["path"] if "path" in options else None
+        if name == "checkout":
+            subprocess.run(("git", "clone", "-q", self.origin, work),
+                           check=True)
+        elif name == "mamba-org/setup-micromamba":
+            self.write(work / options["micromamba-binary-path"],
+                       "#!/bin/sh\necho from the action\n")
+        elif name == "cache/restore":
+            found = sorted(self.folder.glob(
+                f"caches/{options['restore-keys']}*"))
+            if found:
+                shutil.copytree(found[-1], path)
+        elif name == "cache/save":
+            shutil.copytree(path, self.folder / "caches" / options["key"])
+        elif name == "upload-artifact":
+            shutil.copytree(path, self.folder / "artefacts" / options["name"],
+                            dirs_exist_ok=True)
+        elif name == "download-artifact":
+            found = list(self.folder.glob(f"artefacts/{options['pattern']}"))
+            for one in found:
+                shutil.copytree(one, path / one.name if found[1:] else path)
+
+    def job(self, name, until=None, **matrix):
+        """Runs its steps in order; each must do well. Returns the output."""
+        output = ""
+        work = self.folder / "-".join([name, self.run_id,
+                                       *map(str, matrix.values())])
+        env = {**os.environ, "PATH": f"{self.folder}/bin:{os.environ['PATH']}",
+               "HOME": str(self.folder / "home"), "GITHUB_RUN_ID": self.run_id,
+               "GITHUB_RUN_ATTEMPT": "2", "GITHUB_BASE_REF": "main",
+               "GITHUB_WORKSPACE": str(work),
+               "GITHUB_STEP_SUMMARY": str(self.summary),
+               **{key: str(value) for key, value
+                  in self.workflow.get("env", {}).items()},
+               "CHANGE_TIME": "1s", "NIGHT_TIME": "1s"}
+        for step in self.workflow["jobs"][name]["steps"]:
+            if "uses" in step:
+                self.use(work, step["uses"], {
+                    key: self.value(value, matrix)
+                    for key, value in step.get("with", {}).items()})
+                continue
+            check_shell(step["run"])
+            more = {key: self.value(value, matrix)
+                    for key, value in step.get("env", {}).items()}
+            done = subprocess.run(
+                ("sh", "-e", "-c", step["run"]), text=True,
+                env={**env, **more}, cwd=work if work.exists() else self.folder,
+                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT)
+            assert done.returncode == 0, (
+                f"{name}: {step}:\n{done.stdout[-4000:]}")
+            output += done.stdout
+            if until and step.get("id") == until:
+                break
+        return output
+
+
+def check_pull_requests(host):
+    """Each pull request runs the tests and the linters."""
+    host.workflow = workflow = yaml.safe_load(CHECKS.read_text())
+    check_keys(workflow)
+    check_namespaces(workflow)
+    check_python(workflow)
+    assert "pull_request" in workflow[True]
+    for name, job in workflow["jobs"].items():
+        assert not any("if" in part for part in (job, *job["steps"])), name
+        host.job(name)
+    called = (host.folder / "home/checks").read_text().split()
+    assert called == ["ci/test", "ci/lint", "ci/lint_test.py"], called
+
+
+def main():
+    workflow = yaml.safe_load(WORKFLOW.read_text())
+    check_keys(workflow)
+    check_namespaces(workflow)
+    check_python(workflow)
+    check_memory(workflow)
+    shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
+    assert len(shards) == workflow["env"]["SHARDS"], shards
+    with tempfile.TemporaryDirectory() as folder:
+        host = Host(pathlib.Path(folder), workflow)
+        for shard in shards[:2]:
+            assert NO_STORE in host.job("night", shard=shard)
+        host.job("morning")
+        assert NO_STORE not in host.job("change")
+        caches = list(host.folder.glob("caches/*"))
+        assert [path.name for path in caches] == ["campaigns-71-2"], caches
+        assert len(Store(caches[0]).runs()) == 2
+        kept = host.folder / "artefacts/merged-store"
+        assert Store(kept).runs() == Store(caches[0]).runs()
+        host.run_id = "72"
+        assert NO_STORE not in host.job("night", shard=shards[0])
+        store = Store(host.folder / "artefacts/store-1")
+        assert len(store.runs()) == 3 and not list(doubled(store))
+        reports = {path.name for path in
+                   host.folder.glob("artefacts/report/*")}
+        assert {"report.html", "nightly.md"} <= reports, reports
+        assert host.summary.read_text().count("## Green") == 2
+        # Only one shard of this night uploads its store.
+        shutil.rmtree(host.folder / "artefacts/store-2")
+        host.job("morning", until="merge")
+        assert len(Store(host.folder / "morning-72/out/campaign").runs()) == 3
+        check_pull_requests(host)
+    print("the workflow does what it should")
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,74 @@
+"""Runs the linters on every source file that is not exempt.
+
+    ci/lint                   the whole tree, untracked files included
+    ci/lint raft/log ci/x.py  only these files and folders
+
+C++: clang-format and clang-tidy. Python: ruff, and mypy except on tests.
+Shell: shellcheck. Go: gofmt and go vet. ci/linting/exempt.txt lists the exempt
+files.
+
+Missing linters are installed: ruff from conda-forge (this needs micromamba,
+mamba or conda), the others by `ci/setup --lint`.
+
+The last line is `N passed, N failed`, counting each linter on each file. The
+exit code is 1 if a check failed, and 2 for a bad argument or a missing tool.
+"""
+
+import argparse
+import concurrent.futures
+import os
+import pathlib
+import sys
+
+from ci.linting import linters, sources, tools
+from harness.support import children
+
+
+def parse() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="ci/lint", description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("paths", nargs="*", type=pathlib.Path, metavar="PATH",
+                        help="files and folders to lint (the whole tree)")
+    parser.add_argument("--jobs", type=int, metavar="N",
+                        default=len(os.sched_getaffinity(0)),
+                        help="checks that run at once (one per core)")
+    options = parser.parse_args()
+    if options.jobs < 1:
+        parser.error("--jobs must be at least 1")
+    return options
+
+
+def run(checks: list[linters.Check], jobs: int) -> int:
+    """Prints the findings of each failed check. Returns how many failed."""
+    failed = 0
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        try:
+            for check, findings in zip(checks,
+                                       pool.map(linters.Check.run, checks)):
+                if findings is not None:
+                    failed += 1
+                    print(f"failed: {check.linter} {check.path}\n{findings}",
+                          flush=True)
+        finally:
+            children.end_all()
+    return failed
+
+
+def main() -> None:
+    options = parse()
+    try:
+        files, exempt = sources.select(options.paths)
+        tools.install()
+        checks = linters.checks_for(files)
+    except tools.LintError as error:
+        print(f"ci/lint: {error}", file=sys.stderr)
+        sys.exit(2)
+    print(f"files to lint: {len(files)}, exempt: {exempt}", flush=True)
+    failed = run(checks, options.jobs)
+    print(f"{len(checks) - failed} passed, {failed} failed")
+    sys.exit(1 if failed else 0)
+
+
+if __name__ == "__main__":
+    children.run_tool("ci/lint", main)

@@ -1,0 +1,122 @@
+"""Builds programs outside of Bazel with what ci/install installs.
+
+    install_test.py ARCHIVE...      where the archives of the components are
+"""
+
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from ci.packaging import installed
+from harness.support.paths import ROOT
+
+ARCHIVES = None
+
+CMAKE_LISTS = """\
+cmake_minimum_required(VERSION 3.25)
+project(Mine CXX)
+find_package(Raftproof {version} REQUIRED COMPONENTS {component})
+add_executable(mine {source})
+target_link_libraries(mine Raftproof::{component})
+"""
+
+
+def run(*command, **options):
+    done = subprocess.run([str(word) for word in command], text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          **options)
+    return done.returncode, done.stdout
+
+
+class InstallTest(unittest.TestCase):
+
+    @classmethod
+    def setUpClass(cls):
+        scratch = tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))
+        cls.addClassCleanup(scratch.cleanup)
+        cls.scratch = pathlib.Path(scratch.name)
+        cls.prefix = cls.scratch / "prefix"
+        installed.install(ROOT, ARCHIVES, cls.prefix)
+        cls.environment = {
+            **os.environ, "PKG_CONFIG_PATH": str(cls.prefix / "lib/pkgconfig")}
+
+    def succeeds(self, *command, **options):
+        code, output = run(*command, **options)
+        self.assertEqual(code, 0, output)
+        return output
+
+    def with_pkg_config(self, compiler, component, source, *more):
+        """The program of `source`, built with one component."""
+        flags = self.succeeds("pkg-config", "--cflags", "--libs",
+                              f"raftproof-{component}", env=self.environment)
+        program = self.scratch / pathlib.Path(source).stem
+        self.succeeds(compiler, "-std=c++23", "-o", program, ROOT / source,
+                      *flags.split(), *more)
+        return program
+
+    def with_cmake(self, compiler, component, source, version=""):
+        folder = self.scratch / f"cmake-{component}"
+        folder.mkdir()
+        (folder / "CMakeLists.txt").write_text(CMAKE_LISTS.format(
+            version=version, component=component, source=ROOT / source))
+        self.succeeds("cmake", "-S", folder, "-B", folder / "out",
+                      f"-DCMAKE_CXX_COMPILER={compiler}",
+                      f"-DCMAKE_PREFIX_PATH={self.prefix}")
+        self.succeeds("cmake", "--build", folder / "out")
+        return folder / "out/mine"
+
+    def test_the_core_is_enough_for_three_nodes(self):
+        program = self.with_pkg_config("clang++-19", "core",
+                                       "raft/example/three_nodes.cc")
+        self.assertIn("all three stores agree", self.succeeds(program))
+        needed = self.succeeds("ldd", program)
+        for library in ("isal", "ssl", "boost", "protobuf"):
+            self.assertNotIn(library, needed)
+
+    def test_cmake_and_gcc_build_the_same(self):
+        program = self.with_cmake("g++-12", "core", "raft/example/three_nodes.cc",
+                                  installed.version_of(ROOT))
+        self.assertIn("all three stores agree", self.succeeds(program))
+
+    def test_a_log_on_a_disk(self):
+        program = self.with_cmake("clang++-19", "durable",
+                                  "raft/example/start_counter.cc", "0.3.0")
+        for times in (1, 2):
+            self.assertEqual(self.succeeds(program, self.scratch / "data"),
+                             f"started {times} times\n")
+
+    def test_a_node_with_threads(self):
+        program = self.with_pkg_config(
+            "clang++-19", "cluster", "raft/example/guide/threads_test.cc",
+            "-lgtest", "-lgtest_main")
+        self.assertIn("PASSED", self.succeeds(program))
+
+    def test_what_is_not_there_is_named(self):
+        only_core = self.scratch / "only_core"
+        self.assertEqual(
+            installed.install(ROOT, ARCHIVES, only_core, ["core"]), ["core"])
+        folder = self.scratch / "cmake-missing"
+        folder.mkdir()
+        (folder / "CMakeLists.txt").write_text(CMAKE_LISTS.format(
+            version="", component="cluster", source="none.cc"))
+        code, output = run("cmake", "-S", folder, "-B", folder / "out",
+                           f"-DCMAKE_PREFIX_PATH={only_core}")
+        self.assertNotEqual(code, 0)
+        self.assertIn("no component cluster is installed there", output)
+
+    def test_wrong_calls(self):
+        for arguments, says in (
+                ([], "--prefix"),
+                (["--prefix", self.scratch, "kernel"], "no component 'kernel'"),
+                (["--prefix", "/dev/null/x"], "cannot write to /dev/null/x")):
+            code, output = run(ROOT / "ci/install", *arguments)
+            self.assertEqual(code, 2, output)
+            self.assertIn(says, output)
+
+
+if __name__ == "__main__":
+    ARCHIVES = pathlib.Path(sys.argv[1]).resolve().parent
+    unittest.main(argv=sys.argv[:1], verbosity=2)

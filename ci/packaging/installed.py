@@ -1,0 +1,158 @@
+"""What ci/install lays down in a prefix, for programs that are not built with
+Bazel: static libraries, headers, and what pkg-config and CMake ask for.
+
+A component is an archive with the code of one library of raft/embed and a list
+of its headers (ci/bazel/embed.bzl), and stands on the components before it.
+"""
+
+import re
+import shutil
+import typing
+
+
+class Component(typing.NamedTuple):
+    above: typing.Optional[str]   # The component that it stands on.
+    packages: typing.Tuple[str, ...]  # What pkg-config calls what it needs.
+    libraries: typing.Tuple[str, ...]  # The same for CMake.
+    finds: typing.Tuple[str, ...] = ()  # What CMake is to look for first.
+    defines: typing.Tuple[str, ...] = ()  # What its headers want defined.
+
+
+COMPONENTS = {
+    "core": Component(None, ("fmt", "libxxhash"), ("fmt::fmt", "xxhash"),
+                      finds=("fmt",)),
+    "durable": Component("core", ("libisal",), ("isal",)),
+    "cluster": Component(
+        "durable", ("openssl",),
+        ("OpenSSL::SSL", "OpenSSL::Crypto", "Threads::Threads"),
+        finds=("OpenSSL", "Threads"),
+        defines=("BOOST_ASIO_NO_DEPRECATED", "BOOST_ASIO_SEPARATE_COMPILATION")),
+}
+
+PKG_CONFIG = """\
+prefix=${{pcfiledir}}/../..
+Name: raftproof-{name}
+Description: Raft, proven by simulation: {name}
+Version: {version}
+Requires: {requires}
+Cflags: {flags}
+Libs: -L${{prefix}}/lib -lraftproof-{name}{threads}
+"""
+
+CMAKE = """\
+# find_package(Raftproof REQUIRED COMPONENTS core) gives Raftproof::core.
+include(CMakeFindDependencyMacro)
+set(_raftproof_wanted ${Raftproof_FIND_COMPONENTS})
+if(NOT _raftproof_wanted)
+  set(_raftproof_wanted core)
+endif()
+foreach(_raftproof_part IN LISTS _raftproof_wanted)
+  set(_raftproof_file
+      "${CMAKE_CURRENT_LIST_DIR}/Raftproof-${_raftproof_part}.cmake")
+  if(EXISTS "${_raftproof_file}")
+    include("${_raftproof_file}")
+    set(Raftproof_${_raftproof_part}_FOUND TRUE)
+  elseif(Raftproof_FIND_REQUIRED_${_raftproof_part} OR
+         NOT Raftproof_FIND_COMPONENTS)
+    set(Raftproof_FOUND FALSE)
+    set(Raftproof_NOT_FOUND_MESSAGE
+        "no component ${_raftproof_part} is installed there")
+    return()
+  endif()
+endforeach()
+"""
+
+CMAKE_COMPONENT = """\
+if(TARGET Raftproof::{name})
+  return()
+endif()
+{before}
+get_filename_component(_raftproof_prefix "${{CMAKE_CURRENT_LIST_DIR}}/../../.."
+                       ABSOLUTE)
+add_library(Raftproof::{name} STATIC IMPORTED)
+set_target_properties(Raftproof::{name} PROPERTIES
+  IMPORTED_LOCATION "${{_raftproof_prefix}}/lib/libraftproof-{name}.a"
+  INTERFACE_INCLUDE_DIRECTORIES "${{_raftproof_prefix}}/include/raftproof"
+  INTERFACE_COMPILE_FEATURES cxx_std_23
+  INTERFACE_COMPILE_DEFINITIONS "{defines}"
+  INTERFACE_LINK_LIBRARIES "{libraries}")
+"""
+
+CMAKE_VERSION = """\
+set(PACKAGE_VERSION {version})
+if(PACKAGE_FIND_VERSION VERSION_EQUAL PACKAGE_VERSION)
+  set(PACKAGE_VERSION_EXACT TRUE)
+endif()
+# Every version keeps the interfaces of those since 0.3.0.
+if(PACKAGE_FIND_VERSION VERSION_LESS_EQUAL PACKAGE_VERSION AND
+   PACKAGE_FIND_VERSION_MAJOR EQUAL {major} AND
+   PACKAGE_FIND_VERSION VERSION_GREATER_EQUAL 0.3)
+  set(PACKAGE_VERSION_COMPATIBLE TRUE)
+endif()
+"""
+
+
+def version_of(root):
+    text = (root / "raft/base/version.h").read_text()
+    return re.search(r'kVersion = "([0-9.]+)"', text)[1]
+
+
+def with_those_above(names):
+    """The components of these names and those that they stand on, lowest first."""
+    wanted = set(names)
+    for name in reversed(COMPONENTS):
+        if name in wanted and COMPONENTS[name].above:
+            wanted.add(COMPONENTS[name].above)
+    return [name for name in COMPONENTS if name in wanted]
+
+
+def write(path, text):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+
+
+def install_component(root, name, archive, headers, prefix, version):
+    component = COMPONENTS[name]
+    library = prefix / f"lib/libraftproof-{name}.a"
+    library.parent.mkdir(parents=True, exist_ok=True)
+    shutil.copyfile(archive, library)
+    for header in headers.read_text().split():
+        to = prefix / "include/raftproof" / header
+        to.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(root / header, to)
+    above = [component.above] if component.above else []
+    requires = [f"raftproof-{one} = {version}" for one in above]
+    flags = ["-I${prefix}/include/raftproof"]
+    flags += [f"-D{define}" for define in component.defines]
+    write(prefix / f"lib/pkgconfig/raftproof-{name}.pc", PKG_CONFIG.format(
+        name=name, version=version, flags=" ".join(flags),
+        requires=", ".join([*requires, *component.packages]),
+        threads=" -pthread" if "Threads" in component.finds else ""))
+    before = [f'include("${{CMAKE_CURRENT_LIST_DIR}}/Raftproof-{one}.cmake")'
+              for one in above]
+    before += [f"find_dependency({one})" for one in component.finds]
+    libraries = [f"Raftproof::{one}" for one in above]
+    write(prefix / f"lib/cmake/Raftproof/Raftproof-{name}.cmake",
+          CMAKE_COMPONENT.format(
+              name=name, before="\n".join(before),
+              defines=";".join(component.defines),
+              libraries=";".join([*libraries, *component.libraries])))
+
+
+def install(root, archives, prefix, names=tuple(COMPONENTS)):
+    """Installs these components and what they stand on.
+
+    `archives` is the folder of lib*_archive.a and *_archive.headers. Returns the
+    names of what was installed.
+    """
+    version = version_of(root)
+    names = with_those_above(names)
+    for name in names:
+        install_component(root, name, archives / f"lib{name}_archive.a",
+                          archives / f"{name}_archive.headers", prefix, version)
+    folder = prefix / "lib/cmake/Raftproof"
+    write(folder / "RaftproofConfig.cmake", CMAKE)
+    major = version.split(".")[0]
+    write(folder / "RaftproofConfigVersion.cmake",
+          CMAKE_VERSION.format(version=version, major=major))
+    return names

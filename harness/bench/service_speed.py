@@ -1,0 +1,194 @@
+"""Our key-value service beside etcd: three processes each on one machine and
+one disk, asked in turns by the same clients."""
+
+import base64
+import collections
+import contextlib
+import dataclasses
+import json
+import os
+import pathlib
+import statistics
+import subprocess
+
+from harness.bench import log_speed
+from harness.interop.mixed_clusters import Cluster, await_that
+
+CLIENTS = (1, 8, 64, 512)
+VALUE = "v" * 100
+TICK = os.sysconf("SC_CLK_TCK")
+SYNC = "etcd_disk_wal_fsync_duration_seconds"
+ROW = "{:<28} {:>9} {:>9} {:>6}  {}"
+
+
+def request(method, target, body):
+    return (f"{method} {target} HTTP/1.1\r\nHost: localhost\r\n"
+            f"Content-Length: {len(body)}\r\n\r\n{body}")
+
+
+def text64(text):
+    return base64.b64encode(text.encode()).decode()
+
+
+class Ours(Cluster):
+    put = request("PUT", "/########", VALUE)
+    get = request("GET", "/########", "")
+
+    def syncs(self):
+        """How many its leader has made, and how many seconds they took."""
+        text = self.ask(self.leader(), "GET", "/-/metrics")[2].decode()
+        return [float(text.partition(f"\n{SYNC}_{part} ")[2].split()[0])
+                for part in ("count", "sum")]
+
+
+class Etcds(Cluster):
+    # Digits are base 64, too.
+    put = request("POST", "/v3/kv/put", json.dumps(
+        {"key": "########", "value": text64(VALUE)}))
+    get = request("POST", "/v3/kv/range", json.dumps({"key": "########"}))
+
+    def start(self, member):
+        url = f"http://127.0.0.1:{self.ports[member]}"
+        with open(self.log(member), "ab") as log:
+            self.processes[member] = subprocess.Popen(
+                [self.server, "--name", f"m{member}", "--data-dir",
+                 self.directory / str(member), "--listen-client-urls", url,
+                 "--advertise-client-urls", url, "--listen-peer-urls",
+                 self.peers[member], "--initial-advertise-peer-urls",
+                 self.peers[member], "--initial-cluster",
+                 ",".join(f"m{i}={peer}" for i, peer in self.peers.items()),
+                 "--log-level", "error"],
+                stdout=log, stderr=log, stdin=subprocess.DEVNULL)
+
+    def leader(self, other_than=None):
+        def find():
+            for member in self.processes:
+                answer = self.ask(member, "POST", "/v3/maintenance/status",
+                                  "{}")
+                status = json.loads(answer[2]) if answer else {}
+                leader = status.get("leader", "0")
+                if leader == status.get("header", {}).get("member_id", "0"):
+                    return leader != "0" and member
+            return None
+        return await_that("a leader of etcd's", find)
+
+
+def cpu_seconds(cluster):
+    """Of all its processes, by the names of their threads."""
+    used = collections.Counter()
+    for process in cluster.processes.values():
+        for thread in pathlib.Path(f"/proc/{process.pid}/task").iterdir():
+            name, fields = (thread / "stat").read_text()[:-1].rsplit(")", 1)
+            fields = fields.split()
+            used[name.partition("(")[2]] += int(fields[11]) + int(fields[12])
+    return {name: ticks / TICK for name, ticks in used.items()}
+
+
+@dataclasses.dataclass
+class Load:
+    """What came of one, or the medians of several. Times are in ms."""
+    rate: float  # Answers per second.
+    median: float
+    late: float  # 99 % came within that.
+    cpu: float   # Of all processes, µs for an answer.
+
+
+class Side:
+    """One of the two, and what was measured of it for a row."""
+
+    def __init__(self, cluster, program):
+        self.cluster = cluster
+        self.program = program
+        self.loads = []
+        self.threads = collections.Counter()
+
+    def load(self, deed, clients, seconds):
+        port = self.cluster.ports[self.cluster.leader()]
+        before = cpu_seconds(self.cluster)
+        done = subprocess.run(
+            (self.program, str(port), str(clients), str(seconds)), check=True,
+            input=getattr(self.cluster, deed), text=True,
+            stdout=subprocess.PIPE)
+        used = {name: now - before.get(name, 0)
+                for name, now in cpu_seconds(self.cluster).items()}
+        self.threads.update(used)
+        rate, median, late = map(float, done.stdout.split())
+        self.loads.append(Load(rate, median, late, sum(used.values())
+                               / (rate * seconds) * 1e6))
+
+    def medians(self):
+        columns = zip(*map(dataclasses.astuple, self.loads))
+        return Load(*map(statistics.median, columns))
+
+    def shares(self):
+        """The threads that take most, in words."""
+        total = sum(self.threads.values()) or 1
+        return ", ".join(f"{name} {used / total:.0%}" for name, used
+                         in self.threads.most_common(5))
+
+
+def aims(clients, ours, etcds, bare):
+    """What is wanted of puts: in words, whether it is so, and a number."""
+    times = ours.rate / etcds.rate
+    if clients == 1:
+        yield "as many as etcd's", times >= 1, times
+    if clients >= 64:
+        yield ("5 times as many, or 80 % of one for each client and sync",
+               times >= 5 or ours.rate >= 0.8 * clients * bare, times)
+    late = ours.late / etcds.late
+    yield "late ones in half the time", late <= 0.5, late
+    cpu = ours.cpu / etcds.cpu
+    yield "a fifth of the CPU", cpu <= 0.2, cpu
+
+
+def row(what, ours, etcds, rest=""):
+    print(ROW.format(what, log_speed.number(ours), log_speed.number(etcds),
+                     f"{ours / etcds:.2f}", rest), flush=True)
+
+
+def measure(sides, deed, clients, rounds, seconds):
+    """Prints four rows; returns the medians of both sides."""
+    for side in sides:
+        side.loads.clear()
+        side.threads.clear()
+    for _ in range(rounds):
+        for side in sides:
+            side.load(deed, clients, seconds)
+    ours, etcds = (side.medians() for side in sides)
+    row(f"{deed}s/s of {clients} clients", ours.rate, etcds.rate,
+        f"ours: {sides[0].shares()}")
+    row("  ms, median", ours.median, etcds.median)
+    row("  ms, 99 % within", ours.late, etcds.late)
+    row("  µs of CPU for each", ours.cpu, etcds.cpu)
+    return ours, etcds
+
+
+def compare(programs, folder, rounds, seconds):
+    """Prints the medians of so many rounds, in which both take turns, and then
+    what was wanted. `programs`: kv_server, etcd, kv_load and wal_bench."""
+    server, etcd, client, wal = programs
+    judged = []
+    print(ROW.format("", "ours", "etcd's", "ratio", "where the CPU goes"))
+    with contextlib.ExitStack() as stack:
+        sides = []
+        for kind, program in (Ours, server), (Etcds, etcd):
+            place = folder / kind.__name__
+            place.mkdir()
+            sides.append(Side(stack.enter_context(kind(program, place, 3)),
+                              client))
+        for clients in CLIENTS:
+            bare, = log_speed.run(wal, folder / "bare", "bare", 1, 100, 1)
+            count, took = sides[0].cluster.syncs()
+            ours, etcds = measure(sides, "put", clients, rounds, seconds)
+            now, spent = sides[0].cluster.syncs()
+            puts = sum(load.rate for load in sides[0].loads) * seconds
+            print(f"  {puts / (now - count):.1f} of ours in a sync, which "
+                  f"takes {(spent - took) / (now - count) * 1e3:.2f} ms; a "
+                  f"bare one alone {1e3 / bare:.2f} ms")
+            judged += [(clients, *aim)
+                       for aim in aims(clients, ours, etcds, bare)]
+        for clients in CLIENTS:
+            measure(sides, "get", clients, rounds, seconds)
+    for clients, what, reached, ratio in judged:
+        print(f"{'reached' if reached else 'MISSED':<8} puts of {clients} "
+              f"clients: {what} ({ratio:.2f})")

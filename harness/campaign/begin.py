@@ -1,0 +1,121 @@
+"""What a campaign does before its first slice: it looks which of the known
+falls still fall, so that it knows a new one, and one that came back, when it
+sees them."""
+
+import os
+import time
+
+from harness.campaign import falls, records
+from harness.campaign.engines.engine import fell_in
+from harness.campaign.recover import recover
+from harness.campaign.store import SCHEDULES, UNSORTED
+
+AFTER_A_KILL = "found-after-a-kill"  # In the place of a campaign.
+SECONDS = 60  # For all replays together.
+
+
+def identify(store, program, engines, say):
+    """Files that killed campaigns left become falls, if they are any; those of
+    a fuzz target when it runs."""
+    for folder in sorted((store.path / UNSORTED).glob("*")):
+        files = records.files_in(folder)
+        asked = [engine for engine in engines if engine.target == folder.name]
+        if folder.name == SCHEDULES:
+            for path in files:
+                if fell := fell_in(program, path):
+                    keep(store, fell, "a killed campaign", program.build)
+                path.unlink()
+        elif asked:
+            for path in files:
+                identify_input(store, program, asked, path)
+        elif files:
+            say(f"{len(files)} inputs that may fall, of a killed campaign, "
+                f"wait for --engines {folder.name}")
+
+
+def identify_input(store, program, engines, path):
+    """Any build of its target may have written it."""
+    for engine in engines:
+        if fell := engine.falls_with(path):
+            keep(store, fell, engine.name,
+                 engine.build if fell.kind == "input" else program.build)
+            path.unlink()
+            return
+    aside = store.path / "quarantine" / path.parent.name / path.name
+    aside.parent.mkdir(exist_ok=True)
+    os.replace(path, aside)
+
+
+def keep(store, fell, engine, build):
+    name = falls.name_of(fell.signature)
+    ending = ".textproto" if fell.exhibit.parent.name == SCHEDULES else ""
+    exhibit = store.add_exhibit(name, fell.exhibit.read_bytes(), ending)
+    if store.read(store.path / f"falls/{name}.json"):
+        return  # It was noted before the kill.
+    record = falls.fall(fell.signature, kind=fell.kind,
+                        inside_atlas=fell.inside_atlas)
+    command = fell.command.replace(fell.exhibit.name, str(exhibit))
+    record["sightings"][AFTER_A_KILL] = falls.sighting(
+        round(time.time(), 3), engine, fell.seed, build, command,
+        fell.evidence)
+    store.add_fall(record)
+
+
+def still_falls(store, program, engines, name, record):
+    """Whether any of its traces or inputs falls as it did; None if there is
+    none that can be asked: an input needs its target."""
+    target = falls.who_asks(record, engines)
+    answers = []
+    for path in store.exhibits(name):
+        if record["kind"] == "schedule":
+            report = program.replay(path)
+            if report is None:
+                continue
+            now = (report["violation"] or {}).get("signature")
+        elif record["kind"] == "input" and target:
+            now = target.signature_under(path)
+        else:
+            return None
+        if now == record["signature"]:
+            return True
+        answers.append(now)
+    return False if answers else None
+
+
+def look_at_known(store, program, engines, say):
+    """Replays what is known, first what was not replayed for longest, and says
+    what came of it, and which were not asked."""
+    end = time.monotonic() + SECONDS
+    late, without = [], []
+    for name, record in sorted(store.falls().items(), key=lambda row: (
+            falls.last_replay(row[1]), -falls.last(row[1]))):
+        if time.monotonic() > end:
+            late.append(name)
+            continue
+        fell = still_falls(store, program, engines, name, record)
+        if fell is None:
+            without.append(name)
+            continue
+        asked = program
+        if record["kind"] == "input":
+            asked = falls.who_asks(record, engines)
+        record = store.add_fall(falls.replayed(
+            record, asked.build, round(time.time(), 3), fell))
+        say(f"{name}: " + ("still falls" if fell else
+                           f"does not fall since {falls.since(record)}"))
+    for names, why in (
+            (late, f"{SECONDS} s are over; they are first next time"),
+            (without, "they have no trace, or their fuzz targets do not run "
+             "here")):
+        if names:
+            say(f"not replayed, for {why}: {' '.join(names)}")
+
+
+def begin(store, program, engines, say):
+    # Another one may begin on this store, too.
+    with records.locked(store.path / "work/begins"):
+        for campaign in recover(store):
+            say(f"{campaign} was killed; what it found is kept")
+        identify(store, program, engines, say)
+    look_at_known(store, program,
+                  {engine.name: engine for engine in engines}, say)

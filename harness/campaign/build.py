@@ -1,0 +1,35 @@
+"""Sets up and builds what a campaign needs; the time that takes is not its."""
+
+import pathlib
+import subprocess
+
+from harness.campaign.store import Refused
+from harness.support.paths import ROOT
+
+RAFTPROOF = "//harness:raftproof"
+
+
+def built(config, *targets):
+    """Builds the targets. Returns their programs. Raises Refused."""
+    if subprocess.run((ROOT / "ci/setup",)).returncode:
+        raise Refused("what building needs could not be installed")
+    # How far it is, and what is wrong, but not what it is about to do.
+    quiet = ("--ui_event_filters=-info", "--show_result=0",
+             "--noshow_loading_progress")
+    if subprocess.run(("bazel", "build", config, *quiet, *targets),
+                      cwd=ROOT).returncode:
+        raise Refused(f"{' '.join(targets)} cannot be built")
+    return programs(config, *targets)
+
+
+def programs(config, *targets):
+    """Where they are, built or not."""
+    done = subprocess.run(("bazel", "info", config, "bazel-bin"), cwd=ROOT,
+                          text=True, stdout=subprocess.PIPE,
+                          stderr=subprocess.DEVNULL)
+    folder = pathlib.Path(done.stdout.strip())
+    return [folder / target[2:].replace(":", "/") for target in targets]
+
+
+def built_program():
+    return built("--config=opt", RAFTPROOF)[0]

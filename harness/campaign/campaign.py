@@ -1,0 +1,275 @@
+"""A campaign: slices of engines on all cores, until the time is over.
+
+Before a slice starts, its seeds are claimed in the journal; when it ends, what
+it did is there before anything else happens. So a kill at any moment costs what
+the slices at work had not written yet, and no more.
+"""
+
+import dataclasses
+import errno
+import fcntl
+import os
+import platform
+import secrets
+import shutil
+import time
+
+from harness.campaign import falls, firsts, records, runs, seeds, sightings
+from harness.campaign.bandit import Shares
+from harness.campaign.engines.engine import Budget
+from harness.campaign.signals import on_signals
+from harness.campaign.slices import Slice
+
+LOOK_SECONDS = 0.05  # Between two looks at the slices.
+SAVE_SECONDS = 30    # Between two records of what was done so far.
+SHORTEST, LONGEST = 1, 60  # Of slices, in seconds.
+
+
+@dataclasses.dataclass
+class Plan:
+    seconds: float
+    jobs: int = 1
+    start: int = None    # What its seeds depend on; None: a fresh one.
+    shard: tuple = (1, 1)
+    runs: int = 0        # 0: no limit.
+    actions: int = 0     # 0: no limit.
+    until_violation: bool = False
+    mode: str = "batch"
+    options: tuple = ()  # As they were written, for the record.
+
+
+class Campaign:
+    """`watch` is told of everything: see progress.py."""
+
+    def __init__(self, store, plan, engines, build, watch):
+        self.store, self.plan, self.watch = store, plan, watch
+        self.engines = {engine.name: engine for engine in engines}
+        named = plan.start is not None
+        if not named:
+            plan.start = seeds.fresh_start()
+        self.name = (time.strftime("%Y%m%dT%H%M%S", time.gmtime()) +
+                     f"-{secrets.token_hex(4)}")
+        self.work = store.path / "work" / self.name
+        self.work.mkdir()
+        self.alive = open(self.work / "alive", "w")
+        fcntl.flock(self.alive, fcntl.LOCK_EX)
+        self.build, self.lines = build, []
+        self.rows = {}  # What each engine has done, as in the record.
+        self.journal = records.Journal(self.work / "journal")
+        self.note("begin", campaign=self.name, began=self.now(),
+                  start=plan.start, shard=list(plan.shard), mode=plan.mode,
+                  machine=platform.node(), cores=os.cpu_count(),
+                  jobs=plan.jobs, build=build, options=list(plan.options))
+        self.known = self.known_before = store.seen()
+        self.shares = Shares(self.engines, [
+            engine.name for engine in engines if engine.floor_only])
+        used = [interval for run in store.runs().values()
+                for interval in run["seeds"]]
+        self.blocks = seeds.Blocks(store.path / "work/seeds" if named else None,
+                                   plan.start, plan.shard[0], used)
+        self.next_seed = {}  # Of each slot: the next one, and its block's end.
+        self.slices = {}     # By their slots.
+        self.done = {"runs": 0, "actions": 0}
+        self.fallen = {}     # What fell here, by name: how often.
+        self.stopped = None  # By which signal, or why.
+        self.failed = {}     # Engines that died, and a store that was full.
+        self.began = self.saved = time.monotonic()
+
+    @staticmethod
+    def now():
+        return round(time.time(), 3)
+
+    def note(self, what, **facts):
+        line = {"is": what, "time": self.now(), **facts}
+        self.journal.add(line)
+        self.lines.append(line)
+        return line
+
+    def elapsed(self):
+        return time.monotonic() - self.began
+
+    def left(self):
+        return self.plan.seconds - self.elapsed()
+
+    def is_over(self):
+        plan = self.plan
+        return (self.stopped is not None or self.left() <= 0.2 or
+                all(engine.is_done() for engine in self.engines.values()) or
+                (plan.runs and self.done["runs"] >= plan.runs) or
+                (plan.actions and self.done["actions"] >= plan.actions) or
+                (plan.until_violation and self.fallen))
+
+    def runs_left(self):
+        """Those that nobody has claimed."""
+        claimed = sum(end - first for first, end in (
+            at_work.budget.seeds for at_work in self.slices.values()))
+        return self.plan.runs - self.done["runs"] - claimed
+
+    def slice_seconds(self):
+        """Short at first, so that there is something to see at once."""
+        return min(max(self.elapsed() / 4, SHORTEST), LONGEST, self.left())
+
+    def claim(self, slot):
+        """Seeds for a slice: those after the last one of its slot."""
+        first, end = self.next_seed.get(slot, (0, 0))
+        if end - first < seeds.CLAIM:
+            first = self.blocks.take()
+            end = first + seeds.BLOCK
+        self.next_seed[slot] = first, end
+        count = seeds.CLAIM
+        if self.plan.runs:  # A core's part of those that are left.
+            count = min(max(self.runs_left() // self.plan.jobs, 1), count)
+        self.note("claim", seeds=[first, first + count])
+        return [first, first + count]
+
+    def free_engines(self):
+        """The names of those that can have another slice."""
+        at_work = [busy.engine.name for busy in self.slices.values()]
+        return [name for name, engine in self.engines.items()
+                if not engine.is_done() and (
+                    engine.at_a_time is None or
+                    at_work.count(name) < engine.at_a_time)]
+
+    def start_slice(self, slot):
+        seconds = self.slice_seconds()
+        free = self.free_engines()
+        if not free:
+            return
+        engine = self.engines[self.shares.next(seconds, free)]
+        actions = self.plan.actions and max(
+            (self.plan.actions - self.done["actions"]) // self.plan.jobs, 1)
+        budget = Budget(seconds, self.claim(slot), actions)
+        self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")
+
+    def end_slice(self, slot):
+        """Keeps what it found, and then notes that it is done."""
+        ended = self.slices.pop(slot)
+        outcome = ended.outcome()
+        if outcome.died and self.store.is_full():
+            raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+        first, claimed_end = ended.budget.seeds
+        end = claimed_end if outcome.end is None else outcome.end
+        self.next_seed[slot] = max(end, first), self.next_seed[slot][1]
+        seen, new = sightings.changes(self.known, outcome.seen)
+        saw_first = firsts.first_runs(seen, self.known)
+        self.known = sightings.join(self.known, seen)
+        grown = outcome.grown + new / max(len(self.known), 1)
+        self.store.add_settings(outcome.settings)
+        names, news = self.keep_falls(ended.engine, outcome.falls)
+        line = self.note(
+            "slice", engine=ended.engine.name, seeds=[first, end],
+            seconds=round(ended.seconds(), 2), runs=outcome.runs,
+            actions=outcome.actions, new=new + outcome.new,
+            known=sightings.counts(self.known), looked=outcome.looked,
+            seen=seen, first=saw_first, fell=names,
+            milestones=outcome.milestones, could=outcome.could,
+            committed=outcome.committed, undecided=outcome.undecided,
+            died=int(bool(outcome.died)))
+        runs.add_engine(self.rows, line)
+        self.shares.add(ended.engine.name, ended.seconds(), grown, news)
+        for what in self.done:
+            self.done[what] += getattr(outcome, what)
+        if outcome.died:
+            self.failed.setdefault(names[0], f"{ended.engine.name} died: "
+                                   f"{outcome.died}")
+        shutil.rmtree(ended.folder, ignore_errors=True)
+        self.watch.slice(self)
+
+    def keep_falls(self, engine, fallen):
+        """Returns their names, and how many of them are new here."""
+        names, news = [], 0
+        for fell in fallen:
+            record = falls.fall(fell.signature, kind=fell.kind,
+                                inside_atlas=fell.inside_atlas)
+            name = falls.name_of(fell.signature)
+            # Schedules are replayed by raftproof, whoever found them.
+            build = (fell.kind != "schedule" and engine.build) or self.build
+            times = self.fallen.get(name, 0) + fell.times
+            record["sightings"][self.name] = falls.sighting(
+                self.now(), engine.name, fell.seed, build, fell.command,
+                fell.evidence, times)
+            if not fell.replays:
+                record = falls.replayed(record, build, self.now(), False)
+            if fell.exhibit:
+                self.store.add_exhibit(name, fell.exhibit.read_bytes(),
+                                       fell.exhibit.suffix)
+            record = self.store.add_fall(record)
+            if name not in self.fallen:
+                news += falls.is_red(record, [self.name])
+                self.watch.fell(name, record, falls.state(record, [self.name]))
+            self.fallen[name] = times
+            names.append(name)
+        return names, news
+
+    def save(self):
+        """So that others who share the store see it while it runs."""
+        self.saved = time.monotonic()
+        self.store.add_run(self.record())
+        self.store.add_seen(self.known)
+
+    def record(self):
+        return runs.fold(self.lines)
+
+    def stop(self, why):
+        self.stopped = self.stopped or why
+
+    def look(self):
+        """Collects what has ended and starts what can start."""
+        over = self.is_over()
+        for slot in range(self.plan.jobs):
+            if slot in self.slices:
+                if over:
+                    self.slices[slot].stop()
+                if not self.slices[slot].over():
+                    continue
+                self.end_slice(slot)
+                over = self.is_over()
+            if not over and (not self.plan.runs or self.runs_left() > 0):
+                self.start_slice(slot)
+        if time.monotonic() - self.saved > SAVE_SECONDS:
+            self.save()
+        self.watch.tick(self)
+
+    def run(self):
+        """Returns the record of the campaign. A full disk ends it with all that
+        was kept before."""
+        try:
+            with on_signals(self.stop):
+                while self.slices or not self.is_over():
+                    self.look()
+                    time.sleep(LOOK_SECONDS)
+        except OSError as error:
+            self.end_by(error)
+        finally:
+            for ended in self.slices.values():
+                ended.process.kill()
+                ended.process.wait()
+        return self.record()
+
+    def end_by(self, error):
+        """A store that cannot be written ends it, with what was kept before."""
+        if error.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EROFS):
+            raise error
+        self.stop("a full disk")
+        self.failed["store"] = (f"{self.store.path}: {error.strerror}; what "
+                                "was kept before is whole")
+
+    def close(self, told=(), excused=()):
+        """Notes that the falls of these names were told, that others do not
+        count here, and how it ended. Returns its record."""
+        how = runs.INTERRUPTED if self.stopped else runs.DONE
+        try:
+            for name in told:
+                record = self.store.read(self.store.path / f"falls/{name}.json")
+                if record:
+                    self.store.add_fall(dict(record, told={
+                        self.name: self.now()}))
+            self.note("end", how=how, why=self.stopped or "",
+                      excused=sorted(excused))
+            self.save()
+            self.store.remove_work(self.work)
+        except OSError as error:
+            self.end_by(error)  # The next campaign reads the journal.
+        self.journal.close()
+        self.alive.close()
+        return dict(self.record(), how=how)

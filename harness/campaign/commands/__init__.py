@@ -1,0 +1,1 @@
+"""The subcommands of a campaign, and their common options."""

@@ -1,0 +1,133 @@
+"""The mode `batch`: engines look for falls until the time is over."""
+
+import json
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from harness.campaign import finish, firsts, summary
+from harness.campaign.begin import begin
+from harness.campaign.build import built_program
+from harness.campaign.campaign import Campaign, Plan
+from harness.campaign.commands.options import parser_of_campaigns
+from harness.campaign.engines import choose
+from harness.campaign.program import Program
+from harness.campaign.progress import Progress, tell
+from harness.campaign.signals import cut_short, on_signals
+from harness.campaign.slurm.options import add_slurm, is_requested
+from harness.campaign.store import Refused, Store, usable_folder
+
+SECONDS = 60
+
+
+def run_options(options, rest):
+    """What `raftproof run` is told besides its seeds and limits."""
+    ending = ["--until-violation"] if options.until_violation else []
+    return [*rest, *ending]
+
+
+def check_run_options(program, words):
+    """Raises Refused with what `raftproof run` says of them, if it does."""
+    with tempfile.TemporaryDirectory() as folder:
+        done = program.run(
+            "run", "--runs", "1", "--no-minimize", "--out", folder, *words,
+            text=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+            stderr=subprocess.PIPE)
+    if done.returncode == finish.REFUSED:
+        raise Refused(done.stderr.strip().removeprefix("raftproof run: "))
+
+
+def plan_of(options, words, mode):
+    return Plan(seconds=options.seconds, jobs=options.jobs, start=options.seed,
+                shard=options.shard, runs=options.runs,
+                actions=options.actions, mode=mode,
+                until_violation=options.until_violation, options=words)
+
+
+def copy_out(store, red, folder):
+    for name in red:
+        for path in store.exhibits(name)[:1]:
+            shutil.copyfile(path, folder / f"{name}{path.suffix}")
+
+
+def conclude(store, program, campaign, options, judge):
+    """Says what came of it. Returns the exit code."""
+    before = red = finish.reds(store, campaign.name)
+    campaign.watch.clear()
+    first = firsts.first_runs(campaign.known, campaign.known_before)
+    try:
+        if not campaign.stopped:  # By a signal, or a full disk.
+            with cut_short(campaign.stop):
+                first += firsts.postponed(store)
+                firsts.keep(store, program, first)
+                if not options.no_minimize:
+                    finish.shorten_each(store, program, campaign.engines, red,
+                                        campaign.watch.say)
+                red = judge(store, red)
+        if options.out:
+            copy_out(store, red, options.out)
+    except OSError as error:
+        campaign.end_by(error)
+    if campaign.stopped:
+        firsts.postpone(store, first, campaign.name)
+    run = campaign.close(told=red, excused=set(before) - set(red))
+    lines = [json.dumps(run)] if options.json else summary.words(
+        store, run, red, campaign.failed, options.counters)
+    tell(sys.stdout, *lines)
+    return finish.exit_code(red, run, campaign.failed)
+
+
+def split(words):
+    """What stands after a `--` is for libFuzzer."""
+    if "--" not in words:
+        return words, []
+    at = words.index("--")
+    return words[:at], words[at + 1:]
+
+
+def campaign(parser, words, mode, pick, judge=lambda _, red: red):
+    """A campaign from the command line to its exit code. `pick` chooses engines
+    as choose.choose does, `judge` which of the red falls stay so."""
+    ours, flags = split(words)
+    options, rest = parser.parse_known_args(ours)
+    options.flags = flags
+    progress = Progress()
+    try:
+        store = Store(options.store, progress.say)
+        if options.out:
+            usable_folder(options.out)
+        program = Program(options.program or built_program())
+        check_run_options(program, rest)
+        engines = pick(store, program, options, run_options(options, rest),
+                       progress.say)
+        early = []  # Signals.
+        with cut_short(early.append):
+            begin(store, program, engines, progress.say)
+        running = Campaign(store, plan_of(options, words, mode), engines,
+                           program.build, progress)
+    except (Refused, choose.Unknown, OSError) as refused:
+        print(f"{parser.prog}: {refused}", file=sys.stderr)
+        return finish.REFUSED
+    progress.say(f"campaign {running.name}, --seed {running.plan.start}")
+    for name in early:
+        running.stop(name)
+    with on_signals(running.stop):
+        running.run()
+        return conclude(store, program, running, options, judge)
+
+
+def parser_of_batch(description):
+    parser = parser_of_campaigns(description)
+    parser.set_defaults(seconds=SECONDS)
+    add_slurm(parser)
+    return parser
+
+
+def main(words, description):
+    parser = parser_of_batch(description)
+    if is_requested(split(words)[0]):
+        # It imports this module.
+        from harness.campaign.slurm import command
+        return command.main(parser, words)
+    return campaign(parser, words, "batch", choose.choose)

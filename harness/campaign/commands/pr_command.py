@@ -1,0 +1,103 @@
+"""The mode `pr`: ten minutes for a change, spent where it is."""
+
+import argparse
+import re
+import subprocess
+
+from harness.campaign import bisect, coverage
+from harness.campaign.bisect import git
+from harness.campaign.commands import batch
+from harness.campaign.commands.options import parser_of_campaigns
+from harness.campaign.engines import choose, targets
+from harness.campaign.engines.fuzzers import Fuzzer
+from harness.campaign.progress import Progress
+from harness.campaign.store import Refused
+
+SECONDS = 600
+DESCRIPTION = """A campaign about the change since --base. Engines that reach
+its functions (as `ci/campaign coverage` has measured) share the time; the
+others have no more than their floor, and fuzz targets among them are not built.
+A fall counts only if the store does not know it and the merge base, which is
+built only then, is silent under it."""
+HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
+
+
+def changed_lines(diff):
+    """(path, first, last) of each hunk of `git diff -U0`, as the files are now.
+    Where lines were only taken out, those beside them count."""
+    found, path = [], None
+    for line in diff.splitlines():
+        if line.startswith("+++ "):
+            path = line[4:].removeprefix("b/")
+        elif hunk := HUNK.match(line):
+            first, count = int(hunk[1]), int(hunk[2] or 1)
+            found.append((path, first, first + max(count, 1) - 1))
+    return found
+
+
+def merge_base(base):
+    """Raises Refused if there is none."""
+    try:
+        return git("merge-base", base, "HEAD")
+    except subprocess.CalledProcessError as failed:
+        raise Refused(f"--base {base}: {failed.stderr.strip()}")
+
+
+def pick(store, program, options, run_options, say):
+    """Engines that reach the change come first."""
+    changed = changed_lines(git("diff", "-U0", merge_base(options.base)))
+    record = store.coverage()
+    engines = choose.choose(store, program, options, run_options, say)
+    if record is None:
+        say("no coverage is stored (ci/campaign coverage): all engines share "
+            "the time")
+        return engines
+    near, touched = coverage.reached_by(record, changed)
+    say(f"{len(touched)} functions changed; engines that reach them: "
+        f"{', '.join(sorted(near)) or 'none'}")
+    labels = targets.targets()
+    there = {engine.target or engine.name for engine in engines}
+    wanted = [name for name in labels if name in near - there]
+    if wanted and not options.engines and options.strategy is None:
+        engines += [Fuzzer(name, path, store, program, options.flags)
+                    for name, path in targets.build_them(wanted,
+                                                         labels).items()]
+    for engine in engines:
+        engine.floor_only = bool(near) and (
+            engine.target or engine.name) not in near
+    return engines
+
+
+def judge_by(base, say):
+    """Returns what leaves out falls that the merge base has, too."""
+    def judge(store, red):
+        shown = {name: store.exhibits(name)[0] for name in red
+                 if store.exhibits(name)}
+        if not shown:
+            return red
+        say("building the merge base ...")
+        commit, old = merge_base(base), []
+        with bisect.Tree() as tree:
+            for name, path in shown.items():
+                try:
+                    if bisect.falls_at(tree, commit, red[name], path):
+                        old.append(name)
+                        say(f"{name}: it falls on the merge base, too")
+                except bisect.Unbuilt as unbuilt:
+                    say(f"{name} counts, for the merge base cannot be asked: "
+                        f"{unbuilt}")
+        return {name: row for name, row in red.items() if name not in old}
+    return judge
+
+
+def main(words, _):
+    parser = parser_of_campaigns(DESCRIPTION, usual="10m")
+    parser.prog = "ci/campaign pr"
+    parser.formatter_class = argparse.HelpFormatter
+    parser.add_argument("--base", default="origin/main", metavar="REF",
+                        help="what the change is to be merged into "
+                        "(origin/main)")
+    parser.set_defaults(seconds=SECONDS)
+    options, _ = parser.parse_known_args(batch.split(words)[0])
+    return batch.campaign(parser, words, "pr", pick,
+                          judge_by(options.base, Progress().say))

@@ -1,0 +1,161 @@
+"""The mode `trace`: one fall, and what can be done with it."""
+
+import argparse
+import itertools
+import subprocess
+import sys
+
+from harness.campaign import bisect, finish, promote
+from harness.campaign.build import built_program
+from harness.campaign.commands.options import add_program, add_store
+from harness.campaign.engines import targets
+from harness.campaign.engines.fuzzers import Fuzzer
+from harness.campaign.program import Program
+from harness.campaign.report import overview
+from harness.campaign.store import Refused, Store
+
+DESCRIPTION = """Says what is known of a fall, replays its shortest trace or
+input on the library as it is, and writes the page of a trace. A fall is named by
+the beginning of its name."""
+
+
+def find(store, beginning):
+    """The one fall of this name. Raises Refused."""
+    known = store.falls()
+    found = [name for name in known if name.startswith(beginning)]
+    if beginning in known:
+        found = [beginning]
+    if len(found) != 1:
+        what = "several falls" if found else "no fall"
+        raise Refused(f"there is {what} of the name {beginning}: "
+                      f"{' '.join(found or known) or 'the store has none'}")
+    return found[0], known[found[0]]
+
+
+def tell(store, name, record):
+    night = [run["campaign"] for run in overview.last_night(store.runs())]
+    row = overview.row_of_fall(store, name, record, night)
+    since = f" (since {row['since']})" if row["since"] else ""
+    print(f"{row['title']}\n{row['state']}{since}: {row['times']} times "
+          f"from {row['first']} to {row['last']}\nfirst: {row['command']}\n"
+          f"  with {row['commit']}: {row['evidence']}")
+    if row["story"]:
+        print(f"\n{row['story']}")
+
+
+def show(store, program, name, trace):
+    """Replays it, and writes a page about it."""
+    print(f"{trace}:")
+    sys.stdout.flush()
+    program.run("replay", trace)
+    page = store.path / "report" / f"{name}.html"
+    page.parent.mkdir(exist_ok=True)
+    program.run("view", trace, "--html", page)
+
+
+def show_input(fuzzer, path):
+    """Replays it."""
+    ran = fuzzer.replay(path)
+    print(f"{path}:\n{ran.errors if ran.code else 'it does not fall'}")
+
+
+def fuzzer_of(store, record, program):
+    """The target of an input, with a build that sees it fall. Raises
+    Refused."""
+    name, labels = targets.replayer_of(record), targets.targets()
+    if targets.target_of(name) not in labels:
+        raise Refused(f"there is no fuzz target {name} any more")
+    binary = program or targets.build_them([name], labels)[name]
+    return Fuzzer(name, binary, store, None)
+
+
+def blame(commits, falls_at):
+    """Where it began, in words. The first of `commits` is said to be good,
+    which is tried before the one after it is blamed."""
+    unknown = set()
+
+    def ask(commit):
+        try:
+            fell = falls_at(commit)
+        except bisect.Unbuilt as why:
+            print(f"{commit[:12]} is stepped over: {why}", flush=True)
+            unknown.add(commit)
+            raise
+        print(f"{commit[:12]} {'falls' if fell else 'is silent'}", flush=True)
+        return fell
+
+    found = bisect.first_bad(commits, ask)
+    if found is None:
+        return f"it does not fall at {commits[-1]}"
+    if found == commits[0]:
+        return f"it falls at {found} already: name an earlier commit"
+    before = itertools.takewhile(lambda commit: commit in unknown,
+                                 reversed(commits[:commits.index(found)]))
+    return f"it began with {' or '.join((found, *before))}"
+
+
+def bisect_it(record, path, options):
+    """Raises Refused."""
+    commits = bisect.commits_between(options.good, options.bad)
+    if not commits:
+        raise Refused(f"{options.bad} does not come after {options.good}")
+    with bisect.Tree() as tree:
+        return blame(
+            [bisect.git("rev-parse", options.good), *commits],
+            lambda commit: bisect.falls_at(tree, commit, record, path))
+
+
+def parse_options(words):
+    parser = argparse.ArgumentParser(
+        prog="ci/campaign trace", description=DESCRIPTION)
+    parser.add_argument("name")
+    add_store(parser)
+    add_program(parser, "raftproof, or of the fuzz target,")
+    parser.add_argument("--minimize", action="store_true",
+                        help="make its trace or input as short as it gets")
+    parser.add_argument("--bisect", dest="good", metavar="COMMIT",
+                        help="find the commit after this one, where it did not "
+                        "fall, with which it began to")
+    parser.add_argument("--bad", default="HEAD", metavar="COMMIT",
+                        help="where it falls (HEAD)")
+    parser.add_argument("--promote", action="store_true",
+                        help="it is mended: keep it as a test")
+    parser.add_argument("--as", dest="as_name", metavar="NAME",
+                        help="of the test")
+    return parser.parse_args(words)
+
+
+def work(options):
+    store = Store(options.store, read=True)
+    name, record = find(store, options.name)
+    tell(store, name, record)
+    if not store.exhibits(name):
+        if options.minimize or options.promote or options.good:
+            raise Refused(f"{name} has left nothing that could be replayed")
+        return finish.GOOD
+    is_input = record["kind"] == "input"
+    tool = (fuzzer_of(store, record, options.program) if is_input else
+            Program(options.program or built_program()))
+    if options.minimize:
+        finish.shorten(store, tool, name, record)
+    path = store.exhibits(name)[0]
+    if options.promote:
+        promoted = promote.promote_input if is_input else promote.promote_trace
+        print(promoted(tool, path, options.as_name or promote.name_for(name)))
+    elif options.good:
+        print(bisect_it(record, path, options))
+    elif is_input:
+        show_input(tool, path)
+    else:
+        show(store, tool, name, path)
+    return finish.GOOD
+
+
+def main(words, _):
+    try:
+        return work(parse_options(words))
+    except (Refused, promote.Unfit, bisect.Unbuilt, OSError) as refused:
+        print(f"ci/campaign trace: {refused}", file=sys.stderr)
+    except subprocess.CalledProcessError as failed:
+        print(f"ci/campaign trace: {failed.stderr.strip()}", file=sys.stderr)
+    return finish.REFUSED

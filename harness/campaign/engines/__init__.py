@@ -1,0 +1,1 @@
+"""The engines of a campaign: strategies, fuzzers and the model checker."""

@@ -1,0 +1,103 @@
+"""An engine: one way to look for falls, in slices of seconds.
+
+To add one: a class with `name`, `command` and `outcome` as here, and its place
+in choose.py. Its process writes what falls into its folder at once, where
+recover.py knows it, ends in a second when it gets SIGTERM, and says then what it
+did.
+"""
+
+import dataclasses
+import pathlib
+
+from harness.campaign import seeds
+
+
+@dataclasses.dataclass
+class Budget:
+    """Of a slice."""
+    seconds: float
+    seeds: list    # [first, end): no other slice has any of them.
+    actions: int = 0  # 0: no limit.
+
+    def small_seed(self):
+        """For engines that take 32 bits and draw one themselves if it is 0.
+        Seeds of cores and machines differ in their upper half."""
+        return seeds.mixed(self.seeds[0], 2**32 - 1) + 1
+
+
+@dataclasses.dataclass
+class Fell:
+    """One way in which something fell."""
+    signature: str
+    kind: str          # `schedule`, or how a fuzz target died.
+    inside_atlas: bool
+    seed: int
+    command: str       # That shows it again.
+    evidence: str
+    times: int = 1
+    replays: bool = True
+    exhibit: pathlib.Path = None  # A trace, or an input of a target.
+
+
+def fell_in(program, path):
+    """What falls when a file with a schedule is replayed, or None."""
+    report = program.replay(path)
+    if not report or not report["violation"]:
+        return None
+    fell = report["violation"]
+    return Fell(fell["signature"], "schedule", report["inside_atlas"],
+                report["seed"], f"ci/raftproof replay {path.name}",
+                fell["evidence"], exhibit=path)
+
+
+@dataclasses.dataclass
+class Outcome:
+    runs: int = 0
+    actions: int = 0
+    end: int = None     # The seed after the last that was run.
+    committed: int = 0  # Entries.
+    undecided: int = 0  # Histories.
+    milestones: dict = dataclasses.field(default_factory=dict)
+    could: dict = dataclasses.field(default_factory=dict)
+    looked: int = 0     # Runs that looked at what they saw:
+    seen: dict = dataclasses.field(default_factory=dict)
+    settings: list = ()  # All that its runs can have (harness/run/sights.h).
+    # Of an engine that counts for itself: features that were new to it, and
+    # what part of all that it covers now they are.
+    new: int = 0
+    grown: float = 0
+    falls: list = dataclasses.field(default_factory=list)
+    died: str = ""      # How the engine itself ended, if not in good order.
+
+
+class Engine:
+    name = ""
+    target = None       # The fuzz target that it runs (targets.target_of).
+    build = None        # Of a program that is not raftproof.
+    environment = {}    # More than the campaign's own.
+    floor_only = False  # It gets no more of the time than its floor.
+    at_a_time = None    # Slices of it, at most; None: any number.
+
+    def is_done(self):
+        """Whether there is nothing left for it to do."""
+        return False
+
+    def command(self, budget, folder):
+        """The words of a process that may write into `folder` only."""
+        raise NotImplementedError
+
+    def falls_with(self, path):
+        """The Fell of a file that a killed slice has left, or None. Only of
+        engines with a target."""
+        raise NotImplementedError
+
+    def outcome(self, budget, folder, code):
+        """What its process has done, of which `folder` has the output in `said`
+        and `errors`."""
+        raise NotImplementedError
+
+
+def last_words(folder, lines=12):
+    """What a process said last."""
+    text = (folder / "errors").read_bytes()[-4000:].decode(errors="replace")
+    return "\n".join(text.strip().splitlines()[-lines:])

@@ -1,0 +1,188 @@
+"""Fuzz targets as engines: libFuzzer on one input folder per target, in slices.
+
+New inputs incubate in the store until inputs.py has replayed them. What fell is
+known by its target, how it died, and the first three places in our code; what
+falls under a schedule is known as any other fall of a schedule.
+"""
+
+import configparser
+import math
+import re
+
+from harness.campaign import records
+from harness.campaign.engines.engine import (Engine, Fell, Outcome, fell_in,
+                                             last_words)
+from harness.campaign.engines.targets import target_of
+from harness.campaign.program import build_of
+from harness.support import fuzz_coverage
+from harness.support.paths import ROOT
+from harness.support.ran import call
+
+ENVIRONMENT = {
+    "ASAN_SYMBOLIZER_PATH": "/usr/bin/llvm-symbolizer-19",
+    "ASAN_OPTIONS": "malloc_context_size=6",
+    "UBSAN_OPTIONS": "print_stacktrace=1",
+}
+TIMEOUT_SECONDS = 30  # For one input.
+MEMORY_MB = 2048
+INTERRUPTED = 72      # The exit code of libFuzzer that was asked to end.
+SHORTEN_SECONDS = 20
+LIMITS = ("-timeout=", "-rss_limit_mb=", "-malloc_limit_mb=")
+
+SIZES = re.compile(r"\b(INITED|DONE|NEW|REDUCE|pulse)\s+cov: \d+ ft: (\d+)")
+UNITS = re.compile(r"^stat::number_of_executed_units: *(\d+)", re.M)
+FRAME = re.compile(r"^\s*#\d+ 0x[0-9a-f]+ in (.+?) (\S+?):\d+", re.M)
+KINDS = (  # The first that fits says how it died.
+    (re.compile(r"ERROR: AddressSanitizer: ([\w-]+)"), None),
+    (re.compile(r"ERROR: LeakSanitizer"), "leak"),
+    (re.compile(r"runtime error: (.+)"), None),
+    (re.compile(r"ERROR: libFuzzer: ([\w-]+)"), None),
+)
+# What a check says before it ends a target: RAFT_CHECK, and those of targets.
+CHECK = re.compile(r"^(?:  what\(\): +|\w+_fuzz: )(.+)", re.M)
+NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
+OURS = re.compile(r"(?:^|/)((?:raft|harness|invariants)/\S+)$")
+
+
+def kind_of(errors):
+    for pattern, name in KINDS:
+        if found := pattern.search(errors):
+            return name or NUMBER.sub("#", found[1].split(" in type")[0])
+    return "deadly"  # As libFuzzer calls a signal: AFL++ says nothing.
+
+
+def frames_of(errors):
+    """The first three functions of our code in the stack, without what checks
+    and what calls the target."""
+    found = []
+    for function, path in FRAME.findall(errors):
+        ours = OURS.search(path)
+        name = function.replace("(anonymous namespace)::", "").split("(")[0]
+        if ours and "base/check" not in path and name not in found:
+            found.append(name)
+    return [name for name in found if "LLVMFuzzer" not in name][:3]
+
+
+def check_of(errors):
+    """What the check said that ended it, if one did, without what the input had
+    there."""
+    return [re.sub(r"\d+", "#", said.split(": ")[0])
+            for said in CHECK.findall(errors)[-1:]]
+
+
+def signature_of(target, errors):
+    """What makes two deaths of a target the same. Without sanitizers there is no
+    stack."""
+    said = [kind_of(errors), *(frames_of(errors) or check_of(errors))]
+    return f"{target}: {' < '.join(said)}"
+
+
+def flags_of(name, folder=ROOT / "ci/oss-fuzz"):
+    """The dictionary and the options of a target, which OSS-Fuzz gets, too:
+    schedule.options is for all of schedule_*."""
+    flags = []
+    for path in sorted(folder.glob("*.dict")):
+        if name.startswith(f"{path.stem}_"):
+            flags.append(f"-dict={path}")
+    for path in sorted(folder.glob("*.options")):
+        if name.startswith(f"{path.stem}_"):
+            parser = configparser.ConfigParser()
+            parser.read(path)
+            flags += [f"-{key}={value}"
+                      for key, value in parser["libfuzzer"].items()]
+    return flags
+
+
+class Fuzzer(Engine):
+    """`flags` are libFuzzer's, whoever wrote them."""
+    environment = ENVIRONMENT
+
+    def __init__(self, name, binary, store, program, flags=()):
+        self.name, self.binary, self.store = name, binary, store
+        self.target = target_of(name)
+        self.program, self.flags = program, [*flags_of(self.target), *flags]
+        self.limits = [f"-timeout={TIMEOUT_SECONDS}", *(
+            flag for flag in self.flags if flag.startswith(LIMITS))]
+        self.build = build_of(binary)
+        self.seeds = ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")
+
+    def folders(self):
+        """Where inputs are; new ones are written into the first."""
+        known = [self.store.path / folder / self.target
+                 for folder in ("incubating", "corpus")]
+        return [str(path) for path in (*known, self.seeds) if path.is_dir()]
+
+    def command(self, budget, folder):
+        new = folder / f"new-{self.target}"
+        new.mkdir()
+        return [str(self.binary), f"-seed={budget.small_seed()}",
+                f"-max_total_time={math.ceil(budget.seconds)}",
+                f"-timeout={TIMEOUT_SECONDS}", f"-rss_limit_mb={MEMORY_MB}",
+                "-print_final_stats=1", f"-artifact_prefix={folder}/fell-"
+                f"{self.target}-", *self.flags, str(new), *self.folders()]
+
+    def outcome(self, budget, folder, code):
+        errors = (folder / "errors").read_text(errors="replace")
+        sizes = [int(size) for _, size in SIZES.findall(errors)]
+        units = UNITS.search(errors)
+        first, last = (sizes[0], sizes[-1]) if sizes else (0, 0)
+        outcome = Outcome(
+            runs=int(units[1]) if units else 0, end=budget.seeds[0] + 1,
+            new=last - first, grown=(last - first) / max(last, 1))
+        new = folder / f"new-{self.target}"
+        # libFuzzer writes them beside what falls, and goes on.
+        for path in folder.glob(f"fell-{self.target}-slow-unit-*"):
+            path.rename(new / path.name)
+        self.keep_new(new)
+        fallen = sorted(folder.glob(f"fell-{self.target}-*"))
+        for path in fallen:
+            self.store.quarantine(self.target, path.read_bytes())
+        if fallen:
+            outcome.falls = [self.fell(path, errors) for path in fallen]
+        elif code not in (0, INTERRUPTED):
+            outcome.died = f"exit code {code}\n{last_words(folder)}"
+            outcome.falls = [Fell(f"{self.name}: ended with {code}", "died",
+                                  True, budget.seeds[0], self.name,
+                                  outcome.died, replays=False)]
+        elif fuzz_coverage.lacks_coverage(code, errors):
+            outcome.died = f"{fuzz_coverage.NO_COVERAGE}\n{last_words(folder)}"
+            outcome.falls = [Fell(f"{self.name}: no coverage", "died", True,
+                                  budget.seeds[0], self.name, outcome.died,
+                                  replays=False)]
+        return outcome
+
+    def keep_new(self, folder):
+        for path in folder.iterdir():
+            data = path.read_bytes()
+            records.write_whole(
+                self.store.path / "incubating" / self.target /
+                records.digest(data), data, synced=False)
+
+    def fell(self, path, errors):
+        if self.target.startswith("schedule"):
+            if fell := fell_in(self.program, path):
+                return fell
+        return Fell(signature_of(self.target, errors), "input", True, 0,
+                    f"{self.name} FILE", errors[-4000:], exhibit=path)
+
+    def shortened(self, path, signature, out):
+        """The bytes of a shorter input that falls in the same way, or its own.
+        `out` is a file that may be written."""
+        call(self.binary, "-minimize_crash=1", f"-exact_artifact_path={out}",
+             f"-max_total_time={SHORTEN_SECONDS}", *self.limits, path,
+             seconds=2 * SHORTEN_SECONDS, environment=ENVIRONMENT)
+        same = out.exists() and self.signature_under(out) == signature
+        return (out if same else path).read_bytes()
+
+    def replay(self, path):
+        return call(self.binary, *self.limits, path,
+                    seconds=2 * TIMEOUT_SECONDS, environment=ENVIRONMENT)
+
+    def falls_with(self, path):
+        ran = self.replay(path)
+        return self.fell(path, ran.errors) if ran.code else None
+
+    def signature_under(self, path):
+        """What falls under an input now; None if nothing does."""
+        ran = self.replay(path)
+        return signature_of(self.target, ran.errors) if ran.code else None

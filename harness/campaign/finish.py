@@ -1,0 +1,70 @@
+"""The end of a campaign: what fell is made short, told once, and decides the
+exit code."""
+
+import functools
+import pathlib
+import tempfile
+
+from harness.campaign import falls, runs
+from harness.campaign.hexdump import hexdump
+from harness.campaign.store import era_of, story_of
+
+GOOD, RED, REFUSED, UNFIT = 0, 1, 2, 3
+UNTOLD = "No short way to it was found.\n"
+SHORTENED = 10  # Falls that one campaign minimizes at most.
+
+
+def reds(store, campaign):
+    """The falls that fail it, by name, what fell last first. Also what others
+    found and nobody was told of: a campaign that was killed could not tell."""
+    return {name: record for name, record in sorted(
+        store.falls().items(), key=lambda row: -falls.last(row[1]))
+        if falls.is_red(record, [campaign])}
+
+
+def has_story(store, name):
+    """Whether it was told, or there is nothing to tell one of."""
+    shown = store.exhibits(name)
+    return not shown or any(story_of(path).exists() for path in shown
+                            if era_of(path) == era_of(shown[0]))
+
+
+def shorten(store, tool, name, record):
+    """Minimizes the shortest trace or input of a fall, and tells its story.
+    `tool` is the program of schedules, or the engine of an input's target."""
+    shown = store.exhibits(name)[0]
+    keep = functools.partial(store.add_exhibit, name, era=era_of(shown))
+    with tempfile.TemporaryDirectory() as folder:
+        short = pathlib.Path(folder, "short.textproto")
+        if record["kind"] != "schedule":
+            data = tool.shortened(shown, record["signature"], short)
+            keep(data, story=hexdump(data))
+            return
+        report = tool.minimize(shown, short)
+        if report and report.get("story") and short.exists():
+            story = pathlib.Path(report["story"]).read_text()
+            keep(short.read_bytes(), ".textproto", story)
+        elif not has_story(store, name):  # Or every campaign tries it again.
+            keep(shown.read_bytes(), shown.suffix, UNTOLD)
+
+
+def shorten_each(store, program, engines, red, say):
+    """First what is red, then what earlier campaigns were interrupted at."""
+    todo = {}
+    for name, record in {**red, **store.falls()}.items():
+        tool = (program if record["kind"] == "schedule" else
+                falls.who_asks(record, engines))
+        if (tool and not has_story(store, name) and
+                falls.state(record) != falls.FIXED):
+            todo[name] = tool, record
+    if todo:
+        say(f"making {min(len(todo), SHORTENED)} of what fell short ...")
+    for name, (tool, record) in list(todo.items())[:SHORTENED]:
+        shorten(store, tool, name, record)
+
+
+def exit_code(red, run, failed):
+    if red:
+        return RED
+    return UNFIT if failed or runs.missing(run) else GOOD
+

@@ -1,0 +1,79 @@
+"""Makes one store of two: whatever either knows, once.
+
+In any order, and however often, the same stores give the same files.
+"""
+
+import pathlib
+
+from harness.campaign import coverage, inputs, records, seeds
+from harness.campaign.recover import recover
+from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
+                                    era_of, exhibits_in, join_settings,
+                                    story_of, whole_files)
+
+
+def merge_records(store, other):
+    for record in read_others(store, other / "falls"):
+        store.add_fall(record)
+    for record in read_others(store, other / "runs"):
+        store.add_run(record)
+    for record in read_others(store, other, "seen.json"):
+        store.add_seen(record["seen"])
+    for name, join in ((SETTINGS, join_settings),
+                       ("coverage.json", coverage.join),
+                       ("inputs.json", inputs.join)):
+        for record in read_others(store, other, name):
+            store.join(name, join, record)
+
+
+def read_others(store, folder, pattern="*.json"):
+    """Records of a store that is not ours to mend: what is damaged is left."""
+    for path in sorted(folder.glob(pattern)):
+        try:
+            yield records.read(path)
+        except records.Damaged as damaged:
+            left_out(store)(path, damaged)
+
+
+def left_out(store):
+    return lambda path, why: store.say(f"{path}: {why}; left out")
+
+
+def merge_exhibits(store, other):
+    for folder in sorted((other / "falls").glob("*")):
+        for path, data in exhibits_in(folder, left_out(store)):
+            story = story_of(path)
+            told = story.read_text(errors="replace") if story.exists() else None
+            store.add_exhibit(folder.name, data, path.suffix, told,
+                              era_of(path))
+
+
+def merge_inputs(store, other):
+    """Inputs are named by what is in them, so those of one name are one."""
+    for folder in INPUTS:
+        paths = [path for target in sorted((other / folder).glob("*"))
+                 for path in records.files_in(target)]
+        for path, data in whole_files(paths, left_out(store)):
+            to = store.path / folder / path.parent.name / records.digest(data)
+            if not to.exists():
+                records.write_whole(to, data, synced=False)
+
+
+def merge(store, other):
+    """Adds all that the store in the folder `other` knows. Raises Refused."""
+    other = pathlib.Path(other)
+    if not (other / "format").is_file():
+        raise Refused(f"{other}: there is no store")
+    if other.resolve() == store.path.resolve():
+        raise Refused(f"{other}: a store cannot be merged with itself")
+    check_format(other)
+    recover(store, other)
+    merge_records(store, other)
+    merge_exhibits(store, other)
+    merge_inputs(store, other)
+
+
+def doubled(store):
+    """Yields a line for each two campaigns that ran the same seeds."""
+    for a, b, count in seeds.overlaps(store.runs().values()):
+        yield f"{count} seeds were run by {a} and by {b}"

@@ -1,0 +1,90 @@
+"""The program `raftproof`, as campaigns ask it, and which build of it it is."""
+
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+
+from harness.campaign import records
+from harness.support.paths import ROOT
+from harness.support.stored_traces import stripped
+
+CALLED = "ci/raftproof"
+REPLAY_SECONDS = 60
+MINIMIZE_SECONDS = 30
+# Slurm jobs set this variable: the checkout may change while they are queued.
+PINNED_COMMIT = "RAFTPROOF_PINNED_COMMIT"
+
+
+def commit():
+    """The tree's, as ci/raftproof says it; empty if it is in no repository."""
+    if PINNED_COMMIT in os.environ:
+        return os.environ[PINNED_COMMIT]
+    done = subprocess.run(
+        ("git", "-C", str(ROOT), "describe", "--always", "--dirty"), text=True,
+        stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+    return done.stdout.strip()
+
+
+def build_of(path):
+    """What tells a program from one that was built of other sources."""
+    return {"sum": records.digest(path.read_bytes()), "commit": commit()}
+
+
+class Program:
+    """Raises OSError if there is none."""
+
+    def __init__(self, path):
+        self.path = pathlib.Path(path).resolve()
+        self.build = build_of(self.path)
+        # Its reports say what it was built from.
+        os.environ["RAFTPROOF_COMMIT"] = self.build["commit"]
+        self.build["version"] = self.version()
+
+    def version(self):
+        return self.run("--version", text=True,
+                        stdout=subprocess.PIPE).stdout.strip()
+
+    def run(self, *words, **options):
+        """Under the name that its advice shall have."""
+        return subprocess.run((CALLED, *map(str, words)), executable=self.path,
+                              **options)
+
+    def ask(self, *words, seconds):
+        """Its report, or None if it has none: it refused, died, or took too
+        long."""
+        try:
+            done = self.run(
+                *words, "--json", timeout=seconds, stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+            return json.loads(done.stdout.splitlines()[-1])
+        except (subprocess.TimeoutExpired, IndexError, ValueError):
+            return None
+
+    def replay(self, trace):
+        """Its report. A replay ends where a state is not the stored one, which
+        any change of the code may cause, and which does not say that a fall is
+        mended: so then the actions happen once more, without the states."""
+        report = self.ask("replay", trace, seconds=REPLAY_SECONDS)
+        if not report or not report.get("differs_at"):
+            return report
+        with tempfile.TemporaryDirectory() as folder:
+            actions = pathlib.Path(folder, "actions.textproto")
+            actions.write_text(stripped(pathlib.Path(trace).read_text()))
+            return self.ask("replay", actions, seconds=REPLAY_SECONDS)
+
+    def fingerprints(self, trace):
+        """All states of a replay, as text; None if it refused or took too
+        long."""
+        try:
+            return self.run(
+                "replay", trace, "--fingerprints", timeout=REPLAY_SECONDS,
+                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                stderr=subprocess.DEVNULL).stdout or None
+        except subprocess.TimeoutExpired:
+            return None
+
+    def minimize(self, trace, out):
+        return self.ask("minimize", trace, "--out", out,
+                        seconds=MINIMIZE_SECONDS)

@@ -1,0 +1,75 @@
+"""What a campaign that was killed leaves: its journal, and files that its
+engines had written. Nothing of that is lost."""
+
+import fcntl
+import re
+
+from harness.campaign import firsts, records, runs
+from harness.campaign.store import SCHEDULES, UNSORTED
+
+LEFT = [(re.compile(pattern), folder) for pattern, folder in (
+    # Files in the folder of a slice, with their target, and where they belong.
+    (r"[^/]+\.textproto", UNSORTED),
+    (r"fell-(\w+)-[^/]+", UNSORTED),
+    (r"new-(\w+)/[^/]+", "incubating"),
+    (r"afl-(\w+)/default/crashes/id[^/]+", UNSORTED),
+    (r"afl-(\w+)/default/queue/id(?!.*,orig:)[^/]+", "incubating"))]
+
+
+def is_alive(work):
+    """Whether the campaign that works in this folder still runs."""
+    try:
+        with open(work / "alive") as file:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    except OSError:
+        pass
+    return False
+
+
+def keep_files(store, work):
+    """Engines write what falls, and inputs, before they report them."""
+    for slot in work.glob("slot-*"):
+        for path in slot.rglob("*"):
+            if not path.is_file() or not path.stat().st_size:
+                continue
+            for pattern, folder in LEFT:
+                if found := pattern.fullmatch(str(path.relative_to(slot))):
+                    target, = found.groups() or (SCHEDULES,)
+                    data = path.read_bytes()
+                    # Of inputs there may be thousands.
+                    records.write_whole(
+                        store.path / folder / target / records.digest(data),
+                        data, synced=folder == UNSORTED)
+
+
+def recover(store, other=None):
+    """Makes records of what is left of killed campaigns. Those of another store
+    may still run, and their journals stay. Returns the campaigns' names."""
+    found = []
+    for journal in sorted((other or store.path).glob("work/*/journal")):
+        work = journal.parent
+        if other is None and is_alive(work):
+            continue
+        try:
+            lines, damaged = records.read_journal(journal)
+        except FileNotFoundError:  # It has just ended in good order.
+            continue
+        if damaged:
+            store.say(f"{journal}: {damaged} lines were cut or damaged, and "
+                      f"{len(lines)} are whole")
+        if lines and lines[0]["is"] == "begin":
+            run = runs.fold(lines)
+            store.add_run(run)
+            for line in lines:
+                if line.get("seen"):
+                    store.add_seen(line["seen"])
+            found.append(run["campaign"])
+        keep_files(store, work)
+        if other is None:
+            firsts.postpone(store, dict.fromkeys(
+                run for line in lines for run in line.get("first", ())),
+                            work.name)
+            store.remove_work(work)
+    return found

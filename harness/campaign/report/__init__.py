@@ -1,0 +1,1 @@
+"""The campaign report, as HTML, Markdown, JSON, JUnit and SARIF."""

@@ -1,0 +1,54 @@
+"""The report as JUnit's XML: a case per fall, which fails if the fall is red,
+one per milestone that must be reached, and one for the verdict. A known
+violation is skipped, and a campaign that could not do its job is an error."""
+
+import re
+from xml.etree import ElementTree
+
+from harness.campaign import falls
+
+FORBIDDEN = re.compile(
+    r"[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+
+
+def clean(text):
+    """Without what XML cannot say."""
+    return FORBIDDEN.sub("?", str(text))
+
+
+def add_case(suite, name, kind, failure=None, text="", tag="failure",
+             seconds=0):
+    case = ElementTree.SubElement(suite, "testcase", name=clean(name),
+                                  classname=f"campaign.{kind}",
+                                  time=str(seconds))
+    if failure:
+        child = ElementTree.SubElement(case, tag, message=clean(failure))
+        if tag != "skipped":
+            child.set("type", kind)
+        child.text = clean(text)
+
+
+def junit(view):
+    suite = ElementTree.Element("testsuite", name="campaign")
+    for row in view["falls"]:
+        told = (f"{row['evidence']}\n{row['command']}\n"
+                f"{row['see']}\n{row['story'] or ''}")
+        add_case(suite, row["signature"], "falls",
+                 row["state"] != falls.FIXED and
+                 f"{row['state']}: {row['title']}",
+                 told, "failure" if row["red"] else "skipped")
+    for name, row in view["milestones"].items():
+        add_case(suite, name, "milestones", name in view["never"] and
+                 f"never reached in {row['actions']} actions that could have")
+    seconds = sum(run["seconds"] for run in view["night"])
+    add_case(suite, "the campaign is fit", "verdict",
+             view["verdict"] == "unfit" and view["sentence"], tag="error",
+             seconds=seconds)
+    suite.set("tests", str(len(suite)))
+    suite.set("failures", str(len(suite.findall("*/failure"))))
+    suite.set("errors", str(len(suite.findall("*/error"))))
+    suite.set("skipped", str(len(suite.findall("*/skipped"))))
+    suite.set("time", str(seconds))
+    ElementTree.indent(suite)
+    return ElementTree.tostring(suite, encoding="unicode",
+                                xml_declaration=True) + "\n"

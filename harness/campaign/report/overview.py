@@ -1,0 +1,179 @@
+"""All that a report says, in whatever form, as one table."""
+
+import datetime
+
+from harness.campaign import falls, runs, sightings
+from harness.campaign.merge import doubled
+from harness.campaign.report import estimate
+from harness.campaign.report.tree import tree_of
+from harness.campaign.report.unseen import unseen
+from harness.campaign.store import story_of
+from harness.campaign.summary import BEYOND_ATLAS
+
+ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
+EVIDENCE = 2000  # Letters of it.
+
+
+def day(time):
+    """A moment, as text."""
+    return datetime.datetime.fromtimestamp(time, datetime.timezone.utc
+                                           ).strftime("%Y-%m-%d %H:%M")
+
+
+def last_night(all_runs):
+    """The campaigns that the report is about: the last one that began, and the
+    other shards of it, whose machines may each have built the commit."""
+    ordered = sorted(all_runs.values(), key=lambda run: run["began"])
+    if not ordered:
+        return []
+    last = ordered[-1]
+    return [run for run in ordered if run["start"] == last["start"] and
+            (run["build"]["sum"] == last["build"]["sum"] or
+             (run["shard"] != last["shard"] and
+              run["build"]["commit"] == last["build"]["commit"]))]
+
+
+def row_of_fall(store, name, record, night):
+    sample = falls.sample(record)
+    shown = store.exhibits(name)
+    stories = [story_of(path) for path in shown if story_of(path).exists()]
+    return {
+        "name": name, "state": falls.state(record, night),
+        "red": falls.is_red(record, night),
+        "signature": record["signature"], "kind": record["kind"],
+        "title": record["signature"] + (
+            "" if record["inside_atlas"] else BEYOND_ATLAS),
+        "inside_atlas": record["inside_atlas"], "times": falls.times(record),
+        "first": day(falls.first(record)), "last": day(falls.last(record)),
+        "since": falls.since(record), "engine": sample["engine"],
+        "seed": sample["seed"], "commit": sample["commit"],
+        "version": sample["version"], "command": sample["command"],
+        "see": f"ci/campaign trace {name}{store.option()}",
+        "evidence": sample["evidence"][:EVIDENCE],
+        "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
+        "file": None, "page": None,  # Beside the report: see pages.py.
+        "story": stories[0].read_text(errors="replace") if stories else None}
+
+
+def engines_of(night):
+    """What each did in these campaigns together."""
+    total = {}
+    for run in night:
+        for name, row in run["engines"].items():
+            runs.add_counts(total.setdefault(name, {}), row)
+    return total
+
+
+def reached(night):
+    """Milestones by how often they were reached, with the actions that could
+    have."""
+    counts, could = {}, {}
+    for run in night:
+        runs.add_counts(counts, run["milestones"])
+        runs.add_could(could, run["could"])
+    return {name: {"times": counts.get(name, 0), "actions": could[name][0],
+                   "enough": could[name][1]} for name in sorted(could)}
+
+
+def silent_runs(night, fallen):
+    """Runs of clusters: an input of a fuzz target is none, and has no actions.
+    One that fell ended there, and may have hidden any other bug."""
+    ran = sum(row["runs"] for run in night for row in run["engines"].values()
+              if row["actions"])
+    fell = sum(record["sightings"].get(run["campaign"], {}).get("times", 0)
+               for record in fallen.values() if record["kind"] == "schedule"
+               for run in night)
+    return max(ran - fell, 0)
+
+
+def row_of_run(run):
+    return {"campaign": run["campaign"], "began": day(run["began"]),
+            "seconds": round(run["ended"] - run["began"]), "how": run["how"],
+            "machine": run["machine"], "jobs": run["jobs"],
+            "mode": run["mode"], "version": run["build"]["version"],
+            "cores": run["cores"], "options": run["options"],
+            "start": str(run["start"]), "shard": run["shard"],
+            "runs": runs.total(run, "runs"),
+            "actions": runs.total(run, "actions"),
+            "new": runs.total(run, "new"), "curve": run["curve"],
+            "fell": run["fell"]}
+
+
+def reservations(night, rows):
+    """Yields what the verdict alone would hide."""
+    if still := sum(row["state"] != falls.FIXED and not row["red"]
+                    for row in rows):
+        yield f"{still} known {'one is' if still == 1 else 'ones are'} open"
+    for how in sorted({run["how"] for run in night} - {runs.DONE}):
+        yield f"a campaign was {how}"
+    heard = len({run["shard"][0] for run in night})
+    if night and heard < (shards := night[-1]["shard"][1]):
+        yield f"only {heard} of {shards} shards are in the store"
+
+
+def verdict(night, red, never, died):
+    """One word, and a sentence."""
+    if red:
+        return "red", f"{len(red)} " + (
+            "fall is new or came back" if len(red) == 1
+            else "falls are new or came back")
+    if not night:
+        return "unfit", "the store knows of no campaign"
+    if died:
+        return "unfit", f"an engine died: {', '.join(died)}"
+    if never:
+        return "unfit", (f"{len(never)} of what must be reached was not: "
+                         f"{', '.join(never)}")
+    return "green", "nothing new fell"
+
+
+def growth(history, all_runs):
+    """Measurements of coverage, each with the actions of all campaigns that had
+    ended by then."""
+    return [[*row, sum(runs.total(run, "actions") for run in all_runs.values()
+                       if run["ended"] <= row[0])] for row in history]
+
+
+def overview(store):
+    all_runs, fallen = store.runs(), store.falls()
+    night = last_night(all_runs)
+    names = [run["campaign"] for run in night]
+    rows = [row_of_fall(store, name, record, names)
+            for name, record in fallen.items()]
+    excused = {name for run in night for name in run.get("excused", ())}
+    for row in rows:
+        row["red"] = row["red"] and row["name"] not in excused
+    rows.sort(key=lambda row: (ORDER.index(row["state"]), row["name"]))
+    engines, milestones = engines_of(night), reached(night)
+    never = [name for name, row in milestones.items()
+             if not row["times"] and row["actions"] >= row["enough"]]
+    died = [name for name, row in engines.items() if row["died"]]
+    word, sentence = verdict(night, [row for row in rows if row["red"]], never,
+                             died)
+    sentence = "; ".join((sentence, *reservations(night, rows)))
+    looked = sum(run["looked"] for run in all_runs.values())
+    is_counted = estimate.among(all_runs.values())
+    silent = silent_runs(night, fallen)
+    seen, coverage = store.seen(), store.coverage()
+    times, could = {}, {}
+    for run in all_runs.values():
+        runs.add_counts(times, run["milestones"])
+        runs.add_could(could, run["could"])
+    return {
+        "verdict": word, "sentence": sentence, "falls": rows,
+        "engines": engines, "milestones": milestones, "never": never,
+        "discovery": {kind: estimate.discovery(known, looked, is_counted)
+                      for kind, known in sightings.by_kind(seen).items()},
+        "inputs": [[target, len(rows), *map(sum, list(zip(*rows.values()))[:2]),
+                    max(row[2] for row in rows.values())]
+                   for target, rows in sorted(store.measured().items())],
+        "unseen": unseen(seen, times, coverage, could, store.settings()),
+        "coverage": coverage and {
+            "tree": tree_of(coverage["files"]), "commit": coverage["commit"],
+            "history": growth(coverage["history"], all_runs)},
+        "residual": {"runs": silent, "chance": estimate.residual(silent),
+                     "missed": estimate.missed(silent)},
+        "night": [row_of_run(run) for run in night],
+        "campaigns": [row_of_run(run) for run in sorted(
+            all_runs.values(), key=lambda run: run["began"])],
+        "same_seeds": list(doubled(store))}

@@ -1,0 +1,98 @@
+"""The report as SARIF 2.1.0, which code hosts show beside the code: a rule per
+invariant or target, a result per fall that is not mended."""
+
+import json
+import re
+
+from harness.campaign import falls, records
+from harness.support.paths import ROOT
+
+SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
+LEVELS = {"flaky": "warning"}  # Of those that are not red; the others: note.
+STATES = {"returned": "updated"}  # Of those that are; the others: new.
+PLACE = re.compile(r"((?:raft|harness|invariants)/[\w/.-]+\.(?:cc|h)):(\d+)")
+TEXT_MAX = 1024  # GitHub's limit for a description.
+# Invariants whose files have another name.
+FILES = {"linearizability": "linearizable"}
+HELP = ("Download the campaign's store and run the `ci/campaign trace` command "
+        "in the alert. It replays the failure and explains it.")
+
+
+def places_of(row):
+    """Where it fell, if the evidence names a place in our code. Most invariants
+    are a file of their name. GitHub refuses all results if one has no place."""
+    found = PLACE.search(row["evidence"])
+    uri, line = found.groups() if found else (
+        f"{stem_of(rule_of(row))}.cc", 1)
+    if not (ROOT / uri).is_file():
+        uri, line = "ci/campaign", 1
+    return [{"physicalLocation": {
+        "artifactLocation": {"uri": uri, "uriBaseId": "%SRCROOT%"},
+        "region": region_of(ROOT / uri, max(int(line), 1))}}]
+
+
+def stem_of(rule):
+    return f"invariants/{FILES.get(rule, rule)}"
+
+
+def region_of(path, line):
+    """The whole line. The file may have become shorter since the failure."""
+    text = "".join(path.read_text().splitlines()[line - 1:line])
+    return {"startLine": line, "startColumn": 1, "endLine": line,
+            "endColumn": len(text) + 1}
+
+
+def descriptions_of(rule):
+    """The short and the full description. An invariant's header begins with
+    its claim."""
+    header = ROOT / f"{stem_of(rule)}.h"
+    if header.is_file():
+        comment = re.match(r"(// .*\n)*", header.read_text())[0]
+        claim = " ".join(line[3:] for line in comment.splitlines())
+        short = f"The invariant {rule} is violated."
+        return short, f"{short} It requires: {claim}"
+    if "_fuzz" in rule:
+        short = f"The fuzz target {rule} failed."
+        return short, (f"{short} An input caused a crash, a sanitizer error, a "
+                       "timeout or a failed check.")
+    if rule == "died":
+        short = "The simulator crashed or hung."
+        return short, f"{short} Its process ended without a report."
+    short = f"The check {rule} failed."
+    return short, f"{short} A campaign found a run that violates it."
+
+
+def descriptor_of(rule):
+    short, full = descriptions_of(rule)
+    return {"id": rule, "shortDescription": {"text": short[:TEXT_MAX]},
+            "fullDescription": {"text": full[:TEXT_MAX]},
+            "help": {"text": HELP}, "defaultConfiguration": {"level": "error"}}
+
+
+def rule_of(row):
+    return row["signature"].split(":")[0]
+
+
+def result_of(row):
+    level, state = (("error", STATES.get(row["state"], "new")) if row["red"]
+                    else (LEVELS.get(row["state"], "note"), "unchanged"))
+    return {"ruleId": rule_of(row), "level": level, "baselineState": state,
+            "message": {"text": f"{row['title']}\n{row['evidence']}\n"
+                                f"{row['see']}"},
+            "partialFingerprints": {
+                "signature/v1": row["name"],
+                # GitHub reads only this one. Its default, a hash of the source
+                # line, would merge all violations of an invariant.
+                "primaryLocationLineHash":
+                    f"{records.digest(row['signature'])}:1"},
+            "locations": places_of(row)}
+
+
+def sarif(view):
+    rows = [row for row in view["falls"] if row["state"] != falls.FIXED]
+    rules = sorted({rule_of(row) for row in rows})
+    return json.dumps({
+        "$schema": SCHEMA, "version": "2.1.0", "runs": [{
+            "tool": {"driver": {"name": "raftproof",
+                                "rules": list(map(descriptor_of, rules))}},
+            "results": [result_of(row) for row in rows]}]}, indent=1) + "\n"

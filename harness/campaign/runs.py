@@ -1,0 +1,101 @@
+"""What a campaign did, as one record: the fold of its journal.
+
+The journal is a line for each thing that happens (see campaign.py); the record
+is made of it again and again, and at the end for good. Of a campaign that was
+killed its journal is left, and the next one on the store makes the record.
+"""
+
+import itertools
+
+from harness.campaign import records, seeds
+
+POINTS = 60  # Of a curve: seconds, actions, milestones, and sightings.KINDS.
+DONE, INTERRUPTED = "done", "interrupted"
+UNFINISHED = "unfinished"  # It runs still, or was killed.
+
+
+def add_counts(total, more):
+    for name, count in more.items():
+        total[name] = total.get(name, 0) + count
+
+
+def add_engine(engines, line):
+    row = engines.setdefault(line["engine"], {
+        "slices": 0, "seconds": 0, "runs": 0, "actions": 0, "new": 0,
+        "falls": 0, "died": 0})
+    row["slices"] += 1
+    row["seconds"] = round(row["seconds"] + line["seconds"], 2)
+    row["falls"] += len(line["fell"])
+    for name in ("runs", "actions", "new", "died"):
+        row[name] += line[name]
+
+
+def add_could(total, more):
+    """Actions that could have reached a milestone, and how many are enough."""
+    for name, (actions, enough) in more.items():
+        total[name] = [total.get(name, [0])[0] + actions, enough]
+
+
+def thinned(points, most=POINTS):
+    """At most so many of them, the last included."""
+    step = -(-len(points) // most) or 1
+    return points[::-1][::step][::-1]
+
+
+def fold(journal):
+    """The record of a campaign whose journal has these lines."""
+    begin, *lines = journal
+    run = {key: value for key, value in begin.items() if key != "is"}
+    run.update(how=UNFINISHED, ended=begin["began"], slices=0, looked=0,
+               engines={}, milestones={}, could={}, fell=[], committed=0,
+               undecided=0)
+    claimed, taken, curve, actions, known = {}, [], [], 0, []
+    for line in lines:
+        if line["is"] != "end":  # Until then it makes things short, and builds.
+            run["ended"] = max(run["ended"], line["time"])
+        if line["is"] == "claim":
+            claimed[line["seeds"][0]] = line["seeds"][1]
+        elif line["is"] == "slice":
+            run["slices"] += 1
+            run["looked"] += line["looked"]
+            run["committed"] += line["committed"]
+            run["undecided"] += line["undecided"]
+            if line["seeds"]:
+                claimed.pop(line["seeds"][0], None)
+                taken.append(line["seeds"])
+            add_engine(run["engines"], line)
+            add_counts(run["milestones"], line["milestones"])
+            add_could(run["could"], line["could"])
+            run["fell"] = sorted({*run["fell"], *line["fell"]})
+            actions += line["actions"]
+            known = [max(pair) for pair in itertools.zip_longest(
+                known, line["known"], fillvalue=0)]
+            curve.append([round(line["time"] - begin["began"], 1), actions,
+                          len(run["milestones"]), *known])
+        elif line["is"] == "end":
+            run["how"] = line["how"]
+            run["excused"] = line.get("excused", [])
+    # What a slice had claimed when it was killed counts as run.
+    taken += [[first, end] for first, end in claimed.items()]
+    run["seeds"] = seeds.merged(taken)
+    run["twice"] = seeds.count(taken) - seeds.count(run["seeds"])
+    run["curve"] = thinned(curve)
+    return run
+
+
+def total(run, what):
+    return sum(row[what] for row in run["engines"].values())
+
+
+def missing(run):
+    """Milestones that enough actions could have reached, and none has."""
+    return [name for name, (actions, enough) in sorted(run["could"].items())
+            if actions >= enough and not run["milestones"].get(name)]
+
+
+def join(a, b):
+    """Of one campaign: the record that was made later. One that ended knows
+    most."""
+    def knows(run):
+        return run["slices"], run["how"] != UNFINISHED, records.text_of(run)
+    return max(a, b, key=knows)

@@ -1,0 +1,91 @@
+"""Which seeds a campaign takes, so that none is run twice.
+
+A campaign's number, drawn or given, says where among 63 bits its window begins:
+far from those of the numbers beside it, which a CI gives from night to night. A
+shard of it begins a window further for each one before it. In its window every
+campaign of this number, and every core of it, takes blocks that no other has
+taken.
+"""
+
+import secrets
+
+from harness.campaign import records
+
+BLOCK = 2**32   # What a core never comes to the end of in a month.
+WINDOW = 2**48
+LIMIT = 2**63
+CLAIM = 2**20   # Seeds that one slice may take.
+
+
+def fresh_start():
+    return secrets.randbelow(LIMIT)
+
+
+def mixed(number, limit):
+    """A number below `limit` (2^64 at most) that depends on all digits."""
+    return int(records.digest(str(number)), 16) % limit
+
+
+class Blocks:
+    """Hands out blocks of a window. `folder` remembers those that were taken on
+    this machine (None: nobody else has this start), `used` are the intervals
+    that the store knows of."""
+
+    def __init__(self, folder, start, shard, used):
+        self.folder, self.used = folder, used
+        # Blocks of two windows are the same, or have no seed in common.
+        self.first = (mixed(start, LIMIT) // BLOCK * BLOCK +
+                      (shard - 1) * WINDOW)
+        self.number = 0
+
+    def is_free(self, begin):
+        """Takes it, if nobody has."""
+        if any(first < begin + BLOCK and begin < end
+               for first, end in self.used):
+            return False
+        if self.folder is None:
+            return True
+        self.folder.mkdir(parents=True, exist_ok=True)
+        try:
+            (self.folder / str(begin)).touch(exist_ok=False)
+        except FileExistsError:
+            return False
+        return True
+
+    def take(self):
+        """The first seed of a block that was free."""
+        while self.number < WINDOW // BLOCK:
+            begin = self.first + self.number * BLOCK
+            self.number += 1
+            if self.is_free(begin):
+                return begin
+        raise ValueError("all seeds of this start are used up: give another "
+                         "--seed, or none")
+
+
+def merged(intervals):
+    """The same seeds as [begin, end), in order, with no two that touch."""
+    result = []
+    for begin, end in sorted(intervals):
+        if result and begin <= result[-1][1]:
+            result[-1][1] = max(result[-1][1], end)
+        elif begin < end:
+            result.append([begin, end])
+    return result
+
+
+def count(intervals):
+    return sum(end - begin for begin, end in intervals)
+
+
+def overlaps(runs):
+    """Yields (a, b, count) for every two neighbours of `runs` (records with
+    `campaign` and `seeds`) that ran the same seeds."""
+    rows = sorted((begin, end, run["campaign"]) for run in runs
+                  for begin, end in run["seeds"])
+    high, owner = 0, None
+    for begin, end, campaign in rows:
+        if begin < high:
+            yield owner, campaign, min(high, end) - begin
+        if end > high:
+            high, owner = end, campaign

@@ -1,0 +1,63 @@
+"""A slice: a process of an engine, on one core, for some seconds."""
+
+import ctypes
+import os
+import shutil
+import signal
+import subprocess
+import time
+
+from harness.campaign.engines.engine import Outcome
+
+LATE_SECONDS = 30    # After its time a slice is asked to end,
+POLITE_SECONDS = 10  # and is killed if it does not.
+PR_SET_PDEATHSIG = 1
+LIBC = ctypes.CDLL(None)
+
+
+def dies_with_its_parent():
+    """In the child: a campaign that is killed leaves nobody running."""
+    LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
+class Slice:
+    def __init__(self, engine, budget, folder):
+        self.engine, self.budget, self.folder = engine, budget, folder
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(parents=True)
+        self.began = time.monotonic()
+        self.asked = None  # When it was asked to end.
+        with open(folder / "said", "wb") as said, \
+                open(folder / "errors", "wb") as errors:
+            # In a session of its own: a key pressed is for the campaign, which
+            # asks its engines.
+            self.process = subprocess.Popen(
+                engine.command(budget, folder), stdin=subprocess.DEVNULL,
+                stdout=said, stderr=errors, start_new_session=True, cwd=folder,
+                env=dict(os.environ, **engine.environment),
+                preexec_fn=dies_with_its_parent)
+
+    def seconds(self):
+        return time.monotonic() - self.began
+
+    def stop(self):
+        # Also if it has ended: Slurm sends SIGTERM to every process of a job.
+        if self.asked is None:
+            self.asked = time.monotonic()
+            self.process.terminate()
+
+    def over(self):
+        """Whether it has ended; ends it if it is late."""
+        if self.process.poll() is not None:
+            return True
+        if self.seconds() > self.budget.seconds + LATE_SECONDS:
+            self.stop()
+        if self.asked and time.monotonic() - self.asked > POLITE_SECONDS:
+            self.process.kill()
+        return False
+
+    def outcome(self):
+        if self.asked and self.process.returncode == -signal.SIGTERM:
+            return Outcome()  # It was asked before it had begun to listen.
+        return self.engine.outcome(self.budget, self.folder,
+                                   self.process.returncode)

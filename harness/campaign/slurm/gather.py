@@ -1,0 +1,158 @@
+"""The merge job: adds the tasks' stores to the user's, and writes the report.
+
+The job can be killed at any point and run again. It removes the tasks' stores
+last.
+"""
+
+import os
+import pathlib
+import shutil
+import sys
+import time
+from collections.abc import Callable, Iterator
+
+from harness.campaign import begin, falls, finish, firsts, records, runs
+from harness.campaign.commands.batch import copy_out
+from harness.campaign.commands.report_command import write_report
+from harness.campaign.merge import merge
+from harness.campaign.program import PINNED_COMMIT, Program
+from harness.campaign.recover import recover
+from harness.campaign.slices import LIBC
+from harness.campaign.slurm.submission import Record, Submission
+from harness.campaign.store import Refused, Store
+from harness.support.formatting import short
+
+Say = Callable[[str], None]
+KILLED, NOT_STARTED = "killed", "not started"
+
+
+def merge_tasks(submission: Submission, store: Store) -> None:
+    for task in submission.tasks():
+        if not submission.task_store(task).exists():
+            continue
+        shard = Store(submission.task_store(task), store.say)
+        recover(shard)
+        merge(store, shard.path)
+        for path in records.files_in(shard.path / firsts.LEFT):
+            records.write_whole(store.path / firsts.LEFT / path.name,
+                                path.read_bytes())
+
+
+def conclude(submission: Submission, store: Store,
+             campaigns: list[str]) -> dict[str, Record]:
+    """Does the work that killed and cancelled tasks left. Returns the new
+    violations and regressions by name."""
+    program = Program(submission.program)
+    with records.locked(store.path / "work/begins"):
+        begin.identify(store, program, [], store.say)
+    red = {name: record for name, record in store.falls().items()
+           if falls.is_red(record, campaigns)}
+    if submission.plan.minimize:
+        finish.shorten_each(store, program, {}, red, store.say)
+    if submission.plan.out:
+        copy_out(store, red, pathlib.Path(submission.plan.out))
+    if campaigns:  # The next campaign counts these violations as known.
+        for record in red.values():
+            store.add_fall(dict(record, told={campaigns[-1]: time.time()}))
+    return red
+
+
+def ending(attempts: list[Record]) -> str:
+    if not attempts:
+        return NOT_STARTED
+    how = attempts[-1]["how"]
+    return KILLED if how == runs.UNFINISHED else how
+
+
+def exit_code(submission: Submission, result: Record) -> int:
+    if result["violations"]:
+        return finish.RED
+    endings = {task["ending"] for task in result["tasks"]}
+    if endings == {NOT_STARTED} or result["verdict"] == "unfit":
+        return finish.UNFIT
+    cancelled = (submission.folder / "cancelled").exists()
+    lost = endings & {KILLED, NOT_STARTED}
+    return finish.UNFIT if lost and not cancelled else finish.GOOD
+
+
+def result_of(submission: Submission, store: Store) -> Record:
+    attempts = {task: submission.attempts(task) for task in submission.tasks()}
+    every = [run for task in attempts.values() for run in task]
+    red = conclude(submission, store, [run["campaign"] for run in every])
+    view = write_report(store, store.path / "report", submission.program,
+                        store.say)
+    result = {
+        "seed": submission.plan.seed,
+        "runs": sum(runs.total(run, "runs") for run in every),
+        "actions": sum(runs.total(run, "actions") for run in every),
+        "tasks": [{"task": task, "attempts": len(started),
+                   "ending": ending(started),
+                   "log": str(submission.folder / f"task-{task}.log")}
+                  for task, started in attempts.items()],
+        "violations": [{"name": name, "signature": record["signature"],
+                        "see": f"ci/campaign trace {name}{store.option()}"}
+                       for name, record in red.items()],
+        # Without a run, the report describes an earlier campaign.
+        "verdict": view["verdict"] if every else "unfit",
+        "sentence": view["sentence"] if every else "no task started",
+        "same_seeds": view["same_seeds"],
+        "report": str(store.path / "report/report.html")}
+    return {**result, "exit_code": exit_code(submission, result)}
+
+
+def sync_filesystem(path: pathlib.Path) -> None:
+    """A merge writes fuzzer inputs without fsync."""
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        if LIBC.syncfs(descriptor):
+            raise Refused(f"{path}: the merged store could not be synced")
+    finally:
+        os.close(descriptor)
+
+
+def gather(submission: Submission, say: Say) -> Record:
+    """Merges the campaign unless it is merged. Returns its result."""
+    with submission.locked():
+        result = submission.read("result.json")
+        if not result:
+            store = Store(submission.store, say)
+            merge_tasks(submission, store)
+            result = result_of(submission, store)
+            sync_filesystem(store.path)
+            records.write(submission.folder / "result.json", result)
+        for folder in (submission.program.parent,
+                       *map(submission.task_store, submission.tasks())):
+            shutil.rmtree(folder, ignore_errors=True)
+    return result
+
+
+def summary(result: Record) -> Iterator[str]:
+    done = sum(task["ending"] == runs.DONE for task in result["tasks"])
+    yield (f"{done} of {len(result['tasks'])} tasks completed: "
+           f"{result['runs']} runs, {short(result['actions'])} actions, "
+           f"--seed {result['seed']}")
+    for task in result["tasks"]:
+        if task["ending"] != runs.DONE:
+            log = task["log"] if os.path.exists(task["log"]) else "no log"
+            yield f"  task {task['task']}: {task['ending']} ({log})"
+    yield from result["same_seeds"]
+    for violation in result["violations"]:
+        yield f"violation: {violation['signature']}\n  {violation['see']}"
+    yield f"{result['verdict']}: {result['sentence']}"
+    yield result["report"]
+
+
+def main() -> int:
+    try:
+        submission = Submission(pathlib.Path(sys.argv[1]))
+        os.environ[PINNED_COMMIT] = submission.plan.commit
+        result = gather(submission, print)
+    except (Refused, OSError, records.Damaged) as error:
+        print(f"ci/campaign: {error}", file=sys.stderr)
+        return finish.REFUSED
+    print(*summary(result), sep="\n")
+    return result["exit_code"]
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,266 @@
+"""The store: what campaigns remember, as plain files.
+
+    format                  which version of this it is
+    falls/NAME.json         a record per signature (falls.py)
+    falls/NAME/             its shortest traces or inputs, with their stories
+    runs/CAMPAIGN.json      a line per campaign (runs.py)
+    seen.json               what runs have seen (sightings.py)
+    settings.json           all settings that runs can have
+    coverage.json           which code each engine reaches (coverage.py)
+    inputs.json             size, time and cover of each input (inputs.py)
+    corpus/TARGET/          inputs of a fuzz target, named by what is in them
+    incubating/TARGET/      inputs that were not replayed yet
+    quarantine/TARGET/      inputs that did not replay as they should
+    unsorted/TARGET/        what shows a fall of which nobody knows yet: a kill
+                            left it, or `prune`
+    damaged/                what could not be read, set aside
+    work/                   of this machine alone: campaigns that run or were
+                            killed, what they left to the next one, and locks
+
+All but work/ may be copied, cached and merged at any time.
+"""
+
+import contextlib
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import time
+
+from harness.campaign import falls, records, runs, sightings
+from harness.support.paths import ROOT
+
+USUAL = ROOT / "out/campaign"
+FORMAT = 1
+KEPT = 4  # Traces or inputs of a fall: the shortest, and three others.
+FULL = 2**16  # Bytes that are left.
+UNSORTED = "unsorted"
+SCHEDULES = "schedules"  # In the place of a target: traces of strategies.
+INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
+
+
+SETTINGS = "settings.json"
+
+
+class Refused(Exception):
+    """Why a store cannot be used, in one line."""
+
+
+def usable_folder(path):
+    """Makes the folder. Raises Refused unless files can be written there."""
+    try:
+        path.mkdir(parents=True, exist_ok=True)
+        records.write_whole(path / ".tried", "")
+        # Another campaign may be trying it, too.
+        (path / ".tried").unlink(missing_ok=True)
+    except OSError as error:
+        raise Refused(f"{path}: {error.strerror}")
+
+
+def check_format(path):
+    """Raises Refused if a store there is of another version than this."""
+    try:
+        said = (path / "format").read_text().split()
+    except FileNotFoundError:
+        return
+    except (OSError, UnicodeDecodeError) as error:
+        raise Refused(f"{path}/format: {error}")
+    if said != ["raftproof-campaigns", str(FORMAT)]:
+        raise Refused(f"{path}: expected a store of version {FORMAT}, not "
+                      f"'{' '.join(said)[:60]}'")
+
+
+class Store:
+    """Raises Refused if it cannot be used. `say` is told what was set aside.
+    One that is only `read` must be there."""
+
+    def __init__(self, path, say=print, read=False):
+        self.path, self.say = pathlib.Path(path).resolve(), say
+        if read and not (self.path / "format").exists():
+            raise Refused(f"{self.path}: there is no store")
+        usable_folder(self.path)
+        check_format(self.path)
+        for name in ("falls", "runs", *INPUTS, "work"):
+            (self.path / name).mkdir(exist_ok=True)
+        # A store may lie in a repository: what is this machine's stays out.
+        records.write_whole(self.path / "work/.gitignore", "*\n")
+        records.write_whole(self.path / "format",
+                            f"raftproof-campaigns {FORMAT}\n")
+
+    def option(self):
+        """What commands need to be told to find it."""
+        return ("" if self.path == USUAL
+                else f" --store {shlex.quote(str(self.path))}")
+
+    def is_full(self):
+        """Whether a program may have ended because it could not write."""
+        disk = os.statvfs(self.path)
+        return disk.f_bavail * disk.f_frsize < FULL
+
+    def locked(self):
+        return records.locked(self.path / "work/lock")
+
+    def set_aside(self, path, why):
+        """A damaged file stops nobody, and is not lost."""
+        aside = self.path / "damaged" / f"{path.name}.{time.time_ns()}"
+        aside.parent.mkdir(exist_ok=True)
+        with contextlib.suppress(FileNotFoundError):  # Another one saw it, too.
+            os.replace(path, aside)
+            self.say(f"{path}: {why}; set aside as {aside}")
+
+    def read(self, path):
+        """The record there, or None if there is none that can be read."""
+        try:
+            return records.read(path)
+        except FileNotFoundError:
+            return None
+        except records.Damaged as damaged:
+            self.set_aside(path, damaged)
+            return None
+
+    def read_all(self, folder):
+        """The records in it, by name."""
+        found = {path.stem: self.read(path)
+                 for path in sorted((self.path / folder).glob("*.json"))}
+        return {name: record for name, record in found.items() if record}
+
+    def join(self, path, join, record):
+        """Joins a record with what is there. Returns what is there then."""
+        path = self.path / path
+        with self.locked():
+            old = self.read(path)
+            new = join(old, record) if old else record
+            if new != old:
+                records.write(path, new)
+        return new
+
+    def falls(self):
+        return self.read_all("falls")
+
+    def add_fall(self, record):
+        name = falls.name_of(record["signature"])
+        return self.join(f"falls/{name}.json", falls.join, record)
+
+    def runs(self):
+        return self.read_all("runs")
+
+    def add_run(self, run):
+        return self.join(f"runs/{run['campaign']}.json", runs.join, run)
+
+    def seen(self):
+        return (self.read(self.path / "seen.json") or {"seen": {}})["seen"]
+
+    def add_seen(self, seen):
+        self.join("seen.json", lambda a, b: {
+            "seen": sightings.join(a["seen"], b["seen"])}, {"seen": seen})
+
+    def settings(self):
+        """The names of all that runs can have."""
+        return (self.read(self.path / SETTINGS) or {"settings": []})["settings"]
+
+    def add_settings(self, settings):
+        if settings:
+            self.join(SETTINGS, join_settings, {"settings": sorted(settings)})
+
+    def measured(self):
+        """What is known of the inputs that are there (inputs.py): rows by
+        target and name."""
+        found = {}
+        rows = self.read(self.path / "inputs.json") or {}
+        for name, row in rows.items():
+            if (self.path / "corpus" / name).exists():
+                target, _, name = name.partition("/")
+                found.setdefault(target, {})[name] = row
+        return found
+
+    def coverage(self):
+        """None if nobody has measured it."""
+        return self.read(self.path / "coverage.json")
+
+    def exhibits(self, name):
+        """What a fall can be shown with, the shortest of its last era first.
+        One that is damaged would be silent, as if the fall were mended."""
+        found = exhibits_in(self.path / "falls" / name, self.set_aside)
+        return sorted((path for path, _ in found), key=rank)
+
+    def add_exhibit(self, name, data, ending="", story=None, era=None):
+        """Keeps a trace or an input of a fall if it is among its shortest.
+        Returns where it is, or None. Without an `era` (falls.era) it was found
+        just now."""
+        if era is None:
+            record = self.read(self.path / f"falls/{name}.json")
+            era = falls.era(record) if record else 0
+        folder = self.path / "falls" / name
+        stem = f"{length(data, ending):08}-{records.digest(data)}"
+        stem += f"-era{era}" * bool(era)
+        with self.locked():
+            if story is not None:
+                add_story(folder / f"{stem}.story.txt", story)
+            records.write_whole(folder / f"{stem}{ending}", data)
+            for path in self.exhibits(name)[KEPT:]:
+                path.unlink()
+                story_of(path).unlink(missing_ok=True)
+        kept = folder / f"{stem}{ending}"
+        return kept if kept.exists() else None
+
+    def quarantine(self, target, data):
+        """Takes an input that falls from those that slices begin with, if it is
+        among them: each would end there."""
+        name = pathlib.Path(target, records.digest(data))
+        for folder in ("corpus", "incubating"):
+            if (self.path / folder / name).exists():
+                records.write_whole(self.path / "quarantine" / name, data)
+                (self.path / folder / name).unlink(missing_ok=True)
+
+    def remove_work(self, folder):
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+def whole_files(paths, damaged):
+    """Yields those that are named by what is in them, each with that; `damaged`
+    is told of the others, and why. A campaign may take some away meanwhile."""
+    for path in paths:
+        try:
+            data = path.read_bytes()
+        except FileNotFoundError:
+            continue
+        if records.digest(data) in path.name:
+            yield path, data
+        else:
+            damaged(path, "it is not as it was written")
+
+
+def exhibits_in(folder, damaged):
+    return whole_files((path for path in records.files_in(folder)
+                        if path != story_of(path)), damaged)
+
+
+def add_story(path, story):
+    """Of two the longer one stays, whichever came first."""
+    old = path.read_text(errors="replace") if path.exists() else ""
+    records.write_whole(path, max(old, story,
+                                  key=lambda text: (len(text), text)))
+
+
+def join_settings(a, b):
+    return {"settings": sorted({*a["settings"], *b["settings"]})}
+
+
+def length(data, ending):
+    """What is shorter is easier to understand: of a trace its actions count."""
+    return data.count(b"\nactions {") if ending == ".textproto" else len(data)
+
+
+def era_of(path):
+    found = re.search(r"-era(\d+)", path.name)
+    return int(found[1]) if found else 0
+
+
+def rank(path):
+    """Its name begins with its length and sum."""
+    return -era_of(path), path.name
+
+
+def story_of(path):
+    return path.with_name(f"{path.name.split('.')[0]}.story.txt")

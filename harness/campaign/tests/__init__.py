@@ -1,0 +1,1 @@
+"""Tests of campaigns, with stand-ins for raftproof and libFuzzer."""

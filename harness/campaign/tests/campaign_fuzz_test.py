@@ -1,0 +1,401 @@
+"""Fuzz targets in campaigns, with a program that stands for libFuzzer: their
+inputs are kept, and their deaths known by how and where."""
+
+import argparse
+import json
+import os
+import pathlib
+import tempfile
+from unittest import mock
+
+from harness.campaign import begin, falls, finish, records
+from harness.campaign.campaign import Campaign, Plan
+from harness.campaign.commands import prune_command
+from harness.campaign.engines import choose, fuzzers, targets
+from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.models import Explorer
+from harness.campaign.inputs import Inputs
+from harness.campaign.merge import merge
+from harness.campaign.program import Program
+from harness.campaign.progress import Progress
+from harness.campaign.store import Store, story_of
+from harness.campaign.tests import fake_fuzzer, fake_raftproof
+
+STACK = """wire.cc:7:9: runtime error: index 12 out of bounds for type 'int [3]'
+    #0 0x55 in raft::wire::Decode(std::string_view) /x/raft/wire/codec.cc:7:9
+    #1 0x56 in raft::wire::(anonymous namespace)::Read(int) raft/wire/read.cc:1
+    #2 0x57 in std::sort(int) /usr/include/c++/12/algorithm:5:1
+    #3 0x58 in LLVMFuzzerTestOneInput raft/wire/wire_fuzz.cc:4:1
+"""
+
+
+def with_store(test):
+    def run():
+        with tempfile.TemporaryDirectory() as folder:
+            folder = pathlib.Path(folder)
+            program = Program(fake_raftproof.write(folder / "raftproof"))
+            test(folder, Store(folder / "store", lambda _: None), program)
+    return run
+
+
+def fuzz(folder, store, program, bad, flags=("-max_len=9",)):
+    """Returns the engine, and the record of a campaign with it: of one slice,
+    or until something falls."""
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(
+        folder / f"target-{bad}", bad), store, program, flags)
+    campaign = Campaign(store, Plan(
+        90, runs=90, until_violation=bad), [fuzzer], program.build,
+                        Progress(open(os.devnull, "w")))
+    campaign.run()
+    return fuzzer, campaign.close()
+
+
+@with_store
+def test_new_inputs_incubate_and_then_join_the_corpus(folder, store, program):
+    fuzzer, run = fuzz(folder, store, program, bad=False)
+    assert run["engines"]["wire_fuzz"]["runs"] >= 90, run
+    inputs = Inputs(store, fuzzer, lambda _: None)
+    new = len(list(inputs.folder("incubating").iterdir()))
+    assert new >= 2 and inputs.hatch() == new
+    assert len(list(inputs.folder("corpus").iterdir())) == new
+    rows = store.measured()["wire_fuzz"].values()
+    assert [row[1:] for row in rows] == [[1, 0]] * new, rows
+    before, after = inputs.cover()
+    assert before == new and 0 < after <= new
+    assert len(list(inputs.folder("corpus").iterdir())) == after
+    rows = store.measured()["wire_fuzz"].values()
+    assert [row[1:] for row in rows] == [[1, 3]] * after, rows
+    assert inputs.spare(1) == 0 and inputs.spare(0) == after
+    assert not store.measured()
+
+
+@with_store
+def test_schedules_that_waver_are_set_aside_and_odd_inputs_are_named(
+        folder, store, program):
+    said, fuzzer = [], fuzzers.Fuzzer("schedule_fuzz", fake_fuzzer.write(
+        folder / "target"), store, program)
+    inputs = Inputs(store, fuzzer, said.append)
+    for name, data in (("fine", b"1"), ("huge", b"2" * 2**21),
+                       ("slow", b"SLOW"), ("wavers", b"WAVERS")):
+        (inputs.folder("incubating") / name).write_bytes(data)
+    assert inputs.hatch() == 4
+    assert [path.name for path in records.files_in(
+        inputs.folder("quarantine"))] == ["wavers"]
+    assert [line.split("schedule_fuzz/")[1] for line in said] == [
+        "huge: 1 ms, 2097152 bytes", "slow: 2000 ms, 4 bytes"], said
+
+
+@with_store
+def test_what_a_kill_has_cut_is_no_input(folder, store, program):
+    fuzzer, _ = fuzz(folder, store, program, bad=False)
+    inputs = Inputs(store, fuzzer, lambda _: None)
+    for place in ("incubating", "corpus"):
+        (inputs.folder(place) / ".x.7.new").write_bytes(b"y")
+    new = inputs.hatch()
+    before, after = inputs.cover()
+    assert before == new >= 2 and 0 < after
+    assert len(records.files_in(inputs.folder("corpus"))) == after
+
+
+@with_store
+def test_inputs_and_crashes_of_a_killed_campaign_are_kept(
+        folder, store, program):
+    """Of libFuzzer's and of AFL++'s slices."""
+    slot = store.path / "work/killed/slot-0"
+    afl = slot / "afl-wire_fuzz/default"
+    (slot.parent).mkdir()
+    (slot.parent / "journal").touch()
+    for path, data in ((slot / "new-wire_fuzz/a", b"1"),
+                       (afl / "queue/id:1,src:0", b"2"),
+                       (afl / "queue/id:0,orig:x", b"no"),
+                       (slot / "fell-wire_fuzz-crash-1", b"DIE"),
+                       (afl / "crashes/id:0,sig:06", b"DIE now"),
+                       (afl / "crashes/README.txt", b"no"),
+                       (slot / "fell-log_fuzz-crash-1", b"DIE later"),
+                       (slot / "fell-wire_fuzz-crash-2", b"silent")):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(
+        folder / "target", bad=True), store, program)
+    said = []
+    begin.begin(store, program, [fuzzer], said.append)
+    assert said[0] == ("1 inputs that may fall, of a killed campaign, wait for "
+                       "--engines log_fuzz"), said
+    (name, fall), = store.falls().items()
+    assert falls.is_red(fall) and falls.sample(fall)["engine"] == "wire_fuzz"
+
+    def data_in(folder):
+        return [path.read_bytes() for path in records.files_in(folder)]
+
+    assert data_in(store.path / "incubating/wire_fuzz") in (
+        [b"1", b"2"], [b"2", b"1"])
+    assert data_in(store.path / "quarantine/wire_fuzz") == [b"silent"]
+    assert data_in(store.path / "falls" / name) == [b"DIE", b"DIE now"]
+
+
+@with_store
+def test_an_input_that_falls_is_quarantined(folder, store, program):
+    fuzzer, _ = fuzz(folder, store, program, bad=True)
+    inputs = Inputs(store, fuzzer, lambda _: None)
+    (inputs.folder("incubating") / "x").write_bytes(b"to DIE")
+    inputs.hatch()
+    assert [path.name for path in inputs.folder("quarantine").iterdir()] == [
+        "x"]
+
+
+@with_store
+def test_a_death_is_known_by_target_kind_and_place(folder, store, program):
+    fuzzer, run = fuzz(folder, store, program, bad=True)
+    (name, fall), = store.falls().items()
+    assert fall["signature"] == (
+        "wire_fuzz: heap-use-after-free < raft::wire::Decode"), fall
+    assert run["fell"] == [name]
+    assert [path.read_bytes() for path in store.exhibits(name)] == [b"DIE"]
+    mended, _ = fuzz(folder, store, program, bad=False)
+    for target, state in ((fuzzer, "new"), (mended, "fixed"),
+                          (fuzzer, "returned")):
+        begin.begin(store, program, [target], lambda _: None)
+        assert falls.state(store.falls()[name]) == state
+
+
+@with_store
+def test_a_fuzzer_without_coverage_is_a_dead_engine(folder, store, program):
+    binary = fake_fuzzer.write(folder / "target")
+    binary.write_text(binary.read_text().replace("cov: 5 ", ""))
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", binary, store, program)
+    with open(os.devnull, "w") as nowhere:
+        campaign = Campaign(store, Plan(90, runs=90), [fuzzer], program.build,
+                            Progress(nowhere))
+        campaign.run()
+        run = campaign.close()
+    assert run["engines"]["wire_fuzz"]["died"], run
+    failure, = campaign.failed.values()
+    assert failure.startswith(
+        "wire_fuzz died: libFuzzer reports no edge coverage"), failure
+
+
+def test_stacks_name_our_functions_only():
+    assert fuzzers.signature_of("wire_fuzz", STACK) == (
+        "wire_fuzz: index # out of bounds for type 'int [#]' < "
+        "raft::wire::Decode < raft::wire::Read")
+    hung = "==3== ERROR: libFuzzer: timeout after 30 seconds\n"
+    assert fuzzers.signature_of("x", hung) == "x: timeout"
+
+
+def test_without_a_stack_the_check_that_ended_it_names_a_death():
+    """Builds without sanitizers have none, and AFL++'s do not even say that a
+    signal came."""
+    panic = ("terminate called after throwing an instance of 'raft::Panic'\n"
+             "  what():  no entry 7 of 12: it ends before\n")
+    deadly = "==3== ERROR: libFuzzer: deadly signal\n"
+    for errors, signature in (
+            (panic + deadly, "deadly < no entry # of #"),
+            (panic, "deadly < no entry # of #"),
+            ("log_fuzz: an entry has another term\n" + deadly,
+             "deadly < an entry has another term"),
+            (deadly, "deadly")):
+        assert fuzzers.signature_of("log_fuzz", errors) == (
+            f"log_fuzz: {signature}"), errors
+
+
+@with_store
+def test_all_builds_of_a_target_share_its_inputs(folder, store, program):
+    binary = fake_fuzzer.write(folder / "target")
+    (store.path / "corpus/http_fuzz").mkdir()
+    plain, fast = (fuzzers.Fuzzer(name, binary, store, program)
+                   for name in ("http_fuzz", "http_fuzz-fast"))
+    assert len(fast.folders()) == 2 and fast.folders() == plain.folders()
+    assert fast.flags == plain.flags != []
+
+
+@with_store
+def test_only_a_build_that_saw_a_fall_says_that_it_is_mended(
+        folder, store, program):
+    fuzz(folder, store, program, bad=True)
+    (name, fall), = store.falls().items()
+    other = fuzzers.Fuzzer("wire_fuzz-fast", fake_fuzzer.write(
+        folder / "fast"), store, program)
+    begin.begin(store, program, [other], lambda _: None)
+    assert store.falls()[name] == fall
+
+
+@with_store
+def test_falls_are_replayed_by_turns_and_the_others_are_named(
+        folder, store, program):
+    for i, signature in enumerate(("old: #", "older: #", "log_fuzz: leak")):
+        fall = falls.fall(signature, kind="input" if i == 2 else "schedule",
+                          inside_atlas=True)
+        fall["sightings"]["x"] = falls.sighting(
+            9 + i, "log_fuzz", 1, program.build, "", "")
+        store.add_fall(falls.replayed(fall, program.build, 9 - i, True))
+        store.add_exhibit(falls.name_of(signature), b"seed: 1\n", ".textproto")
+
+    def names(start):
+        return [falls.name_of(one) for one in start]
+
+    said = []
+    begin.look_at_known(store, program, {}, said.append)
+    assert [line.split(":")[0] for line in said] == [
+        *names(["older: #", "old: #"]), "not replayed, for they have no trace, "
+        "or their fuzz targets do not run here"], said
+    assert said[-1].endswith(names(["log_fuzz: leak"])[0])
+    with mock.patch.object(begin, "SECONDS", -1):
+        begin.look_at_known(store, program, {}, said.append)
+    assert said[-1].split(": ")[1].split() == names(
+        ["log_fuzz: leak", "older: #", "old: #"]), said
+
+
+def test_targets_get_their_dictionary_and_their_options():
+    assert fuzzers.flags_of("schedule_async_fuzz") == [
+        "-entropic=0", "-reduce_inputs=0", "-max_len=4824"]
+    words, = fuzzers.flags_of("http_fuzz")
+    assert words.startswith("-dict=") and words.endswith("/http.dict"), words
+    assert fuzzers.flags_of("wire_fuzz") == []
+
+
+@with_store
+def test_engines_that_are_out_are_named_with_what_they_take(_, store, program):
+    labels = list(targets.targets())
+    built = {labels[0]: program.path, f"{labels[1]}-fast": program.path}
+    for seconds, out in ((60, ["explore", *labels]), (600, labels[1:])):
+        said = []
+        with mock.patch.object(targets, "built_already", lambda _: built):
+            choose.choose(store, program, argparse.Namespace(
+                strategy=None, engines=None, seconds=seconds, flags=[]), [],
+                          said.append)
+        assert said[0].endswith(f"the first time: {', '.join(out)}"), said
+        assert "half an hour" in said[0]
+
+
+def test_every_fuzz_target_of_the_project_is_listed():
+    labels = targets.targets()
+    assert labels["wire_fuzz"] == "//raft/wire:wire_fuzz" and len(labels) > 20
+    seeds = {path.name for path in (targets.ROOT / "corpus/fuzz").iterdir()}
+    assert seeds == {name.removesuffix("_fuzz") for name in labels}, labels
+
+
+@with_store
+def test_a_fall_that_comes_back_by_another_way_is_red_and_can_be_shown(
+        folder, store, program):
+    """Its old inputs are shorter, and stay silent."""
+    signature = "wire_fuzz: heap-use-after-free < raft::wire::Decode"
+    name = falls.name_of(signature)
+    fall = falls.fall(signature, kind="input", inside_atlas=True)
+    fall["sightings"]["x"] = falls.sighting(
+        1, "wire_fuzz", 1, {"sum": "old", "commit": "c1"}, "", "")
+    other = Store(folder / "other")
+    for each in (store, other):
+        each.add_fall(dict(fall, told={"x": 2}))
+        for data in (b"1", b"2", b"3", b"4"):
+            each.add_exhibit(name, data, story="told")
+    for bad in (False, True):
+        begin.begin(store, program, [fuzzers.Fuzzer(
+            "wire_fuzz", fake_fuzzer.write(folder / "target", bad), store,
+            program)], lambda _: None)
+        assert falls.state(store.falls()[name]) == "fixed"
+    fuzzer, _ = fuzz(folder, store, program, bad=True)
+    assert falls.state(store.falls()[name]) == "returned"
+    finish.shorten(store, fuzzer, name, fall)
+    merge(store, other.path)
+    merge(other, store.path)
+    for each in (store, other):
+        shown = each.exhibits(name)[0]
+        assert shown.read_bytes() == b"DIE" and story_of(shown).exists()
+
+
+@with_store
+def test_a_slow_input_is_no_fall(folder, store, program):
+    fuzz(folder, store, program, bad=False, flags=["-report_slow_units=1"])
+    assert not store.falls()
+    assert (store.path / "incubating/wire_fuzz" /
+            records.digest("SLOW")).exists()
+
+
+def test_addresses_do_not_tell_deaths_apart():
+    assert {fuzzers.kind_of(f"runtime error: load of misaligned address {at}")
+            for at in ("0x7ffa01", "0x55b3cd")} == {
+                "load of misaligned address #"}
+
+
+@with_store
+def test_an_input_is_replayed_with_the_limits_that_it_broke(_, store, program):
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", program.path, store, program,
+                            ["-runs=99", "-timeout=1", "-rss_limit_mb=9"])
+    assert fuzzer.replay("x").command[1:] == [
+        "-timeout=30", "-timeout=1", "-rss_limit_mb=9", "x"]
+
+
+@with_store
+def test_an_old_input_that_falls_now_leaves_the_corpus(folder, store, program):
+    name = f"wire_fuzz/{records.digest('DIE')}"
+    records.write_whole(store.path / "corpus" / name, "DIE")
+    fuzz(folder, store, program, bad=True)
+    assert list(store.path.glob(f"*/{name}")) == [
+        store.path / "quarantine" / name]
+
+
+@with_store
+def test_what_falls_while_it_incubates_is_told(folder, store, program):
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(
+        folder / "target", bad=True), store, program)
+    records.write_whole(store.path / "incubating/wire_fuzz/x", "DIE")
+    Inputs(store, fuzzer, lambda _: None).hatch()
+    begin.begin(store, program, [fuzzer], lambda _: None)
+    assert len(finish.reds(store, "next")) == 1
+
+
+@with_store
+def test_pruning_outlives_damage_and_leaves_no_rows(folder, store, program):
+    fuzzer = fuzzers.Fuzzer("wire_fuzz", fake_fuzzer.write(folder / "target"),
+                            store, program)
+    inputs = Inputs(store, fuzzer, lambda _: None)
+    for named, data in (("a1", "a1"), ("a2", "a2"), ("cut", "c")):
+        (inputs.folder("corpus") / records.digest(named)).write_text(data)
+    assert inputs.cover() == (2, 1)
+    assert len(store.read(store.path / "inputs.json")) == 1
+
+
+@with_store
+def test_inputs_of_a_target_that_is_gone_are_left_alone(_, store, program):
+    (store.path / "corpus/gone_fuzz").mkdir()
+    assert prune_command.main(["--store", str(store.path), "--program",
+                               str(program.path)], "") == 0
+
+
+@with_store
+def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
+    stale = store.path / "work/explored/of-another-build"
+    stale.mkdir(parents=True)
+    os.utime(stale, (1, 1))
+    budget, model = Budget(1, [1, 2]), folder / "large.model"
+    for transitions, made in ((20, 20), (25, 5)):  # A campaign each.
+        explorer = Explorer(store, program, [model])
+        explorer.command(budget, folder)
+        explorer.checkpoint(model).touch()
+        (folder / "said").write_text(json.dumps(
+            {"verdict": "undecided", "reason": "", "transitions": transitions}))
+        assert explorer.outcome(budget, folder, 3).actions == made
+    assert not stale.exists()
+
+
+@with_store
+def test_a_model_that_fills_the_memory_is_done(folder, store, program):
+    explorer = Explorer(store, program, [folder / "large.model"])
+    explorer.command(Budget(1, [1, 2]), folder)
+    (folder / "said").write_text(json.dumps(
+        {"verdict": "undecided", "reason": "the budget of memory is used up",
+         "states": 9, "transitions": 20}))
+    explorer.outcome(Budget(1, [1, 2]), folder, 3)
+    assert explorer.is_done()
+
+
+def main():
+    tests = [test for name, test in globals().items()
+             if name.startswith("test_")]
+    for test in tests:
+        test()
+    print(f"{len(tests)} claims hold")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,183 @@
+"""A change gets the engines that reach it, by the coverage that was stored."""
+
+import argparse
+import contextlib
+import errno
+import pathlib
+import signal
+import subprocess
+import tempfile
+from unittest import mock
+
+from harness.campaign import bisect, coverage, falls
+from harness.campaign.commands import batch, options, pr_command
+from harness.campaign.engines import choose, engine, targets
+from harness.campaign.report import overview
+from harness.campaign.store import Store
+from harness.campaign.tests import fake_fuzzer, fake_raftproof
+
+SOURCE = """int Used(int x) {
+  return x > 1 ? 2 : 3;
+}
+int Never() {
+  return 1;
+}
+int main() { return Used(1) - 3; }
+"""
+DIFF = """diff --git a/raft/a.cc b/raft/a.cc
+--- a/raft/a.cc
++++ b/raft/a.cc
+@@ -2 +2,0 @@ int Used(int x) {
+-  Gone();
+@@ -40,2 +41,3 @@
++++ b/raft/b.cc
+@@ -1 +1 @@
+"""
+DEATH = "wire_fuzz: heap-use-after-free < raft::wire::Decode"
+
+
+def counted(folder):
+    """The record of a program that LLVM's tools have counted."""
+    (folder / "raft").mkdir()
+    (folder / "raft/a.cc").write_text(SOURCE)
+    subprocess.run(("clang++-19", "-fprofile-instr-generate",
+                    "-fcoverage-mapping", "raft/a.cc", "-o", "a"), cwd=folder,
+                   check=True)
+    subprocess.run((folder / "a",), check=True, cwd=folder)
+    data = coverage.export(folder / "a", [folder / "default.profraw"], folder)
+    found = coverage.Coverage()
+    found.add(data, "calm")
+    return found.record(1, "c1")
+
+
+def test_lines_functions_and_branches_are_counted(folder):
+    record = counted(folder)
+    assert record["files"] == {"raft/a.cc": [4, 7]}, record
+    assert record["history"] == [[1, 4, 7]], record
+    assert {row["name"]: row["by"] for row in record["functions"].values()
+            } == {"Used(int)": ["calm"], "Never()": [], "main": ["calm"]}
+    assert list(record["branches"].values()) == ["never true"], record
+    assert coverage.reached_by(record, [("raft/a.cc", 2, 2)]) == (
+        {"calm"}, ["Used(int)"])
+    assert coverage.reached_by(record, [("raft/a.cc", 5, 5)]) == (
+        set(), ["Never()"])
+
+
+def test_a_diff_says_which_lines_changed(_):
+    assert pr_command.changed_lines(DIFF) == [
+        ("raft/a.cc", 2, 2), ("raft/a.cc", 41, 43), ("raft/b.cc", 1, 1)]
+
+
+class Tree:
+    """Stands for one in which the merge base is built."""
+
+    def __init__(self, programs):
+        self.programs = programs
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        pass
+
+    def built(self, commit, label, *options):
+        if label not in self.programs:
+            raise bisect.Unbuilt(commit)
+        return self.programs[label]
+
+
+def test_what_falls_on_the_merge_base_too_does_not_count(folder):
+    """Schedules, and inputs of a fuzz target with the build that saw them."""
+    store, red = Store(folder / "store"), {}
+    for name, signature, engine_name, data in (
+            ("old", "log_matching: #", "calm", "seed: 1\nbug: log_matching\n"),
+            ("fresh", "other: #", "calm", "seed: 1\nbug: other\n"),
+            ("crash", DEATH, "wire_fuzz", "DIE"),
+            ("mended", "wire_fuzz: leak", "wire_fuzz", "DIE"),
+            ("unbuilt", "log_fuzz: deadly", "log_fuzz-afl", "DIE"),
+            ("nothing", "calm: ended with 9", "calm", None)):
+        kind = "input" if "_fuzz" in signature else "schedule"
+        red[name] = falls.fall(signature, kind=kind, inside_atlas=True)
+        red[name]["sightings"]["x"] = falls.sighting(
+            1, engine_name, 1, {"sum": "a", "commit": "b"}, "", "")
+        if data:
+            store.add_exhibit(name, data.encode())
+    tree = Tree({
+        "//harness:raftproof": fake_raftproof.write(folder / "old",
+                                                    bug="log_matching"),
+        "//raft/wire:wire_fuzz": fake_fuzzer.write(folder / "wire", bad=True)})
+    said = []
+    with mock.patch.object(bisect, "Tree", lambda: tree), mock.patch.object(
+            pr_command, "merge_base", lambda _: "c1"):
+        left = pr_command.judge_by("main", said.append)(store, red)
+    assert list(left) == ["fresh", "mended", "unbuilt", "nothing"], said
+    assert "unbuilt counts, for the merge base cannot be asked: c1" in said
+
+
+def test_the_report_agrees_that_what_is_old_does_not_count(folder):
+    program = fake_raftproof.write(folder / "bad", bug="log_matching", every=2)
+    parser = options.parser_of_campaigns("")
+    parser.set_defaults(seconds=60)
+    for judge, code, verdict in ((lambda _, red: {}, 0, "green"),
+                                 (lambda _, red: red, 1, "red")):
+        store = folder / verdict
+        words = ["--program", program, "--store", store, "--runs", "99"]
+        with contextlib.redirect_stdout(None):
+            assert batch.campaign(parser, list(map(str, words)), "pr",
+                                  choose.choose, judge) == code
+        assert overview.overview(Store(store))["verdict"] == verdict
+
+
+def test_engines_that_reach_the_change_come_first(folder):
+    """With or without sanitizers: coverage knows a target by its name."""
+    store = Store(folder / "store")
+    store.join("coverage.json", coverage.join, {
+        "time": 1, "history": [], "functions": {
+            "raft/a.cc:1": {"name": "A", "end": 9,
+                            "by": ["calm", "wire_fuzz"]}}})
+    engines = [engine.Engine() for _ in range(4)]
+    for one, name in zip(engines, ("calm", "wild", "wire_fuzz-fast",
+                                   "log_fuzz")):
+        one.name = name
+        one.target = "_fuzz" in name and targets.target_of(name) or None
+    asked = argparse.Namespace(base="main", engines=["all"], strategy=None)
+    with mock.patch.multiple(pr_command, git=lambda *_: DIFF,
+                             merge_base=lambda _: "main"), mock.patch.object(
+                                 pr_command.choose, "choose",
+                                 lambda *_: engines):
+        pr_command.pick(store, None, asked, (), lambda _: None)
+    assert [one.floor_only for one in engines] == [False, True, False, True]
+
+
+def test_a_disk_that_is_full_at_the_end_is_said_and_nothing_is_built(folder):
+    words = ["--program", str(fake_raftproof.write(folder / "good")), "--store",
+             str(folder / "store"), "--runs", "1", "--for", "1m"]
+    full, judge = OSError(errno.ENOSPC, "full"), mock.Mock()
+    for where, code in (("firsts.keep", 3), ("commands.batch.begin", 2)):
+        with mock.patch(f"harness.campaign.{where}", side_effect=full):
+            assert batch.campaign(options.parser_of_campaigns(""), words, "pr",
+                                  choose.choose, judge) == code
+    assert not judge.called
+
+
+def test_a_campaign_under_nohup_does_not_hear_a_hangup(_):
+    old = signal.signal(signal.SIGHUP, signal.SIG_IGN)
+    heard = []
+    with batch.on_signals(heard.append):
+        signal.raise_signal(signal.SIGHUP)
+        signal.raise_signal(signal.SIGTERM)
+    signal.signal(signal.SIGHUP, old)
+    assert heard == ["SIGTERM"]
+
+
+def main():
+    tests = [test for name, test in globals().items()
+             if name.startswith("test_")]
+    for test in tests:
+        with tempfile.TemporaryDirectory() as folder:
+            test(pathlib.Path(folder))
+    print(f"{len(tests)} claims hold")
+
+
+if __name__ == "__main__":
+    main()

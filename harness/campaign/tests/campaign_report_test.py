@@ -1,0 +1,419 @@
+"""What campaigns say the morning after: estimates that hold, and a report in
+each form that its readers take, whatever is in the evidence."""
+
+import json
+import math
+import os
+import pathlib
+import random
+import subprocess
+import tempfile
+from xml.etree import ElementTree
+
+from harness.campaign import bisect, coverage, falls, promote, sightings
+from harness.campaign.commands import trace_command
+from harness.campaign.program import Program
+from harness.campaign.report import (estimate, junit, markdown, overview, page,
+                                     sarif, tree, unseen)
+from harness.campaign.store import Store, story_of
+from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.support.paths import ROOT
+
+CAMPAIGN = ROOT / "ci/campaign"
+NASTY = "</pre><script>document.title='broken'</script> | \x01 \\ \n& more"
+BUILD = {"sum": "abc", "commit": "c1", "version": "raftproof 0 of c1"}
+RUN = sightings.run_of(16, "--strategy pct")
+COVERAGE = {
+    "time": 1e9, "commit": "c1", "history": [[1e9, 5, 9], [2e9, 6, 9]],
+    "files": {"raft/core/a.cc": [5, 6], "raft/core/b.cc": [1, 3]},
+    "functions": {"raft/core/a.cc:1": {"name": "A()", "end": 5, "by": ["pct"]},
+                  "raft/core/b.cc:7": {"name": NASTY, "end": 9, "by": []}},
+    "branches": {"raft/core/a.cc:2:3": "never true"}}
+
+
+def any_run(name, **more):
+    engine = dict(slices=2, seconds=9.5, runs=1000, actions=10**6, new=7,
+                  falls=1, died=0)
+    return {"campaign": name, "began": 1e9, "ended": 1e9 + 60, "how": "done",
+            "start": 2**62, "shard": [1, 1], "machine": NASTY, "jobs": 2,
+            "cores": 4, "options": ["--for", "1m"], "committed": 3, "undecided": 0,
+            "mode": "batch", "build": BUILD, "looked": 100, "slices": 2,
+            "engines": {"pct": engine}, "milestones": {"elected": 5},
+            "could": {"elected": [10**6, 10**5], "cut": [10**6, 10**5]},
+            "fell": [], "seeds": [[1, 99]], "curve": [[1, 5, 1, 3, 0, 0, 0],
+                                       [2, 9, 1, 4, 1, 0, 2]],
+            **more}
+
+
+def view_of(folder, signatures=(), **more):
+    store = Store(folder, lambda _: None)
+    store.add_run(any_run("night", **more))
+    store.add_seen({"a": [RUN], "b": [RUN, sightings.run_of(32, "")],
+                    "meeting|MsgApp|StateLeader|voter": [RUN],
+                    "meeting|MsgVote|StateFollower|voter": [RUN]})
+    store.add_settings(["drive=4"])
+    store.join("coverage.json", coverage.join, COVERAGE)
+    for signature in signatures:
+        fall = falls.fall(signature, kind="schedule", inside_atlas=False)
+        fall["sightings"]["night"] = falls.sighting(
+            1e9, "pct", 7, BUILD, "ci/raftproof run --seed 7", NASTY)
+        store.add_fall(fall)
+        store.add_exhibit(falls.name_of(signature), b"\nactions {",
+                          ".textproto", NASTY)
+    return overview.overview(store)
+
+
+def with_folder(test):
+    def run():
+        with tempfile.TemporaryDirectory() as folder:
+            test(pathlib.Path(folder))
+    return run
+
+
+@with_folder
+def test_the_verdict_says_what_matters_most(folder):
+    red = view_of(folder / "red", ["log_matching: #"])
+    assert (red["verdict"], red["sentence"]) == (
+        "red", "1 fall is new or came back")
+    unfit = view_of(folder / "unfit")
+    assert (unfit["verdict"], unfit["never"]) == ("unfit", ["cut"])
+    # Also on the merge base of a pull request.
+    old = view_of(folder / "old", ["log_matching: #"], could={},
+                  excused=[falls.name_of("log_matching: #")])
+    assert old["verdict"] == "green", old["falls"]
+    assert '"level": "note"' in sarif.sarif(old)
+    green = view_of(folder / "green", could={})
+    assert green["verdict"] == "green", green
+
+
+@with_folder
+def test_the_verdict_hides_nothing_that_was_not_done(folder):
+    assert overview.overview(Store(folder / "empty"))["verdict"] == "unfit"
+    part = view_of(folder / "part", ["x: #"], could={}, how="interrupted",
+                   shard=[2, 4], excused=[falls.name_of("x: #")])
+    assert part["sentence"] == (
+        "nothing new fell; 1 known one is open; a campaign was interrupted; "
+        "only 1 of 4 shards are in the store"), part["sentence"]
+    dead = view_of(folder / "dead", could={}, engines={
+        "pct": dict(any_run("")["engines"]["pct"], died=1)})
+    assert 'message="an engine died: pct"' in junit.junit(dead)
+
+
+@with_folder
+def test_a_fall_of_a_shard_with_a_build_of_its_own_is_new(folder):
+    view_of(folder, ["x: #"], shard=[1, 2])
+    store = Store(folder)
+    fall, = store.falls().values()
+    store.add_fall(dict(fall, told={"night": 1e9}))
+    store.add_run(any_run("other", shard=[2, 2], began=1e9 + 1,
+                          build=dict(BUILD, sum="def")))
+    assert overview.overview(store)["verdict"] == "red"
+
+
+@with_folder
+def test_each_form_names_the_store_and_what_is_no_bug(folder):
+    view = view_of(folder, ["x: #"])
+    for form in (page.page, markdown.markdown, junit.junit, sarif.sarif):
+        said = form(view)
+        assert f"{falls.name_of('x: #')} --store {folder.resolve()}" in said
+        assert "the fault atlas, so no bug" in said, form
+
+
+@with_folder
+def test_runs_that_fell_say_nothing_of_other_bugs(folder):
+    left = view_of(folder, ["x: #", "y: #"])["residual"]
+    assert left["runs"] == 998, left
+    assert math.isclose(dict(left["missed"])[1000], 0.999**998), left
+
+
+@with_folder
+def test_what_pruned_campaigns_saw_alone_raises_no_chance(folder):
+    for name, seeds, chance in (("kept", [16, 17], 0.01), ("not", [0, 16], 0)):
+        found = view_of(folder / name, seeds=[seeds])["discovery"]["shapes"]
+        assert (found["once"], found["chance"]) == (1, chance), found
+
+
+@with_folder
+def test_the_small_chances_of_long_campaigns_can_be_read(folder):
+    view = view_of(folder, looked=10**6)
+    for form in (page.page, markdown.markdown):
+        assert "1 in 1000000 (1 in " in form(view), form
+
+
+@with_folder
+def test_only_simulated_runs_say_how_rare_a_bug_must_be(folder):
+    """Not the inputs of fuzz targets, which are no clusters."""
+    engine = any_run("")["engines"]["pct"]
+    inputs = dict(engine, runs=10**9, actions=0)
+    both = view_of(folder / "both", engines={"pct": engine, "x_fuzz": inputs})
+    assert both["residual"]["runs"] == 1000, both["residual"]
+    assert "in more than one run in 334 would" in markdown.markdown(both)
+    alone = view_of(folder / "alone", engines={"x_fuzz": inputs})
+    assert "No cluster was simulated" in page.page(alone)
+
+
+@with_folder
+def test_each_form_takes_any_evidence(folder):
+    view = view_of(folder, ["log_matching: #", f"other: {NASTY}"])
+    cases = ElementTree.fromstring(junit.junit(view))
+    assert (cases.get("tests"), cases.get("failures")) == ("5", "3")
+    results = json.loads(sarif.sarif(view))["runs"][0]["results"]
+    assert [row["level"] for row in results] == ["error"] * 2
+    place = results[0]["locations"][0]["physicalLocation"]
+    assert place["artifactLocation"]["uri"] == "invariants/log_matching.cc"
+    assert len(results[1]["locations"]) == 1
+    text = markdown.markdown(view)
+    rows = [line for line in text.splitlines() if line.startswith("| new")]
+    assert len(rows) == 2 and "<script>" not in text, text
+    html = page.page(view)
+    assert "<script" not in html and html.count("<summary>new") == 0
+    assert html.count('badge new">') == 2
+    for said in ("MsgApp, StateFollower, voter", "never true", "67%",
+                 "<td>drive=4</td>",
+                 "ci/raftproof run --runs 1 --seed 16 --strategy pct",
+                 "What runs have seen", "lines that ran: 6 after 1.0M actions",
+                 "lines that ran: 6 after 277777h46m"):
+        assert said in html, said
+
+
+def test_what_was_never_seen_together_is_listed_with_the_nearest_run():
+    runs = [sightings.run_of(seed, "") for seed in range(9)]
+    seen = {"meeting|App|Leader|voter": runs[:3],
+            "meeting|App|Follower|voter": runs[3:4],
+            "meeting|Vote|Follower|learner": runs[4:6],
+            "milestones|cut|elected": runs[7:8],
+            "milestones|elected|left": runs[:3],
+            "settings|drive=1|keys=1": runs[:1],
+            "settings|drive=2|keys=1": runs[:1], "2a": runs[:1]}
+    lists = unseen.unseen(seen, {"cut": 5, "elected": 99, "left": 7}, None, {
+        name: [9, 9] for name in ("cut", "node left", "never heard of")},
+        ["drive=1", "drive=2", "drive=3", "keys=1", "new=0"])
+    first = lists["meetings"][0]
+    assert first["parts"] == ("App", "Follower", "learner"), first
+    assert first["instead"] == ("App", "Follower", "voter"), first
+    assert first["run"] == "ci/raftproof run --runs 1 --seed 3", first
+    row, = lists["pairs of milestones"]
+    assert row["parts"] == ("cut", "left") and row["common"] == 5, row
+    assert row["run"].endswith("--seed 7"), row
+    row, other = lists["milestones"]
+    assert (row["name"], row["nearest"]) == ("never heard of", "cut"), row
+    assert (other["name"], other["nearest"]) == ("node left", "left"), other
+    assert other["run"].endswith("--seed 0"), other
+    assert not lists["pairs of settings"] and not lists["functions"]
+    row, other = lists["settings"]
+    assert (row["name"], row["nearest"]) == ("drive=3", "drive=2"), row
+    assert row["run"].endswith("--seed 0"), row
+    assert (other["name"], other["nearest"]) == ("new=0", ""), other
+
+
+def test_code_that_nobody_reaches_has_the_run_that_comes_nearest():
+    seen = {"a": [sightings.run_of(1, "--strategy calm")] * 3, "b": [RUN]}
+    reached = {**COVERAGE, "functions": {
+        **COVERAGE["functions"],
+        "raft/core/b.cc:1": {"name": "B()", "end": 5, "by": ["wire_fuzz"]}}}
+    lists = unseen.unseen(seen, {}, reached, {}, [])
+    branch, = lists["branches"]
+    assert (branch["nearest"], branch["run"]) == (
+        "pct", "ci/raftproof run --runs 1 --seed 16 --strategy pct"), branch
+    function, = lists["functions"]
+    assert function["run"] == "ci/campaign --engines wire_fuzz", function
+
+
+def test_every_meeting_is_seen_or_listed():
+    rows = unseen.never_together({"meeting|MsgApp|StateLeader|voter": [RUN]})
+    assert len(rows) == math.prod(map(len, unseen.MEETING)) - 1
+    sources = "".join((ROOT / name).read_text() for name in (
+        "raft/wire/raft.proto", "raft/describe/name.cc",
+        "harness/run/sights.cc"))
+    for name in sum(unseen.MEETING, ()):
+        assert name in sources, name
+
+
+def test_the_nearest_setting_is_that_of_the_nearest_number():
+    seen = {f"settings|clients={count}|keys=1": [RUN] for count in (2, 9, 10)}
+    rows = unseen.never_set(seen, ["clients=1", "clients=11"])
+    assert [row["nearest"] for row in rows] == ["clients=2", "clients=10"]
+
+
+def test_coverage_is_a_tree_with_the_least_covered_first():
+    root = tree.tree_of({"raft/core/a.cc": [5, 6], "raft/core/b.cc": [1, 3],
+                         "raft/driver.cc": [9, 9]})
+    folder, = root["parts"]
+    assert (folder["name"], folder["covered"], folder["lines"]) == (
+        "raft", 15, 18), folder
+    assert [part["name"] for part in folder["parts"]] == ["core", "driver.cc"]
+    assert [part["name"] for part in folder["parts"][0]["parts"]] == [
+        "b.cc", "a.cc"]
+
+
+def test_the_chance_of_something_new_is_what_happens():
+    """Runs draw from species of known chances; the interval must hold what the
+    next runs see, nearly always."""
+    draw, held = random.Random(3), 0
+    chances = [0.5 / (i + 1) ** 1.5 for i in range(400)]
+    for _ in range(100):
+        seen = {}
+        for seed in range(200):
+            for species, chance in enumerate(chances):
+                if draw.random() < chance:
+                    seen.setdefault(species, []).append(seed)
+        found = estimate.discovery({key: seeds[:3] for key, seeds
+                                    in seen.items()}, 200)
+        truth = 1 - math.prod(1 - chance for species, chance
+                              in enumerate(chances) if species not in seen)
+        held += found["low"] <= truth <= found["high"]
+    assert held >= 85, held
+
+
+def test_a_bug_that_would_have_fallen_by_now():
+    assert abs(estimate.residual(1000) - 0.002991) < 1e-5
+    assert estimate.residual(0) == 1 and estimate.interval(0, 0) == (0, 1)
+    assert not any(estimate.interval(0, runs)[0] for runs in range(999))
+
+
+def test_bisecting_finds_the_first_commit_that_falls():
+    commits = list("abcdefghij")
+    for first in range(10):
+        asked = []
+
+        def falls_at(commit):
+            asked.append(commit)
+            if commit == "d" and first != 3:
+                raise bisect.Unbuilt(commit)
+            return commits.index(commit) >= first
+        found = bisect.first_bad(commits, falls_at)
+        # Next to one that does not build either may be the first.
+        assert found == commits[first] or (found, first) == ("e", 3), found
+        assert len(asked) <= 7, asked
+    assert bisect.first_bad(commits, lambda _: False) is None
+
+
+def test_bisecting_blames_no_commit_that_may_be_innocent():
+    def blame(answers):
+        def falls_at(commit):
+            if answers[int(commit)] == "?":
+                raise bisect.Unbuilt(commit)
+            return answers[int(commit)] == "x"
+        return trace_command.blame(list("0123"), falls_at)
+
+    assert blame(".xxx") == "it began with 1"
+    assert blame(".??x") == "it began with 3 or 2 or 1"
+    assert blame("xxxx").startswith("it falls at 0 already")
+    assert blame("....") == "it does not fall at 3"
+
+
+@with_folder
+def test_bisecting_steps_over_commits_where_something_else_falls(folder):
+    trace = folder / "trace.textproto"
+    trace.write_text("format: 1\nseed: 3\nbug: x\nactions { verb: TICK }\n")
+    bad = Program(fake_raftproof.write(folder / "bad", bug="x"))
+    good = Program(fake_raftproof.write(folder / "good"))
+    assert bisect.falls_with(bad, trace, "x")
+    assert not bisect.falls_with(good, trace, "x")
+    try:
+        bisect.falls_with(bad, trace, "y")
+    except bisect.Unbuilt:
+        return
+    raise AssertionError("it was judged")
+
+
+@with_folder
+def test_only_what_is_mended_becomes_a_test(folder):
+    trace = folder / "trace.textproto"
+    trace.write_text("format: 1\nseed: 3\nbug: x\nfingerprints: [1]\n" +
+                     "actions { verb: TICK }\n" * 3)
+    bad = Program(fake_raftproof.write(folder / "bad", bug="x"))
+    good = Program(fake_raftproof.write(folder / "good"))
+    for program, why in ((bad, "still falls"), (good, None),
+                         (good, "there is a name.textproto already")):
+        try:
+            kept = promote.promote_trace(program, trace, "name", folder)
+            assert why is None and "fingerprints" not in kept.read_text()
+        except promote.Unfit as unfit:
+            assert why and why in str(unfit), unfit
+
+
+@with_folder
+def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
+    view_of(folder / "store", ["log_matching: #"])
+    program = fake_raftproof.write(folder / "good")
+
+    def ask(*words):
+        done = subprocess.run(
+            (CAMPAIGN, *words, "--store", folder / "store"),
+            text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+            env=dict(os.environ, GITHUB_STEP_SUMMARY=str(folder / "summary")))
+        return done.returncode, done.stdout
+
+    code, said = ask("report", "--program", program)
+    assert code == 0 and said.startswith("red: 1 fall is new"), said
+    names = {path.name for path in (folder / "store/report").iterdir()}
+    fall = falls.name_of("log_matching: #")
+    assert names == {f"{fall}.html", f"{fall}.textproto"} | {
+        f"report.{ending}" for ending in (
+            "html", "md", "xml", "sarif", "json")}, names
+    html = (folder / "store/report/report.html").read_text()
+    assert f'href="{fall}.html"' in html and f'"{fall}.textproto"' in html
+    (folder / f"store/report/{fall}.html").unlink()
+    assert (folder / "summary").read_text().startswith("## Red: ")
+    store = Store(folder / "store")
+    store.add_fall(dict(store.falls()[fall], told={"night": 1e9}))
+    code, said = ask("trace", "log_", "--program", program)
+    assert code == 0 and "log_matching: #" in said and "\nnew: " in said, said
+    assert (folder / f"store/report/{fall}.html").exists()
+    for path in store.exhibits(fall):
+        path.unlink()
+    store.add_exhibit(fall, b"seed: 1" + b"\nactions {" * 9, ".textproto",
+                      "No short way was found, that time.")
+    ask("trace", "log_", "--program", program, "--minimize")
+    assert store.exhibits(fall)[0].read_text().count("actions {") == 2
+    code, said = ask("trace", "nothing")
+    assert code == 2 and "there is no fall of the name nothing: log_" in said
+
+
+@with_folder
+def test_an_input_is_replayed_made_short_and_promoted_when_it_is_mended(folder):
+    store = Store(folder / "store")
+    fall = falls.fall("wire_fuzz: heap-use-after-free < raft::wire::Decode",
+                      kind="input", inside_atlas=True)
+    fall["sightings"]["night"] = falls.sighting(
+        1e9, "wire_fuzz", 0, BUILD, "wire_fuzz FILE", "")
+    store.add_fall(fall)
+    name = falls.name_of(fall["signature"])
+    store.add_exhibit(name, b"to DIE of")
+    bad, good = (fake_fuzzer.write(folder / f"{bad}", bad)
+                 for bad in (True, False))
+
+    def ask(*words):
+        done = subprocess.run(
+            (CAMPAIGN, "trace", "wire", "--store", store.path,
+             *words), text=True, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT)
+        return done.returncode, done.stdout
+
+    code, said = ask("--program", bad)
+    assert code == 0 and "AddressSanitizer" in said, said
+    code, said = ask("--program", good)
+    assert code == 0 and "it does not fall" in said, said
+    code, said = ask("--program", bad, "--minimize")
+    assert code == 0 and store.exhibits(name)[0].read_bytes() == b"DIE", said
+    assert "44 49 45" in story_of(store.exhibits(name)[0]).read_text()
+    code, said = ask("--program", bad, "--promote")
+    assert code == 2 and "it still falls" in said, said
+    for path in store.exhibits(name):
+        path.unlink()
+    code, said = ask("--minimize")
+    assert code == 2 and "has left nothing that could be replayed" in said, said
+
+
+def main():
+    os.environ.pop("GITHUB_STEP_SUMMARY", None)
+    tests = [test for name, test in globals().items()
+             if name.startswith("test_")]
+    for test in tests:
+        test()
+    print(f"{len(tests)} claims hold")
+
+
+if __name__ == "__main__":
+    main()

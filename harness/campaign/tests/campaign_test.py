@@ -1,0 +1,370 @@
+"""Campaigns with a program that stands for raftproof: they outlive kills, know
+what they have seen, and end with the code that says what came of them."""
+
+import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import pty
+import signal
+import subprocess
+import tempfile
+import time
+
+from harness.campaign import records, runs
+from harness.campaign.commands import batch
+from harness.campaign.merge import doubled
+from harness.campaign.store import Store, story_of
+from harness.campaign.tests import fake_raftproof
+from harness.campaign.tests.campaign_life_test import Life
+from harness.support.paths import ROOT
+
+CAMPAIGN = ROOT / "ci/campaign"
+FOLDER = None  # Of all tests; each has stores of its own in it.
+
+
+def start(store, program, *words, runs=100, seconds=90,
+          stderr=subprocess.PIPE):
+    """Ends after its runs: on a busy machine there may be few in a second."""
+    return subprocess.Popen(
+        (CAMPAIGN, "--store", FOLDER / store, "--program",
+         FOLDER / program, "--for", f"{seconds}s", "--runs", str(runs),
+         "--jobs", "2", *words),
+        text=True, stdout=subprocess.PIPE, stderr=stderr, cwd=FOLDER)
+
+
+def campaign(store, program, *words, **options):
+    """Returns its exit code, and all that it said."""
+    process = start(store, program, *words, **options)
+    said, errors = process.communicate(timeout=120)
+    return process.returncode, said + errors
+
+
+def wait_for(condition, seconds=60):
+    end = time.monotonic() + seconds
+    while not condition():
+        assert time.monotonic() < end, "it never came"
+        time.sleep(0.01)
+
+
+def expect(got, code, *texts):
+    for text in texts:
+        assert text in got[1], f"expected '{text}' in: {got[1]}"
+    assert got[0] == code, f"expected {code}, not {got[0]}: {got[1]}"
+
+
+def test_a_bug_is_new_known_fixed_and_returned():
+    expect(campaign("life", "bad"), 1, "new: log_matching: of # and #",
+           "00000002-", "ci/campaign trace log_matching-")
+    expect(campaign("life", "bad"), 0, "still falls",
+           "no new fall; 1 known one was seen again")
+    expect(campaign("life", "good"), 0, "does not fall since")
+    expect(campaign("life", "bad"), 1, "returned, ")
+    expect(campaign("life", "bad"), 1, "returned, ")  # Until it is mended.
+
+
+def test_a_bug_is_not_mended_by_states_that_differ():
+    expect(campaign("states", "bad"), 1, "new: log_matching")
+    store = Store(FOLDER / "states")
+    name, = store.falls()
+    for path in store.exhibits(name):
+        text = path.read_bytes() + b"fingerprints: [0]\n"
+        path.unlink()
+        store.add_exhibit(name, text, ".textproto")
+    expect(campaign("states", "bad"), 0, "still falls")
+
+
+def test_a_bug_lives_through_kills_and_merges():
+    life = Life(FOLDER / "story", FOLDER / "bad", FOLDER / "good",
+                "log_matching", 12)
+    life.found()
+    life.mended()
+    life.back()
+
+
+def engines_at_work(store):
+    """Of all processes those that write below the store."""
+    found = []
+    for link in pathlib.Path("/proc").glob("[0-9]*/cwd"):
+        try:
+            if str(FOLDER / store) in os.readlink(link):
+                found.append(int(link.parent.name))
+        except OSError:
+            continue
+    return found
+
+
+def has_slice(journal):
+    """Whether a slice is noted as a whole: a kill can cut what is written."""
+    return any(line["is"] == "slice"
+               for line in records.read_journal(journal)[0])
+
+
+def test_a_campaign_that_is_killed_twice_loses_nothing_and_repeats_nothing():
+    work = FOLDER / "killed/work"
+    for _ in range(2):
+        before = set(work.glob("*/journal"))
+        process = start("killed", "bad", "--seed", "5", runs=10**6)
+        wait_for(lambda: any(
+            map(has_slice, set(work.glob("*/journal")) - before)))
+        process.kill()
+        process.communicate()
+        wait_for(lambda: not engines_at_work("killed"))
+    expect(campaign("killed", "bad", "--seed", "5"), 1, "was killed; what it")
+    store = Store(FOLDER / "killed")
+    done = store.runs()
+    assert [run["how"] for run in done.values()] == [
+        runs.UNFINISHED, runs.UNFINISHED, runs.DONE], done
+    assert all(runs.total(run, "runs") for run in done.values()), done
+    assert not list(doubled(store)) and not any(
+        run["twice"] for run in done.values()), done
+    assert len(store.falls()) == 1
+    assert not list(work.glob("*/journal"))
+
+
+def test_what_fell_just_before_a_kill_is_found_in_its_files():
+    process = start("cut", "falls-and-stays", runs=10**6)
+    wait_for(lambda: any(path.stat().st_size for path in (FOLDER / "cut").glob(
+        "work/*/slot-*/*.textproto")))
+    process.kill()
+    process.communicate()
+    for path in FOLDER.glob("cut/falls/*.json"):
+        path.unlink()  # As if the kill had come before it was noted.
+    wait_for(lambda: not engines_at_work("cut"))
+    expect(campaign("cut", "bad", runs=1), 1, "log_matching: of #")
+
+
+def test_signals_end_it_in_seconds_with_everything_kept():
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        process = start("asked", "stays", runs=10**6)
+        wait_for(lambda: list((FOLDER / "asked").glob("work/*/slot-*/said")))
+        time.sleep(0.5)
+        asked = time.monotonic()
+        process.send_signal(number)
+        said, _ = process.communicate(timeout=60)
+        assert time.monotonic() - asked < 20
+        expect((process.returncode, said), 0, "INTERRUPTED: less was done")
+    assert len(Store(FOLDER / "asked").runs()) == 3
+
+
+def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
+    for number in (signal.SIGTERM, signal.SIGKILL):
+        store = Store(FOLDER / f"undone-{number}")
+        process = start(store.path, "bad", runs=10**6)
+        wait_for(lambda: any(b'"is":"slice"' in path.read_bytes()
+                             for path in store.path.glob("work/*/journal")))
+        process.send_signal(number)
+        process.communicate(timeout=60)
+        (name, _), = store.falls().items()
+        assert not list(store.path.glob("falls/*/*.story.txt"))
+        expect(campaign(store.path, "bad", runs=1), number == signal.SIGKILL,
+               "still falls", "making 1 of")
+        shortest = store.exhibits(name)[0]
+        assert shortest.name.startswith("00000002-"), shortest
+        assert story_of(shortest).exists()
+        (_, run), _ = sorted(store.runs().items())
+        seeds = [int(line)
+                 for path in store.path.glob("incubating/schedule_fuzz/*")
+                 for line in path.read_text().splitlines()]
+        assert any(first <= seed < end for first, end in run["seeds"]
+                   for seed in seeds), (run["seeds"], seeds)
+
+
+def test_two_campaigns_on_one_store_lose_nothing():
+    both = [start("both", "bad", "--seed", "9") for _ in range(2)]
+    for process in both:
+        process.communicate(timeout=120)
+    # To the later one it is known, if the other has told it by then.
+    assert sorted(process.returncode for process in both) in ([0, 1], [1, 1])
+    store = Store(FOLDER / "both")
+    fall, = store.falls().values()
+    assert len(store.runs()) == len(fall["sightings"]) == 2, fall
+    assert not list(doubled(store))
+
+
+def test_the_files_that_a_campaign_wrote_are_all_that_it_must_hand_in():
+    """The README's plan for a thousand cores."""
+    shard, home = FOLDER / "hands-in", FOLDER / "takes-in"
+
+    def files(store):
+        return {path.relative_to(store): path.read_bytes()
+                for path in store.rglob("*") if path.is_file() and
+                path.relative_to(store).parts[0] != "work"}
+
+    start(shard, "bad", "--seed", "7", runs=40).communicate(timeout=120)
+    subprocess.run(("cp", "-r", shard, home), check=True)
+    for name in files(shard):
+        os.utime(shard / name, (0, 0))
+    start(shard, "bad", "--seed", "7", runs=40).communicate(timeout=120)
+    whole = files(shard)
+    for name in whole:
+        if not (shard / name).stat().st_mtime:
+            (shard / name).unlink()
+    subprocess.run((CAMPAIGN, "merge", "--store", home, shard),
+                   stdout=subprocess.DEVNULL, check=True)
+    assert files(home) == whole != files(shard)
+
+
+def test_ten_shards_become_one_store_in_any_order():
+    """Every fall and every feature of any shard is there once, no seed twice."""
+    names = [FOLDER / f"shard-{i}" for i in range(1, 11)]
+    shards = [start(name, "bad", "--seed", "7", "--shard", f"{i + 1}/10",
+                    "--jobs", "1", runs=40) for i, name in enumerate(names)]
+    for process in shards:
+        process.communicate(timeout=120)
+    wholes = []
+    for order in (names, names[::-1]):
+        store = Store(FOLDER / f"whole-{len(wholes)}")
+        merged = subprocess.run(
+            (CAMPAIGN, "merge", "--store", store.path, *order),
+            text=True, stdout=subprocess.PIPE, check=True).stdout
+        assert "seeds were run by" not in merged, merged
+        assert ": 1 falls, 10 campaigns, " in merged, merged
+        wholes.append({path.relative_to(store.path): path.read_bytes()
+                       for path in store.path.rglob("*") if path.is_file() and
+                       "work" not in path.parts})
+    assert wholes[0] == wholes[1]
+    assert store.seen().keys() == {
+        feature for name in names for feature in Store(name).seen()}
+
+
+def test_a_full_disk_ends_it_with_everything_kept():
+    """On a small disk of its own, which is full after the first slice."""
+    small = FOLDER / "small"
+    small.mkdir()
+    campaign = (f"{CAMPAIGN} --store {small}/store --program "
+                f"{FOLDER}/good --jobs 2")
+    done = subprocess.run(
+        ("unshare", "--map-root-user", "--mount", "sh", "-c", f"""
+         mount -t tmpfs -o size=3m none {small} || exit 9
+         (until grep -q slice {small}/store/work/*/journal; do sleep 0.1; done
+          head -c 9m /dev/zero >{small}/fill) 2>/dev/null &
+         {campaign} --for 60s
+         echo "ended with $?"
+         wait
+         rm {small}/fill
+         {campaign} --for 60s --runs 3
+         echo "ended with $?"
+         """), text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    assert "ended with 3\n" in done.stdout, done.stdout
+    full, after = done.stdout.split("ended with 3\n")
+    assert "No space left on device; what was kept before" in full, full
+    assert "was killed; what it found is kept" in after, after
+    assert after.endswith("ended with 0\n"), after
+
+
+def test_limits_of_runs_are_kept():
+    code, said = campaign("few", "good", "--json", "--resume", runs=101)
+    run = json.loads(next(line for line in said.splitlines()
+                          if line.startswith("{")))
+    assert code == 0 and runs.total(run, "runs") == 101, said
+
+
+def test_a_milestone_that_is_missed_and_an_engine_that_dies_are_said():
+    expect(campaign("fit", "unfit"), 3,
+           "NEVER REACHED in 1000 actions that could have: seen_never")
+    expect(campaign("deaths", "dies", seconds=4), 1,
+           "died: SIGABRT: terminate called: no entry #")
+    # It is known now.
+    expect(campaign("deaths", "dies", seconds=4), 3, "died: SIGABRT")
+
+
+def test_a_canary_that_is_not_found_is_an_error():
+    def canary(program):
+        done = subprocess.run(
+            (CAMPAIGN, "canary", "--for", "3s", "--program",
+             FOLDER / program, "--falls", "log_matching"), text=True,
+            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        return done.returncode, done.stdout
+
+    expect(canary("bad"), 0, "found after ", "log_matching: of # and #")
+    expect(canary("good"), 3, "log_matching did not fall in 3 s")
+
+
+def test_what_stands_after_two_dashes_is_for_the_fuzzers():
+    assert batch.split(["--for", "1m", "--", "-x=1", "--"]) == (
+        ["--for", "1m"], ["-x=1", "--"])
+    # raftproof would refuse it.
+    expect(campaign("dashes", "good", "--", "--wrong", runs=1), 0)
+
+
+def test_on_a_terminal_there_is_a_table_elsewhere_a_line_a_minute():
+    process = start("lines", "good", runs=1000)
+    _, errors = process.communicate(timeout=120)
+    rows = [row for row in errors.splitlines() if " left; time goes to " in row]
+    assert len(rows) == 1, errors
+    ours, theirs = pty.openpty()
+    process = start("table", "good", runs=1000, stderr=theirs)
+    os.close(theirs)
+    said = b""
+    with contextlib.suppress(OSError):  # Its end, on a terminal.
+        while part := os.read(ours, 2**16):
+            said += part
+    os.close(ours)
+    process.communicate(timeout=120)
+    assert said.count(b" left\r\n  ") >= 2, said
+    assert b"F\x1b[J" in said and b"/s" in said, said
+
+
+def test_bad_usage_is_one_line():
+    for words, why in ((("--wrong",), "--wrong: unknown; see --help"),
+                       (("--engines", "calm,hot"), "there is no engine hot"),
+                       (("--shard", "4/3"), "must be a part of a whole"),
+                       (("--store", "/proc/x"), "/proc/x: No such file"),
+                       (("--out", "/proc/x"), "/proc/x: No such file"),
+                       (("--program", "none"), "No such file")):
+        expect(campaign("usage", "good", *words), 2, why)
+    done = subprocess.run((CAMPAIGN, "night"), text=True,
+                          stderr=subprocess.PIPE)
+    expect((done.returncode, done.stderr), 2, "there is no mode night")
+
+
+def test_signals_before_and_after_the_slices_end_it_in_good_order():
+    for command, number, code in (("minimize", signal.SIGTERM, 1),
+                                  ("replay", signal.SIGINT, 0)):
+        process = start("edges", f"slow-{command}")
+        wait_for((FOLDER / f"slow-{command}.hangs").exists)
+        process.send_signal(number)
+        said, _ = process.communicate(timeout=120)
+        expect((process.returncode, said), code, "INTERRUPTED")
+
+
+def test_a_terminal_that_hangs_up_ends_it_in_good_order():
+    ours, theirs = pty.openpty()
+    process = start("hung-up", "stays", runs=10**6, stderr=theirs)
+    os.close(theirs)
+    wait_for(lambda: list((FOLDER / "hung-up").glob("work/*/slot-*/said")))
+    os.close(ours)
+    process.stdout.close()
+    process.send_signal(signal.SIGHUP)
+    assert process.wait(timeout=120) == 0
+    run, = Store(FOLDER / "hung-up").runs().values()
+    assert run["how"] == runs.INTERRUPTED, run
+
+
+def main():
+    global FOLDER
+    with tempfile.TemporaryDirectory() as folder:
+        FOLDER = pathlib.Path(folder)
+        fake_raftproof.write(FOLDER / "good")
+        fake_raftproof.write(FOLDER / "bad", bug="log_matching", every=2)
+        fake_raftproof.write(FOLDER / "stays", stays=True)
+        fake_raftproof.write(FOLDER / "falls-and-stays", bug="log_matching",
+                             every=2, stays=True)
+        fake_raftproof.write(FOLDER / "unfit", enough=1000)
+        fake_raftproof.write(FOLDER / "dies", dies=True)
+        for command in ("minimize", "replay"):
+            fake_raftproof.write(FOLDER / f"slow-{command}", hangs=command,
+                                 bug="log_matching", every=2)
+        signal.signal(signal.SIGHUP, signal.SIG_DFL)  # Even under nohup.
+        tests = [test for name, test in globals().items()
+                 if name.startswith("test_")]
+        # They wait most of the time.
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            list(pool.map(lambda test: test(), tests))
+    print(f"{len(tests)} claims hold")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,312 @@
+"""Fuzzes each target for a while, starting from its corpus.
+
+Without names, every fuzz target of the project. What kills a target is kept
+in out/fuzz/. The last line is `N passed, N failed`. Ctrl-C and SIGTERM end it
+with what was found so far, and exit code 130.
+
+    ci/fuzz schedule_fuzz --fast --for 10m
+    ci/fuzz schedule_fuzz --profiled --for 8h
+    ci/fuzz --speed                           runs per second, and that is all
+    ci/fuzz --check-coverage                  does libFuzzer see every target?
+"""
+
+import argparse
+import concurrent.futures
+import math
+import os
+import pathlib
+import random
+import re
+import subprocess
+import sys
+import tempfile
+import time
+
+from harness.bench import profiles
+from harness.campaign.engines import fuzzers
+from harness.support import building, children, fuzz_coverage, units
+from harness.support.paths import ROOT
+
+INTERRUPTED = 72  # The exit code of libFuzzer.
+SHOW_SECONDS = 10
+FAST = ("--config=fuzz-fast",)
+SANITIZED = ("--config=fuzz",)
+CONFIGS = ("fuzz", "fuzz-fast", "fuzz-hunt", "fuzz-profiling", "fuzz-profiled")
+CHECK_SECONDS = 60  # Ends a coverage check that makes no progress.
+# What a profile is made of: so many runs of each target, or so many seconds.
+PROFILE_RUNS = 20000
+PROFILE_SECONDS = 60
+ENVIRONMENT = dict(
+    os.environ,
+    ASAN_SYMBOLIZER_PATH="/usr/bin/llvm-symbolizer-19",
+    UBSAN_OPTIONS="print_stacktrace=1",
+    # Who allocated what is dead needs no more to be found; unwinding takes time.
+    ASAN_OPTIONS="malloc_context_size=6",
+)
+
+
+def bazel(*arguments, **options):
+    return children.run(("bazel", *arguments), cwd=ROOT, **options)
+
+
+def output_of(*arguments):
+    done = bazel(*arguments, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                 text=True)
+    if done.returncode:
+        sys.exit(f"ci/fuzz: bazel {arguments[0]} failed:\n{done.stderr}")
+    return done.stdout.split()
+
+
+def all_targets():
+    return sorted(output_of("query", "attr(tags, '\\bfuzz\\b', //...)"))
+
+
+def matching(names):
+    targets = all_targets()
+    if not names:
+        return targets
+    chosen = [t for t in targets if t in names or t.split(":")[1] in names]
+    if len(chosen) < len(set(names)):
+        short = [target.split(":")[1] for target in targets]
+        wrong = [n for n in names if n not in targets and n not in short]
+        print(f"ci/fuzz: there is no {' '.join(wrong)}; the targets are: "
+              f"{' '.join(short)}", file=sys.stderr)
+        sys.exit(2)
+    return chosen
+
+
+def build(targets, config):
+    """Returns the binaries of those that were built with these flags."""
+    if not targets:
+        return {}
+    print(f"building {len(targets)} targets ({config[0][2:]}): minutes the "
+          "first time, seconds later ...", flush=True)
+    if bazel("build", *config, "--keep_going", *targets).returncode:
+        quiet = dict(stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        targets = [target for target in targets
+                   if not bazel("build", *config, target, **quiet).returncode]
+    folder = pathlib.Path(output_of("info", *config, "bazel-bin")[0])
+    return {target: folder / target[2:].replace(":", "/")
+            for target in targets}
+
+
+def flags_of(name):
+    """Options of libFuzzer that suit a target."""
+    # Why: ci/oss-fuzz/schedule.options.
+    schedules = name.startswith("schedule")
+    return ["-entropic=0", "-reduce_inputs=0"] if schedules else []
+
+
+def run_fuzzer(name, binary, seeds, seconds, *flags, **variables):
+    """Returns the exit code of libFuzzer, and all that it said."""
+    with tempfile.TemporaryDirectory() as directory:
+        # A folder would be given every new input as a file, which takes longer
+        # than running it.
+        inputs = pathlib.Path(directory) / "inputs"
+        inputs.write_text(",".join(map(str, sorted(seeds.iterdir()))))
+        done = children.run(
+            [binary, f"-max_total_time={math.ceil(seconds)}", *flags_of(name),
+             f"-seed_inputs=@{inputs}", *flags],
+            cwd=directory, env=ENVIRONMENT | variables,
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT)
+    return done.returncode, done.stdout.decode(errors="replace")
+
+
+def fuzz(target, binary, seconds, *flags, **variables):
+    """Returns whether `target` lived, and what it said at the end. One that was
+    interrupted lived until then."""
+    name = target.split(":")[1]
+    seeds = ROOT / "corpus/fuzz" / name.removesuffix("_fuzz")
+    kept = ROOT / "out/fuzz"
+    kept.mkdir(parents=True, exist_ok=True)
+    code, said = run_fuzzer(name, binary, seeds, seconds, "-timeout=30",
+                            f"-artifact_prefix={kept}/{name}-", *flags,
+                            **variables)
+    lines = said.splitlines()
+    if code in (0, INTERRUPTED):
+        if fuzz_coverage.lacks_coverage(code, said):
+            return False, fuzz_coverage.NO_COVERAGE
+        return True, lines[-1] if lines else ""
+    return False, "\n".join(lines[-60:])
+
+
+def profiled_for(targets):
+    """Fuzzes them for a moment and counts their branches. Returns the flags
+    that build for what was counted."""
+    counting = build(targets, ("--config=fuzz-profiling",))
+    with tempfile.TemporaryDirectory() as folder:
+        for target, binary in counting.items():
+            print(f"counting in {target} ...", flush=True)
+            lives, said = fuzz(target, binary, PROFILE_SECONDS, "-seed=1",
+                               f"-runs={PROFILE_RUNS}",
+                               **profiles.counting_into(folder))
+            if not lives:
+                sys.exit(f"ci/fuzz: {target} DIED while it counted: {said}")
+        try:
+            flag = profiles.flag_for(pathlib.Path(folder))
+        except building.Failed as failure:
+            sys.exit(f"ci/fuzz: {failure}")
+    return "--config=fuzz-profiled", flag
+
+
+def coverage_grows(name, binary):
+    """Returns whether coverage grows from an empty corpus, and the evidence."""
+    def run(*flags):
+        with tempfile.TemporaryDirectory() as directory:
+            done = children.run(
+                [binary, f"-max_total_time={CHECK_SECONDS}",
+                 *fuzzers.flags_of(name), *flags],
+                cwd=directory, env=ENVIRONMENT, stdin=subprocess.DEVNULL,
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        return done.returncode, done.stdout.decode(errors="replace")
+
+    return fuzz_coverage.check_growth(run)
+
+
+def check_coverage(targets, configs):
+    """Checks each target in each configuration. Returns the failure count."""
+    passed = 0
+    for config in configs:
+        built = build(targets, profiled_for(targets)
+                      if config == "fuzz-profiled" else (f"--config={config}",))
+        for target in targets:
+            grows, evidence = (
+                coverage_grows(target.split(":")[1], built[target])
+                if target in built else (False, "it was not built"))
+            passed += grows
+            print(f"{'' if grows else 'failed: '}{target} ({config}): "
+                  f"{evidence}", flush=True)
+    failed = len(configs) * len(targets) - passed
+    print(f"{passed} passed, {failed} failed")
+    return failed
+
+
+def measure_speed(seconds, profiled):
+    """Prints how many schedules of 100 actions one core runs in a second."""
+    name = "schedule_fuzz"
+    target = f"//harness/fuzz:{name}"
+    fast = profiled_for([target]) if profiled else FAST
+    # Header and records: harness/strategy/byte_setup.h, bytes.h.
+    size = 24 + 100 * 8
+    draw = random.Random(1)
+    with tempfile.TemporaryDirectory() as directory:
+        seeds = pathlib.Path(directory)
+        for n in range(200):
+            (seeds / str(n)).write_bytes(draw.randbytes(size))
+        for config, what, *flags in (
+                (fast, "coverage only"),
+                (fast, "coverage only, no settle phases", "--no-settle"),
+                (SANITIZED, "with sanitizers")):
+            binary = build([target], config).get(target)
+            if not binary:
+                sys.exit(f"ci/fuzz: {target} is not built with {config[0]}")
+            code, said = run_fuzzer(
+                name, binary, seeds, seconds, *flags, "-seed=1",
+                f"-max_len={size}", "-len_control=0", "-print_final_stats=1")
+            runs = re.search(r"stat::average_exec_per_sec: +(\d+)", said)
+            if code or not runs:
+                sys.exit(f"ci/fuzz: {target} died with {config[0]}:\n"
+                         f"{said[-4000:]}")
+            print(f"{what}: {runs[1]} runs/s of at most 100 actions",
+                  flush=True)
+
+
+def fuzz_all(binaries, seconds, jobs):
+    """Fuzzes all. Returns those that lived, those that died, and whether it was
+    interrupted: then some are neither."""
+    lived, died = [], []
+    began = time.monotonic()
+
+    def show(run, target):
+        lives, said = run.result()
+        (lived if lives else died).append(target)
+        print(f"{target}: lived: {said}" if lives else
+              f"failed: {target} DIED: {said}", flush=True)
+
+    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
+        runs = {pool.submit(fuzz, target, binary, seconds): target
+                for target, binary in binaries.items()}
+        waiting = set(runs)
+        try:
+            while waiting:
+                done, waiting = concurrent.futures.wait(
+                    waiting, SHOW_SECONDS,
+                    concurrent.futures.FIRST_COMPLETED)
+                for run in done:
+                    show(run, runs[run])
+                if not done and sys.stderr.isatty():
+                    print(f"  {time.monotonic() - began:.0f} s, "
+                          f"{len(waiting)} targets are not done",
+                          file=sys.stderr)
+            return lived, died, False
+        except KeyboardInterrupt:
+            children.end_all()
+            for run in waiting:
+                if not run.cancel() and not run.exception():
+                    show(run, runs[run])
+            return lived, died, True
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        prog="ci/fuzz", description=__doc__,
+        formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("target", nargs="*", help="for example wire_fuzz")
+    time = parser.add_mutually_exclusive_group()
+    time.add_argument("--for", dest="seconds", type=units.seconds,
+                      default=60, metavar="TIME",
+                      help="for each target, like 30s, 10m, 2h (60s)")
+    time.add_argument("--share", type=units.seconds, metavar="TIME",
+                      help="for all targets together")
+    parser.add_argument("--jobs", type=int, default=os.cpu_count(),
+                        metavar="N", help="targets at a time (all cores)")
+    parser.add_argument("--fast", action="store_true",
+                        help="no sanitizers, more runs (see .bazelrc)")
+    parser.add_argument("--profiled", action="store_true",
+                        help="as --fast, and built for a profile that is made\n"
+                             "first: minutes more, for a sixth more runs")
+    parser.add_argument("--speed", action="store_true",
+                        help="measure schedule_fuzz: with coverage only, also\n"
+                             "without settle phases, and with sanitizers")
+    parser.add_argument("--check-coverage", action="store_true",
+                        help="check that edge coverage grows from an empty\n"
+                             "corpus, instead of fuzzing")
+    parser.add_argument("--all-configs", action="store_true",
+                        help="with --check-coverage: in every fuzz configuration")
+    options = parser.parse_args()
+    if options.all_configs and not options.check_coverage:
+        parser.error("--all-configs needs --check-coverage")
+    if options.jobs < 1:
+        parser.error("--jobs must be at least 1")
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    if options.speed:
+        measure_speed(options.seconds, options.profiled)
+        return
+    targets = matching(options.target)
+    if options.check_coverage:
+        chosen = ("fuzz-profiled" if options.profiled else
+                  "fuzz-fast" if options.fast else "fuzz")
+        sys.exit(check_coverage(
+            targets, CONFIGS if options.all_configs else [chosen]) > 0)
+    config = (profiled_for(targets) if options.profiled else
+              FAST if options.fast else SANITIZED)
+    built = build(targets, config)
+    seconds = options.seconds
+    if options.share:
+        seconds = math.ceil(options.share * options.jobs / max(len(built), 1))
+    print(f"{len(built)} targets, {seconds:g} s each, "
+          f"{options.jobs} at a time ...", flush=True)
+    lived, died, interrupted = fuzz_all(built, seconds, options.jobs)
+    for target in sorted(set(targets) - set(built)):
+        print(f"failed: {target} was not built")
+    failed = len(died) + len(targets) - len(built)
+    if interrupted:
+        print(f"interrupted: {len(built) - len(lived) - len(died)} targets had "
+              "not begun")
+    print(f"{len(lived)} passed, {failed} failed")
+    sys.exit(130 if interrupted else failed > 0)
+
+
+if __name__ == "__main__":
+    children.run_tool("ci/fuzz", main)

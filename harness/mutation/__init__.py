@@ -1,0 +1,1 @@
+"""Mutation testing: builds the mutants of corpus/bugs and tests them."""

@@ -1,0 +1,113 @@
+"""Plants bugs of corpus/bugs/ in the key-value service and lets ci/chaos find
+them.
+
+    ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
+
+`--bugs all` are those whose patch says that ci/chaos finds them (`# chaos:`,
+see harness/mutation/planted_bugs.py). `--store` keeps what fell, and after how
+long, in corpus/bugs/chaos.json. The last line is `N passed, N failed`. Exit
+codes: 0 all were found, 1 not all, 2 bad usage or it could not run.
+"""
+
+import argparse
+import json
+import subprocess
+import sys
+
+from harness.mutation.hunt_tree import Workshop, build
+from harness.mutation.planted_bugs import planted_bugs
+from harness.support import children
+from harness.support.paths import ROOT
+from harness.support.units import seconds
+
+FOUND = ROOT / "corpus/bugs/chaos.json"
+OUT = ROOT / "out/chaos-bugs"
+SERVER = (None, "raft/example/kv_server", "kv_server")
+
+
+def refuse(why):
+    print(f"ci/chaos: {why}", file=sys.stderr)
+    sys.exit(2)
+
+
+def parse():
+    parser = argparse.ArgumentParser(
+        prog="ci/chaos", description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--bugs", required=True, metavar="NAMES")
+    parser.add_argument("--for", dest="seconds", type=seconds, default=600,
+                        metavar="TIME", help="at most for each bug (10m)")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--store", action="store_true")
+    options = parser.parse_args()
+    bugs = planted_bugs(ROOT)
+    names = options.bugs.split(",")
+    if options.bugs == "all":
+        names = [name for name, bug in bugs.items() if bug.header.get("chaos")]
+    for name in names:
+        if name not in bugs:
+            parser.error(f"no {name} in corpus/bugs; see ci/raftproof bugs")
+    return options, [bugs[name] for name in names]
+
+
+def raftproof():
+    """The checker of histories, without any bug."""
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    if subprocess.run(["bazel", "build", "//harness:raftproof"],
+                      cwd=ROOT).returncode:
+        refuse("raftproof does not build")
+    return subprocess.run(["bazel", "info", "bazel-bin"], cwd=ROOT, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
+                          ).stdout.strip() + "/harness/raftproof"
+
+
+def hunt(server, checker, bug, options):
+    """Runs chaos until something falls. Returns what, or None."""
+    out = OUT / bug.name
+    chosen = bug.header.get("faults")
+    done = children.run(
+        [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
+         "--for", f"{options.seconds:g}", "--seed", str(options.seed),
+         "--until-fall", "--out", out,
+         *([f"--faults={chosen}"] if chosen else [])],
+        stdout=subprocess.DEVNULL)
+    if done.returncode not in (0, 1, 3):
+        refuse(f"under {bug.name} it ended with {done.returncode}")
+    report = json.loads((out / "report.json").read_text())
+    if not report["fell"]:
+        return None
+    fall = report["fell"][0]
+    return {"seconds": round(report["seconds"]), "seed": fall["seed"],
+            "fell": fall["what"].replace(f"{out}/", "")}
+
+
+def store(name, fall):
+    kept = json.loads(FOUND.read_text()) if FOUND.exists() else {}
+    kept[name] = fall
+    FOUND.write_text(json.dumps(kept, indent=1, sort_keys=True) + "\n")
+
+
+def main():
+    children.interruptible()
+    options, bugs = parse()
+    checker = raftproof()
+    missed = 0
+    with Workshop("chaos"):
+        for bug in bugs:
+            built = build(bug, what=SERVER)
+            fall = built.program and hunt(built.program, checker, bug, options)
+            if not fall:
+                missed += 1
+                why = built.complaint or f"not found in {options.seconds:g} s"
+                print(f"{bug.name}: {why}", flush=True)
+                continue
+            print(f"{bug.name}: {fall['seconds']} s: {fall['fell']}",
+                  flush=True)
+            if options.store:
+                store(bug.name, fall)
+    print(f"{len(bugs) - missed} passed, {missed} failed")
+    sys.exit(1 if missed else 0)
+
+
+if __name__ == "__main__":
+    main()

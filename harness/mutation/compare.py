@@ -1,0 +1,166 @@
+"""Compares the engines, in equal time on one core each: what they see of the
+abstract states in three setups, and how many hard planted bugs they find.
+
+    ci/compare --for 10s --bugs 12
+    ci/compare --trials 10 --actions 40M --bugs 10 [--store]
+
+With trials each engine hunts each bug so many times, from other seeds; then
+stand medians with their intervals, and who is surely better than whom. The bugs
+are those that take the mixture 1 to 20 M actions. out/compare.html has the
+curves; --store keeps the numbers in corpus/bugs/trials.json. Trials have no
+seed in common, as shards have none: what ten shards take together is computed
+from them.
+"""
+
+import argparse
+import pathlib
+import subprocess
+import sys
+
+from harness.mutation import scoreboard, trials_report
+from harness.mutation.engines import (LIBFUZZER, OUT, REPORT, Budget,
+                                      engines_of, fuzz_options)
+from harness.mutation.hunt_tree import Workshop, build, build_each
+from harness.mutation.hunting import Hunt, say
+from harness.mutation.planted_bugs import planted_bugs
+from harness.mutation.trials import worth_trying
+from harness.support import children, units
+from harness.support.paths import ROOT
+
+BENCH = "//harness/bench:search_bench"
+FUZZER = "//harness/fuzz:schedule_fuzz"
+TRIALS = ROOT / "corpus/bugs/trials.json"
+TRIALS_MIN = 6
+TRIAL_SECONDS = 3600  # Actions bound them.
+ROW = "  {:<22} {:>9} {:>11} {:>9} {:>9}"  # As search_bench prints them.
+
+
+def built(config, target):
+    """Builds the target. Returns its program."""
+    if subprocess.run(("bazel", "build", config, "--noshow_progress", target),
+                      cwd=ROOT).returncode:
+        sys.exit(f"ci/compare: {target} does not build")
+    done = subprocess.run(("bazel", "info", config, "bazel-bin"), cwd=ROOT,
+                          text=True, stdout=subprocess.PIPE,
+                          stderr=subprocess.DEVNULL, check=True)
+    return pathlib.Path(done.stdout.strip(), target[2:].replace(":", "/"))
+
+
+def fuzz(fuzzer, engine, drive, seconds):
+    """Prints a row of what libFuzzer sees, starting from nothing."""
+    OUT.mkdir(parents=True, exist_ok=True)
+    done = subprocess.run(
+        (fuzzer, "-seed=1", *fuzz_options(engine, Budget(seconds)),
+         "--only-set", "--set=spares=1", f"--set=drive={drive}"),
+        text=True, errors="replace", stdin=subprocess.DEVNULL,
+        stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+    report = REPORT.search(done.stderr)
+    if done.returncode or not report:
+        sys.exit(f"ci/compare: {engine}: {done.stderr[-500:].strip()}")
+    print(ROW.format(engine, *report.groups()[:4]), flush=True)
+
+
+def compare_states(seconds):
+    """Runs the bench, whose three setups differ in their drive, and adds rows
+    to each of its tables."""
+    bench, fuzzer = built("--config=opt", BENCH), built("--config=fuzz-fast",
+                                                        FUZZER)
+    print(f"the strategies, about {25 * seconds} s ...", file=sys.stderr)
+    with subprocess.Popen((bench, str(seconds)), text=True,
+                          stdout=subprocess.PIPE) as process:
+        tables = []
+        for line in process.stdout:
+            if not line.startswith(" "):
+                tables.append("")
+            tables[-1] += line
+    if process.returncode:
+        sys.exit(f"ci/compare: {BENCH} ended with {process.returncode}")
+    *setups, target = tables
+    for drive, table in enumerate(setups):
+        print(table, end="", flush=True)
+        for engine in LIBFUZZER:
+            fuzz(fuzzer, engine, drive, seconds)
+    print(target, end="", flush=True)
+
+
+def entries():
+    """The scoreboard's."""
+    return scoreboard.load(ROOT / "corpus/bugs/scoreboard.json")["bugs"]
+
+
+def hard_bugs(most):
+    """Those that take the best engine of the scoreboard longest."""
+    board = entries()
+
+    def seconds(name):
+        row = board.get(name) and scoreboard.best_row(board[name])
+        return scoreboard.seconds_of(row, float("inf")) if row else 0
+
+    names = [name for name, bug in planted_bugs(ROOT).items()
+             if not bug.equivalent]
+    return sorted(names, key=seconds, reverse=True)[:most]
+
+
+def compare_by_trials(options):
+    bugs = planted_bugs(ROOT)
+    board = {name: row for name, row in entries().items() if name in bugs}
+    hunt = Hunt(argparse.Namespace(
+        seconds=TRIAL_SECONDS, actions=options.actions, seeds=options.trials,
+        keep=False), [bugs[name] for name in worth_trying(board, options.bugs)],
+        lambda bug, engine, row: say(f"{bug.name}, {engine}: {row['found']} of "
+                                     f"{row['hunts']}"))
+    with Workshop():
+        hunt.plain = build()
+        if hunt.plain.complaint:
+            sys.exit(f"ci/compare: without a bug {hunt.plain.complaint}")
+        chosen = [name for name in engines_of(hunt.plain.program)
+                  if name not in LIBFUZZER]
+        for bug, built in build_each([(bug, False) for bug in hunt.bugs], say):
+            hunt.bug(bug, built, chosen)
+    found = {bug: {engine: trials_report.actions_of(hunts)
+                   for engine, hunts in engines.items()}
+             for bug, engines in hunt.trials.items()}
+    trials_report.show(found)
+    page = ROOT / "out/compare.html"
+    page.write_text("\n".join(trials_report.page(found, options.actions)))
+    print(f"\n{page}")
+    if options.store:
+        trials_report.store(TRIALS, found, options.actions)
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        prog="ci/compare", description=__doc__,
+        formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--for", dest="seconds", type=units.seconds,
+                        default=10, metavar="TIME",
+                        help="for each engine and setup or bug, like 30s, 10m "
+                             "(10s)")
+    parser.add_argument("--bugs", type=int, default=12, metavar="N",
+                        help="so many of the hardest on the scoreboard, at "
+                             "most (12)")
+    parser.add_argument("--trials", type=int, default=0, metavar="N",
+                        help="hunt each bug so often with each strategy")
+    parser.add_argument("--actions", type=units.count, default=40_000_000,
+                        metavar="N", help="that each trial may take (40M)")
+    parser.add_argument("--store", action="store_true",
+                        help="keep the trials' numbers")
+    options = parser.parse_args()
+    if options.bugs < 0 or options.trials < 0:
+        parser.error("--bugs and --trials must not be below 0")
+    if 0 < options.trials < TRIALS_MIN:
+        parser.error(f"--trials: an interval of 95 % takes {TRIALS_MIN}")
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    if options.trials:
+        compare_by_trials(options)
+        return
+    compare_states(options.seconds)
+    if not options.bugs:
+        return
+    # Misses are part of the comparison, so its exit code says nothing here.
+    subprocess.run([ROOT / "ci/hunt", "--engines", "all", "--for",
+                    str(options.seconds), *hard_bugs(options.bugs)])
+
+
+if __name__ == "__main__":
+    children.run_tool("ci/compare", main)

@@ -1,0 +1,176 @@
+"""Explores the models of corpus/models/ exhaustively.
+
+small/ must have as many states as the files say (a test says so, too); large/
+is explored as far as the time goes, and the counts of what was explored to its
+end are written into the files; bugs/ are built with their planted bug (as by
+ci/hunt) and must fall as the files say. The last line is `N passed, N failed`.
+
+    ci/explore                       small/ and large/
+    ci/explore --bugs                bugs/
+    ci/explore corpus/models/small/joint.model
+"""
+
+import argparse
+import json
+import pathlib
+import re
+import subprocess
+import sys
+
+from harness.mutation.hunt_tree import Workshop, build
+from harness.mutation.planted_bugs import planted_bugs
+from harness.support import children
+from harness.support.paths import CACHE, ROOT
+
+MODELS = ROOT / "corpus/models"
+ROW = "{:<44} {:<10} {:>10} {:>11} {:>6} {:>8} {:>6}"
+
+
+def header(model, name):
+    """What a line `name=...` of the model says, or None."""
+    found = re.search(rf"^{name}=(\w+)", model.read_text(), re.MULTILINE)
+    return found and found[1]
+
+
+def explore(program, model, options):
+    """Returns the report, or None after saying why there is none."""
+    done = subprocess.run(
+        (program, "explore", model, "--json", "--jobs", str(options.jobs),
+         "--for", options.time, "--memory", options.memory,
+         "--out", CACHE / "explored"),
+        text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    try:
+        report = json.loads(done.stdout.splitlines()[-1])
+    except (IndexError, ValueError):
+        print(f"{model}: {done.stderr.strip()[-500:]}")
+        return None
+    print(ROW.format(str(model.relative_to(MODELS)), report["verdict"],
+                     report["states"], report["transitions"],
+                     report.get("actions", report["depth"]),
+                     f"{report['seconds']:.1f}",
+                     report["bytes"] // max(report["states"], 1)), flush=True)
+    return report
+
+
+def write_states(model, states, semantics):
+    text = re.sub(r"^(states|semantics)=.*\n", "", model.read_text(),
+                  flags=re.MULTILINE)
+    model.write_text(text.rstrip("\n") +
+                     f"\nstates={states}\nsemantics={semantics}\n")
+
+
+def check(model, report):
+    """Yields what is not as it should be; writes down what large models have."""
+    if report["verdict"] == "fell":
+        yield (f"{model}: {report['violation']['invariant']} fell: ci/raftproof "
+               f"replay {report['trace']}")
+    large = model.parent.name == "large"
+    if report["verdict"] == "undecided" and not large:
+        yield f"{model}: {report['reason']}"
+    if report["verdict"] != "all":
+        return
+    said = header(model, "states")
+    if large:
+        write_states(model, report["states"], report["semantics"])
+    elif said != str(report["states"]):
+        yield f"{model}: it has {report['states']} states, not {said}"
+    elif header(model, "semantics") not in (None, str(report["semantics"])):
+        yield f"{model}: its count needs semantics={report['semantics']}"
+
+
+def check_fall(model, report):
+    """The same of a planted bug."""
+    fell = report.get("violation", {}).get("invariant")
+    if fell != header(model, "falls"):
+        yield f"{model}: {fell} falls, not {header(model, 'falls')}"
+    elif str(report["actions"]) != header(model, "fall_depth"):
+        yield (f"{model}: it falls after {report['actions']} actions, not "
+               f"{header(model, 'fall_depth')}")
+
+
+def plain_program():
+    done = subprocess.run(("bazel", "build", "--config=opt",
+                           "//harness:raftproof"), cwd=ROOT, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    if done.returncode:
+        sys.exit(f"ci/explore: it does not build:\n{done.stderr}")
+    folder = subprocess.run(("bazel", "info", "--config=opt", "bazel-bin"),
+                            cwd=ROOT, text=True, stdout=subprocess.PIPE,
+                            stderr=subprocess.DEVNULL).stdout.strip()
+    return pathlib.Path(folder) / "harness/raftproof"
+
+
+def explore_plain(models, options):
+    """Yields what is wrong with each model."""
+    program = plain_program()
+    for model in models:
+        report = explore(program, model, options)
+        yield list(check(model, report)) if report else [f"{model}: no report"]
+
+
+def explore_bugs(models, options):
+    """The same of planted bugs."""
+    bugs = planted_bugs(ROOT)
+    with Workshop():
+        for model in models:
+            name = header(model, "bug")
+            if name not in bugs:
+                yield [f"{model}: there is no planted bug {name}"]
+                continue
+            built = build(bugs[name])
+            if built.complaint:
+                yield [f"{model}: {built.complaint}"]
+                continue
+            report = explore(built.program, model, options)
+            built.program.unlink()
+            yield (list(check_fall(model, report)) if report
+                   else [f"{model}: no report"])
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(
+        prog="ci/explore", description=__doc__,
+        formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("model", nargs="*", type=pathlib.Path,
+                        help="a file (default: all of small/ and large/)")
+    parser.add_argument("--bugs", action="store_true",
+                        help="the models of planted bugs")
+    parser.add_argument("--jobs", type=int, default=2, metavar="N",
+                        help="threads (2)")
+    parser.add_argument("--for", dest="time", default="10m",
+                        help="at most, for each model (10m)")
+    parser.add_argument("--memory", default="8G", metavar="SIZE",
+                        help="at most, for each model (8G)")
+    options = parser.parse_args()
+    options.model = [model.resolve() for model in options.model]
+    for model in options.model:
+        if not model.is_file() or MODELS not in model.parents:
+            parser.error(f"{model} is no file below {MODELS}")
+    return options
+
+
+def main():
+    options = parse_options()
+    folders = ("bugs",) if options.bugs else ("small", "large")
+    models = options.model or [
+        model for folder in folders
+        for model in sorted((MODELS / folder).glob("*.model"))]
+    planted = [model for model in models if header(model, "bug")]
+    plain = [model for model in models if model not in planted]
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    print(ROW.format("model", "verdict", "states", "transitions", "depth",
+                     "seconds", "bytes"))
+    explored = []  # What is wrong with each model.
+    if plain:
+        explored += explore_plain(plain, options)
+    if planted:
+        explored += explore_bugs(planted, options)
+    failed = [complaints for complaints in explored if complaints]
+    for complaints in failed:
+        print(*complaints, sep="\n")
+    print(f"{len(explored) - len(failed)} passed, {len(failed)} failed")
+    sys.exit(1 if failed else 0)
+
+
+if __name__ == "__main__":
+    children.run_tool("ci/explore", main)

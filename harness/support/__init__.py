@@ -1,0 +1,1 @@
+"""Modules that several parts of the harness share."""

@@ -1,0 +1,16 @@
+"""Short forms of counts and durations."""
+
+
+def short(number):
+    """12345678 as 12.3M."""
+    for size, unit in ((10**9, "G"), (10**6, "M"), (10**3, "k")):
+        if number >= size:
+            return f"{number / size:.1f}{unit}"
+    return str(int(number))
+
+
+def duration(seconds):
+    seconds = max(round(seconds), 0)
+    hours, minutes = seconds // 3600, seconds // 60 % 60
+    return (f"{hours}h{minutes:02}m" if hours else
+            f"{minutes}m{seconds % 60:02}s" if minutes else f"{seconds}s")
