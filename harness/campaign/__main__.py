@@ -26,6 +26,8 @@ not, or an engine died.
 import importlib
 import sys
 
+from harness.campaign import called
+
 MODES = {"batch": "batch", "pr": "pr_command", "coverage": "coverage_command",
          "canary": "canary_command", "prune": "prune_command",
          "merge": "merge_command", "report": "report_command",
@@ -46,7 +48,7 @@ def main():
     elif words and not words[0].startswith("-"):
         mode, *words = words
         if mode not in MODES:
-            print(f"ci/campaign: there is no mode {mode}; there are: "
+            print(f"{called.CAMPAIGN}: there is no mode {mode}; there are: "
                   f"{' '.join(MODES)}", file=sys.stderr)
             return 2
     return importlib.import_module(
@@ -57,5 +59,5 @@ if __name__ == "__main__":
     try:
         sys.exit(main())
     except KeyboardInterrupt:  # While it built: a campaign ends in good order.
-        print("ci/campaign: interrupted", file=sys.stderr)
+        print(f"{called.CAMPAIGN}: interrupted", file=sys.stderr)
         sys.exit(130)  # Not 1: nothing fell.

@@ -6,11 +6,11 @@ import pathlib
 import subprocess
 import tempfile
 
-from harness.campaign import records
+from harness.campaign import called, records
 from harness.support.paths import ROOT
 from harness.support.stored_traces import stripped
 
-CALLED = "ci/raftproof"
+CALLED = called.RAFTPROOF
 REPLAY_SECONDS = 60
 MINIMIZE_SECONDS = 30
 # Slurm jobs set this variable: the checkout may change while they are queued.

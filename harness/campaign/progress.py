@@ -7,6 +7,7 @@ import shutil
 import sys
 import time
 
+from harness.campaign import called
 from harness.support.formatting import duration, short
 
 LINE_SECONDS = 60
@@ -84,7 +85,7 @@ class Progress:
         atlas = ("" if record["inside_atlas"]
                  else "; beyond the fault atlas, so no bug by itself")
         self.say(f"{state}: {record['signature']}{atlas}\n"
-                 f"  ci/campaign trace {name}")
+                 f"  {called.CAMPAIGN} trace {name}")
 
     def show(self, campaign):
         self.shown = time.monotonic()

@@ -8,6 +8,8 @@ in whatever order.
 
 import collections
 
+from harness.campaign import called
+
 RUNS = 3
 KINDS = ("shapes", "meetings", "pairs of milestones", "pairs of settings")
 KIND_OF = dict(zip(("", "meeting", "milestones", "settings"), KINDS))
@@ -21,7 +23,8 @@ def run_of(seed, options):
 def command_of(run):
     """What shows it again."""
     seed, _, options = run.partition(" ")
-    return f"ci/raftproof run --runs 1 --seed {int(seed)} {options}".rstrip()
+    return (f"{called.RAFTPROOF} run --runs 1 --seed {int(seed)} "
+            f"{options}").rstrip()
 
 
 def join(a, b):

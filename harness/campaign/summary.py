@@ -5,7 +5,7 @@ import shlex
 import shutil
 import textwrap
 
-from harness.campaign import falls, runs
+from harness.campaign import called, falls, runs
 from harness.support import colours
 from harness.support.formatting import short
 
@@ -42,7 +42,7 @@ def reached(run, counters):
         yield ""
         for name, times in run["milestones"].items():
             yield f"  {name:<44} {times}"
-        yield "`ci/raftproof explain NAME` says what one of them means."
+        yield f"`{called.RAFTPROOF} explain NAME` describes a counter."
 
 
 def fall(store, name, record, campaign):
@@ -51,7 +51,7 @@ def fall(store, name, record, campaign):
            f"{record['signature']}{atlas}")
     for path in store.exhibits(name)[:1]:
         yield f"    {path}"
-    yield f"    see it: ci/campaign trace {name}{store.option()}"
+    yield f"    see it: {called.CAMPAIGN} trace {name}{store.option()}"
 
 
 def verdict(store, run, red, failed):
@@ -74,8 +74,8 @@ def verdict(store, run, red, failed):
 
 def words(store, run, red, failed, counters):
     """Yields the lines."""
-    called = ["campaign", run["mode"], *run["options"]]
-    yield f"{run['build']['version']}: {shlex.join(called)}"
+    command = ["campaign", run["mode"], *run["options"]]
+    yield f"{run['build']['version']}: {shlex.join(command)}"
     yield textwrap.fill(ACTION, shutil.get_terminal_size().columns - 1)
     yield ""
     yield from work(run)
@@ -85,4 +85,4 @@ def words(store, run, red, failed, counters):
     number, count = run["shard"]
     shard = f", shard {number} of {count}" if count > 1 else ""
     yield (f"\ncampaign {run['campaign']}, --seed {run['start']}{shard}; as a "
-           f"page: ci/campaign report{store.option()}")
+           f"page: {called.CAMPAIGN} report{store.option()}")

@@ -6,7 +6,7 @@ import pathlib
 import sys
 import tempfile
 
-from harness.campaign import falls, finish
+from harness.campaign import called, falls, finish
 from harness.campaign.build import built
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.options import add_program, at_least_one
@@ -43,7 +43,7 @@ def find(program, options, progress):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog="ci/campaign canary", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} canary", description=DESCRIPTION)
     parser.add_argument("--jobs", type=at_least_one, default=1, metavar="N",
                         help="processes at a time (1)")
     parser.add_argument("--for", dest="seconds", type=units.seconds,
@@ -55,7 +55,7 @@ def main(words, _):
     try:
         program = Program(options.program or built("--config=opt", PLANTED)[0])
     except (Refused, OSError) as refused:
-        print(f"ci/campaign canary: {refused}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} canary: {refused}", file=sys.stderr)
         return finish.REFUSED
     fall, seconds = find(program, options, Progress())
     if fall is None:

@@ -8,7 +8,7 @@ import sys
 import tempfile
 import time
 
-from harness.campaign import build, coverage, program
+from harness.campaign import build, called, coverage, program
 from harness.campaign.commands.options import add_store, names
 from harness.campaign.engines import targets
 from harness.campaign.engines.strategies import strategies_of
@@ -54,7 +54,7 @@ def commands(store, raftproof, binaries, seconds, chosen):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog="ci/campaign coverage", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} coverage", description=DESCRIPTION)
     add_store(parser)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         default=SECONDS, metavar="TIME",
@@ -69,7 +69,7 @@ def main(words, _):
         raftproof, *binaries = build.built(CONFIG, build.RAFTPROOF,
                                            *labels.values())
     except (Refused, OSError) as refused:
-        print(f"ci/campaign coverage: {refused}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} coverage: {refused}", file=sys.stderr)
         return 2
     found = coverage.Coverage()
     with tempfile.TemporaryDirectory() as folder:

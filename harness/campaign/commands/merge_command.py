@@ -4,6 +4,7 @@ import argparse
 import pathlib
 import sys
 
+from harness.campaign import called
 from harness.campaign.commands.options import add_store
 from harness.campaign.merge import doubled, merge
 from harness.campaign.store import Refused, Store
@@ -15,7 +16,7 @@ thing is there once. Says so if two campaigns ran the same seeds."""
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog="ci/campaign merge", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} merge", description=DESCRIPTION)
     parser.add_argument("other", nargs="+", type=pathlib.Path,
                         help="the folder of a store")
     add_store(parser)
@@ -25,7 +26,7 @@ def main(words, _):
         for other in options.other:
             merge(store, other)
     except (Refused, OSError) as refused:
-        print(f"ci/campaign merge: {refused}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} merge: {refused}", file=sys.stderr)
         return 2
     for line in doubled(store):
         print(line)

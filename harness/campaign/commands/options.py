@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 
+from harness.campaign import called
 from harness.campaign.store import USUAL
 from harness.support import units
 
@@ -49,7 +50,7 @@ def add_program(parser, of="raftproof"):
 def parser_of_campaigns(description, usual="1m"):
     """`usual` is how long they take if nobody says."""
     parser = argparse.ArgumentParser(
-        prog="ci/campaign", allow_abbrev=False, description=description,
+        prog=called.CAMPAIGN, allow_abbrev=False, description=description,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         metavar="TIME", help=f"like 30s, 10m, 8h ({usual}), "

@@ -4,7 +4,7 @@ import argparse
 import re
 import subprocess
 
-from harness.campaign import bisect, coverage
+from harness.campaign import bisect, called, coverage
 from harness.campaign.bisect import git
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import parser_of_campaigns
@@ -92,7 +92,7 @@ def judge_by(base, say):
 
 def main(words, _):
     parser = parser_of_campaigns(DESCRIPTION, usual="10m")
-    parser.prog = "ci/campaign pr"
+    parser.prog = f"{called.CAMPAIGN} pr"
     parser.formatter_class = argparse.HelpFormatter
     parser.add_argument("--base", default="origin/main", metavar="REF",
                         help="what the change is to be merged into "

@@ -4,6 +4,7 @@ import argparse
 import sys
 import time
 
+from harness.campaign import called
 from harness.campaign.build import built_program
 from harness.campaign.commands.options import (add_program, add_store,
                                                at_least_one)
@@ -53,7 +54,7 @@ def prune(store, fuzzers, budget, say):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog="ci/campaign prune", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} prune", description=DESCRIPTION)
     add_store(parser)
     add_program(parser)
     parser.add_argument("--days", type=at_least_one, default=DAYS, metavar="N",
@@ -70,7 +71,7 @@ def main(words, _):
         program = Program(options.program or built_program())
         binaries = targets.build_them(names, targets.targets())
     except (Refused, OSError) as refused:
-        print(f"ci/campaign prune: {refused}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} prune: {refused}", file=sys.stderr)
         return 2
     prune(store, [Fuzzer(name, path, store, program)
                   for name, path in binaries.items()], options.budget, print)

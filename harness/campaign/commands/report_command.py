@@ -6,7 +6,7 @@ import os
 import pathlib
 import sys
 
-from harness.campaign import records
+from harness.campaign import called, records
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
 from harness.campaign.report.markdown import markdown
@@ -37,7 +37,7 @@ def write_report(store, folder, program, say):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog="ci/campaign report", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} report", description=DESCRIPTION)
     add_store(parser)
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
                         help="where (the store's report/)")
@@ -55,7 +55,7 @@ def main(words, _):
             with open(summary, "a") as file:
                 file.write(markdown(view))
     except (Refused, OSError) as refused:
-        print(f"ci/campaign report: {refused}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} report: {refused}", file=sys.stderr)
         return 2
     print(f"{view['verdict']}: {view['sentence']}\n{folder / 'report.html'}")
     return 0

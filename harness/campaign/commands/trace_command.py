@@ -5,7 +5,7 @@ import itertools
 import subprocess
 import sys
 
-from harness.campaign import bisect, finish, promote
+from harness.campaign import bisect, called, finish, promote
 from harness.campaign.build import built_program
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.engines import targets
@@ -107,7 +107,7 @@ def bisect_it(record, path, options):
 
 def parse_options(words):
     parser = argparse.ArgumentParser(
-        prog="ci/campaign trace", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} trace", description=DESCRIPTION)
     parser.add_argument("name")
     add_store(parser)
     add_program(parser, "raftproof, or of the fuzz target,")
@@ -155,7 +155,8 @@ def main(words, _):
     try:
         return work(parse_options(words))
     except (Refused, promote.Unfit, bisect.Unbuilt, OSError) as refused:
-        print(f"ci/campaign trace: {refused}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} trace: {refused}", file=sys.stderr)
     except subprocess.CalledProcessError as failed:
-        print(f"ci/campaign trace: {failed.stderr.strip()}", file=sys.stderr)
+        print(f"{called.CAMPAIGN} trace: {failed.stderr.strip()}",
+              file=sys.stderr)
     return finish.REFUSED

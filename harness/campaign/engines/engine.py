@@ -9,7 +9,7 @@ did.
 import dataclasses
 import pathlib
 
-from harness.campaign import seeds
+from harness.campaign import called, seeds
 
 
 @dataclasses.dataclass
@@ -46,7 +46,7 @@ def fell_in(program, path):
         return None
     fell = report["violation"]
     return Fell(fell["signature"], "schedule", report["inside_atlas"],
-                report["seed"], f"ci/raftproof replay {path.name}",
+                report["seed"], f"{called.RAFTPROOF} replay {path.name}",
                 fell["evidence"], exhibit=path)
 
 

@@ -6,7 +6,7 @@ import json
 import shlex
 import time
 
-from harness.campaign import records
+from harness.campaign import called, records
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
 from harness.campaign.engines.strategies import died
 from harness.support.paths import ROOT
@@ -91,7 +91,7 @@ class Explorer(Engine):
         return outcome
 
     def again(self):
-        return shlex.join(["ci/raftproof", "explore",
+        return shlex.join([called.RAFTPROOF, "explore",
                            str(self.model.relative_to(ROOT))])
 
     def fell(self, report, folder):

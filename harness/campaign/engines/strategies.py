@@ -5,7 +5,7 @@ import re
 import shlex
 import signal
 
-from harness.campaign import sightings
+from harness.campaign import called, sightings
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
 from harness.campaign.store import Refused
 from harness.support import crash_report
@@ -52,7 +52,7 @@ class Strategy(Engine):
                 *self.options]
 
     def again(self, seed):
-        return shlex.join(["ci/raftproof", "run", "--seed", str(seed),
+        return shlex.join([called.RAFTPROOF, "run", "--seed", str(seed),
                            "--runs", "1", *self.options])
 
     def outcome(self, budget, folder, code):
@@ -63,8 +63,8 @@ class Strategy(Engine):
             signature, words = died(code, last_words(folder))
             crash = crash_report.parse(words)
             seed = crash.seed if crash else first
-            command = (shlex.join(["ci/raftproof", *crash.arguments]) if crash
-                       else self.again(first))
+            command = (shlex.join([called.RAFTPROOF, *crash.arguments])
+                       if crash else self.again(first))
             fell = Fell(signature, "died", True, seed, command, words,
                         replays=False)
             return Outcome(end=budget.seeds[1], falls=[fell], died=words)

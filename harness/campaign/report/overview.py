@@ -2,7 +2,7 @@
 
 import datetime
 
-from harness.campaign import falls, runs, sightings
+from harness.campaign import called, falls, runs, sightings
 from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
@@ -48,7 +48,7 @@ def row_of_fall(store, name, record, night):
         "since": falls.since(record), "engine": sample["engine"],
         "seed": sample["seed"], "commit": sample["commit"],
         "version": sample["version"], "command": sample["command"],
-        "see": f"ci/campaign trace {name}{store.option()}",
+        "see": f"{called.CAMPAIGN} trace {name}{store.option()}",
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
         "file": None, "page": None,  # Beside the report: see pages.py.

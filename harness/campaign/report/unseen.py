@@ -9,7 +9,7 @@ import collections
 import itertools
 import re
 
-from harness.campaign import sightings
+from harness.campaign import called, sightings
 
 STRATEGY = re.compile(r" --strategy (\w+)")
 # What is missed even if no run has it at all, as harness/run/sights.cc names it.
@@ -134,7 +134,7 @@ def blockers(coverage, runs):
             return {"nearest": "", "run": ""}
         engine = max(sorted(by), key=by.get)
         return {"nearest": engine, "run": runs.get(
-            engine, f"ci/campaign --engines {engine}")}
+            engine, f"{called.CAMPAIGN} --engines {engine}")}
 
     def covered(row):
         lines, total = coverage["files"][row["place"].split(":")[0]]

@@ -11,7 +11,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 
-from harness.campaign import begin, falls, finish, firsts, records, runs
+from harness.campaign import begin, called, falls, finish, firsts, records, runs
 from harness.campaign.commands.batch import copy_out
 from harness.campaign.commands.report_command import write_report
 from harness.campaign.merge import merge
@@ -90,7 +90,8 @@ def result_of(submission: Submission, store: Store) -> Record:
                    "log": str(submission.folder / f"task-{task}.log")}
                   for task, started in attempts.items()],
         "violations": [{"name": name, "signature": record["signature"],
-                        "see": f"ci/campaign trace {name}{store.option()}"}
+                        "see": f"{called.CAMPAIGN} trace {name}"
+                               f"{store.option()}"}
                        for name, record in red.items()],
         # Without a run, the report describes an earlier campaign.
         "verdict": view["verdict"] if every else "unfit",
@@ -148,7 +149,7 @@ def main() -> int:
         os.environ[PINNED_COMMIT] = submission.plan.commit
         result = gather(submission, print)
     except (Refused, OSError, records.Damaged) as error:
-        print(f"ci/campaign: {error}", file=sys.stderr)
+        print(f"{called.CAMPAIGN}: {error}", file=sys.stderr)
         return finish.REFUSED
     print(*summary(result), sep="\n")
     return result["exit_code"]

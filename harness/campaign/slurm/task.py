@@ -10,7 +10,7 @@ import pathlib
 import sys
 from collections.abc import Callable
 
-from harness.campaign import finish, records, runs
+from harness.campaign import called, finish, records, runs
 from harness.campaign.commands import batch
 from harness.campaign.engines.afl import Afl
 from harness.campaign.engines.engine import Engine
@@ -88,7 +88,7 @@ def main() -> int:
                 raise Refused("this campaign is already merged")
             return run(submission, int(os.environ["SLURM_ARRAY_TASK_ID"]))
     except (Refused, OSError, records.Damaged) as error:
-        print(f"ci/campaign: {error}", file=sys.stderr)
+        print(f"{called.CAMPAIGN}: {error}", file=sys.stderr)
         return finish.REFUSED
 
 
