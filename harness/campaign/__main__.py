@@ -18,6 +18,9 @@ Modes, each with a --help of its own:
     report    a page and files for other tools of what the store knows
     trace     one fall: replay, view, minimize, bisect, promote
 
+These need a checkout of the source code: pr, coverage, canary, fuzz targets,
+trace --bisect and trace --promote.
+
 Exit codes: 0 nothing new (interrupted or not); 1 a fall that is new, or that
 was mended and came back; 2 bad usage; 3 a milestone that must be reached was
 not, or an engine died.
@@ -27,6 +30,7 @@ import importlib
 import sys
 
 from harness.campaign import called
+from harness.support.installation import with_local_commands
 
 MODES = {"batch": "batch", "pr": "pr_command", "coverage": "coverage_command",
          "canary": "canary_command", "prune": "prune_command",
@@ -52,7 +56,8 @@ def main():
                   f"{' '.join(MODES)}", file=sys.stderr)
             return 2
     return importlib.import_module(
-        f"harness.campaign.commands.{MODES[mode]}").main(words, __doc__)
+        f"harness.campaign.commands.{MODES[mode]}").main(
+            words, with_local_commands(__doc__))
 
 
 if __name__ == "__main__":

@@ -4,13 +4,22 @@ import pathlib
 import subprocess
 
 from harness.campaign.store import Refused
+from harness.support.installation import (
+    HAS_CHECKOUT, executable, needs_checkout)
 from harness.support.paths import ROOT
 
 RAFTPROOF = "//harness:raftproof"
 
 
+def require_checkout(what):
+    """Raises Refused in an installed copy."""
+    if not HAS_CHECKOUT:
+        raise Refused(needs_checkout(what))
+
+
 def built(config, *targets):
     """Builds the targets. Returns their programs. Raises Refused."""
+    require_checkout(f"building {' '.join(targets)}")
     if subprocess.run((ROOT / "ci/setup",)).returncode:
         raise Refused("what building needs could not be installed")
     # How far it is, and what is wrong, but not what it is about to do.
@@ -32,4 +41,4 @@ def programs(config, *targets):
 
 
 def built_program():
-    return built("--config=opt", RAFTPROOF)[0]
+    return executable() or built("--config=opt", RAFTPROOF)[0]

@@ -1,4 +1,6 @@
 """The names under which the user calls the commands, for help and advice."""
 
-RAFTPROOF = "ci/raftproof"
-CAMPAIGN = "ci/campaign"
+from harness.support import installation
+
+RAFTPROOF = installation.command("raftproof")
+CAMPAIGN = installation.command("campaign")

@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 
 from harness.campaign import called, records
+from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
 from harness.support.stored_traces import stripped
 
@@ -21,6 +22,8 @@ def commit():
     """The tree's, as ci/raftproof says it; empty if it is in no repository."""
     if PINNED_COMMIT in os.environ:
         return os.environ[PINNED_COMMIT]
+    if not HAS_CHECKOUT:
+        return installed_commit()
     done = subprocess.run(
         ("git", "-C", str(ROOT), "describe", "--always", "--dirty"), text=True,
         stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)

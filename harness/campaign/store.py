@@ -29,9 +29,9 @@ import shutil
 import time
 
 from harness.campaign import falls, records, runs, sightings
-from harness.support.paths import ROOT
+from harness.support.installation import DEFAULT_STORE
 
-USUAL = ROOT / "out/campaign"
+USUAL = DEFAULT_STORE
 FORMAT = 1
 KEPT = 4  # Traces or inputs of a fall: the shortest, and three others.
 FULL = 2**16  # Bytes that are left.

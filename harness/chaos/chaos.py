@@ -27,9 +27,11 @@ from harness.chaos.faults import FAULTS
 from harness.chaos.page import write_page
 from harness.chaos.report import summary, untested, write_json, write_junit
 from harness.chaos.trial import SUBJECTS, Trial, members_of
-from harness.support import children
+from harness.support import children, installation
 from harness.support.units import seconds
 
+CHAOS = installation.command("chaos")
+RAFTPROOF = installation.command("raftproof")
 SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
 
 
@@ -49,7 +51,7 @@ def parse(arguments=None):
     faults = "".join(f"\n  {name:10}{fault.help}"
                      for name, fault in FAULTS.items())
     parser = argparse.ArgumentParser(
-        prog="ci/chaos", description=__doc__, epilog=f"faults:{faults}",
+        prog=CHAOS, description=__doc__, epilog=f"faults:{faults}",
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("kv_server", help=argparse.SUPPRESS)
     parser.add_argument("raftproof", help=argparse.SUPPRESS)
@@ -67,8 +69,10 @@ def parse(arguments=None):
     parser.add_argument("--pace", type=float, default=1, metavar="N",
                         help="faults come N times as fast, and pass as soon")
     parser.add_argument("--subject", choices=SUBJECTS, default="kv_server",
-                        help="etcd, Debian's, is the control; mixed: every "
-                        "second member is its raftexample")
+                        metavar="NAME",
+                        help="the system under test: kv_server (default); "
+                        "etcd, as a control; or mixed, where every second "
+                        "member is etcd's raftexample")
     parser.add_argument("--members", type=int, metavar="N",
                         help="of each cluster (3, or 5 in a trial with the "
                         "lease fault)")
@@ -99,7 +103,8 @@ def parse(arguments=None):
     if options.subject == "etcd":
         options.kv_server = shutil.which("etcd")
         if not options.kv_server:
-            parser.error("--subject etcd: ci/setup --interop installs it")
+            parser.error("--subject etcd needs etcd on PATH (the Debian "
+                         "package etcd-server)")
     known = SUBJECT_FAULTS.get(options.subject, FAULTS)
     options.faults = [name for name in options.faults if name in known]
     if not options.faults:
@@ -119,7 +124,7 @@ def again(options, seed):
     if options.build:
         chosen += f" --build {options.build}"
     length = f"{options.round_seconds:g}s"
-    return (f"ci/chaos --seed {seed} --for {length} --trial {length} --members "
+    return (f"{CHAOS} --seed {seed} --for {length} --trial {length} --members "
             f"{members_of(options, seed)} --clients {options.clients}{chosen}")
 
 
@@ -142,7 +147,7 @@ def tell(options, result):
     kept = options.out / str(result.seed)
     print(f"  logs, data and history: {kept}/")
     if options.record:
-        print(f"  what each member did: ci/raftproof view {kept}/*.recording "
+        print(f"  what each member did: {RAFTPROOF} view {kept}/*.recording "
               f"--html {kept}/members.html")
     print(f"  again: {again(options, result.seed)}", flush=True)
 

@@ -7,7 +7,7 @@ import sys
 import tempfile
 
 from harness.campaign import called, falls, finish
-from harness.campaign.build import built
+from harness.campaign.build import built, require_checkout
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.options import add_program, at_least_one
 from harness.campaign.engines.strategies import Strategy, strategies_of
@@ -53,6 +53,8 @@ def main(words, _):
     add_program(parser)
     options = parser.parse_args(words)
     try:
+        if not options.program:
+            require_checkout("this mode")
         program = Program(options.program or built("--config=opt", PLANTED)[0])
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} canary: {refused}", file=sys.stderr)

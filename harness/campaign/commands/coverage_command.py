@@ -63,6 +63,7 @@ def main(words, _):
                         help="only these strategies and fuzz targets")
     options = parser.parse_args(words)
     try:
+        build.require_checkout("this mode")
         store = Store(options.store)
         labels = {name: label for name, label in targets.targets().items()
                   if not options.engines or name in options.engines}

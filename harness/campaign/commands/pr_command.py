@@ -12,10 +12,11 @@ from harness.campaign.engines import choose, targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
+from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
 SECONDS = 600
 DESCRIPTION = """A campaign about the change since --base. Engines that reach
-its functions (as `ci/campaign coverage` has measured) share the time; the
+its functions (as the mode `coverage` has measured) share the time; the
 others have no more than their floor, and fuzz targets among them are not built.
 A fall counts only if the store does not know it and the merge base, which is
 built only then, is silent under it."""
@@ -99,5 +100,7 @@ def main(words, _):
                         "(origin/main)")
     parser.set_defaults(seconds=SECONDS)
     options, _ = parser.parse_known_args(batch.split(words)[0])
+    if not HAS_CHECKOUT:
+        parser.exit(2, f"{parser.prog}: {needs_checkout('this mode')}\n")
     return batch.campaign(parser, words, "pr", pick,
                           judge_by(options.base, Progress().say))

@@ -14,6 +14,7 @@ from harness.campaign.inputs import Inputs
 from harness.campaign.program import Program
 from harness.campaign.store import Refused, Store
 from harness.support import units
+from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
 DESCRIPTION = """Replays the new inputs of the fuzz targets twice: those that
 fall or disagree are set aside in quarantine/, the others join the corpus. Of
@@ -67,6 +68,9 @@ def main(words, _):
         store = Store(options.store)
         print(f"{forget_campaigns(store, options.days)} campaigns are older "
               f"than {options.days} days: their records went")
+        if not HAS_CHECKOUT:
+            print("Fuzz inputs are unchanged:", needs_checkout("pruning them"))
+            return 0
         names = kept_targets(store)
         program = Program(options.program or built_program())
         binaries = targets.build_them(names, targets.targets())

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 from harness.campaign import bisect, called, finish, promote
-from harness.campaign.build import built_program
+from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
@@ -62,6 +62,7 @@ def show_input(fuzzer, path):
 def fuzzer_of(store, record, program):
     """The target of an input, with a build that sees it fall. Raises
     Refused."""
+    require_checkout("replaying the input of a fuzz target")
     name, labels = targets.replayer_of(record), targets.targets()
     if targets.target_of(name) not in labels:
         raise Refused(f"there is no fuzz target {name} any more")
@@ -126,6 +127,8 @@ def parse_options(words):
 
 
 def work(options):
+    if options.good or options.promote:
+        require_checkout("--promote" if options.promote else "--bisect")
     store = Store(options.store, read=True)
     name, record = find(store, options.name)
     tell(store, name, record)

@@ -5,6 +5,7 @@ from harness.campaign.engines import afl, targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.strategies import MIXED, Strategy, strategies_of
+from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
 FUZZ = "fuzz"             # All targets, with sanitizers.
 STRATEGIES = "strategies"
@@ -19,6 +20,9 @@ class Unknown(Exception):
 
 def expand(names, strategies, labels):
     """The engines that were asked for. Raises Unknown."""
+    for name in names:
+        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
+            raise Unknown(needs_checkout(f"--engines {name}"))
     groups = {FUZZ: list(labels), STRATEGIES: strategies,
               LIN: [name for name in LIN_TARGETS if name in labels]}
     names = [one for name in names for one in groups.get(name, [name])]
@@ -26,6 +30,9 @@ def expand(names, strategies, labels):
              *(name + ending for name in labels
                for ending in (targets.FAST, afl.SUFFIX))]
     wrong = [name for name in names if name not in known]
+    if wrong and not HAS_CHECKOUT:
+        raise Unknown(f"unknown engine {' '.join(wrong)}; choose from: "
+                      f"{' '.join([STRATEGIES, *known])}")
     if wrong:
         raise Unknown(f"there is no engine {' '.join(wrong)}; there are: "
                       f"{' '.join([*groups, *known[:-2 * len(labels)]])}, and "
@@ -37,6 +44,8 @@ def expand(names, strategies, labels):
 def choose(store, program, options, run_options, say):
     """The engines of a campaign."""
     strategies, labels = strategies_of(program), targets.targets()
+    if not HAS_CHECKOUT:
+        labels = {}
     if options.strategy is not None:
         if options.strategy not in strategies:
             raise Unknown(f"--strategy: there is no {options.strategy}; there "
@@ -54,10 +63,12 @@ def choose(store, program, options, run_options, say):
     else:
         all_join = long and not run_options
         names = strategies + [EXPLORE] * all_join
-        fuzzers = targets.built_already(labels) if all_join else {}
+        fuzzers = targets.built_already(labels) if all_join and labels else {}
         out = [name for name in (EXPLORE, *labels)
                if name not in names and name not in fuzzers]
-        if out:
+        if out and not HAS_CHECKOUT:
+            say(f"--engines {STRATEGIES},{EXPLORE} also runs the model checker")
+        elif out:
             say(f"--engines {STRATEGIES},{EXPLORE},{FUZZ} runs more, which take "
                 f"half an hour to build the first time: {', '.join(out)}")
     engines = [Strategy(name, program, run_options) for name in names

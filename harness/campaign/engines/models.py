@@ -9,6 +9,7 @@ import time
 from harness.campaign import called, records
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
 from harness.campaign.engines.strategies import died
+from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
 EXPLORE = "explore"
@@ -91,8 +92,8 @@ class Explorer(Engine):
         return outcome
 
     def again(self):
-        return shlex.join([called.RAFTPROOF, "explore",
-                           str(self.model.relative_to(ROOT))])
+        model = self.model.relative_to(ROOT) if HAS_CHECKOUT else self.model
+        return shlex.join([called.RAFTPROOF, "explore", str(model)])
 
     def fell(self, report, folder):
         trace = folder / report["trace"].rsplit("/", 1)[-1]

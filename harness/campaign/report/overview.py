@@ -9,6 +9,7 @@ from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
 from harness.campaign.store import story_of
 from harness.campaign.summary import BEYOND_ATLAS
+from harness.support.installation import with_local_commands
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
 EVIDENCE = 2000  # Letters of it.
@@ -47,7 +48,8 @@ def row_of_fall(store, name, record, night):
         "first": day(falls.first(record)), "last": day(falls.last(record)),
         "since": falls.since(record), "engine": sample["engine"],
         "seed": sample["seed"], "commit": sample["commit"],
-        "version": sample["version"], "command": sample["command"],
+        "version": sample["version"],
+        "command": with_local_commands(sample["command"]),
         "see": f"{called.CAMPAIGN} trace {name}{store.option()}",
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,

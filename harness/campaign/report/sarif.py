@@ -5,6 +5,7 @@ import json
 import re
 
 from harness.campaign import falls, records
+from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
 SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
@@ -24,7 +25,8 @@ def places_of(row):
     found = PLACE.search(row["evidence"])
     uri, line = found.groups() if found else (
         f"{stem_of(rule_of(row))}.cc", 1)
-    if not (ROOT / uri).is_file():
+    # An installed copy has the invariants, but no other C++ sources.
+    if not (ROOT / uri).is_file() and (HAS_CHECKOUT or not found):
         uri, line = "ci/campaign", 1
     return [{"physicalLocation": {
         "artifactLocation": {"uri": uri, "uriBaseId": "%SRCROOT%"},
@@ -37,7 +39,8 @@ def stem_of(rule):
 
 def region_of(path, line):
     """The whole line. The file may have become shorter since the failure."""
-    text = "".join(path.read_text().splitlines()[line - 1:line])
+    lines = path.read_text().splitlines() if path.is_file() else []
+    text = "".join(lines[line - 1:line])
     return {"startLine": line, "startColumn": 1, "endLine": line,
             "endColumn": len(text) + 1}
 

@@ -111,7 +111,7 @@ def submit_job(submission: Submission, module: str, log: str,
     return client.submit(
         f"--chdir={folder}", f"--output={output}", "--open-mode=append",
         "--nodes=1", "--ntasks=1", "--requeue", *options, f"{folder}/job.sh",
-        str(ROOT), sys.executable, "-u", "-m",
+        str(ROOT), sys.executable, "-B", "-u", "-m",
         f"harness.campaign.slurm.{module}", folder)
 
 
