@@ -1,6 +1,6 @@
 """Holds the table of deviations, its patches and its scripts together.
 
-Every row of raft/DEVIATIONS.md has a patch in corpus/reference/ and every patch
+Every row of docs/etcd-differences.md has a patch in corpus/reference/ and every patch
 a row; the whole series applies; what shows a row exists; and every script that
 differs from the reference is named by a row that it names. Planted bugs that
 are the reference's ways have a row.
@@ -50,8 +50,8 @@ def wrong_rows(root, rows):
         for name in row.shown_by:
             if not exists(root, name, known_tests):
                 yield f"{series.TABLE}: {row.id} names {name}, which is not"
-        for path in re.findall(r"`([^`]+\.(?:cc|h))`", row.cells["here"]):
-            if not (root / "raft" / path).is_file():
+        for path in re.findall(r"`([^`]+\.(?:cc|h))`", row.cells["Raftproof"]):
+            if not (root / path).is_file():
                 yield f"{series.TABLE}: {row.id} names {path}, which is not"
 
 

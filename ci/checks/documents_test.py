@@ -10,7 +10,7 @@ import sys
 from ci.checks.root_argument import root_argument
 
 HOUSES = ("raft", "harness", "invariants", "corpus", "ci")
-CODE = re.compile(r"`([^`\n]+)`|^    (?=\S)(.+)$", re.MULTILINE)
+CODE = re.compile(r"^```(?s:(.+?))^```$|`([^`\n]+)`", re.MULTILINE)
 PATH = re.compile(r"(?<![\w/.:@-])(?:%s)/(?!\S*\*)[\w./-]*\w" % "|".join(HOUSES))
 MARK = re.compile(r"^(?:<{7}|>{7})(?: |$)", re.MULTILINE)
 
@@ -30,9 +30,9 @@ def missing(text, there):
 
 
 PLANTED = [
-    ("`ci/test` and `raft/a.h`\n    ci/test --all\n", []),
+    ("`ci/test` and `raft/a.h`\n```sh\nci/test --all\n```\n", []),
     ("see `raft/b.h`, not raft/c.h", ["raft/b.h"]),
-    ("    ci/tests\n", ["ci/tests"]),
+    ("```sh\nci/tests\n```\n", ["ci/tests"]),
     ("`bazel run //raft/x` or `/usr/ci/y` or `raft/a`", []),
 ]
 

@@ -19,7 +19,16 @@ failures = [{"file": file, "difference": "differs\\n"} for file in files
 print(json.dumps({"passed": len(files) - len(failures),
                   "failed": len(failures), "failures": failures}))
 """
-ROW = "| R01 | says a | costs b | says c (`core/x.cc`) | `odd.txt` |\n"
+ROW = """### R01: a title
+
+**etcd/raft.** Does a.
+
+**Scenario.** Causes b.
+
+**Raftproof.** Does c (`raft/core/x.cc`).
+
+**Evidence.** `odd.txt`
+"""
 PATCH = """# row: R01
 # reference: says a
 --- a/raft/core/x.cc
@@ -94,6 +103,17 @@ class ReferenceTest(unittest.TestCase):
             self.write(series.TABLE, ROW.replace("odd.txt", name))
             self.assertIn(f"{series.TABLE}: R01 names {name}, which is not",
                           self.wrong_table())
+
+    def test_a_section_needs_all_paragraphs_and_a_unique_id(self):
+        self.write(series.TABLE, ROW.replace("**Scenario.** ", ""))
+        with self.assertRaisesRegex(ValueError, "R01: a title: expected"):
+            series.rows(self.root)
+        self.write(series.TABLE, ROW.replace("Causes b.", ""))
+        self.assertEqual(self.wrong_table(),
+                         [f"{series.TABLE}: R01 has nothing under Scenario"])
+        self.write(series.TABLE, ROW + ROW)
+        self.assertEqual(self.wrong_table(),
+                         [f"{series.TABLE}: R01 stands where R02 should"])
 
     def test_a_script_must_be_entered_under_its_row(self):
         self.write(series.SCRIPTS, "")

@@ -5,7 +5,7 @@
 Static libraries, headers, and files for pkg-config (raftproof-core) and CMake
 (find_package(Raftproof COMPONENTS core)). Without names, all components; each
 brings those before it. What a component needs of Debian, and a guide:
-raft/README.md.
+docs/library.md.
 """
 
 import argparse

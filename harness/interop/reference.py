@@ -1,7 +1,7 @@
 """Runs scripts on the library as the reference is: byte for byte.
 
 Copies the project, applies the patches of corpus/reference/, which take the
-rows of raft/DEVIATIONS.md back, builds that, and runs the scripts named, or
+rows of docs/etcd-differences.md back, builds that, and runs the scripts named, or
 all that there are (../shared/conformance, corpus/scripts and
 corpus/reference/scripts).
 

@@ -1,7 +1,7 @@
 """The deviations from the reference: the table, and the patches that take its
 rows back.
 
-corpus/reference/NN_name.patch takes back the row RNN of raft/DEVIATIONS.md;
+corpus/reference/NN_name.patch takes back the row RNN of docs/etcd-differences.md;
 each applies onto the ones before. Its header:
 
     # row: RNN
@@ -15,10 +15,12 @@ import subprocess
 
 from harness.mutation.planted_bugs import read_header
 
-TABLE = "raft/DEVIATIONS.md"
+TABLE = "docs/etcd-differences.md"
 SCRIPTS = "corpus/reference/scripts.txt"
 NAME = re.compile(r"(\d\d)_[a-z0-9_]+")
-COLUMNS = ("row", "the reference", "what that costs", "here", "shown by")
+COLUMNS = ("etcd/raft", "Scenario", "Raftproof", "Evidence")
+SECTION = re.compile(r"^### (R\d.*?)\n(.*?)(?=^#|\Z)", re.MULTILINE | re.DOTALL)
+LABEL = re.compile(r"^\*\*(.+?)\.\*\*", re.MULTILINE)
 
 
 @dataclasses.dataclass
@@ -29,7 +31,7 @@ class Row:
     @property
     def shown_by(self):
         """The names of traces, scripts, tests and planted bugs."""
-        return re.findall(r"`([^`]+)`", self.cells["shown by"])
+        return re.findall(r"`([^`]+)`", self.cells["Evidence"])
 
 
 @dataclasses.dataclass
@@ -79,15 +81,15 @@ def apply_all(series, tree):
 
 
 def rows(root):
-    """The rows of the table, in order."""
+    """A row for each section `### RNN: title` of the page, sorted by id."""
     found = []
-    for line in (root / TABLE).read_text().splitlines():
-        cells = [cell.strip() for cell in line.strip().strip("|").split("|")]
-        if re.fullmatch(r"R\d\d", cells[0]) and len(cells) == len(COLUMNS):
-            found.append(Row(cells[0], dict(zip(COLUMNS, cells))))
-        elif re.match(r"\|\s*R\d", line):
-            raise ValueError(f"{TABLE}: expected {len(COLUMNS)} cells: {line}")
-    return found
+    for heading, body in SECTION.findall((root / TABLE).read_text()):
+        _, *parts = map(str.strip, LABEL.split(body))
+        if not re.match(r"R\d\d: \S", heading) or tuple(parts[::2]) != COLUMNS:
+            raise ValueError(f"{TABLE}: {heading}: expected `RNN: title` and "
+                             f"the paragraphs {', '.join(COLUMNS)}")
+        found.append(Row(heading[:3], dict(zip(COLUMNS, parts[1::2]))))
+    return sorted(found, key=lambda row: row.id)
 
 
 def entries(root):

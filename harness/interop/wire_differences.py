@@ -22,7 +22,7 @@ DIFFERENCES = (
     (OURS, r".*: PreVote(Resp)? .*",
      "ours asks before it campaigns, so that who was away disturbs nobody"),
     (OURS, r".*: VoteResp .*context.*",
-     "a vote says for which log it was given (raft/DEVIATIONS.md, R03)"),
+     "a vote says for which log it was given (docs/etcd-differences.md, R03)"),
     (ETCD, r".*: VoteResp [^x]*", "the same vote, which does not say it"),
     (OURS, r".*: ReadIndex(Resp)? .*",
      "a follower of raftexample's answers from what it has; ours asks whether "

@@ -249,7 +249,7 @@ TEST(Campaign, PinnedNonsenseIsAnError) {
   }
 }
 
-// The README says so: this is beyond the fault atlas.
+// docs/limits.md says so: this is beyond the fault atlas.
 TEST(Campaign, LeasesFallWhereClocksOutrunThem) {
   CampaignSpec spec = SpecOf(300, 2000);
   spec.first.pinned = {"nodes=3", "lease_reads=1", "check_quorum=511",

@@ -117,7 +117,7 @@ void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   CLI::App* command = wal.add_subcommand(
       "cut",
       "copy the beginning of a log, which may be damaged behind that, for a "
-      "node of a new id (raft/durable/DAMAGED_LOGS.md)");
+      "node of a new id (docs/kv-server.md)");
   const auto request = std::make_shared<CutRequest>();
   command
       ->add_option("directory", request->directory,

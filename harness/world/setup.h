@@ -102,7 +102,7 @@ raft::Result<void> Set(Setup& setup, std::string_view assignment);
 raft::Result<void> Validate(const Setup& setup);
 
 // True if Raft must survive all that can happen in this setup: whatever falls
-// is then a bug (see "the fault atlas" in the README).
+// is then a bug (see docs/limits.md).
 bool InsideAtlas(const Setup& setup);
 
 // The setups that differ from `setup` in `field` alone and are plainer there,

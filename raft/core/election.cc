@@ -184,7 +184,7 @@ void Raft::AnswerVote(const Message& message) {
 
 // Whom this node does not ask for its vote hears of its campaigns too late, if
 // at all: it comes with the term that this one had before, is refused, and the
-// same happens again when both have timed out (raft/DEVIATIONS.md, R07).
+// same happens again when both have timed out (docs/etcd-differences.md, R07).
 // If the log of the other one is longer, and only it can be elected, that lasts
 // until it happens to time out twice in a row. So it is given the time
 // (corpus/traces/candidates_race_for_terms.textproto). Once in a term: such a
@@ -206,7 +206,7 @@ void Raft::HandleVoteResponse(const Message& message) {
   // With asynchronous writes a request leaves before the log that it speaks of
   // is durable. After a crash this node can ask again in the same term, with a
   // shorter log, and a vote for the longer one must not elect it
-  // (raft/DEVIATIONS.md, R03). A peer that does not echo what it voted for is
+  // (docs/etcd-differences.md, R03). A peer that does not echo what it voted for is
   // trusted.
   const bool voted_for_another_log =
       message.type == MessageType::kVoteResp && !message.reject &&

@@ -2,7 +2,7 @@
 //
 // Memberships count from when they are applied (Raft thesis §4.1 has them count
 // from when they are appended), so who has not heard of a commit goes by an old
-// one. To leave it at that (raft/DEVIATIONS.md, R05 and R06) is not live, and
+// one. To leave it at that (docs/etcd-differences.md, R05 and R06) is not live, and
 // where a crash may take a commit index that was never synced (raw_node.h), not
 // safe.
 #include <utility>

@@ -16,7 +16,7 @@ void Raft::StepLowerTerm(const Message& message) {
   const bool of_long_ago = term_ - message.term >= kLongAgo;
   const bool from_old_leader = message.type == MessageType::kHeartbeat ||
                                message.type == MessageType::kApp;
-  // But for the first two (raft/DEVIATIONS.md, R08): a learner whose term a
+  // But for the first two (docs/etcd-differences.md, R08): a learner whose term a
   // stale candidate has raised, a candidate that does not know that its leader
   // votes and so never asks it, and one that the others do not listen to
   // because they use leases, would never hear from that leader again.

@@ -4,7 +4,7 @@
 // is in it, but for messages of a lower term: that is ignored anyway.
 // Checks return why a message is impossible, or null.
 //
-// The reference takes most of this (raft/DEVIATIONS.md, R01): there an
+// The reference takes most of this (docs/etcd-differences.md, R01): there an
 // acknowledgement without a term commits, and a vote without one elects.
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // DiskReserve: keeps enough disk space for a member to vote, commit a delete
-// and compact on a full disk (docs/limits.md).
+// and compact on a full disk (docs/kv-server.md).
 #pragma once
 
 #include <cstdint>
