@@ -1,12 +1,12 @@
-"""Compilers, and headers that they need to read only once.
+"""C++ toolchains with precompiled headers, for Bazel 4 to 7.
 
-Reading the headers of the standard library, fmt, GoogleTest and RapidCheck takes
-most of the time in which a file is compiled. So clang has them precompiled: a
-cold build takes half as long. What a file includes it must still say, since gcc
-has none.
+Parsing the headers of the standard library, fmt, CLI11, GoogleTest and
+RapidCheck takes most of a file's compile time. Each configuration has its own
+toolchain, so Bazel precompiles only what a build uses. A toolchain does not list
+the installed headers, so installing a package rebuilds nothing.
 """
 
-load("@bazel_tools//tools/cpp:cc_configure.bzl", "cc_autoconf_impl")
+load("//ci/bazel:tools.bzl", "TOOLS_VARIABLE", "find_tool", "output_of")
 
 _SOURCES = [
     "fmt/format.h",
@@ -44,77 +44,160 @@ _SOURCES = [
     "vector",
 ]
 
+# compiler.sh chooses one of these for each file.
 _HEADERS = {
+    "commands": ["CLI/CLI.hpp"] + _SOURCES,
     "sources": _SOURCES,
-    "tests": ["gtest/gtest.h", "rapidcheck/gtest.h"] + _SOURCES,
+    "tests": ["gtest/gtest.h", "rapidcheck/gtest.h", "gmock/gmock.h"] + _SOURCES,
 }
 
-# Whatever changes the meaning of a header must be the same where it is used: what
-# Bazel's toolchain says, and .bazelrc of all configurations.
-_FLAGS = " ".join([
+_COMPILE_FLAGS = [
     "-U_FORTIFY_SOURCE",
     "-fstack-protector",
     "-fno-omit-frame-pointer",
-    "-std=c++23",
-    "-D_GLIBCXX_ASSERTIONS",
-    "-Wno-builtin-macro-redefined",
-] + [
-    "-D__%s__='\"redacted\"'" % name
+    "-Wall",
+]
+_CLANG_FLAGS = ["-Wthread-safety", "-Wself-assign", "-Wunused-but-set-parameter"]
+_REPRODUCIBLE_FLAGS = ["-no-canonical-prefixes", "-Wno-builtin-macro-redefined"] + [
+    '-D__%s__="redacted"' % name
     for name in ["DATE", "TIMESTAMP", "TIME"]
-])
+]
 
-# In the root directory, since the compiler notes where it was: so the same bytes
-# come out wherever this repository is, and caches hold.
+# What .bazelrc adds in every configuration.
+_LANGUAGE_FLAGS = ["-std=c++23", "-D_GLIBCXX_ASSERTIONS"]
+
+# Runs in the root directory, because the compiler records where it ran. The
+# output is then the same wherever this repository is, and caches hold.
 _PRECOMPILE = """
 mkdir -p {header}.gch
-(cd / && {compiler} {flags} -fpch-instantiate-templates -x c++-header - \
-  -o "$OLDPWD/{header}.gch/{number}" < "$OLDPWD/{header}") &
+(cd / && {command} -x c++-header - -o "$OLDPWD/{header}.gch/{number}" \
+  < "$OLDPWD/{header}" || echo failed) &
 """
 
-def _precompile(ctx, compiler):
+_BUILD = """
+load("@bazel_tools//tools/cpp:unix_cc_toolchain_config.bzl", "cc_toolchain_config")
+
+package(default_visibility = ["//visibility:public"])
+
+filegroup(name = "empty")
+
+filegroup(name = "compiler_files", srcs = glob(["tools/**"]))
+
+cc_toolchain_suite(name = "toolchain", toolchains = {{{cpu}: ":cc"}})
+
+cc_toolchain(
+    name = "cc",
+    all_files = ":compiler_files",
+    compiler_files = ":compiler_files",
+    dwp_files = ":empty",
+    linker_files = "tools/compiler.sh",
+    objcopy_files = ":empty",
+    strip_files = ":empty",
+    supports_param_files = 1,
+    toolchain_config = ":config",
+)
+
+cc_toolchain_config(
+    name = "config",
+    abi_libc_version = "local",
+    abi_version = "local",
+    compile_flags = {compile_flags},
+    compiler = {compiler},
+    cpu = {cpu},
+    cxx_builtin_include_directories = {include_directories},
+    dbg_compile_flags = ["-g"],
+    host_system_name = "local",
+    link_flags = {link_flags},
+    link_libs = ["-lstdc++", "-lm"],
+    opt_compile_flags = [
+        "-g0",
+        "-O2",
+        "-D_FORTIFY_SOURCE=1",
+        "-DNDEBUG",
+        "-ffunction-sections",
+        "-fdata-sections",
+    ],
+    opt_link_flags = ["-Wl,--gc-sections"],
+    supports_start_end_lib = True,
+    target_libc = "local",
+    target_system_name = "local",
+    tool_paths = {tool_paths},
+    toolchain_identifier = "local",
+    unfiltered_compile_flags = {reproducible_flags},
+)
+"""
+
+def _quote(word):
+    return "'%s'" % str(word).replace("'", "'\\''")
+
+def _precompile(ctx, compiler, is_clang):
+    common = [compiler] + _COMPILE_FLAGS + _REPRODUCIBLE_FLAGS + _LANGUAGE_FLAGS
+    if is_clang:
+        common += ["-fpch-instantiate-templates", "-Xclang", "-fno-pch-timestamp"]
     commands = []
-    for name, headers in _HEADERS.items():
-        header = "extra_tools/%s.h" % name
-        ctx.file(header, "".join(["#include <%s>\n" % h for h in headers]))
-        for number, flags in enumerate(ctx.attr.precompiled):
+    for name, variants in ctx.attr.precompiled.items():
+        header = "tools/%s.h" % name
+        ctx.file(header, "".join(["#include <%s>\n" % h for h in _HEADERS[name]]))
+        for number, flags in enumerate(variants):
             commands.append(_PRECOMPILE.format(
-                compiler = compiler,
-                flags = _FLAGS + " " + flags,
+                command = " ".join([_quote(word) for word in common] + [flags]),
                 header = header,
                 number = number,
             ))
     made = ctx.execute(["bash", "-c", "".join(commands + ["wait"])])
-    if made.stderr:
-        fail("%s cannot precompile headers: %s" % (compiler, made.stderr))
+    if made.stdout or made.return_code:
+        fail("%s cannot precompile headers; run ci/setup: %s" % (compiler, made.stderr))
+
+def _include_directories(ctx, compiler):
+    """Returns the compiler's own search path, also with links resolved."""
+    command = [compiler, "-no-canonical-prefixes", "-E", "-v", "-x", "c++", "/dev/null"]
+    command += ctx.attr.flags
+    listing = output_of(ctx, command).stderr.partition("#include <...>")[2]
+    lines = listing.partition("End of search list")[0].splitlines()[1:]
+    directories = [ctx.path(line.strip()) for line in lines]
+    resources = ctx.execute([compiler, "-no-canonical-prefixes", "-print-resource-dir"])
+    if resources.return_code == 0:  # The sanitizers' ignore lists are there.
+        directories.append(ctx.path(resources.stdout.strip()))
+    directories += [path.realpath for path in directories]
+    return {str(path): True for path in directories}.keys()
 
 def _compiler_impl(ctx):
-    path = ctx.which(ctx.attr.compiler)
-    if not path:
-        fail("%s is missing: run ci/setup" % ctx.attr.compiler)
-    cc_autoconf_impl(ctx, {"gcc": str(path)})
-    if not ctx.attr.precompiled:
-        return
-    _precompile(ctx, path)
+    compiler = find_tool(ctx, ctx.attr.programs)
+    is_clang = "clang" in compiler.basename
+    _precompile(ctx, compiler, is_clang)
+    ctx.template("tools/compiler.sh", ctx.attr._wrapper, {"%{compiler}": _quote(compiler)})
 
-    # What lies in this folder is there whenever something is compiled.
-    wrapper = "extra_tools/compiler.sh"
-    ctx.template(wrapper, ctx.attr._wrapper, {"%{compiler}": str(path)})
-    build = ctx.read("BUILD")
-    found = '"gcc": "%s"' % path
-    if found not in build:
-        fail("Bazel's toolchain has no line " + found)
-    ctx.file("BUILD", build.replace(found, '"gcc": "%s"' % wrapper))
+    # Bazel requires a path for each of these tools, but no target runs them.
+    tool_paths = {
+        name: str(find_tool(ctx, ["false"]))
+        for name in ["cpp", "dwp", "gcov", "ld", "llvm-cov", "nm", "objcopy", "objdump"]
+    }
+    tool_paths["ar"] = str(find_tool(ctx, ["ar", "llvm-ar"]))
+    tool_paths["strip"] = str(find_tool(ctx, ["strip", "llvm-strip"]))
+    tool_paths["gcc"] = "tools/compiler.sh"
+    linker = find_tool(ctx, ["ld.lld-19", "ld.lld"]).realpath
+    machine = output_of(ctx, ["uname", "-m"]).stdout.strip()
+    ctx.file("BUILD", _BUILD.format(
+        compile_flags = _COMPILE_FLAGS + (_CLANG_FLAGS if is_clang else []) + ctx.attr.flags,
+        compiler = repr("clang" if is_clang else "gcc"),
+        cpu = repr("k8" if machine == "x86_64" else machine),
+        include_directories = _include_directories(ctx, compiler),
+        link_flags = ["-fuse-ld=lld", "-B%s" % linker.dirname, "-Wl,-z,relro,-z,now"] +
+                     ctx.attr.flags,
+        reproducible_flags = _REPRODUCIBLE_FLAGS,
+        tool_paths = tool_paths,
+    ))
 
-# The toolchain that Bazel would find by itself if this were the only compiler.
 compiler = repository_rule(
     implementation = _compiler_impl,
     attrs = {
-        "compiler": attr.string(mandatory = True),
-        "precompiled": attr.string_list(
-            doc = "the options with which headers are precompiled",
+        "flags": attr.string_list(doc = "options for compiling and linking"),
+        "precompiled": attr.string_list_dict(
+            doc = "for each key of _HEADERS, the options of each variant",
         ),
+        "programs": attr.string_list(doc = "the compiler's names, best first"),
         "_wrapper": attr.label(default = "//ci/bazel:compiler.sh"),
     },
     configure = True,
-    environ = ["PATH"],
+    environ = [TOOLS_VARIABLE],
 )

@@ -1,17 +1,32 @@
 #!/usr/bin/env bash
-# %{compiler} with precompiled headers (compiler.bzl). There are none for all
-# options; then, and if a file does not compile, it is compiled without.
+# Runs the compiler with the precompiled header that fits the file (compiler.bzl).
 set -u
 
+compiler=%{compiler}
+headers=
+uses_cli11=
+words=()
 for word in "$@"; do
   case $word in
     *_test.cc) headers=tests ;;
     *.cc) headers=sources ;;
+    -DRAFTPROOF_USES_CLI11) uses_cli11=1 ;;
+    -URAFTPROOF_USES_CLI11) uses_cli11= ;;
+    # The strict form needs a list of all installed headers. Both forms reject a
+    # header of the project that no direct dependency provides.
+    -fmodules-strict-decluse) word=-fmodules-decluse ;;
   esac
+  words+=("$word")
 done
-if [[ -n ${headers-} ]] &&
-  said=$(%{compiler} -include "${0%/*}/$headers.h" "$@" 2>&1); then
-  [[ -z $said ]] || printf '%s\n' "$said" >&2
-  exit 0
+[[ $uses_cli11 ]] && headers=commands
+header=${0%/*}/$headers.h
+[[ -e $header ]] || exec "$compiler" "${words[@]}"
+
+messages=$("$compiler" -include "$header" "${words[@]}" 2>&1)
+status=$?
+# Options that the user adds, such as --copt=-O3, may fit no variant.
+if ((status)) && [[ $messages =~ precompiled\ header|PCH\ file|AST\ file ]]; then
+  exec "$compiler" "${words[@]}"
 fi
-exec %{compiler} "$@"
+[[ -z $messages ]] || printf '%s\n' "$messages" >&2
+exit "$status"

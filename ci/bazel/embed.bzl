@@ -1,7 +1,8 @@
 """What embedders get: a library that stands for many, and its archive."""
 
-load("@bazel_tools//tools/cpp:toolchain_utils.bzl", "find_cpp_toolchain")
 load("@rules_cc//cc:defs.bzl", "cc_library")
+load("@rules_cc//cc:find_cc_toolchain.bzl", "find_cc_toolchain")
+load("@rules_cc//cc/common:cc_info.bzl", "CcInfo")
 
 def _public_headers_impl(ctx):
     return [DefaultInfo(files = depset([
@@ -88,7 +89,7 @@ def _archive_impl(ctx):
     arguments.add_all(objects)
     ctx.actions.run(
         arguments = [arguments],
-        executable = find_cpp_toolchain(ctx).ar_executable,
+        executable = find_cc_toolchain(ctx).ar_executable,
         inputs = objects,
         mnemonic = "EmbeddedArchive",
         outputs = [archive],

@@ -1,6 +1,7 @@
 """Planted bugs of corpus/bugs/ that are linked into tests."""
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+load("@rules_shell//shell:sh_test.bzl", "sh_test")
 
 # What a bug does is the same under sanitizers and other compilers: there the
 # tests of planted bugs would double the time, and show nothing.
@@ -236,7 +237,7 @@ def falling_test(bug, source, library, deps, says, srcs = [], args = [], data = 
         tags = ["manual"],
         deps = [":" + bug + "_falls"] + deps,
     )
-    native.sh_test(
+    sh_test(
         name = bug + "_falls_test",
         size = "small",
         srcs = ["//ci/bazel:falls.sh"],

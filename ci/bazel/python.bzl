@@ -1,5 +1,7 @@
 """Python tests that run in the checkout."""
 
+load("@rules_shell//shell:sh_test.bzl", "sh_test")
+
 def checkout_test(name, size, src = None, args = [], **kwargs):
     """Runs a Python file of this package as a module, in the checkout.
 
@@ -15,16 +17,13 @@ def checkout_test(name, size, src = None, args = [], **kwargs):
     """
     src = src or name + ".py"
     module = (native.package_name() + "/" + src[:-len(".py")]).replace("/", ".")
-    native.sh_test(
+    sh_test(
         name = name,
         size = size,
         srcs = ["//ci:run_module.sh"],
         args = [module] + args,
         data = [src] + kwargs.pop("data", []),
-        tags = [
-            "external",
-            "local",
-        ],
+        tags = ["external", "local"] + kwargs.pop("tags", []),
         **kwargs
     )
 

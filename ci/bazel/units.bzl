@@ -9,6 +9,8 @@ See docs/build-time.md.
 """
 
 load("@rules_cc//cc:defs.bzl", plain_cc_library = "cc_library")
+load("@rules_cc//cc/common:cc_info.bzl", "CcInfo")
+load("//ci/bazel:test_units.bzl", "declare_test_unit")
 
 _ENABLED = "//ci/bazel:units"
 
@@ -175,7 +177,7 @@ def _declare_unit(name, members, rules, apart):
     return sources
 
 def compile_as_units(apart = []):
-    """Declares the package's units. Must follow the last cc_library.
+    """Declares the package's units. Must follow the last library and test.
 
     Args:
       apart: lists of .cc files that stay out of the main unit. Each list is
@@ -184,6 +186,7 @@ def compile_as_units(apart = []):
         of its own, or if a mutant replaces it in a unity build.
     """
     rules = native.existing_rules()
+    declare_test_unit(rules, _normalize)
     sources = []
     for name in (_LIBRARY_UNIT, _COMMAND_UNIT):
         members = [

@@ -20,7 +20,8 @@ from harness.support.paths import CACHE, ROOT
 
 TREE = CACHE / "hunt"  # Of the workshop that is open.
 PROGRAMS = CACHE / "programs"
-SOURCES = ("WORKSPACE", "BUILD.bazel", ".bazelrc", ".bazelversion", "raft",
+SOURCES = ("WORKSPACE", "BUILD.bazel", ".bazelrc", ".bazelrc.toolchain",
+           ".bazeliskrc", "MODULE.bazel", "WORKSPACE.bzlmod", "raft",
            "harness", "invariants", "ci", "corpus/BUILD.bazel", "corpus/fuzz")
 SAY_SECONDS = 30
 PROGRAM = ("--config=hunt", "harness", "raftproof")
