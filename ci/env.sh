@@ -4,3 +4,5 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export PYTHONPATH=$root${PYTHONPATH:+:$PYTHONPATH}
+# ci/setup creates this link if the checkout uses conda-forge, possibly later.
+[[ $PATH == "$root/out/conda/bin:"* ]] || export PATH=$root/out/conda/bin:$PATH

@@ -6,5 +6,9 @@ set -euo pipefail
 
 # shellcheck source=ci/env.sh
 . "$(dirname "$(readlink -f "$0")")/env.sh"
-# With -P, no file in the working directory can replace a module.
+# With -P (Python 3.11), no file in the working directory can replace a module.
+if ! python3 -P -S -c '' 2>/dev/null; then
+  "$root/ci/setup" --campaign >&2 || exit 2
+  hash -r
+fi
 exec python3 -P -m "${1:?name a module, such as harness.campaign}" "${@:2}"

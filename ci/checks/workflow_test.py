@@ -17,6 +17,7 @@ from harness.campaign.merge import doubled
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
 from harness.support.paths import ROOT
+from harness.support.toolchain import tool
 
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
 CHECKS = ROOT / ".github/workflows/checks.yml"
@@ -148,7 +149,7 @@ class Host:
     def build(self):
         """What the false Bazel has built."""
         self.write("raft/counted.cc", COUNTED)
-        subprocess.run(("clang++-19", "-fprofile-instr-generate",
+        subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                         "-fcoverage-mapping", "raft/counted.cc", "-o",
                         "bin/counted"), cwd=self.folder, check=True)
         for label in ["//harness:raftproof", *targets.targets().values()]:

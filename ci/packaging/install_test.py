@@ -12,6 +12,7 @@ import unittest
 
 from ci.packaging import installed
 from harness.support.paths import ROOT
+from harness.support.toolchain import tool
 
 ARCHIVES = None
 
@@ -69,7 +70,7 @@ class InstallTest(unittest.TestCase):
         return folder / "out/mine"
 
     def test_the_core_is_enough_for_three_nodes(self):
-        program = self.with_pkg_config("clang++-19", "core",
+        program = self.with_pkg_config(tool("clang++"), "core",
                                        "raft/example/three_nodes.cc")
         self.assertIn("all three stores agree", self.succeeds(program))
         needed = self.succeeds("ldd", program)
@@ -77,12 +78,12 @@ class InstallTest(unittest.TestCase):
             self.assertNotIn(library, needed)
 
     def test_cmake_and_gcc_build_the_same(self):
-        program = self.with_cmake("g++-12", "core", "raft/example/three_nodes.cc",
+        program = self.with_cmake(tool("g++"), "core", "raft/example/three_nodes.cc",
                                   installed.version_of(ROOT))
         self.assertIn("all three stores agree", self.succeeds(program))
 
     def test_a_log_on_a_disk(self):
-        program = self.with_cmake("clang++-19", "durable",
+        program = self.with_cmake(tool("clang++"), "durable",
                                   "raft/example/start_counter.cc", "0.3.0")
         for times in (1, 2):
             self.assertEqual(self.succeeds(program, self.scratch / "data"),
@@ -90,7 +91,7 @@ class InstallTest(unittest.TestCase):
 
     def test_a_node_with_threads(self):
         program = self.with_pkg_config(
-            "clang++-19", "cluster", "raft/example/guide/threads_test.cc",
+            tool("clang++"), "cluster", "raft/example/guide/threads_test.cc",
             "-lgtest", "-lgtest_main")
         self.assertIn("PASSED", self.succeeds(program))
 

@@ -38,7 +38,7 @@ def main():
     parser.add_argument("--instructions", action="store_true",
                         help="counts them, too: takes a minute")
     flags = ["--instructions"] if parser.parse_args().instructions else []
-    if code := subprocess.call(building.ROOT / "ci/setup"):
+    if code := subprocess.call((building.ROOT / "ci/setup", "--fuzz")):
         return code
     try:
         bench = build("for what was counted", "--config=profiled", count())

@@ -4,6 +4,7 @@ each is good for one version and one workload only."""
 import hashlib
 
 from harness.support import building
+from harness.support.toolchain import tool
 
 OUT = building.ROOT / "out/profile"
 
@@ -16,7 +17,7 @@ def counting_into(folder):
 def flag_for(folder):
     """The flag of Bazel that builds for what was counted into `folder`."""
     merged = folder / "merged"
-    building.run("the profile", ("llvm-profdata-19", "merge", "-o", merged,
+    building.run("the profile", (tool("llvm-profdata"), "merge", "-o", merged,
                                  *sorted(folder.glob("*.profraw"))))
     counts = merged.read_bytes()
     # Named after its contents: Bazel goes by the name alone.

@@ -21,7 +21,7 @@ CHECKS = ("writes", "limit")
 
 
 def build_server() -> pathlib.Path:
-    subprocess.run([building.ROOT / "ci/setup"], check=True)
+    subprocess.run([building.ROOT / "ci/setup", "--build"], check=True)
     label = "//raft/example/kv_server:kv_server"
     return building.build(label, config=("--config=opt",))[0]
 

@@ -20,7 +20,8 @@ def require_checkout(what):
 def built(config, *targets):
     """Builds the targets. Returns their programs. Raises Refused."""
     require_checkout(f"building {' '.join(targets)}")
-    if subprocess.run((ROOT / "ci/setup",)).returncode:
+    job = "--campaign" if config == "--config=opt" else "--fuzz"
+    if subprocess.run((ROOT / "ci/setup", job)).returncode:
         raise Refused("what building needs could not be installed")
     # How far it is, and what is wrong, but not what it is about to do.
     quiet = ("--ui_event_filters=-info", "--show_result=0",

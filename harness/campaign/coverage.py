@@ -12,13 +12,15 @@ import json
 import re
 import subprocess
 
+from harness.support import toolchain
+
 OURS = re.compile(r"(?:^|/)(raft/(?!example/)\S+\.(?:cc|h))$")
-SUFFIX = "-19"  # Of LLVM's tools.
 COUNT, FILE, KIND = 4, 5, 7  # Places in a region; code has kind 0.
 
 
 def tool(name, *words, **options):
-    return subprocess.run((f"llvm-{name}{SUFFIX}", *map(str, words)), text=True,
+    program = toolchain.tool(f"llvm-{name}")
+    return subprocess.run((program, *map(str, words)), text=True,
                           stdout=subprocess.PIPE, check=True, **options).stdout
 
 

@@ -38,7 +38,7 @@ def build_release() -> pathlib.Path:
         raise building.Failed(f"the git history lacks commit {RELEASE_COMMIT}: "
                               "run `git fetch --unshallow`, or pass --old DIR")
     print(f"ci/upgrade: building {RELEASE_COMMIT}", flush=True)
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     server.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=server.parent) as scratch:
         tree = pathlib.Path(scratch, "tree")
@@ -54,7 +54,7 @@ def build_release() -> pathlib.Path:
 
 
 def build_current() -> pathlib.Path:
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     return building.build(SERVER)[0]
 
 

@@ -38,7 +38,6 @@ PROFILE_RUNS = 20000
 PROFILE_SECONDS = 60
 ENVIRONMENT = dict(
     os.environ,
-    ASAN_SYMBOLIZER_PATH="/usr/bin/llvm-symbolizer-19",
     UBSAN_OPTIONS="print_stacktrace=1",
     # Who allocated what is dead needs no more to be found; unwinding takes time.
     ASAN_OPTIONS="malloc_context_size=6",
@@ -279,7 +278,7 @@ def main():
         parser.error("--all-configs needs --check-coverage")
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     if options.speed:
         measure_speed(options.seconds, options.profiled)
         return

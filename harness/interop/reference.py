@@ -223,7 +223,7 @@ def main():
     options = parse_options()
     paths = options.path or [path for path in FOLDERS if path.exists()]
     scripts = scripts_of(paths)
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     if options.library:
         judged = judge_library(scripts)
     elif options.causes:

@@ -52,7 +52,7 @@ def parse():
 
 def raftproof():
     """The checker of histories, without any bug."""
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     if subprocess.run(["bazel", "build", "//harness:raftproof"],
                       cwd=ROOT).returncode:
         refuse("raftproof does not build")

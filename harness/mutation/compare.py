@@ -150,7 +150,7 @@ def main():
         parser.error("--bugs and --trials must not be below 0")
     if 0 < options.trials < TRIALS_MIN:
         parser.error(f"--trials: an interval of 95 % takes {TRIALS_MIN}")
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     if options.trials:
         compare_by_trials(options)
         return

@@ -157,7 +157,7 @@ def main():
         for model in sorted((MODELS / folder).glob("*.model"))]
     planted = [model for model in models if header(model, "bug")]
     plain = [model for model in models if model not in planted]
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     print(ROW.format("model", "verdict", "states", "transitions", "depth",
                      "seconds", "bytes"))
     explored = []  # What is wrong with each model.

@@ -238,7 +238,7 @@ def main():
         for bug in bugs:
             bug.header.pop("run", None)
     hunt = Hunt(options, bugs, show_row)
-    subprocess.run([ROOT / "ci/setup"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     with Workshop():
         say("building without a bug: minutes the first time, seconds later ...")
         hunt.plain = build()

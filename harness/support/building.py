@@ -5,6 +5,7 @@ import pathlib
 import subprocess
 
 from harness.support.paths import ROOT
+from harness.support.toolchain import tool
 
 GO = {**os.environ, "GOPATH": "/usr/share/gocode", "GO111MODULE": "off",
       "GOFLAGS": "", "GOCACHE": str(ROOT / "out/go_cache")}
@@ -41,6 +42,6 @@ def build_go(program, package):
 def build_c(program, source, library):
     """Returns `program`. The library is linked statically, as ours is."""
     program.parent.mkdir(parents=True, exist_ok=True)
-    run(source, ("clang-19", "-std=c23", "-O2", "-Wall", "-Wextra", "-Werror",
+    run(source, (tool("clang"), "-std=c23", "-O2", "-Wall", "-Wextra", "-Werror",
                  "-o", program, source, f"-l:lib{library}.a"))
     return program

@@ -5,6 +5,7 @@ import os
 import subprocess
 
 from harness.support.paths import ROOT
+from harness.support.toolchain import tool
 
 BUILD = ROOT / "ci/oss-fuzz/build.sh"
 FLAGS = ("-O1 -fno-omit-frame-pointer -gline-tables-only "
@@ -38,7 +39,8 @@ def build(folder, flags, engine, targets, **more):
         ("bash", "-eu", BUILD, *targets), text=True,
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
-        env={"PATH": os.environ["PATH"], "CC": "clang-19", "CXX": "clang++-19",
+        env={"PATH": os.environ["PATH"], "CC": tool("clang"),
+             "CXX": tool("clang++"),
              "CFLAGS": flags, "CXXFLAGS": flags, "LIB_FUZZING_ENGINE": engine,
              "SRC": str(ROOT.parent), "WORK": str(work), "OUT": str(out),
              **more})

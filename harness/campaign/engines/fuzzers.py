@@ -19,7 +19,6 @@ from harness.support.paths import ROOT
 from harness.support.ran import call
 
 ENVIRONMENT = {
-    "ASAN_SYMBOLIZER_PATH": "/usr/bin/llvm-symbolizer-19",
     "ASAN_OPTIONS": "malloc_context_size=6",
     "UBSAN_OPTIONS": "print_stacktrace=1",
 }

@@ -15,6 +15,7 @@ from harness.campaign.engines import choose, engine, targets
 from harness.campaign.report import overview
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.support.toolchain import tool
 
 SOURCE = """int Used(int x) {
   return x > 1 ? 2 : 3;
@@ -40,7 +41,7 @@ def counted(folder):
     """The record of a program that LLVM's tools have counted."""
     (folder / "raft").mkdir()
     (folder / "raft/a.cc").write_text(SOURCE)
-    subprocess.run(("clang++-19", "-fprofile-instr-generate",
+    subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                     "-fcoverage-mapping", "raft/a.cc", "-o", "a"), cwd=folder,
                    check=True)
     subprocess.run((folder / "a",), check=True, cwd=folder)

@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# Part of ci/setup: installs the conda-forge environment, and writes the Bazel
+# options that depend on the installed toolchain. Uses ci/setup's `root` and
+# `fail`.
+# shellcheck disable=SC2154
+
+conda_program() {
+  command -v micromamba || command -v mamba || command -v conda
+}
+
+# Replaces a file with standard input unless it has that content already.
+write_if_changed() {
+  local content
+  content=$(cat)
+  [[ -e $1 && $(<"$1") == "$content" ]] || printf '%s\n' "$content" >"$1"
+}
+
+# Bazel 7 enables modules and toolchain resolution. Both are turned off, so that
+# it downloads nothing and uses the toolchains of WORKSPACE, as Bazel 4 does.
+# Later versions have no built-in C++ rules to forward to, and use MODULE.bazel.
+version_options() {
+  local version
+  version=$(cd "$root" && "$1" --version) || fail "'$1 --version' failed"
+  case $version in
+    'bazel 7.'*)
+      echo "common --noenable_bzlmod"
+      echo "build --noincompatible_enable_cc_toolchain_resolution"
+      ;;
+    'bazel '[89].*)
+      echo "build --repo_env=CC=$(command -v clang-19 || command -v clang)"
+      ;;
+  esac
+}
+
+configure_bazel() {
+  local options
+  options=$(version_options bazel) || exit 1
+  write_if_changed "$root/.bazelrc.toolchain" <<<"$options"
+}
+
+create_environment() {
+  local prefix=$1 program
+  program=$(conda_program) ||
+    fail "conda-forge needs micromamba, mamba or conda on PATH"
+  [[ $(uname -sm) == "Linux x86_64" ]] ||
+    fail "the conda-forge environment is for x86-64 Linux"
+  echo "ci/setup: installing the toolchain (3 GB) into $prefix"
+  # An interrupted installation is started again.
+  rm -rf "$prefix"
+  CONDA_ALWAYS_YES=true MAMBA_ALWAYS_YES=true "$program" env create --quiet \
+    --prefix "$prefix" --file "$root/ci/environment.yml" >&2 ||
+    fail "cannot install ci/environment.yml"
+  # conda-forge's own launcher splits arguments at spaces. Bazel's tools find
+  # their libraries only below the environment.
+  rm -f "$prefix/bin/bazel"
+  printf '#!/usr/bin/env bash\nexec %q --output_user_root=%q "$@"\n' \
+    "$prefix/bin/bazel-real" "$prefix/share/bazel" >"$prefix/bin/bazel"
+  chmod +x "$prefix/bin/bazel"
+  touch "$prefix/complete"
+}
+
+has_browser() {
+  command -v chromium >/dev/null && command -v chromedriver >/dev/null
+}
+
+# Checkouts with the same ci/environment.yml share one environment. The link
+# out/conda selects it: ci/env.sh puts out/conda/bin on PATH.
+use_conda() {
+  local hash prefix options
+  hash=$(sha256sum <"$root/ci/environment.yml")
+  prefix=${XDG_CACHE_HOME:-$HOME/.cache}/raftproof/conda-${hash:0:12}
+  mkdir -p "${prefix%/*}" "$root/out"
+  (
+    flock 9
+    [[ -e $prefix/complete ]] || create_environment "$prefix" 9>&-
+  ) 9>"$prefix.lock"
+  ln -sfn "$prefix" "$root/out/conda"
+  options=$(version_options "$prefix/bin/bazel") || exit 1
+  write_if_changed "$root/.bazelrc.toolchain" <<END
+$options
+common --repo_env='RAFTPROOF_TOOLS=$prefix/bin'
+build --action_env='PATH=$prefix/bin:/usr/local/bin:/usr/bin:/bin'
+$(has_browser || echo "test --test_tag_filters=-browser")
+END
+}
+
+report_missing_browser() {
+  has_browser || echo "ci/setup: the tests tagged 'browser' will not run," \
+    "because chromium or chromedriver is not on PATH" >&2
+}
