@@ -291,7 +291,7 @@ def main():
         reports = {path.name for path in
                    host.folder.glob("artefacts/report/*")}
         assert {"report.html", "nightly.md"} <= reports, reports
-        assert host.summary.read_text().count("## Green") == 2
+        assert host.summary.read_text().count("## Passed") == 2
         # Only one shard of this night uploads its store.
         shutil.rmtree(host.folder / "artefacts/store-2")
         host.job("morning", until="merge")

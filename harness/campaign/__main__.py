@@ -1,37 +1,34 @@
-"""Sets up and builds what is missing, then tries to break the library, and
-remembers what it found.
-
-    ci/campaign [--for 10m] [--jobs N] [OPTION...]
-    ci/campaign batch --slurm N --for 8h --store DIR
-    ci/campaign MODE ...
-
-Runs for one minute, on all cores, unless told otherwise. Options that are not
-listed here go to `raftproof run`: ci/campaign run --help names them.
-
-Modes, each with a --help of its own:
-    batch     look for falls until the time is over; so it is without a mode
-    pr        ten minutes for a change, spent where it is
-    coverage  which code each engine reaches; `pr` and `report` use it
-    canary    a planted bug must be found, or campaigns say nothing
-    prune     as few inputs of the fuzz targets as cover what all do
-    merge     add what other stores know: of other machines, or of last night
-    report    a page and files for other tools of what the store knows
-    trace     one fall: replay, view, minimize, bisect, promote
-
-These need a checkout of the source code: pr, coverage, canary, fuzz targets,
-trace --bisect and trace --promote.
-
-Exit codes: 0 nothing new (interrupted or not); 1 a fall that is new, or that
-was mended and came back; 2 bad usage; 3 a milestone that must be reached was
-not, or an engine died.
-"""
+"""The command line of campaigns: selects a mode and runs it."""
 
 import importlib
 import sys
 
 from harness.campaign import called
-from harness.support.installation import with_local_commands
 
+DESCRIPTION = f"""\
+Tests the library under random faults, and records the violations and the
+coverage in a store. In a checkout, it first builds whatever is missing.
+
+    {called.CAMPAIGN} [--for 10m] [--jobs N] [OPTION...]
+    {called.CAMPAIGN} batch --slurm N --for 8h --store DIR
+    {called.CAMPAIGN} MODE ...
+
+The default is one minute on all cores. Options that are not listed here go to
+the simulator; `{called.CAMPAIGN} run --help` lists them. Arguments after
+`--` go to libFuzzer.
+
+Modes (each has its own --help):
+    batch     search for violations until the time is up (the default)
+    pr        test a change, mostly with the engines that cover its code
+    coverage  measure each engine's code coverage, for `pr` and `report`
+    canary    check that a campaign finds an injected bug
+    prune     minimize the fuzz corpus and delete old campaign records
+    merge     add other stores to this one
+    report    write the report as HTML, Markdown, JSON, JUnit XML and SARIF
+    trace     replay, minimize or bisect a violation, or make it a test
+
+These need a checkout of the source code: pr, coverage, canary, fuzz targets,
+trace --bisect and trace --promote."""
 MODES = {"batch": "batch", "pr": "pr_command", "coverage": "coverage_command",
          "canary": "canary_command", "prune": "prune_command",
          "merge": "merge_command", "report": "report_command",
@@ -52,12 +49,11 @@ def main():
     elif words and not words[0].startswith("-"):
         mode, *words = words
         if mode not in MODES:
-            print(f"{called.CAMPAIGN}: there is no mode {mode}; there are: "
-                  f"{' '.join(MODES)}", file=sys.stderr)
+            print(f"{called.CAMPAIGN}: unknown mode '{mode}'; choose from "
+                  f"{', '.join(MODES)}", file=sys.stderr)
             return 2
     return importlib.import_module(
-        f"harness.campaign.commands.{MODES[mode]}").main(
-            words, with_local_commands(__doc__))
+        f"harness.campaign.commands.{MODES[mode]}").main(words, DESCRIPTION)
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ from harness.campaign import falls, records
 from harness.campaign.engines.engine import fell_in
 from harness.campaign.recover import recover
 from harness.campaign.store import SCHEDULES, UNSORTED
+from harness.campaign.wording import count
 
 AFTER_A_KILL = "found-after-a-kill"  # In the place of a campaign.
 SECONDS = 60  # For all replays together.
@@ -29,8 +30,8 @@ def identify(store, program, engines, say):
             for path in files:
                 identify_input(store, program, asked, path)
         elif files:
-            say(f"{len(files)} inputs that may fall, of a killed campaign, "
-                f"wait for --engines {folder.name}")
+            say(f"{count(len(files), 'possibly failing input')} not checked "
+                f"yet; to check, run with --engines {folder.name}")
 
 
 def identify_input(store, program, engines, path):
@@ -101,21 +102,23 @@ def look_at_known(store, program, engines, say):
             asked = falls.who_asks(record, engines)
         record = store.add_fall(falls.replayed(
             record, asked.build, round(time.time(), 3), fell))
-        say(f"{name}: " + ("still falls" if fell else
-                           f"does not fall since {falls.since(record)}"))
+        commit = falls.since(record)
+        since = f" since {commit}" if commit else ""
+        say(f"{name}: " + ("still reproduces" if fell else
+                           f"does not reproduce{since}"))
     for names, why in (
-            (late, f"{SECONDS} s are over; they are first next time"),
-            (without, "they have no trace, or their fuzz targets do not run "
-             "here")):
+            (late, f"the {SECONDS} s limit was reached; they go first next "
+             "time"),
+            (without, "no trace, or the fuzz target is not in this campaign")):
         if names:
-            say(f"not replayed, for {why}: {' '.join(names)}")
+            say(f"not replayed ({why}): {' '.join(names)}")
 
 
 def begin(store, program, engines, say):
     # Another one may begin on this store, too.
     with records.locked(store.path / "work/begins"):
         for campaign in recover(store):
-            say(f"{campaign} was killed; what it found is kept")
+            say(f"recovered the results of killed campaign {campaign}")
         identify(store, program, engines, say)
     look_at_known(store, program,
                   {engine.name: engine for engine in engines}, say)

@@ -72,7 +72,7 @@ class Tree:
             ("bazel", "build", "--noshow_progress", *options, label),
             cwd=TREE, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         if done.returncode:
-            raise Unbuilt(commit)
+            raise Unbuilt(f"{label} does not build at {commit[:12]}")
         return pathlib.Path(TREE, "bazel-bin", label[2:].replace(":", "/"))
 
 
@@ -86,7 +86,7 @@ def falls_at(tree, commit, record, path):
     name = targets.replayer_of(record)
     label = targets.targets().get(targets.target_of(name))
     if not label:
-        raise Unbuilt(f"there is no fuzz target {name}")
+        raise Unbuilt(f"the fuzz target {name} does not exist")
     binary = tree.built(commit, label, targets.config_of(name))
     return Fuzzer(name, binary, None, None).signature_under(path) == record[
         "signature"]
@@ -96,11 +96,11 @@ def falls_with(program, trace, invariant):
     """Whether it falls there; older programs know less of a report."""
     report = program.replay(trace)
     if report is None:
-        raise Unbuilt("it cannot read the trace")
+        raise Unbuilt("that build cannot replay the trace")
     fell = report["violation"]
     if fell and fell["invariant"] == invariant:
         return True
     # What `git bisect run` is told by 125: the trace did not get to its end.
     if fell or report.get("differs_at"):
-        raise Unbuilt("something else happens than the trace says")
+        raise Unbuilt("the replay diverges or violates another invariant")
     return False

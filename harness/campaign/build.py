@@ -22,13 +22,13 @@ def built(config, *targets):
     require_checkout(f"building {' '.join(targets)}")
     job = "--campaign" if config == "--config=opt" else "--fuzz"
     if subprocess.run((ROOT / "ci/setup", job)).returncode:
-        raise Refused("what building needs could not be installed")
+        raise Refused("ci/setup could not install the build dependencies")
     # How far it is, and what is wrong, but not what it is about to do.
     quiet = ("--ui_event_filters=-info", "--show_result=0",
              "--noshow_loading_progress")
     if subprocess.run(("bazel", "build", config, *quiet, *targets),
                       cwd=ROOT).returncode:
-        raise Refused(f"{' '.join(targets)} cannot be built")
+        raise Refused(f"the build of {' '.join(targets)} failed")
     return programs(config, *targets)
 
 

@@ -170,8 +170,8 @@ class Campaign:
         for what in self.done:
             self.done[what] += getattr(outcome, what)
         if outcome.died:
-            self.failed.setdefault(names[0], f"{ended.engine.name} died: "
-                                   f"{outcome.died}")
+            self.failed.setdefault(names[0], f"engine {ended.engine.name} "
+                                   f"failed: {outcome.died}")
         shutil.rmtree(ended.folder, ignore_errors=True)
         self.watch.slice(self)
 
@@ -251,8 +251,8 @@ class Campaign:
         if error.errno not in (errno.ENOSPC, errno.EDQUOT, errno.EROFS):
             raise error
         self.stop("a full disk")
-        self.failed["store"] = (f"{self.store.path}: {error.strerror}; what "
-                                "was kept before is whole")
+        self.failed["store"] = (f"{self.store.path}: {error.strerror}; "
+                                "earlier results are intact")
 
     def close(self, told=(), excused=()):
         """Notes that the falls of these names were told, that others do not

@@ -8,9 +8,10 @@ import tempfile
 from harness.campaign import falls, runs
 from harness.campaign.hexdump import hexdump
 from harness.campaign.store import era_of, story_of
+from harness.campaign.wording import count
 
 GOOD, RED, REFUSED, UNFIT = 0, 1, 2, 3
-UNTOLD = "No short way to it was found.\n"
+UNTOLD = "Minimization failed.\n"
 SHORTENED = 10  # Falls that one campaign minimizes at most.
 
 
@@ -58,7 +59,7 @@ def shorten_each(store, program, engines, red, say):
                 falls.state(record) != falls.FIXED):
             todo[name] = tool, record
     if todo:
-        say(f"making {min(len(todo), SHORTENED)} of what fell short ...")
+        say(f"minimizing {count(min(len(todo), SHORTENED), 'violation')} ...")
     for name, (tool, record) in list(todo.items())[:SHORTENED]:
         shorten(store, tool, name, record)
 

@@ -12,5 +12,5 @@ def hexdump(data):
                           for byte in row)
         lines.append(f"{at:06x}  {row.hex(' '):<47}  {letters}")
     if len(data) > MOST:
-        lines.append(f"... and {len(data) - MOST} bytes more")
+        lines.append(f"... and {len(data) - MOST} more bytes")
     return "\n".join(lines) + "\n"

@@ -82,13 +82,13 @@ class Inputs:
             size = os.path.getsize(path)
             rows[os.path.basename(path)] = [size, int(ms), 0]
             if int(ms) > SLOW_MS or size > HUGE_BYTES:
-                self.say(f"{path}: {ms} ms, {size} bytes")
+                self.say(f"{path}: slow or large input: {ms} ms, {size} bytes")
         self.measured(rows)
         return True
 
     def settle(self, path, lives):
         if not lives:  # The next campaign makes a fall of it.
-            self.say(f"{path}: it falls")
+            self.say(f"{path}: the input fails")
             records.write_whole(self.folder(UNSORTED) / path.name,
                                 path.read_bytes())
         to = "corpus" if lives and self.agree(path) else "quarantine"
@@ -125,8 +125,8 @@ class Inputs:
             if not ran.code:
                 self.measured(rows_of(control.read_text()))
         if ran.code or not kept <= before or (before and not kept):
-            self.say(f"{self.fuzzer.target}: its inputs could not be merged, and "
-                     "all are kept")
+            self.say(f"{self.fuzzer.target}: corpus minimization failed; "
+                     "keeping all inputs")
             return len(before), len(before)
         self.forget(before - kept)
         return len(before), len(kept)

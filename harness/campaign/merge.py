@@ -5,7 +5,7 @@ In any order, and however often, the same stores give the same files.
 
 import pathlib
 
-from harness.campaign import coverage, inputs, records, seeds
+from harness.campaign import coverage, inputs, records, seeds, wording
 from harness.campaign.recover import recover
 from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
                                     era_of, exhibits_in, join_settings,
@@ -36,7 +36,7 @@ def read_others(store, folder, pattern="*.json"):
 
 
 def left_out(store):
-    return lambda path, why: store.say(f"{path}: {why}; left out")
+    return lambda path, why: store.say(f"{path}: {why}; skipped")
 
 
 def merge_exhibits(store, other):
@@ -63,7 +63,7 @@ def merge(store, other):
     """Adds all that the store in the folder `other` knows. Raises Refused."""
     other = pathlib.Path(other)
     if not (other / "format").is_file():
-        raise Refused(f"{other}: there is no store")
+        raise Refused(f"{other}: not a campaign store")
     if other.resolve() == store.path.resolve():
         raise Refused(f"{other}: a store cannot be merged with itself")
     check_format(other)
@@ -76,4 +76,5 @@ def merge(store, other):
 def doubled(store):
     """Yields a line for each two campaigns that ran the same seeds."""
     for a, b, count in seeds.overlaps(store.runs().values()):
-        yield f"{count} seeds were run by {a} and by {b}"
+        yield (f"campaigns {a} and {b} ran the same seeds "
+               f"({wording.count(count, 'seed')})")

@@ -7,7 +7,7 @@ import shutil
 import sys
 import time
 
-from harness.campaign import called
+from harness.campaign import called, wording
 from harness.support.formatting import duration, short
 
 LINE_SECONDS = 60
@@ -19,7 +19,8 @@ def totals(campaign):
     done, elapsed = campaign.done, max(campaign.elapsed(), 0.1)
     return (f"{done['runs']} runs  {short(done['actions'])} actions  "
             f"{short(done['actions'] / elapsed)}/s  "
-            f"{len(campaign.known)} features  {len(campaign.fallen)} falls"
+            f"{len(campaign.known)} features  "
+            f"{wording.count(len(campaign.fallen), 'violation')}"
             f"  {duration(campaign.left())} left")
 
 
@@ -40,12 +41,12 @@ def table(campaign):
     yield totals(campaign)
     for name, share, rate, row in engines(campaign):
         found = row and (f"{rate:>9} {row['new']:>7} new features "
-                         f"{row['falls']:>3} falls")
+                         f"{row['falls']:>3} violations")
         yield f"  {name:<26} {share:>4}{found or ''}"
 
 
 def line(campaign):
-    return (f"{totals(campaign)}; time goes to " + ", ".join(
+    return (f"{totals(campaign)}; time shares: " + ", ".join(
         " ".join([name, share, *([rate] if rate else [])])
         for name, share, rate, _ in engines(campaign)))
 
@@ -65,6 +66,7 @@ class Progress:
         self.out, self.terminal = out, out.isatty()
         self.shown = None  # When it was shown last.
         self.lines = 0     # Of the table on the terminal.
+        self.store = None  # Set if the store outlives the campaign.
 
     def clear(self):
         """Takes the table away, the cursor where it began."""
@@ -82,10 +84,9 @@ class Progress:
             self.show(campaign)  # The first figures.
 
     def fell(self, name, record, state):
-        atlas = ("" if record["inside_atlas"]
-                 else "; beyond the fault atlas, so no bug by itself")
-        self.say(f"{state}: {record['signature']}{atlas}\n"
-                 f"  {called.CAMPAIGN} trace {name}")
+        self.say(f"{wording.STATES[state]}: {wording.title(record)}")
+        if self.store:
+            self.say(f"  {called.CAMPAIGN} trace {name}{self.store.option()}")
 
     def show(self, campaign):
         self.shown = time.monotonic()

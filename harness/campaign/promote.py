@@ -7,8 +7,7 @@ import shutil
 from harness.support.stored_traces import (KEPT_ACTIONS_MAX, TRACES, named,
                                            stripped)
 
-FALLS = ("it still falls: mend the library first, then it is a test that it "
-         "stays so")
+FALLS = "the violation still reproduces; fix it before using --promote"
 
 
 class Unfit(Exception):
@@ -21,19 +20,21 @@ def promote_trace(program, trace, as_name, folder=TRACES):
     text = trace.read_text()
     length = text.count("\nactions {")
     if report is None:
-        raise Unfit("it cannot be replayed")
+        raise Unfit("the trace cannot be replayed")
     if report["violation"]:
         raise Unfit(FALLS)
     if not report["inside_atlas"]:
-        raise Unfit("it is beyond the fault atlas, where a fall is no bug")
+        raise Unfit("the trace is outside the fault model, so it cannot be a "
+                    "regression test")
     if length > KEPT_ACTIONS_MAX:
-        raise Unfit(f"it has {length} actions, of {KEPT_ACTIONS_MAX} at most")
+        raise Unfit(f"the trace has {length} actions, and the limit is "
+                    f"{KEPT_ACTIONS_MAX}; try --minimize")
     if report["no_ops"] * 2 >= length:
-        raise Unfit(f"{report['no_ops']} of its {length} actions do nothing in "
-                    "the library as it is: it says nothing of it")
+        raise Unfit(f"{report['no_ops']} of the trace's {length} actions have "
+                    "no effect on the current build, so it tests too little")
     to = folder / f"{as_name}.textproto"
     if to.exists():
-        raise Unfit(f"there is a {to.name} already: --as gives another name")
+        raise Unfit(f"{to.name} already exists; choose another name with --as")
     to.write_text(named(stripped(text), report))
     return to
 
@@ -44,7 +45,7 @@ def promote_input(fuzzer, path, as_name):
     if fuzzer.signature_under(path):
         raise Unfit(FALLS)
     if to.exists():
-        raise Unfit(f"there is a {to.name} already: --as gives another name")
+        raise Unfit(f"{to.name} already exists; choose another name with --as")
     shutil.copyfile(path, to)
     return to
 

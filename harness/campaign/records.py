@@ -59,9 +59,9 @@ def parse(line):
         record = json.loads(line)
         said = record.pop("sum")
     except (ValueError, KeyError, AttributeError, TypeError):
-        raise Damaged("it is no record")
+        raise Damaged("not a valid record")
     if said != digest(text_of(record)):
-        raise Damaged("its sum does not fit")
+        raise Damaged("checksum mismatch")
     return record
 
 

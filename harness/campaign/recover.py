@@ -57,8 +57,8 @@ def recover(store, other=None):
         except FileNotFoundError:  # It has just ended in good order.
             continue
         if damaged:
-            store.say(f"{journal}: {damaged} lines were cut or damaged, and "
-                      f"{len(lines)} are whole")
+            store.say(f"{journal}: skipped {damaged} of {damaged + len(lines)} "
+                      "lines as truncated or corrupt")
         if lines and lines[0]["is"] == "begin":
             run = runs.fold(lines)
             store.add_run(run)

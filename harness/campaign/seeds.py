@@ -59,8 +59,8 @@ class Blocks:
             self.number += 1
             if self.is_free(begin):
                 return begin
-        raise ValueError("all seeds of this start are used up: give another "
-                         "--seed, or none")
+        raise ValueError("all run seeds of this --seed are used up; choose "
+                         "another --seed, or omit it")
 
 
 def merged(intervals):

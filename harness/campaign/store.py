@@ -78,7 +78,7 @@ class Store:
     def __init__(self, path, say=print, read=False):
         self.path, self.say = pathlib.Path(path).resolve(), say
         if read and not (self.path / "format").exists():
-            raise Refused(f"{self.path}: there is no store")
+            raise Refused(f"{self.path}: not a campaign store")
         usable_folder(self.path)
         check_format(self.path)
         for name in ("falls", "runs", *INPUTS, "work"):
@@ -107,7 +107,7 @@ class Store:
         aside.parent.mkdir(exist_ok=True)
         with contextlib.suppress(FileNotFoundError):  # Another one saw it, too.
             os.replace(path, aside)
-            self.say(f"{path}: {why}; set aside as {aside}")
+            self.say(f"{path}: {why}; moved to {aside}")
 
     def read(self, path):
         """The record there, or None if there is none that can be read."""
@@ -228,7 +228,7 @@ def whole_files(paths, damaged):
         if records.digest(data) in path.name:
             yield path, data
         else:
-            damaged(path, "it is not as it was written")
+            damaged(path, "checksum mismatch")
 
 
 def exhibits_in(folder, damaged):

@@ -5,71 +5,74 @@ import shlex
 import shutil
 import textwrap
 
-from harness.campaign import called, falls, runs
+from harness.campaign import called, falls, runs, wording
 from harness.support import colours
 from harness.support.formatting import short
 
-ACTION = ("An action is one thing that happens to a cluster: a message "
-          "arrives, a clock ticks, a client asks, a node crashes.")
-BEYOND_ATLAS = "; beyond the fault atlas, so no bug by itself"
+ACTION = ("An action is one simulated event, such as a message delivery, a "
+          "clock tick, a client request or a crash.")
 
 
 def work(run):
     """Yields who did how much."""
     seconds = max(run["ended"] - run["began"], 0.1)
     actions = runs.total(run, "actions")
-    yield (f"{actions} actions in {seconds:.1f} s, {actions / seconds:.0f} a "
-           f"second; {runs.total(run, 'runs')} runs")
+    yield (f"{wording.count(runs.total(run, 'runs'), 'run')} and "
+           f"{wording.count(actions, 'action')} in {seconds:.1f} s "
+           f"({actions / seconds:,.0f} actions/s)")
     for name, row in sorted(run["engines"].items()):
         rate = short(row["actions"] / max(row["seconds"], 0.1))
         yield (f"  {name:<26} {row['runs']:>9} runs {short(row['actions']):>8} "
                f"actions {rate:>7}/s {row['new']:>6} new features")
     if run["how"] == runs.INTERRUPTED:
-        yield f"{colours.bad('INTERRUPTED')}: less was done than was asked for"
+        yield f"{colours.bad('INTERRUPTED')}: the campaign stopped early"
 
 
 def reached(run, counters):
     """Yields what happened to the clusters; all that was counted, if asked."""
     count = run["milestones"].get
-    yield (f"{count('leader elected', 0)} elections, {run['committed']} "
-           f"entries committed, {count('write acknowledged', 0)} writes and "
-           f"{count('read answered', 0)} reads answered, "
-           f"{count('node crashed', 0)} crashes")
+    yield (f"{count('leader elected', 0):,} elections, {run['committed']:,} "
+           f"entries committed, {count('write acknowledged', 0):,} writes, "
+           f"{count('read answered', 0):,} reads, "
+           f"{count('node crashed', 0):,} crashes")
     if run["undecided"]:
-        yield (f"{run['undecided']} parts of histories are undecided: they may "
-               "or may not be linearizable")
+        yield (f"{wording.count(run['undecided'], 'linearizability check')} "
+               "ran out of budget without a result")
     if counters:
         yield ""
         for name, times in run["milestones"].items():
             yield f"  {name:<44} {times}"
-        yield f"`{called.RAFTPROOF} explain NAME` describes a counter."
+        yield f"`{called.RAFTPROOF} explain NAME` describes a coverage goal."
 
 
 def fall(store, name, record, campaign):
-    atlas = "" if record["inside_atlas"] else BEYOND_ATLAS
-    yield (f"  {falls.state(record, [campaign])}, {falls.times(record)} times: "
-           f"{record['signature']}{atlas}")
+    yield (f"  {wording.STATES[falls.state(record, [campaign])]}, seen "
+           f"{wording.count(falls.times(record), 'time')}: "
+           f"{wording.title(record)}")
     for path in store.exhibits(name)[:1]:
-        yield f"    {path}"
-    yield f"    see it: {called.CAMPAIGN} trace {name}{store.option()}"
+        yield f"    file: {path}"
+    yield f"    replay: {called.CAMPAIGN} trace {name}{store.option()}"
 
 
 def verdict(store, run, red, failed):
     """Yields what decides the exit code, the gravest last."""
     for name in runs.missing(run):
-        yield (f"{colours.bad('NEVER REACHED')} in {run['could'][name][1]} "
-               f"actions that could have: {name}")
+        yield (f"{colours.bad('COVERAGE GOAL NOT REACHED')}: {name} (expected "
+               f"within {run['could'][name][1]:,} eligible actions)")
     yield from failed.values()
     known = len(set(run["fell"]) - set(red))
-    seen = "one was" if known == 1 else "ones were"
-    again = f"; {known} known {seen} seen again" if known else ""
+    again = (f"; {wording.count(known, 'known violation')} seen again"
+             if known else "")
     if not red:
-        yield colours.good("no new fall") + again
+        yield colours.good("No new violations") + again
         return
-    fell = f"{len(red)} new {'fall' if len(red) == 1 else 'falls'}"
-    yield f"{colours.bad(fell)}, or such that came back{again}"
+    outside = sum(not record["inside_atlas"] for record in red.values())
+    states = [falls.state(record, [run["campaign"]]) for record in red.values()]
+    yield colours.bad(wording.failures(states, outside)) + again
     for name, record in red.items():
         yield from fall(store, name, record, run["campaign"])
+    if outside:
+        yield wording.OUTSIDE_EXPLAINED
 
 
 def words(store, run, red, failed, counters):
@@ -84,5 +87,5 @@ def words(store, run, red, failed, counters):
     yield from verdict(store, run, red, failed)
     number, count = run["shard"]
     shard = f", shard {number} of {count}" if count > 1 else ""
-    yield (f"\ncampaign {run['campaign']}, --seed {run['start']}{shard}; as a "
-           f"page: {called.CAMPAIGN} report{store.option()}")
+    yield (f"\ncampaign {run['campaign']}, --seed {run['start']}{shard}\n"
+           f"HTML report: {called.CAMPAIGN} report{store.option()}")

@@ -7,8 +7,9 @@ import math
 
 from harness.mutation.trials import (MISS, a12, interval, mann_whitney, median,
                                      median_together, survival)
+from harness.support.chart import Axis, chart
 from harness.support.formatting import short
-from harness.support.page_parts import CSS, chart, table, text
+from harness.support.page_parts import CSS, table, text
 
 SHARDS = 10
 SURE = 0.05  # What is less likely by chance alone counts as a difference.
@@ -85,8 +86,8 @@ def page(found, limit):
         steps = [(x, round(100 * share))
                  for (begin, share), (end, _) in itertools.pairwise(points)
                  for x in (begin, end)]
-        yield from chart(f"{engine}, % of {len(values)} trials", steps,
-                         f"{short(limit)} actions")
+        yield from chart(f"{engine}, {len(values)} trials", steps,
+                         Axis("Actions"), Axis("Not found (%)"))
     yield "</div><h2>Bugs</h2>"
     yield from table("Bugs", HEAD, rows(found))
     yield f"<footer>{text('ci/compare')}</footer></main></body></html>"

@@ -86,7 +86,7 @@ def test_the_report_names_who_is_surely_better():
     assert trials_report.standing(found) == [("fast", "1.00", 1, 0),
                                              ("slow", "0.00", 0, 1)]
     page = "\n".join(trials_report.page(found, 1000))
-    assert "slow, % of 10 trials" in page and "1.0k actions" in page
+    assert "slow, 10 trials" in page and "(Actions: 1.0k)" in page
     with tempfile.TemporaryDirectory() as folder:
         path = pathlib.Path(folder, "trials.json")
         trials_report.store(path, found, 1000)

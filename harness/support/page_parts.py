@@ -10,8 +10,8 @@ def text(value):
     return html.escape(str(value))
 
 
-def badge(state):
-    return f'<span class="badge {text(state)}">{text(state)}</span>'
+def badge(state, label=None):
+    return f'<span class="badge {text(state)}">{text(label or state)}</span>'
 
 
 def table(label, head, rows):
@@ -19,9 +19,13 @@ def table(label, head, rows):
     numbers = [name.endswith("#") for name in head]
 
     def cells(tag, values):
+        values = [f"{value:,}" if isinstance(value, int) else value
+                  for value in values]
+        # A narrow screen shows each cell with its `data-label`.
         return "".join(
-            f'<{tag}{" class=number" if number else ""}>{text(value)}</{tag}>'
-            for number, value in zip(numbers, values))
+            f'<{tag}{" class=number" if number else ""} '
+            f'data-label="{text(name.rstrip("#"))}">{text(value)}</{tag}>'
+            for name, number, value in zip(head, numbers, values))
 
     yield (f'<div class="wide" tabindex="0" role="region" '
            f'aria-label="{text(label)}"><table><thead><tr>')
@@ -36,16 +40,3 @@ def folded(title, parts, is_open=False):
     yield f"<details{' open' * is_open}><summary>{text(title)}</summary><div>"
     yield from parts
     yield "</div></details>"
-
-
-def chart(title, points, end):
-    """A line through `points`, of which x and y begin at 0. `end` says what the
-    last x is."""
-    width = max(points[-1][0], 1e-9)
-    height = max(max(y for _, y in points), 1)
-    path = " ".join(f"{x / width * 1000:.1f},{200 - y / height * 196:.1f}"
-                    for x, y in points)
-    yield ('<figure><svg viewBox="0 0 1000 200" preserveAspectRatio="none" '
-           f'role="img" aria-label="{text(title)}: {height} after {text(end)}">'
-           f'<path d="M{path}"/></svg><figcaption><span>{text(title)}, up to '
-           f"{height}</span><span>{text(end)}</span></figcaption></figure>")

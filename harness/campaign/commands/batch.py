@@ -95,6 +95,7 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
     progress = Progress()
     try:
         store = Store(options.store, progress.say)
+        progress.store = store
         if options.out:
             usable_folder(options.out)
         program = Program(options.program or built_program())

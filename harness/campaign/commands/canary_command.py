@@ -6,7 +6,7 @@ import pathlib
 import sys
 import tempfile
 
-from harness.campaign import called, falls, finish
+from harness.campaign import called, falls, finish, wording
 from harness.campaign.build import built, require_checkout
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.options import add_program, at_least_one
@@ -19,9 +19,11 @@ from harness.support import units
 PLANTED = "//harness:planted_raftproof"  # With the bug votes_for_any_log.
 FALLS = "elected_by_its_log"
 SECONDS = 60
-DESCRIPTION = f"""Runs a campaign on a library with a planted bug, in a store of
-its own, until {FALLS} falls. Exit code 3 if it does not: then no campaign says
-anything."""
+DESCRIPTION = f"""Checks that campaigns can find bugs. Runs a campaign on a
+mutant of the library, with a temporary store, and expects a violation of
+{FALLS}."""
+EXIT_CODES = """Exit codes: 0 the violation was found, 2 bad usage or input, 3
+the violation was not found."""
 
 
 def find(program, options, progress):
@@ -43,13 +45,16 @@ def find(program, options, progress):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} canary", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} canary", description=DESCRIPTION,
+        epilog=EXIT_CODES)
     parser.add_argument("--jobs", type=at_least_one, default=1, metavar="N",
-                        help="processes at a time (1)")
+                        help="parallel processes (default: 1)")
     parser.add_argument("--for", dest="seconds", type=units.seconds,
-                        default=SECONDS, metavar="TIME", help="at most (1m)")
+                        default=SECONDS, metavar="TIME",
+                        help="time limit (default: 1m)")
     parser.add_argument("--falls", default=FALLS, metavar="INVARIANT",
-                        help="what must fall with another --program")
+                        help="the invariant that the mutant given by --program "
+                        "must violate")
     add_program(parser)
     options = parser.parse_args(words)
     try:
@@ -61,9 +66,9 @@ def main(words, _):
         return finish.REFUSED
     fall, seconds = find(program, options, Progress())
     if fall is None:
-        print(f"{options.falls} did not fall in {seconds:.0f} s, though a bug "
-              "is planted: campaigns find nothing")
+        print(f"Canary failed: no violation of {options.falls} in "
+              f"{seconds:.0f} s, so campaigns may miss real bugs")
         return finish.UNFIT
-    print(f"found after {seconds:.1f} s by {falls.sample(fall)['engine']}: "
-          f"{fall['signature']}")
+    print(f"Canary passed: {falls.sample(fall)['engine']} found the injected "
+          f"bug after {seconds:.1f} s\n  {wording.title(fall)}")
     return finish.GOOD

@@ -18,10 +18,12 @@ from harness.support.paths import ROOT
 
 CONFIG = "--config=cover"
 SECONDS = 10
-DESCRIPTION = """Builds the engines with counters, lets each strategy run for a
-while and each fuzz target replay its inputs, and stores which functions, lines
-and branches of the library they reach. `pr` chooses engines by it, `report`
-shows what nobody reaches."""
+DESCRIPTION = """Measures which functions, lines and branches of the library
+each engine covers. Builds instrumented programs, runs each strategy for a short
+time, and replays the corpus of each fuzz target. `pr` uses the result to choose
+engines, and `report` lists the uncovered code."""
+EXIT_CODES = """Exit codes: 0 success, 2 bad usage or a failed build, 3 an engine
+wrote no coverage data."""
 
 
 def profile(folder, command, binary):
@@ -54,13 +56,14 @@ def commands(store, raftproof, binaries, seconds, chosen):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} coverage", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} coverage", description=DESCRIPTION,
+        epilog=EXIT_CODES)
     add_store(parser)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         default=SECONDS, metavar="TIME",
-                        help="for each strategy (10s)")
+                        help="how long each strategy runs (default: 10s)")
     parser.add_argument("--engines", type=names, default=[], metavar="A,B",
-                        help="only these strategies and fuzz targets")
+                        help="measure only these strategies and fuzz targets")
     options = parser.parse_args(words)
     try:
         build.require_checkout("this mode")
@@ -79,13 +82,13 @@ def main(words, _):
                 options.engines):
             data = profile(pathlib.Path(folder), command, binary)
             if data is None:
-                print(f"{name}: it left no counts", file=sys.stderr)
+                print(f"{name}: wrote no coverage data", file=sys.stderr)
                 return 3
             found.add(data, name)
     record = found.record(round(time.time(), 3), program.commit())
     store.join("coverage.json", coverage.join, record)
     covered, lines = map(sum, zip(*record["files"].values()))
     never = sum(not row["by"] for row in record["functions"].values())
-    print(f"{covered} of {lines} lines, {covered / lines:.1%}; {never} of "
-          f"{len(record['functions'])} functions were never called")
+    print(f"{covered} of {lines} lines covered ({covered / lines:.1%}); "
+          f"{never} of {len(record['functions'])} functions were never called")
     return 0

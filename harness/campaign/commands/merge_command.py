@@ -8,17 +8,20 @@ from harness.campaign import called
 from harness.campaign.commands.options import add_store
 from harness.campaign.merge import doubled, merge
 from harness.campaign.store import Refused, Store
+from harness.campaign.wording import count
 
-DESCRIPTION = """Adds what other stores know to this one: falls, runs, what runs
-have seen, and inputs of fuzz targets. In any order, and again if need be: each
-thing is there once. Says so if two campaigns ran the same seeds."""
+DESCRIPTION = """Adds the violations, campaign records, coverage and fuzz inputs
+of other stores to this one. Merging is idempotent, and the order does not
+matter. Reports campaigns that ran the same seeds."""
+EXIT_CODES = "Exit codes: 0 success, 2 bad usage or input."
 
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} merge", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} merge", description=DESCRIPTION,
+        epilog=EXIT_CODES)
     parser.add_argument("other", nargs="+", type=pathlib.Path,
-                        help="the folder of a store")
+                        help="a store to merge from")
     add_store(parser)
     options = parser.parse_args(words)
     try:
@@ -30,6 +33,7 @@ def main(words, _):
         return 2
     for line in doubled(store):
         print(line)
-    print(f"{options.store}: {len(store.falls())} falls, "
-          f"{len(store.runs())} campaigns, {len(store.seen())} features")
+    print(f"{options.store}: {count(len(store.falls()), 'violation')}, "
+          f"{count(len(store.runs()), 'campaign')}, "
+          f"{count(len(store.seen()), 'coverage feature')}")
     return 0

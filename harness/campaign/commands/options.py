@@ -9,20 +9,29 @@ from harness.campaign import called
 from harness.campaign.store import USUAL
 from harness.support import units
 
+EXIT_CODES = """\
+Exit codes:
+    0    no new violation, even if the campaign was interrupted
+    1    a new violation or a regression
+    2    bad usage or input
+    3    inconclusive: an engine failed, the disk was full, or a required
+         coverage goal was not reached
+    130  interrupted before the campaign started"""
+
 
 def shard(text):
     """The pair of `3/10`; a type for argparse."""
     match = re.fullmatch(r"(\d{1,4})/(\d{1,4})", text)
     if not match or not 1 <= int(match[1]) <= int(match[2]):
         raise argparse.ArgumentTypeError(
-            f"must be a part of a whole like 3/10, not '{text}'")
+            f"must be I/N with I from 1 to N, like 3/10, not '{text}'")
     return int(match[1]), int(match[2])
 
 
 def seed(text):
     if not re.fullmatch(r"\d{1,19}", text) or int(text) >= 2**63:
         raise argparse.ArgumentTypeError(
-            f"must be a number from 0 to 2^63, not '{text}'")
+            f"must be a number from 0 to 2^63 - 1, not '{text}'")
     return int(text)
 
 
@@ -38,53 +47,57 @@ def names(text):
 
 def add_store(parser):
     parser.add_argument("--store", type=pathlib.Path, default=USUAL,
-                        metavar="DIR", help="what campaigns remember "
-                        "(out/campaign); a copy or a cache of it will do")
+                        metavar="DIR", help="the folder that holds violations, "
+                        "coverage and fuzz inputs (default: out/campaign)")
 
 
 def add_program(parser, of="raftproof"):
     parser.add_argument("--program", type=pathlib.Path, metavar="FILE",
-                        help=f"a build of {of} to use as it is")
+                        help=f"use this build of {of} instead of the default")
 
 
 def parser_of_campaigns(description, usual="1m"):
     """`usual` is how long they take if nobody says."""
     parser = argparse.ArgumentParser(
         prog=called.CAMPAIGN, allow_abbrev=False, description=description,
+        epilog=EXIT_CODES,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
-                        metavar="TIME", help=f"like 30s, 10m, 8h ({usual}), "
-                        "without building")
+                        metavar="TIME", help="how long to test, not counting "
+                        f"the build, like 30s, 10m or 8h (default: {usual})")
     parser.add_argument("--jobs", type=at_least_one, default=os.cpu_count(),
-                        metavar="N", help="processes at a time (all cores)")
+                        metavar="N", help="parallel processes (default: one "
+                        "per core)")
     add_store(parser)
     parser.add_argument("--resume", action="store_true",
-                        help="go on from what the store knows: it always does")
+                        help="no effect: every campaign resumes from the store")
     parser.add_argument("--seed", type=seed, metavar="N",
-                        help="which seeds it runs (drawn anew, and printed)")
+                        help="the campaign's seed, which determines the seeds "
+                        "of its runs (default: random)")
     parser.add_argument("--shard", type=shard, default=(1, 1), metavar="I/N",
-                        help="this machine is the I-th of N that were given "
-                        "the same --seed")
+                        help="run shard I of N; give every shard the same "
+                        "--seed")
     parser.add_argument("--engines", type=names, metavar="A,B",
-                        help="only these: strategies, fuzz targets (with -fast "
-                        "without sanitizers, with -afl under AFL++), `explore`; "
-                        "`strategies`, `fuzz` and `lin` are all of a kind "
-                        "(strategies; from 10m on also explore and the fuzz "
-                        "targets that are built)")
-    parser.add_argument("--strategy", help="only this one")
+                        help="engines to run: a strategy, `explore` (the model "
+                        "checker), or a fuzz target (TARGET-fast omits the "
+                        "sanitizers, TARGET-afl uses AFL++). `strategies`, "
+                        "`fuzz` and `lin` name groups. Default: the "
+                        "strategies; with --for 10m or more, also `explore` "
+                        "and the fuzz targets that are already built")
+    parser.add_argument("--strategy", help="run only this strategy")
     parser.add_argument("--runs", type=units.count, default=0, metavar="N",
-                        help="no more than so many")
+                        help="stop after N runs")
     parser.add_argument("--actions", type=units.count, default=0, metavar="N",
-                        help="no new run after about so many, like 20M")
+                        help="stop after about N actions, like 20M")
     parser.add_argument("--until-violation", action="store_true",
-                        help="the first fall ends it, known or not")
+                        help="stop at the first violation, even a known one")
     parser.add_argument("--no-minimize", action="store_true",
-                        help="leave what fell as long as it is")
+                        help="do not minimize failing traces")
     parser.add_argument("--counters", action="store_true",
-                        help="report each thing that was counted, too")
+                        help="print how often each coverage goal was reached")
     parser.add_argument("--json", action="store_true",
-                        help="the record of the campaign as one JSON object")
+                        help="print the summary as one JSON object")
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
-                        help="copy the traces of new falls there, too")
+                        help="also copy the traces of new violations to DIR")
     add_program(parser)
     return parser

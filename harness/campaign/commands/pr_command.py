@@ -1,6 +1,5 @@
 """The mode `pr`: ten minutes for a change, spent where it is."""
 
-import argparse
 import re
 import subprocess
 
@@ -12,14 +11,17 @@ from harness.campaign.engines import choose, targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
+from harness.campaign.wording import count
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
 SECONDS = 600
-DESCRIPTION = """A campaign about the change since --base. Engines that reach
-its functions (as the mode `coverage` has measured) share the time; the
-others have no more than their floor, and fuzz targets among them are not built.
-A fall counts only if the store does not know it and the merge base, which is
-built only then, is silent under it."""
+DESCRIPTION = """\
+Tests the change since --base. The engines that cover the changed functions, as
+measured by the `coverage` mode, get most of the time. The other engines get a
+minimum share, and their fuzz targets are not built.
+
+A violation fails the campaign only if it is not yet known and does not
+reproduce on the merge base. The merge base is built only for that check."""
 HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 
 
@@ -50,12 +52,12 @@ def pick(store, program, options, run_options, say):
     record = store.coverage()
     engines = choose.choose(store, program, options, run_options, say)
     if record is None:
-        say("no coverage is stored (ci/campaign coverage): all engines share "
-            "the time")
+        say(f"the store has no coverage data (run `{called.CAMPAIGN} "
+            "coverage`), so all engines share the time")
         return engines
     near, touched = coverage.reached_by(record, changed)
-    say(f"{len(touched)} functions changed; engines that reach them: "
-        f"{', '.join(sorted(near)) or 'none'}")
+    say(f"{count(len(touched), 'function')} changed; covered by: "
+        f"{', '.join(sorted(near)) or 'no engine'}")
     labels = targets.targets()
     there = {engine.target or engine.name for engine in engines}
     wanted = [name for name in labels if name in near - there]
@@ -83,10 +85,10 @@ def judge_by(base, say):
                 try:
                     if bisect.falls_at(tree, commit, red[name], path):
                         old.append(name)
-                        say(f"{name}: it falls on the merge base, too")
+                        say(f"{name}: also reproduces on the merge base")
                 except bisect.Unbuilt as unbuilt:
-                    say(f"{name} counts, for the merge base cannot be asked: "
-                        f"{unbuilt}")
+                    say(f"{name} counts as new because it cannot be checked "
+                        f"on the merge base: {unbuilt}")
         return {name: row for name, row in red.items() if name not in old}
     return judge
 
@@ -94,10 +96,9 @@ def judge_by(base, say):
 def main(words, _):
     parser = parser_of_campaigns(DESCRIPTION, usual="10m")
     parser.prog = f"{called.CAMPAIGN} pr"
-    parser.formatter_class = argparse.HelpFormatter
     parser.add_argument("--base", default="origin/main", metavar="REF",
-                        help="what the change is to be merged into "
-                        "(origin/main)")
+                        help="the branch that the change will be merged into "
+                        "(default: origin/main)")
     parser.set_defaults(seconds=SECONDS)
     options, _ = parser.parse_known_args(batch.split(words)[0])
     if not HAS_CHECKOUT:

@@ -13,14 +13,17 @@ from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.inputs import Inputs
 from harness.campaign.program import Program
 from harness.campaign.store import Refused, Store
+from harness.campaign.wording import count
 from harness.support import units
 from harness.support.installation import HAS_CHECKOUT, needs_checkout
 
-DESCRIPTION = """Replays the new inputs of the fuzz targets twice: those that
-fall or disagree are set aside in quarantine/, the others join the corpus. Of
-this a set is kept that covers all that it covers, but for what takes too long:
-every slice of a campaign begins by reading it. Slow and huge inputs are
-named."""
+DESCRIPTION = """Minimizes the fuzz corpus and deletes old campaign records.
+Each new input is replayed twice: failing and nondeterministic inputs move to
+quarantine/, and the others join the corpus. The corpus is then reduced to a set
+with the same coverage. A fuzzer reads its whole corpus at every start, so inputs
+are also dropped until the corpus fits --budget. Slow and very large inputs are
+listed."""
+EXIT_CODES = "Exit codes: 0 success, 2 bad usage or a failed build."
 BUDGET = 30  # Seconds.
 DAYS = 90
 
@@ -48,26 +51,29 @@ def prune(store, fuzzers, budget, say):
         new = inputs.hatch()
         before, after = inputs.cover()
         gone = inputs.spare(budget)
-        slow = f"; {gone} took too long" * bool(gone)
-        say(f"{fuzzer.name}: {new} new inputs, {after - gone} of {before} "
-            f"kept{slow}")
+        slow = f"; dropped {gone} to fit --budget" * bool(gone)
+        say(f"{fuzzer.name}: {count(new, 'new input')}, kept {after - gone} "
+            f"of {before}{slow}")
 
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} prune", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} prune", description=DESCRIPTION,
+        epilog=EXIT_CODES)
     add_store(parser)
     add_program(parser)
     parser.add_argument("--days", type=at_least_one, default=DAYS, metavar="N",
-                        help="how long records of campaigns are kept (90)")
+                        help="delete campaign records older than N days "
+                        "(default: 90)")
     parser.add_argument("--budget", type=units.seconds, default=BUDGET,
-                        metavar="TIME", help="that reading all inputs of a "
-                        "target may take (30s)")
+                        metavar="TIME", help="time limit for replaying the "
+                        "corpus of one target (default: 30s)")
     options = parser.parse_args(words)
     try:
         store = Store(options.store)
-        print(f"{forget_campaigns(store, options.days)} campaigns are older "
-              f"than {options.days} days: their records went")
+        deleted = forget_campaigns(store, options.days)
+        print(f"deleted {count(deleted, 'campaign record')} older than "
+              f"{count(options.days, 'day')}")
         if not HAS_CHECKOUT:
             print("Fuzz inputs are unchanged:", needs_checkout("pruning them"))
             return 0

@@ -6,7 +6,7 @@ import os
 import pathlib
 import sys
 
-from harness.campaign import called, records
+from harness.campaign import called, records, wording
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
 from harness.campaign.report.markdown import markdown
@@ -19,10 +19,13 @@ from harness.campaign.store import Refused, Store, usable_folder
 FORMS = {"report.html": page, "report.md": markdown, "report.xml": junit,
          "report.sarif": sarif,
          "report.json": lambda view: json.dumps(view, indent=1) + "\n"}
-DESCRIPTION = f"""Writes {', '.join(FORMS)}
-about the last campaign, with all of its shards, and all that fell before; for
-each new fall its trace or input, and of a trace a page. What
-$GITHUB_STEP_SUMMARY names gets the Markdown, too."""
+DESCRIPTION = f"""Writes {', '.join(FORMS)}.
+The report covers the last campaign, including all of its shards, and every
+violation in the store. Each new violation also gets its trace or fuzz input, and
+each trace an HTML page. If $GITHUB_STEP_SUMMARY is set, the Markdown is appended
+to that file."""
+EXIT_CODES = """Exit codes: 0 the report was written, whatever its result; 2 bad
+usage or input."""
 
 
 def write_report(store, folder, program, say):
@@ -37,10 +40,11 @@ def write_report(store, folder, program, say):
 
 def main(words, _):
     parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} report", description=DESCRIPTION)
+        prog=f"{called.CAMPAIGN} report", description=DESCRIPTION,
+        epilog=EXIT_CODES)
     add_store(parser)
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
-                        help="where (the store's report/)")
+                        help="output folder (default: report/ in the store)")
     add_program(parser)
     options = parser.parse_args(words)
 
@@ -57,5 +61,5 @@ def main(words, _):
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} report: {refused}", file=sys.stderr)
         return 2
-    print(f"{view['verdict']}: {view['sentence']}\n{folder / 'report.html'}")
+    print(f"{wording.result(view)}\n{folder / 'report.html'}")
     return 0

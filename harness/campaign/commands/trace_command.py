@@ -5,7 +5,7 @@ import itertools
 import subprocess
 import sys
 
-from harness.campaign import bisect, called, finish, promote
+from harness.campaign import bisect, called, finish, promote, wording
 from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.engines import targets
@@ -14,9 +14,10 @@ from harness.campaign.program import Program
 from harness.campaign.report import overview
 from harness.campaign.store import Refused, Store
 
-DESCRIPTION = """Says what is known of a fall, replays its shortest trace or
-input on the library as it is, and writes the page of a trace. A fall is named by
-the beginning of its name."""
+DESCRIPTION = """Prints the history of a violation, replays its shortest trace or
+fuzz input on the current build, and writes an HTML page of the trace."""
+EXIT_CODES = """Exit codes: 0 success, whether or not the violation reproduces; 2
+bad usage or input."""
 
 
 def find(store, beginning):
@@ -26,26 +27,30 @@ def find(store, beginning):
     if beginning in known:
         found = [beginning]
     if len(found) != 1:
-        what = "several falls" if found else "no fall"
-        raise Refused(f"there is {what} of the name {beginning}: "
-                      f"{' '.join(found or known) or 'the store has none'}")
+        what = "several violations match" if found else "no violation matches"
+        raise Refused(f"{what} '{beginning}'; " + (
+            f"choose from {', '.join(found or known)}" if known
+            else "the store has none"))
     return found[0], known[found[0]]
 
 
 def tell(store, name, record):
     night = [run["campaign"] for run in overview.last_night(store.runs())]
     row = overview.row_of_fall(store, name, record, night)
-    since = f" (since {row['since']})" if row["since"] else ""
-    print(f"{row['title']}\n{row['state']}{since}: {row['times']} times "
-          f"from {row['first']} to {row['last']}\nfirst: {row['command']}\n"
-          f"  with {row['commit']}: {row['evidence']}")
+    print(f"{row['title']}\n{wording.STATES[row['state']]}: "
+          f"{overview.history_of(row)}")
+    if not row["inside_atlas"]:
+        print(wording.OUTSIDE_EXPLAINED)
+    print(f"First run: {row['command']}")
+    if row["evidence"].strip() not in row["title"]:
+        print(row["evidence"])
     if row["story"]:
         print(f"\n{row['story']}")
 
 
 def show(store, program, name, trace):
     """Replays it, and writes a page about it."""
-    print(f"{trace}:")
+    print(f"Replaying {trace}")
     sys.stdout.flush()
     program.run("replay", trace)
     page = store.path / "report" / f"{name}.html"
@@ -56,7 +61,8 @@ def show(store, program, name, trace):
 def show_input(fuzzer, path):
     """Replays it."""
     ran = fuzzer.replay(path)
-    print(f"{path}:\n{ran.errors if ran.code else 'it does not fall'}")
+    print(f"Replaying {path}")
+    print(ran.errors if ran.code else "The failure does not reproduce.")
 
 
 def fuzzer_of(store, record, program):
@@ -65,7 +71,7 @@ def fuzzer_of(store, record, program):
     require_checkout("replaying the input of a fuzz target")
     name, labels = targets.replayer_of(record), targets.targets()
     if targets.target_of(name) not in labels:
-        raise Refused(f"there is no fuzz target {name} any more")
+        raise Refused(f"the fuzz target {name} does not exist")
     binary = program or targets.build_them([name], labels)[name]
     return Fuzzer(name, binary, store, None)
 
@@ -79,27 +85,28 @@ def blame(commits, falls_at):
         try:
             fell = falls_at(commit)
         except bisect.Unbuilt as why:
-            print(f"{commit[:12]} is stepped over: {why}", flush=True)
+            print(f"{commit[:12]} skipped: {why}", flush=True)
             unknown.add(commit)
             raise
-        print(f"{commit[:12]} {'falls' if fell else 'is silent'}", flush=True)
+        print(f"{commit[:12]} {'fails' if fell else 'passes'}", flush=True)
         return fell
 
     found = bisect.first_bad(commits, ask)
     if found is None:
-        return f"it does not fall at {commits[-1]}"
+        return f"the violation does not reproduce at {commits[-1]}"
     if found == commits[0]:
-        return f"it falls at {found} already: name an earlier commit"
+        return (f"the violation already reproduces at {found}; give --bisect "
+                "an earlier commit")
     before = itertools.takewhile(lambda commit: commit in unknown,
                                  reversed(commits[:commits.index(found)]))
-    return f"it began with {' or '.join((found, *before))}"
+    return f"first bad commit: {' or '.join((found, *before))}"
 
 
 def bisect_it(record, path, options):
     """Raises Refused."""
     commits = bisect.commits_between(options.good, options.bad)
     if not commits:
-        raise Refused(f"{options.bad} does not come after {options.good}")
+        raise Refused(f"{options.bad} has no commits after {options.good}")
     with bisect.Tree() as tree:
         return blame(
             [bisect.git("rev-parse", options.good), *commits],
@@ -108,21 +115,24 @@ def bisect_it(record, path, options):
 
 def parse_options(words):
     parser = argparse.ArgumentParser(
-        prog=f"{called.CAMPAIGN} trace", description=DESCRIPTION)
-    parser.add_argument("name")
+        prog=f"{called.CAMPAIGN} trace", description=DESCRIPTION,
+        epilog=EXIT_CODES)
+    parser.add_argument("name", help="the name of a violation, or a unique "
+                        "prefix of it")
     add_store(parser)
     add_program(parser, "raftproof, or of the fuzz target,")
     parser.add_argument("--minimize", action="store_true",
-                        help="make its trace or input as short as it gets")
+                        help="minimize the trace or input first")
     parser.add_argument("--bisect", dest="good", metavar="COMMIT",
-                        help="find the commit after this one, where it did not "
-                        "fall, with which it began to")
+                        help="find the commit that introduced the violation, "
+                        "given an earlier good commit")
     parser.add_argument("--bad", default="HEAD", metavar="COMMIT",
-                        help="where it falls (HEAD)")
+                        help="a bad commit, for --bisect (default: HEAD)")
     parser.add_argument("--promote", action="store_true",
-                        help="it is mended: keep it as a test")
+                        help="save the trace or input of a fixed violation as "
+                        "a regression test")
     parser.add_argument("--as", dest="as_name", metavar="NAME",
-                        help="of the test")
+                        help="the name of that test, for --promote")
     return parser.parse_args(words)
 
 
@@ -134,7 +144,7 @@ def work(options):
     tell(store, name, record)
     if not store.exhibits(name):
         if options.minimize or options.promote or options.good:
-            raise Refused(f"{name} has left nothing that could be replayed")
+            raise Refused(f"{name} has no trace or input to replay")
         return finish.GOOD
     is_input = record["kind"] == "input"
     tool = (fuzzer_of(store, record, options.program) if is_input else

@@ -39,7 +39,7 @@ def build(names):
     try:
         out = oss_fuzz.build(BUILT, FLAGS, RUNTIME, targets)
     except oss_fuzz.Unbuilt as unbuilt:
-        raise Refused(f"AFL++: {unbuilt}")
+        raise Refused(f"the AFL++ build failed: {unbuilt}")
     return {name: out / target for name, target in zip(names, targets)}
 
 

@@ -30,14 +30,13 @@ def expand(names, strategies, labels):
              *(name + ending for name in labels
                for ending in (targets.FAST, afl.SUFFIX))]
     wrong = [name for name in names if name not in known]
-    if wrong and not HAS_CHECKOUT:
-        raise Unknown(f"unknown engine {' '.join(wrong)}; choose from: "
-                      f"{' '.join([STRATEGIES, *known])}")
     if wrong:
-        raise Unknown(f"there is no engine {' '.join(wrong)}; there are: "
-                      f"{' '.join([*groups, *known[:-2 * len(labels)]])}, and "
-                      f"fuzz targets with {targets.FAST} (no sanitizers) or "
-                      f"{afl.SUFFIX} (AFL++) at the end")
+        choices = [*(groups if labels else [STRATEGIES]), MIXED, *strategies,
+                   EXPLORE, *labels]
+        suffixes = (f". A fuzz target may end in {targets.FAST} (no "
+                    f"sanitizers) or {afl.SUFFIX} (AFL++)" if labels else "")
+        raise Unknown(f"unknown engine {', '.join(wrong)}; choose from "
+                      f"{', '.join(choices)}{suffixes}")
     return list(dict.fromkeys(names))
 
 
@@ -48,8 +47,8 @@ def choose(store, program, options, run_options, say):
         labels = {}
     if options.strategy is not None:
         if options.strategy not in strategies:
-            raise Unknown(f"--strategy: there is no {options.strategy}; there "
-                          f"are: {' '.join(strategies)}")
+            raise Unknown(f"--strategy: unknown strategy {options.strategy}; "
+                          f"choose from {', '.join(strategies)}")
         return [Strategy(options.strategy, program, run_options)]
     long = options.seconds >= LONG_SECONDS
     others = []
@@ -69,8 +68,12 @@ def choose(store, program, options, run_options, say):
         if out and not HAS_CHECKOUT:
             say(f"--engines {STRATEGIES},{EXPLORE} also runs the model checker")
         elif out:
-            say(f"--engines {STRATEGIES},{EXPLORE},{FUZZ} runs more, which take "
-                f"half an hour to build the first time: {', '.join(out)}")
+            if set(labels) <= set(out):
+                out = [*(name for name in out if name not in labels),
+                       f"all {len(labels)} fuzz targets"]
+            say(f"to run all engines, use --engines {STRATEGIES},{EXPLORE},"
+                f"{FUZZ} (the first build of the fuzz targets is slow); not "
+                f"running: {', '.join(out)}")
     engines = [Strategy(name, program, run_options) for name in names
                if name in [MIXED, *strategies]]
     if EXPLORE in names:

@@ -12,15 +12,24 @@ from harness.support import crash_report
 from harness.support.ran import call
 
 MIXED = "mixed"  # Each run draws one.
+BAD_USAGE = 2
 
 
 def strategies_of(program):
     """Their names, as `raftproof explain` has them. Raises Refused."""
-    text = call(program.path, "explain", seconds=10).output
-    names = re.findall(r"^(\w+) \(strategy\)$", text, re.M)
+    ran = call(program.path, "explain", "--json", seconds=10)
+    if ran.code == BAD_USAGE:  # A --program of release 0.3.0 lacks the flag.
+        text = call(program.path, "explain", seconds=10).output
+        names = re.findall(r"^(\w+) \(strategy\)$", text, re.M)
+    else:
+        try:
+            names = [row["name"]
+                     for row in json.loads(ran.output)["strategies"]]
+        except (KeyError, TypeError, ValueError):
+            names = []
     if not names:
-        raise Refused(f"{program.path}: it explains no strategies; is it an "
-                      "old one?")
+        raise Refused(f"{program.path}: `explain` lists no strategies; is this "
+                      "a raftproof program?")
     return names
 
 

@@ -12,6 +12,7 @@ import bisect
 import math
 
 from harness.campaign import seeds, sightings
+from harness.campaign.wording import count
 
 Z = 1.96  # Of 95 %.
 
@@ -54,7 +55,7 @@ def discovery(seen, runs, is_counted=lambda _: True):
 def in_words(chance):
     """After a night, per cents would all be 0.00."""
     if 0 < chance < 0.01:
-        return f"1 in {1 / chance:.0f}"
+        return f"1 in {1 / chance:,.0f}"
     return f"{chance:.1%}" if chance else "0"
 
 
@@ -79,7 +80,17 @@ def residual(runs, confidence=0.95):
 
 def residual_in_words(runs):
     if not runs:
-        return "No cluster was simulated to its end: nothing follows of bugs."
-    return ("A bug that shows in more than one run in "
-            f"{1 / residual(runs):.0f} would have fallen, with 95 % "
-            "confidence.")
+        return ("No simulated run completed without a violation, so there is "
+                "no estimate of the remaining bugs.")
+    return (f"{count(runs, 'simulated run')} had no violation. With 95% "
+            "confidence, any bug that these runs missed appears in fewer than "
+            f"1 in {1 / residual(runs):,.0f} runs.")
+
+
+def saturation_in_words(row):
+    if not row["runs"]:
+        return ("No run recorded its abstract states, so there is no estimate "
+                "of the coverage left to find.")
+    return ("The chance that one more run reaches a new abstract state is "
+            f"about {in_words(row['chance'])} (95% confidence interval: "
+            f"{in_words(row['low'])} to {in_words(row['high'])}).")

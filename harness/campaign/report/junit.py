@@ -5,7 +5,7 @@ violation is skipped, and a campaign that could not do its job is an error."""
 import re
 from xml.etree import ElementTree
 
-from harness.campaign import falls
+from harness.campaign import falls, wording
 
 FORBIDDEN = re.compile(
     r"[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
@@ -33,15 +33,16 @@ def junit(view):
     for row in view["falls"]:
         told = (f"{row['evidence']}\n{row['command']}\n"
                 f"{row['see']}\n{row['story'] or ''}")
-        add_case(suite, row["signature"], "falls",
+        add_case(suite, row["name"], "falls",
                  row["state"] != falls.FIXED and
-                 f"{row['state']}: {row['title']}",
+                 f"{wording.STATES[row['state']]}: {row['title']}",
                  told, "failure" if row["red"] else "skipped")
     for name, row in view["milestones"].items():
         add_case(suite, name, "milestones", name in view["never"] and
-                 f"never reached in {row['actions']} actions that could have")
+                 f"coverage goal not reached in {row['actions']:,} eligible "
+                 "actions")
     seconds = sum(run["seconds"] for run in view["night"])
-    add_case(suite, "the campaign is fit", "verdict",
+    add_case(suite, "the campaign is conclusive", "verdict",
              view["verdict"] == "unfit" and view["sentence"], tag="error",
              seconds=seconds)
     suite.set("tests", str(len(suite)))

@@ -1,6 +1,8 @@
 """The report as Markdown, for the summary of a CI's job."""
 
+from harness.campaign import wording
 from harness.campaign.report import estimate
+from harness.campaign.report.scope import scope
 from harness.campaign.sightings import KINDS
 
 
@@ -17,28 +19,37 @@ def table(head, rows):
         yield "| " + " | ".join(map(cell, row)) + " |"
 
 
+def violations(rows):
+    yield from table(
+        ("State", "Violation", "Times", "Replay"),
+        ((wording.STATES[row["state"]], row["title"], row["times"],
+          " or ".join(filter(None, (row["page"] or row["file"],
+                                    f"`{row['see']}`"))))
+         for row in rows))
+    if not all(row["inside_atlas"] for row in rows):
+        yield f"\n{wording.OUTSIDE_EXPLAINED}"
+
+
 def lines(view):
-    yield f"## {view['verdict'].capitalize()}: {cell(view['sentence'])}"
+    yield f"## {cell(wording.result(view))}"
+    yield ""
+    for label, value in scope(view):
+        yield f"- **{label}:** {cell(value)}"
     yield ""
     if view["falls"]:
-        yield from table(
-            ("state", "what fell", "times", "see it"),
-            ((row["state"], row["title"], row["times"],
-              " or ".join(filter(None, (row["page"] or row["file"],
-                                        f"`{row['see']}`"))))
-             for row in view["falls"]))
+        yield from violations(view["falls"])
         yield ""
-    found, left = view["discovery"][KINDS[0]], view["residual"]
-    yield (f"{left['runs']} runs without a fall; the next one sees a new shape "
-           f"with a chance of {estimate.discovery_in_words(found)}. "
-           f"{estimate.residual_in_words(left['runs'])}")
-    yield ""
     yield from table(
-        ("engine", "seconds", "runs", "actions", "new features"),
-        ((name, round(row["seconds"]), row["runs"], row["actions"],
-          row["new"]) for name, row in view["engines"].items()))
+        ("Engine", "Seconds", "Runs", "Actions", "New coverage features"),
+        ((name, round(row["seconds"]), f"{row['runs']:,}",
+          f"{row['actions']:,}", f"{row['new']:,}")
+         for name, row in view["engines"].items()))
     for line in view["same_seeds"]:
-        yield f"\n{cell(line)}"
+        yield f"\nWarning: {cell(line)}"
+    yield "\n<details><summary>Statistical estimates</summary>\n"
+    yield estimate.residual_in_words(view["residual"]["runs"])
+    yield estimate.saturation_in_words(view["discovery"][KINDS[0]])
+    yield "\n</details>"
 
 
 def markdown(view):

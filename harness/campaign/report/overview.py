@@ -2,13 +2,12 @@
 
 import datetime
 
-from harness.campaign import called, falls, runs, sightings
+from harness.campaign import called, falls, runs, sightings, wording
 from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
 from harness.campaign.store import story_of
-from harness.campaign.summary import BEYOND_ATLAS
 from harness.support.installation import with_local_commands
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
@@ -42,8 +41,7 @@ def row_of_fall(store, name, record, night):
         "name": name, "state": falls.state(record, night),
         "red": falls.is_red(record, night),
         "signature": record["signature"], "kind": record["kind"],
-        "title": record["signature"] + (
-            "" if record["inside_atlas"] else BEYOND_ATLAS),
+        "title": wording.title(record), "headline": wording.headline(record),
         "inside_atlas": record["inside_atlas"], "times": falls.times(record),
         "first": day(falls.first(record)), "last": day(falls.last(record)),
         "since": falls.since(record), "engine": sample["engine"],
@@ -55,6 +53,17 @@ def row_of_fall(store, name, record, night):
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
         "file": None, "page": None,  # Beside the report: see pages.py.
         "story": stories[0].read_text(errors="replace") if stories else None}
+
+
+def history_of(row):
+    """When and how a violation was seen, in sentences."""
+    when = (f"at {row['first']}" if row["first"] == row["last"]
+            else f"between {row['first']} and {row['last']}")
+    commit = f" at commit {row['commit']}" if row["commit"] else ""
+    since = (f" It does not reproduce since commit {row['since']}."
+             if row["since"] else "")
+    return (f"Seen {wording.count(row['times'], 'time')} {when} UTC, first by "
+            f"{row['engine']}{commit}.{since}")
 
 
 def engines_of(night):
@@ -105,9 +114,10 @@ def reservations(night, rows):
     """Yields what the verdict alone would hide."""
     if still := sum(row["state"] != falls.FIXED and not row["red"]
                     for row in rows):
-        yield f"{still} known {'one is' if still == 1 else 'ones are'} open"
+        yield f"{wording.count(still, 'known violation')} not fixed"
     for how in sorted({run["how"] for run in night} - {runs.DONE}):
-        yield f"a campaign was {how}"
+        yield ("a campaign was interrupted" if how == runs.INTERRUPTED
+               else "a campaign was killed or is still running")
     heard = len({run["shard"][0] for run in night})
     if night and heard < (shards := night[-1]["shard"][1]):
         yield f"only {heard} of {shards} shards are in the store"
@@ -116,17 +126,17 @@ def reservations(night, rows):
 def verdict(night, red, never, died):
     """One word, and a sentence."""
     if red:
-        return "red", f"{len(red)} " + (
-            "fall is new or came back" if len(red) == 1
-            else "falls are new or came back")
+        return "red", wording.failures(
+            [row["state"] for row in red],
+            sum(not row["inside_atlas"] for row in red))
     if not night:
-        return "unfit", "the store knows of no campaign"
+        return "unfit", "the store has no campaign"
     if died:
-        return "unfit", f"an engine died: {', '.join(died)}"
+        return "unfit", f"an engine failed: {', '.join(died)}"
     if never:
-        return "unfit", (f"{len(never)} of what must be reached was not: "
-                         f"{', '.join(never)}")
-    return "green", "nothing new fell"
+        return "unfit", (f"{wording.count(len(never), 'required coverage goal')}"
+                         f" not reached: {', '.join(never)}")
+    return "green", "no new violations"
 
 
 def growth(history, all_runs):

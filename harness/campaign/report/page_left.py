@@ -1,15 +1,18 @@
 """The part of the report's page about what is left: what runs may still see,
 what none has seen, and the code that nobody reaches."""
 
+from harness.campaign import called
 from harness.campaign.report import estimate
 from harness.campaign.runs import thinned
 from harness.campaign.sightings import KINDS
-from harness.support.formatting import duration, short
-from harness.support.page_parts import chart, folded, table, text
+from harness.campaign.wording import FEATURES
+from harness.support.chart import Axis, chart, time_axis
+from harness.support.formatting import short
+from harness.support.page_parts import folded, table, text
 
 SHOWN = 40    # Rows of a list; report.json has all.
 POINTS = 400  # Of a curve.
-CURVES = "milestones", *KINDS
+CURVES = "coverage goals", *FEATURES.values()
 
 
 def curves(campaigns):
@@ -26,47 +29,56 @@ def curves(campaigns):
                 by_time[i].append((seconds + time, count))
         actions += run["actions"]
         seconds += run["seconds"]
-    for i, name in enumerate(CURVES):
-        for points, end in ((by_actions[i], f"{short(actions)} actions"),
-                            (by_time[i], duration(seconds))):
-            yield from chart(name, [(0, 0), *thinned(points, POINTS)], end)
+    for title, lines, axis in (
+            ("Growth by actions", by_actions, Axis("Simulated actions")),
+            ("Growth by time", by_time, time_axis("Total campaign time"))):
+        charts = [part for name, points in zip(CURVES, lines) for part in chart(
+            name.capitalize(), [(0, 0), *thinned(points, POINTS)], axis,
+            Axis("Reached"))]
+        yield from folded(title, ['<div class="charts">', *charts, "</div>"],
+                          is_open=lines is by_actions)
 
 
 def chances(view):
     """What the next run may show."""
     shapes, bug = view["discovery"][KINDS[0]], view["residual"]
-    yield (f"<p>The next run sees a shape of the cluster that none has seen "
-           f"with a chance of <b>{estimate.discovery_in_words(shapes)}</b>."
-           "</p>")
-    yield from table(
-        "What runs have seen", ("", "seen#", "by one run alone#",
-                                "never seen, at least#",
-                                "new in the next run#"),
-        ((kind, row["features"], row["once"], row["at_least_unseen"],
-          estimate.discovery_in_words(row))
-         for kind, row in view["discovery"].items()))
-    yield ('<p class="faint">By I. J. Good and A. Turing: the chance is about '
-           "the share of runs that have seen something alone. It is a little too "
-           "high, for it is that with one run less, and holds for the same "
-           "mixture of engines. One run in 16 looks, and counts a sample of the "
-           "shapes: for all that there are it is too low. Intervals are of "
-           "95 %.</p>")
+    yield "<h3>Could a bug remain?</h3>"
     yield f"<p>{estimate.residual_in_words(bug['runs'])}</p>"
+    if bug["runs"]:
+        yield from table(
+            "Chance of missing a bug",
+            ("Bug", "Chance it was missed#"),
+            ((f"Appears in 1 of {rarity:,} runs", f"{chance:.1%}")
+             for rarity, chance in bug["missed"]))
+    yield "<h3>Would more runs find new coverage?</h3>"
+    yield f"<p>{estimate.saturation_in_words(shapes)}</p>"
+    if not shapes["runs"]:
+        return
     yield from table(
-        "Bugs that may be left",
-        ("a bug that shows in one run in#",
-         f"is missed by these {bug['runs']} runs#"),
-        ((rarity, f"{chance:.1%}") for rarity, chance in bug["missed"]))
+        "Chance of new coverage",
+        ("Feature", "Reached#", "By only one run#", "Unreached, at least#",
+         "Chance that the next run adds one#"),
+        ((FEATURES[kind].capitalize(), row["features"], row["once"],
+          row["at_least_unseen"], estimate.discovery_in_words(row))
+         for kind, row in view["discovery"].items()))
+    yield ('<p class="faint">The chance is the share of runs that reached a '
+           "feature that no other run reached (the Good–Turing estimate). It "
+           "is slightly high, and assumes the same mix of engines. Only 1 run "
+           "in 16 records features, and only a sample of its abstract states, "
+           "so the chance of any new state is higher. Ranges are 95% "
+           "confidence intervals.</p>")
 
 
 def milestones(view):
     """The rarest first: there is work to do."""
     rows = sorted(((name, row["times"], short(row["actions"]),
-                    "must be reached" if name in view["never"] else "")
+                    "required, not reached" if name in view["never"] else "")
                    for name, row in view["milestones"].items()),
                   key=lambda row: row[1])
-    yield from folded("Milestones, the rarest first", table(
-        "Milestones", ("milestone", "times#", "actions that could#", ""), rows))
+    if rows:
+        yield from folded("Coverage goals, rarest first", table(
+            "Coverage goals", ("Goal", "Times reached#", "Eligible actions#",
+                               "Note"), rows))
 
 
 def list_of(title, head, rows):
@@ -80,45 +92,49 @@ def list_of(title, head, rows):
 
 
 def unseen(lists):
-    yield "<h3>Never seen</h3>"
+    if not any(lists.values()):
+        return
+    yield "<h3>Not reached</h3>"
+    yield ('<p class="faint">Each row names the closest case that a run did '
+           "reach, and a command that repeats that run. Some combinations are "
+           "impossible.</p>")
     yield from list_of(
-        "Milestones", ("milestone", "actions that could#", "nearest",
-                       "a run of that"),
+        "Coverage goals", ("Goal", "Eligible actions#", "Closest", "Command"),
         [(row["name"], short(row["actions"]), row["nearest"], row["run"])
          for row in lists["milestones"]])
     yield from list_of(
-        "Settings", ("setting", "nearest", "a run of that"),
+        "Settings", ("Setting", "Closest", "Command"),
         [(row["name"], row["nearest"], row["run"])
          for row in lists["settings"]])
     for kind in KINDS[1:]:
         yield from list_of(
-            kind.capitalize(), ("never together", "nearest", "a run of that"),
+            FEATURES[kind].capitalize(), ("Combination", "Closest", "Command"),
             [(", ".join(row["parts"]), ", ".join(row["instead"]), row["run"])
              for row in lists[kind]])
     yield from list_of(
-        "Functions that were never called",
-        ("function", "where", "lines#", "who comes nearest", "a run of that"),
+        "Functions never called",
+        ("Function", "Location", "Lines#", "Closest engine", "Command"),
         [(row["name"], row["place"], row["lines"], row["nearest"], row["run"])
          for row in lists["functions"]])
     yield from list_of(
-        "Branches that went one way",
-        ("where", "", "who comes nearest", "a run of that"),
-        [(row["place"], row["what"], row["nearest"], row["run"])
-         for row in lists["branches"]])
+        "Branches not taken both ways",
+        ("Location", "Condition", "Closest engine", "Command"),
+        [(row["place"], row["what"].replace("neither way", "never evaluated"),
+          row["nearest"], row["run"]) for row in lists["branches"]])
 
 
 def inputs(rows):
     if rows:
-        yield from folded("Inputs of the fuzz targets", table(
-            "Inputs", ("target", "inputs#", "bytes#", "ms to read#",
-                       "most features of one#"), rows))
+        yield from folded("Fuzz corpus", table(
+            "Fuzz corpus", ("Target", "Inputs#", "Bytes#", "Replay time (ms)#",
+                            "Most features in one input#"), rows))
 
 
 def folder(row):
     share = f"{row['covered'] / max(row['lines'], 1):.0%}"
     title = (f"<span class=number>{share}</span> {text(row['name'])} "
              f"<span class=faint>{row['lines'] - row['covered']} of "
-             f"{row['lines']} lines never ran</span>")
+             f"{row['lines']} lines not covered</span>")
     if not row["parts"]:
         yield f"<li>{title}</li>"
         return
@@ -129,9 +145,10 @@ def folder(row):
 
 
 def coverage(view):
-    yield "<h2>Coverage</h2>"
+    yield "<h2>Code coverage</h2>"
     if view is None:
-        yield "<p>Not measured yet: <code>ci/campaign coverage</code></p>"
+        yield ("<p>Not measured. To measure it, run "
+               f"<code>{text(called.CAMPAIGN)} coverage</code>.</p>")
         return
     yield f'<ul class="tree" aria-label="Coverage of {text(view["commit"])}">'
     for part in view["tree"]["parts"]:
@@ -140,21 +157,30 @@ def coverage(view):
     if len(view["history"]) > 1:
         times, covered, _, actions = zip(*view["history"])
         yield '<div class="charts">'
-        for values, end in ((actions, f"{short(actions[-1])} actions"),
-                            (times, duration(times[-1] - times[0]))):
-            yield from chart("lines that ran", [
+        for values, axis in (
+                (actions, Axis("Actions since the first measurement")),
+                (times, time_axis("Time since the first measurement"))):
+            yield from chart("Line coverage", [
                 (value - values[0], lines)
-                for value, lines in zip(values, covered)], end)
+                for value, lines in zip(values, covered)], axis, Axis("Lines"))
         yield "</div>"
 
 
 def left(view):
-    yield "<h2>What is left to be seen</h2>"
-    yield from chances(view)
-    yield from folded("How it grew", ['<div class="charts">',
-                                      *curves(view["campaigns"]), "</div>"],
-                      is_open=True)
+    if not (view["campaigns"] or view["coverage"] or view["inputs"]):
+        return
+    yield "<h2>Scenario coverage</h2>"
+    yield ('<p class="faint">A coverage goal is an event that testing should '
+           "trigger, such as a leader change. An abstract state is the state "
+           "of a cluster without its node IDs, terms and indexes. A message "
+           "and receiver combination is a message type with the role and "
+           "membership of the node that receives it. The coverage features "
+           "are these states and combinations, and the pairs of goals or "
+           "settings that occur in one run.</p>")
+    if any(run["curve"] for run in view["campaigns"]):
+        yield from curves(view["campaigns"])
     yield from milestones(view)
     yield from inputs(view["inputs"])
+    yield from folded("Statistical estimates", chances(view))
     yield from unseen(view["unseen"])
     yield from coverage(view["coverage"])

@@ -23,7 +23,7 @@ def add_pages(store, rows, folder, program, say):
     try:
         raftproof = Program(program or built_program())
     except (Refused, OSError) as refused:
-        say(f"traces have no pages: {refused}")
+        say(f"cannot write the trace pages: {refused}")
         return
     for row in schedules:
         page = folder / f"{row['name']}.html"

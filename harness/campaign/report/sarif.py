@@ -4,7 +4,7 @@ invariant or target, a result per fall that is not mended."""
 import json
 import re
 
-from harness.campaign import falls, records
+from harness.campaign import called, falls, records, wording
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
@@ -15,8 +15,8 @@ PLACE = re.compile(r"((?:raft|harness|invariants)/[\w/.-]+\.(?:cc|h)):(\d+)")
 TEXT_MAX = 1024  # GitHub's limit for a description.
 # Invariants whose files have another name.
 FILES = {"linearizability": "linearizable"}
-HELP = ("Download the campaign's store and run the `ci/campaign trace` command "
-        "in the alert. It replays the failure and explains it.")
+HELP = (f"Download the campaign's store and run the `{called.CAMPAIGN} trace` "
+        "command in the alert. It replays the failure and explains it.")
 
 
 def places_of(row):
@@ -76,12 +76,19 @@ def rule_of(row):
     return row["signature"].split(":")[0]
 
 
+def message_of(row):
+    repeats = row["evidence"].strip() in row["title"]
+    return "\n".join(filter(None, (
+        row["title"], not repeats and row["evidence"],
+        not row["inside_atlas"] and wording.OUTSIDE_EXPLAINED,
+        f"To replay: {row['see']}")))
+
+
 def result_of(row):
     level, state = (("error", STATES.get(row["state"], "new")) if row["red"]
                     else (LEVELS.get(row["state"], "note"), "unchanged"))
     return {"ruleId": rule_of(row), "level": level, "baselineState": state,
-            "message": {"text": f"{row['title']}\n{row['evidence']}\n"
-                                f"{row['see']}"},
+            "message": {"text": message_of(row)},
             "partialFingerprints": {
                 "signature/v1": row["name"],
                 # GitHub reads only this one. Its default, a hash of the source

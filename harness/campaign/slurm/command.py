@@ -26,6 +26,7 @@ from harness.campaign.slurm.gather import gather, summary
 from harness.campaign.slurm.options import attach_values
 from harness.campaign.slurm.submission import FOLDER, Plan, Submission, unmerged
 from harness.campaign.store import Refused, Store, usable_folder
+from harness.campaign.wording import count
 from harness.support.formatting import duration, short
 from harness.support.paths import ROOT
 
@@ -165,7 +166,7 @@ def totals(submission: Submission) -> str:
     actions = sum(runs.total(run, "actions") for run in every)
     violations = {name for run in every for name in run["fell"]}
     return (f"; {sum(runs.total(run, 'runs') for run in every)} runs, "
-            f"{short(actions)} actions, {len(violations)} violations")
+            f"{short(actions)} actions, {count(len(violations), 'violation')}")
 
 
 class Watcher:

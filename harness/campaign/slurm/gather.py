@@ -11,7 +11,8 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 
-from harness.campaign import begin, called, falls, finish, firsts, records, runs
+from harness.campaign import (begin, called, falls, finish, firsts, records,
+                              runs, wording)
 from harness.campaign.commands.batch import copy_out
 from harness.campaign.commands.report_command import write_report
 from harness.campaign.merge import merge
@@ -90,6 +91,7 @@ def result_of(submission: Submission, store: Store) -> Record:
                    "log": str(submission.folder / f"task-{task}.log")}
                   for task, started in attempts.items()],
         "violations": [{"name": name, "signature": record["signature"],
+                        "title": wording.title(record),
                         "see": f"{called.CAMPAIGN} trace {name}"
                                f"{store.option()}"}
                        for name, record in red.items()],
@@ -138,8 +140,8 @@ def summary(result: Record) -> Iterator[str]:
             yield f"  task {task['task']}: {task['ending']} ({log})"
     yield from result["same_seeds"]
     for violation in result["violations"]:
-        yield f"violation: {violation['signature']}\n  {violation['see']}"
-    yield f"{result['verdict']}: {result['sentence']}"
+        yield f"violation: {violation['title']}\n  {violation['see']}"
+    yield wording.result(result)
     yield result["report"]
 
 

@@ -81,8 +81,9 @@ class FormatsTest(unittest.TestCase):
             "skipped": "1", "time": "120"})
         self.assertEqual(
             {case.get("name"): [child.tag for child in case] for case in suite},
-            {"new: a": ["failure"], "known: a": ["skipped"], "fixed: a": [],
-             "the campaign is fit": []})
+            {falls.name_of("new: a"): ["failure"],
+             falls.name_of("known: a"): ["skipped"],
+             falls.name_of("fixed: a"): [], "the campaign is conclusive": []})
         self.assertEqual(sum(float(case.get("time")) for case in suite), 120)
         self.assertEqual(list(suite.find("*/skipped").attrib), ["message"])
 

@@ -82,7 +82,8 @@ def test_schedules_that_waver_are_set_aside_and_odd_inputs_are_named(
     assert [path.name for path in records.files_in(
         inputs.folder("quarantine"))] == ["wavers"]
     assert [line.split("schedule_fuzz/")[1] for line in said] == [
-        "huge: 1 ms, 2097152 bytes", "slow: 2000 ms, 4 bytes"], said
+        "huge: slow or large input: 1 ms, 2097152 bytes",
+        "slow: slow or large input: 2000 ms, 4 bytes"], said
 
 
 @with_store
@@ -119,8 +120,8 @@ def test_inputs_and_crashes_of_a_killed_campaign_are_kept(
         folder / "target", bad=True), store, program)
     said = []
     begin.begin(store, program, [fuzzer], said.append)
-    assert said[0] == ("1 inputs that may fall, of a killed campaign, wait for "
-                       "--engines log_fuzz"), said
+    assert said[0] == ("1 possibly failing input not checked yet; to check, "
+                       "run with --engines log_fuzz"), said
     (name, fall), = store.falls().items()
     assert falls.is_red(fall) and falls.sample(fall)["engine"] == "wire_fuzz"
 
@@ -171,7 +172,7 @@ def test_a_fuzzer_without_coverage_is_a_dead_engine(folder, store, program):
     assert run["engines"]["wire_fuzz"]["died"], run
     failure, = campaign.failed.values()
     assert failure.startswith(
-        "wire_fuzz died: libFuzzer reports no edge coverage"), failure
+        "engine wire_fuzz failed: libFuzzer reports no edge coverage"), failure
 
 
 def test_stacks_name_our_functions_only():
@@ -236,8 +237,8 @@ def test_falls_are_replayed_by_turns_and_the_others_are_named(
     said = []
     begin.look_at_known(store, program, {}, said.append)
     assert [line.split(":")[0] for line in said] == [
-        *names(["older: #", "old: #"]), "not replayed, for they have no trace, "
-        "or their fuzz targets do not run here"], said
+        *names(["older: #", "old: #"]), "not replayed (no trace, or the fuzz "
+        "target is not in this campaign)"], said
     assert said[-1].endswith(names(["log_fuzz: leak"])[0])
     with mock.patch.object(begin, "SECONDS", -1):
         begin.look_at_known(store, program, {}, said.append)
@@ -257,14 +258,15 @@ def test_targets_get_their_dictionary_and_their_options():
 def test_engines_that_are_out_are_named_with_what_they_take(_, store, program):
     labels = list(targets.targets())
     built = {labels[0]: program.path, f"{labels[1]}-fast": program.path}
-    for seconds, out in ((60, ["explore", *labels]), (600, labels[1:])):
+    everything = ["explore", f"all {len(labels)} fuzz targets"]
+    for seconds, out in ((60, everything), (600, labels[1:])):
         said = []
         with mock.patch.object(targets, "built_already", lambda _: built):
             choose.choose(store, program, argparse.Namespace(
                 strategy=None, engines=None, seconds=seconds, flags=[]), [],
                           said.append)
-        assert said[0].endswith(f"the first time: {', '.join(out)}"), said
-        assert "half an hour" in said[0]
+        assert said[0].endswith(f"not running: {', '.join(out)}"), said
+        assert "first build of the fuzz targets is slow" in said[0]
 
 
 def test_every_fuzz_target_of_the_project_is_listed():

@@ -1,11 +1,10 @@
-"""The life of a bug, with real programs: campaigns are killed and go on, and
-the store of another machine joins theirs. The bug is found, mended, and comes
-back.
+"""Follows an injected bug through real campaigns: it is found, fixed, and
+reintroduced. Meanwhile campaigns are killed and resumed, and the store of
+another shard is merged.
 
     campaign_life_test.py [--for 10m]
 
-harness/campaign/tests/campaign_test.py tells the same story in seconds, with
-programs that stand for these.
+campaign_test.py runs the same steps in seconds, with a stand-in for raftproof.
 """
 
 import argparse
@@ -84,19 +83,19 @@ class Life:
         first = "here", self.planted, "--seed", "7", "--shard", "1/2"
         for _ in range(2):
             self.kill(*first)
-        self.campaign(1, "was killed; what it found is kept", *first)
+        self.campaign(1, "recovered the results of killed campaign", *first)
         self.campaign(1, "new: ", "there", self.planted, "--seed", "7",
                       "--shard", "2/2")
-        assert "seeds were run by" not in self.call(
+        assert "ran the same seeds" not in self.call(
             "merge", str(self.folder / "there"))
         assert self.state() == "new"
 
     def mended(self):
-        self.campaign(0, "does not fall since", "here", self.plain)
+        self.campaign(0, "does not reproduce", "here", self.plain)
         assert self.state() == "fixed"
 
     def back(self):
-        self.campaign(1, "returned", "here", self.planted)
+        self.campaign(1, "regression", "here", self.planted)
         assert self.state() == "returned"
 
 
@@ -104,14 +103,15 @@ def main():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
-                        default=SECONDS, metavar="TIME", help="in all (10m)")
+                        default=SECONDS, metavar="TIME",
+                        help="total time (default: 10m)")
     options = parser.parse_args()
     programs = built("--config=opt", PLANTED, RAFTPROOF)
     with tempfile.TemporaryDirectory() as folder:
         life = Life(pathlib.Path(folder), *programs, FALLS, options.seconds)
         for step in (life.found, life.mended, life.back):
             step()
-            print(f"{step.__name__}: as it should be", flush=True)
+            print(f"{step.__name__}: passed", flush=True)
 
 
 if __name__ == "__main__":

@@ -43,12 +43,16 @@ def write(folder):
 
 
 def check_sizes(browser):
-    for width in (360, 800, 1400):
+    for width in (360, 390, 800, 1400):
         browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", dict(
             width=width, height=900, deviceScaleFactor=1, mobile=False))
         wide = browser.execute_script(
             "return document.documentElement.scrollWidth")
         assert wide <= width, f"at {width} it is {wide} wide"
+        cut = browser.execute_script(
+            "return [...document.querySelectorAll('.wide')].filter("
+            "table => table.scrollWidth > table.clientWidth).length")
+        assert width == 800 or not cut, f"at {width} {cut} tables are cut off"
 
 
 def check_colours(browser):
@@ -84,7 +88,7 @@ def main():
         browser = start_browser(folder)
         try:
             browser.get(write(folder).as_uri())
-            assert browser.title.startswith("Red: 2 falls"), browser.title
+            assert browser.title.startswith("Failed: 2 new"), browser.title
             check_sizes(browser)
             check_colours(browser)
             check_keys(browser)

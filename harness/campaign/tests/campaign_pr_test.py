@@ -112,7 +112,8 @@ def test_what_falls_on_the_merge_base_too_does_not_count(folder):
             pr_command, "merge_base", lambda _: "c1"):
         left = pr_command.judge_by("main", said.append)(store, red)
     assert list(left) == ["fresh", "mended", "unbuilt", "nothing"], said
-    assert "unbuilt counts, for the merge base cannot be asked: c1" in said
+    assert ("unbuilt counts as new because it cannot be checked on the merge "
+            "base: c1") in said
 
 
 def test_the_report_agrees_that_what_is_old_does_not_count(folder):

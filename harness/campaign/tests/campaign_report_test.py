@@ -74,7 +74,7 @@ def with_folder(test):
 def test_the_verdict_says_what_matters_most(folder):
     red = view_of(folder / "red", ["log_matching: #"])
     assert (red["verdict"], red["sentence"]) == (
-        "red", "1 fall is new or came back")
+        "red", "1 new violation, outside the fault model")
     unfit = view_of(folder / "unfit")
     assert (unfit["verdict"], unfit["never"]) == ("unfit", ["cut"])
     # Also on the merge base of a pull request.
@@ -92,11 +92,11 @@ def test_the_verdict_hides_nothing_that_was_not_done(folder):
     part = view_of(folder / "part", ["x: #"], could={}, how="interrupted",
                    shard=[2, 4], excused=[falls.name_of("x: #")])
     assert part["sentence"] == (
-        "nothing new fell; 1 known one is open; a campaign was interrupted; "
-        "only 1 of 4 shards are in the store"), part["sentence"]
+        "no new violations; 1 known violation not fixed; a campaign was "
+        "interrupted; only 1 of 4 shards are in the store"), part
     dead = view_of(folder / "dead", could={}, engines={
         "pct": dict(any_run("")["engines"]["pct"], died=1)})
-    assert 'message="an engine died: pct"' in junit.junit(dead)
+    assert 'message="an engine failed: pct"' in junit.junit(dead)
 
 
 @with_folder
@@ -116,7 +116,7 @@ def test_each_form_names_the_store_and_what_is_no_bug(folder):
     for form in (page.page, markdown.markdown, junit.junit, sarif.sarif):
         said = form(view)
         assert f"{falls.name_of('x: #')} --store {folder.resolve()}" in said
-        assert "the fault atlas, so no bug" in said, form
+        assert "outside the fault model" in said, form
 
 
 @with_folder
@@ -137,7 +137,7 @@ def test_what_pruned_campaigns_saw_alone_raises_no_chance(folder):
 def test_the_small_chances_of_long_campaigns_can_be_read(folder):
     view = view_of(folder, looked=10**6)
     for form in (page.page, markdown.markdown):
-        assert "1 in 1000000 (1 in " in form(view), form
+        assert "1 in 1,000,000 (95% confidence interval: 1 in " in form(view)
 
 
 @with_folder
@@ -147,9 +147,9 @@ def test_only_simulated_runs_say_how_rare_a_bug_must_be(folder):
     inputs = dict(engine, runs=10**9, actions=0)
     both = view_of(folder / "both", engines={"pct": engine, "x_fuzz": inputs})
     assert both["residual"]["runs"] == 1000, both["residual"]
-    assert "in more than one run in 334 would" in markdown.markdown(both)
+    assert "in fewer than 1 in 334 runs" in markdown.markdown(both)
     alone = view_of(folder / "alone", engines={"x_fuzz": inputs})
-    assert "No cluster was simulated" in page.page(alone)
+    assert "No simulated run completed" in page.page(alone)
 
 
 @with_folder
@@ -169,10 +169,11 @@ def test_each_form_takes_any_evidence(folder):
     assert "<script" not in html and html.count("<summary>new") == 0
     assert html.count('badge new">') == 2
     for said in ("MsgApp, StateFollower, voter", "never true", "67%",
-                 "<td>drive=4</td>",
+                 '"Setting">drive=4</td>',
                  "ci/raftproof run --runs 1 --seed 16 --strategy pct",
-                 "What runs have seen", "lines that ran: 6 after 1.0M actions",
-                 "lines that ran: 6 after 277777h46m"):
+                 "Chance of new coverage",
+                 "ends at 6 (Actions since the first measurement: 1.0M)",
+                 "ends at 6 (Time since the first measurement: 277777h46m)"):
         assert said in html, said
 
 
@@ -296,10 +297,10 @@ def test_bisecting_blames_no_commit_that_may_be_innocent():
             return answers[int(commit)] == "x"
         return trace_command.blame(list("0123"), falls_at)
 
-    assert blame(".xxx") == "it began with 1"
-    assert blame(".??x") == "it began with 3 or 2 or 1"
-    assert blame("xxxx").startswith("it falls at 0 already")
-    assert blame("....") == "it does not fall at 3"
+    assert blame(".xxx") == "first bad commit: 1"
+    assert blame(".??x") == "first bad commit: 3 or 2 or 1"
+    assert blame("xxxx").startswith("the violation already reproduces at 0")
+    assert blame("....") == "the violation does not reproduce at 3"
 
 
 @with_folder
@@ -324,8 +325,8 @@ def test_only_what_is_mended_becomes_a_test(folder):
                      "actions { verb: TICK }\n" * 3)
     bad = Program(fake_raftproof.write(folder / "bad", bug="x"))
     good = Program(fake_raftproof.write(folder / "good"))
-    for program, why in ((bad, "still falls"), (good, None),
-                         (good, "there is a name.textproto already")):
+    for program, why in ((bad, "still reproduces"), (good, None),
+                         (good, "name.textproto already exists")):
         try:
             kept = promote.promote_trace(program, trace, "name", folder)
             assert why is None and "fingerprints" not in kept.read_text()
@@ -346,7 +347,7 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
         return done.returncode, done.stdout
 
     code, said = ask("report", "--program", program)
-    assert code == 0 and said.startswith("red: 1 fall is new"), said
+    assert code == 0 and said.startswith("Failed: 1 new violation"), said
     names = {path.name for path in (folder / "store/report").iterdir()}
     fall = falls.name_of("log_matching: #")
     assert names == {f"{fall}.html", f"{fall}.textproto"} | {
@@ -355,11 +356,12 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
     html = (folder / "store/report/report.html").read_text()
     assert f'href="{fall}.html"' in html and f'"{fall}.textproto"' in html
     (folder / f"store/report/{fall}.html").unlink()
-    assert (folder / "summary").read_text().startswith("## Red: ")
+    assert (folder / "summary").read_text().startswith("## Failed: ")
     store = Store(folder / "store")
     store.add_fall(dict(store.falls()[fall], told={"night": 1e9}))
     code, said = ask("trace", "log_", "--program", program)
-    assert code == 0 and "log_matching: #" in said and "\nnew: " in said, said
+    assert code == 0 and "log_matching: </pre>" in said, said
+    assert "\nnew: " in said and "outside the fault model" in said, said
     assert (folder / f"store/report/{fall}.html").exists()
     for path in store.exhibits(fall):
         path.unlink()
@@ -368,7 +370,7 @@ def test_commands_write_files_and_name_a_fall_by_its_beginning(folder):
     ask("trace", "log_", "--program", program, "--minimize")
     assert store.exhibits(fall)[0].read_text().count("actions {") == 2
     code, said = ask("trace", "nothing")
-    assert code == 2 and "there is no fall of the name nothing: log_" in said
+    assert code == 2 and "matches 'nothing'; choose from log_" in said
 
 
 @with_folder
@@ -394,16 +396,16 @@ def test_an_input_is_replayed_made_short_and_promoted_when_it_is_mended(folder):
     code, said = ask("--program", bad)
     assert code == 0 and "AddressSanitizer" in said, said
     code, said = ask("--program", good)
-    assert code == 0 and "it does not fall" in said, said
+    assert code == 0 and "does not reproduce" in said, said
     code, said = ask("--program", bad, "--minimize")
     assert code == 0 and store.exhibits(name)[0].read_bytes() == b"DIE", said
     assert "44 49 45" in story_of(store.exhibits(name)[0]).read_text()
     code, said = ask("--program", bad, "--promote")
-    assert code == 2 and "it still falls" in said, said
+    assert code == 2 and "still reproduces" in said, said
     for path in store.exhibits(name):
         path.unlink()
     code, said = ask("--minimize")
-    assert code == 2 and "has left nothing that could be replayed" in said, said
+    assert code == 2 and "has no trace or input to replay" in said, said
 
 
 def main():

@@ -216,7 +216,7 @@ def test_what_is_damaged_is_said_set_aside_and_stops_nobody(folder):
             b'"times":1', b'"times":2'), b"\xff", b"", b"[]"):
         path.write_bytes(damage)
         assert [name.split("-")[0] for name in store.falls()] == ["other"]
-        assert not path.exists() and "set aside" in said[-1], said
+        assert not path.exists() and "moved to" in said[-1], said
     assert len(list(folder.glob("damaged/*"))) == 5
 
 
@@ -254,7 +254,8 @@ def test_two_campaigns_that_ran_the_same_seeds_are_named(folder):
     for name, interval in (("a", [1, 9]), ("b", [4, 6]), ("c", [9, 10])):
         store.add_run({"campaign": name, "how": "done", "slices": 1,
                        "seeds": [interval]})
-    assert list(doubled(store)) == ["2 seeds were run by a and by b"]
+    assert list(doubled(store)) == [
+        "campaigns a and b ran the same seeds (2 seeds)"]
 
 
 @with_folder

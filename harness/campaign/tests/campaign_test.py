@@ -55,13 +55,22 @@ def expect(got, code, *texts):
 
 
 def test_a_bug_is_new_known_fixed_and_returned():
-    expect(campaign("life", "bad"), 1, "new: log_matching: of # and #",
+    expect(campaign("life", "bad"), 1, "new: log_matching: of 1 and 2",
            "00000002-", "ci/campaign trace log_matching-")
-    expect(campaign("life", "bad"), 0, "still falls",
-           "no new fall; 1 known one was seen again")
-    expect(campaign("life", "good"), 0, "does not fall since")
-    expect(campaign("life", "bad"), 1, "returned, ")
-    expect(campaign("life", "bad"), 1, "returned, ")  # Until it is mended.
+    expect(campaign("life", "bad"), 0, "still reproduces",
+           "No new violations; 1 known violation seen again")
+    expect(campaign("life", "good"), 0, "does not reproduce since")
+    expect(campaign("life", "bad"), 1, "regression, ")
+    expect(campaign("life", "bad"), 1, "regression, ")  # Until it is mended.
+
+
+def test_every_advice_names_the_store_and_no_key_is_printed():
+    _, said = campaign("advice", "bad")
+    advice = [line for line in said.splitlines() if "campaign trace" in line]
+    assert len(advice) == 2, said  # In the progress and in the summary.
+    assert all(line.endswith(f"--store {FOLDER.resolve()}/advice")
+               for line in advice), said
+    assert "of # and #" not in said, said
 
 
 def test_a_bug_is_not_mended_by_states_that_differ():
@@ -72,7 +81,7 @@ def test_a_bug_is_not_mended_by_states_that_differ():
         text = path.read_bytes() + b"fingerprints: [0]\n"
         path.unlink()
         store.add_exhibit(name, text, ".textproto")
-    expect(campaign("states", "bad"), 0, "still falls")
+    expect(campaign("states", "bad"), 0, "still reproduces")
 
 
 def test_a_bug_lives_through_kills_and_merges():
@@ -111,7 +120,8 @@ def test_a_campaign_that_is_killed_twice_loses_nothing_and_repeats_nothing():
         process.kill()
         process.communicate()
         wait_for(lambda: not engines_at_work("killed"))
-    expect(campaign("killed", "bad", "--seed", "5"), 1, "was killed; what it")
+    expect(campaign("killed", "bad", "--seed", "5"), 1,
+           "recovered the results of killed campaign")
     store = Store(FOLDER / "killed")
     done = store.runs()
     assert [run["how"] for run in done.values()] == [
@@ -132,7 +142,7 @@ def test_what_fell_just_before_a_kill_is_found_in_its_files():
     for path in FOLDER.glob("cut/falls/*.json"):
         path.unlink()  # As if the kill had come before it was noted.
     wait_for(lambda: not engines_at_work("cut"))
-    expect(campaign("cut", "bad", runs=1), 1, "log_matching: of #")
+    expect(campaign("cut", "bad", runs=1), 1, "log_matching: of 1 and 2")
 
 
 def test_signals_end_it_in_seconds_with_everything_kept():
@@ -144,7 +154,7 @@ def test_signals_end_it_in_seconds_with_everything_kept():
         process.send_signal(number)
         said, _ = process.communicate(timeout=60)
         assert time.monotonic() - asked < 20
-        expect((process.returncode, said), 0, "INTERRUPTED: less was done")
+        expect((process.returncode, said), 0, "INTERRUPTED: the campaign stop")
     assert len(Store(FOLDER / "asked").runs()) == 3
 
 
@@ -159,7 +169,7 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
         (name, _), = store.falls().items()
         assert not list(store.path.glob("falls/*/*.story.txt"))
         expect(campaign(store.path, "bad", runs=1), number == signal.SIGKILL,
-               "still falls", "making 1 of")
+               "still reproduces", "minimizing 1 violation")
         shortest = store.exhibits(name)[0]
         assert shortest.name.startswith("00000002-"), shortest
         assert story_of(shortest).exists()
@@ -219,8 +229,8 @@ def test_ten_shards_become_one_store_in_any_order():
         merged = subprocess.run(
             (CAMPAIGN, "merge", "--store", store.path, *order),
             text=True, stdout=subprocess.PIPE, check=True).stdout
-        assert "seeds were run by" not in merged, merged
-        assert ": 1 falls, 10 campaigns, " in merged, merged
+        assert "ran the same seeds" not in merged, merged
+        assert ": 1 violation, 10 campaigns, " in merged, merged
         wholes.append({path.relative_to(store.path): path.read_bytes()
                        for path in store.path.rglob("*") if path.is_file() and
                        "work" not in path.parts})
@@ -249,8 +259,8 @@ def test_a_full_disk_ends_it_with_everything_kept():
          """), text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     assert "ended with 3\n" in done.stdout, done.stdout
     full, after = done.stdout.split("ended with 3\n")
-    assert "No space left on device; what was kept before" in full, full
-    assert "was killed; what it found is kept" in after, after
+    assert "No space left on device; earlier results are intact" in full, full
+    assert "recovered the results of killed campaign" in after, after
     assert after.endswith("ended with 0\n"), after
 
 
@@ -263,11 +273,11 @@ def test_limits_of_runs_are_kept():
 
 def test_a_milestone_that_is_missed_and_an_engine_that_dies_are_said():
     expect(campaign("fit", "unfit"), 3,
-           "NEVER REACHED in 1000 actions that could have: seen_never")
+           "GOAL NOT REACHED: seen_never (expected within 1,000 eligible")
     expect(campaign("deaths", "dies", seconds=4), 1,
-           "died: SIGABRT: terminate called: no entry #")
+           " failed: SIGABRT: terminate called: no entry 7")
     # It is known now.
-    expect(campaign("deaths", "dies", seconds=4), 3, "died: SIGABRT")
+    expect(campaign("deaths", "dies", seconds=4), 3, " failed: SIGABRT")
 
 
 def test_a_canary_that_is_not_found_is_an_error():
@@ -278,8 +288,8 @@ def test_a_canary_that_is_not_found_is_an_error():
             stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         return done.returncode, done.stdout
 
-    expect(canary("bad"), 0, "found after ", "log_matching: of # and #")
-    expect(canary("good"), 3, "log_matching did not fall in 3 s")
+    expect(canary("bad"), 0, "Canary passed", "log_matching: of 1 and 2")
+    expect(canary("good"), 3, "no violation of log_matching in 3 s")
 
 
 def test_what_stands_after_two_dashes_is_for_the_fuzzers():
@@ -292,7 +302,7 @@ def test_what_stands_after_two_dashes_is_for_the_fuzzers():
 def test_on_a_terminal_there_is_a_table_elsewhere_a_line_a_minute():
     process = start("lines", "good", runs=1000)
     _, errors = process.communicate(timeout=120)
-    rows = [row for row in errors.splitlines() if " left; time goes to " in row]
+    rows = [row for row in errors.splitlines() if " left; time shares: " in row]
     assert len(rows) == 1, errors
     ours, theirs = pty.openpty()
     process = start("table", "good", runs=1000, stderr=theirs)
@@ -309,15 +319,15 @@ def test_on_a_terminal_there_is_a_table_elsewhere_a_line_a_minute():
 
 def test_bad_usage_is_one_line():
     for words, why in ((("--wrong",), "--wrong: unknown; see --help"),
-                       (("--engines", "calm,hot"), "there is no engine hot"),
-                       (("--shard", "4/3"), "must be a part of a whole"),
+                       (("--engines", "calm,hot"), "unknown engine hot"),
+                       (("--shard", "4/3"), "must be I/N"),
                        (("--store", "/proc/x"), "/proc/x: No such file"),
                        (("--out", "/proc/x"), "/proc/x: No such file"),
                        (("--program", "none"), "No such file")):
         expect(campaign("usage", "good", *words), 2, why)
     done = subprocess.run((CAMPAIGN, "night"), text=True,
                           stderr=subprocess.PIPE)
-    expect((done.returncode, done.stderr), 2, "there is no mode night")
+    expect((done.returncode, done.stderr), 2, "unknown mode 'night'")
 
 
 def test_signals_before_and_after_the_slices_end_it_in_good_order():

@@ -92,8 +92,9 @@ if sys.argv[1] == "--version":
     print("raftproof 0 of nothing")
     sys.exit(0)
 if sys.argv[1] == "explain":
-    print("calm (strategy)\\n    a\\nwild (strategy)\\n    b")
-    print("soft (invariant)")
+    assert words == ["--json"], words
+    print(json.dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
+                          invariants=[dict(name="soft")])))
     sys.exit(0)
 if sys.argv[1] == "view":
     open(option("--html"), "w").write("a page")
