@@ -8,4 +8,4 @@ import sys
 MODULE = "ci.checks.oss_fuzz_test"
 RUNNER = pathlib.Path(__file__).resolve().with_name("run_module.sh")
 
-os.execv(RUNNER, [RUNNER, MODULE, *sys.argv[1:]])
+os.execv(RUNNER, [str(RUNNER), MODULE, *sys.argv[1:]])

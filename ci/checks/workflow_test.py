@@ -49,7 +49,9 @@ COUNTED = """#include <cstring>
 #include <iostream>
 int main(int, char** words) {
   if (!words[1]) return 1;
-  if (!strcmp(words[1], "explain")) std::cout << "calm (strategy)\\n";
+  if (!strcmp(words[1], "explain")) {
+    std::cout << R"({"strategies": [{"name": "calm"}]})";
+  }
 }
 """
 # It knows its parts, as the real one does.

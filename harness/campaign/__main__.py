@@ -43,9 +43,14 @@ def main():
         if {"-h", "--help"} & set(words):
             from harness.campaign.build import built_program
             from harness.campaign.program import Program
-            built = (words[words.index("--program") + 1]
-                     if "--program" in words[:-1] else built_program())
-            return Program(built).run("run", "--help").returncode
+            from harness.campaign.store import Refused
+            try:
+                built = (words[words.index("--program") + 1]
+                         if "--program" in words[:-1] else built_program())
+                return Program(built).run("run", "--help").returncode
+            except (Refused, OSError) as refused:
+                print(f"{called.CAMPAIGN}: {refused}", file=sys.stderr)
+                return 2
     elif words and not words[0].startswith("-"):
         mode, *words = words
         if mode not in MODES:

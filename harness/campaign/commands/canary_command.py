@@ -61,10 +61,10 @@ def main(words, _):
         if not options.program:
             require_checkout("this mode")
         program = Program(options.program or built("--config=opt", PLANTED)[0])
+        fall, seconds = find(program, options, Progress())
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} canary: {refused}", file=sys.stderr)
         return finish.REFUSED
-    fall, seconds = find(program, options, Progress())
     if fall is None:
         print(f"Canary failed: no violation of {options.falls} in "
               f"{seconds:.0f} s, so campaigns may miss real bugs")

@@ -72,14 +72,16 @@ def main(words, _):
                   if not options.engines or name in options.engines}
         raftproof, *binaries = build.built(CONFIG, build.RAFTPROOF,
                                            *labels.values())
+        runs = list(commands(store, raftproof, dict(zip(labels, binaries)),
+                             options.seconds, options.engines))
+        if not runs:
+            raise Refused("--engines names no strategy or fuzz target")
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} coverage: {refused}", file=sys.stderr)
         return 2
     found = coverage.Coverage()
     with tempfile.TemporaryDirectory() as folder:
-        for name, binary, command in commands(
-                store, raftproof, dict(zip(labels, binaries)), options.seconds,
-                options.engines):
+        for name, binary, command in runs:
             data = profile(pathlib.Path(folder), command, binary)
             if data is None:
                 print(f"{name}: wrote no coverage data", file=sys.stderr)

@@ -11,8 +11,16 @@ import sys
 import time
 from collections.abc import Callable, Iterator
 
-from harness.campaign import (begin, called, falls, finish, firsts, records,
-                              runs, wording)
+from harness.campaign import (
+    begin,
+    called,
+    falls,
+    finish,
+    firsts,
+    records,
+    runs,
+    wording,
+)
 from harness.campaign.commands.batch import copy_out
 from harness.campaign.commands.report_command import write_report
 from harness.campaign.merge import merge

@@ -328,6 +328,11 @@ def test_bad_usage_is_one_line():
     done = subprocess.run((CAMPAIGN, "night"), text=True,
                           stderr=subprocess.PIPE)
     expect((done.returncode, done.stderr), 2, "unknown mode 'night'")
+    for words, why in ((("canary", "--program", "/bin/true"), "no strategies"),
+                       (("run", "-h", "--program", "/none"), "No such file")):
+        done = subprocess.run((CAMPAIGN, *words), text=True,
+                              stderr=subprocess.PIPE)
+        expect((done.returncode, done.stderr), 2, why)
 
 
 def test_signals_before_and_after_the_slices_end_it_in_good_order():
