@@ -1,9 +1,9 @@
-"""Holds the table of deviations, its patches and its scripts together.
+"""Checks docs/etcd-differences.md against corpus/reference/.
 
-Every row of docs/etcd-differences.md has a patch in corpus/reference/ and every patch
-a row; the whole series applies; what shows a row exists; and every script that
-differs from the reference is named by a row that it names. Planted bugs that
-are the reference's ways have a row.
+Every difference has a patch and every patch has a difference. The patches apply
+in order, and the listed evidence exists. Every script that differs from
+etcd/raft is evidence for a difference that causes this. Every mutant that
+reproduces the behaviour of etcd/raft is evidence for a difference.
 """
 
 import itertools
@@ -20,6 +20,7 @@ from harness.mutation.planted_bugs import planted_bugs
 TEST = re.compile(r"^\s*(?:TEST|TEST_F|TEST_P|RC_GTEST_PROP)\(\s*(\w+),\s*(\w+)",
                   re.MULTILINE)
 SCRIPTS = "corpus/reference/scripts"
+IN_ETCD = "in etcd/raft"  # In the `# source:` line of a mutant.
 
 
 def tests(root):
@@ -41,18 +42,18 @@ def wrong_rows(root, rows):
     known_tests = tests(root)
     for row, number in itertools.zip_longest(rows, range(1, len(rows) + 1)):
         if row.id != f"R{number:02}":
-            yield f"{series.TABLE}: {row.id} stands where R{number:02} should"
+            yield f"{series.TABLE}: expected R{number:02}, found {row.id}"
         for column, cell in row.cells.items():
             if not cell:
                 yield f"{series.TABLE}: {row.id} has nothing under {column}"
         if not row.shown_by:
-            yield f"{series.TABLE}: nothing shows {row.id}"
+            yield f"{series.TABLE}: {row.id} has no evidence"
         for name in row.shown_by:
             if not exists(root, name, known_tests):
-                yield f"{series.TABLE}: {row.id} names {name}, which is not"
+                yield f"{series.TABLE}: {row.id}: {name} does not exist"
         for path in re.findall(r"`([^`]+\.(?:cc|h))`", row.cells["Raftproof"]):
             if not (root / path).is_file():
-                yield f"{series.TABLE}: {row.id} names {path}, which is not"
+                yield f"{series.TABLE}: {row.id}: {path} does not exist"
 
 
 def wrong_patches(root, rows):
@@ -65,7 +66,7 @@ def wrong_patches(root, rows):
         if row.id not in with_patch:
             yield f"{row.id} has no patch in corpus/reference"
     for row in sorted(with_patch - {row.id for row in rows}):
-        yield f"the patch of {row} has no row in {series.TABLE}"
+        yield f"the patch of {row} has no section in {series.TABLE}"
     with tempfile.TemporaryDirectory() as scratch:
         shutil.copytree(root / "raft", f"{scratch}/raft")
         if complaint := series.apply_all(patches, scratch):
@@ -77,8 +78,8 @@ def wrong_bugs(root, rows):
     named = {name for row in rows for name in row.shown_by}
     for bug in planted_bugs(root).values():
         source = bug.header.get("source", "")
-        if "in the reference" in source and bug.patch.name not in named:
-            yield f"{series.TABLE}: no row names {bug.patch.name}"
+        if IN_ETCD in source and bug.patch.name not in named:
+            yield f"{series.TABLE}: no difference lists {bug.patch.name}"
 
 
 def wrong_scripts(root, rows):
@@ -86,14 +87,15 @@ def wrong_scripts(root, rows):
     ids = {row.id for row in rows}
     for script, causes in entries.items():
         for row in set(causes) - ids:
-            yield f"{series.SCRIPTS}: {script} names {row}, which is no row"
-        if not script.startswith("shared/") and not (root / script).is_file():
-            yield f"{series.SCRIPTS}: there is no {script}"
+            yield f"{series.SCRIPTS}: {script}: unknown difference {row}"
+        if not script.startswith("*/") and not (root / script).is_file():
+            yield f"{series.SCRIPTS}: {script} does not exist"
     shown = {name: row.id for row in rows for name in row.shown_by}
     for path in sorted((root / SCRIPTS).glob("*.txt")):
         causes = entries.get(f"{SCRIPTS}/{path.name}", [])
         if shown.get(path.name) not in causes:
-            yield f"{path.name} must show a row that {series.SCRIPTS} names"
+            yield (f"{path.name} must be evidence for a difference that "
+                   f"{series.SCRIPTS} lists for it")
 
 
 def main():
@@ -105,10 +107,13 @@ def main():
     except ValueError as error:
         rows, wrong = [], [str(error)]
     if not rows:
-        wrong.append(f"{series.TABLE}: no row can be read")
+        wrong.append(f"{series.TABLE}: no differences found")
+    if not any(IN_ETCD in bug.header.get("source", "")
+               for bug in planted_bugs(root).values()):
+        wrong.append(f"no mutant has '{IN_ETCD}' in its source: update IN_ETCD")
     for what in wrong:
         print(what, file=sys.stderr)
-    print(f"{len(rows)} deviations, {len(wrong)} wrong")
+    print(f"{len(rows)} differences, {len(wrong)} errors")
     sys.exit(1 if wrong else 0)
 
 

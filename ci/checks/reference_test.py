@@ -2,7 +2,10 @@
 should be, and of what is not: a small tree stands for the project, and a small
 script for the program that runs scripts."""
 
+import contextlib
+import io
 import pathlib
+import sys
 import tempfile
 import unittest
 from unittest import mock
@@ -37,6 +40,8 @@ PATCH = """# row: R01
 -c
 +a
 """
+CHECKOUT = ("testdata/a.txt", "confchange/testdata/b.txt",
+            "quorum/testdata/c.txt")
 
 
 class ReferenceTest(unittest.TestCase):
@@ -78,7 +83,7 @@ class ReferenceTest(unittest.TestCase):
     def test_a_row_needs_its_patch_and_a_patch_its_row(self):
         self.write("corpus/reference/02_more.patch",
                    "# row: R02\n# reference: more\n")
-        self.assertIn(f"the patch of R02 has no row in {series.TABLE}",
+        self.assertIn(f"the patch of R02 has no section in {series.TABLE}",
                       self.wrong_table())
         (self.root / "corpus/reference/01_says_a.patch").unlink()
         self.assertIn("R01 has no patch in corpus/reference",
@@ -91,9 +96,9 @@ class ReferenceTest(unittest.TestCase):
 
     def test_a_planted_bug_that_is_the_references_has_a_row(self):
         bug = self.write("corpus/bugs/says_a.patch",
-                         "# source: read; in the reference\n")
+                         "# source: read; in etcd/raft\n")
         self.assertEqual(self.wrong_table(),
-                         [f"{series.TABLE}: no row names says_a.patch"])
+                         [f"{series.TABLE}: no difference lists says_a.patch"])
         self.write(series.TABLE,
                    ROW.replace("`odd.txt`", f"`odd.txt` `{bug.name}`"))
         self.assertEqual(self.wrong_table(), [])
@@ -101,7 +106,7 @@ class ReferenceTest(unittest.TestCase):
     def test_what_shows_a_row_must_be_there(self):
         for name in ("no.txt", "no.textproto", "no.patch", "No.Test"):
             self.write(series.TABLE, ROW.replace("odd.txt", name))
-            self.assertIn(f"{series.TABLE}: R01 names {name}, which is not",
+            self.assertIn(f"{series.TABLE}: R01: {name} does not exist",
                           self.wrong_table())
 
     def test_a_section_needs_all_paragraphs_and_a_unique_id(self):
@@ -113,7 +118,7 @@ class ReferenceTest(unittest.TestCase):
                          [f"{series.TABLE}: R01 has nothing under Scenario"])
         self.write(series.TABLE, ROW + ROW)
         self.assertEqual(self.wrong_table(),
-                         [f"{series.TABLE}: R01 stands where R02 should"])
+                         [f"{series.TABLE}: expected R02, found R01"])
 
     def test_a_script_must_be_entered_under_its_row(self):
         self.write(series.SCRIPTS, "")
@@ -133,6 +138,72 @@ class ReferenceTest(unittest.TestCase):
         self.write(series.SCRIPTS, "corpus/scripts/even.txt R01\n")
         [wrong] = self.judged("corpus/scripts/even.txt")
         self.assertIn("does not differ", wrong)
+
+    def command(self, *arguments):
+        """Returns the exit code, output lines and errors of ci/reference."""
+        self.write("ci/setup", "#!/bin/sh\n").chmod(0o755)
+        self.write("corpus/scripts/even.txt", "")
+        with mock.patch.object(reference, "ROOT", self.root), \
+             mock.patch.object(reference, "build_library",
+                               lambda: self.root / "program"), \
+             mock.patch.object(sys, "argv", ["x", *map(str, arguments)]), \
+             contextlib.redirect_stdout(io.StringIO()) as output, \
+             contextlib.redirect_stderr(io.StringIO()) as errors, \
+             self.assertRaises(SystemExit) as ended:
+            reference.main()
+        return (ended.exception.code, output.getvalue().splitlines(),
+                errors.getvalue())
+
+    def etcd_raft(self, *files):
+        """Returns a directory outside the project with these files."""
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        for name in files:
+            self.write(pathlib.Path(scratch.name, name), "")
+        return pathlib.Path(scratch.name)
+
+    def test_it_reports_that_etcds_scripts_were_not_run(self):
+        code, lines, _ = self.command("--library")
+        self.assertEqual((code, lines[1:]), (0, ["2 passed, 0 failed"]))
+        self.assertRegex(lines[0], "^not run: .*etcd/raft.*--etcd-raft DIR")
+
+    def test_it_runs_only_the_scripts_of_a_checkout(self):
+        checkout = self.etcd_raft(*CHECKOUT, "vendor/odd_modules.txt")
+        self.assertEqual(self.command("--library", "--etcd-raft", checkout)[:2],
+                         (0, ["5 passed, 0 failed"]))
+
+    def test_a_failure_with_a_checkout_names_the_expected_commit(self):
+        checkout = self.etcd_raft(*CHECKOUT, "quorum/testdata/odd.txt")
+        code, lines, _ = self.command("--library", "--etcd-raft", checkout)
+        self.assertEqual((code, lines[-1]), (1, "5 passed, 1 failed"))
+        self.assertIn("cdfbeed", lines[-2])
+
+    def test_a_listed_external_script_must_differ_or_is_reported(self):
+        self.write(series.SCRIPTS, "corpus/reference/scripts/odd.txt R01\n"
+                   "*/more/odd.txt R01\n")
+        self.assertEqual(self.wrong_table(), [])
+        copies = self.etcd_raft("interaction/a.txt", "confchange/b.txt",
+                                "quorum/c.txt", "more/odd.txt")
+        self.assertEqual(self.command("--library", "--etcd-raft", copies)[:2],
+                         (0, ["6 passed, 0 failed"]))
+        self.assertIn(f"not run: */more/odd.txt, which {series.SCRIPTS} lists",
+                      self.command("--library")[1])
+
+    def test_a_wrong_checkout_is_an_error(self):
+        for directory, expected in (
+                (self.root / "absent", "absent is not a directory"),
+                (self.root / "program", "program is not a directory"),
+                (self.etcd_raft(), "no *.txt scripts in testdata/, "),
+                (self.etcd_raft(*CHECKOUT[:2], "quorum/testdata/README"),
+                 "no *.txt scripts in quorum/testdata/\n")):
+            code, lines, errors = self.command("--etcd-raft", directory)
+            self.assertEqual((code, lines), (2, []))
+            self.assertIn(expected, errors)
+
+    def test_options_that_would_check_nothing_are_errors(self):
+        for arguments in (("--tests", "--etcd-raft", self.etcd_raft(*CHECKOUT)),
+                          ("--causes", self.root / "corpus/scripts")):
+            self.assertEqual(self.command(*arguments)[:2], (2, []))
 
     def test_the_tests_that_fell_are_told_from_a_log(self):
         log = self.write("test.log", "[  FAILED  ] 2 tests, listed below:\n"

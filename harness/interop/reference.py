@@ -1,18 +1,19 @@
-"""Runs scripts on the library as the reference is: byte for byte.
+"""Compares the library's behaviour with etcd/raft's on test scripts.
 
-Copies the project, applies the patches of corpus/reference/, which take the
-rows of docs/etcd-differences.md back, builds that, and runs the scripts named, or
-all that there are (../shared/conformance, corpus/scripts and
-corpus/reference/scripts).
+Each patch in corpus/reference/ reverts one of the differences listed in
+docs/etcd-differences.md. By default this command builds a copy of the library
+with all patches, and checks that every script's output matches byte for byte.
 
-With --library it runs them on the library as it is: a script differs exactly
-if it stands in corpus/reference/scripts.txt, with the rows that are the cause.
-With --causes it shows that these are the cause: such a script differs while
-the patch of its last row is not applied, and no longer once it is. With --tests
-it runs the library's own tests with all patches: those that fall are exactly
-those that the rows name.
+    ci/reference                    corpus/scripts and corpus/reference/scripts
+    ci/reference --etcd-raft DIR    also the test scripts of etcd/raft
 
-Exit code 0: all as it should be; 1: a script is not; 2: it cannot be told.
+The scripts of etcd/raft are not in this repository. To get them:
+
+    git clone https://github.com/etcd-io/raft DIR
+    git -C DIR checkout cdfbeed
+
+The last line is `N passed, N failed`. Exit codes: 0 all passed, 1 a check
+failed, 2 bad usage, an unreadable script or a failed build.
 """
 
 import argparse
@@ -22,14 +23,12 @@ import re
 import subprocess
 import sys
 
-from harness.interop import series
+from harness.interop import etcd_scripts, series
 from harness.mutation import hunt_tree
 from harness.support import children
 from harness.support.paths import ROOT
 
-SHARED = ROOT.parent / "shared"
-FOLDERS = (SHARED / "conformance", ROOT / "corpus/scripts",
-           ROOT / "corpus/reference/scripts")
+FOLDERS = ("corpus/scripts", "corpus/reference/scripts")
 TARGET = "//harness/script:scripts"
 PROGRAM = ("--config=hunt", "harness/script", "scripts")
 
@@ -54,17 +53,20 @@ def scripts_of(paths):
         path = path.resolve()
         below = sorted(path.rglob("*.txt")) if path.is_dir() else [path]
         if not below or not path.exists():
-            refuse(f"{path}: expected a script or a folder with *.txt")
+            refuse(f"{path}: expected a script or a directory with *.txt "
+                   "scripts")
         found += below
     return list(dict.fromkeys(found))
 
 
-def place(script):
+def place(script, entered):
     """A script's name in corpus/reference/scripts.txt."""
-    for folder, prefix in ((ROOT, ""), (SHARED, "shared/")):
-        if script.is_relative_to(folder.resolve()):
-            return prefix + str(script.relative_to(folder.resolve()))
-    return str(script)
+    if script.is_relative_to(ROOT.resolve()):
+        name = str(script.relative_to(ROOT.resolve()))
+    else:
+        name = str(script)
+    return next((entry for entry in entered if entry.startswith("*/")
+                 and str(script).endswith(entry[1:])), name)
 
 
 def run(program, scripts):
@@ -74,10 +76,12 @@ def run(program, scripts):
     try:
         report = json.loads(done.stdout)
     except ValueError:
-        refuse(f"the scripts ended without a report ({done.returncode})")
+        refuse(f"the script runner exited with code {done.returncode} and no "
+               "report")
     if report["passed"] + report["failed"] != len(scripts):
-        refuse(f"of {len(scripts)} scripts only {report['passed']} passed and "
-               f"{report['failed']} failed")
+        refuse(f"the script runner reported {report['passed']} passed and "
+               f"{report['failed']} failed, but was given {len(scripts)} "
+               "scripts")
     for failure in report["failures"]:
         if "error" in failure:
             unreadable.append(failure["error"])
@@ -99,17 +103,17 @@ def build_series(patches):
     say(f"building with {len(patches)} patches")
     program, complaint = hunt_tree.build_one(PROGRAM, "reference_scripts")
     if complaint:
-        refuse(f"with {len(patches)} patches {complaint}")
+        refuse(f"with {len(patches)} patches: {complaint}")
     return program
 
 
 def build_library():
-    say("building the library as it is")
+    say("building the unmodified library")
     done = subprocess.run(["bazel", "build", "--noshow_progress", TARGET],
                           cwd=ROOT, text=True, stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE)
     if done.returncode:
-        refuse(f"the library does not build:\n{done.stderr}")
+        refuse(f"cannot build the library:\n{done.stderr}")
     return ROOT / "bazel-bin/harness/script/scripts"
 
 
@@ -126,10 +130,11 @@ def judge_library(scripts):
     entered = series.entries(ROOT)
     differing = run(build_library(), scripts)
     for script in scripts:
-        rows = entered.get(place(script))
+        name = place(script, entered)
+        rows = entered.get(name)
         if rows and script not in differing:
-            yield script, (f"{place(script)} is in {series.SCRIPTS} and does "
-                           "not differ\n")
+            yield script, (f"{name} is listed in {series.SCRIPTS} but does not "
+                           "differ\n")
         elif script in differing and not rows:
             yield script, differing[script]
         else:
@@ -140,8 +145,11 @@ def judge_causes(scripts):
     """Yields the same for scripts that are entered: each differs just before
     the patch of its last row, and not after it."""
     entered = series.entries(ROOT)
-    last = {script: max(entered[place(script)]) for script in scripts
-            if place(script) in entered}
+    names = {script: place(script, entered) for script in scripts}
+    last = {script: max(entered[name]) for script, name in names.items()
+            if name in entered}
+    if not last:
+        refuse(f"--causes: none of these scripts is listed in {series.SCRIPTS}")
     patches = series.patches(ROOT)
     with hunt_tree.Workshop("reference"):
         for i, patch in enumerate(patches):
@@ -152,8 +160,8 @@ def judge_causes(scripts):
             after = run(build_series(patches[:i + 1]), here)
             for script in here:
                 if script not in before:
-                    yield script, (f"{place(script)} does not differ without "
-                                   f"{patch.row}\n")
+                    yield script, (f"{names[script]} already passes before "
+                                   f"{patch.row} is reverted\n")
                 else:
                     yield script, after.get(script)
 
@@ -175,7 +183,7 @@ def judge_tests():
                                                   ".patch")}
     with hunt_tree.Workshop("reference"):
         prepare(series.patches(ROOT))
-        say("building the tests, and running them")
+        say("building and running the tests")
         done = hunt_tree.bazel(
             "test", "--keep_going", "--noshow_progress",
             f"--disk_cache={hunt_tree.CACHE / 'disk_cache'}",
@@ -184,7 +192,7 @@ def judge_tests():
                              re.MULTILINE)
         # 3: some tests fell; all else is no result.
         if done.returncode not in (0, 3) or not results:
-            refuse(f"the tests cannot be run:\n{done.stderr}{done.stdout}")
+            refuse(f"cannot run the tests:\n{done.stderr}{done.stdout}")
         logs = hunt_tree.TREE / "bazel-testlogs"
         fell = set()
         for label, result in results:
@@ -193,9 +201,11 @@ def judge_tests():
                 fell |= fallen(label, path)
     for name in sorted(fell | named):
         if name not in named:
-            yield name, f"{name} falls, and no row of {series.TABLE} names it\n"
+            yield name, (f"{name} fails with the patches, but {series.TABLE} "
+                         "does not list it\n")
         elif name not in fell:
-            yield name, f"{name}, which a row names, does not fall\n"
+            yield name, (f"{name} passes with the patches, but {series.TABLE} "
+                         "lists it as evidence\n")
         else:
             yield name, None
 
@@ -205,24 +215,58 @@ def parse_options():
         prog="ci/reference", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("path", nargs="*", type=pathlib.Path,
-                        help="a script, or a folder of them (default: all)")
+                        help="scripts or directories to run instead of those "
+                             "in corpus/")
+    parser.add_argument("--etcd-raft", type=pathlib.Path, metavar="DIR",
+                        help="also run the scripts in this checkout of "
+                             "etcd-io/raft, or in a directory with copies of "
+                             "them under interaction/, confchange/ and quorum/")
     how = parser.add_mutually_exclusive_group()
     how.add_argument("--library", action="store_true",
-                     help="without patches; only what is entered may differ")
+                     help="use the unmodified library: exactly the scripts "
+                          "listed in corpus/reference/scripts.txt must differ")
     how.add_argument("--causes", action="store_true",
-                     help="whether the entered rows are the cause")
+                     help="check that each listed script differs until the "
+                          "patch of its last difference is applied")
     how.add_argument("--tests", action="store_true",
-                     help="which of the library's tests fall with all patches")
+                     help="run the library's tests with all patches: exactly "
+                          "the tests listed as evidence must fail")
     options = parser.parse_args()
-    if options.tests and options.path:
-        parser.error("--tests runs all that there are: no scripts")
+    if options.tests and (options.path or options.etcd_raft):
+        parser.error("--tests runs no scripts: omit the paths and --etcd-raft")
     return options
+
+
+def chosen_scripts(options):
+    paths = options.path or [ROOT / folder for folder in FOLDERS]
+    if options.etcd_raft:
+        try:
+            paths = [*paths, *etcd_scripts.folders(options.etcd_raft)]
+        except ValueError as error:
+            refuse(f"--etcd-raft: {error}")
+    return scripts_of(paths)
+
+
+def notes(options, scripts, failed):
+    """Yields what the counts do not show."""
+    if options.etcd_raft and failed:
+        yield ("note: the scripts of etcd/raft must be those of commit "
+               f"{etcd_scripts.COMMIT}; other versions print different output")
+    if options.tests or options.path:
+        return
+    if not options.etcd_raft:
+        yield ("not run: the test scripts of etcd/raft, which are not in this "
+               "repository; pass a checkout with --etcd-raft DIR")
+    if options.library or options.causes:
+        entered = series.entries(ROOT)
+        absent = entered.keys() - {place(script, entered) for script in scripts}
+        for name in sorted(absent):
+            yield f"not run: {name}, which {series.SCRIPTS} lists"
 
 
 def main():
     options = parse_options()
-    paths = options.path or [path for path in FOLDERS if path.exists()]
-    scripts = scripts_of(paths)
+    scripts = chosen_scripts(options)
     subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     if options.library:
         judged = judge_library(scripts)
@@ -242,6 +286,8 @@ def main():
             print(wrong, end="", flush=True)
     except ValueError as error:
         refuse(error)
+    for note in notes(options, scripts, failed):
+        print(note)
     print(f"{passed} passed, {failed} failed")
     sys.exit(2 if unreadable else 1 if failed else 0)
 

@@ -51,9 +51,9 @@ class Patch:
         elif self.row != f"R{name[1]}":
             yield f"{self.path.name}: expected a line `# row: R{name[1]}`"
         if not self.header.get("reference"):
-            yield f"{self.path.name}: a line `# reference: ...` is missing"
+            yield f"{self.path.name}: missing header `# reference: ...`"
         for key in self.header.keys() - {"row", "reference"}:
-            yield f"{self.path.name}: nobody reads the line `# {key}: ...`"
+            yield f"{self.path.name}: unknown header `# {key}: ...`"
 
     def apply(self, tree):
         """Patches `tree`. Returns what `patch` complains of, if anything."""
@@ -93,8 +93,8 @@ def rows(root):
 
 
 def entries(root):
-    """Which rows make a script differ, by the script's place: `shared/...` is
-    beside the project, all else in it."""
+    """Which rows make a script differ, by the script's path in the project.
+    `*/PATH` is a script outside the project whose path ends with PATH."""
     found = {}
     path = root / SCRIPTS
     for number, line in enumerate(path.read_text().splitlines(), 1):
@@ -103,10 +103,9 @@ def entries(root):
             continue
         if len(words) < 2 or not all(re.fullmatch(r"R\d\d", w)
                                      for w in words[1:]):
-            raise ValueError(f"{SCRIPTS}:{number}: expected a script and rows "
-                             f"like R01, not '{line}'")
+            raise ValueError(f"{SCRIPTS}:{number}: expected a script and "
+                             f"difference IDs like R01, got '{line}'")
         if words[0] in found:
-            raise ValueError(f"{SCRIPTS}:{number}: {words[0]} stands there "
-                             "twice")
+            raise ValueError(f"{SCRIPTS}:{number}: duplicate entry {words[0]}")
         found[words[0]] = words[1:]
     return found
