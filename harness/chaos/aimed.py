@@ -83,14 +83,14 @@ def vote(cluster, draw):
     term = overhear(cluster, messages.VOTE_ANSWER, voter, candidate,
                     election.start)
     if not term:
-        return f"hand over to {candidate}, without a vote of {voter}", None
+        return f"transfer leadership to {candidate}; {voter} did not vote", None
     cluster.kill(voter)
     with deaf(cluster, voter):
         cluster.start_again(voter)
         status = soon(lambda: cluster.glance(voter))
     if status and status["term"] < term:
-        raise AssertionError(f"member {voter} has forgotten its vote of term "
-                             f"{term}: it came back in term {status['term']}")
+        raise AssertionError(f"member {voter} lost its vote of term {term}: it "
+                             f"restarted in term {status['term']}")
     return f"kill {voter} as it votes in term {term}", None
 
 
@@ -114,7 +114,7 @@ def snapshot(cluster, draw):
         cluster.kill(member)
         cuts += 1
     cluster.start_again(member)
-    return f"kill {member}, and {cuts} times more as a snapshot comes", None
+    return f"kill {member}, then {cuts} more times during a snapshot", None
 
 
 def foreign_ids(cluster, source, target, draw):
@@ -147,6 +147,6 @@ def stranger(cluster, draw):
         messages.post(cluster, messages.APPEND, status["leader"], member,
                       ids=ids, term=STRANGE_TERM)
     if cluster.glance(member).get("term", 0) >= STRANGE_TERM:
-        raise AssertionError(f"member {member} follows the leader of another "
+        raise AssertionError(f"member {member} followed the leader of another "
                              f"cluster into term {STRANGE_TERM}")
-    return f"a stranger appends to {member}", None
+    return f"send {member} appends from another cluster", None

@@ -1,16 +1,19 @@
 #!/usr/bin/env python3
-"""Starts clusters of real processes, does to them what happens to machines and
-networks, and checks what their clients were told.
+"""Chaos testing: injects process, network and disk faults into clusters of real
+servers, and checks every response that their clients receive.
 
-Trial after trial: each has a seed, a cluster of its own, and a schedule of
-faults that follows from the seed. At its end all faults are over; then somebody
-must lead, each member must take a write, all answers must fit into one order,
-no acknowledged write may be missing, and all members must have the same state.
-Last, an entry that cannot be applied must stop them. What falls is kept in
-OUT/SEED/; reports of all trials are OUT/report.html, .json and .xml.
+Each trial has its own cluster and seed; the seed determines the fault schedule.
+After the faults are healed, the trial checks that:
+  - the cluster has a leader, and each member accepts a write;
+  - the client history is linearizable;
+  - no acknowledged write is lost, and all members have the same state;
+  - a member stops at an entry that it cannot apply.
 
-Exit codes: 0 nothing wrong, 1 something fell, 2 bad usage or it could not run,
-3 undecided, 130 interrupted.
+A failing trial's logs, data and history are saved in OUT/SEED/. The reports are
+OUT/report.html, OUT/report.json and OUT/report.xml (JUnit).
+
+Exit codes: 0 no violation, 1 a violation, 2 bad usage or the test could not
+run, 3 linearizability undecided, 130 interrupted.
 """
 
 import argparse
@@ -25,7 +28,8 @@ import traceback
 from harness.chaos import etcd, mixed
 from harness.chaos.faults import FAULTS
 from harness.chaos.page import write_page
-from harness.chaos.report import summary, untested, write_json, write_junit
+from harness.chaos.report import (UNTESTED, summary, untested, write_json,
+                                  write_junit)
 from harness.chaos.trial import SUBJECTS, Trial, members_of
 from harness.support import children, installation
 from harness.support.units import seconds
@@ -33,6 +37,7 @@ from harness.support.units import seconds
 CHAOS = installation.command("chaos")
 RAFTPROOF = installation.command("raftproof")
 SUBJECT_FAULTS = {"etcd": etcd.FAULTS, "mixed": mixed.FAULTS}
+SUBJECT_NAMES = {"mixed": "kv_server and etcd's raftexample in one cluster"}
 
 
 def fault_names(text):
@@ -41,7 +46,7 @@ def fault_names(text):
     for name in names:
         if name.lstrip("-") not in FAULTS:
             raise argparse.ArgumentTypeError(
-                f"no fault is called '{name}': {' '.join(FAULTS)}")
+                f"unknown fault '{name}'; choose from: {' '.join(FAULTS)}")
     left_out = {name[1:] for name in names if name.startswith("-")}
     chosen = [name for name in names if not name.startswith("-")]
     return [name for name in chosen or FAULTS if name not in left_out]
@@ -57,34 +62,39 @@ def parse(arguments=None):
     parser.add_argument("raftproof", help=argparse.SUPPRESS)
     parser.add_argument("--build", help=argparse.SUPPRESS)  # Of kv_server.
     parser.add_argument("--for", dest="seconds", type=seconds, default=60,
-                        metavar="TIME", help="like 30s, 10m or 2h (1m)")
+                        metavar="TIME",
+                        help="total time, like 30s, 10m or 2h (default: 1m)")
     parser.add_argument("--seed", type=int, metavar="N",
-                        help="of the first trial; the next one has N + 1")
+                        help="seed of the first trial; the next uses N + 1 "
+                             "(default: random)")
     parser.add_argument("--trial", dest="round_seconds", type=seconds,
                         default=60, metavar="TIME",
-                        help="how long each cluster is under fire (1m)")
+                        help="duration of each trial (default: 1m)")
     parser.add_argument("--faults", type=fault_names, default=list(FAULTS),
                         metavar="LIST",
-                        help="kill,cut: these only; --faults=-disk: all others")
+                        help="faults to inject, like kill,cut; --faults=-disk "
+                             "means all except disk (default: all)")
     parser.add_argument("--pace", type=float, default=1, metavar="N",
-                        help="faults come N times as fast, and pass as soon")
+                        help="inject and heal faults N times as fast (default: "
+                             "1)")
     parser.add_argument("--subject", choices=SUBJECTS, default="kv_server",
                         metavar="NAME",
                         help="the system under test: kv_server (default); "
                         "etcd, as a control; or mixed, where every second "
                         "member is etcd's raftexample")
     parser.add_argument("--members", type=int, metavar="N",
-                        help="of each cluster (3, or 5 in a trial with the "
-                        "lease fault)")
+                        help="cluster size (default: 3, or 5 in a trial with "
+                             "the lease fault)")
     parser.add_argument("--clients", type=int, default=5, metavar="N",
-                        help="that write and read (5)")
+                        help="number of concurrent clients (default: 5)")
     parser.add_argument("--until-fall", action="store_true",
-                        help="end with the first trial that falls")
+                        help="stop at the first violation")
     parser.add_argument("--record", action="store_true",
-                        help="keep what each member did, for a page of what "
-                        "falls")
+                        help="record each member's events, for viewing a "
+                             "failing trial")
     parser.add_argument("--out", type=pathlib.Path, metavar="DIRECTORY",
-                        help="for what falls, and the report (out/chaos)",
+                        help="directory for reports and failing trials "
+                             "(default: out/chaos)",
                         default=pathlib.Path(
                             os.environ.get("TEST_TMPDIR", "out"), "chaos"))
     options = parser.parse_args(arguments)
@@ -92,23 +102,25 @@ def parse(arguments=None):
     if not options.members_given:
         options.members = 3
     if options.members < 1 or options.clients < 1:
-        parser.error("--members and --clients begin at 1")
+        parser.error("--members and --clients must be at least 1")
     if not options.pace > 0:
-        parser.error("--pace is above 0")
+        parser.error("--pace must be greater than 0")
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(10**6)
     options.round_seconds = min(options.round_seconds, options.seconds)
     if options.record and options.subject != "kv_server":
-        parser.error("--record: only kv_server can")
+        parser.error("--record works only with --subject kv_server")
     if options.subject == "etcd":
         options.kv_server = shutil.which("etcd")
         if not options.kv_server:
             parser.error("--subject etcd needs etcd on PATH (the Debian "
                          "package etcd-server)")
     known = SUBJECT_FAULTS.get(options.subject, FAULTS)
+    options.unsupported = [name for name in options.faults if name not in known]
     options.faults = [name for name in options.faults if name in known]
     if not options.faults:
-        parser.error(f"--faults: none is left of those for {options.subject}: "
+        parser.error("--faults selects none of the faults that "
+                     f"{options.subject} supports: "
                      f"{' '.join(known)}")
     return options
 
@@ -128,28 +140,33 @@ def again(options, seed):
             f"{members_of(options, seed)} --clients {options.clients}{chosen}")
 
 
+def headline(results):
+    numbers = summary(results)
+    fell, undecided = len(numbers["fell"]), len(numbers["undecided"])
+    trials = f"{len(results)} trial{'s' * (len(results) != 1)}"
+    return (f"Violations in {fell} of {trials}" if fell else
+            f"Linearizability undecided in {undecided} of {trials}" if undecided
+            else f"No violations in {trials}")
+
+
 def verdict(results):
     numbers = summary(results)
-    kills = ", ".join(f"{count} {name}"
-                      for name, count in numbers["kills"].items()) or "no kills"
-    fell, undecided = len(numbers["fell"]), len(numbers["undecided"])
-    how = (f"{fell} of {len(results)} trials fell" if fell else
-           f"{undecided} of {len(results)} trials are undecided" if undecided
-           else f"{len(results)} trials, nothing fell")
-    return f"{how}: {numbers['seconds']:.0f} s, {kills}"
+    kills = "".join(f", {count} {name}"
+                    for name, count in numbers["kills"].items())
+    return f"{headline(results)} ({numbers['seconds']:.0f} s{kills})"
 
 
 def tell(options, result):
     if not result.fell and not result.undecided:
         return
     print(f"failed: seed {result.seed}: "
-          f"{result.fell or 'the history is undecided'}")
+          f"{result.fell or 'linearizability is undecided'}")
     kept = options.out / str(result.seed)
     print(f"  logs, data and history: {kept}/")
     if options.record:
-        print(f"  what each member did: {RAFTPROOF} view {kept}/*.recording "
+        print(f"  view the recordings: {RAFTPROOF} view {kept}/*.recording "
               f"--html {kept}/members.html")
-    print(f"  again: {again(options, result.seed)}", flush=True)
+    print(f"  rerun: {again(options, result.seed)}", flush=True)
 
 
 def write_reports(options, results):
@@ -159,7 +176,8 @@ def write_reports(options, results):
         return again(options, seed)
     write_json(results, options.out / "report.json")
     write_junit(results, options.out / "report.xml", repeat)
-    write_page(results, options.out / "report.html", line, repeat)
+    write_page(results, options.out / "report.html", headline(results), repeat,
+               SUBJECT_NAMES.get(options.subject, options.subject))
     return line
 
 
@@ -167,6 +185,9 @@ def run(options):
     """Runs all trials. Returns the exit code."""
     results = []
     options.out.mkdir(parents=True, exist_ok=True)
+    if options.unsupported:
+        print(f"not injected, because --subject {options.subject} does not "
+              f"support them: {' '.join(options.unsupported)}")
     try:
         for result in trials(options):
             results.append(result)
@@ -181,8 +202,7 @@ def run(options):
         return 130
     print(f"report: {options.out / 'report.html'}")
     for kind in untested(results):
-        print(f"no power loss has left {kind}: what is not synced is not lost "
-              "as it should be")
+        print(f"failed: {UNTESTED.format(kind)}")
     print(line)
     return (1 if any(result.fell for result in results) or untested(results)
             else 3 if any(result.undecided for result in results) else 0)

@@ -53,7 +53,7 @@ def same_state(cluster, store, clients):
         first, *others = found.values()
         return all(first == other for other in others)
     try:
-        await_that("all members have the same pairs", same)
+        await_that("all members have the same state", same)
     except AssertionError as error:
         raise AssertionError(f"{error}; {difference(found)}")
     return next(iter(found.values()))
@@ -64,9 +64,9 @@ def difference(found):
     for (a, pairs), (b, others) in itertools.combinations(found.items(), 2):
         for key in sorted(pairs.keys() | others.keys()):
             if pairs.get(key) != others.get(key):
-                return (f"under {key} member {a} has {pairs.get(key)!r:.12}, "
-                        f"member {b} {others.get(key)!r:.12}")
-    return "now they do"
+                return (f"for key {key}, member {a} has {pairs.get(key)!r:.12} "
+                        f"and member {b} has {others.get(key)!r:.12}")
+    return "they converged after the timeout"
 
 
 def nothing_lost(pairs, clients):
@@ -76,8 +76,8 @@ def nothing_lost(pairs, clients):
             for name, state in client.once.items()
             if state == "ok" and name not in there]
     if lost:
-        raise AssertionError(f"{len(lost)} acknowledged writes are lost, "
-                             f"{lost[0]} among them")
+        raise AssertionError(f"acknowledged writes are lost: {len(lost)}, "
+                             f"including {lost[0]}")
 
 
 def stops_at_a_bad_entry(cluster):
@@ -96,10 +96,11 @@ def stops_at_a_bad_entry(cluster):
         for member in members:
             answer = cluster.ask(member, "GET", "/-/kv/behind?level=stale")
             if answer and answer[0] == 200:
-                raise AssertionError(f"member {member} has gone on behind an "
-                                     "entry that cannot be applied")
+                raise AssertionError(f"member {member} continued past an entry "
+                                     "that cannot be applied")
         return [member for member in members if not cluster.runs(member)]
-    for member in await_that("a bad entry stops a member", ended):
+    for member in await_that("an invalid entry stops a member", ended):
         if (code := cluster.processes[member].returncode) != 1:
-            raise AssertionError(f"a bad entry ended member {member} with "
-                                 f"{code}: {cluster.last_words(member)}")
+            raise AssertionError(f"after an invalid entry, member {member} "
+                                 f"exited with code {code} instead of 1: "
+                                 f"{cluster.last_words(member)}")

@@ -66,7 +66,7 @@ class ClusterTest(unittest.TestCase):
         self.assertEqual(self.call("kv", "put", "a", "1"), (0, ""))
         leader = next(line.split()[1].rstrip(":") for line in
                       said.splitlines() if ": leader in term " in line)
-        self.assertIn(f", {leader} leads, ", said)
+        self.assertIn(f", leader {leader}, ", said)
         self.assertEqual(self.call("kill", leader), (0, ""))
         self.assertEqual(self.call("kv", "put", "a", "2"), (0, ""))
         code, said = self.call("status")

@@ -144,7 +144,7 @@ class EtcdStore:
             if (answer := self.members.post(member, path, body)) is not None:
                 return answer
             time.sleep(0.1)
-        raise AssertionError(f"member {member} never answered {path}")
+        raise AssertionError(f"member {member} never responded to {path}")
 
     def write(self, member, key):
         self.surely(member, "kv/put", {"key": text64(key.encode()),

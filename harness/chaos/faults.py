@@ -35,7 +35,8 @@ def kill(cluster, draw):
     def end():
         for member in struck:
             cluster.start_again(member)
-    words = [f"{member}{'' if cluster.seeds[member] is None else ' (power)'}"
+    loss = " (power loss)"
+    words = [f"{member}{'' if cluster.seeds[member] is None else loss}"
              for member in struck]
     return f"kill {' '.join(words)}", end
 
@@ -60,8 +61,8 @@ def restart(cluster, draw):
     code = cluster.stop(member)
     removed = member not in cluster.all()  # Then it was killed, perhaps.
     if code != 0 and not removed and not cluster.excused(member):
-        raise AssertionError(f"member {member} was told to stop, and ended "
-                             f"with {code}: {cluster.last_words(member)}")
+        raise AssertionError(f"member {member} did not shut down cleanly, exit "
+                             f"code {code}: {cluster.last_words(member)}")
     cluster.start_again(member)
     return f"restart {member}", None
 
@@ -69,7 +70,7 @@ def restart(cluster, draw):
 def handover(cluster, draw):
     member, = some(draw, cluster.all(), 1)
     cluster.hand_over(member)
-    return f"hand over to {member}", None
+    return f"transfer leadership to {member}", None
 
 
 def between(cluster, group):
@@ -98,7 +99,7 @@ def partition(cluster, draw):
     group = some(draw, cluster.all(), max(len(cluster.all()) // 2, 1))
     pairs = between(cluster, group)
     pairs += [(b, a) for a, b in pairs]
-    return f"cut off {listed(group)}", change_links(cluster, pairs, cut)
+    return f"partition {listed(group)}", change_links(cluster, pairs, cut)
 
 
 def one_way(cluster, draw):
@@ -108,7 +109,7 @@ def one_way(cluster, draw):
     deaf = draw.random() < 0.5
     if deaf:
         pairs = [(b, a) for a, b in pairs]
-    return (f"{'deafen' if deaf else 'mute'} {listed(group)}",
+    return (f"block messages {'to' if deaf else 'from'} {listed(group)}",
             change_links(cluster, pairs, cut))
 
 
@@ -120,7 +121,7 @@ def delay(cluster, draw):
 
     def late(link):
         link.delay = seconds
-    return (f"delay what {listed(group)} say by up to {seconds} s",
+    return (f"delay messages from {listed(group)} by up to {seconds} s",
             change_links(cluster, pairs, late))
 
 
@@ -131,7 +132,7 @@ def slow(cluster, draw):
 
     def throttle(link):
         link.speed = speed
-    return (f"let {listed(group)} speak at {speed} bytes/s",
+    return (f"throttle messages from {listed(group)} to {speed} bytes/s",
             change_links(cluster, pairs, throttle))
 
 
@@ -167,7 +168,9 @@ def disk(cluster, draw):
     cluster.faulty.add(member)
     file = cluster.fault_file(member)
     file.write_text(how)
-    return f"disk of {member}: no {how}", lambda: file.unlink(missing_ok=True)
+    done = {"sync": "fail fsync", "write": "fail writes",
+            "space": "fill the disk"}
+    return f"{done[how]} on {member}", lambda: file.unlink(missing_ok=True)
 
 
 def replace(cluster, draw):
@@ -175,7 +178,7 @@ def replace(cluster, draw):
     if not cluster.replace(draw.random()):
         return None
     change = cluster.replacement
-    return f"replace {change.old} by {change.new}", None
+    return f"replace {change.old} with {change.new}", None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -190,23 +193,25 @@ class Fault:
 
 
 FAULTS = {
-    "kill": Fault(kill, 6, 1.5, "kill -9 of some processes or all"),
-    "power": Fault(kill, 6, 1.5, "kill -9 that loses what was not synced"),
-    "pause": Fault(pause, 2, 4, "processes stand still"),
-    "restart": Fault(restart, 1, 0, "orderly"),
-    "handover": Fault(handover, 2, 0, "of the leadership"),
-    "cut": Fault(partition, 2, 5, "some members do not reach the others"),
-    "oneway": Fault(one_way, 2, 5, "a member is not heard, or hears nothing"),
-    "delay": Fault(delay, 2, 5, "connections are late and overtake one another"),
-    "slow": Fault(slow, 1, 5, "connections of a member have few bytes a second"),
-    "reset": Fault(reset, 1, 0, "connections break"),
-    "close": Fault(slow_close, 1, 7, "connections end, and one side hears late"),
-    "replace": Fault(replace, 1, 0, "a new member takes the place of an old one"),
-    "disk": Fault(disk, 2, 2, "syncs or writes fail, or the disk is full"),
-    "vote": Fault(aimed.vote, 1, 0, "a member is killed as it votes"),
+    "kill": Fault(kill, 6, 1.5, "kill -9 some or all processes"),
+    "power": Fault(kill, 6, 1.5, "power loss: kill -9 and lose unsynced data"),
+    "pause": Fault(pause, 2, 4, "pause processes with SIGSTOP"),
+    "restart": Fault(restart, 1, 0, "shut down and restart a member cleanly"),
+    "handover": Fault(handover, 2, 0, "transfer leadership"),
+    "cut": Fault(partition, 2, 5, "partition some members from the others"),
+    "oneway": Fault(one_way, 2, 5, "block messages to or from one member"),
+    "delay": Fault(delay, 2, 5, "delay and reorder connections"),
+    "slow": Fault(slow, 1, 5, "throttle one member's outgoing traffic"),
+    "reset": Fault(reset, 1, 0, "reset connections"),
+    "close": Fault(slow_close, 1, 7, "close connections; one side notices "
+                                     "late"),
+    "replace": Fault(replace, 1, 0, "replace a member with a new one"),
+    "disk": Fault(disk, 2, 2, "fail fsync or writes, or fill the disk"),
+    "vote": Fault(aimed.vote, 1, 0, "kill a member as it votes"),
     "snapshot": Fault(aimed.snapshot, 1, 0,
-                      "a member is killed as it saves its leader's snapshot"),
-    "stranger": Fault(aimed.stranger, 1, 0, "another cluster's leader appends"),
+                      "kill a member as it saves a received snapshot"),
+    "stranger": Fault(aimed.stranger, 1, 0, "send appends from another "
+                                            "cluster"),
     "lease": Fault(lease.stale_read, 6, 0,
-                   "a lease read as a deposed leader wakes from a pause"),
+                   "send a lease read as a deposed leader resumes"),
 }

@@ -56,8 +56,8 @@ class KvStore:
             return "unknown"
         if answer[0] != 204:
             raise AssertionError(
-                f"client {client.number} wrote {name} once, asked again as it "
-                "may, and was told that it was there before")
+                f"client {client.number} retried the write of {name}, and the "
+                "write was executed twice")
         return "ok"
 
     @staticmethod
@@ -78,7 +78,7 @@ class KvStore:
             if answer and answer[0] in (200, 204, 404, 412):
                 return answer
             if answer and answer[0] not in (503, 504):
-                raise AssertionError(f"{method} {key} was answered with "
+                raise AssertionError(f"{method} {key} returned status "
                                      f"{answer[0]}: {answer[2]!r}")
             if not again and (answer is None or answer[0] == 504):
                 return None
@@ -90,7 +90,7 @@ class KvStore:
         status, _, body = self.members.retry("PUT", f"/-/kv/{key}", b"calm",
                                              members=[member])
         if status != 204:
-            raise AssertionError(f"PUT {key} was answered with {status}: "
+            raise AssertionError(f"PUT {key} returned status {status}: "
                                  f"{body!r}")
 
     def read(self, member, key):
@@ -106,10 +106,11 @@ class KvStore:
                 "GET", f"/-/kv/?prefix={prefix}&limit={LISTED_MAX}&level=stale",
                 members=[member])
             if answer[0] != 200:
-                raise AssertionError(f"a list was answered with {answer}")
+                raise AssertionError(f"listing keys returned {answer}")
             listed = json.loads(answer[2])
             if listed["more"]:
-                raise AssertionError(f"over {LISTED_MAX} keys below {prefix}")
+                raise AssertionError(f"more than {LISTED_MAX} keys with prefix "
+                                     f"{prefix}")
             for pair in listed["pairs"]:
                 found[pair["key"]] = pair["value"]
         return found

@@ -141,7 +141,7 @@ def stale_read(cluster: Members, draw: random.Random) -> tuple[str, None] | None
     leader, client = status["leader"], cluster.lease_client
     reader = member if len(cluster.all()) >= MEMBERS else leader
     group = sorted({leader, reader})
-    said = f"pause and cut off {' '.join(map(str, group))}"
+    said = f"pause and partition {' '.join(map(str, group))}"
 
     def has_new_leader() -> bool:
         others = (other for other in cluster.running() if other not in group)
@@ -149,12 +149,12 @@ def stale_read(cluster: Members, draw: random.Random) -> tuple[str, None] | None
 
     with isolated(cluster, group):
         if not soon(has_new_leader):
-            return f"{said}, without a new leader", None
+            return f"{said}; no new leader was elected", None
         client.call(KEY, "w")
         began = client.history.begin()
         connection = send_read(cluster, reader)
         if connection is None:
-            return f"{said}, without a read", None
+            return f"{said}; no read could be sent", None
         if reader != leader:
             wake_follower(cluster, reader, leader)
         with late_timer(cluster, leader):

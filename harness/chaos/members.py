@@ -161,7 +161,7 @@ class Members(Cluster):
 
     def last_words(self, member):
         lines = self.log(member).read_text(errors="replace").splitlines()
-        return lines[-1] if lines else "nothing"
+        return lines[-1] if lines else "no output"
 
     def left(self, member):
         """True if it need not run any more: it was removed, and knows."""
@@ -199,11 +199,11 @@ class Members(Cluster):
             self.check()
             return not change.is_alive()
         try:
-            await_that("a replacement is done", ended)
+            await_that("a member replacement completes", ended)
         except AssertionError:
             change.stopping = True
-            raise AssertionError(f"{change.old} was to be replaced by "
-                                 f"{change.new}, never done: {change.step}")
+            raise AssertionError(f"replacing member {change.old} with "
+                                 f"{change.new} never completed: {change.step}")
         if change.fell:
             raise AssertionError(change.fell)
 
@@ -235,8 +235,8 @@ class Members(Cluster):
                     continue
                 if not self.excused(member):
                     raise AssertionError(
-                        f"member {member} ended by itself with "
-                        f"{self.processes[member].returncode}, saying: "
+                        f"member {member} exited unexpectedly with code "
+                        f"{self.processes[member].returncode}: "
                         f"{self.last_words(member)}")
                 if not self.fault_file(member).exists():
                     self.start(member)

@@ -67,11 +67,12 @@ class Nemesis:
         while self.ends:
             heapq.heappop(self.ends)[2]()
         self.cluster.heal()
-        self.say(f"      calm; {sum(self.cluster.kills.values())} kills and "
+        self.say(f"      heal all faults; {sum(self.cluster.kills.values())} "
+                 "kills and "
                  f"{self.progress()} so far")
 
         def quiet():
             self.cluster.check()
             return self.cluster.leads()
-        await_that("a leader, with all faults over", quiet)
+        await_that("a leader after all faults are healed", quiet)
         self.cluster.settle()

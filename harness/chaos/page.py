@@ -1,82 +1,100 @@
 """What came of all trials, for people: a page that needs nothing else."""
 
 import collections
-import html
+import math
 
-from harness.chaos.report import state, summary
+from harness.chaos.faults import FAULTS
+from harness.chaos.report import UNTESTED, state, summary, untested
+from harness.support.chart import Axis, chart, time_axis
+from harness.support.formatting import duration
+from harness.support.page_parts import CSS, badge, table, text
 
-STYLE = """
-body { font: 15px/1.5 system-ui, sans-serif; max-width: 60em; margin: 2em auto;
-       padding: 0 1em; color: #222; background: #fff; }
-h1 { font-size: 1.5em; } h2 { font-size: 1.15em; margin-top: 2em; }
-table { border-collapse: collapse; } td, th { padding: .15em 1em .15em 0;
-        text-align: left; vertical-align: top; } td.n { text-align: right; }
-.passed { color: #176b2c; } .fell { color: #b3261e; } .undecided { color: #8a5a00; }
-svg { width: 100%; height: 5em; background: #f4f4f4; } pre { white-space: pre-wrap; }
-rect { fill: #4a7ebb; } line { stroke: #b3261e; stroke-width: .5; }
-@media (prefers-color-scheme: dark) {
-  body { color: #ddd; background: #181818; } svg { background: #262626; }
-  .passed { color: #7fd490; } .fell { color: #ff8a80; } .undecided { color: #ffc266; }
-}
-"""
-BARS = 200  # Of a chart.
+POINTS_MAX = 200  # Of a chart.
+BADGES = {"passed": ("green", "Passed"), "fell": ("red", "Failed"),
+          "undecided": ("unfit", "Undecided")}
+REQUESTS = {"r": "read", "w": "write", "cas": "compare-and-set",
+            "once": "create a unique key"}
+OUTCOMES = {"ok": "Succeeded#", "fail": "Comparison failed#",
+            "unknown": "Outcome unknown#"}
+LEFTOVERS = {"holes": "holes in the log", "torn records": "torn log records",
+             "missing names": "files without a directory entry"}
 
 
-def table(counts):
-    rows = "".join(f"<tr><td>{html.escape(name)}<td class=n>{count:,}"
-                   for name, count in counts.items())
-    return f"<table>{rows}</table>"
-
-
-def chart(result):
-    """How many calls were answered, over time; a line for each fault."""
-    length = max(result.seconds, 1)
-    bars = collections.Counter(min(int(when / length * BARS), BARS - 1)
-                               for when in result.answers)
-    most = max(bars.values(), default=1)
-    drawn = "".join(
-        f'<rect x="{place}" y="{50 - 50 * count / most:.1f}" width="1" '
-        f'height="{50 * count / most:.1f}"/>' for place, count in bars.items())
-    drawn += "".join(
-        f'<line x1="{when / length * BARS:.1f}" x2="{when / length * BARS:.1f}" '
-        f'y1="0" y2="50"><title>{html.escape(line)}</title></line>'
-        for when, line in result.events)
-    return (f'<svg viewBox="0 0 {BARS} 50" preserveAspectRatio="none" '
-            f'role="img" aria-label="answers over time">{drawn}</svg>')
+def rates(result):
+    """Responses per second over time, as the corners of a step line."""
+    width = max(math.ceil(result.seconds / POINTS_MAX), 1)
+    counts = collections.Counter(int(when // width) for when in result.answers)
+    return [(x * width, counts[step] / width)
+            for step in range(max(math.ceil(result.seconds / width), 1))
+            for x in (step, step + 1)]
 
 
 def section(result, again):
     how = state(result)
-    events = "\n".join(f"{when:7.1f} s {line}" for when, line in result.events)
-    what = f"<p>{html.escape(result.fell)}</p>" if result.fell else ""
-    return f"""
-<details{' open' if how != 'passed' else ''}>
-<summary><b class={how}>{how}</b> seed {result.seed}, {result.seconds:.0f} s,
-{len(result.answers):,} answers, {sum(result.kills.values())} kills</summary>
-{what}{chart(result)}
-<p>Again: <code>{html.escape(again(result.seed))}</code></p>
-<pre>{html.escape(events)}</pre>
-</details>"""
+    yield (f"<details{' open' * (how != 'passed')}><summary>"
+           f"{badge(*BADGES[how])} Seed {result.seed}: "
+           f"{duration(result.seconds)}, {len(result.answers):,} responses, "
+           f"{sum(result.kills.values()):,} processes killed</summary><div>")
+    if result.fell:
+        yield f"<p><b>Violation:</b> {text(result.fell)}</p>"
+    elif result.undecided:
+        yield "<p>The checker could not decide whether the history is "
+        yield "linearizable.</p>"
+    yield from chart("Throughput (dashed lines mark events)", rates(result),
+                     time_axis("Time"), Axis("Responses per second"),
+                     marks=result.events)
+    yield f"<h3>Rerun this trial</h3><pre>{text(again(result.seed))}</pre>"
+    events = "\n".join(f"{when:5.1f} s  {line.strip().lstrip('0123456789 ')}"
+                       for when, line in result.events)
+    yield f"<h3>Events</h3><pre>{text(events)}</pre></div></details>"
 
 
-def write_page(results, path, verdict, again):
-    """`verdict` is a line; `again(seed)` the command that repeats a trial."""
+def totals(numbers):
+    """Yields the tables that have rows."""
+    calls = numbers["calls"]
+    requests = [(name, *(calls.get(f"{kind} {how}", 0) for how in OUTCOMES))
+                for kind, name in REQUESTS.items()]
+    for title, head, rows in (
+            ("Faults", ("Fault", "Count#", "Description"),
+             [(name, count, FAULTS[name].help)
+              for name, count in sorted(numbers["faults"].items())]),
+            ("Client requests", ("Request", *OUTCOMES.values()),
+             [row for row in requests if any(row[1:])]),
+            ("Killed processes", ("Cause", "Count#"), numbers["kills"].items()),
+            ("Disk damage after power losses", ("Damage", "Count#"),
+             [(LEFTOVERS[name], count)
+              for name, count in numbers["leftovers"].items()])):
+        if rows:
+            yield f"<h2>{title}</h2>"
+            yield from table(title, head, rows)
+
+
+def page(results, verdict, again, subject):
     numbers = summary(results)
-    how = ("fell" if numbers["fell"] else
+    how = ("fell" if numbers["fell"] or untested(results) else
            "undecided" if numbers["undecided"] else "passed")
-    tables = "".join(
-        f"<h2>{title}</h2>{table(numbers[field])}"
-        for title, field in (("Processes that were killed", "kills"),
-                             ("What power losses left on disks", "leftovers"),
-                             ("Faults", "faults"), ("Calls", "calls")))
-    path.write_text(f"""<!doctype html>
-<html lang=en><meta charset=utf-8><title>{html.escape(verdict)}</title>
-<meta name=viewport content="width=device-width">
-<style>{STYLE}</style>
-<h1 class={how}>{html.escape(verdict)}</h1>
-{tables}
-<h2>Trials</h2>
-<p>Bars: answers over time. Lines: faults; point at one to read what it was.</p>
-{''.join(section(result, again) for result in results)}
-</html>
-""")
+    yield ('<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">'
+           '<meta name="viewport" content="width=device-width">'
+           f"<title>{text(verdict)} – Raftproof</title><style>{CSS.read_text()}"
+           '</style></head><body><header><p class="product">Raftproof chaos '
+           f'test report</p><h1 class="verdict">{badge(*BADGES[how])} '
+           f'{text(verdict)}</h1><dl class="facts">')
+    for label, value in (
+            ("Tested", subject), ("Duration", duration(numbers["seconds"])),
+            ("Faults", f"{sum(numbers['faults'].values()):,}"),
+            ("Requests", f"{sum(numbers['calls'].values()):,}")):
+        yield f"<dt>{label}</dt><dd>{text(value)}</dd>"
+    yield "</dl></header><main>"
+    for kind in untested(results):
+        yield f"<p><b>Failed:</b> {text(UNTESTED.format(kind))}.</p>"
+    yield "<h2>Trials</h2>"
+    for result in sorted(results, key=lambda one: state(one) == "passed"):
+        yield from section(result, again)
+    yield from totals(numbers)
+    yield ("<footer>The same totals are in report.json.</footer></main></body>"
+           "</html>\n")
+
+
+def write_page(results, path, verdict, again, subject="kv_server"):
+    """`verdict` is a line; `again(seed)` the command that repeats a trial."""
+    path.write_text("\n".join(page(results, verdict, again, subject)))

@@ -51,13 +51,14 @@ class OptionsTest(unittest.TestCase):
         self.assertEqual(chaos.fault_names("kill,cut"), ["kill", "cut"])
         self.assertEqual(chaos.fault_names("-disk"),
                          [name for name in FAULTS if name != "disk"])
-        with self.assertRaisesRegex(Exception, "no fault is called 'fire'"):
+        with self.assertRaisesRegex(Exception, "unknown fault 'fire'"):
             chaos.fault_names("kill,fire")
 
     def test_a_subject_has_the_faults_that_it_survives(self):
         options = chaos.parse(["a", "b", "--subject", "mixed", "--faults",
                                "cut,replace"])
         self.assertEqual(options.faults, ["cut"])
+        self.assertEqual(options.unsupported, ["replace"])
 
     def test_every_fourth_trial_has_leases_and_five_members(self):
         options = chaos.parse(["a", "b"])
@@ -256,6 +257,18 @@ class ReportTest(unittest.TestCase):
         self.assertIn("two &amp; two", text)
         self.assertIn("kill &lt;1&gt;", text)
         self.assertNotIn("http", text)
+        self.assertLess(text.index("Seed 8"), text.index("Seed 7"))
+        self.assertEqual(text.count('class="mark"'), 2)
+
+    def test_the_page_fails_if_the_disk_forgets_too_little(self):
+        passed = self.results[:1]
+        write_page(passed, self.file, "", str)
+        self.assertNotIn("Failed", self.file.read_text())
+        passed[0].kills = collections.Counter(
+            {"power losses": POWER_LOSSES_ENOUGH})
+        write_page(passed, self.file, "", str)
+        self.assertIn('"verdict"><span class="badge red">Failed',
+                      self.file.read_text())
 
 
 if __name__ == "__main__":

@@ -51,7 +51,7 @@ class Replacement(threading.Thread):
                 if answer and answer[0] in DONE:
                     return True
                 if answer:
-                    self.step = (f"{method} {target}, which was answered with "
+                    self.step = (f"{method} {target} returned status "
                                  f"{answer[0]}: {answer[2].decode().strip()}")
             time.sleep(0.1)
         return False

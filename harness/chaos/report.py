@@ -13,6 +13,8 @@ def total(results, field):
 LEFTOVERS = ("holes", "torn records", "missing names")
 # So many power losses leave each of them, or the disk forgets too little.
 POWER_LOSSES_ENOUGH = 500
+UNTESTED = ("no power loss produced {}, so the simulated disk is not losing "
+            "unsynced data as it should")
 
 
 def untested(results):
@@ -66,9 +68,10 @@ def write_junit(results, path, again):
                               time=f"{result.seconds:.1f}")
         if result.fell:
             xml.SubElement(case, "failure", message=result.fell).text = (
-                f"again: {again(result.seed)}\n" + "\n".join(
+                f"rerun: {again(result.seed)}\n" + "\n".join(
                     f"{when:.1f} s {line}" for when, line in result.events))
         elif result.undecided:
-            xml.SubElement(case, "skipped", message="the history is undecided")
+            xml.SubElement(case, "skipped",
+                           message="linearizability is undecided")
     xml.ElementTree(suite).write(path, encoding="unicode",
                                  xml_declaration=True)

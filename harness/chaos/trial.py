@@ -98,7 +98,7 @@ class Trial:
             options = copy.copy(self.options)
             options.faults = faults
             nemesis = Nemesis(cluster, options, result.seed, self.say,
-                              lambda: "{:,} answers".format(sum(
+                              lambda: "{:,} responses".format(sum(
                                   len(client.times) for client in clients)))
             sleeper = Client(SLEEPER, store, self.history, result.seed)
             try:
@@ -154,7 +154,7 @@ class Trial:
         if checked.returncode == UNDECIDED:
             result.undecided = True
         elif checked.returncode not in (0, NOT_LINEARIZABLE):
-            raise RuntimeError(f"the history cannot be judged: {checked.stdout}")
+            raise RuntimeError(f"cannot check the history: {checked.stdout}")
         elif checked.returncode:
             (self.directory / "lin.txt").write_text(checked.stdout)
             result.fell = "; ".join(filter(None, (

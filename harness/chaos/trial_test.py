@@ -33,7 +33,8 @@ class TrialTest(unittest.TestCase):
             return ask(cluster, member, method, *arguments, **options)
         with (mock.patch("harness.chaos.members.Members.ask", refuse),
               mock.patch("raft.example.kv_server.processes.AWAIT_SECONDS", 15)):
-            self.assertEqual(fell(), "never happened: PUT /-/kv/through/2")
+            self.assertEqual(fell(),
+                             "timed out waiting for: PUT /-/kv/through/2")
 
     def test_what_ends_a_client_ends_the_trial(self):
         with (mock.patch("harness.chaos.clients.Client.call",
@@ -44,7 +45,7 @@ class TrialTest(unittest.TestCase):
     def test_members_that_go_on_behind_the_last_entry_fall(self):
         with mock.patch("harness.chaos.checks.NO_COMMAND",
                         messages.put("/harmless")):
-            self.assertIn("has gone on behind an entry", fell())
+            self.assertIn("continued past an entry", fell())
 
 
 if __name__ == "__main__":

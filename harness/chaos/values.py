@@ -16,5 +16,6 @@ def name_of(value):
     name = value.decode(errors="replace").rpartition(".")[0]
     writer, _, number = name.partition(".")
     if not (writer.isdigit() and number.isdigit() and value_of(name) == value):
-        raise AssertionError(f"somebody read {value!r}, which nobody wrote")
+        raise AssertionError(f"a read returned {value!r}, which no client "
+                             "wrote")
     return name

@@ -57,8 +57,12 @@ def tick_labels(name: str, axis: Axis, ticks: Iterable[int]) -> str:
 
 
 def chart(title: str, points: Sequence[tuple[float, float]], x_axis: Axis,
-          y_axis: Axis) -> Iterator[str]:
-    """Yields a figure with a line through `points`, which are sorted by x."""
+          y_axis: Axis,
+          marks: Iterable[tuple[float, str]] = ()) -> Iterator[str]:
+    """Yields a figure with a line through `points`, which are sorted by x.
+
+    Each mark is the x of a vertical line, and its tooltip.
+    """
     last_x, last_y = points[-1]
     xs = x_axis.ticks(last_x)
     ys = y_axis.ticks(max(y for _, y in points))
@@ -66,6 +70,9 @@ def chart(title: str, points: Sequence[tuple[float, float]], x_axis: Axis,
                     for x, y in points)
     grid = "".join([*(f"M{100 * x / xs[-1]:.2f},0V100" for x in xs),
                     *(f"M0,{100 * y / ys[-1]:.2f}H100" for y in ys)])
+    lines = "".join(f'<path class="mark" d="M{100 * x / xs[-1]:.2f},0V100">'
+                    f"<title>{text(label)}</title></path>"
+                    for x, label in marks)
     description = (f"{title}: ends at {last_y:,.0f} "
                    f"({x_axis.title}: {x_axis.label(last_x)})")
     yield f"<figure><figcaption>{text(title)}</figcaption>"
@@ -73,6 +80,7 @@ def chart(title: str, points: Sequence[tuple[float, float]], x_axis: Axis,
     yield tick_labels("y-ticks", y_axis, reversed(ys))
     yield ('<svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" '
            f'aria-label="{text(description)}"><path class="grid" d="{grid}"/>'
-           f'<path class="axes" d="M0,0V100H100"/><path d="M{line}"/></svg>')
+           f'<path class="axes" d="M0,0V100H100"/>{lines}'
+           f'<path d="M{line}"/></svg>')
     yield tick_labels("x-ticks", x_axis, xs)
     yield f'<div class="x-title">{text(x_axis.title)}</div></div></figure>'

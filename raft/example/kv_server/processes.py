@@ -33,7 +33,7 @@ def await_that(what, true):
         if found := true():
             return found
         time.sleep(0.05)
-    raise AssertionError(f"never happened: {what}")
+    raise AssertionError(f"timed out waiting for: {what}")
 
 
 class Cluster:
