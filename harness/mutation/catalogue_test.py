@@ -28,15 +28,15 @@ def main():
     assert wrong(shown("x_test.cc: Y.IsLong")) == []
     for row, expected in (
             ({"id": "A", "effect": "e", "patch": "other"}, "no other.patch"),
-            ({"id": "A", "effect": "e", "reason": "r"}, "has neither a patch"),
-            (shown("") | {"effect": ""}, "says no effect"),
+            ({"id": "A", "effect": "e", "reason": "r"}, "needs either a patch"),
+            (shown("") | {"effect": ""}, "has no effect field"),
             (shown("x_test.cc: X.Not"), "x_test.cc has no test X.Not"),
-            (shown("y_test.cc: X.Is"), "there is no y_test.cc"),
-            (shown("X.Is"), "a test must read")):
+            (shown("y_test.cc: X.Is"), "y_test.cc does not exist"),
+            (shown("X.Is"), "expected `x_test.cc: Suite.Name`")):
         assert any(expected in what for what in wrong(row)), (row, wrong(row))
     row = shown("x_test.cc: X.Is")
-    assert wrong(row, row) == ["catalogue.json: A is there twice"]
-    print("9 claims hold")
+    assert wrong(row, row) == ["catalogue.json: duplicate id A"]
+    print("9 checks passed")
 
 
 if __name__ == "__main__":

@@ -1,12 +1,10 @@
-"""Plants bugs of corpus/bugs/ in the key-value service and lets ci/chaos find
+"""Injects mutants into the key-value server and checks that chaos tests find
 them.
 
     ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
 
-`--bugs all` are those whose patch says that ci/chaos finds them (`# chaos:`,
-see harness/mutation/planted_bugs.py). `--store` keeps what fell, and after how
-long, in corpus/bugs/chaos.json. The last line is `N passed, N failed`. Exit
-codes: 0 all were found, 1 not all, 2 bad usage or it could not run.
+The last line is `N passed, N failed`. Exit codes: 0 all mutants were found, 1 a
+mutant was missed or did not build, 2 bad usage or the test could not run.
 """
 
 import argparse
@@ -34,11 +32,17 @@ def parse():
     parser = argparse.ArgumentParser(
         prog="ci/chaos", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--bugs", required=True, metavar="NAMES")
+    parser.add_argument("--bugs", required=True, metavar="NAMES",
+                        help="comma-separated mutants from corpus/bugs/, or "
+                             "`all` for those with a `# chaos:` line")
     parser.add_argument("--for", dest="seconds", type=seconds, default=600,
-                        metavar="TIME", help="at most for each bug (10m)")
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--store", action="store_true")
+                        metavar="TIME",
+                        help="time limit per mutant (default: 10m)")
+    parser.add_argument("--seed", type=int, default=1,
+                        help="seed of the first trial (default: 1)")
+    parser.add_argument("--store", action="store_true",
+                        help="record each violation, and the time to find it, "
+                             "in corpus/bugs/chaos.json")
     options = parser.parse_args()
     bugs = planted_bugs(ROOT)
     names = options.bugs.split(",")
@@ -46,7 +50,8 @@ def parse():
         names = [name for name, bug in bugs.items() if bug.header.get("chaos")]
     for name in names:
         if name not in bugs:
-            parser.error(f"no {name} in corpus/bugs; see ci/raftproof bugs")
+            parser.error(f"unknown mutant '{name}'; `ci/raftproof bugs` lists "
+                         "them")
     return options, [bugs[name] for name in names]
 
 
@@ -55,7 +60,7 @@ def raftproof():
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     if subprocess.run(["bazel", "build", "//harness:raftproof"],
                       cwd=ROOT).returncode:
-        refuse("raftproof does not build")
+        refuse("cannot build raftproof")
     return subprocess.run(["bazel", "info", "bazel-bin"], cwd=ROOT, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.DEVNULL
                           ).stdout.strip() + "/harness/raftproof"
@@ -72,7 +77,7 @@ def hunt(server, checker, bug, options):
          *([f"--faults={chosen}"] if chosen else [])],
         stdout=subprocess.DEVNULL)
     if done.returncode not in (0, 1, 3):
-        refuse(f"under {bug.name} it ended with {done.returncode}")
+        refuse(f"the test of {bug.name} exited with code {done.returncode}")
     report = json.loads((out / "report.json").read_text())
     if not report["fell"]:
         return None
@@ -101,7 +106,7 @@ def main():
                 why = built.complaint or f"not found in {options.seconds:g} s"
                 print(f"{bug.name}: {why}", flush=True)
                 continue
-            print(f"{bug.name}: {fall['seconds']} s: {fall['fell']}",
+            print(f"{bug.name}: found in {fall['seconds']} s: {fall['fell']}",
                   flush=True)
             if options.store:
                 store(bug.name, fall)

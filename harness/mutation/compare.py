@@ -1,15 +1,15 @@
-"""Compares the engines, in equal time on one core each: what they see of the
-abstract states in three setups, and how many hard planted bugs they find.
+"""Compares the test engines, each with one core and the same time: how many
+abstract states they reach in 3 I/O modes, and how many of the hardest mutants
+they find.
 
     ci/compare --for 10s --bugs 12
     ci/compare --trials 10 --actions 40M --bugs 10 [--store]
 
-With trials each engine hunts each bug so many times, from other seeds; then
-stand medians with their intervals, and who is surely better than whom. The bugs
-are those that take the mixture 1 to 20 M actions. out/compare.html has the
-curves; --store keeps the numbers in corpus/bugs/trials.json. Trials have no
-seed in common, as shards have none: what ten shards take together is computed
-from them.
+With --trials, each strategy searches for each mutant several times, from
+different seeds. The report has the median number of actions until detection,
+its confidence interval, the significant differences between strategies, and an
+estimate for 10 parallel shards. These trials use the mutants that the `mixed`
+engine finds after 1M to 20M actions. The charts are in out/compare.html.
 """
 
 import argparse
@@ -39,7 +39,7 @@ def built(config, target):
     """Builds the target. Returns its program."""
     if subprocess.run(("bazel", "build", config, "--noshow_progress", target),
                       cwd=ROOT).returncode:
-        sys.exit(f"ci/compare: {target} does not build")
+        sys.exit(f"ci/compare: cannot build {target}")
     done = subprocess.run(("bazel", "info", config, "bazel-bin"), cwd=ROOT,
                           text=True, stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL, check=True)
@@ -65,7 +65,8 @@ def compare_states(seconds):
     to each of its tables."""
     bench, fuzzer = built("--config=opt", BENCH), built("--config=fuzz-fast",
                                                         FUZZER)
-    print(f"the strategies, about {25 * seconds} s ...", file=sys.stderr)
+    print(f"measuring the strategies, about {25 * seconds} s "
+          "...", file=sys.stderr)
     with subprocess.Popen((bench, str(seconds)), text=True,
                           stdout=subprocess.PIPE) as process:
         tables = []
@@ -74,7 +75,7 @@ def compare_states(seconds):
                 tables.append("")
             tables[-1] += line
     if process.returncode:
-        sys.exit(f"ci/compare: {BENCH} ended with {process.returncode}")
+        sys.exit(f"ci/compare: {BENCH} exited with code {process.returncode}")
     *setups, target = tables
     for drive, table in enumerate(setups):
         print(table, end="", flush=True)
@@ -107,12 +108,13 @@ def compare_by_trials(options):
     hunt = Hunt(argparse.Namespace(
         seconds=TRIAL_SECONDS, actions=options.actions, seeds=options.trials,
         keep=False), [bugs[name] for name in worth_trying(board, options.bugs)],
-        lambda bug, engine, row: say(f"{bug.name}, {engine}: {row['found']} of "
-                                     f"{row['hunts']}"))
+        lambda bug, engine, row: say(f"{bug.name}, {engine}: found in "
+                                     f"{row['found']} of {row['hunts']} "
+                                     "trials"))
     with Workshop():
         hunt.plain = build()
         if hunt.plain.complaint:
-            sys.exit(f"ci/compare: without a bug {hunt.plain.complaint}")
+            sys.exit(f"ci/compare: unmodified program: {hunt.plain.complaint}")
         chosen = [name for name in engines_of(hunt.plain.program)
                   if name not in LIBFUZZER]
         for bug, built in build_each([(bug, False) for bug in hunt.bugs], say):
@@ -123,7 +125,7 @@ def compare_by_trials(options):
     trials_report.show(found)
     page = ROOT / "out/compare.html"
     page.write_text("\n".join(trials_report.page(found, options.actions)))
-    print(f"\n{page}")
+    print(f"\nreport: {page}")
     if options.store:
         trials_report.store(TRIALS, found, options.actions)
 
@@ -134,22 +136,24 @@ def main():
         formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         default=10, metavar="TIME",
-                        help="for each engine and setup or bug, like 30s, 10m "
-                             "(10s)")
+                        help="time per engine and I/O mode or mutant, like 30s "
+                             "or 10m\n(default: 10s)")
     parser.add_argument("--bugs", type=int, default=12, metavar="N",
-                        help="so many of the hardest on the scoreboard, at "
-                             "most (12)")
+                        help="maximum number of mutants (default: 12)")
     parser.add_argument("--trials", type=int, default=0, metavar="N",
-                        help="hunt each bug so often with each strategy")
+                        help="trials per mutant and strategy (at least 6)")
     parser.add_argument("--actions", type=units.count, default=40_000_000,
-                        metavar="N", help="that each trial may take (40M)")
+                        metavar="N",
+                        help="action limit per trial (default: 40M)")
     parser.add_argument("--store", action="store_true",
-                        help="keep the trials' numbers")
+                        help="with --trials: save results in "
+                             "corpus/bugs/trials.json")
     options = parser.parse_args()
     if options.bugs < 0 or options.trials < 0:
-        parser.error("--bugs and --trials must not be below 0")
+        parser.error("--bugs and --trials must not be negative")
     if 0 < options.trials < TRIALS_MIN:
-        parser.error(f"--trials: an interval of 95 % takes {TRIALS_MIN}")
+        parser.error(f"--trials must be at least {TRIALS_MIN} for a 95% "
+                     "confidence interval")
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     if options.trials:
         compare_by_trials(options)

@@ -26,7 +26,8 @@ FUZZ_SIZE = 24 + 8 * FUZZ_ACTIONS  # A header and its actions.
 REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, (\d+) actions, "
                     r"(\d+) features, (\d+) shapes in ([\d.]+) s$",
                     re.MULTILINE)
-FELL = re.compile(r"^schedule_fuzz: (\w+) fell at action (\d+):", re.MULTILINE)
+FELL = re.compile(r"^schedule_fuzz: (\w+) (?:violated|fell) at action (\d+):",
+                  re.MULTILINE)
 SO_FAR = re.compile(r"(\d+) runs  (\d+) actions ")  # Progress of a campaign.
 REFUSED = 2  # The exit code of bad usage.
 MINIMIZE_SECONDS = 30
@@ -76,7 +77,8 @@ def hunt(built, bug, engine, seed, budget, watch=None):
 
 
 def refused(ran, seed):
-    return NoReport(f"refused from seed {seed}: {ran.errors[-500:].strip()}")
+    return NoReport(f"the program rejected its options (seed {seed}): "
+                    f"{ran.errors[-500:].strip()}")
 
 
 def campaign(built, bug, engine, seed, budget, watch=None):
@@ -144,11 +146,16 @@ def fuzz(built, bug, engine, seed, budget, watch=None):
 def replay(program, trace):
     """Returns which invariant fell under the trace, or that it died, if either
     is so."""
-    ran = call(program, "replay", trace, seconds=60)
-    fell = re.search(r"^(\w+) fell at action ", ran.output, re.MULTILINE)
-    if fell:
-        return fell[1]
-    return scoreboard.DIED if ran.code not in (0, 1, 2, 3) else None
+    ran = call(program, "replay", "--json", trace, seconds=60)
+    if ran.code not in (0, 1, 2, 3):
+        return scoreboard.DIED
+    if ran.code == REFUSED:
+        return None
+    try:
+        violation = json.loads(ran.output)["violation"]
+    except ValueError:
+        return scoreboard.DIED
+    return violation["invariant"] if violation else None
 
 
 def minimize(program, hunted):

@@ -1,13 +1,17 @@
-"""Explores the models of corpus/models/ exhaustively.
-
-small/ must have as many states as the files say (a test says so, too); large/
-is explored as far as the time goes, and the counts of what was explored to its
-end are written into the files; bugs/ are built with their planted bug (as by
-ci/hunt) and must fall as the files say. The last line is `N passed, N failed`.
+"""Runs the model checker on the models in corpus/models/.
 
     ci/explore                       small/ and large/
     ci/explore --bugs                bugs/
     ci/explore corpus/models/small/joint.model
+
+small/  Each model must have the number of states that its file specifies.
+large/  Explored up to the time and memory limits. After a complete search, the
+        state count is written to the model's file.
+bugs/   Each model runs on its mutant, and must give the violation that its
+        file specifies.
+
+The last line is `N passed, N failed`. Exit codes: 0 all passed, 1 a model or
+the build failed, 2 bad usage.
 """
 
 import argparse
@@ -23,7 +27,8 @@ from harness.support import children
 from harness.support.paths import CACHE, ROOT
 
 MODELS = ROOT / "corpus/models"
-ROW = "{:<44} {:<10} {:>10} {:>11} {:>6} {:>8} {:>6}"
+ROW = "{:<44} {:<11} {:>10} {:>11} {:>6} {:>8} {:>11}"
+VERDICTS = {"all": "complete", "fell": "violation"}
 
 
 def header(model, name):
@@ -44,7 +49,8 @@ def explore(program, model, options):
     except (IndexError, ValueError):
         print(f"{model}: {done.stderr.strip()[-500:]}")
         return None
-    print(ROW.format(str(model.relative_to(MODELS)), report["verdict"],
+    print(ROW.format(str(model.relative_to(MODELS)),
+                     VERDICTS.get(report["verdict"], report["verdict"]),
                      report["states"], report["transitions"],
                      report.get("actions", report["depth"]),
                      f"{report['seconds']:.1f}",
@@ -62,30 +68,33 @@ def write_states(model, states, semantics):
 def check(model, report):
     """Yields what is not as it should be; writes down what large models have."""
     if report["verdict"] == "fell":
-        yield (f"{model}: {report['violation']['invariant']} fell: ci/raftproof "
-               f"replay {report['trace']}")
+        yield (f"{model}: {report['violation']['invariant']} violated: "
+               f"ci/raftproof replay {report['trace']}")
     large = model.parent.name == "large"
     if report["verdict"] == "undecided" and not large:
         yield f"{model}: {report['reason']}"
+    elif report["verdict"] == "undecided":
+        print(f"  not fully explored: {report['reason']}", flush=True)
     if report["verdict"] != "all":
         return
     said = header(model, "states")
     if large:
         write_states(model, report["states"], report["semantics"])
     elif said != str(report["states"]):
-        yield f"{model}: it has {report['states']} states, not {said}"
+        yield f"{model}: expected {said} states, found {report['states']}"
     elif header(model, "semantics") not in (None, str(report["semantics"])):
-        yield f"{model}: its count needs semantics={report['semantics']}"
+        yield f"{model}: the state count needs semantics={report['semantics']}"
 
 
 def check_fall(model, report):
     """The same of a planted bug."""
     fell = report.get("violation", {}).get("invariant")
     if fell != header(model, "falls"):
-        yield f"{model}: {fell} falls, not {header(model, 'falls')}"
+        yield (f"{model}: expected a violation of {header(model, 'falls')}, "
+               f"found {fell or 'none'}")
     elif str(report["actions"]) != header(model, "fall_depth"):
-        yield (f"{model}: it falls after {report['actions']} actions, not "
-               f"{header(model, 'fall_depth')}")
+        yield (f"{model}: the counterexample has {report['actions']} actions, "
+               f"expected {header(model, 'fall_depth')}")
 
 
 def plain_program():
@@ -93,7 +102,7 @@ def plain_program():
                            "//harness:raftproof"), cwd=ROOT, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     if done.returncode:
-        sys.exit(f"ci/explore: it does not build:\n{done.stderr}")
+        sys.exit(f"ci/explore: build failed:\n{done.stderr}")
     folder = subprocess.run(("bazel", "info", "--config=opt", "bazel-bin"),
                             cwd=ROOT, text=True, stdout=subprocess.PIPE,
                             stderr=subprocess.DEVNULL).stdout.strip()
@@ -115,7 +124,7 @@ def explore_bugs(models, options):
         for model in models:
             name = header(model, "bug")
             if name not in bugs:
-                yield [f"{model}: there is no planted bug {name}"]
+                yield [f"{model}: unknown mutant {name}"]
                 continue
             built = build(bugs[name])
             if built.complaint:
@@ -132,20 +141,20 @@ def parse_options():
         prog="ci/explore", description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("model", nargs="*", type=pathlib.Path,
-                        help="a file (default: all of small/ and large/)")
+                        help="model files (default: all in small/ and large/)")
     parser.add_argument("--bugs", action="store_true",
-                        help="the models of planted bugs")
+                        help="check the models in bugs/ on their mutants")
     parser.add_argument("--jobs", type=int, default=2, metavar="N",
-                        help="threads (2)")
+                        help="number of threads (default: 2)")
     parser.add_argument("--for", dest="time", default="10m",
-                        help="at most, for each model (10m)")
+                        help="time limit per model (default: 10m)")
     parser.add_argument("--memory", default="8G", metavar="SIZE",
-                        help="at most, for each model (8G)")
+                        help="memory limit per model (default: 8G)")
     options = parser.parse_args()
     options.model = [model.resolve() for model in options.model]
     for model in options.model:
         if not model.is_file() or MODELS not in model.parents:
-            parser.error(f"{model} is no file below {MODELS}")
+            parser.error(f"{model} is not a file under {MODELS}")
     return options
 
 
@@ -159,7 +168,7 @@ def main():
     plain = [model for model in models if model not in planted]
     subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     print(ROW.format("model", "verdict", "states", "transitions", "depth",
-                     "seconds", "bytes"))
+                     "seconds", "bytes/state"))
     explored = []  # What is wrong with each model.
     if plain:
         explored += explore_plain(plain, options)

@@ -1,28 +1,32 @@
-"""Plants each bug of corpus/bugs/ in a copy of the project and hunts for it.
+"""Mutation testing: checks that the test engines find injected bugs.
 
-Prints a row per bug and engine (`mixed` draws a strategy per run, as a campaign
-does; see harness/mutation/engines.py), then totals; fails when no engine found
-a bug that can be told from the library. A miss says after how many runs,
-actions and seconds (`>`). A program that dies (a signal, an exception that
-nobody caught, a hang) is a find of its own kind, `died`, unless it dies without
-the bug, too. A bug that does not build is said at once, with its first errors.
-
-What is found is kept in out/hunt/BUG/ENGINE-SEED.*: the trace, the minimized
-one with its story (of the first find of an engine), and a log with the command,
-the seed and what the program said. out/hunt/BUG/build.log: why it did not
-build.
-
-Options of `raftproof run` that a bug needs stand in its patch: `# run: ...`;
-with --no-options it is hunted as any campaign would. A bug that has a
-trace of its name in corpus/traces/ must fall under that, too.
+Applies each mutant in corpus/bugs/ to a copy of the project, builds the copy
+and searches for a violation. Prints one row per mutant and engine, then the
+mutation score. The default engine, `mixed`, picks a strategy for each run, as a
+campaign does.
 
     ci/hunt votes_for_any_log --engines all
-    ci/hunt --all      every bug, three seeds, the two engines that were best
-                       at it on the stored scoreboard; 40 minutes at most
-    ci/hunt --full     every bug, three seeds, every engine
+    ci/hunt --all      all mutants, 3 seeds, each mutant's 2 best engines on the
+                       stored scoreboard; at most 40 minutes
+    ci/hunt --full     all mutants, 3 seeds, all engines
     ci/hunt --full --new --seeds 5 --actions 20M --store
-                       the bugs that have no row on the scoreboard yet: rows are
-                       added, the others stay
+                       add the mutants that the scoreboard lacks
+
+Runs, actions and seconds are medians until the first violation; `>N` means not
+found within N. The trace column shows the length before and after minimization.
+A crash or hang counts as a detection, shown as `died`, unless it also happens
+without the mutant.
+
+Some mutants need special options of `raftproof run`, listed in the `# run:`
+line of their patch. If corpus/traces/ has a trace with a mutant's name, that
+trace must also fail on the mutant. Mutants that are equivalent, or out of the
+simulator's reach, are not scored.
+
+Traces, explanations and logs are saved as out/hunt/MUTANT/ENGINE-SEED.*, and
+build errors as out/hunt/MUTANT/build.log.
+
+Exit codes: 0 all scored mutants were found, 1 a mutant was missed or another
+check failed, 2 bad usage.
 """
 
 import argparse
@@ -65,7 +69,7 @@ def effort(row, what):
 
 
 def show_row(bug, engine, row):
-    lengths = (f"{number(row['trace'])}>{number(row['minimized'])}"
+    lengths = (f"{number(row['trace'])}->{number(row['minimized'])}"
                if row["trace"] else "")
     cells = ROW.format(bug.name, engine, f"{row['found']}/{row['hunts']}",
                        row["invariant"] or "", effort(row, "runs"),
@@ -76,16 +80,26 @@ def show_row(bug, engine, row):
 def show_totals(lines, builds):
     for engine, line in lines.items():
         share = line["within_60_s"] / max(line["bugs"], 1)
-        text = (f"{engine}: {line['within_60_s']} of {line['bugs']} bugs within"
-                f" 60 s ({share:.0%}), {line['within_10_s']} within 10 s")
+        text = (f"{engine}: found {line['within_60_s']} of {line['bugs']} "
+                f"mutants within 60 s ({share:.0%}), {line['within_10_s']} "
+                f"within 10 s; {line['need_options']} of the {line['bugs']} "
+                "were tested with special options")
         if line["sandtable_bugs"]:
-            text += (f"; {line['sandtable_found']} of "
-                     f"{line['sandtable_bugs']} that SandTable found (EuroSys "
-                     f"2024), in {line['sandtable_seconds']} s")
+            text += (f"; found {line['sandtable_found']} of the "
+                     f"{line['sandtable_bugs']} bugs reported by SandTable "
+                     f"(EuroSys 2024) in {line['sandtable_seconds']} s")
         print(text)
     if builds:
-        print(f"a bug's build takes {sorted(builds)[len(builds) // 2]:.1f} s "
-              f"(median; at most {max(builds):.1f} s)")
+        median = sorted(builds)[len(builds) // 2]
+        print(f"Build time per mutant: median {median:.1f} s, maximum "
+              f"{max(builds):.1f} s.")
+
+
+def show_unscored(bugs):
+    kinds = [bug.category for bug in bugs if bug.equivalent]
+    if kinds:
+        print(f"Not scored: {kinds.count('equivalent')} equivalent, "
+              f"{kinds.count('unreachable')} out of the simulator's reach.")
 
 
 def hunt_all(hunt, listed):
@@ -100,20 +114,20 @@ def hunt_all(hunt, listed):
             known = [engine for engine in best if engine in listed]
             rest = [engine for engine in USUAL if engine not in known]
             chosen[bug.name] = [*known, *rest][:len(USUAL)]
-    named = "the best two of each" if options.all else " ".join(options.engines)
-    say(f"{len(hunt.bugs)} bugs; engines: {named}")
+    named = "best 2 per mutant" if options.all else " ".join(options.engines)
+    say(f"mutants: {len(hunt.bugs)}; engines: {named}")
     section = False
     bugs = [(bug, bool(LIBFUZZER.keys() & set(chosen[bug.name])))
             for bug in hunt.bugs]
     for i, (bug, built) in enumerate(build_each(bugs, say)):
         if bug.equivalent and not section:
             section = True
-            print("equivalent to the library, so not counted:")
+            print("Equivalent or out of the simulator's reach, so not scored:")
         say(f"[{i + 1}/{len(hunt.bugs)}] {bug.name} "
             f"(built in {built.seconds:.1f} s)")
         hunt.bug(bug, built, chosen[bug.name])
         if bug.equivalent:
-            print(f"  {bug.equivalent}", flush=True)
+            print(f"  {bug.category}: {bug.equivalent}", flush=True)
         if options.store:  # Now: an interruption must not lose it.
             entries = (scoreboard.as_campaigns(hunt.entries)
                        if options.no_options else hunt.entries)
@@ -125,9 +139,9 @@ def chosen_bugs(names, only_new):
     bugs = planted_bugs(ROOT)
     for name in names:
         if name not in bugs:
-            refuse(f"no {name} in corpus/bugs; see ci/raftproof bugs")
+            refuse(f"unknown mutant '{name}'; `ci/raftproof bugs` lists them")
     if not bugs:
-        refuse("no patches in corpus/bugs")
+        refuse("corpus/bugs contains no mutants")
     # Those that were found fast come first: what they leave of a limited time
     # is for the others.
     board = scoreboard.load(BOARD)
@@ -147,7 +161,7 @@ def chosen_bugs(names, only_new):
     if only_new:
         names = scoreboard.unhunted(board, names)
         if not names:
-            refuse("--new: every bug has a row on the scoreboard")
+            refuse("--new: every mutant is already on the scoreboard")
     return sorted((bugs[name] for name in names), key=order)
 
 
@@ -155,48 +169,50 @@ def parse_options():
     parser = argparse.ArgumentParser(
         prog="ci/hunt", description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("name", nargs="*", help="of a bug (default: all)")
+    parser.add_argument("name", nargs="*",
+                        help="mutants to test (default: all)")
     parser.add_argument("--engines", default=MIXED, metavar="A,B",
-                        help="names with commas between, or `all` (mixed)")
+                        help="comma-separated engines, or `all` (default: "
+                             "mixed)")
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         metavar="TIME",
-                        help="at most, for each bug, engine and seed, like "
-                             "30s, 10m (60s;\nwith --actions: 1h)")
+                        help="time limit per mutant, engine and seed, like 30s "
+                             "or\n10m (default: 60s, or 1h with --actions)")
     parser.add_argument("--actions", type=units.count, metavar="N",
-                        help="at most, for each bug, engine and seed, like "
-                             "500k, 20M, 20e6\n(no limit); libFuzzer makes as "
-                             "many runs as surely have no more")
+                        help="action limit per mutant, engine and seed, like "
+                             "500k or\n20M (default: none); for libFuzzer, a "
+                             "limit on runs\nthat stays within N actions")
     parser.add_argument("--seeds", type=int, metavar="N",
-                        help="hunts from so many first seeds (1; with --all "
-                             "and --full: 3)")
+                        help="trials per mutant and engine, each from its own "
+                             "seed\n(default: 1, or 3 with --all or --full)")
     parser.add_argument("--all", action="store_true",
-                        help="every bug, with the engines that were best at it")
+                        help="test each mutant with its 2 best engines")
     parser.add_argument("--full", action="store_true",
-                        help="every bug, with every engine")
+                        help="test each mutant with every engine")
     parser.add_argument("--new", action="store_true",
-                        help="of the bugs those that have no row on the "
-                             "scoreboard yet")
+                        help="test only mutants that are not on the scoreboard")
     parser.add_argument("--no-options", action="store_true",
-                        help="leave out what the patches say after `# run:`;\n"
-                             "the scoreboard has that as `campaign`")
+                        help="ignore the mutants' special options; the "
+                             "scoreboard\nlists these results as the engine "
+                             "`campaign`")
     parser.add_argument("--json", metavar="FILE",
-                        help="write the results there, too")
+                        help="also write the results to FILE as JSON")
     parser.add_argument("--store", action="store_true",
-                        help="put the rows into corpus/bugs/scoreboard.json; "
-                             "what was not\nhunted stays there as it is")
+                        help="update the tested rows of "
+                             "corpus/bugs/scoreboard.json")
     parser.add_argument("--keep", action="store_true",
-                        help="minimize what is found into corpus/traces/")
+                        help="save minimized traces in corpus/traces/")
     options = parser.parse_args()
     if options.no_options and (options.full or options.all or
                                options.engines != MIXED):
-        parser.error("--no-options is for the engine `mixed`")
+        parser.error("--no-options works only with the engine `mixed`")
     if (options.all or options.full) and options.engines != MIXED:
-        parser.error("--all and --full choose the engines: no --engines")
+        parser.error("--engines cannot be combined with --all or --full")
     every = options.all or options.full
     if options.seeds is None:
         options.seeds = SEEDS_OF_ALL if every else 1
     if options.seeds < 1:
-        parser.error("--seeds must be more than 0")
+        parser.error("--seeds must be at least 1")
     if options.seconds is None:
         options.seconds = SECONDS_WITH_ACTIONS if options.actions else SECONDS
     if options.full:
@@ -211,7 +227,8 @@ def choose_engines(options, listed):
     options.engines = options.engines.split(",")
     for engine in options.engines:
         if engine not in listed:
-            refuse(f"no engine {engine}: {' '.join(listed)}")
+            refuse(f"unknown engine '{engine}'; choose from: "
+                   f"{' '.join(listed)}")
 
 
 def finish(hunt):
@@ -222,6 +239,7 @@ def finish(hunt):
     builds = [entry["build_seconds"] for entry in entries.values()
               if entry["build_seconds"] is not None]
     show_totals(lines, builds)
+    show_unscored(done)
     if options.json:
         with open(options.json, "w") as file:
             json.dump({"bugs": entries, "totals": lines, "wrong": hunt.wrong},
@@ -240,15 +258,16 @@ def main():
     hunt = Hunt(options, bugs, show_row)
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     with Workshop():
-        say("building without a bug: minutes the first time, seconds later ...")
+        say("building the unmodified program (the first build takes minutes) "
+            "...")
         hunt.plain = build()
         if hunt.plain.complaint:
-            sys.exit(f"ci/hunt: without a bug {hunt.plain.complaint}")
+            sys.exit(f"ci/hunt: unmodified program: {hunt.plain.complaint}")
         listed = engines.engines_of(hunt.plain.program)
         choose_engines(options, listed)
         if options.all:
             hunt.end = time.monotonic() + ALL_SECONDS
-        print(ROW.format("bug", "engine", "found", "invariant", "runs",
+        print(ROW.format("mutant", "engine", "found", "invariant", "runs",
                          "actions", "seconds", "trace"))
         try:
             hunt_all(hunt, listed)

@@ -9,9 +9,10 @@ import tempfile
 import types
 from unittest import mock
 
-from harness.mutation import engines, hunt_tree, hunting, scoreboard
+from harness.mutation import engines, hunt, hunt_tree, hunting, scoreboard
 from harness.mutation.engines import Budget
 from harness.mutation.hunt_tree import Built
+from harness.mutation.planted_bugs import PlantedBug
 from harness.support import ran
 from harness.support.ran import call, ended
 
@@ -21,8 +22,10 @@ FINDER = r"""#!/usr/bin/env python3
 import json, sys
 words = sys.argv[1:]
 if words[0] == "replay":
-    if {always} or {falls_at} and "real" in open(words[-1]).read():
-        print("log_matching fell at action 2: x")
+    assert "--json" in words
+    fails = {always} or {falls_at} and "real" in open(words[-1]).read()
+    print(json.dumps(
+        {{"violation": {{"invariant": "log_matching"}} if fails else None}}))
     sys.exit(0)
 if words[0] == "minimize":
     short = words[words.index("--out") + 1]
@@ -124,7 +127,7 @@ def test_what_is_found_is_kept_with_its_seed_and_log(fake):
         "textproto", "min.textproto", "min.story.txt", "log")}, fake.kept()
     log = (fake.folder / "kept/bad/mixed-1.log").read_text()
     assert "--seed 1" in log and "said on the way" in log, log
-    assert "log_matching fell, seed 1" in log, log
+    assert "log_matching violated, seed 1" in log, log
 
 
 @with_fake
@@ -132,7 +135,7 @@ def test_what_falls_without_the_bug_too_is_no_find(fake):
     fake.hunt.plain = fake.built("plain", fake.finder(0, always=True))
     row, said = fake.run(fake.finder(falls_at=1))
     assert (row["found"], row["missed_actions"]) == (0, 1800), row
-    assert "falls without a bug, too" in fake.hunt.wrong[0], fake.hunt.wrong
+    assert "violated without the mutant" in fake.hunt.wrong[0], fake.hunt.wrong
 
 
 @with_fake
@@ -140,7 +143,7 @@ def test_a_program_that_dies_is_a_find_of_its_own_kind(fake):
     row, said = fake.run(DIES)
     assert (row["found"], row["invariant"]) == (1, scoreboard.DIED), row
     assert (row["runs"], row["actions"]) == (7, 21000), row
-    assert "ended by SIGABRT" in said and "no such entry" in said, said
+    assert "killed by SIGABRT" in said and "no such entry" in said, said
     log = (fake.folder / "kept/bad/mixed-1.log").read_text()
     assert "SIGABRT" in log and "no such entry" in log, log
     assert not fake.hunt.wrong, fake.hunt.wrong
@@ -151,7 +154,7 @@ def test_a_program_that_dies_without_the_bug_too_is_wrong(fake):
     fake.hunt.plain = fake.built("plain", DIES)
     row, said = fake.run(DIES)
     assert row["found"] == 0, row
-    assert "dies without a bug, too" in fake.hunt.wrong[0], fake.hunt.wrong
+    assert "crashes without the mutant" in fake.hunt.wrong[0], fake.hunt.wrong
 
 
 @with_fake
@@ -165,8 +168,8 @@ def test_a_refusal_is_no_death(fake):
 def test_a_build_that_fails_is_said_with_its_first_error(fake):
     with contextlib.redirect_stderr(io.StringIO()) as said:
         fake.hunt.bug(fake.bug, Built(
-            complaint="it does not build:\nx.cc:3:1: error: no ;\nmore"), [])
-    assert "bad: it does not build: (all of it: " in said.getvalue()
+            complaint="build failed:\nx.cc:3:1: error: no ;\nmore"), [])
+    assert "bad: build failed: (full log: " in said.getvalue()
     assert "x.cc:3:1: error: no ;" in said.getvalue(), said.getvalue()
     assert fake.kept() == {"bad/build.log"}, fake.kept()
     assert len(fake.hunt.wrong) == 1, fake.hunt.wrong
@@ -186,6 +189,15 @@ def test_long_work_is_watched(fake):
     call(fake.built("slow", "#!/bin/sh\necho first\necho at work >&2\n"
                     "sleep 1\n").program, seconds=5, watch=lines.append)
     assert lines and lines[-1] == "at work", lines
+
+
+def test_the_score_separates_equivalent_from_unreachable_mutants():
+    bugs = [PlantedBug("x", None, {key: "why"})
+            for key in ("run", "equivalent", "unreachable", "unreachable")]
+    with contextlib.redirect_stdout(io.StringIO()) as printed:
+        hunt.show_unscored(bugs)
+    assert printed.getvalue() == (
+        "Not scored: 1 equivalent, 2 out of the simulator's reach.\n")
 
 
 def test_a_budget_is_of_both_seconds_and_actions():
@@ -218,7 +230,7 @@ def main():
              if name.startswith("test_")]
     for test in tests:
         test()
-    print(f"{len(tests)} claims hold")
+    print(f"{len(tests)} tests passed")
 
 
 if __name__ == "__main__":

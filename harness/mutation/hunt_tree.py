@@ -73,7 +73,7 @@ def build_one(what, name):
                else [])
     done = bazel("build", *options, "--noshow_progress", f"//{folder}:{target}")
     if done.returncode:
-        return None, f"it does not build:\n{done.stderr}"
+        return None, f"build failed:\n{done.stderr}"
     # The next build replaces it while this one still hunts.
     program = PROGRAMS / name
     program.unlink(missing_ok=True)
@@ -102,7 +102,7 @@ def build_or_say(bug, fuzzes):
     try:
         return build(bug, fuzzes)
     except OSError as error:
-        return Built(complaint=f"it cannot be built: {error}")
+        return Built(complaint=f"build failed: {error}")
 
 
 def build_each(bugs, say):

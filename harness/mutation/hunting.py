@@ -8,7 +8,6 @@ import time
 
 from harness.mutation import engines, scoreboard
 from harness.mutation.engines import OUT, Budget, minimize, replay
-from harness.mutation.scoreboard import DIED
 from harness.support.paths import ROOT
 from harness.support.ran import call, ended
 from harness.support.stored_traces import (KEPT_ACTIONS_MAX, TRACES, named,
@@ -95,7 +94,7 @@ class Hunt:
         kept = self.kept / f"{find.invariant}-{find.seed}{shown.suffix}"
         kept.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(shown, kept)
-        return (f"{find.invariant} falls without a bug, too: "
+        return (f"{find.invariant} is also violated without the mutant: "
                 f"ci/raftproof replay {kept}")
 
     def dies_without(self, hunted):
@@ -109,7 +108,7 @@ class Hunt:
                          seconds=ran.seconds + 10)
             if not again.hung and again.code in (0, 1, 3):
                 return None
-        return f"the program dies without a bug, too: {hunted.death}"
+        return f"the program also crashes without the mutant: it {hunted.death}"
 
     def engine(self, built, bug, engine, budget):
         """Returns the row of one engine, and the shortest minimized trace."""
@@ -147,13 +146,13 @@ class Hunt:
                 shutil.copyfile(file, folder / (name + ending))
         find, ran = hunted.result, hunted.ran
         ran.command[0] = "raftproof"
-        what = hunted.death or f"{find.invariant} fell, seed {find.seed}"
+        what = hunted.death or f"{find.invariant} violated, seed {find.seed}"
         (folder / f"{name}.log").write_text(
             f"{' '.join(ran.command)}\n{what}\n\n"
             f"{ran.output[-LOG_MAX:]}\n{ran.errors[-LOG_MAX:]}")
         if hunted.death:
             say(f"{bug.name}, {engine}, seed {seed}: the program {what}")
-        say(f"  kept in {folder / name}.*")
+        say(f"  saved as {folder / name}.*")
 
     def check_trace(self, program, bug):
         trace = TRACES / f"{bug.name}.textproto"
@@ -162,8 +161,8 @@ class Hunt:
         expected = expected_under(trace, bug)
         fell = replay(program, trace)
         if fell != expected:
-            self.note(f"{bug.name}: {fell} falls under its trace, "
-                      f"not {expected}")
+            self.note(f"{bug.name}: its stored trace must violate {expected}, "
+                      f"but the result is {fell or 'no violation'}")
         return fell
 
     def unbuilt(self, bug, complaint):
@@ -175,7 +174,7 @@ class Hunt:
                   if re.search(r"\berror\b|FAILED|saving rejects", line,
                                re.IGNORECASE)][:4]
         first = complaint.splitlines()[0]
-        self.note("\n  ".join([f"{bug.name}: {first} (all of it: {log})",
+        self.note("\n  ".join([f"{bug.name}: {first} (full log: {log})",
                                *errors]))
         self.entries[bug.name] = {"build_seconds": None, "engines": {}}
 
@@ -211,14 +210,18 @@ class Hunt:
         try:
             report = json.loads(ran.output)
         except ValueError:
-            self.note(f"{bug.name}: its trace is not kept, without the bug "
-                      f"the program {ended(ran)}")
+            self.note(f"{bug.name}: trace not saved: the unmodified program "
+                      f"{ended(ran)}")
             return
         if length > KEPT_ACTIONS_MAX:
-            say(f"{bug.name}: a trace of {length} actions is not kept")
-        elif report["violation"] or report["no_ops"] * 2 >= length:
-            say(f"{bug.name}: its trace is not kept, without the bug "
-                f"{report['no_ops']} of {length} actions do nothing")
+            say(f"{bug.name}: trace not saved: {length} actions exceed the "
+                f"limit of {KEPT_ACTIONS_MAX}")
+        elif report["violation"]:
+            say(f"{bug.name}: trace not saved: it also fails without the "
+                "mutant")
+        elif report["no_ops"] * 2 >= length:
+            say(f"{bug.name}: trace not saved: without the mutant, "
+                f"{report['no_ops']} of {length} actions are no-ops")
         else:
             old.write_text(named(trace, report))
 
@@ -226,11 +229,11 @@ class Hunt:
         fell = {row["invariant"] for row in rows.values() if row["found"]}
         if bug.equivalent:
             if fell:
-                self.note(f"{bug.name}: said to be equivalent, but "
-                          f"{' and '.join(sorted(fell))} fell")
+                self.note(f"{bug.name}: marked {bug.category}, but detected by "
+                          f"{' and '.join(sorted(fell))}")
         elif not fell and not trace:
             self.note(f"{bug.name}: not found")
         elif fell and bug.header["invariant"] not in fell:
             what = " and ".join(sorted(fell))
-            say(f"{bug.name}: its patch expects {bug.header['invariant']} to "
-                f"fall, {what} {'was seen' if DIED in fell else 'fell'}")
+            say(f"{bug.name}: its patch expects a violation of "
+                f"{bug.header['invariant']}, but the result is {what}")

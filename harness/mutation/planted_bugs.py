@@ -5,6 +5,7 @@
     # invariant: the one expected to fall
     # run: options of `raftproof run` that find it (this line may be left out)
     # equivalent: why nobody can tell the difference; only if nobody can
+    # unreachable: why the simulator cannot trigger it, although it is a bug
     # test: who can, though no run can or runs need long for it. The label of
         a `falling_test` of the bug (ci/bazel/planted.bzl)
     # chaos: what `ci/chaos --bugs` says of it, or a piece of that; all of it is
@@ -19,7 +20,7 @@ import shlex
 import subprocess
 
 NEEDED = ("effect", "source", "invariant")
-OPTIONAL = ("run", "equivalent", "test", "chaos", "faults")
+OPTIONAL = ("run", "equivalent", "unreachable", "test", "chaos", "faults")
 HEADER = re.compile(r"#\s*([a-z]+):\s*(.*?)\s*$")
 
 
@@ -33,12 +34,12 @@ class PlantedBug:
         """Yields what its header lacks."""
         for key in NEEDED:
             if not self.header.get(key):
-                yield f"{self.patch.name}: a line `# {key}: ...` is missing"
+                yield f"{self.patch.name}: missing header `# {key}: ...`"
         for key, value in self.header.items():
             if key not in NEEDED + OPTIONAL:
-                yield f"{self.patch.name}: nobody reads the line `# {key}: ...`"
+                yield f"{self.patch.name}: unknown header `# {key}: ...`"
             elif key in OPTIONAL and not value:
-                yield f"{self.patch.name}: the line `# {key}: ...` is empty"
+                yield f"{self.patch.name}: empty header `# {key}: ...`"
 
     def untested(self, root):
         """Yields what is wrong with the test that it names, if it does."""
@@ -49,11 +50,18 @@ class PlantedBug:
         text = build.read_text() if build.exists() else ""
         if (name != f"{self.name}_falls_test" or
                 not re.search(rf'\bbug = "{self.name}"', text)):
-            yield f"{self.patch.name}: there is no test {label}"
+            yield f"{self.patch.name}: unknown test {label}"
 
     @property
     def equivalent(self):
-        return self.header.get("equivalent")
+        """Why the mutant is not scored: it is equivalent or unreachable."""
+        return self.header.get("equivalent") or self.header.get("unreachable")
+
+    @property
+    def category(self):
+        """`equivalent`, `unreachable` or `scored`."""
+        return next((key for key in ("equivalent", "unreachable")
+                     if self.header.get(key)), "scored")
 
     def touches(self, ending):
         """Whether it patches a file whose name ends so."""

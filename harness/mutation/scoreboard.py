@@ -121,6 +121,7 @@ def total(rows):
     group = [bug.name for bug, _ in rows if "SandTable" in bug.header["source"]]
     return {
         "bugs": len(rows),
+        "need_options": sum(bool(bug.header.get("run")) for bug, _ in rows),
         "found": sum(row["found"] > 0 for _, row in rows),
         "within_60_s": sum(time <= 60 for time in times.values()),
         "within_10_s": sum(time <= 10 for time in times.values()),

@@ -81,7 +81,9 @@ def test_totals_leave_out_what_is_equivalent():
     }
     bugs = [bug("a"), bug("b", "SandTable x-1"), bug("c", equivalent="so"),
             bug("unbuilt")]
+    bugs[1].header["run"] = bugs[2].header["run"] = "--set drive=2"
     lines = scoreboard.totals(bugs, entries)
+    assert [line["need_options"] for line in lines.values()] == [1, 1, 1], lines
     assert list(lines) == ["one", "two", "any"], lines
     one, best = lines["one"], lines["any"]
     assert (one["bugs"], one["within_60_s"], one["within_10_s"]) == (2, 2, 1)
@@ -116,7 +118,7 @@ def main():
              if name.startswith("test_")]
     for test in tests:
         test()
-    print(f"{len(tests)} claims hold")
+    print(f"{len(tests)} tests passed")
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ numbers themselves, kept beside the scoreboard."""
 import itertools
 import json
 import math
+import textwrap
 
 from harness.mutation.trials import (MISS, a12, interval, mann_whitney, median,
                                      median_together, survival)
@@ -23,7 +24,7 @@ def actions_of(hunted):
 
 
 def number(value):
-    return "miss" if value == MISS else short(value)
+    return "not found" if value == MISS else short(value)
 
 
 def rows(found):
@@ -39,7 +40,7 @@ def rows(found):
                      mann_whitney(values, others) < SURE]
             hits = sum(value != MISS for value in values)
             yield (bug, name, f"{hits}/{len(values)}", number(median(values)),
-                   f"{number(low)} to {number(high)}",
+                   "-" if low == MISS else f"{number(low)} to {number(high)}",
                    number(median_together(values, SHARDS)),
                    ", ".join(worse))
 
@@ -62,9 +63,18 @@ def standing(found):
             for name, (chances, faster, slower) in order]
 
 
-HEAD = ("bug", "engine", "found#", "median#", "95 %#", f"{SHARDS} shards#",
-        "surely better than")
-STANDING = "engine", "chance to be faster#", "surely faster#", "surely slower#"
+HEAD = ("Mutant", "Engine", "Found#", "Median actions#", "95% interval#",
+        f"With {SHARDS} shards#", "Significantly faster than")
+STANDING = "Engine", "Chance of being faster#", "Wins#", "Losses#"
+ABOUT_STANDING = (
+    "The chance that an engine finds a mutant in fewer actions than another "
+    "engine, averaged over all mutants and other engines; 0.50 means no "
+    "difference. Wins and losses count the significant differences "
+    f"(Mann-Whitney U test, p < {SURE}).")
+ABOUT_ROWS = (
+    "Actions until the mutant was found: the median, its confidence interval, "
+    f"and an estimate of the total that {SHARDS} parallel shards need. The "
+    "numbers in parentheses are chances of being faster.")
 
 
 def page(found, limit):
@@ -73,10 +83,15 @@ def page(found, limit):
     yield ('<!DOCTYPE html><html lang="en"><head><meta charset="utf-8">'
            '<meta name="viewport" content="width=device-width">'
            "<title>Engines compared – Raftproof</title><style>"
-           f"{CSS.read_text()}</style></head><body><main>"
-           "<h1>Engines compared</h1>")
-    yield from table("Standing", STANDING, standing(found))
-    yield "<h2>Bugs that were not found yet</h2><div class=charts>"
+           f"{CSS.read_text()}</style></head><body><header>"
+           '<p class="product">Raftproof mutation testing</p>'
+           '<h1 class="verdict">Engines compared</h1><dl class="facts">'
+           f"<dt>Mutants</dt><dd>{len(found)}</dd><dt>Limit</dt>"
+           f"<dd>{short(limit)} actions per trial</dd></dl></header><main>"
+           f"<h2>Ranking</h2><p>{text(ABOUT_STANDING)}</p>")
+    yield from table("Ranking", STANDING, standing(found))
+    yield ("<h2>Trials that have not found their mutant</h2><p>A curve that "
+           "drops sooner is better.</p><div class=charts>")
     for engine in sorted({name for engines in found.values()
                           for name in engines}):
         values = [value for engines in found.values()
@@ -88,17 +103,24 @@ def page(found, limit):
                  for x in (begin, end)]
         yield from chart(f"{engine}, {len(values)} trials", steps,
                          Axis("Actions"), Axis("Not found (%)"))
-    yield "</div><h2>Bugs</h2>"
-    yield from table("Bugs", HEAD, rows(found))
-    yield f"<footer>{text('ci/compare')}</footer></main></body></html>"
+    yield f"</div><h2>Results by mutant</h2><p>{text(ABOUT_ROWS)}</p>"
+    for bug, engines in found.items():
+        yield f"<h3>{text(bug)}</h3>"
+        yield from table(bug, HEAD[1:],
+                         [row[1:] for row in rows({bug: engines})])
+    yield ("<footer>Written by <code>ci/compare --trials</code>.</footer>"
+           "</main></body></html>")
 
 
 def show(found):
-    for head, body in ((HEAD, rows(found)), (STANDING, standing(found))):
-        print()
-        print("  ".join(f"{name.rstrip('#'):<22}" for name in head).rstrip())
-        for row in body:
-            print("  ".join(f"{str(value):<22}" for value in row).rstrip())
+    for head, body, about in ((HEAD, rows(found), ABOUT_ROWS),
+                              (STANDING, standing(found), ABOUT_STANDING)):
+        lines = [[name.rstrip("#") for name in head],
+                 *([str(value) for value in row] for row in body)]
+        widths = [max(map(len, column)) for column in zip(*lines)]
+        print(f"\n{textwrap.fill(about, 80)}\n")
+        for line in lines:
+            print("  ".join(map(str.ljust, line, widths)).rstrip())
 
 
 def store(path, found, limit):

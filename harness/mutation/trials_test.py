@@ -82,7 +82,7 @@ def test_the_report_names_who_is_surely_better():
     fast, slow = trials_report.rows(found)
     assert fast == ("bug", "fast", "10/10", "14", "11 to 18", "100",
                     "slow (1.00)"), fast
-    assert slow[2:] == ("6/10", "500", "500 to miss", "5.0k", ""), slow
+    assert slow[2:] == ("6/10", "500", "500 to not found", "5.0k", ""), slow
     assert trials_report.standing(found) == [("fast", "1.00", 1, 0),
                                              ("slow", "0.00", 0, 1)]
     page = "\n".join(trials_report.page(found, 1000))
@@ -99,7 +99,7 @@ def main():
              if name.startswith("test_")]
     for test in tests:
         test()
-    print(f"{len(tests)} claims hold")
+    print(f"{len(tests)} tests passed")
 
 
 if __name__ == "__main__":

@@ -19,12 +19,13 @@ def run(what, command, environment=None):
     done = subprocess.run(command, cwd=ROOT, env=environment, text=True,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if done.returncode:
-        raise Failed(f"{what} does not build:\n{done.stdout}")
+        raise Failed(f"cannot build {what}:\n{done.stdout}")
 
 
 def build(*labels, config=()):
     """Returns the programs."""
-    run("it", ("bazel", "build", "--noshow_progress", *config, *labels))
+    run(" ".join(labels),
+        ("bazel", "build", "--noshow_progress", *config, *labels))
     folder = subprocess.run(("bazel", "info", *config, "bazel-bin"), cwd=ROOT,
                             text=True, stdout=subprocess.PIPE,
                             stderr=subprocess.DEVNULL).stdout.strip()

@@ -24,16 +24,16 @@ class Ran:
 def ended(ran):
     """How a program ended, in words, with its last output."""
     if ran.hung:
-        how = f"did not end, and was killed after {ran.seconds:.0f} s"
+        how = f"hung and was killed after {ran.seconds:.0f} s"
     elif ran.code < 0:
         try:
-            how = f"ended by {signal.Signals(-ran.code).name}"
+            how = f"was killed by {signal.Signals(-ran.code).name}"
         except ValueError:
-            how = f"ended by signal {-ran.code}"
+            how = f"was killed by signal {-ran.code}"
     else:
-        how = f"ended with {ran.code} and no report"
+        how = f"exited with code {ran.code} and no report"
     last = (ran.errors.strip() or ran.output.strip()).splitlines()[-12:]
-    return "\n  ".join([how + (", saying last:" if last else ", saying nothing"),
+    return "\n  ".join([how + ("; last output:" if last else "; no output"),
                         *last])
 
 
