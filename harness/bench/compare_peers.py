@@ -1,17 +1,18 @@
-"""What a committed entry costs in our library, in etcd's raft (Go) and in
-Canonical's (C), as Debian has them.
+"""Measures the cost of a committed entry in Raftproof, etcd/raft (Go) and
+Canonical's raft (C), using Debian's packages of the other two.
 
     ci/compare_peers                       3 and 5 nodes, 1 and 64 proposals
-    ci/compare_peers --nodes 3 --batch 1   one of these
+    ci/compare_peers --nodes 3 --batch 1   one configuration
 
-All do what library_bench does: nodes in one thread, storage and transport in
-memory, payloads of 16 bytes; a round is some proposals, one by one, and then
-all that follows from them. The peers' programs are in harness/bench/peers, and
-fail unless count, sum and last index of what each node applied are right.
+All three run the workload of library_bench: all nodes in one thread, in-memory
+storage and transport, and 16-byte payloads. A round makes a batch of separate
+proposals and then delivers all resulting messages. The other libraries'
+programs, in harness/bench/peers, check the count, sum and last index of the
+entries that each node applied.
 
-Figures are slopes between a short run and a long one: instructions by
-valgrind, and CPU time without it. `ci/setup --peers` installs what is needed,
-and this runs it.
+Each figure is the difference between a long and a short run, per entry.
+Instructions are counted with valgrind, and CPU time is measured without it.
+This command runs `ci/setup --peers` to install what it needs.
 """
 
 import argparse
@@ -25,16 +26,18 @@ from harness.support import building, children, units
 
 OUT = building.ROOT / "out/peers"
 DIFFERENCES = """
-What differs:
-* Ours and etcd's tell followers of each commit at once. (Our messages are not
-  counted here.) Canonical's waits for the next append or heartbeat: it sends
-  fewer messages, and its followers apply a round later.
-* Ours and etcd's write entries to a storage, and nodes share payloads.
-  Canonical's has the log in memory itself, so its storage keeps nothing; but
-  its interface demands a copy of the entries for each receiver.
-* Ours is optimized together with its benchmark; Canonical's is Debian's build.
-* Etcd's figures include Go's collector, on the same core: even its instructions
-  vary by a tenth between runs. Later versions of it may cost less."""
+Differences between the workloads:
+* Raftproof and etcd/raft notify followers of each commit immediately.
+  (Raftproof's messages are not counted here.) Canonical's raft waits for the
+  next append or heartbeat, so it sends fewer messages and its followers apply
+  entries one round later.
+* Raftproof and etcd/raft write entries to a storage, and nodes share payloads.
+  Canonical's raft keeps the log in memory itself, so its storage is empty, but
+  its interface requires a copy of the entries for each receiver.
+* Raftproof is optimized together with its benchmark. Canonical's raft is
+  Debian's build.
+* The figures of etcd/raft include Go's garbage collector on the same core, so
+  even its instruction count varies by 10%. Later versions may cost less."""
 
 
 def refuse(why):
@@ -70,9 +73,9 @@ def compare(options):
     effort = options.counted, options.timed, options.repeats
     print(peer_costs.HEADER)
     for nodes, batch in itertools.product(options.nodes, options.batch):
-        say(f"{nodes} nodes, {batch} proposed in a round")
+        say(f"{nodes} nodes, batch size {batch}")
         our = peer_costs.Workload(ours.resolve(), nodes, batch).cost(*effort)
-        print(peer_costs.row("ours", our, our), flush=True)
+        print(peer_costs.row("Raftproof", our, our), flush=True)
         for name, program in peers.items():
             workload = peer_costs.Workload(program, nodes, batch)
             cost = workload.cost(*effort)
@@ -86,20 +89,24 @@ def parse_options():
         prog="ci/compare_peers", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--ours", type=pathlib.Path, metavar="PROGRAM",
-                        help="a library_bench that is built already")
+                        help="use this library_bench instead of building one")
     parser.add_argument("--nodes", type=units.count, nargs="+", default=(3, 5),
-                        metavar="N", help="in a cluster, up to 9 (3 5)")
+                        metavar="N",
+                        help="cluster sizes, up to 9 (default: 3 5)")
     parser.add_argument("--batch", type=units.count, nargs="+", default=(1, 64),
                         metavar="N",
-                        help="proposals in a round, up to 256 (1 64)")
+                        help="proposals per round, up to 256 (default: 1 64)")
     parser.add_argument("--counted", type=units.count, default="10k",
                         metavar="N",
-                        help="entries whose instructions are counted; best a "
-                        "multiple of 10k, after which logs are compacted (10k)")
+                        help="entries for the instruction count; use a "
+                             "multiple of 10k, the compaction interval "
+                             "(default: 10k)")
     parser.add_argument("--timed", type=units.count, default="100k",
-                        metavar="N", help="entries that are timed (100k)")
+                        metavar="N",
+                        help="entries per timed run (default: 100k)")
     parser.add_argument("--repeats", type=units.count, default=3, metavar="N",
-                        help="of each timed run; the fastest counts (3)")
+                        help="repetitions of each timed run; the fastest is "
+                             "reported (default: 3)")
     return parser.parse_args()
 
 

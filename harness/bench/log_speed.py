@@ -6,13 +6,13 @@ import subprocess
 
 # What is measured; entries in a save, bytes of each; by what a rate of saves is
 # multiplied to give the figure.
-SYNCED = (("saves/s, one entry of 100 bytes", 1, 100, 1),
-          ("entries/s, 100 in a save", 100, 100, 100),
-          ("MB/s, one entry of 1 kB", 1, 1_000, 1e-3),
-          ("MB/s, one entry of 10 kB", 1, 10_000, 1e-2),
-          ("MB/s, one entry of 100 kB", 1, 100_000, 1e-1))
-UNSYNCED = (("ns of CPU per entry, 1 in a save, no syncs", 1, 100),
-            ("ns of CPU per entry, 100 in a save, no syncs", 100, 100))
+SYNCED = (("saves/s, one 100-byte entry per save", 1, 100, 1),
+          ("entries/s, 100 entries per save", 100, 100, 100),
+          ("MB/s, one 1 kB entry per save", 1, 1_000, 1e-3),
+          ("MB/s, one 10 kB entry per save", 1, 10_000, 1e-2),
+          ("MB/s, one 100 kB entry per save", 1, 100_000, 1e-1))
+UNSYNCED = (("CPU ns per entry, 1 per save, no fsync", 1, 100),
+            ("CPU ns per entry, 100 per save, no fsync", 100, 100))
 ROW = "{:<46} {:>11} {:>11} {:>6}  {}"
 
 
@@ -34,7 +34,7 @@ def run(program, folder, *arguments):
 
 def measure(ours, folder, megabytes):
     """Prints how fast ours is with a large log, and with how much memory."""
-    print(f"{'':<26} {'MB/s':>8} {'MB of memory':>13}")
+    print(f"{'':<26} {'MB/s':>8} {'memory (MB)':>13}")
     for part, what in (("fill", "written"), ("recover", "opened"),
                        ("read", "read by a follower")):
         arguments = (megabytes,) if part == "fill" else ()
@@ -47,7 +47,7 @@ def compare(ours, etcds, folder, rounds, megabytes):
     """Prints the medians of so many rounds, and of the rates at which fdatasync
     returned between them."""
     programs = (ours, etcds)
-    print(ROW.format("", "ours", "etcd's", "ratio", "bare fdatasync/s"))
+    print(ROW.format("", "Raftproof", "etcd", "ratio", "raw fdatasync/s"))
     for what, entries, size, factor in SYNCED:
         rates, bare = ([], []), []
         for _ in range(rounds):
@@ -67,8 +67,9 @@ def compare(ours, etcds, folder, rounds, megabytes):
     for program in programs:
         run(program, folder, "fill", megabytes)
         rates.append(run(program, folder, "recover"))
-    row(f"MB/s when {megabytes} MB are opened", rates[0][0], rates[1][0])
-    row("MB of memory at most meanwhile", rates[0][1], rates[1][1])
+    row(f"MB/s, opening a {megabytes} MB log", rates[0][0], rates[1][0])
+    row("peak memory while opening (MB)", rates[0][1], rates[1][1])
     run(ours, folder, "fill", megabytes, 100)
     rate, _ = run(ours, folder, "recover")
-    print(f"With entries of 100 bytes, not 1,000, ours opens {number(rate)} MB/s.")
+    print("With 100-byte instead of 1,000-byte entries, Raftproof opens the "
+          f"log at {number(rate)} MB/s.")

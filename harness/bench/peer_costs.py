@@ -22,8 +22,8 @@ PATIENCE = 600  # Seconds.
 ENVIRONMENT = {"GOMAXPROCS": "1", "GOGC": "100",
                "GODEBUG": "asyncpreemptoff=1"}
 COLUMNS = "{:<22}{:>13}{:>8}{:>10}{:>8}{:>10}"
-HEADER = COLUMNS.format("per committed entry", "instructions", "/ ours",
-                        "CPU ns", "/ ours", "messages")
+HEADER = COLUMNS.format("per committed entry", "instructions", "ratio",
+                        "CPU ns", "ratio", "messages")
 
 
 class Failed(Exception):
@@ -75,9 +75,9 @@ class Workload:
         except OSError as why:
             raise Failed(f"cannot run {why.filename}: {why.strerror}") from why
         if done.code:
-            said = done.errors.strip().partition("\n")[0] or "nothing"
-            raise Failed(f"`{' '.join(done.command)}` ended with {done.code}, "
-                         f"saying {said}")
+            said = done.errors.strip().partition("\n")[0] or "no output"
+            raise Failed(f"`{' '.join(done.command)}` exited with code "
+                         f"{done.code}: {said}")
         return done.output
 
     def instructions(self, rounds):
@@ -87,7 +87,8 @@ class Workload:
                               f"--cachegrind-out-file={counts.name}"))
             summary = re.search(r"^summary: (\d+)", counts.read(), re.M)
         if not summary:
-            raise Failed(f"valgrind has counted nothing of {self.program}")
+            raise Failed("valgrind reported no instruction count for "
+                         f"{self.program}")
         return int(summary[1])
 
     def nanoseconds(self, rounds):

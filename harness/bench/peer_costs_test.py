@@ -24,7 +24,7 @@ class PeerCostsTest(unittest.TestCase):
                          ["-", "-"])
 
     def test_a_program_that_fails_has_no_cost(self):
-        with self.assertRaisesRegex(Failed, "--batch 64 .* ended with 1"):
+        with self.assertRaisesRegex(Failed, "--batch 64 .* exited with code 1"):
             Workload("false", 3, 64).cost(1, 1, 1)
 
     def test_a_program_that_is_not_there_is_named(self):

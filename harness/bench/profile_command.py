@@ -1,10 +1,10 @@
-"""The library's benchmark with profile-guided optimization.
+"""Runs the library's benchmark with profile-guided optimization.
 
-    ci/profile                  prints the table of library_bench
-    ci/profile --instructions   with instructions, counted by valgrind
+    ci/profile                  print the table of library_bench
+    ci/profile --instructions   also count instructions with valgrind
 
-Builds the benchmark so that it counts its branches, runs it, and builds it
-again for what was counted. The profile is left in out/profile.
+Builds an instrumented benchmark, runs it to collect a profile, and rebuilds the
+benchmark with that profile. The profile is saved in out/profile.
 """
 
 import argparse
@@ -26,7 +26,8 @@ def build(how, *flags):
 def count():
     """Returns the flag that builds for what was counted."""
     with tempfile.TemporaryDirectory() as folder:
-        building.run("the profile", (build("to count", "--config=profiling"),),
+        building.run("the profile",
+                     (build("with instrumentation", "--config=profiling"),),
                      {**os.environ, **profiles.counting_into(folder)})
         return profiles.flag_for(pathlib.Path(folder))
 
@@ -36,12 +37,12 @@ def main():
         prog="ci/profile", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--instructions", action="store_true",
-                        help="counts them, too: takes a minute")
+                        help="also count instructions (takes a minute)")
     flags = ["--instructions"] if parser.parse_args().instructions else []
     if code := subprocess.call((building.ROOT / "ci/setup", "--fuzz")):
         return code
     try:
-        bench = build("for what was counted", "--config=profiled", count())
+        bench = build("with the profile", "--config=profiled", count())
     except building.Failed as failure:
         print(f"ci/profile: {failure}", file=sys.stderr)
         return 2

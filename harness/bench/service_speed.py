@@ -70,7 +70,7 @@ class Etcds(Cluster):
                 if leader == status.get("header", {}).get("member_id", "0"):
                     return leader != "0" and member
             return None
-        return await_that("a leader of etcd's", find)
+        return await_that("etcd has a leader", find)
 
 
 def cpu_seconds(cluster):
@@ -131,14 +131,14 @@ def aims(clients, ours, etcds, bare):
     """What is wanted of puts: in words, whether it is so, and a number."""
     times = ours.rate / etcds.rate
     if clients == 1:
-        yield "as many as etcd's", times >= 1, times
+        yield "at least etcd's throughput", times >= 1, times
     if clients >= 64:
-        yield ("5 times as many, or 80 % of one for each client and sync",
+        yield ("5 times etcd's throughput, or 0.8 puts per client per fsync",
                times >= 5 or ours.rate >= 0.8 * clients * bare, times)
     late = ours.late / etcds.late
-    yield "late ones in half the time", late <= 0.5, late
+    yield "at most half of etcd's p99 latency", late <= 0.5, late
     cpu = ours.cpu / etcds.cpu
-    yield "a fifth of the CPU", cpu <= 0.2, cpu
+    yield "at most a fifth of etcd's CPU time", cpu <= 0.2, cpu
 
 
 def row(what, ours, etcds, rest=""):
@@ -155,11 +155,11 @@ def measure(sides, deed, clients, rounds, seconds):
         for side in sides:
             side.load(deed, clients, seconds)
     ours, etcds = (side.medians() for side in sides)
-    row(f"{deed}s/s of {clients} clients", ours.rate, etcds.rate,
-        f"ours: {sides[0].shares()}")
-    row("  ms, median", ours.median, etcds.median)
-    row("  ms, 99 % within", ours.late, etcds.late)
-    row("  µs of CPU for each", ours.cpu, etcds.cpu)
+    row(f"{deed}s/s, {clients} clients", ours.rate, etcds.rate,
+        f"kv_server: {sides[0].shares()}")
+    row("  median latency (ms)", ours.median, etcds.median)
+    row("  p99 latency (ms)", ours.late, etcds.late)
+    row("  CPU per request (µs)", ours.cpu, etcds.cpu)
     return ours, etcds
 
 
@@ -168,7 +168,7 @@ def compare(programs, folder, rounds, seconds):
     what was wanted. `programs`: kv_server, etcd, kv_load and wal_bench."""
     server, etcd, client, wal = programs
     judged = []
-    print(ROW.format("", "ours", "etcd's", "ratio", "where the CPU goes"))
+    print(ROW.format("", "kv_server", "etcd", "ratio", "CPU by thread"))
     with contextlib.ExitStack() as stack:
         sides = []
         for kind, program in (Ours, server), (Etcds, etcd):
@@ -182,13 +182,13 @@ def compare(programs, folder, rounds, seconds):
             ours, etcds = measure(sides, "put", clients, rounds, seconds)
             now, spent = sides[0].cluster.syncs()
             puts = sum(load.rate for load in sides[0].loads) * seconds
-            print(f"  {puts / (now - count):.1f} of ours in a sync, which "
-                  f"takes {(spent - took) / (now - count) * 1e3:.2f} ms; a "
-                  f"bare one alone {1e3 / bare:.2f} ms")
+            print(f"  kv_server: {puts / (now - count):.1f} puts per fsync, "
+                  f"{(spent - took) / (now - count) * 1e3:.2f} ms per fsync; "
+                  f"raw fsync: {1e3 / bare:.2f} ms")
             judged += [(clients, *aim)
                        for aim in aims(clients, ours, etcds, bare)]
         for clients in CLIENTS:
             measure(sides, "get", clients, rounds, seconds)
     for clients, what, reached, ratio in judged:
-        print(f"{'reached' if reached else 'MISSED':<8} puts of {clients} "
-              f"clients: {what} ({ratio:.2f})")
+        print(f"target {'met' if reached else 'MISSED':<7} puts, {clients} "
+              f"clients: {what} (ratio {ratio:.2f})")

@@ -44,7 +44,7 @@ class Writer:
             # A 204 ends with its head, and a refusal with its one line of text.
             while not response.endswith(b"\n"):
                 more = connection.recv(4096)
-                require(bool(more), "the server has closed a connection")
+                require(bool(more), "the server closed a connection")
                 response += more
             self.statuses[int(response[9:12])] += 1
 
@@ -123,7 +123,7 @@ def check_limit(server: str) -> None:
         cluster.start(1)
         address = cluster.add_ports(2)
         added = cluster.retry("PUT", "/-/members/2?learner", address)
-        require(added[0] == 204, f"a learner is not added: {added}")
+        require(added[0] == 204, f"cannot add a learner: {added}")
         cluster.start(2, "--join")
         await_that("a snapshot arrives", lambda: cluster.status(2).get("applied"))
         value = cluster.retry("GET", "/00009000", members=[2])[2]

@@ -57,10 +57,11 @@ def write_part(cluster: Cluster, part: bytes, raftexample: bool) -> None:
     for target, value in pairs_of(part, raftexample).items():
         put(cluster, target, value)
     if not raftexample:
-        require(session_write(cluster, 2, part) == 204, "no session")
+        require(session_write(cluster, 2, part) == 204, "the session's write "
+                                                        "failed")
         put(cluster, b"/-/kv/deleted", b"value")
         require(cluster.request(2, "DELETE", b"/-/kv/deleted").status == 204,
-                "no deletion")
+                "the delete failed")
 
 
 def fill(cluster: Cluster, raftexample: bool) -> None:
@@ -99,7 +100,8 @@ def write(server: pathlib.Path, folder: pathlib.Path,
             "members": json.loads(
                 cluster.request(2, "GET", b"/-/members").body)}
         cluster.kill(4)
-        require(cluster.stop(3) == cluster.stop(2) == 0, "a stop failed")
+        require(cluster.stop(3) == cluster.stop(2) == 0, "a member did not "
+                                                         "stop cleanly")
     for member in (1, *MEMBERS):
         cluster.log(member).unlink()
     for removed in folder.glob("*-1*"):

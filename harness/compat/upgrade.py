@@ -57,7 +57,8 @@ class Upgrade:
         self.writers.verify()
 
     def restart(self, member: int, server: pathlib.Path) -> None:
-        require(self.cluster.stop(member) == 0, f"member {member}: bad stop")
+        require(self.cluster.stop(member) == 0, f"member {member} did not stop "
+                                                "cleanly")
         self.cluster.launch(member, server=server)
 
     def join(self, member: int, server: pathlib.Path, leader: int,
@@ -87,7 +88,8 @@ class Upgrade:
         def under_one_leader() -> bool:
             self.cluster.transfer(leader)
             term = self.cluster.status(leader)["term"]
-            require(self.cluster.stop(member) == 0, f"member {member}: bad stop")
+            require(self.cluster.stop(member) == 0, f"member {member} did not "
+                                                    "stop cleanly")
             index = self.committed()
             self.await_status(leader, "first", index + 1)
             self.cluster.launch(member)

@@ -18,12 +18,12 @@ from harness.support.loopback import bring_up_loopback
 # What it is, its folder, and who yields what was shown; an AssertionError says
 # what was not.
 STORIES = (
-    ("2 of raftexample's and 1 of ours", "2-1", mixed_clusters.mixed, (2, 1)),
-    ("1 of raftexample's and 2 of ours", "1-2", mixed_clusters.mixed, (1, 2)),
-    ("one after the other", "one", mixed_clusters.taken_over, ()),
-    ("snapshot of raftexample's", "theirs", wire_clusters.theirs_taken, ()),
-    ("snapshot of ours", "ours", wire_clusters.ours_taken, ()),
-    ("3 of each", "wire", wire_clusters.compared, ()),
+    ("2 raftexample, 1 kv_server", "2-1", mixed_clusters.mixed, (2, 1)),
+    ("1 raftexample, 2 kv_server", "1-2", mixed_clusters.mixed, (1, 2)),
+    ("shared data directory", "one", mixed_clusters.taken_over, ()),
+    ("snapshot from raftexample", "theirs", wire_clusters.theirs_taken, ()),
+    ("snapshot from kv_server", "ours", wire_clusters.ours_taken, ()),
+    ("peer protocol", "wire", wire_clusters.compared, ()),
 )
 
 
@@ -49,10 +49,10 @@ def main():
                 print(f"{name}: {shown}", flush=True)
             mixed_clusters.logs_are_sound(raftproof, place)
             passed += 1
-            print(f"{name}: raftproof reads the logs of all", flush=True)
+            print(f"{name}: all logs pass `raftproof wal verify`", flush=True)
         except AssertionError as error:
             failed += 1
-            print(f"failed: {name}: {error}; their logs are in {place}",
+            print(f"failed: {name}: {error}; the logs are in {place}",
                   flush=True)
     print(f"{passed} passed, {failed} failed")
     sys.exit(1 if failed else 0)

@@ -1,20 +1,19 @@
-"""Holds the log and the snapshots of raft/durable against etcd's own packages,
-and members of ours against those of its raftexample.
+"""Tests interoperability with etcd, and compares performance.
 
-    ci/interop wal      what one writes, the other reads and goes on with
-    ci/interop cluster  both kinds are members of one cluster, and say the same
-    ci/interop bench    how fast both are, side by side on one disk, and our
-                        key-value service beside etcd
+    ci/interop wal      each side reads and continues the other's log
+    ci/interop cluster  kv_server and etcd's raftexample form one cluster
+    ci/interop bench    compare the log and the key-value server with etcd's
 
-For `wal` these are tried: random histories of logs, which ours and etcd's
-packages write by turns; that without marks both write the same bytes; logs of
-etcd's that were damaged, which `raftproof wal verify` must not call intact; and
-directories of etcd's raftexample, before and after it was killed. Where etcd is
-known to lose or to bring back something, that is counted; any other difference
-is a failure.
+`wal` checks that:
+  - Raftproof and etcd can take turns writing random logs;
+  - both write the same bytes when Raftproof's sync markers are off;
+  - `raftproof wal verify` detects corruption in logs that etcd wrote;
+  - Raftproof opens raftexample's data, before and after a kill -9.
+Known cases in which etcd loses or resurrects data are counted. Any other
+difference is a failure.
 
-Etcd's packages are Debian's: `ci/setup --interop` installs them, and this runs
-it. The last line of `wal` and `cluster` is `N passed, N failed`.
+This command runs `ci/setup --interop` to install Debian's etcd packages. The
+last line of `wal` and `cluster` is `N passed, N failed`.
 """
 
 import argparse
@@ -63,20 +62,20 @@ def wal(options):
     draw = random.Random(options.seed)
     tally = interop_logs.Tally()
     with tempfile.TemporaryDirectory(dir=memory()) as folder:
-        say(f"{options.histories} histories that ours begins, and as many that "
-            "etcd's packages do")
+        say(f"{options.histories} random logs started by Raftproof, and "
+            f"{options.histories} by etcd")
         interop_logs.try_histories(options.histories, draw, programs, folder,
                                    tally)
-        say("the same bytes without marks")
-        interop_logs.try_bytes(options.histories // 5, draw, programs, folder,
-                               tally)
-        say("damaged logs")
+        say("identical bytes without sync markers")
+        interop_logs.try_bytes(max(options.histories // 5, 1), draw, programs,
+                               folder, tally)
+        say("corrupt logs")
         interop_logs.try_damages(options.damages, draw, programs, raftproof,
                                  folder, tally)
         say("raftexample")
         interop_logs.try_example(example, steps, raftproof, folder, tally)
     for name, times in tally.differences.items():
-        print(f"known: {times} times {name}")
+        print(f"known difference ({times} times): {name}")
     print(f"{tally.passed} passed, {tally.failed} failed")
     sys.exit(1 if tally.failed else 0)
 
@@ -86,7 +85,7 @@ def cluster(_):
     server, raftproof = build("//raft/example/kv_server:kv_server",
                               "//harness:raftproof")
     example = build_go(OUT / "raftexample", raftexample.PACKAGE)
-    say("clusters of both")
+    say("mixed clusters")
     folder = OUT / "clusters"
     shutil.rmtree(folder, ignore_errors=True)
     sys.exit(cluster_stories.run(example, server, raftproof, folder))
@@ -122,33 +121,38 @@ def parse_options():
         prog="ci/interop", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     commands = parser.add_subparsers(required=True, metavar="COMMAND",
-                                     help="wal, cluster or bench, each with a "
-                                          "--help of its own")
+                                     help="wal, cluster or bench; each has "
+                                          "--help")
     tried = commands.add_parser("wal")
     tried.set_defaults(run=wal)
     tried.add_argument("--histories", type=units.count, default=1000,
-                       help="random ones, each way (1000)")
+                       help="random logs that each side starts (default: 1000)")
     tried.add_argument("--damages", type=units.count, default=1000,
-                       help="ways of damaging logs (1000)")
+                       help="random corruptions to try (default: 1000)")
     tried.add_argument("--seed", type=int, default=1,
-                       help="of all that is random (1)")
+                       help="random seed (default: 1)")
     commands.add_parser("cluster").set_defaults(run=cluster)
     measured = commands.add_parser("bench")
     measured.set_defaults(run=bench)
     measured.add_argument("--only", choices=("log", "service"),
-                          help="the log alone, or the key-value service")
+                          help="measure only the log, or only the key-value "
+                               "server")
     measured.add_argument("--folder", type=pathlib.Path, default=OUT,
-                          help="on the disk to be measured (out/interop)")
+                          help="working directory, on the disk to measure "
+                               "(default: out/interop)")
     measured.add_argument("--rounds", type=units.count, default=3,
-                          help="of which the medians are printed (3)")
+                          help="repetitions; medians are printed (default: 3)")
     measured.add_argument("--megabytes", type=units.count, default=1000,
-                          help="of the log that is opened (1000)")
+                          help="size of the log for the recovery benchmark "
+                               "(default: 1000)")
     measured.add_argument("--alone", action="store_true",
-                          help="only how fast ours writes, opens and reads "
-                          "such a log, and the memory that takes; for large "
-                          "ones, of which etcd's package keeps all in memory")
+                          help="measure only Raftproof's speed and memory use "
+                               "for writing, opening and reading the log; use "
+                               "this for large logs, which etcd loads into "
+                               "memory")
     measured.add_argument("--seconds", type=units.seconds, default=3,
-                          help="of each load on a service, in each round (3)")
+                          help="duration of each server load test per round "
+                               "(default: 3)")
     return parser.parse_args()
 
 

@@ -3,6 +3,8 @@ same logs."""
 
 import collections
 import dataclasses
+import json
+import math
 import pathlib
 import shutil
 import subprocess
@@ -14,10 +16,10 @@ LIVES = 3
 SEGMENT_BYTES = (2000, 8192, 65536, 1 << 20)
 SHOWN = 5  # Failures that are printed.
 
-OLD_SUFFIX = ("a conflicting install, or an overwrite up to the snapshot: etcd "
-              "brings the old log back behind it")
-UNRECORDED = "a snapshot that was never recorded, which etcd takes"
-NO_STATE = "a head without a state, which etcd writes and reads"
+OLD_SUFFIX = ("etcd resurrects old entries after a conflicting snapshot, or "
+              "after an overwrite up to the snapshot")
+UNRECORDED = "etcd loads a snapshot that the log never recorded"
+NO_STATE = "etcd writes and reads a segment that starts without a hard state"
 
 
 class Tally:
@@ -51,7 +53,7 @@ def run_steps(program, steps):
         else:
             lines.append(line)
     if done.returncode:
-        rest.append(f"error: {program.name} ended with {done.returncode}")
+        rest.append(f"error: {program.name} exited with code {done.returncode}")
     return shown, rest
 
 
@@ -108,7 +110,7 @@ def compare(log, ours, etcds, tally):
     if log.stateless and "state 0 0 0" in ours:
         expected.state = (0, 0, 0)
     if ours != expected.lines():
-        return (f"{log.folder}: ours sees\n  " + "\n  ".join(ours) +
+        return (f"{log.folder}: Raftproof reads\n  " + "\n  ".join(ours) +
                 "\ninstead of\n  " + "\n  ".join(expected.lines()))
     return compare_etcds(log, expected, etcds, tally)
 
@@ -132,7 +134,7 @@ def compare_etcds(log, expected, etcds, tally):
     if etcds == lines:
         tally.differences[OLD_SUFFIX] += 1
         return ""
-    return (f"{log.folder}: etcd sees\n  " + "\n  ".join(etcds) +
+    return (f"{log.folder}: etcd reads\n  " + "\n  ".join(etcds) +
             "\ninstead of\n  " + "\n  ".join(kept))
 
 
@@ -176,7 +178,8 @@ def try_histories(count, random, programs, folder, tally):
             why = compare(log, ours.get(log.folder, []),
                           etcds.get(log.folder, []), tally)
             if why:
-                wrong[log.folder] = why + "\nafter\n  " + "\n  ".join(log.steps)
+                wrong[log.folder] = (why + "\nafter the steps\n  " +
+                                     "\n  ".join(log.steps))
     for log in logs:
         tally.check(wrong.get(log.folder, ""))
         shutil.rmtree(log.folder, ignore_errors=True)
@@ -228,7 +231,8 @@ def try_bytes(count, random, programs, folder, tally):
         differing = sorted(str(name) for name in {*ours, *etcds}
                            if ours.get(name) != etcds.get(name))
         tally.check("" if ours else f"{log.folder}: nothing was written")
-        tally.check(differing and f"bytes differ in {differing} after\n  " +
+        tally.check(differing and f"bytes differ in {differing} after the "
+                                  "steps\n  " +
                     "\n  ".join(kept))
         if not differing:
             shutil.rmtree(f"{folder}/ours{i}")
@@ -237,7 +241,7 @@ def try_bytes(count, random, programs, folder, tally):
 
 def try_damages(count, random, programs, raftproof, folder, tally):
     """Damages logs of etcd's, 50 times each."""
-    for i in range(count // 50):
+    for i in range(math.ceil(count / 50)):
         log = Log(History(random, crashes=False), f"{folder}/damage{i}", 1,
                   random.choice(SEGMENT_BYTES), 0, 0)
         steps = [step for _ in range(LIVES) for step in log.life()]
@@ -256,13 +260,15 @@ def judge_example(folder, ours, raftproof, last, tally):
         good = verdict in ("intact", "torn") and int(said[1]) > last
         tally.check("" if good else f"{log}: {said}, {verdict}")
         last = int(said[1]) if good else last
-    shown = subprocess.run((raftproof, "wal", log), text=True,
-                           stdout=subprocess.PIPE).stdout
-    tally.check("" if f" {last} of term" in shown else
-                f"{log} is shown without its last entry")
+    shown = json.loads(subprocess.run((raftproof, "wal", "--json", log),
+                                      stdout=subprocess.PIPE).stdout)
+    indexes = [record["text"].split()[0] for segment in shown["segments"]
+               for record in segment["records"] if record["type"] == "entry"]
+    tally.check("" if str(last) in indexes else
+                f"{log}: `raftproof wal` omits the last entry")
     seen, _ = run_steps(ours, [f"example {log}"])
     tally.check("" if f"last {last}" in seen.get(str(log), []) else
-                f"{log} is opened as {seen}")
+                f"{log}: expected last index {last} after opening, got {seen}")
     return last
 
 

@@ -38,8 +38,8 @@ class CompareTest(unittest.TestCase):
     def test_a_lost_entry_is_a_failure_whoever_lost_it(self):
         log = log_with(["append"] * 3)
         seen = log.history.view().lines()
-        self.assertIn("ours sees", self.compare(log, seen[:-1], seen))
-        self.assertIn("etcd sees", self.compare(log, seen, seen[:-1]))
+        self.assertIn("Raftproof reads", self.compare(log, seen[:-1], seen))
+        self.assertIn("etcd reads", self.compare(log, seen, seen[:-1]))
 
     def test_an_old_log_behind_a_snapshot_is_known_of_etcd_only(self):
         log = log_with(["append"] * 3)
@@ -52,7 +52,7 @@ class CompareTest(unittest.TestCase):
         self.assertNotEqual(seen, brought)
         self.assertEqual(self.compare(log, seen, brought), "")
         self.assertEqual(self.tally.differences[OLD_SUFFIX], 1)
-        self.assertIn("ours sees", self.compare(log, brought, brought))
+        self.assertIn("Raftproof reads", self.compare(log, brought, brought))
 
     def test_a_snapshot_without_a_record_is_known_of_etcd_only(self):
         log = log_with(["append"] * 3)
@@ -62,7 +62,7 @@ class CompareTest(unittest.TestCase):
         taken.insert(1, "unrecorded")
         self.assertEqual(self.compare(log, seen, taken), "")
         self.assertEqual(self.tally.differences[UNRECORDED], 1)
-        self.assertIn("ours sees", self.compare(log, taken, taken))
+        self.assertIn("Raftproof reads", self.compare(log, taken, taken))
 
     def test_an_old_log_behind_an_unrecorded_snapshot_may_be_unread(self):
         log = log_with(["append"] * 3)
@@ -76,7 +76,7 @@ class CompareTest(unittest.TestCase):
         self.assertEqual(self.tally.differences[OLD_SUFFIX], 1)
         self.assertEqual(self.compare(log, seen, brought[:-1]), "")
         self.assertEqual(self.tally.differences[OLD_SUFFIX], 1)
-        self.assertIn("etcd sees", self.compare(log, seen, brought[:-2]))
+        self.assertIn("etcd reads", self.compare(log, seen, brought[:-2]))
 
 
 class DamageTest(unittest.TestCase):
@@ -173,9 +173,10 @@ class WireTest(unittest.TestCase):
         wire_differences.DIFFERENCES = (row,)
         compare_ = wire_differences.compare
         self.assertEqual(compare_({"x"}, {"x", "a1", "a2"}), ([], {row: 2}))
-        self.assertEqual(compare_({"x"}, {"a1"})[0], ["only raftexample's: x"])
+        self.assertEqual(compare_({"x"}, {"a1"})[0], ["only raftexample: x"])
         self.assertEqual(compare_({"a1"}, set())[0],
-                         ["only raftexample's: a1", "no longer only ours: a."])
+                         ["only raftexample: a1",
+                          "known difference not seen: only kv_server: a."])
 
 
 unittest.main()

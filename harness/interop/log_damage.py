@@ -1,17 +1,14 @@
 """Damages the logs that etcd wrote in many ways, and judges what `raftproof wal
 verify` says of them."""
 
+import json
 import math
 import pathlib
-import re
 import shutil
 import struct
 import subprocess
 
-SAID = re.compile(
-    r"entries (\d+)\.\.(\d+), commit (\d+), term (\d+), vote (\d+): "
-    r"(?:(intact)|(torn) tail at \S+:\d+|"
-    r"before the damage\n(damaged) at \S+:\d+: .+)")
+FIELDS = ("first", "last", "commit", "term", "vote")
 EXIT_CODES = {"intact": 0, "torn": 0, "damaged": 1}
 
 
@@ -31,15 +28,16 @@ def frames(data):
 def verify(raftproof, log, snapshots):
     """Returns what is known of the log and the verdict; or why that is no
     answer, and None."""
-    done = subprocess.run((raftproof, "wal", "verify", log,
+    done = subprocess.run((raftproof, "wal", "verify", "--json", log,
                            "--snapshots", snapshots),
                           text=True, stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE)
-    said = SAID.fullmatch(done.stdout.strip())
-    verdict = said and (said[6] or said[7] or said[8])
-    if not said or done.returncode != EXIT_CODES[verdict] or done.stderr:
-        return f"it says {done}", None
-    return said.groups()[:5], verdict
+    report = json.loads(done.stdout or "{}")
+    verdict = report.get("verdict")
+    if (done.returncode != EXIT_CODES.get(verdict) or done.stderr
+            or (verdict != "intact") != ("at" in report)):
+        return f"unexpected result of `raftproof wal verify`: {done}", None
+    return tuple(report[field] for field in FIELDS), verdict
 
 
 class Damage:
@@ -109,7 +107,8 @@ def judge(before, damage, said, verdict, newest=0):
     if verdict is None:
         return said
     if not damage.changed:
-        return "" if (said, verdict) == before else "nothing was changed"
+        return "" if (said, verdict) == before else (
+            "the result changed although the log did not")
     # A log may begin anywhere up to behind a snapshot: so etcd's purging leaves
     # it, and a crash meanwhile a gap before the snapshot's segment.
     purged = damage.beginning or damage.gap_until <= newest
@@ -118,7 +117,8 @@ def judge(before, damage, said, verdict, newest=0):
         return ""
     if verdict == "damaged" or damage.may_hide():
         return ""
-    return f"it is {verdict}, and says {said}; before it was {before}"
+    return (f"corruption not detected: the result is {verdict} with {said}; "
+            f"before the corruption it was {before}")
 
 
 def try_damages(count, random, raftproof, folder, tally):

@@ -68,7 +68,7 @@ class MixedCluster(Cluster):
                 def knows():
                     answer = self.ask(member, "GET", key)
                     return answer and answer[2] == value
-                await_that(f"member {member} knows {key}", knows)
+                await_that(f"member {member} has {key}", knows)
 
     def let_lead(self, member):
         """Asks a member of ours to hand the leadership over, or to have that
@@ -106,13 +106,13 @@ def mixed(programs, folder, etcds, ours):
         await_that("a leader", cluster.leads)
         cluster.write()
         cluster.assert_all_know_all()
-        yield "writes through each member reach all"
+        yield "writes through each member reach all members"
         one, other = min(cluster.etcds), min(cluster.ours())
         for leader in one, other, one:
             cluster.let_lead(leader)
             cluster.write()
         cluster.assert_all_know_all()
-        yield "each kind leads, and hands over to the other"
+        yield "leadership transfers work in both directions"
         for leader in one, other:
             cluster.let_lead(leader)
             cluster.kill(leader)
@@ -121,12 +121,12 @@ def mixed(programs, folder, etcds, ours):
             cluster.start(leader)
             cluster.write()
         cluster.assert_all_know_all()
-        yield "leaders of each kind are killed, and nothing is lost"
+        yield "no write is lost when either kind of leader is killed"
         for old in sorted(cluster.etcds):
             cluster.replace(old)
             cluster.write()
             cluster.assert_all_know_all()
-        yield "all members are replaced by ours"
+        yield "all members are replaced by kv_server"
 
 
 def taken_over(programs, folder):
@@ -134,8 +134,9 @@ def taken_over(programs, folder):
     folder.mkdir(parents=True)
     with MixedCluster(programs, folder, 1, 0) as cluster:
         cluster.write()
-        for etcds, words in (((), "ours goes on where raftexample's was killed"),
-                             ((1,), "and raftexample's where ours was")):
+        for etcds, words in (((), "kv_server restarts on raftexample's data"),
+                             ((1,), "raftexample restarts on kv_server's "
+                                    "data")):
             cluster.kill(1)
             cluster.etcds = set(etcds)
             cluster.start(1)
@@ -148,7 +149,7 @@ def logs_are_sound(raftproof, folder):
     """What `raftproof wal verify` says against a log, whoever wrote it."""
     logs = [log for log in sorted(folder.rglob("raftexample-*"))
             if not log.name.endswith("-snap")]
-    assert logs, "there are none"
+    assert logs, "no logs found"
     for log in logs:
         done = subprocess.run([raftproof, "wal", "verify", log], text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)

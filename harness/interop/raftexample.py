@@ -76,11 +76,11 @@ class Node:
 def live(node, folder, value, entries):
     """Returns what is wrong."""
     if not node.takes("first"):
-        return "it has no leader"
+        return "raftexample elected no leader"
     for i in range(entries):
         node.ask("PUT", f"key{i % 100}", f"value {i}")
     if not node.takes(value):
-        return f"the value {value} was not taken"
+        return f"raftexample did not store the value {value}"
     alive = folder / "alive"
     shutil.rmtree(alive, ignore_errors=True)
     for name in (LOG, LOG + "-snap"):

@@ -46,7 +46,7 @@ class RecordedCluster(MixedCluster):
 
     def assert_filled(self, member, keys):
         last = keys - 1
-        await_that(f"member {member} knows what was written", lambda: (
+        await_that(f"member {member} has all writes", lambda: (
             self.ask(member, "GET", f"/filled-{last}") or (0, 0, 0)
         )[2] == b"%d" % last)
 
@@ -60,7 +60,8 @@ class RecordedCluster(MixedCluster):
     def assert_snapshot_for(self, member):
         """What it knows came with one, and not only with the log."""
         assert any(frame.kind == "Snap" and frame.target == member
-                   for frame in self.read()[0]), "it was sent none"
+                   for frame in self.read()[0]), (
+            f"member {member} received no snapshot")
 
 
 def said(programs, folder, etcds, ours):
@@ -70,8 +71,9 @@ def said(programs, folder, etcds, ours):
                                         ours)
         if wire_differences.is_plain(frames):
             return wire_differences.lines_of(frames, heads, deeds)
-        print("the election was no plain one: another cluster", flush=True)
-    raise AssertionError(f"none of {FOUNDINGS} elections was a plain one")
+        print("the first election was contested or early; retrying with a new "
+              "cluster", flush=True)
+    raise AssertionError(f"all {FOUNDINGS} elections were contested or early")
 
 
 def recorded(programs, folder, etcds, ours):
@@ -104,10 +106,11 @@ def compared(programs, folder):
         said(programs, folder / "etcds", 3, 0),
         said(programs, folder / "ours", 0, 3))
     for (whose, _, why), times in known.items():
-        print(f"known: {times} times only {whose}: {why}", flush=True)
+        print(f"known difference ({times} times), only {whose}: "
+              f"{why}", flush=True)
     if wrong:
-        raise AssertionError("they differ: " + "; ".join(wrong))
-    yield "both say the same, but for what is known"
+        raise AssertionError("the messages differ: " + "; ".join(wrong))
+    yield "both send the same messages, apart from known differences"
 
 
 def theirs_taken(programs, folder):
@@ -126,7 +129,7 @@ def theirs_taken(programs, folder):
         cluster.processes[3].send_signal(signal.SIGCONT)
         cluster.assert_filled(3, keys)
         cluster.assert_snapshot_for(3)
-        yield "ours goes on from it, having been away"
+        yield "a lagging kv_server catches up from the snapshot"
 
 
 def ours_taken(programs, folder):
@@ -144,9 +147,9 @@ def ours_taken(programs, folder):
         def compacted():
             cluster.fill(2, LOG_KEPT)
             return cluster.status(2)["first"] > LOG_KEPT
-        await_that("the log that member 1 lacks is gone", compacted)
+        await_that("the entries that member 1 lacks are compacted", compacted)
         cluster.fill(2, 2 * LOG_KEPT)
         cluster.processes[1].send_signal(signal.SIGCONT)
         cluster.assert_filled(1, 2 * LOG_KEPT)
         cluster.assert_snapshot_for(1)
-        yield "raftexample's goes on from it, having been away"
+        yield "a lagging raftexample catches up from the snapshot"

@@ -9,26 +9,25 @@ import collections
 import dataclasses
 import re
 
-ETCD, OURS = "raftexample's", "ours"
+ETCD, OURS = "raftexample", "kv_server"
 BEATS = ("beat", "Heartbeat", "HeartbeatResp")  # They come when they like.
 
 # Who alone says it, what it is (of a line of `lines`, a regular expression),
 # and why.
 DIFFERENCES = (
     (ETCD, r".*: header (accept-encoding|user-agent|date)",
-     "Go's library adds it; nobody reads it"),
+     "Go's HTTP library adds headers that peers ignore"),
     (ETCD, r".*: fields that are 0 are written",
-     "its encoder writes all fields, its decoder needs none of them"),
+     "etcd's encoder writes zero fields, which its decoder does not require"),
     (OURS, r".*: PreVote(Resp)? .*",
-     "ours asks before it campaigns, so that who was away disturbs nobody"),
+     "pre-vote keeps a rejoining member from disrupting the cluster"),
     (OURS, r".*: VoteResp .*context.*",
-     "a vote says for which log it was given (docs/etcd-differences.md, R03)"),
-    (ETCD, r".*: VoteResp [^x]*", "the same vote, which does not say it"),
+     "a vote identifies the candidate's log (docs/etcd-differences.md, R03)"),
+    (ETCD, r".*: VoteResp [^x]*", "a vote omits the candidate's log"),
     (OURS, r".*: ReadIndex(Resp)? .*",
-     "a follower of raftexample's answers from what it has; ours asks whether "
-     "that is the newest"),
+     "a follower uses ReadIndex, whereas raftexample reads local state"),
     (OURS, r"message stream: Heartbeat(Resp)? .*context",
-     "for that its leader asks whether it still leads"),
+     "the leader confirms its leadership for ReadIndex"),
 )
 
 
@@ -114,7 +113,7 @@ def of_deeds(frames, deeds, leader, term):
                     or frame.kind in BEATS):
                 continue
             follower = frame.target if frame.source == leader else frame.source
-            who = "who was asked" if follower == deed.asked else "another"
+            who = "contacted member" if follower == deed.asked else "other"
             way = "to" if frame.source == leader else "from"
             said[f"{deed.name}, {way} {who}", follower].append(
                 shape(frame, term, base))
@@ -149,7 +148,7 @@ def compare(etcds, ours):
                 met[row] += 1
             else:
                 wrong.append(f"only {whose}: {line}")
-    wrong += [f"no longer only {whose}: {what}"
+    wrong += [f"known difference not seen: only {whose}: {what}"
               for whose, what, why in DIFFERENCES
               if (whose, what, why) not in met]
     return wrong, met
