@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Counts the tests of one `bazel test //...`; prints `N passed, N failed`.
+"""Counts the results of one `bazel test` run and prints `N passed, N failed`.
 
-Its input are the labels of the tests that had to run. A test with no result (it
-was not built, say) has failed, but for those that say themselves that they do
-not go with the configuration (target_compatible_with). If Bazel failed and no
-test shows why, that is one failure more.
+Reads the labels of the expected tests from standard input. A test without a
+result, for example after a build error, counts as failed. A test that is
+incompatible with the configuration (target_compatible_with) is reported as
+skipped. If Bazel failed but no test did, that counts as one failure.
 """
 
 import argparse
@@ -35,8 +35,8 @@ def main():
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("events", type=pathlib.Path,
-                        help="what --build_event_json_file wrote")
-    parser.add_argument("exit_code", type=int, help="of Bazel")
+                        help="the file written by --build_event_json_file")
+    parser.add_argument("exit_code", type=int, help="Bazel's exit code")
     options = parser.parse_args()
     exit_code = options.exit_code
     found = statuses(options.events)

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
-"""Holds the verdicts of `raftproof lin` against those that are expected.
+"""Compares the verdicts of `raftproof lin` with the expected ones.
 
-Every *expected.tsv in the folder and below it is a table whose first line names
-its columns. A `file` is named from the table's folder on. What is `expected` is
-linearizable, illegal, nothing (there is none to check) or bad (it is no
-history); or the table has the `options` to give and the `exit` code to come.
-The last line of the output is `N passed, N failed`.
+Reads every *expected.tsv under the folder. The first line of a table names its
+columns. `file` is a path relative to the table. A table also has either:
+
+  expected       linearizable, illegal (not linearizable), nothing (no
+                 operations to check) or bad (not a valid history); or
+  options, exit  the options to pass, and the expected exit code.
+
+The last line is `N passed, N failed`.
 """
 
 import argparse
@@ -48,12 +51,12 @@ def wrong_with(raftproof, folder, row):
             cwd=folder, capture_output=True, text=True, timeout=SECONDS_MOST,
             check=False)
     except subprocess.TimeoutExpired:
-        return f"no answer within {SECONDS_MOST} seconds"
+        return f"no result within {SECONDS_MOST} seconds"
     if done.returncode != int(row["exit"]):
-        return (f"exit code {row['exit']} expected, not {done.returncode}: "
+        return (f"expected exit code {row['exit']}, got {done.returncode}: "
                 f"{(done.stdout + done.stderr).strip()[:500]}")
     if done.returncode == 2 and len(done.stderr.splitlines()) != 1:
-        return f"not one line about bad input: {done.stderr[:500]}"
+        return f"expected a one-line error, got: {done.stderr[:500]}"
     return ""
 
 
@@ -61,8 +64,10 @@ def main():
     parser = argparse.ArgumentParser(
         description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("raftproof", type=pathlib.Path, help="the program")
-    parser.add_argument("folder", type=pathlib.Path, help="of histories")
+    parser.add_argument("raftproof", type=pathlib.Path, help="the raftproof "
+                                                             "binary")
+    parser.add_argument("folder", type=pathlib.Path,
+                        help="directory with histories and tables")
     options = parser.parse_args()
     raftproof, folder = options.raftproof.resolve(), options.folder
     wrong, count = [], 0
@@ -76,11 +81,11 @@ def main():
         if what:
             wrong.append(f"{row['file']} {row['options']}: {what}")
     given = verdicts(raftproof, folder, list(expected)) if expected else {}
-    wrong += [f"{file}: {verdict} expected, and it is said to be "
+    wrong += [f"{file}: expected {verdict}, got "
               f"{given.get(file)}" for file, verdict in expected.items()
               if given.get(file) != verdict]
     if count == 0:
-        wrong.append(f"{folder}: no table of expected verdicts")
+        wrong.append(f"{folder}: no *expected.tsv found")
         count = 1
     for what in wrong:
         print(what)

@@ -39,14 +39,14 @@ jobs:
       options: --init
     timeout-minutes: 120
     steps:
-      - name: Git for the history, Python for ci/campaign
+      - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - name: Whose tree this is
+      - name: Trust the checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: What campaigns know
+      - name: Restore the campaign store
         uses: actions/cache/restore@v6
         with:
           path: out/campaign
@@ -54,9 +54,9 @@ jobs:
           restore-keys: campaigns-
       - name: Warn if no store was restored
         run: test -f out/campaign/format || echo "::warning::$NO_STORE"
-      - name: A campaign about the change
+      - name: Run a campaign on the change
         run: ci/campaign pr --base "origin/$GITHUB_BASE_REF" --for "$CHANGE_TIME"
-      - name: The report
+      - name: Write the report
         if: always()
         run: ci/campaign report --out report
       - uses: actions/upload-artifact@v7
@@ -77,12 +77,12 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - name: Git for the history, Python for ci/campaign
+      - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
-      - name: Whose tree this is
+      - name: Trust the checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: What campaigns know
+      - name: Restore the campaign store
         uses: actions/cache/restore@v6
         with:
           path: out/campaign
@@ -90,7 +90,7 @@ jobs:
           restore-keys: campaigns-
       - name: Warn if no store was restored
         run: test -f out/campaign/format || echo "::warning::$NO_STORE"
-      - name: A part of the campaign
+      - name: Run one shard of the campaign
         env:
           SHARD: ${{ matrix.shard }}
         run: |
@@ -114,19 +114,19 @@ jobs:
       options: --init --privileged
     timeout-minutes: 350
     steps:
-      - name: Git for the history, Python for ci/campaign
+      - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
         with:
           # ci/upgrade builds release 0.3.0 from the history.
           fetch-depth: 0
-      - name: Whose tree this is
+      - name: Trust the checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/download-artifact@v8
         with:
           pattern: store-*
           path: stores
-      - name: One store of all
+      - name: Merge the stores
         id: merge
         run: |
           # A single artifact is extracted without a folder of its own.
@@ -135,11 +135,11 @@ jobs:
           else
             ci/campaign merge stores/store-*
           fi
-      - name: Inputs that cover no more than others go
+      - name: Prune redundant fuzz inputs
         run: ci/campaign prune
-      - name: Which code each engine reaches
+      - name: Measure code coverage
         run: ci/campaign coverage
-      - name: The report
+      - name: Write the report
         if: always()
         run: ci/campaign report --out report
       # After a night without stores, an empty one would replace all that is known.
@@ -153,7 +153,7 @@ jobs:
         with:
           name: merged-store
           path: out/campaign
-      - name: What takes too long for each change
+      - name: Run the nightly checks
         if: always()
         run: |
           apt-get install -y --no-install-recommends afl++

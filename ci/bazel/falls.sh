@@ -3,12 +3,12 @@
 text=$1
 shift
 if said=$("$@" 2>&1); then
-  echo "it does not fall: $*"
+  echo "expected a failure, but the command succeeded: $*"
   exit 1
 fi
 case $said in
   *"$text"*) exit 0 ;;
 esac
-echo "it falls, but does not say '$text':"
+echo "the command failed, but its output does not contain '$text':"
 echo "$said"
 exit 1

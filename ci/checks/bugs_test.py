@@ -1,7 +1,8 @@
-"""Every planted bug still applies to the library and says what it is, and
-every invariant is the first to catch one, as the stored scoreboard shows. What
-ci/chaos is said to find it has found. Every bug of the catalogue is a patch, or a
-test that there is shows it.
+"""Checks the mutants in corpus/bugs/.
+
+Every patch applies and has a valid header. Every invariant is the first to
+detect some mutant. The stored results (scoreboard.json, chaos.json) agree with
+the headers. Every entry of catalogue.json names a patch or an existing test.
 """
 
 import json
@@ -21,14 +22,14 @@ def unproven(root, bugs):
     table = (root / "invariants/all.cc").read_text()
     names = re.findall(r'^ +\{"(\w+)",', table, re.MULTILINE)
     if not names:
-        yield "invariants/all.cc: no row of the table can be read"
+        yield "invariants/all.cc: no invariants found in the table"
     proven = {bug.header.get("invariant") for bug in bugs.values()
               if not bug.equivalent}
     for name in names:
         if name not in proven:
-            yield f"invariants/all.cc: {name} catches no planted bug first"
+            yield f"invariants/all.cc: no mutant expects a violation of {name}"
     for name in sorted(proven - set(names) - {None}):
-        yield f"{name}, which a planted bug names, is not in invariants/all.cc"
+        yield f"a mutant expects {name}, which is not in invariants/all.cc"
 
 
 def has_door(root, name):
@@ -45,16 +46,17 @@ def unshown(root, bugs, board):
                                bug.header.get("chaos")):
             continue
         if name not in board:
-            yield f"{name} is not on the scoreboard: ci/hunt {name} --store"
+            yield f"{name} has no scoreboard row: run ci/hunt {name} --store"
             continue
         rows = board[name]["engines"].values()
         fell = {row["invariant"] for row in rows if row["found"]}
         if not fell and board[name].get("trace") and has_door(root, name):
             fell = {board[name]["trace"]}
         if not bug.equivalent and bug.header.get("invariant") not in fell:
-            shown = " and ".join(sorted(fell)) or "nothing"
-            yield (f"{bug.patch.name} says that {bug.header.get('invariant')} "
-                   f"falls; on the scoreboard {shown} does")
+            shown = " and ".join(sorted(fell)) or "none"
+            yield (f"{bug.patch.name} expects a violation of "
+                   f"{bug.header.get('invariant')}, but the scoreboard has "
+                   f"{shown}")
 
 
 def unfired(bugs, found):
@@ -65,11 +67,11 @@ def unfired(bugs, found):
         if name not in found:
             yield f"{name} is not in chaos.json: ci/chaos --bugs {name} --store"
         elif expected not in found[name]["fell"]:
-            yield (f"{bug.patch.name} says that ci/chaos finds '{expected}'; it "
-                   f"found '{found[name]['fell']}'")
+            yield (f"{bug.patch.name} expects ci/chaos to report '{expected}', "
+                   f"but chaos.json has '{found[name]['fell']}'")
     for name in found:
         if name not in bugs or not bugs[name].header.get("chaos"):
-            yield f"chaos.json: {name} is no bug that ci/chaos is to find"
+            yield f"chaos.json: {name} is not a mutant with `# chaos:`"
 
 
 def main():
@@ -82,7 +84,7 @@ def main():
         if complaint := bug.apply(root, "--dry-run"):
             wrong.append(f"{bug.patch.name} does not apply:\n{complaint}")
     if len(bugs) < BUGS_MIN:
-        wrong.append(f"{len(bugs)} planted bugs, at least {BUGS_MIN} expected")
+        wrong.append(f"{len(bugs)} mutants, expected at least {BUGS_MIN}")
     wrong.extend(unproven(root, bugs))
     board = json.loads((root / "corpus/bugs/scoreboard.json").read_text())
     wrong.extend(unshown(root, bugs, board["bugs"]))
@@ -91,7 +93,7 @@ def main():
     wrong.extend(catalogue.wrong(root, bugs))
     for what in wrong:
         print(what, file=sys.stderr)
-    print(f"{len(bugs)} planted bugs, {len(wrong)} wrong")
+    print(f"{len(bugs)} mutants, {len(wrong)} errors")
     sys.exit(1 if wrong else 0)
 
 

@@ -1,6 +1,5 @@
-"""What the documents name is there: files, folders and commands of the project.
-
-And no text of the project has the marks of a merge that was not finished.
+"""Checks that the paths named in the documents exist, and that no file has
+merge conflict markers.
 """
 
 import re
@@ -42,21 +41,21 @@ def main():
     for text, expected in PLANTED:
         found = missing(text, ["ci/test", "raft/a.h"])
         if found != expected:
-            sys.exit(f"the check misses {found}, not {expected}, in: {text}")
+            sys.exit(f"self-test: expected {expected}, got {found}, in: {text}")
     if not MARK.search("a\n<<<<<<< HEAD\n") or MARK.search("a\n<<<<<<<<\n"):
-        sys.exit("the check does not know the marks of a merge")
+        sys.exit("self-test: conflict markers are not recognized")
     there = subprocess.run(("git", "ls-files"), cwd=root, text=True, check=True,
                            stdout=subprocess.PIPE).stdout.splitlines()
     documents = [path for path in there if path.endswith(".md")]
     if len(documents) < 4:
-        sys.exit(f"only {len(documents)} documents: where are they?")
-    wrong = [f"{path}: {name} is not there" for path in documents
+        sys.exit(f"found only {len(documents)} documents, expected at least 4")
+    wrong = [f"{path}: {name} does not exist" for path in documents
              for name in missing((root / path).read_text(), there)]
     for path in there:
         file = root / path
         if file.is_file() and MARK.search(file.read_text(errors="replace")):
-            wrong.append(f"{path}: a merge was not finished")
-    print("\n".join(wrong) or f"{len(documents)} documents name what is there")
+            wrong.append(f"{path}: contains merge conflict markers")
+    print("\n".join(wrong) or f"{len(documents)} documents checked")
     sys.exit(bool(wrong))
 
 

@@ -1,10 +1,9 @@
-"""Holds the project's sources against the floors in ci/bazel/floors.bzl.
+"""Checks the sources against the module layers in ci/bazel/floors.bzl.
 
-Fails when a room includes one that it may not, when a header of protobuf or a
-sealed header is named outside its rooms, when an #include is not written from
-the project's root, when a header lacks #pragma once, and when a file is too
-long. Before it says so of the project it proves on a planted tree that each
-of these is found.
+Fails if a module includes one that it may not depend on, a protobuf or sealed
+header is included outside its modules, an #include path is not relative to the
+project root, a header lacks #pragma once, or a file is too long. A self-test
+checks that each of these errors is detected.
 """
 
 import pathlib
@@ -39,22 +38,22 @@ def check_include(path, room, header, floors):
     """Yields what is wrong with `#include "header"` in the file `path`."""
     rooms = floors["ROOMS"]
     if header.split("/")[0] not in HOUSES:
-        yield f'"{header}" is not written from the project\'s root'
+        yield f'"{header}" is not relative to the project root'
         return
     if header.endswith(".pb.h"):
         if room not in floors["PROTOBUF_ROOMS"]:
-            yield f"{room} may not know protobuf ({header})"
+            yield f"{room} may not use protobuf ({header})"
         return
     used = room_of(header, rooms)
     if used is None:
-        yield f"{header} is in no room of ci/bazel/floors.bzl"
+        yield f"{header} is in no module of ci/bazel/floors.bzl"
     elif used != room and used not in rooms[room]:
         yield f"{room} may not use {used} ({header})"
     may_name = floors["SEALED"].get(header)
     if may_name is None or re.search(r"_(test|bench)\.cc$", path):
         return
     if not path.startswith(tuple(may_name)):
-        yield f"{header} may be named only in {', '.join(may_name)}"
+        yield f"{header} may be included only in {', '.join(may_name)}"
 
 
 def check_shape(path, text, floors):
@@ -65,13 +64,13 @@ def check_shape(path, text, floors):
         if path.endswith(end))
     lines = len(text.splitlines())
     if lines > most:
-        yield f"{lines} lines, {most} allowed: what wants its own room?"
+        yield f"{lines} lines, {most} allowed: split the file"
 
 
 def check_file(path, text, floors):
     room = room_of(path, floors["ROOMS"])
     if room is None:
-        yield "in no room of ci/bazel/floors.bzl: add a row"
+        yield "in no module of ci/bazel/floors.bzl: add it to ROOMS"
         return
     for header in INCLUDE.findall(text):
         yield from check_include(path, room, header, floors)
@@ -125,12 +124,12 @@ PLANTED = [
     ("harness/world/world.h", '#pragma once\n#include "harness/run/run.h"\n',
      "harness/world may not use harness/run"),
     ("harness/run/run.cc", '#include "raft/raw_node.h"\n',
-     "raft/raw_node.h may be named only in"),
+     "raft/raw_node.h may be included only in"),
     ("raft/log/raft_log.cc", '#include "raft/wire/raft.pb.h"\n',
-     "raft/log may not know protobuf"),
+     "raft/log may not use protobuf"),
     ("raft/core/near.cc", '#include "raft.h"\n',
-     "not written from the project's root"),
-    ("raft/attic/old.cc", "", "in no room"),
+     "not relative to the project root"),
+    ("raft/attic/old.cc", "", "in no module"),
     ("raft/core/raft.h", "class Raft;\n", "#pragma once is missing"),
     ("raft/core/long.cc", "\n" * 401, "401 lines, 400 allowed"),
     ("raft/core/long_test.cc", "\n" * 500, ""),
@@ -150,9 +149,9 @@ def check_planted(floors):
     for path, _, expected in PLANTED:
         here = [what for what in found if what.startswith(path + ":")]
         if expected and not any(expected in what for what in here):
-            yield f"planted in {path} and not found: {expected}"
+            yield f"self-test: {path}: missed error: {expected}"
         if len(here) > bool(expected):
-            yield f"made up: {here}"
+            yield f"self-test: unexpected errors: {here}"
 
 
 def main():
@@ -162,7 +161,8 @@ def main():
     wrong = [*check_table(floors), *check_planted(floors), *wrong]
     for what in wrong:
         print(what, file=sys.stderr)
-    print(f"{files} files in {len(floors['ROOMS'])} rooms, {len(wrong)} wrong")
+    print(f"{files} files in {len(floors['ROOMS'])} modules, {len(wrong)} "
+          "errors")
     sys.exit(1 if wrong else 0)
 
 

@@ -1,10 +1,8 @@
-"""Every size limit of the core comes from its Config, and every one of the log
-on a disk from its options.
+"""Checks that every size limit of the core and the on-disk log is configurable.
 
-A limit that is a constant of the code is one that no setup can make small
-enough to be crossed, so nobody sees what happens there. Here is every constant
-of the rooms that take a Config or options, with what it is instead of a limit;
-a large number without a name is found, too.
+A hard-coded limit cannot be made small enough for tests to cross it. KNOWN and
+FORMAT in this file list the constants that are not such limits. Any other
+constant, and any large literal, is an error.
 """
 
 import re
@@ -46,9 +44,9 @@ def wrong_in(text):
     code = OPTIONS.sub("", code)
     for name in CONSTANT.findall(code):
         if name not in KNOWN and name not in FORMAT:
-            yield f"{name}: a limit that no Config sets? (KNOWN says if not)"
+            yield f"{name}: make this limit configurable, or add it to KNOWN"
     for number in LARGE.findall(NAMED.sub("", code)):
-        yield f"{number}: a limit that no Config sets?"
+        yield f"{number}: large literal; make the limit configurable"
 
 
 # A source, and how much is wrong in it.
@@ -68,20 +66,20 @@ def main():
     root = root_argument(__doc__)
     for text, count in PLANTED:
         if len(list(wrong_in(text))) != count:
-            sys.exit(f"the check sees {list(wrong_in(text))} in: {text}")
+            sys.exit(f"self-test: got {list(wrong_in(text))} in: {text}")
     sources = [path for pattern in FILES for path in sorted(root.glob(pattern))
                if path.suffix in (".h", ".cc")
                and not re.search(r"_(test|fuzz)\.cc$", path.name)]
     if len(sources) < 30:
-        sys.exit(f"only {len(sources)} sources of the core: where are they?")
+        sys.exit(f"found only {len(sources)} sources, expected at least 30")
     wrong = [f"{path.relative_to(root)}: {what}" for path in sources
              for what in wrong_in(path.read_text())]
     seen = "".join(path.read_text() for path in sources)
-    wrong += [f"ci/checks/limits_test.py: nobody has {name} any more"
+    wrong += [f"ci/checks/limits_test.py: remove the unused {name}"
               for name in sorted(KNOWN.keys() | FORMAT) if name not in seen]
     for what in wrong:
         print(what, file=sys.stderr)
-    print(f"{len(sources)} sources, {len(wrong)} wrong")
+    print(f"{len(sources)} sources, {len(wrong)} errors")
     sys.exit(1 if wrong else 0)
 
 

@@ -1,11 +1,12 @@
-"""All that takes too long for .ci/run. For a night, or a part of one.
+"""Runs the checks that take too long for .ci/run.
 
-    ci/nightly                          every part, for as long as it says below
-    ci/nightly --only chaos --for 8h    one of them, for longer
+    ci/nightly                          all parts, for the times listed below
+    ci/nightly --only chaos --for 8h    one part, for longer
     ci/nightly --only stress,fuzz
 
-Goes on after a failure. Then stand each part's time and count; the last line is
-`N passed, N failed`.
+Continues after a failure, and ends with each part's time and counts. The last
+line is `N passed, N failed`. Exit codes: 0 all passed, 1 a check failed, 2 bad
+usage, 130 interrupted.
 """
 
 import argparse
@@ -56,7 +57,7 @@ def counted(*command):
     """A command whose last line counts; else its exit code does."""
     code, last = call(*command)
     if match := COUNTED.fullmatch(last):
-        return int(match[1]), int(match[2])
+        return int(match[1]), int(match[2]) or int(code != 0)
     return (0, 1) if code else (1, 0)
 
 
@@ -139,52 +140,55 @@ class Part:
 
 
 PARTS = {
-    "chaos": Part(chaos, 60, "real processes under fire (ci/chaos)"),
+    "chaos": Part(chaos, 60, "chaos tests on real processes (ci/chaos)"),
     "chaos-asan": Part(lambda length: chaos(length, "--build", "asan"), 20,
-                       "the same, built with AddressSanitizer"),
+                       "chaos tests with AddressSanitizer"),
     "chaos-tsan": Part(lambda length: chaos(length, "--build", "tsan"), 20,
-                       "the same, built with ThreadSanitizer"),
+                       "chaos tests with ThreadSanitizer"),
     "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"), 10,
-                        "the same, with members of raftexample's"),
-    "stress": Part(stress, 10, "node, transport and service under "
-                               "ThreadSanitizer, at least once"),
+                        "chaos tests with etcd's raftexample as members"),
+    "stress": Part(stress, 10, "repeat the node, transport and server tests "
+                               "under ThreadSanitizer"),
     "fuzz": Part(lambda length: counted("ci/fuzz", "--share", f"{length:g}s"),
                  60, "all fuzz targets (ci/fuzz)"),
     "fuzz-edges": Part(
         lambda _: counted("ci/fuzz", "--check-coverage", "--all-configs"), 90,
-        "edge coverage grows for every fuzz target in every fuzz configuration; "
-        "takes as long as it takes"),
+        "edge coverage grows for every fuzz target in every fuzz "
+        "configuration; ignores --for"),
     "campaign": Part(
         lambda length: counted("ci/campaign", "--for", f"{length:g}s"), 60,
         "simulated clusters (ci/campaign)"),
     "canary": Part(lambda _: counted("ci/campaign", "canary"), 5,
-                   "campaigns find a planted bug"),
+                   "check that a campaign finds a mutant; ignores --for"),
     "life": Part(
         lambda length: counted("ci/campaign_life_test.py", "--for",
                                f"{length:g}s"), 10,
-        "campaigns killed and merged, while a bug is found, mended, and back"),
+        "kill and merge campaigns while a bug is found, fixed and "
+        "reintroduced"),
     "coverage": Part(
         lambda length: counted("ci/campaign", "coverage"), 30,
-        "which code each engine reaches; takes as long as it takes"),
+        "code coverage of each engine; ignores --for"),
     "afl": Part(afl, 1, "AFL++ on one target; needs afl++"),
     "oss-fuzz": Part(
-        lambda _: counted("ci/oss_fuzz_test.py"), 90, "all fuzz targets as OSS-Fuzz "
-        "builds and runs them; takes as long as it takes"),
-    "sanitizers": Part(sanitizers, 60, "all tests under asan and gcc, those "
-                       "with threads under tsan; takes as long as it takes"),
-    "interop": Part(histories, 20, "logs beside etcd's packages (ci/interop)"),
+        lambda _: counted("ci/oss_fuzz_test.py"), 90, "build and run all fuzz "
+                                                      "targets as OSS-Fuzz "
+                                                      "does; ignores --for"),
+    "sanitizers": Part(sanitizers, 60, "all tests under asan and gcc, and "
+                                       "threaded tests under tsan; ignores "
+                                       "--for"),
+    "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
     "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
-                    "from release 0.3.0; takes as long as it takes"),
+                    "from release 0.3.0; ignores --for"),
     "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
-                        "12 GiB of memory"),
+                                        "12 GiB of memory; ignores --for"),
     "store-size": Part(lambda _: counted("ci/store_size"), 10, "stores of a "
-                       "million keys and of 2 GB; takes as long as it takes"),
+                       "million keys and of 2 GB; ignores --for"),
     "slurm": Part(lambda _: counted("ci/run_module.sh",
                                     "ci.slurm.campaign_slurm_cluster_test"), 2,
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
     "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
-                 "planted bugs under fire; takes as long as it takes"),
+                 "chaos tests on mutants; ignores --for"),
 }
 
 
@@ -193,7 +197,7 @@ def part_names(text):
     for name in names:
         if name not in PARTS:
             raise argparse.ArgumentTypeError(
-                f"no part is called '{name}': {' '.join(PARTS)}")
+                f"unknown part '{name}'; choose from: {' '.join(PARTS)}")
     return names
 
 
@@ -205,12 +209,13 @@ def parse():
         prog="ci/nightly", description=__doc__, epilog=f"parts:{parts}",
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", type=part_names, default=list(PARTS),
-                        metavar="PART,PART", help="these parts (all)")
+                        metavar="PART,PART",
+                        help="run only these parts (default: all)")
     parser.add_argument("--for", dest="seconds", type=seconds, metavar="TIME",
-                        help="how long each part takes, like 30s, 10m, 8h")
+                        help="time per part, like 30s, 10m or 8h")
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
-                        help="write nightly.md there; what $GITHUB_STEP_SUMMARY "
-                             "names gets it, too")
+                        help="write the summary to DIR/nightly.md; it is "
+                             "always appended to $GITHUB_STEP_SUMMARY, if set")
     return parser.parse_args()
 
 

@@ -50,7 +50,7 @@ def test_what_is_included_is_installed_and_linked_statically(folder):
     for header in headers():
         rows = [row for name, row in LIBRARIES.items()
                 if header.startswith(name)]
-        assert rows, f"{header}: of which library is it?"
+        assert rows, f"{header} belongs to no known library"
         for package, *linked in rows:
             assert set(linked) <= set(static), f"{header} needs {linked}"
             for place in ("ci/oss-fuzz", ".clusterfuzzlite"):
@@ -70,7 +70,7 @@ def main():
     for test in tests:
         with tempfile.TemporaryDirectory() as folder:
             test(pathlib.Path(folder))
-    print(f"{len(tests)} claims hold")
+    print(f"{len(tests)} tests passed")
 
 
 if __name__ == "__main__":

@@ -1,10 +1,9 @@
-"""Fuzz targets are built as OSS-Fuzz does it, and each runs where there is
-nothing but what was built, libc and its loader.
+"""Builds fuzz targets as OSS-Fuzz does, and runs each in a sandbox that has
+only the build output, libc and the dynamic loader.
 
     oss_fuzz_test.py [--sanitizers A,B] [TARGET...]
 
-Without names: all sanitizers, all targets. The last line is `N passed, N
-failed`.
+The last line is `N passed, N failed`.
 """
 
 import argparse
@@ -41,7 +40,7 @@ def libraries(binary):
     paths = re.findall(r"(/\S+) \(0x", output_of("ldd", binary).stdout)
     for path in paths:
         if not LIBC.fullmatch(pathlib.Path(path).name):
-            raise Wrong(f"it needs {path}")
+            raise Wrong(f"depends on the shared library {path}")
     return paths
 
 
@@ -73,7 +72,7 @@ def check_files(out, name, sanitizer):
         wanted.append(CENTIPEDE)
     for section in wanted:
         if section not in sections:
-            raise Wrong(f"it has no section {section}")
+            raise Wrong(f"the binary has no section {section}")
     for file in companions(name):
         if not (out / file).is_file():
             raise Wrong(f"{file} is missing")
@@ -93,7 +92,7 @@ def check(out, name, sanitizer):
     done = alone(out, binary, "-seed=1", f"-runs={RUNS}", "-timeout=60", *words,
                  f"/out/{seeds.name}")
     if done.returncode:
-        raise Wrong(f"it ends with {done.returncode}:\n{done.stdout[-3000:]}")
+        raise Wrong(f"exit code {done.returncode}:\n{done.stdout[-3000:]}")
     for said in (f"{count} files found in /out/{seeds.name}",
                  *(["Dictionary: "] if words else [])):
         if said not in done.stdout:
@@ -119,7 +118,7 @@ def check_all(sanitizer, targets):
         try:
             out = oss_fuzz.build_for(sanitizer, pathlib.Path(folder), targets)
         except oss_fuzz.Unbuilt as unbuilt:
-            print(f"{sanitizer}: it does not build:\n{unbuilt}")
+            print(f"{sanitizer}: build failed:\n{unbuilt}")
             return 0, 1
         failed, found = 0, sorted(out.glob("*_seed_corpus.zip"))
         for path in found:
@@ -136,8 +135,9 @@ def check_all(sanitizer, targets):
 def main():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("--sanitizers", default=",".join(oss_fuzz.SANITIZERS))
-    parser.add_argument("target", nargs="*")
+    parser.add_argument("--sanitizers", default=",".join(oss_fuzz.SANITIZERS),
+                        help="comma-separated (default: %(default)s)")
+    parser.add_argument("target", nargs="*", help="fuzz targets (default: all)")
     options = parser.parse_args()
     results = [check_all(sanitizer, options.target)
                for sanitizer in options.sanitizers.split(",")]

@@ -12,5 +12,5 @@ def root_argument(description):
         description=description,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("root", nargs="?", type=pathlib.Path, default=ROOT,
-                        help="of the project (the one that holds this file)")
+                        help="project root (default: this checkout)")
     return parser.parse_args().root

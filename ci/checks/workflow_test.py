@@ -299,7 +299,7 @@ def main():
         host.job("morning", until="merge")
         assert len(Store(host.folder / "morning-72/out/campaign").runs()) == 3
         check_pull_requests(host)
-    print("the workflow does what it should")
+    print("all workflow tests passed")
 
 
 if __name__ == "__main__":

@@ -47,8 +47,8 @@ def listed(queried):
     targets, users = mains(), {}
     names = {path.name.removesuffix("_sources"): path for path in queried}
     if wrong := names.keys() ^ targets.keys():
-        sys.exit(f"ci/oss-fuzz/BUILD.bazel: expected all fuzz targets and no "
-                 f"other; wrong is {' '.join(sorted(wrong))}")
+        sys.exit("ci/oss-fuzz/BUILD.bazel: must list exactly the fuzz "
+                 f"targets; missing or extra: {' '.join(sorted(wrong))}")
     for name, path in names.items():
         for source in sources_in(path) - {targets[name][0]}:
             users.setdefault(source, set()).add(name)
@@ -69,8 +69,8 @@ def main():
     if rewrite:
         LIST.write_text(text)
     elif not LIST.exists() or LIST.read_text() != text:
-        sys.exit("ci/oss-fuzz/sources.txt is not as the BUILD files are: bazel "
-                 "run //ci/oss-fuzz:rewrite")
+        sys.exit("ci/oss-fuzz/sources.txt does not match the BUILD files; run: "
+                 "bazel run //ci/oss-fuzz:rewrite")
     print(f"{text.count(chr(10) + '  ')} sources")
 
 

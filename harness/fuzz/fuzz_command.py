@@ -1,13 +1,16 @@
-"""Fuzzes each target for a while, starting from its corpus.
+"""Runs fuzz targets, each starting from its corpus.
 
-Without names, every fuzz target of the project. What kills a target is kept
-in out/fuzz/. The last line is `N passed, N failed`. Ctrl-C and SIGTERM end it
-with what was found so far, and exit code 130.
-
+    ci/fuzz                                   all targets, 1 minute each
     ci/fuzz schedule_fuzz --fast --for 10m
     ci/fuzz schedule_fuzz --profiled --for 8h
-    ci/fuzz --speed                           runs per second, and that is all
-    ci/fuzz --check-coverage                  does libFuzzer see every target?
+    ci/fuzz --speed                           only measure runs per second
+    ci/fuzz --check-coverage                  check coverage instrumentation
+
+Failing inputs are saved in out/fuzz/. The last line is `N passed, N failed`.
+Ctrl-C or SIGTERM stops fuzzing and prints the results so far.
+
+Exit codes: 0 no failure, 1 a target failed or did not build, 2 bad usage,
+130 interrupted.
 """
 
 import argparse
@@ -68,7 +71,7 @@ def matching(names):
     if len(chosen) < len(set(names)):
         short = [target.split(":")[1] for target in targets]
         wrong = [n for n in names if n not in targets and n not in short]
-        print(f"ci/fuzz: there is no {' '.join(wrong)}; the targets are: "
+        print(f"ci/fuzz: unknown target {' '.join(wrong)}; choose from: "
               f"{' '.join(short)}", file=sys.stderr)
         sys.exit(2)
     return chosen
@@ -78,8 +81,8 @@ def build(targets, config):
     """Returns the binaries of those that were built with these flags."""
     if not targets:
         return {}
-    print(f"building {len(targets)} targets ({config[0][2:]}): minutes the "
-          "first time, seconds later ...", flush=True)
+    print(f"building {len(targets)} targets ({config[0][2:]}); the first build "
+          "takes minutes ...", flush=True)
     if bazel("build", *config, "--keep_going", *targets).returncode:
         quiet = dict(stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         targets = [target for target in targets
@@ -136,12 +139,12 @@ def profiled_for(targets):
     counting = build(targets, ("--config=fuzz-profiling",))
     with tempfile.TemporaryDirectory() as folder:
         for target, binary in counting.items():
-            print(f"counting in {target} ...", flush=True)
+            print(f"profiling {target} ...", flush=True)
             lives, said = fuzz(target, binary, PROFILE_SECONDS, "-seed=1",
                                f"-runs={PROFILE_RUNS}",
                                **profiles.counting_into(folder))
             if not lives:
-                sys.exit(f"ci/fuzz: {target} DIED while it counted: {said}")
+                sys.exit(f"ci/fuzz: {target} failed during profiling: {said}")
         try:
             flag = profiles.flag_for(pathlib.Path(folder))
         except building.Failed as failure:
@@ -172,7 +175,7 @@ def check_coverage(targets, configs):
         for target in targets:
             grows, evidence = (
                 coverage_grows(target.split(":")[1], built[target])
-                if target in built else (False, "it was not built"))
+                if target in built else (False, "build failed"))
             passed += grows
             print(f"{'' if grows else 'failed: '}{target} ({config}): "
                   f"{evidence}", flush=True)
@@ -195,17 +198,17 @@ def measure_speed(seconds, profiled):
             (seeds / str(n)).write_bytes(draw.randbytes(size))
         for config, what, *flags in (
                 (fast, "coverage only"),
-                (fast, "coverage only, no settle phases", "--no-settle"),
+                (fast, "coverage only, no liveness phase", "--no-settle"),
                 (SANITIZED, "with sanitizers")):
             binary = build([target], config).get(target)
             if not binary:
-                sys.exit(f"ci/fuzz: {target} is not built with {config[0]}")
+                sys.exit(f"ci/fuzz: cannot build {target} with {config[0]}")
             code, said = run_fuzzer(
                 name, binary, seeds, seconds, *flags, "-seed=1",
                 f"-max_len={size}", "-len_control=0", "-print_final_stats=1")
             runs = re.search(r"stat::average_exec_per_sec: +(\d+)", said)
             if code or not runs:
-                sys.exit(f"ci/fuzz: {target} died with {config[0]}:\n"
+                sys.exit(f"ci/fuzz: {target} failed with {config[0]}:\n"
                          f"{said[-4000:]}")
             print(f"{what}: {runs[1]} runs/s of at most 100 actions",
                   flush=True)
@@ -220,8 +223,8 @@ def fuzz_all(binaries, seconds, jobs):
     def show(run, target):
         lives, said = run.result()
         (lived if lives else died).append(target)
-        print(f"{target}: lived: {said}" if lives else
-              f"failed: {target} DIED: {said}", flush=True)
+        print(f"{target}: passed: {said}" if lives else
+              f"failed: {target} crashed: {said}", flush=True)
 
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
         runs = {pool.submit(fuzz, target, binary, seconds): target
@@ -236,7 +239,7 @@ def fuzz_all(binaries, seconds, jobs):
                     show(run, runs[run])
                 if not done and sys.stderr.isatty():
                     print(f"  {time.monotonic() - began:.0f} s, "
-                          f"{len(waiting)} targets are not done",
+                          f"{len(waiting)} targets remaining",
                           file=sys.stderr)
             return lived, died, False
         except KeyboardInterrupt:
@@ -251,28 +254,36 @@ def main():
     parser = argparse.ArgumentParser(
         prog="ci/fuzz", description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("target", nargs="*", help="for example wire_fuzz")
+    parser.add_argument("target", nargs="*",
+                        help="fuzz targets, like wire_fuzz (default: all)")
     time = parser.add_mutually_exclusive_group()
     time.add_argument("--for", dest="seconds", type=units.seconds,
                       default=60, metavar="TIME",
-                      help="for each target, like 30s, 10m, 2h (60s)")
+                      help="time per target, like 30s, 10m or 2h (default: "
+                           "60s)")
     time.add_argument("--share", type=units.seconds, metavar="TIME",
-                      help="for all targets together")
+                      help="total time, divided among the targets")
     parser.add_argument("--jobs", type=int, default=os.cpu_count(),
-                        metavar="N", help="targets at a time (all cores)")
+                        metavar="N",
+                        help="targets to run in parallel (default: one per "
+                             "core)")
     parser.add_argument("--fast", action="store_true",
-                        help="no sanitizers, more runs (see .bazelrc)")
+                        help="build without sanitizers, for more runs per "
+                             "second")
     parser.add_argument("--profiled", action="store_true",
-                        help="as --fast, and built for a profile that is made\n"
-                             "first: minutes more, for a sixth more runs")
+                        help="like --fast, with profile-guided optimization: "
+                             "builds\nminutes longer and runs about a sixth "
+                             "faster")
     parser.add_argument("--speed", action="store_true",
-                        help="measure schedule_fuzz: with coverage only, also\n"
-                             "without settle phases, and with sanitizers")
+                        help="measure the speed of schedule_fuzz: with "
+                             "coverage only,\nwithout the liveness phase, and "
+                             "with sanitizers")
     parser.add_argument("--check-coverage", action="store_true",
                         help="check that edge coverage grows from an empty\n"
                              "corpus, instead of fuzzing")
     parser.add_argument("--all-configs", action="store_true",
-                        help="with --check-coverage: in every fuzz configuration")
+                        help="with --check-coverage: check every fuzz "
+                             "configuration")
     options = parser.parse_args()
     if options.all_configs and not options.check_coverage:
         parser.error("--all-configs needs --check-coverage")
@@ -298,11 +309,11 @@ def main():
           f"{options.jobs} at a time ...", flush=True)
     lived, died, interrupted = fuzz_all(built, seconds, options.jobs)
     for target in sorted(set(targets) - set(built)):
-        print(f"failed: {target} was not built")
+        print(f"failed: {target} did not build")
     failed = len(died) + len(targets) - len(built)
     if interrupted:
-        print(f"interrupted: {len(built) - len(lived) - len(died)} targets had "
-              "not begun")
+        print(f"interrupted: {len(built) - len(lived) - len(died)} targets "
+              "were not run")
     print(f"{len(lived)} passed, {failed} failed")
     sys.exit(130 if interrupted else failed > 0)
 
