@@ -83,7 +83,8 @@ def vote(cluster, draw):
     term = overhear(cluster, messages.VOTE_ANSWER, voter, candidate,
                     election.start)
     if not term:
-        return f"transfer leadership to {candidate}; {voter} did not vote", None
+        return (f"transfer leadership to member {candidate}; member {voter} "
+                "did not vote"), None
     cluster.kill(voter)
     with deaf(cluster, voter):
         cluster.start_again(voter)
@@ -91,7 +92,7 @@ def vote(cluster, draw):
     if status and status["term"] < term:
         raise AssertionError(f"member {voter} lost its vote of term {term}: it "
                              f"restarted in term {status['term']}")
-    return f"kill {voter} as it votes in term {term}", None
+    return f"kill member {voter} as it votes in term {term}", None
 
 
 def snapshot(cluster, draw):
@@ -114,7 +115,8 @@ def snapshot(cluster, draw):
         cluster.kill(member)
         cuts += 1
     cluster.start_again(member)
-    return f"kill {member}, then {cuts} more times during a snapshot", None
+    return (f"kill member {member}, then {cuts} more times as it receives a "
+            "snapshot"), None
 
 
 def foreign_ids(cluster, source, target, draw):
@@ -149,4 +151,4 @@ def stranger(cluster, draw):
     if cluster.glance(member).get("term", 0) >= STRANGE_TERM:
         raise AssertionError(f"member {member} followed the leader of another "
                              f"cluster into term {STRANGE_TERM}")
-    return f"send {member} appends from another cluster", None
+    return f"send appends from another cluster to member {member}", None

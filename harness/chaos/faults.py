@@ -20,7 +20,7 @@ def some(draw, members, most=None):
 
 
 def listed(members):
-    return " ".join(map(str, members))
+    return f"member{'s' * (len(members) > 1)} {', '.join(map(str, members))}"
 
 
 def kill(cluster, draw):
@@ -38,7 +38,7 @@ def kill(cluster, draw):
     loss = " (power loss)"
     words = [f"{member}{'' if cluster.seeds[member] is None else loss}"
              for member in struck]
-    return f"kill {' '.join(words)}", end
+    return f"kill {listed(words)}", end
 
 
 def pause(cluster, draw):
@@ -64,13 +64,13 @@ def restart(cluster, draw):
         raise AssertionError(f"member {member} did not shut down cleanly, exit "
                              f"code {code}: {cluster.last_words(member)}")
     cluster.start_again(member)
-    return f"restart {member}", None
+    return f"restart member {member}", None
 
 
 def handover(cluster, draw):
     member, = some(draw, cluster.all(), 1)
     cluster.hand_over(member)
-    return f"transfer leadership to {member}", None
+    return f"transfer leadership to member {member}", None
 
 
 def between(cluster, group):
@@ -99,7 +99,8 @@ def partition(cluster, draw):
     group = some(draw, cluster.all(), max(len(cluster.all()) // 2, 1))
     pairs = between(cluster, group)
     pairs += [(b, a) for a, b in pairs]
-    return f"partition {listed(group)}", change_links(cluster, pairs, cut)
+    return (f"partition {listed(group)} from the others",
+            change_links(cluster, pairs, cut))
 
 
 def one_way(cluster, draw):
@@ -132,7 +133,7 @@ def slow(cluster, draw):
 
     def throttle(link):
         link.speed = speed
-    return (f"throttle messages from {listed(group)} to {speed} bytes/s",
+    return (f"throttle messages from {listed(group)} at {speed} bytes/s",
             change_links(cluster, pairs, throttle))
 
 
@@ -152,7 +153,7 @@ def slow_close(cluster, draw):
         link.lingers = True
     end = change_links(cluster, between(cluster, [member]), linger)
     cluster.proxies.hang_up(member)
-    return f"close the connections of {member} slowly", end
+    return f"close the connections of member {member} slowly", end
 
 
 def disk(cluster, draw):
@@ -170,7 +171,8 @@ def disk(cluster, draw):
     file.write_text(how)
     done = {"sync": "fail fsync", "write": "fail writes",
             "space": "fill the disk"}
-    return f"{done[how]} on {member}", lambda: file.unlink(missing_ok=True)
+    return (f"{done[how]} on member {member}",
+            lambda: file.unlink(missing_ok=True))
 
 
 def replace(cluster, draw):
@@ -178,7 +180,7 @@ def replace(cluster, draw):
     if not cluster.replace(draw.random()):
         return None
     change = cluster.replacement
-    return f"replace {change.old} with {change.new}", None
+    return f"replace member {change.old} with {change.new}", None
 
 
 @dataclasses.dataclass(frozen=True)

@@ -141,7 +141,7 @@ def stale_read(cluster: Members, draw: random.Random) -> tuple[str, None] | None
     leader, client = status["leader"], cluster.lease_client
     reader = member if len(cluster.all()) >= MEMBERS else leader
     group = sorted({leader, reader})
-    said = f"pause and partition {' '.join(map(str, group))}"
+    said = "pause and partition " + " and ".join(f"member {m}" for m in group)
 
     def has_new_leader() -> bool:
         others = (other for other in cluster.running() if other not in group)

@@ -67,9 +67,9 @@ class Nemesis:
         while self.ends:
             heapq.heappop(self.ends)[2]()
         self.cluster.heal()
-        self.say(f"      heal all faults; {sum(self.cluster.kills.values())} "
-                 "kills and "
-                 f"{self.progress()} so far")
+        kills = sum(self.cluster.kills.values())
+        self.say(f"      heal all faults and wait for a leader; {kills} kills "
+                 f"and {self.progress()} so far")
 
         def quiet():
             self.cluster.check()

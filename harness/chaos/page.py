@@ -44,9 +44,11 @@ def section(result, again):
                      time_axis("Time"), Axis("Responses per second"),
                      marks=result.events)
     yield f"<h3>Rerun this trial</h3><pre>{text(again(result.seed))}</pre>"
-    events = "\n".join(f"{when:5.1f} s  {line.strip().lstrip('0123456789 ')}"
-                       for when, line in result.events)
-    yield f"<h3>Events</h3><pre>{text(events)}</pre></div></details>"
+    yield '<h3>Events</h3><dl class="facts">'
+    for when, line in result.events:
+        event = line.lstrip("0123456789 ")  # Without the step number.
+        yield f'<dt class="number">{when:.1f} s</dt><dd>{text(event)}</dd>'
+    yield "</dl></div></details>"
 
 
 def totals(numbers):
