@@ -44,16 +44,24 @@ class ClusterPageTest(unittest.TestCase):
                 return dict(rows()).get(str(member), "")
 
             await_that("the page names the leader",
-                       lambda: f"Member {leader} leads" in headline())
+                       lambda: f"Member {leader} is the leader" in headline())
             await_that("the page knows all members", lambda: len(rows()) == 3
-                       and all("leads" in text or "follows" in text
+                       and all("leader" in text or "follower" in text
                                for _, text in rows()))
             cluster.kill(leader)
             await_that("the page misses the old leader",
-                       lambda: "does not answer" in text_of(leader))
+                       lambda: "unreachable" in text_of(leader))
             successor = cluster.leader()
             await_that("the page names the new leader",
-                       lambda: f"Member {successor} leads" in headline())
+                       lambda: f"Member {successor} is the leader"
+                       in headline())
+            self.assertIn("Raftproof", browser.title)
+            browser.execute_cdp_cmd(
+                "Emulation.setDeviceMetricsOverride",
+                {"width": 390, "height": 800, "deviceScaleFactor": 1,
+                 "mobile": False})
+            self.assertLessEqual(browser.execute_script(
+                "return document.documentElement.scrollWidth"), 390)
             severe = [line for line in browser.get_log("browser")
                       if line["level"] == "SEVERE"
                       and "ERR_CONNECTION_REFUSED" not in line["message"]]
