@@ -11,7 +11,8 @@ std::optional<Violation> AcknowledgedWritesSurvive(const Step& step,
     return Violation{
         "acknowledged_writes_survive",
         fmt::format("node {} acknowledged entry {} to client {} with commit {}",
-                    step.node, answer.index, answer.client, step.after.commit)};
+                    step.node, answer.index, answer.client, step.after.commit),
+        "not_committed"};
   }
   if (!BecameLeader(step) || !ghost.acknowledged || step.log == nullptr) {
     return std::nullopt;
@@ -29,7 +30,8 @@ std::optional<Violation> AcknowledgedWritesSurvive(const Step& step,
                   "client was told of in term {}; it has term {} there (0: "
                   "nothing)",
                   step.node, step.after.term, write.index, write.term,
-                  write.answered_in, term.value_or(0))};
+                  write.answered_in, term.value_or(0)),
+      "missing_on_leader"};
 }
 
 }  // namespace invariants

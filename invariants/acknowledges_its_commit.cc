@@ -26,7 +26,9 @@ std::optional<Violation> AcknowledgesItsCommit(const Step& step,
         fmt::format("node {}, which has committed {}, {} {} to {} after {}",
                     step.node, step.after.commit,
                     message.reject ? "refuses" : "acknowledges", message.index,
-                    message.to, snapshot ? "a snapshot" : "an append")};
+                    message.to, snapshot ? "a snapshot" : "an append"),
+        fmt::format("{}.{}", message.reject ? "rejected" : "wrong_index",
+                    snapshot ? "snapshot" : "append")};
   }
   return std::nullopt;
 }

@@ -41,6 +41,7 @@
 #include "invariants/match_is_durable.h"
 #include "invariants/match_never_retreats.h"
 #include "invariants/membership_agrees.h"
+#include "invariants/message_key.h"
 #include "invariants/no_impossible.h"
 #include "invariants/no_panic.h"
 #include "invariants/older_terms_change_nothing.h"
@@ -344,10 +345,12 @@ uint64_t RowsFor(Occasions occasions) {
   return rows;
 }
 
-Violation Overlooked(const Invariant& invariant, std::string_view evidence) {
+Violation Overlooked(const Invariant& invariant, std::string_view evidence,
+                     std::string_view key) {
   return {std::string(kOverlooked),
           fmt::format("{} falls on an occasion that its row does not name: {}",
-                      invariant.name, evidence)};
+                      invariant.name, evidence),
+          fmt::format("{}.{}", invariant.name, key)};
 }
 
 }  // namespace
@@ -368,8 +371,10 @@ RAFT_INLINE std::optional<Violation> CheckAll(const Step& step, Ghost& ghost) {
     // The views of a step ask the node itself.
     const std::string_view asks = rows == 0 ? "what invariants remember"
                                             : kAll[std::countr_zero(rows)].name;
-    return Violation{"no_panic", fmt::format("node {}: {}, thrown to {}",
-                                             step.node, thrown.what(), asks)};
+    return Violation{"no_panic",
+                     fmt::format("node {}: {}, thrown to {}", step.node,
+                                 thrown.what(), asks),
+                     KeyOfMessage(thrown.what())};
   }
   return std::nullopt;
 }
@@ -382,10 +387,10 @@ std::optional<Violation> Audit(const Step& step, const Ghost& ghost,
     if ((invariant.occasions & occasions) != 0) continue;
     try {
       if (const auto violation = invariant.check(step, ghost)) {
-        return Overlooked(invariant, violation->evidence);
+        return Overlooked(invariant, violation->evidence, violation->key);
       }
     } catch (const std::exception& thrown) {
-      return Overlooked(invariant, thrown.what());
+      return Overlooked(invariant, thrown.what(), KeyOfMessage(thrown.what()));
     }
   }
   return std::nullopt;

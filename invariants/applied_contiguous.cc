@@ -19,7 +19,8 @@ std::optional<Violation> AppliedContiguous(const Step& step, const Ghost&) {
     if (entry.index != applied + 1) {
       return Violation{"applied_contiguous",
                        fmt::format("node {} applied entry {} where {} was next",
-                                   step.node, entry.index, applied + 1)};
+                                   step.node, entry.index, applied + 1),
+                       "out_of_order"};
     }
     applied = entry.index;
   }
@@ -27,7 +28,8 @@ std::optional<Violation> AppliedContiguous(const Step& step, const Ghost&) {
   if (step.after.applied == applied) return std::nullopt;
   return Violation{"applied_contiguous",
                    fmt::format("node {} says that {} is applied, but it is {}",
-                               step.node, step.after.applied, applied)};
+                               step.node, step.after.applied, applied),
+                   "wrong_applied_index"};
 }
 
 }  // namespace invariants

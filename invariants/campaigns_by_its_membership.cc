@@ -12,7 +12,8 @@ std::optional<Violation> CampaignsByItsMembership(const Step& step,
         fmt::format("node {} campaigns in term {}; it has committed {} and "
                     "applied {}, with {} membership changes in between",
                     step.node, step.after.term, step.before.commit,
-                    step.before.applied, step.committed_changes)};
+                    step.before.applied, step.committed_changes),
+        "committed_change"};
   }
   if (step.later_changes > 1) {
     return Violation{
@@ -21,7 +22,8 @@ std::optional<Violation> CampaignsByItsMembership(const Step& step,
                     "the {} membership changes that follow all but the last "
                     "are committed",
                     step.node, step.after.term, step.before.applied,
-                    step.later_changes)};
+                    step.later_changes),
+        "several_changes"};
   }
   return std::nullopt;
 }

@@ -48,18 +48,21 @@ std::optional<Violation> CampaignsHaveACause(const Step& step,
         "campaigns_have_a_cause",
         fmt::format("node {} campaigns in term {} after {} ticks, and its "
                     "election timeout is {}",
-                    step.node, step.after.term,
-                    step.memory->timer + step.ticks, step.election_tick)};
+                    step.node, step.after.term, step.memory->timer + step.ticks,
+                    step.election_tick),
+        "before_timeout"};
   }
   return Violation{
       "campaigns_have_a_cause",
-      fmt::format("node {} campaigns in term {} {}", step.node,
-                  step.after.term,
+      fmt::format("node {} campaigns in term {} {}", step.node, step.after.term,
                   step.delivered
                       ? fmt::format("because of {} of term {} from {}",
                                     raft::Name(step.delivered->type),
                                     step.delivered->term, step.delivered->from)
-                      : "and no time has passed")};
+                      : "and no time has passed"),
+      step.delivered
+          ? fmt::format("on_message.{}", raft::Name(step.delivered->type))
+          : "no_input"};
 }
 
 }  // namespace invariants

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "invariants/membership_model.h"
+#include "invariants/reason.h"
 #include "raft/wire/conf_change_codec.h"
 
 namespace invariants {
@@ -29,23 +30,26 @@ const AskedChange* Find(const Step& step, raft::Index index) {
 
 // Follows one change: what comes of `members`. Returns what is wrong with how
 // the library went about it; empty if nothing is.
-std::string_view Follow(const Step& step, const raft::Entry& entry,
-                        raft::ConfState& members) {
+Reason Follow(const Step& step, const raft::Entry& entry,
+              raft::ConfState& members) {
   const auto change = raft::wire::DecodeConfChangeEntry(entry);
-  if (!change) return "it is no change";
+  if (!change) return {"undecodable", "it is no change"};
   const AskedChange* asked = Find(step, entry.index);
-  if (asked == nullptr) return "the application was not asked for it";
+  if (asked == nullptr)
+    return {"not_offered", "the application was not asked for it"};
   if (!asked->accepted) {
-    return asked->failed ? "the application had refused it, and was told so"
-                         : std::string_view();
+    if (!asked->failed) return {};
+    return {"vetoed_and_failed",
+            "the application had refused it, and was told so"};
   }
   const auto after = MembershipAfter(members, *change);
   if (!after) {
-    return asked->failed ? std::string_view()
-                         : "it cannot be made, and the application was not "
-                           "told";
+    if (asked->failed) return {};
+    return {"failure_not_reported",
+            "it cannot be made, and the application was not told"};
   }
-  if (asked->failed) return "it can be made, and was not";
+  if (asked->failed)
+    return {"valid_change_failed", "it can be made, and was not"};
   members = *after;
   return {};
 }
@@ -67,19 +71,22 @@ std::optional<Violation> ChangesAreMade(const Step& step,
     }
     last = entry.index;
     const raft::ConfState before = members;
-    const std::string_view wrong = Follow(step, entry, members);
-    if (wrong.empty()) continue;
-    return Violation{"changes_are_made",
-                     fmt::format("node {} applied the change at index {} to "
-                                 "{}: {}",
-                                 step.node, entry.index, Text(before), wrong)};
+    const Reason wrong = Follow(step, entry, members);
+    if (wrong.key.empty()) continue;
+    return Violation{
+        "changes_are_made",
+        fmt::format("node {} applied the change at index {} to "
+                    "{}: {}",
+                    step.node, entry.index, Text(before), wrong.text),
+        std::string(wrong.key)};
   }
   if (last == 0 || members == *step.membership) return std::nullopt;
   return Violation{
       "changes_are_made",
       fmt::format("node {} applied the change at index {} and has {}, where it "
                   "leads to {}",
-                  step.node, last, Text(*step.membership), Text(members))};
+                  step.node, last, Text(*step.membership), Text(members)),
+      "wrong_result"};
 }
 
 }  // namespace invariants

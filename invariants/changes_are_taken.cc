@@ -48,7 +48,8 @@ std::optional<Violation> ChangesAreTaken(const Step& step,
         "changes_are_taken",
         fmt::format("leader {} of term {} made the change that it was asked "
                     "for an empty entry at index {}, though none was pending",
-                    step.node, step.after.term, taken.index)};
+                    step.node, step.after.term, taken.index),
+        "replaced_by_empty_entry"};
   }
   return std::nullopt;
 }

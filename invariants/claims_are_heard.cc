@@ -21,7 +21,8 @@ std::optional<Violation> ClaimsAreHeard(const Step& step,
       fmt::format("node {} of term {} heard from {} in term {} that entry {} "
                   "is committed, has it, and takes {} for the last that is",
                   step.node, step.after.term, step.delivered->from,
-                  step.delivered->term, claimed.index, step.after.commit)};
+                  step.delivered->term, claimed.index, step.after.commit),
+      "commit_index_ignored"};
 }
 
 }  // namespace invariants

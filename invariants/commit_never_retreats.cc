@@ -9,7 +9,8 @@ std::optional<Violation> CommitNeverRetreats(const Step& step, const Ghost&) {
   if (step.before.up && step.after.commit < step.before.commit) {
     return Violation{"commit_never_retreats",
                      fmt::format("node {} went from commit {} to {}", step.node,
-                                 step.before.commit, step.after.commit)};
+                                 step.before.commit, step.after.commit),
+                     "decreased"};
   }
   if (step.after.applied <= step.after.commit &&
       step.after.commit <= step.after.last_index) {
@@ -19,7 +20,8 @@ std::optional<Violation> CommitNeverRetreats(const Step& step, const Ghost&) {
       "commit_never_retreats",
       fmt::format("node {} has applied {}, committed {} and a log up to {}",
                   step.node, step.after.applied, step.after.commit,
-                  step.after.last_index)};
+                  step.after.last_index),
+      "out_of_range"};
 }
 
 }  // namespace invariants

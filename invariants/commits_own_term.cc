@@ -17,7 +17,8 @@ std::optional<Violation> CommitsOwnTerm(const Step& step,
                    fmt::format("leader {} of term {} committed entry {} of "
                                "term {} by counting",
                                step.node, step.after.term, step.after.commit,
-                               term.value_or(0))};
+                               term.value_or(0)),
+                   "earlier_term"};
 }
 
 }  // namespace invariants

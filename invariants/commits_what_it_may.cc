@@ -55,7 +55,8 @@ std::optional<Violation> CommitsWhatItMay(const Step& step,
       "commits_what_it_may",
       fmt::format("leader {} of term {} knows that a quorum has "
                   "entry {}, and has committed only {}",
-                  step.node, step.after.term, may, step.after.commit)};
+                  step.node, step.after.term, may, step.after.commit),
+      "not_committed"};
 }
 
 }  // namespace invariants

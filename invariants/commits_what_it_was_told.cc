@@ -57,7 +57,8 @@ std::optional<Violation> CommitsWhatItWasTold(const Step& step,
                   "from {}, which says that {} is, and {} was before",
                   step.node, step.after.term, step.after.commit,
                   raft::Name(step.delivered->type), step.delivered->term,
-                  step.delivered->from, told, step.before.commit)};
+                  step.delivered->from, told, step.before.commit),
+      fmt::format("beyond_message.{}", raft::Name(step.delivered->type))};
 }
 
 }  // namespace invariants

@@ -22,7 +22,8 @@ std::optional<Violation> CommittedNeverDiffers(const Step& step,
         "committed_never_differs",
         fmt::format("node {} committed entry {} of term {}, where one of term "
                     "{} was committed",
-                    step.node, index, *term, committed)};
+                    step.node, index, *term, committed),
+        "different_term"};
   }
   return std::nullopt;
 }

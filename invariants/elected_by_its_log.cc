@@ -36,7 +36,8 @@ std::optional<Violation> ElectedByItsLog(const Step& step,
                     "entry {} of term {}: {} of {} voters have more",
                     step.node, step.after.term, step.last_before.index,
                     step.last_before.term, voters.size() - behind,
-                    voters.size())};
+                    voters.size()),
+        "stale_log"};
   }
   return std::nullopt;
 }

@@ -12,11 +12,13 @@ std::optional<Violation> ElectionSafety(const Step& step, const Ghost& ghost) {
     // Its log may differ from the one that it led with before.
     return Violation{"election_safety",
                      fmt::format("node {} was elected in term {} twice",
-                                 step.node, step.after.term)};
+                                 step.node, step.after.term),
+                     "elected_twice"};
   }
   return Violation{"election_safety",
                    fmt::format("nodes {} and {} both lead term {}", *leader,
-                               step.node, step.after.term)};
+                               step.node, step.after.term),
+                   "two_leaders"};
 }
 
 }  // namespace invariants

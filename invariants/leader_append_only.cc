@@ -13,7 +13,8 @@ std::optional<Violation> LeaderAppendOnly(const Step& step, const Ghost&) {
   return Violation{
       "leader_append_only",
       fmt::format("node {} leads term {} and cut its log from {} on", step.node,
-                  step.after.term, step.truncated_from)};
+                  step.after.term, step.truncated_from),
+      "truncated"};
 }
 
 }  // namespace invariants

@@ -23,7 +23,8 @@ std::optional<Violation> LeaderCompleteness(const Step& step,
           "node {} leads term {} without entry {} of term {}, which was "
           "committed in term {}; it has term {} there (0: nothing)",
           step.node, step.after.term, index, committed,
-          ghost.committed[index].committed_in, term.value_or(0))};
+          ghost.committed[index].committed_in, term.value_or(0)),
+      "missing_entry"};
 }
 
 }  // namespace invariants

@@ -22,7 +22,8 @@ std::optional<Violation> LeadersAreAnswered(const Step& step,
       "leaders_are_answered",
       fmt::format("node {} of term {} has got {} from its leader {}, has "
                   "nothing left to do, and does not answer",
-                  step.node, step.after.term, what, step.after.lead)};
+                  step.node, step.after.term, what, step.after.lead),
+      (owed & NodeMemory::kAppend) != 0 ? "append" : "heartbeat"};
 }
 
 }  // namespace invariants

@@ -21,7 +21,8 @@ std::optional<Violation> LeadersAreHeard(const Step& step,
       fmt::format("node {} heard from leader {} of term {}, and its election "
                   "timer is at {}",
                   step.node, step.delivered->from, step.delivered->term,
-                  step.after.election_elapsed)};
+                  step.after.election_elapsed),
+      "timer_not_reset"};
 }
 
 }  // namespace invariants

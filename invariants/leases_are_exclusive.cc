@@ -11,7 +11,8 @@ std::optional<Violation> LeasesAreExclusive(const Step& step,
       "leases_are_exclusive",
       fmt::format("node {} was elected in term {} while leader {} of an older "
                   "term holds a lease",
-                  step.node, step.after.term, step.leaseholder)};
+                  step.node, step.after.term, step.leaseholder),
+      "elected_during_lease"};
 }
 
 }  // namespace invariants

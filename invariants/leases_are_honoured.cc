@@ -59,7 +59,8 @@ std::optional<Violation> LeasesAreHonoured(const Step& step,
       fmt::format("node {} of term {}, bound by a lease, helps node {} to be "
                   "elected in term {}",
                   step.node, step.before.term, step.delivered->from,
-                  step.delivered->term)};
+                  step.delivered->term),
+      "voted_during_lease"};
 }
 
 }  // namespace invariants

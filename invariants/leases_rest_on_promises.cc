@@ -28,7 +28,8 @@ std::optional<Violation> LeasesRestOnPromises(const Step& step,
         "leases_rest_on_promises",
         fmt::format("leader {} of term {} holds a lease, and {} of {} voters "
                     "keep to it",
-                    step.node, step.after.term, promised, voters.size())};
+                    step.node, step.after.term, promised, voters.size()),
+        "no_quorum"};
   }
   return std::nullopt;
 }

@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 
+#include "invariants/reason.h"
 #include "invariants/remember.h"
 #include "raft/wire/encoded_size.h"
 
@@ -22,7 +23,7 @@ uint64_t EncodedBytes(const auto& entries) {
 
 // What is wrong with how appends were sent while others were not acknowledged,
 // as the network saw it; empty if nothing is.
-std::string Overfull(const Step& step, const PeerView& peer) {
+Reason Overfull(const Step& step, const PeerView& peer) {
   const NodeMemory::Window* known = step.memory->WindowOf(peer.id);
   if (known == nullptr) return {};
   const Limits& limits = step.limits;
@@ -38,14 +39,17 @@ std::string Overfull(const Step& step, const PeerView& peer) {
     uint64_t bytes = 0;
     for (const NodeMemory::Sent& sent : window.sent) bytes += sent.bytes;
     if (window.sent.size() >= limits.max_inflight) {
-      return fmt::format("sent one more append to node {} than {} that are not "
-                         "acknowledged",
-                         peer.id, window.sent.size());
+      return {
+          "unacknowledged_appends",
+          fmt::format("sent one more append to node {} than {} that are not "
+                      "acknowledged",
+                      peer.id, window.sent.size())};
     }
     if (!window.sent.empty() && bytes >= limits.max_inflight_bytes) {
-      return fmt::format("sent one more append to node {} than {} bytes that "
-                         "are not acknowledged, allowed are {}",
-                         peer.id, bytes, limits.max_inflight_bytes);
+      return {"unacknowledged_bytes",
+              fmt::format("sent one more append to node {} than {} bytes that "
+                          "are not acknowledged, allowed are {}",
+                          peer.id, bytes, limits.max_inflight_bytes)};
     }
     Send(message.entries.back().index,
          PayloadBytes({message.entries.data(), message.entries.size()}),
@@ -55,7 +59,7 @@ std::string Overfull(const Step& step, const PeerView& peer) {
 }
 
 // The limits of bytes let one entry, or one message, pass them.
-std::string Broken(const Step& step) {
+Reason Broken(const Step& step) {
   const Limits& limits = step.limits;
   for (const raft::Message& message : step.sent) {
     if (message.type != raft::MessageType::kApp || message.entries.size() < 2 ||
@@ -64,42 +68,47 @@ std::string Broken(const Step& step) {
     }
     const uint64_t bytes = EncodedBytes(message.entries);
     if (bytes <= limits.max_size_per_message) continue;
-    return fmt::format("{} entries of {} bytes in one append, allowed are {}",
-                       message.entries.size(), bytes,
-                       limits.max_size_per_message);
+    return {"message_size",
+            fmt::format("{} entries of {} bytes in one append, allowed are {}",
+                        message.entries.size(), bytes,
+                        limits.max_size_per_message)};
   }
   if (step.applied.size() > 1 &&
       limits.max_committed_size != raft::kUnlimited) {
     const uint64_t bytes = EncodedBytes(step.applied);
     if (bytes > limits.max_committed_size) {
-      return fmt::format(
-          "{} entries of {} bytes applied at once, allowed are "
-          "{}",
-          step.applied.size(), bytes, limits.max_committed_size);
+      return {
+          "apply_batch_size",
+          fmt::format("{} entries of {} bytes applied at once, allowed are "
+                      "{}",
+                      step.applied.size(), bytes, limits.max_committed_size)};
     }
   }
   if (step.applying_bytes > limits.max_committed_size) {
-    return fmt::format(
-        "{} bytes and one more entry handed out to be applied, allowed are {}",
-        step.applying_bytes, limits.max_committed_size);
+    return {"applying_size",
+            fmt::format("{} bytes and one more entry handed out to be applied, "
+                        "allowed are {}",
+                        step.applying_bytes, limits.max_committed_size)};
   }
   const bool may_overfill = !step.sent.empty() && !step.peers.empty() &&
                             !step.memory->windows.empty();
   for (const PeerView& peer : step.peers) {
     if (may_overfill && peer.replicates) {
-      std::string overfull = Overfull(step, peer);
-      if (!overfull.empty()) return overfull;
+      Reason overfull = Overfull(step, peer);
+      if (!overfull.key.empty()) return overfull;
     }
     if (peer.inflight > limits.max_inflight) {
-      return fmt::format("{} appends in flight to node {}, allowed are {}",
-                         peer.inflight, peer.id, limits.max_inflight);
+      return {"inflight_appends",
+              fmt::format("{} appends in flight to node {}, allowed are {}",
+                          peer.inflight, peer.id, limits.max_inflight)};
     }
     if (peer.inflight > 1 &&
         peer.inflight_bytes_before_newest >= limits.max_inflight_bytes) {
-      return fmt::format(
-          "{} bytes and one more append in flight to node {}, allowed are {}",
-          peer.inflight_bytes_before_newest, peer.id,
-          limits.max_inflight_bytes);
+      return {"inflight_bytes",
+              fmt::format("{} bytes and one more append in flight to node {}, "
+                          "allowed are {}",
+                          peer.inflight_bytes_before_newest, peer.id,
+                          limits.max_inflight_bytes)};
     }
   }
   // Entries without payload may always come: a new leader's first, and what a
@@ -111,8 +120,9 @@ std::string Broken(const Step& step) {
   const uint64_t payload = PayloadBytes(step.appended);
   const uint64_t unapplied = step.memory->unapplied + payload;
   if (payload == 0 || unapplied <= limits.max_uncommitted_size) return {};
-  return fmt::format("{} bytes that are not applied, allowed are {}",
-                     unapplied, limits.max_uncommitted_size);
+  return {"uncommitted_size",
+          fmt::format("{} bytes that are not applied, allowed are {}",
+                      unapplied, limits.max_uncommitted_size)};
 }
 
 }  // namespace
@@ -123,10 +133,11 @@ std::optional<Violation> LimitsAreKept(const Step& step,
       step.applying_bytes == 0) {
     return std::nullopt;
   }
-  const std::string broken = Broken(step);
-  if (broken.empty()) return std::nullopt;
+  const Reason broken = Broken(step);
+  if (broken.key.empty()) return std::nullopt;
   return Violation{"limits_are_kept",
-                   fmt::format("node {} has {}", step.node, broken)};
+                   fmt::format("node {} has {}", step.node, broken.text),
+                   std::string(broken.key)};
 }
 
 }  // namespace invariants

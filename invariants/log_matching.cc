@@ -16,7 +16,8 @@ std::optional<Violation> LogMatching(const Step& step, const Ghost& ghost) {
           fmt::format("node {} has an entry of index {} and term {} with "
                       "content {:016x}, where {:016x} was seen before",
                       step.node, entry.index, entry.term, content,
-                      seen->content)};
+                      seen->content),
+          "different_content"};
     }
     const auto previous = PreviousTerm(step, i);
     if (previous && *previous != seen->previous_term) {
@@ -25,7 +26,8 @@ std::optional<Violation> LogMatching(const Step& step, const Ghost& ghost) {
           fmt::format("node {} has an entry of index {} and term {} after one "
                       "of term {}, where term {} was seen before",
                       step.node, entry.index, entry.term, *previous,
-                      seen->previous_term)};
+                      seen->previous_term),
+          "different_previous_term"};
     }
   }
   return std::nullopt;

@@ -22,7 +22,8 @@ std::optional<Violation> LogsGrowInATerm(const Step& step,
       "logs_grow_in_a_term",
       fmt::format("node {} of term {} had entry {} of that term, and has it no "
                   "more",
-                  step.node, step.after.term, last.index)};
+                  step.node, step.after.term, last.index),
+      "entry_lost"};
 }
 
 }  // namespace invariants

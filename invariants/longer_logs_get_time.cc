@@ -14,10 +14,11 @@ std::optional<Violation> LongerLogsGetTime(const Step& step,
   }
   return Violation{
       "longer_logs_get_time",
-      fmt::format("node {} campaigns {} ticks after one whose log is longer and "
-                  "whom it does not ask has asked it for a vote",
-                  step.node,
-                  step.election_tick - step.memory->yields + step.ticks)};
+      fmt::format(
+          "node {} campaigns {} ticks after one whose log is longer and "
+          "whom it does not ask has asked it for a vote",
+          step.node, step.election_tick - step.memory->yields + step.ticks),
+      "campaigned_early"};
 }
 
 }  // namespace invariants

@@ -25,7 +25,8 @@ std::optional<Violation> MatchIsAcknowledged(const Step& step,
         fmt::format("leader {} of term {} counts on node {} for entries up to "
                     "{}; it did so up to {}, and hears of {}",
                     step.node, step.after.term, peer.id, peer.match, known,
-                    told)};
+                    told),
+        "wrong_match"};
   }
   return std::nullopt;
 }

@@ -22,7 +22,8 @@ std::optional<Violation> MatchIsDurable(const Step& step,
         fmt::format("leader {} of term {} counts on node {} for entries up to "
                     "{}, where only {} are durable",
                     step.node, step.after.term, peer.id, peer.match,
-                    peer.durable.last_index)};
+                    peer.durable.last_index),
+        "not_durable"};
   }
   return std::nullopt;
 }

@@ -13,7 +13,8 @@ std::optional<Violation> MatchNeverRetreats(const Step& step,
           "match_never_retreats",
           fmt::format("leader {} took back the match of node {} "
                       "from {} to {}",
-                      step.node, after.id, before.match, after.match)};
+                      step.node, after.id, before.match, after.match),
+          "decreased"};
     }
   }
   return std::nullopt;

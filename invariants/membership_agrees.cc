@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "invariants/reason.h"
+
 namespace invariants {
 
 namespace {
@@ -15,20 +17,20 @@ bool Has(const raft::IdList& ids, raft::NodeId id) {
 }
 
 // Why nobody should go by this membership; empty if all is well with it.
-std::string_view Defect(const raft::ConfState& members) {
-  if (members.voters.empty()) return "it has no voters";
+Reason Defect(const raft::ConfState& members) {
+  if (members.voters.empty()) return {"no_voters", "it has no voters"};
   if (members.voters_outgoing.empty() &&
       (!members.learners_next.empty() || members.auto_leave)) {
-    return "it is not joint and has to be left";
+    return {"joint_fields_set", "it is not joint and has to be left"};
   }
   for (const raft::NodeId id : members.learners) {
     if (Has(members.voters, id) || Has(members.voters_outgoing, id)) {
-      return "a learner votes";
+      return {"learner_is_voter", "a learner votes"};
     }
   }
   for (const raft::NodeId id : members.learners_next) {
     if (!Has(members.voters_outgoing, id)) {
-      return "a voter to be demoted is not leaving";
+      return {"demoted_not_outgoing", "a voter to be demoted is not leaving"};
     }
   }
   return {};
@@ -36,7 +38,7 @@ std::string_view Defect(const raft::ConfState& members) {
 
 // What is wrong with how the step left a joint membership, if it did that and
 // nothing else; empty if nothing is.
-std::string_view BadlyLeft(const Step& step) {
+Reason BadlyLeft(const Step& step) {
   if (step.membership_before == nullptr || step.installed != nullptr) return {};
   const raft::ConfState& before = *step.membership_before;
   const raft::ConfState& after = *step.membership;
@@ -49,20 +51,17 @@ std::string_view BadlyLeft(const Step& step) {
     return {};
   }
   if (after.voters != before.voters) {
-    return "the joint membership before it had other incoming voters";
+    return {"wrong_voters_after_joint",
+            "the joint membership before it had other incoming voters"};
   }
-  if (after.learners.size() !=
-      before.learners.size() + before.learners_next.size()) {
-    return "the joint membership before it led to other learners";
-  }
+  bool same_learners = after.learners.size() ==
+                       before.learners.size() + before.learners_next.size();
   for (const raft::IdList* ids : {&before.learners, &before.learners_next}) {
-    for (const raft::NodeId id : *ids) {
-      if (!Has(after.learners, id)) {
-        return "the joint membership before it led to other learners";
-      }
-    }
+    for (const raft::NodeId id : *ids) same_learners &= Has(after.learners, id);
   }
-  return {};
+  if (same_learners) return {};
+  return {"wrong_learners_after_joint",
+          "the joint membership before it led to other learners"};
 }
 
 }  // namespace
@@ -71,25 +70,26 @@ std::optional<Violation> MembershipAgrees(const Step& step,
                                           const Ghost& ghost) {
   if (step.membership == nullptr) return std::nullopt;
   const raft::ConfState& members = *step.membership;
-  const auto fall = [&](std::string_view what) {
+  const auto fall = [&](const Reason& what) {
     return Violation{
         "membership_agrees",
         fmt::format("node {} has at index {} voters {} outgoing "
                     "{} learners {}: {}",
                     step.node, step.after.applied, members.voters,
-                    members.voters_outgoing, members.learners, what)};
+                    members.voters_outgoing, members.learners, what.text),
+        std::string(what.key)};
   };
   // A node that never heard of any members has none.
   if (step.after.applied != 0) {
-    if (const auto defect = Defect(members); !defect.empty()) {
+    if (const auto defect = Defect(members); !defect.key.empty()) {
       return fall(defect);
     }
   }
   if (step.node_membership != nullptr && *step.node_membership != members) {
-    return fall("it goes by another membership");
+    return fall({"node_differs", "it goes by another membership"});
   }
   const Ghost::Membership* known = ghost.MembershipAt(MembershipIndex(step));
-  if (const auto defect = BadlyLeft(step); !defect.empty()) {
+  if (const auto defect = BadlyLeft(step); !defect.key.empty()) {
     return fall(defect);
   }
   // Where a change was applied for the first time, nothing is known yet.
@@ -97,7 +97,8 @@ std::optional<Violation> MembershipAgrees(const Step& step,
       known != nullptr &&
       (known->index == MembershipIndex(step) || !AppliesChange(step));
   if (comparable && known->content != ContentOf(members)) {
-    return fall(fmt::format("another was seen at index {}", known->index));
+    return fall({"nodes_differ",
+                 fmt::format("another was seen at index {}", known->index)});
   }
   return std::nullopt;
 }

@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include "invariants/message_key.h"
+
 namespace invariants {
 
 std::optional<Violation> NoImpossible(const Step& step, const Ghost&) {
   if (step.impossible.empty()) return std::nullopt;
   return Violation{"no_impossible",
-                   fmt::format("node {}: {}", step.node, step.impossible)};
+                   fmt::format("node {}: {}", step.node, step.impossible),
+                   KeyOfMessage(step.impossible)};
 }
 
 }  // namespace invariants

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "invariants/reason.h"
 #include "raft/describe/name.h"
 
 namespace invariants {
@@ -14,22 +15,24 @@ bool Campaigns(raft::Role role) {
 }
 
 // What has changed, though nothing of it may; empty if nothing has.
-std::string Changed(const Step& step) {
+Reason Changed(const Step& step) {
   const NodeView& before = step.before;
   const NodeView& after = step.after;
   if (before.term != after.term) {
-    return fmt::format("goes to term {}", after.term);
+    return {"term_changed", fmt::format("goes to term {}", after.term)};
   }
   if (before.vote != after.vote) {
-    return fmt::format("votes for {} after {}", after.vote, before.vote);
+    return {"vote_changed",
+            fmt::format("votes for {} after {}", after.vote, before.vote)};
   }
   if (before.role == after.role) return {};
-  if (Campaigns(after.role)) return "campaigns";
-  if (after.role == raft::Role::kLeader) return "leads";
+  if (Campaigns(after.role)) return {"campaign_started", "campaigns"};
+  if (after.role == raft::Role::kLeader) return {"became_leader", "leads"};
   const bool learned =
       step.delivered->claimed.has_value() && after.commit > before.commit;
   if (Campaigns(before.role) && learned) return {};
-  return Campaigns(before.role) ? "campaigns no more" : "leads no more";
+  if (Campaigns(before.role)) return {"campaign_ended", "campaigns no more"};
+  return {"stepped_down", "leads no more"};
 }
 
 }  // namespace
@@ -41,14 +44,14 @@ std::optional<Violation> OlderTermsChangeNothing(const Step& step,
       !step.after.up || step.delivered->term >= step.before.term) {
     return std::nullopt;
   }
-  const std::string changed = Changed(step);
-  if (changed.empty()) return std::nullopt;
+  const Reason changed = Changed(step);
+  if (changed.key.empty()) return std::nullopt;
   return Violation{
       "older_terms_change_nothing",
       fmt::format("node {} of term {} got {} of term {} from {}, and {}",
-                  step.node, step.before.term,
-                  raft::Name(step.delivered->type), step.delivered->term,
-                  step.delivered->from, changed)};
+                  step.node, step.before.term, raft::Name(step.delivered->type),
+                  step.delivered->term, step.delivered->from, changed.text),
+      fmt::format("{}.{}", changed.key, raft::Name(step.delivered->type))};
 }
 
 }  // namespace invariants

@@ -15,7 +15,8 @@ std::optional<Violation> OlderWritesCountForNothing(const Step& step,
       "older_writes_count_for_nothing",
       fmt::format("node {} of term {} heard of a write of term {}, and takes "
                   "more of its log for durable than before",
-                  step.node, step.before.term, *step.heard_write)};
+                  step.node, step.before.term, *step.heard_write),
+      "stale_completion"};
 }
 
 }  // namespace invariants

@@ -11,7 +11,8 @@ std::optional<Violation> OneChangeAtATime(const Step& step,
       "one_change_at_a_time",
       fmt::format("leader {} of term {} appended a membership change while {} "
                   "others in its log are not applied",
-                  step.node, step.after.term, step.unapplied_changes - 1)};
+                  step.node, step.after.term, step.unapplied_changes - 1),
+      "overlapping_changes"};
 }
 
 }  // namespace invariants

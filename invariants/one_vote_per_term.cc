@@ -13,11 +13,11 @@ std::optional<Violation> KeepsItsVote(const Step& step) {
       after.vote == before.vote) {
     return std::nullopt;
   }
-  return Violation{
-      "one_vote_per_term",
-      fmt::format("the disk of node {} had a vote for {} in term "
-                  "{}, and has one for {}",
-                  step.node, before.vote, before.term, after.vote)};
+  return Violation{"one_vote_per_term",
+                   fmt::format("the disk of node {} had a vote for {} in term "
+                               "{}, and has one for {}",
+                               step.node, before.vote, before.term, after.vote),
+                   "stored_vote_changed"};
 }
 
 }  // namespace
@@ -31,7 +31,8 @@ std::optional<Violation> OneVotePerTerm(const Step& step, const Ghost& ghost) {
     if (!vote || *vote == candidate) return;
     violation = {"one_vote_per_term",
                  fmt::format("node {} voted for {} and for {} in term {}",
-                             step.node, *vote, candidate, term)};
+                             step.node, *vote, candidate, term),
+                 "two_votes"};
   });
   return violation;
 }

@@ -10,7 +10,8 @@ std::optional<Violation> OnlyVotersAreElected(const Step& step,
   return Violation{"only_voters_are_elected",
                    fmt::format("node {} leads term {} and is no voter of its "
                                "own membership",
-                               step.node, step.after.term)};
+                               step.node, step.after.term),
+                   "not_a_voter"};
 }
 
 }  // namespace invariants

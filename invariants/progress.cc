@@ -8,7 +8,8 @@ std::optional<Violation> Progress(const Step& step, const Ghost& /*ghost*/) {
   if (!step.settled || step.settled->missing.empty()) return std::nullopt;
   return Violation{"progress",
                    fmt::format("after {} rounds without a fault: {}",
-                               step.settled->rounds, step.settled->missing)};
+                               step.settled->rounds, step.settled->missing),
+                   step.settled->key};
 }
 
 }  // namespace invariants

@@ -22,29 +22,33 @@ bool IsNew(const Step& step, const PeerView& peer) {
 std::optional<Violation> ProgressIsConsistent(const Step& step,
                                               const Ghost& /*ghost*/) {
   for (const PeerView& peer : step.peers) {
-    const auto fall = [&](std::string_view what) {
+    const auto fall = [&](std::string_view key, std::string_view what) {
       return Violation{
           "progress_is_consistent",
           fmt::format("leader {} has for node {} match {}, next {} and {} "
                       "appends of {} bytes in flight: {}",
                       step.node, peer.id, peer.match, peer.next, peer.inflight,
-                      peer.inflight_bytes, what)};
+                      peer.inflight_bytes, what),
+          std::string(key)};
     };
-    if (peer.match >= peer.next) return fall("match is not below next");
+    if (peer.match >= peer.next)
+      return fall("match_not_below_next", "match is not below next");
     if (peer.next > step.after.last_index + 1) {
-      return fall("next is beyond the log");
+      return fall("next_beyond_log", "next is beyond the log");
     }
     if (peer.inflight == 0 && peer.inflight_bytes != 0) {
-      return fall("no append has bytes");
+      return fall("bytes_without_appends", "no append has bytes");
     }
     if (!peer.replicates && peer.inflight != 0) {
-      return fall("only a peer that replicates has appends in flight");
+      return fall("inflight_without_replication",
+                  "only a peer that replicates has appends in flight");
     }
     if (peer.awaits_snapshot && peer.match + 1 >= step.after.first_index) {
-      return fall("it awaits a snapshot that it does not need");
+      return fall("needless_snapshot",
+                  "it awaits a snapshot that it does not need");
     }
     if (!peer.active && IsNew(step, peer)) {
-      return fall("a new peer counts as silent");
+      return fall("new_peer_inactive", "a new peer counts as silent");
     }
   }
   return std::nullopt;

@@ -9,7 +9,8 @@ namespace invariants {
 namespace {
 
 std::optional<Violation> AfterSettling(const char* missing) {
-  const Settled settled{.rounds = 240, .bound = 240, .missing = missing};
+  const Settled settled{
+      .rounds = 240, .bound = 240, .missing = missing, .key = "no_leader"};
   Step step;
   step.settled = &settled;
   return Progress(step, Ghost());

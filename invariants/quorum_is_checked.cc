@@ -40,7 +40,8 @@ std::optional<Violation> QuorumIsChecked(const Step& step,
       "quorum_is_checked",
       fmt::format("leader {} of term {} {}", step.node, before.term,
                   stays ? "stays, though it heard from no quorum"
-                        : "steps down, though it heard from a quorum")};
+                        : "steps down, though it heard from a quorum"),
+      stays ? "stayed_without_quorum" : "stepped_down_with_quorum"};
 }
 
 }  // namespace invariants

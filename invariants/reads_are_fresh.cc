@@ -32,7 +32,8 @@ std::optional<Violation> ReadsAreFresh(const Step& step, const Ghost& ghost) {
         fmt::format("node {} answered read {} of client {} from index {}, but "
                     "index {} was answered before it began",
                     step.node, answer.sequence, answer.client, answer.index,
-                    *floor)};
+                    *floor),
+        "stale_read"};
   }
   return std::nullopt;
 }

@@ -21,7 +21,8 @@ std::optional<Violation> RemovedLeadersStepDown(const Step& step,
       "removed_leaders_step_down",
       fmt::format("node {} still leads term {}, is to step down when it is "
                   "removed, and is no voter of its membership",
-                  step.node, step.after.term)};
+                  step.node, step.after.term),
+      "still_leader"};
 }
 
 }  // namespace invariants

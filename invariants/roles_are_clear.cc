@@ -15,7 +15,8 @@ std::optional<Violation> RolesAreClear(const Step& step,
   return Violation{"roles_are_clear",
                    fmt::format("node {} {} term {} and takes {} for its leader",
                                step.node, leads ? "leads" : "campaigns in",
-                               step.after.term, step.after.lead)};
+                               step.after.term, step.after.lead),
+                   leads ? "leader" : "candidate"};
 }
 
 }  // namespace invariants

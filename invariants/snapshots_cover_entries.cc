@@ -15,9 +15,11 @@ std::optional<Violation> SnapshotsCoverEntries(const Step& step,
   if (step.applied.front().index > accepted) return std::nullopt;
   return Violation{
       "snapshots_cover_entries",
-      fmt::format("node {} applied entry {}, which a snapshot of {} covers that "
-                  "it has accepted",
-                  step.node, step.applied.front().index, accepted)};
+      fmt::format(
+          "node {} applied entry {}, which a snapshot of {} covers that "
+          "it has accepted",
+          step.node, step.applied.front().index, accepted),
+      "covered_entry_applied"};
 }
 
 }  // namespace invariants

@@ -19,7 +19,8 @@ std::optional<Violation> SnapshotsGoToActivePeers(const Step& step,
           "snapshots_go_to_active_peers",
           fmt::format("leader {} has sent node {} a snapshot, though it has "
                       "not heard from it",
-                      step.node, peer.id)};
+                      step.node, peer.id),
+          "inactive_peer"};
     }
   }
   return std::nullopt;

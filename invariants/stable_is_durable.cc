@@ -16,29 +16,32 @@ std::optional<Violation> StableIsDurable(const Step& step,
         fmt::format("node {} takes a snapshot of {} for durable, and its disk "
                     "has one of {}",
                     step.node, step.accepted_before,
-                    step.durable.snapshot_index)};
+                    step.durable.snapshot_index),
+        "snapshot_not_durable"};
   }
   const raft::Index stable = step.unstable_from - 1;
-  const auto fall = [&](std::string_view what) {
+  const auto fall = [&](std::string_view key, std::string_view what) {
     return Violation{
         "stable_is_durable",
         fmt::format("node {} takes its log for durable up to {} of {}, but {}",
-                    step.node, stable, step.after.last_index, what)};
+                    step.node, stable, step.after.last_index, what),
+        std::string(key)};
   };
   if (step.idle && stable < step.after.last_index) {
-    return fall("nothing is left to write");
+    return fall("unstable_when_idle", "nothing is left to write");
   }
   if (step.durable.last_index < stable) {
-    return fall(fmt::format("its disk ends at {}", step.durable.last_index));
+    return fall("beyond_disk",
+                fmt::format("its disk ends at {}", step.durable.last_index));
   }
   const auto term = step.log->TermAt(stable);
   if (!term || !step.stable_term || *term == *step.stable_term) {
     return std::nullopt;
   }
-  return fall(
-      fmt::format("the disk has an entry of term {} there, the log one "
-                  "of term {}",
-                  *step.stable_term, *term));
+  return fall("different_term",
+              fmt::format("the disk has an entry of term {} there, the log one "
+                          "of term {}",
+                          *step.stable_term, *term));
 }
 
 }  // namespace invariants

@@ -17,7 +17,8 @@ std::optional<Violation> StateMachineSafety(const Step& step,
         fmt::format("node {} applied entry {} of term {} with content {:016x}, "
                     "where one of term {} with {:016x} was applied before",
                     step.node, entry.index, entry.term, content, known.term,
-                    known.content)};
+                    known.content),
+        "different_entry"};
   }
   return std::nullopt;
 }

@@ -15,7 +15,8 @@ std::optional<Violation> StateMachinesAgree(const Step& step,
       "state_machines_agree",
       fmt::format("the state of node {} at index {} is {:016x}, "
                   "where {:016x} was seen before",
-                  step.node, step.after.applied, step.state_hash, known)};
+                  step.node, step.after.applied, step.state_hash, known),
+      "different_state"};
 }
 
 }  // namespace invariants

@@ -34,7 +34,8 @@ std::optional<Violation> StragglersAreTold(const Step& step,
       fmt::format("node {} of term {} got {} of term {} from {} and says "
                   "nothing",
                   step.node, step.after.term, raft::Name(type),
-                  step.delivered->term, step.delivered->from)};
+                  step.delivered->term, step.delivered->from),
+      fmt::format("no_response.{}", raft::Name(type))};
 }
 
 }  // namespace invariants

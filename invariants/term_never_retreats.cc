@@ -12,7 +12,8 @@ std::optional<Violation> TermNeverRetreats(const Step& step,
   if (step.after.term < least) {
     return Violation{"term_never_retreats",
                      fmt::format("node {} went from term {} to term {}",
-                                 step.node, least, step.after.term)};
+                                 step.node, least, step.after.term),
+                     "decreased"};
   }
   if (step.sent.empty()) return std::nullopt;
   // Answers leave in the order of the writes that they waited for.
@@ -23,7 +24,8 @@ std::optional<Violation> TermNeverRetreats(const Step& step,
       return Violation{"term_never_retreats",
                        fmt::format("node {} answered node {} in term {} after "
                                    "an answer in term {}",
-                                   step.node, message.to, message.term, least)};
+                                   step.node, message.to, message.term, least),
+                       "response_term_decreased"};
     }
     least = message.term;
   }

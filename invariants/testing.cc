@@ -104,6 +104,9 @@ testing::AssertionResult Falls(const std::optional<Violation>& violation,
                                std::string_view name,
                                std::string_view evidence) {
   if (!violation) return testing::AssertionFailure() << "nothing fell";
+  if (violation->key.empty()) {
+    return testing::AssertionFailure() << "no key: " << violation->evidence;
+  }
   if (violation->invariant == name &&
       violation->evidence.find(evidence) != std::string::npos &&
       violation->evidence.find('\n') == std::string::npos) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string>
 
+#include "invariants/reason.h"
 #include "invariants/remember.h"
 #include "raft/describe/name.h"
 
@@ -21,34 +22,38 @@ bool Votes(raft::NodeId id, const raft::ConfState* members) {
 }
 
 // What is wrong with a node's order to another one to campaign.
-std::string WrongOrder(const raft::Message& order, const Step& step,
-                       const Ghost& ghost) {
+Reason WrongOrder(const raft::Message& order, const Step& step,
+                  const Ghost& ghost) {
   const bool leads =
       ghost.LeaderOf(order.term) == step.node ||
       (BecameLeader(step) && order.term == step.after.term);
-  if (!leads) return "without leading that term";
+  if (!leads) return {"sender_not_leader", "without leading that term"};
   // Elsewhere the change may have been made since the message was.
   if (!step.atomic || Votes(order.to, step.membership_before) ||
       Votes(order.to, step.membership)) {
     return {};
   }
-  return "which does not vote";
+  return {"target_not_voter", "which does not vote"};
 }
 
 // What is wrong with a vote request that says that it was told.
-std::string WrongRequest(const raft::Message& request, const Step& step,
-                         const Ghost& ghost) {
-  if (request.type != MessageType::kVote) return "with a pre-vote";
+Reason WrongRequest(const raft::Message& request, const Step& step,
+                    const Ghost& ghost) {
+  if (request.type != MessageType::kVote)
+    return {"pre_vote", "with a pre-vote"};
   const raft::Term asked_in = request.term - 1;
   if (!ghost.HasAsked(asked_in, step.node)) {
-    return fmt::format("and no leader of term {} did", asked_in);
+    return {"never_requested",
+            fmt::format("and no leader of term {} did", asked_in)};
   }
   const raft::Term told =
       IsTold(step, ghost) ? step.delivered->term : step.memory->told;
   // Elsewhere it may have been told again since it made the message.
   const bool was = step.atomic ? IsTold(step, ghost) && told == asked_in
                                : told >= asked_in;
-  return was ? "" : fmt::format("and has not heard so in term {}", asked_in);
+  if (was) return {};
+  return {"request_not_received",
+          fmt::format("and has not heard so in term {}", asked_in)};
 }
 
 }  // namespace
@@ -56,7 +61,7 @@ std::string WrongRequest(const raft::Message& request, const Step& step,
 std::optional<Violation> TransfersAreAskedFor(const Step& step,
                                               const Ghost& ghost) {
   for (const raft::Message& message : step.sent) {
-    std::string wrong;
+    Reason wrong;
     std::string_view what;
     if (message.type == MessageType::kTimeoutNow) {
       what = "tells it to campaign";
@@ -67,13 +72,14 @@ std::optional<Violation> TransfersAreAskedFor(const Step& step,
       what = "asks for its vote as told by a leader";
       wrong = WrongRequest(message, step, ghost);
     }
-    if (wrong.empty()) continue;
-    return Violation{"transfers_are_asked_for",
-                     fmt::format("node {} sends node {} {} of term {} and {}, "
-                                 "{}",
-                                 step.node, message.to,
-                                 raft::Name(message.type), message.term, what,
-                                 wrong)};
+    if (wrong.key.empty()) continue;
+    return Violation{
+        "transfers_are_asked_for",
+        fmt::format("node {} sends node {} {} of term {} and {}, "
+                    "{}",
+                    step.node, message.to, raft::Name(message.type),
+                    message.term, what, wrong.text),
+        fmt::format("{}.{}", wrong.key, raft::Name(message.type))};
   }
   return std::nullopt;
 }

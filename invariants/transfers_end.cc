@@ -17,7 +17,8 @@ std::optional<Violation> TransfersEnd(const Step& step,
     return Violation{
         "transfers_end",
         fmt::format("leader {} still hands over to {} after {} ticks",
-                    step.node, after.transferee, ticks)};
+                    step.node, after.transferee, ticks),
+        "not_aborted"};
   }
   if (after.election_elapsed >= before.election_elapsed) return std::nullopt;
   return Violation{
@@ -25,7 +26,8 @@ std::optional<Violation> TransfersEnd(const Step& step,
       fmt::format("leader {} gives its transfer to {} more time: its timer "
                   "goes from {} to {}",
                   step.node, after.transferee, before.election_elapsed,
-                  after.election_elapsed)};
+                  after.election_elapsed),
+      "timer_reset"};
 }
 
 }  // namespace invariants

@@ -14,7 +14,8 @@ std::optional<Violation> VotesAreForTheLog(const Step& step,
     return Violation{"votes_are_for_the_log",
                      fmt::format("node {} votes for {} in term {} and does not "
                                  "say for which log",
-                                 step.node, message.to, message.term)};
+                                 step.node, message.to, message.term),
+                     "log_not_named"};
   }
   if (!step.counts_vote || step.delivered->voted_log == step.last_before) {
     return std::nullopt;
@@ -26,7 +27,8 @@ std::optional<Violation> VotesAreForTheLog(const Step& step,
           "node {} counts the vote of {} in term {} for a log that ends "
           "with entry {} of term {}; its own ends with {} of term {}",
           step.node, step.delivered->from, step.delivered->term, voted.index,
-          voted.term, step.last_before.index, step.last_before.term)};
+          voted.term, step.last_before.index, step.last_before.term),
+      "other_log_counted"};
 }
 
 }  // namespace invariants

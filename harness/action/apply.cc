@@ -16,6 +16,7 @@
 #include "harness/action/work.h"
 #include "harness/world/proposal.h"
 #include "invariants/ghost.h"
+#include "invariants/message_key.h"
 #include "raft/base/check.h"
 #include "raft/base/inlining.h"
 
@@ -71,7 +72,8 @@ std::optional<invariants::Violation> Applier::NotStarted(World& world) const {
 invariants::Violation Applier::Caught(std::string_view text) const {
   const std::string& panic = output_.panic;
   if (panic.empty()) return Thrown(step_.node, text, asks_);
-  return {"no_panic", fmt::format("node {}: {}", step_.node, panic)};
+  return {"no_panic", fmt::format("node {}: {}", step_.node, panic),
+          invariants::KeyOfMessage(panic)};
 }
 
 RAFT_INLINE std::optional<invariants::Violation> Applier::ApplyOne(

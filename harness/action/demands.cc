@@ -5,6 +5,9 @@
 #include <algorithm>
 
 namespace harness {
+
+using invariants::Reason;
+
 namespace {
 
 constexpr uint64_t kTimeouts = 40;
@@ -15,8 +18,8 @@ constexpr uint64_t kTimeoutsToBeHeard = 4;
 uint64_t LongestTimeout(const Setup& setup) { return 2 * setup.election_tick; }
 
 // A member of `ids` in the core that has not applied what the leader has.
-Unmet MissingOn(const World& world, const Outside& outside,
-                const raft::IdList& ids, raft::NodeId leader) {
+Reason MissingOn(const World& world, const Outside& outside,
+                 const raft::IdList& ids, raft::NodeId leader) {
   const raft::Index applied = world.replica(leader).View().applied;
   for (const raft::NodeId id : ids) {
     if (!world.Knows(id) || !outside.IsCore(id)) continue;
@@ -29,7 +32,7 @@ Unmet MissingOn(const World& world, const Outside& outside,
   return {};
 }
 
-Unmet MissingAnswer(const World& world) {
+Reason MissingAnswer(const World& world) {
   for (uint64_t client = 1; client <= world.clients.count(); ++client) {
     const Call* call = world.clients.OpenCall(client);
     if (call == nullptr) continue;
@@ -46,7 +49,7 @@ class Transfer {
   Transfer(const World& world, const Outside& outside, Rounds& rounds)
       : world_(world), outside_(outside), rounds_(rounds) {}
 
-  Unmet Run() {
+  Reason Run() {
     const raft::NodeId leader = rounds_.Leader();
     heir_ = leader == raft::kNone ? raft::kNone : HeirOf(leader);
     if (heir_ == raft::kNone) return {};
@@ -111,11 +114,11 @@ class Transfer {
 
 }  // namespace
 
-Unmet Missing(const World& world, const Outside& outside,
-              const Rounds& rounds) {
+Reason Missing(const World& world, const Outside& outside,
+               const Rounds& rounds) {
   const raft::NodeId leader = rounds.Leader();
   if (leader == raft::kNone) return {"no_leader", "nobody leads"};
-  if (Unmet missing = MissingAnswer(world); !missing.key.empty()) {
+  if (Reason missing = MissingAnswer(world); !missing.key.empty()) {
     return missing;
   }
   if (!rounds.wrote()) return {"no_new_write", "no new write was asked for"};
@@ -132,7 +135,7 @@ Unmet Missing(const World& world, const Outside& outside,
     return {"joint_not_left", "a joint membership is not left"};
   for (const raft::IdList* ids :
        {&members.voters, &members.voters_outgoing, &members.learners}) {
-    Unmet missing = MissingOn(world, outside, *ids, leader);
+    Reason missing = MissingOn(world, outside, *ids, leader);
     if (!missing.key.empty()) return missing;
   }
   return {};
@@ -147,13 +150,13 @@ raft::Index HighestCommit(const World& world, const Outside& outside) {
   return highest;
 }
 
-Unmet MissingCommit(const World& world, const Outside& outside,
-                    raft::Index before) {
+Reason MissingCommit(const World& world, const Outside& outside,
+                     raft::Index before) {
   if (HighestCommit(world, outside) > before) return {};
   return {"no_commit", fmt::format("nothing commits after entry {}", before)};
 }
 
-Unmet HandOver(const World& world, const Outside& outside, Rounds& rounds) {
+Reason HandOver(const World& world, const Outside& outside, Rounds& rounds) {
   return Transfer(world, outside, rounds).Run();
 }
 

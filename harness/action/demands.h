@@ -2,31 +2,25 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "harness/action/core.h"
 #include "harness/action/rounds.h"
 #include "harness/world/world.h"
+#include "invariants/reason.h"
 #include "raft/types.h"
 
 namespace harness {
 
-// A requirement of the liveness phase that is not met. Both fields are empty
-// if all requirements are met.
-struct Unmet {
-  std::string_view key;  // See invariants::Violation::key.
-  std::string text;
-};
-
 // What is demanded of a healed core and not there yet, in words; empty if all
 // is: a leader, answers to all calls, a new write, and that every member in the
 // core has applied all that the leader has.
-Unmet Missing(const World& world, const Outside& outside, const Rounds& rounds);
+invariants::Reason Missing(const World& world, const Outside& outside,
+                           const Rounds& rounds);
 
 // The same where some nodes are frayed: only that something commits. `before`
 // is the highest commit index in the core when the phase began.
-Unmet MissingCommit(const World& world, const Outside& outside,
-                    raft::Index before);
+invariants::Reason MissingCommit(const World& world, const Outside& outside,
+                                 raft::Index before);
 raft::Index HighestCommit(const World& world, const Outside& outside);
 
 // A healthy leader hands over to a voter that has all entries. Lets rounds
@@ -45,7 +39,8 @@ raft::Index HighestCommit(const World& world, const Outside& outside);
 // its own at the latest, and a heartbeat. Then the leader steps down, and there
 // is an election as at the beginning of the phase
 // (corpus/traces/removed_candidates_delay_a_handover.textproto).
-Unmet HandOver(const World& world, const Outside& outside, Rounds& rounds);
+invariants::Reason HandOver(const World& world, const Outside& outside,
+                            Rounds& rounds);
 
 // In rounds: forty times the longest election timeout. Of three nodes of which
 // only one can win, one that cannot may be first to campaign many times in a

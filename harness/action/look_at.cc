@@ -5,6 +5,7 @@
 #include <exception>
 #include <vector>
 
+#include "invariants/message_key.h"
 #include "raft/base/fingerprint.h"
 
 namespace harness {
@@ -80,7 +81,8 @@ invariants::Violation Thrown(raft::NodeId node, std::string_view text,
                              std::string_view who) {
   const std::string whose =
       node == raft::kNone ? std::string() : fmt::format("node {}: ", node);
-  return {"no_panic", fmt::format("{}{}, thrown to {}", whose, text, who)};
+  return {"no_panic", fmt::format("{}{}, thrown to {}", whose, text, who),
+          invariants::KeyOfMessage(text)};
 }
 
 invariants::Violation ThrownBetween(const World& world, std::string_view text,

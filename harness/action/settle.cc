@@ -83,7 +83,7 @@ SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
   SettleResult result;
   invariants::Settled& settled = result.settled;
   settled.bound = SettleBound(world.setup(), outside.deaf || outside.frayed);
-  Unmet unmet;
+  invariants::Reason unmet;
   while (!rounds.over()) {
     unmet = outside.frayed ? MissingCommit(world, outside, before)
                            : Missing(world, outside, rounds);

@@ -7,6 +7,7 @@ import time
 
 from harness.campaign import falls, records
 from harness.campaign.engines.engine import fell_in
+from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.recover import recover
 from harness.campaign.store import SCHEDULES, UNSORTED
 from harness.campaign.wording import count
@@ -72,7 +73,7 @@ def still_falls(store, program, engines, name, record):
             report = program.replay(path)
             if report is None:
                 continue
-            now = (report["violation"] or {}).get("signature")
+            now = upgraded((report["violation"] or {}).get("signature", ""))
         elif record["kind"] == "input" and target:
             now = target.signature_under(path)
         else:

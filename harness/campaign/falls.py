@@ -1,12 +1,14 @@
 """A fall: all that is known of one way in which something fell.
 
     signature    what makes two falls the same: for schedules the invariant and
-                 the form of its evidence, for other targets their name, how
+                 the key of its evidence, for other targets their name, how
                  they died, and where
     sightings    by campaign: how often, when first and last, by which engine
                  and seed, and with which build
     replays      by build: when its traces last fell, and were last silent
     told         by campaign: when its report named the fall
+    former       only after a migration (migration.py): the signatures under
+                 which 0.3.0 stored it, each with its passing replays by build
 """
 
 from harness.campaign import records
@@ -53,7 +55,31 @@ def join_each(join, a, b):
             else a.get(key, b.get(key)) for key in {**a, **b}}
 
 
+def with_former(joined, a, b):
+    """Several signatures of 0.3.0 may share a key. The violation passed with a
+    build only if all of them did. Otherwise one that was fixed and one that was
+    not would together look like a regression."""
+    former = join_each(lambda x, y: join_each(max, x, y), a.get("former", {}),
+                       b.get("former", {}))
+    if not former:
+        return joined
+    replays = dict(joined["replays"])
+    for build in {build for passed in former.values() for build in passed}:
+        when = [passed.get(build, 0) for passed in former.values()]
+        silent = max(replays[build]["silent"], *when) if all(when) else 0
+        replays[build] = dict(replays[build], silent=silent)
+    return dict(joined, former=former, replays=replays)
+
+
+def former_names(record):
+    return sorted(map(name_of, record.get("former", ())))
+
+
 def join(a, b):
+    return with_former(join_fields(a, b), a, b)
+
+
+def join_fields(a, b):
     return {"signature": a["signature"],
             "kind": min(a["kind"], b["kind"]),
             # One inside the atlas is enough.
@@ -144,6 +170,12 @@ def last_replay(record):
 
 def times(record):
     return sum(row["times"] for row in record["sightings"].values())
+
+
+def times_in(record, campaign):
+    """A migrated sighting is stored as CAMPAIGN/FORMER_NAME."""
+    return sum(row["times"] for name, row in record["sightings"].items()
+               if name.partition("/")[0] == campaign)
 
 
 def who_asks(record, engines):

@@ -5,7 +5,8 @@ In any order, and however often, the same stores give the same files.
 
 import pathlib
 
-from harness.campaign import coverage, inputs, records, seeds, wording
+from harness.campaign import (coverage, falls, inputs, migration, records,
+                              seeds, wording)
 from harness.campaign.recover import recover
 from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
                                     era_of, exhibits_in, join_settings,
@@ -13,8 +14,13 @@ from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
 
 
 def merge_records(store, other):
+    """Returns the new names of the violations that 0.3.0 stored."""
+    renamed = {}
     for record in read_others(store, other / "falls"):
+        record = migration.upgraded_record(record)
         store.add_fall(record)
+        renamed |= dict.fromkeys(falls.former_names(record),
+                                 falls.name_of(record["signature"]))
     for record in read_others(store, other / "runs"):
         store.add_run(record)
     for record in read_others(store, other, "seen.json"):
@@ -24,6 +30,7 @@ def merge_records(store, other):
                        ("inputs.json", inputs.join)):
         for record in read_others(store, other, name):
             store.join(name, join, record)
+    return renamed
 
 
 def read_others(store, folder, pattern="*.json"):
@@ -39,13 +46,13 @@ def left_out(store):
     return lambda path, why: store.say(f"{path}: {why}; skipped")
 
 
-def merge_exhibits(store, other):
+def merge_exhibits(store, other, renamed):
     for folder in sorted((other / "falls").glob("*")):
         for path, data in exhibits_in(folder, left_out(store)):
             story = story_of(path)
             told = story.read_text(errors="replace") if story.exists() else None
-            store.add_exhibit(folder.name, data, path.suffix, told,
-                              era_of(path))
+            store.add_exhibit(renamed.get(folder.name, folder.name), data,
+                              path.suffix, told, era_of(path))
 
 
 def merge_inputs(store, other):
@@ -68,8 +75,7 @@ def merge(store, other):
         raise Refused(f"{other}: a store cannot be merged with itself")
     check_format(other)
     recover(store, other)
-    merge_records(store, other)
-    merge_exhibits(store, other)
+    merge_exhibits(store, other, merge_records(store, other))
     merge_inputs(store, other)
 
 

@@ -28,11 +28,12 @@ import shlex
 import shutil
 import time
 
-from harness.campaign import falls, records, runs, sightings
+from harness.campaign import falls, migration, records, runs, sightings
 from harness.support.installation import DEFAULT_STORE
 
 USUAL = DEFAULT_STORE
-FORMAT = 1
+FORMAT = 2
+OLDER_FORMATS = (1,)  # migration.py converts these.
 KEPT = 4  # Traces or inputs of a fall: the shortest, and three others.
 FULL = 2**16  # Bytes that are left.
 UNSORTED = "unsorted"
@@ -66,9 +67,10 @@ def check_format(path):
         return
     except (OSError, UnicodeDecodeError) as error:
         raise Refused(f"{path}/format: {error}")
-    if said != ["raftproof-campaigns", str(FORMAT)]:
-        raise Refused(f"{path}: expected a store of version {FORMAT}, not "
-                      f"'{' '.join(said)[:60]}'")
+    if said not in [["raftproof-campaigns", str(version)]
+                    for version in (FORMAT, *OLDER_FORMATS)]:
+        raise Refused(f"{path}: expected a store of version {FORMAT} or older, "
+                      f"not '{' '.join(said)[:60]}'")
 
 
 class Store:
@@ -87,6 +89,7 @@ class Store:
         records.write_whole(self.path / "work/.gitignore", "*\n")
         records.write_whole(self.path / "format",
                             f"raftproof-campaigns {FORMAT}\n")
+        migration.migrate(self.path, self.read)
 
     def option(self):
         """What commands need to be told to find it."""

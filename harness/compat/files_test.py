@@ -7,10 +7,17 @@ import tempfile
 import unittest
 
 from harness.compat import campaign_store
+from harness.compat.generate import CAMPAIGN_SETTINGS
 from harness.compat.programs import FIXTURES, under_test
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
+# The violations of the stored campaign, before and after their migration.
+NEW_NAMES = {
+    "acknowledged_writes_survive-33af8647": "acknowledged_writes_survive-6118b279",
+    "match_is_durable-df930780": "match_is_durable-3b86a294",
+    "no_impossible-0004b21d": "no_impossible-555813e2",
+}
 
 
 def count_in(model):
@@ -91,6 +98,10 @@ class FilesTest(unittest.TestCase):
         campaign_store.unpack(FIXTURES, store)
         stored = json.loads((FIXTURES / "campaign/summary.json").read_text())
         self.assertEqual(len(stored["violations"]), 3)
+        stored["violations"] = {
+            NEW_NAMES[name]: [times, seed, trace.replace(name, NEW_NAMES[name])]
+            for name, (times, seed, trace) in stored["violations"].items()
+        }
         self.programs.expect(0, "ci/campaign", "merge", "--store", merged, store)
         for folder in (store, merged):
             self.assertEqual(campaign_store.summary(self.programs, folder),
@@ -105,6 +116,23 @@ class FilesTest(unittest.TestCase):
         self.assertEqual(grown["violations"], stored["violations"])
         self.assertEqual(len(grown["campaigns"]), 2)
         self.assertFalse((store / "damaged").exists())
+
+    def test_the_violations_of_a_campaign_store_stay_known(self):
+        """More seeds of the stored campaign find them again, as known."""
+        store = self.scratch / "store"
+        campaign_store.unpack(FIXTURES, store)
+        self.programs.expect(
+            0, "ci/campaign", "--store", store, "--program",
+            self.programs.path("raftproof"), "--seed", 1, "--jobs", 1,
+            "--engines", "swarm", "--runs", 100, "--steps", 300,
+            *(f"--set={setting}" for setting in CAMPAIGN_SETTINGS))
+        campaign_store.summary(self.programs, store)
+        report = json.loads((store / "report/report.json").read_text())
+        self.assertEqual(
+            {row["name"]: row["state"] for row in report["falls"]},
+            dict.fromkeys(NEW_NAMES.values(), "known"))
+        # The store had 5 occurrences.
+        self.assertGreater(sum(row["times"] for row in report["falls"]), 5)
 
 
 if __name__ == "__main__":

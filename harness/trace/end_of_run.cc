@@ -126,6 +126,31 @@ lin::History HistoryOf(const Record& record, bool named) {
 
 namespace {
 
+// The Violation::key of a history without a linearization. It describes the
+// operation of the conflict that returned last: its kind, whether it found a
+// value, and whether it is impossible by itself.
+std::string KeyOfConflict(const lin::History& history,
+                          const lin::PartReport& report) {
+  const Operation* last = nullptr;
+  const auto end = [](const Operation& operation) {
+    return operation.returned_at == lin::kNever ? lin::kAlways
+                                                : operation.returned_at;
+  };
+  for (const lin::Witness& witness : report.finding.conflict) {
+    const Operation& next = history.operations[report.part[witness.position]];
+    if (last == nullptr || end(next) > end(*last)) last = &next;
+  }
+  std::string key = last->verb == lin::Verb::kRead         ? "read"
+                    : last->verb == lin::Verb::kWrite      ? "write"
+                    : last->verb == lin::Verb::kDelete     ? "delete"
+                    : last->status == lin::Status::kFailed ? "failed_cas"
+                                                           : "cas";
+  key += last->result == lin::kNil ? ".nil" : ".value";
+  const bool alone =
+      report.finding.reason.empty() && report.finding.conflict.size() == 1;
+  return key + (alone ? ".impossible" : ".conflict");
+}
+
 std::optional<invariants::Violation> CheckHistory(World& world,
                                                   const lin::Budget& budget) {
   Record& record = world.record;
@@ -140,7 +165,9 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     const std::string why = lin::InOneLine(told, model, part);
     invariants::Step step;
     step.no_order = why;
-    return invariants::CheckAll(step, world.ghost);
+    auto violation = invariants::CheckAll(step, world.ghost);
+    if (violation) violation->key = KeyOfConflict(told, part);
+    return violation;
   }
   return std::nullopt;
 }

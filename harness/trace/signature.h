@@ -7,7 +7,9 @@
 
 namespace harness {
 
-// The invariant, and its evidence without the numbers and hashes in it.
+// Returns "invariant: key". It does not depend on the wording of the evidence.
+// REQUIRES: the violation has a key, so it comes from a run and not from a
+// file.
 std::string SignatureOf(const invariants::Violation& violation);
 
 }  // namespace harness

@@ -5,7 +5,7 @@ import itertools
 import subprocess
 import sys
 
-from harness.campaign import bisect, called, finish, promote, wording
+from harness.campaign import bisect, called, falls, finish, promote, wording
 from harness.campaign.build import built_program, require_checkout
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.engines import targets
@@ -23,7 +23,9 @@ bad usage or input."""
 def find(store, beginning):
     """The one fall of this name. Raises Refused."""
     known = store.falls()
-    found = [name for name in known if name.startswith(beginning)]
+    found = [name for name, record in known.items() if any(
+        each.startswith(beginning)
+        for each in (name, *falls.former_names(record)))]
     if beginning in known:
         found = [beginning]
     if len(found) != 1:

@@ -10,6 +10,7 @@ import dataclasses
 import pathlib
 
 from harness.campaign import called, seeds
+from harness.campaign.keys.signatures_030 import upgraded
 
 
 @dataclasses.dataclass
@@ -37,6 +38,10 @@ class Fell:
     times: int = 1
     replays: bool = True
     exhibit: pathlib.Path = None  # A trace, or an input of a target.
+
+    def __post_init__(self):
+        # --program may name a build of 0.3.0.
+        self.signature = upgraded(self.signature)
 
 
 def fell_in(program, path):

@@ -13,6 +13,7 @@ from harness.campaign import records
 from harness.campaign.engines.engine import (Engine, Fell, Outcome, fell_in,
                                              last_words)
 from harness.campaign.engines.targets import target_of
+from harness.campaign.keys import messages
 from harness.campaign.program import build_of
 from harness.support import fuzz_coverage
 from harness.support.paths import ROOT
@@ -64,8 +65,9 @@ def frames_of(errors):
 
 def check_of(errors):
     """What the check said that ended it, if one did, without what the input had
-    there."""
-    return [re.sub(r"\d+", "#", said.split(": ")[0])
+    there. A check that is in the table of messages is named by its key."""
+    return [messages.key_of_check(said, messages.current_table()) or
+            re.sub(r"\d+", "#", said.split(": ")[0])
             for said in CHECK.findall(errors)[-1:]]
 
 

@@ -41,6 +41,7 @@ def row_of_fall(store, name, record, night):
         "name": name, "state": falls.state(record, night),
         "red": falls.is_red(record, night),
         "signature": record["signature"], "kind": record["kind"],
+        "former_signatures": sorted(record.get("former", ())),
         "title": wording.title(record), "headline": wording.headline(record),
         "inside_atlas": record["inside_atlas"], "times": falls.times(record),
         "first": day(falls.first(record)), "last": day(falls.last(record)),
@@ -91,7 +92,7 @@ def silent_runs(night, fallen):
     One that fell ended there, and may have hidden any other bug."""
     ran = sum(row["runs"] for run in night for row in run["engines"].values()
               if row["actions"])
-    fell = sum(record["sightings"].get(run["campaign"], {}).get("times", 0)
+    fell = sum(falls.times_in(record, run["campaign"])
                for record in fallen.values() if record["kind"] == "schedule"
                for run in night)
     return max(ran - fell, 0)

@@ -87,14 +87,16 @@ def message_of(row):
 def result_of(row):
     level, state = (("error", STATES.get(row["state"], "new")) if row["red"]
                     else (LEVELS.get(row["state"], "note"), "unchanged"))
+    # A migrated violation keeps its fingerprints, so its alert stays open.
+    signature = min(row["former_signatures"], default=row["signature"])
     return {"ruleId": rule_of(row), "level": level, "baselineState": state,
             "message": {"text": message_of(row)},
             "partialFingerprints": {
-                "signature/v1": row["name"],
+                "signature/v1": falls.name_of(signature),
                 # GitHub reads only this one. Its default, a hash of the source
                 # line, would merge all violations of an invariant.
                 "primaryLocationLineHash":
-                    f"{records.digest(row['signature'])}:1"},
+                    f"{records.digest(signature)}:1"},
             "locations": places_of(row)}
 
 

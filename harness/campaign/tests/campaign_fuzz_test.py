@@ -193,7 +193,7 @@ def test_without_a_stack_the_check_that_ended_it_names_a_death():
             (panic + deadly, "deadly < no entry # of #"),
             (panic, "deadly < no entry # of #"),
             ("log_fuzz: an entry has another term\n" + deadly,
-             "deadly < an entry has another term"),
+             "deadly < log_fuzz-6"),
             (deadly, "deadly")):
         assert fuzzers.signature_of("log_fuzz", errors) == (
             f"log_fuzz: {signature}"), errors

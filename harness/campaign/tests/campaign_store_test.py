@@ -223,9 +223,9 @@ def test_what_is_damaged_is_said_set_aside_and_stops_nobody(folder):
 @with_folder
 def test_a_store_of_another_version_and_one_that_cannot_be_written_are_refused(
         folder):
-    (folder / "format").write_text("raftproof-campaigns 2\n")
+    (folder / "format").write_text("raftproof-campaigns 3\n")
     (folder / "file").touch()
-    for path, why in ((folder, "version 1, not 'raftproof-campaigns 2'"),
+    for path, why in ((folder, "2 or older, not 'raftproof-campaigns 3'"),
                       (folder / "file", "File exists"),
                       (folder / "file/under", "Not a directory"),
                       (pathlib.Path("/proc/none"), "No such file")):

@@ -1,0 +1,90 @@
+"""Finds the keys of the library's messages in a text.
+
+A table maps each key to the format string of its message. The current table is
+invariants/message_keys.inc, and that of release 0.3.0 is in messages_030.py.
+"""
+
+import functools
+import re
+from collections.abc import Mapping
+
+from harness.support.paths import ROOT
+
+TABLE = ROOT / "invariants/message_keys.inc"
+ROW = re.compile(r'^\{"([^"]*)", "(.*)"\},$', re.MULTILINE)
+VARIABLE = re.compile(r"\{[^}]*\}|[}0-9]")
+MESSAGE_TYPE = re.compile(r"Msg[A-Za-z]*")
+
+
+def unescaped(literal: str) -> str:
+    """The value of a C++ string literal, given without its quotes."""
+    return literal.replace(r"\n", "\n").replace(r"\"", '"')
+
+
+@functools.cache
+def current_table() -> dict[str, str]:
+    """Needs a checkout, as the fuzz engines that call it do."""
+    rows = ROW.findall(TABLE.read_text())
+    return {key: unescaped(literal) for key, literal in rows if literal}
+
+
+@functools.cache
+def parts_of(message: str) -> tuple[str, ...]:
+    """The text between the arguments and numbers of a format string."""
+    return tuple(filter(None, VARIABLE.split(message)))
+
+
+def length_of(message: str) -> int:
+    return sum(map(len, parts_of(message)))
+
+
+def consume(message: str, text: str) -> str | None:
+    """Returns `text` without the letters of the message, or None if absent."""
+    end = 0
+    for part in parts_of(message):
+        end = text.find(part, end)
+        if end < 0:
+            return None
+        end += len(part)
+    for part in reversed(parts_of(message)):
+        end = text.rfind(part, 0, end)
+        blank = re.sub("[A-Za-z]", "\0", part)
+        text = text[:end] + blank + text[end + len(part) :]
+    return text
+
+
+def key_of_message(masked: str, table: Mapping[str, str]) -> str:
+    """KeyOfMessage of invariants/message_key.h, for text without numbers."""
+    keys, rest = set(), masked
+    for key in sorted(table, key=lambda key: (-length_of(table[key]), key)):
+        if "_fuzz-" in key:  # The simulator does not link fuzz targets.
+            continue
+        if (blanked := consume(table[key], rest)) is not None:
+            keys.add(key.partition("/")[0])
+            rest = blanked
+    if not keys:
+        return f"unlisted {masked}"
+    return "+".join(sorted(keys | set(MESSAGE_TYPE.findall(rest))))
+
+
+def is_instance(text: str, message: str) -> bool:
+    pattern = ".*".join(map(re.escape, VARIABLE.split(message)))
+    return bool(parts_of(message)) and bool(re.fullmatch(pattern, text))
+
+
+def head_of(text: str) -> str:
+    return text.split(": ")[0]
+
+
+def key_of_check(text: str, table: Mapping[str, str]) -> str | None:
+    """The key of the failed check that ended a fuzz target, if it is listed.
+
+    Only the text before the first colon must match, because the rest often
+    quotes the input.
+    """
+    found = [
+        (is_instance(text, message), length_of(head_of(message)), key)
+        for key, message in table.items()
+        if is_instance(head_of(text), head_of(message))
+    ]
+    return max(found)[-1].partition("/")[0] if found else None
