@@ -10,7 +10,8 @@ std::optional<Violation> AcknowledgedWritesSurvive(const Step& step,
     if (answer.is_read || answer.index <= step.after.commit) continue;
     return Violation{
         "acknowledged_writes_survive",
-        fmt::format("node {} acknowledged entry {} to client {} with commit {}",
+        fmt::format("node {} acknowledged entry {} to client {}, but its "
+                    "commit index is only {}",
                     step.node, answer.index, answer.client, step.after.commit),
         "not_committed"};
   }
@@ -26,9 +27,9 @@ std::optional<Violation> AcknowledgedWritesSurvive(const Step& step,
   if (term && *term == write.term) return std::nullopt;
   return Violation{
       "acknowledged_writes_survive",
-      fmt::format("node {} leads term {} without entry {} of term {}, which a "
-                  "client was told of in term {}; it has term {} there (0: "
-                  "nothing)",
+      fmt::format("node {} leads term {} without entry {} of term {}, which "
+                  "was acknowledged to a client in term {}; its log has term "
+                  "{} at that index (0: no entry)",
                   step.node, step.after.term, write.index, write.term,
                   write.answered_in, term.value_or(0)),
       "missing_on_leader"};

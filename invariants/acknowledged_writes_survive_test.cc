@@ -46,16 +46,16 @@ TEST(AcknowledgedWritesSurvive, FallsWhenTheWriteIsNotCommitted) {
   EXPECT_TRUE(
       Falls(AcknowledgedWritesSurvive(Acknowledges(1, 2).View(), Ghost()),
             "acknowledged_writes_survive",
-            "node 1 acknowledged entry 2 to client 7 with commit 1"));
+            "node 1 acknowledged entry 2 to client 7, but its commit index is "
+            "only 1"));
 }
 
 TEST(AcknowledgedWritesSurvive, FallsWhenALaterLeaderLacksIt) {
-  EXPECT_TRUE(Falls(
-      AcknowledgedWritesSurvive(Elected(2, 3, {1}).View(),
-                                AfterAcknowledgement()),
-      "acknowledged_writes_survive",
-      "node 2 leads term 3 without entry 2 of term 2, which a client was told "
-      "of in term 2"));
+  EXPECT_TRUE(Falls(AcknowledgedWritesSurvive(Elected(2, 3, {1}).View(),
+                                              AfterAcknowledgement()),
+                    "acknowledged_writes_survive",
+                    "node 2 leads term 3 without entry 2 of term 2, which was "
+                    "acknowledged to a client in term 2"));
 }
 
 TEST(AcknowledgedWritesSurvive, RemembersTheHighestWrite) {

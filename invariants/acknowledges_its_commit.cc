@@ -23,9 +23,10 @@ std::optional<Violation> AcknowledgesItsCommit(const Step& step,
     if (!message.reject && message.index == step.after.commit) continue;
     return Violation{
         "acknowledges_its_commit",
-        fmt::format("node {}, which has committed {}, {} {} to {} after {}",
+        fmt::format("node {} has commit index {} but {} index {} in its "
+                    "response to node {} after {}",
                     step.node, step.after.commit,
-                    message.reject ? "refuses" : "acknowledges", message.index,
+                    message.reject ? "refused" : "acknowledged", message.index,
                     message.to, snapshot ? "a snapshot" : "an append"),
         fmt::format("{}.{}", message.reject ? "rejected" : "wrong_index",
                     snapshot ? "snapshot" : "append")};

@@ -30,14 +30,15 @@ TEST(AcknowledgesItsCommit, FallsWhenWhatIsCommittedIsRefused) {
   EXPECT_TRUE(Falls(AcknowledgesItsCommit(
                         Sent(raft::MessageType::kApp, 4, true).View(), Ghost()),
                     "acknowledges_its_commit",
-                    "node 1, which has committed 5, refuses 4 to 2 after an "
-                    "append"));
+                    "node 1 has commit index 5 but refused index 4 in its "
+                    "response to node 2 after an append"));
 }
 
 TEST(AcknowledgesItsCommit, FallsWhenASnapshotIsAcknowledgedAsMoreOrLess) {
   EXPECT_TRUE(Falls(
       AcknowledgesItsCommit(Sent(raft::MessageType::kSnap, 6).View(), Ghost()),
-      "acknowledges_its_commit", "acknowledges 6 to 2 after a snapshot"));
+      "acknowledges_its_commit",
+      "acknowledged index 6 in its response to node 2 after a snapshot"));
   EXPECT_FALSE(Holds(AcknowledgesItsCommit(
       Sent(raft::MessageType::kSnap, 3).View(), Ghost())));
 }

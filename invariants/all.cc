@@ -73,249 +73,266 @@ namespace {
 
 constexpr auto kAll = std::to_array<Invariant>({
     {"no_panic",
-     "The library never finds itself in a state that it takes for impossible.",
-     NoPanic, on::kVerdict},
-    {"no_impossible", "No node sends what no correct node sends.", NoImpossible,
-     on::kVerdict},
+     "The library never fails one of its own assertions or throws an "
+     "exception.",
+     NoPanic, on::kVerdict, Topic::kGeneral},
+    {"no_impossible",
+     "No node receives a message that it rejects as impossible, which means "
+     "that no correct node could have sent it.",
+     NoImpossible, on::kVerdict, Topic::kGeneral},
     {"progress",
-     "When the network heals, nodes restart and time passes, there is a "
-     "leader, "
-     "a new entry is committed, all members apply it, and every open call is "
-     "answered, within forty of the longest election timeouts (Raft thesis "
-     "§3.9).",
-     Progress, on::kVerdict},
+     "Liveness: after the faults end, the cluster elects a leader, commits a "
+     "new entry, applies it on every member and responds to every open client "
+     "call, within 40 times the longest election timeout (Raft thesis §3.9). "
+     "A leadership transfer must then succeed. If some faults last, the "
+     "requirements apply only to the healthy nodes, and may be reduced to one "
+     "new commit.",
+     Progress, on::kVerdict, Topic::kGeneral},
     {"linearizability",
-     "All that clients were told can be explained by one copy of the store, "
-     "asked one thing after the other (Raft paper §8).",
-     Linearizable, on::kVerdict},
+     "The history of client operations is linearizable: one copy of the store "
+     "that runs one operation at a time could have produced it (Raft paper "
+     "§8).",
+     Linearizable, on::kVerdict, Topic::kClients},
     {"persists_before_sending",
-     "Votes, acknowledgements and their terms are durable before anybody is "
-     "told (Raft paper §5, figure 2).",
+     "A node makes its term, its vote and its entries durable before it sends "
+     "a response that depends on them. It makes its own vote durable before "
+     "it leads (Raft paper §5, figure 2).",
      PersistsBeforeSending,
-     on::kStanding | on::kSentAppendAnswer | on::kSentVoteAnswer},
-    {"election_safety", "At most one node leads a term (Raft paper, figure 3).",
-     ElectionSafety, on::kStanding},
+     on::kStanding | on::kSentAppendAnswer | on::kSentVoteAnswer,
+     Topic::kDurability},
+    {"election_safety",
+     "At most one leader is elected in a term (Raft paper, figure 3).",
+     ElectionSafety, on::kStanding, Topic::kElections},
     {"votes_are_for_the_log",
-     "A vote says for which log it is, and a candidate counts only those for "
-     "the log that it has: a crash may have taken a part of the one that it "
-     "asked with (Raft paper §5.4.1).",
-     VotesAreForTheLog, on::kSentVoteAnswer | on::kGotBallot},
+     "A vote names the last entry of the log that it was granted for, and a "
+     "candidate counts only votes for its current log. A crash may have "
+     "removed entries since it requested the votes (Raft paper §5.4.1).",
+     VotesAreForTheLog, on::kSentVoteAnswer | on::kGotBallot,
+     Topic::kElections},
     {"elected_by_its_log",
-     "A node is elected only with a log that is at least as up-to-date as "
-     "those of a quorum of its voters (Raft paper §5.4.1).",
-     ElectedByItsLog, on::kStanding},
+     "A node is elected only if its log is at least as up-to-date as the logs "
+     "of a quorum of its voters (Raft paper §5.4.1).",
+     ElectedByItsLog, on::kStanding, Topic::kElections},
     {"leader_append_only",
-     "A leader never removes or replaces entries of its log (Raft paper, "
-     "figure 3).",
-     LeaderAppendOnly, on::kLog},
+     "A leader never removes or overwrites entries in its own log (Raft "
+     "paper, figure 3).",
+     LeaderAppendOnly, on::kLog, Topic::kReplication},
     {"logs_grow_in_a_term",
-     "As long as a node stays in a term, it keeps the entries of that term "
+     "While a node stays in a term, it keeps all its entries of that term "
      "(Raft paper §5.3).",
-     LogsGrowInATerm, on::kLog},
+     LogsGrowInATerm, on::kLog, Topic::kReplication},
     {"log_matching",
-     "Entries with the same index and term are the same, and so are all before "
-     "them (Raft paper, figure 3).",
-     LogMatching, on::kLog},
+     "If two logs have an entry with the same index and term, that entry and "
+     "all earlier entries are identical (Raft paper, figure 3).",
+     LogMatching, on::kLog, Topic::kReplication},
     {"commits_own_term",
-     "By counting, a leader commits only entries of its own term (Raft paper "
-     "§5.4.2).",
-     CommitsOwnTerm, on::kCommit},
+     "A leader commits by counting replicas only for entries of its own term "
+     "(Raft paper §5.4.2).",
+     CommitsOwnTerm, on::kCommit, Topic::kCommitment},
     {"only_voters_are_elected",
-     "A node outside the membership that it knows is never elected (Raft paper "
-     "§6).",
-     OnlyVotersAreElected, on::kStanding},
+     "A node is elected only if it is a voter in its own membership (Raft "
+     "paper §6).",
+     OnlyVotersAreElected, on::kStanding, Topic::kMembership},
     {"removed_leaders_step_down",
-     "A leader that is set up to step down when it is removed or demoted does "
-     "(Raft paper §6).",
-     RemovedLeadersStepDown, on::kLeading},
+     "With step-down on removal enabled, a leader steps down when it is "
+     "removed or demoted (Raft paper §6).",
+     RemovedLeadersStepDown, on::kLeading, Topic::kMembership},
     {"commits_what_it_may",
      "A leader commits an entry of its term as soon as it knows that a quorum "
-     "has it (Raft paper §5.3).",
-     CommitsWhatItMay, on::kLeading},
+     "has the entry (Raft paper §5.3).",
+     CommitsWhatItMay, on::kLeading, Topic::kCommitment},
     {"roles_are_clear",
-     "A leader takes itself for the leader, and a candidate nobody (Raft paper "
-     "§5.2).",
-     RolesAreClear, on::kLeading | on::kCampaigning},
+     "A leader records itself as the current leader, and a candidate records "
+     "no leader (Raft paper §5.2).",
+     RolesAreClear, on::kLeading | on::kCampaigning, Topic::kElections},
     {"leases_are_honoured",
-     "With check-quorum, who heard from a leader less than an election timeout "
-     "ago helps nobody else to be elected, unless the leader asked for it "
-     "(Raft "
-     "thesis §4.2.3).",
-     LeasesAreHonoured, on::kGotBallot},
+     "With check-quorum, a node grants no vote or pre-vote for an election "
+     "timeout after a message from its leader, except during a leadership "
+     "transfer (Raft thesis §4.2.3).",
+     LeasesAreHonoured, on::kGotBallot, Topic::kLeases},
     {"one_change_at_a_time",
-     "A leader appends no membership change while one in its log is not "
-     "applied (Raft thesis §4.1).",
-     OneChangeAtATime, on::kLog},
+     "A leader appends no membership change while its log has an unapplied "
+     "one (Raft thesis §4.1).",
+     OneChangeAtATime, on::kLog, Topic::kMembership},
     {"changes_are_taken",
-     "A leader appends the membership change that it is asked for, if those in "
-     "its log are applied and an entry of its term is (Raft thesis §4.1).",
-     ChangesAreTaken, on::kLog},
+     "A leader appends a proposed membership change if it has applied all "
+     "earlier changes and an entry of its own term (Raft thesis §4.1).",
+     ChangesAreTaken, on::kLog, Topic::kMembership},
     {"match_is_durable",
-     "What a leader counts on a follower for is durable there (Raft paper "
-     "§5.3).",
-     MatchIsDurable, on::kLeading},
+     "A follower's log is durable up to the match index that the leader has "
+     "for that follower (Raft paper §5.3).",
+     MatchIsDurable, on::kLeading, Topic::kDurability},
     {"match_never_retreats",
-     "A leader never takes back what a follower acknowledged in its term "
-     "(Raft paper, figure 2).",
-     MatchNeverRetreats, on::kPeers},
+     "Within a term, a leader never lowers a follower's match index (Raft "
+     "paper, figure 2).",
+     MatchNeverRetreats, on::kPeers, Topic::kReplication},
     {"progress_is_consistent",
-     "Of every follower match < next <= last index + 1, and appends are in "
-     "flight only to those that replicate (Raft thesis §10.2.1).",
-     ProgressIsConsistent, on::kLeading},
+     "For every follower, the leader has match index < next index <= last "
+     "index + 1, and appends are in flight only in the replicate state (Raft "
+     "thesis §10.2.1).",
+     ProgressIsConsistent, on::kLeading, Topic::kReplication},
     {"limits_are_kept",
-     "Messages, appends in flight, applied batches and uncommitted entries "
-     "stay within their limits.",
-     LimitsAreKept, on::kLeading | on::kSentAppend | on::kApplying},
+     "Message sizes, appends in flight, batches of applied entries and "
+     "uncommitted entries stay within their configured limits.",
+     LimitsAreKept, on::kLeading | on::kSentAppend | on::kApplying,
+     Topic::kReplication},
     {"acknowledged_writes_survive",
-     "A write that a client was told of was committed, and every later leader "
-     "has it (Raft paper §8).",
-     AcknowledgedWritesSurvive, on::kCallAnswered | on::kStanding},
+     "A write that was acknowledged to a client is committed, and every later "
+     "leader has it (Raft paper §8).",
+     AcknowledgedWritesSurvive, on::kCallAnswered | on::kStanding,
+     Topic::kClients},
     {"leader_completeness",
-     "What was committed in a term is in the logs of the leaders of all later "
-     "terms (Raft paper, figure 3).",
-     LeaderCompleteness, on::kStanding},
+     "An entry that is committed in a term is in the log of every leader of a "
+     "later term (Raft paper, figure 3).",
+     LeaderCompleteness, on::kStanding, Topic::kCommitment},
     {"state_machine_safety",
-     "No two nodes ever apply different entries at the same index (Raft paper, "
+     "No two nodes apply different entries at the same index (Raft paper, "
      "figure 3).",
-     StateMachineSafety, on::kApplying},
+     StateMachineSafety, on::kApplying, Topic::kApplying},
     {"committed_never_differs",
-     "All nodes commit the same entry at an index, for ever (Raft paper "
-     "§5.4.3).",
-     CommittedNeverDiffers, on::kCommit | on::kLog},
+     "All nodes commit the same entry at an index, and a committed entry is "
+     "never replaced (Raft paper §5.4.3).",
+     CommittedNeverDiffers, on::kCommit | on::kLog, Topic::kCommitment},
     {"one_vote_per_term",
-     "A node votes for at most one candidate in a term, also across crashes "
+     "A node votes for at most one candidate in a term, even across crashes "
      "(Raft paper §5.2).",
-     OneVotePerTerm, on::kHardState | on::kSentVoteAnswer | on::kStanding},
+     OneVotePerTerm, on::kHardState | on::kSentVoteAnswer | on::kStanding,
+     Topic::kElections},
     {"term_never_retreats",
-     "A term never goes back, and no crash forgets one that others were told "
-     "(Raft paper, figure 2).",
+     "A node's term is monotonic. After a crash it is at least the term of "
+     "the node's last vote or acknowledgement (Raft paper, figure 2).",
      TermNeverRetreats,
-     on::kStanding | on::kSentAppendAnswer | on::kSentVoteAnswer},
+     on::kStanding | on::kSentAppendAnswer | on::kSentVoteAnswer,
+     Topic::kElections},
     {"commit_never_retreats",
-     "While a node is up its commit index never goes back, and applied <= "
-     "commit <= last index (Raft paper, figure 2).",
-     CommitNeverRetreats, on::kCommit | on::kOutOfOrder},
+     "While a node is up, its commit index is monotonic, and applied index <= "
+     "commit index <= last index (Raft paper, figure 2).",
+     CommitNeverRetreats, on::kCommit | on::kOutOfOrder, Topic::kCommitment},
     {"hard_states_never_retreat",
-     "On a disk neither the term nor the commit index ever goes back, and the "
-     "log there reaches the commit index (Raft paper, figure 2).",
-     HardStatesNeverRetreat, on::kHardState},
+     "The term and the commit index on disk are monotonic, and the log on "
+     "disk reaches that commit index (Raft paper, figure 2).",
+     HardStatesNeverRetreat, on::kHardState, Topic::kDurability},
     {"leases_rest_on_promises",
-     "While a leader may answer reads by its lease, a quorum of its voters "
-     "helps nobody else to be elected (Raft thesis §6.4.1).",
-     LeasesRestOnPromises, on::kHoldingLease},
+     "While a leader holds a read lease, a quorum of its voters refuses to "
+     "elect another node (Raft thesis §6.4.1).",
+     LeasesRestOnPromises, on::kHoldingLease, Topic::kLeases},
     {"leases_are_exclusive",
-     "While a leader may answer reads by its lease, nobody else is elected "
-     "(Raft thesis §6.4.1).",
-     LeasesAreExclusive, on::kStanding},
+     "While a leader holds a read lease, no other node is elected (Raft "
+     "thesis §6.4.1).",
+     LeasesAreExclusive, on::kStanding, Topic::kLeases},
     {"quorum_is_checked",
-     "With check-quorum a leader stays if and only if a quorum was heard from "
-     "within an election timeout (Raft thesis §6.2).",
-     QuorumIsChecked, on::kLeadersTicks},
+     "With check-quorum, a leader stays leader if and only if a quorum has "
+     "responded within an election timeout (Raft thesis §6.2).",
+     QuorumIsChecked, on::kLeadersTicks, Topic::kLeases},
     {"snapshots_go_to_active_peers",
-     "A snapshot is sent only to who was heard from since the last check of "
-     "the quorum: it is large, and lost on others (etcd).",
-     SnapshotsGoToActivePeers, on::kPeers},
+     "A leader sends a snapshot only to a peer that has responded since the "
+     "last quorum check, because a snapshot is large and an inactive peer "
+     "would probably not receive it (as in etcd/raft).",
+     SnapshotsGoToActivePeers, on::kPeers, Topic::kReplication},
     {"acknowledges_its_commit",
-     "Who is sent what it has committed already, or a snapshot, acknowledges "
-     "its commit index: no less, and not what the leader may not have (etcd).",
-     AcknowledgesItsCommit, on::kSentAppendAnswer},
+     "A follower that receives a snapshot, or an append that starts below its "
+     "commit index, acknowledges exactly its commit index. The leader may not "
+     "have the follower's later entries (as in etcd/raft).",
+     AcknowledgesItsCommit, on::kSentAppendAnswer, Topic::kReplication},
     {"older_writes_count_for_nothing",
-     "With asynchronous storage, that entries are durable a node believes only "
-     "of what it wrote in its term: what it wrote in an older one may have "
-     "been cut since, and be back in its log without being written (etcd).",
-     OlderWritesCountForNothing, on::kLog},
+     "With asynchronous storage, a node ignores write completions from "
+     "earlier terms. The entries may have been truncated since, and appended "
+     "again without being written (as in etcd/raft).",
+     OlderWritesCountForNothing, on::kLog, Topic::kDurability},
     {"stable_is_durable",
-     "What a node takes for durable is, and when nothing is left to write it "
-     "takes all of its log for durable (Raft paper §5, figure 2).",
-     StableIsDurable, on::kEveryStep},
+     "Entries and snapshots that a node treats as durable are on its disk. "
+     "When no write is pending, the node treats its whole log as durable "
+     "(Raft paper §5, figure 2).",
+     StableIsDurable, on::kEveryStep, Topic::kDurability},
     {"campaigns_by_its_membership",
-     "Nobody campaigns with a committed membership change that it has not "
-     "applied: it would count votes by a membership that others have left "
-     "(etcd).",
-     CampaignsByItsMembership, on::kStanding},
+     "A node starts no election while it has a committed but unapplied "
+     "membership change, because it would count votes in an outdated "
+     "membership (as in etcd/raft).",
+     CampaignsByItsMembership, on::kStanding, Topic::kMembership},
     {"leaders_are_heard",
-     "What a leader says starts the election timer of its followers anew (Raft "
-     "paper §5.2).",
-     LeadersAreHeard, on::kGotLeadersWord},
+     "An append, a heartbeat or a snapshot from the current leader resets a "
+     "follower's election timer (Raft paper §5.2).",
+     LeadersAreHeard, on::kGotLeadersWord, Topic::kElections},
     {"stragglers_are_told",
-     "A node answers pre-votes of older terms, candidates and older leaders "
-     "where it may be in its term alone; or they would never hear of it "
-     "(etcd).",
-     StragglersAreTold, on::kGotOlderTerm},
+     "A node responds with its own term to a pre-vote of an earlier term. It "
+     "does the same for a stale candidate or leader that might otherwise "
+     "never learn of that term (as in etcd/raft).",
+     StragglersAreTold, on::kGotOlderTerm, Topic::kElections},
     {"claims_are_heard",
-     "Whom a node asks for its vote, and who refuses it in an older term and "
-     "says what it knows to be committed, is believed if that entry is there; "
-     "or the node may never hear of it.",
-     ClaimsAreHeard, on::kGotOlderTerm},
+     "A vote rejection can name an entry that its sender knows to be "
+     "committed. If the sender is one of the node's voters and the node has "
+     "that entry, the node commits it even if the rejection is from an "
+     "earlier term. The node might otherwise never learn of the commit.",
+     ClaimsAreHeard, on::kGotOlderTerm, Topic::kCommitment},
     {"longer_logs_get_time",
-     "Who is asked for its vote by a node with a longer log, whom it would not "
-     "ask itself, does not campaign for an election timeout; or the two may "
-     "race for terms, and only one can be elected.",
-     LongerLogsGetTime, on::kStanding},
+     "After a vote request from a node that has a longer log and is not among "
+     "its voters, a node starts no election for one election timeout. The two "
+     "could otherwise keep raising each other's term, although only one of "
+     "them can win.",
+     LongerLogsGetTime, on::kStanding, Topic::kElections},
     {"transfers_end",
-     "A transfer has one election timeout, however often it is asked for (Raft "
-     "thesis §3.10).",
-     TransfersEnd, on::kHandingOver},
+     "A leadership transfer ends after one election timeout, even if the "
+     "request is repeated (Raft thesis §3.10).",
+     TransfersEnd, on::kHandingOver, Topic::kTransfer},
     {"applied_contiguous",
-     "Entries are applied one after the other, without a gap and none twice "
-     "(Raft paper §5.3).",
-     AppliedContiguous, on::kApplying | on::kStanding},
+     "A node applies entries in index order, without gaps or repeats (Raft "
+     "paper §5.3).",
+     AppliedContiguous, on::kApplying | on::kStanding, Topic::kApplying},
     {"snapshots_cover_entries",
-     "What a snapshot covers that a node has accepted, it does not apply one "
-     "by one: it goes by the membership of the snapshot already.",
-     SnapshotsCoverEntries, on::kApplying},
+     "After a node accepts a snapshot, it does not apply the entries that the "
+     "snapshot covers, because it already uses the snapshot's membership.",
+     SnapshotsCoverEntries, on::kApplying, Topic::kApplying},
     {"membership_agrees",
-     "Who has applied the log up to the same index has the same membership, "
-     "and a possible one (Raft paper §6).",
-     MembershipAgrees, on::kApplying},
+     "Nodes with the same applied index have the same membership, and that "
+     "membership is valid (Raft paper §6).",
+     MembershipAgrees, on::kApplying, Topic::kMembership},
     {"changes_are_made",
-     "A committed membership change that the application wants leads to the "
-     "membership that it asks for; or it cannot be made, and the application "
-     "is told (Raft thesis §4.1, §4.3).",
-     ChangesAreMade, on::kApplying},
+     "A committed membership change that the application accepts produces the "
+     "specified membership. If the change is invalid, the library reports the "
+     "failure to the application (Raft thesis §4.1, §4.3).",
+     ChangesAreMade, on::kApplying, Topic::kMembership},
     {"state_machines_agree",
-     "Who has applied the log up to the same index is in the same state (Raft "
+     "State machines with the same applied index have the same state (Raft "
      "paper §2).",
-     StateMachinesAgree, on::kApplying},
+     StateMachinesAgree, on::kApplying, Topic::kApplying},
     {"reads_are_fresh",
-     "A read sees everything that any client was told of before it began (Raft "
-     "thesis §6.4).",
-     ReadsAreFresh, on::kCallAnswered},
+     "A read reflects every operation that completed before the read started "
+     "(Raft thesis §6.4).",
+     ReadsAreFresh, on::kCallAnswered, Topic::kClients},
     {"older_terms_change_nothing",
-     "What comes from an older term changes neither term nor vote, makes "
-     "nobody "
-     "campaign, and ends a campaign only if it says that more is committed "
-     "(Raft paper §5.1).",
-     OlderTermsChangeNothing, on::kStanding},
+     "A message from an earlier term does not change a node's term, vote or "
+     "role. The only exception is that a candidate may abandon its election "
+     "if the message raises its commit index (Raft paper §5.1).",
+     OlderTermsChangeNothing, on::kStanding, Topic::kElections},
     {"transfers_are_asked_for",
-     "Only who leads a term tells a node to campaign for the next one, and "
-     "only "
-     "one that votes; and who says that it was told so was (Raft thesis "
-     "§3.10).",
-     TransfersAreAskedFor, on::kSentCampaign},
+     "Only the leader of a term sends MsgTimeoutNow, and only to a voter. A "
+     "candidate marks its vote request as a leadership transfer only after it "
+     "has received that message (Raft thesis §3.10).",
+     TransfersAreAskedFor, on::kSentCampaign, Topic::kTransfer},
     {"campaigns_have_a_cause",
-     "A node campaigns after an election timeout in which it heard from no "
-     "leader and helped nobody, when it is told to, or when its pre-votes were "
-     "granted; never because somebody asks it for something (Raft paper "
-     "§5.2).",
-     CampaignsHaveACause, on::kStanding | on::kSentCampaign},
+     "A node starts an election only after an election timeout without a "
+     "leader's message or a granted vote, on a request from its application "
+     "or its leader, or after winning a pre-vote. No other message starts one "
+     "(Raft paper §5.2).",
+     CampaignsHaveACause, on::kStanding | on::kSentCampaign, Topic::kElections},
     {"leaders_are_answered",
-     "Who is sent entries, a snapshot or a heartbeat by the leader of its term "
-     "answers, also if it knows all of it (Raft paper §5.3).",
-     LeadersAreAnswered, on::kOwing | on::kGotLeadersWord},
+     "A follower responds to appends, snapshots and heartbeats from the "
+     "leader of its term, even if they contain nothing new (Raft paper §5.3).",
+     LeadersAreAnswered, on::kOwing | on::kGotLeadersWord, Topic::kReplication},
     {"match_is_acknowledged",
-     "A leader counts on a peer for what that has acknowledged in its term, no "
-     "more and no less (Raft paper §5.3).",
-     MatchIsAcknowledged, on::kPeers | on::kGotAppendAnswer},
+     "A leader's match index for a peer equals the highest index that the "
+     "peer has acknowledged in the leader's term (Raft paper §5.3).",
+     MatchIsAcknowledged, on::kPeers | on::kGotAppendAnswer,
+     Topic::kReplication},
     {"commits_what_it_was_told",
-     "Who does not lead commits what the message that it got says is "
-     "committed, "
-     "and of an append no more than what that vouches for (Raft paper §5.3).",
-     CommitsWhatItWasTold, on::kCommit},
+     "When a message raises the commit index of a node that is not the "
+     "leader, the new index is at most the commit index in the message. For "
+     "an append, it is also at most the append's last index (Raft paper §5.3).",
+     CommitsWhatItWasTold, on::kCommit, Topic::kCommitment},
     {"applied_never_retreats",
-     "What a node was told is applied it does not forget, and it is no more "
-     "than the state machine has applied (Raft paper §5.3, figure 2).",
-     AppliedNeverRetreats, on::kOutOfOrder},
+     "A node's applied index is monotonic and is not ahead of its state "
+     "machine (Raft paper §5.3, figure 2).",
+     AppliedNeverRetreats, on::kOutOfOrder, Topic::kApplying},
 });
 
 // The rows that wait for an occasion, a bit each, by the byte of the set in
@@ -348,7 +365,8 @@ uint64_t RowsFor(Occasions occasions) {
 Violation Overlooked(const Invariant& invariant, std::string_view evidence,
                      std::string_view key) {
   return {std::string(kOverlooked),
-          fmt::format("{} falls on an occasion that its row does not name: {}",
+          fmt::format("{} is violated in a step that its row in the invariant "
+                      "table does not select: {}",
                       invariant.name, evidence),
           fmt::format("{}.{}", invariant.name, key)};
 }
@@ -369,10 +387,10 @@ RAFT_INLINE std::optional<Violation> CheckAll(const Step& step, Ghost& ghost) {
     Remember(step, ghost);
   } catch (const std::exception& thrown) {
     // The views of a step ask the node itself.
-    const std::string_view asks = rows == 0 ? "what invariants remember"
+    const std::string_view asks = rows == 0 ? "the ghost state update"
                                             : kAll[std::countr_zero(rows)].name;
     return Violation{"no_panic",
-                     fmt::format("node {}: {}, thrown to {}", step.node,
+                     fmt::format("node {}: {} (exception in {})", step.node,
                                  thrown.what(), asks),
                      KeyOfMessage(thrown.what())};
   }

@@ -55,7 +55,7 @@ TEST(All, AnAuditFindsWhatFallsWithoutItsOccasion) {
   EXPECT_TRUE(Holds(Audit(scene.View(), Ghost(), {&row, 1})));
   row.occasions = on::kCommit;
   EXPECT_TRUE(Falls(Audit(scene.View(), Ghost(), {&row, 1}), kOverlooked,
-                    "no_panic falls on an occasion"));
+                    "no_panic is violated in a step that its row"));
 }
 
 // The log of a node that cannot be asked.
@@ -74,7 +74,7 @@ TEST(All, WhatANodeThrowsWhenItIsAskedFallsAndNamesWhoAsked) {
   step.log = &broken;
   step.after.commit = 1;
   EXPECT_TRUE(Falls(CheckAll(step, ghost), "no_panic",
-                    "node 1: its log has a gap, thrown to "));
+                    "node 1: its log has a gap (exception in "));
   EXPECT_EQ(ghost, Ghost());
 }
 

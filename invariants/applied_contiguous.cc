@@ -17,19 +17,23 @@ std::optional<Violation> AppliedContiguous(const Step& step, const Ghost&) {
     // The snapshot may have come between any two of the step's entries.
     if (entry.index != applied + 1 && snapshot > applied) applied = snapshot;
     if (entry.index != applied + 1) {
-      return Violation{"applied_contiguous",
-                       fmt::format("node {} applied entry {} where {} was next",
-                                   step.node, entry.index, applied + 1),
-                       "out_of_order"};
+      return Violation{
+          "applied_contiguous",
+          fmt::format(
+              "node {} applied entry {}, but the next entry to apply was {}",
+              step.node, entry.index, applied + 1),
+          "out_of_order"};
     }
     applied = entry.index;
   }
   applied = std::max(applied, snapshot);
   if (step.after.applied == applied) return std::nullopt;
-  return Violation{"applied_contiguous",
-                   fmt::format("node {} says that {} is applied, but it is {}",
-                               step.node, step.after.applied, applied),
-                   "wrong_applied_index"};
+  return Violation{
+      "applied_contiguous",
+      fmt::format(
+          "node {} reports applied index {}, but its last applied entry is {}",
+          step.node, step.after.applied, applied),
+      "wrong_applied_index"};
 }
 
 }  // namespace invariants

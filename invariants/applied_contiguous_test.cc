@@ -54,9 +54,10 @@ TEST(AppliedContiguous, HoldsWhenARestartBeginsAtTheSnapshot) {
 }
 
 TEST(AppliedContiguous, FallsWhenAnEntryIsLeftOut) {
-  EXPECT_TRUE(Falls(AppliedContiguous(Applies(4, {6}, 6).View(), Ghost()),
-                    "applied_contiguous",
-                    "node 1 applied entry 6 where 5 was next"));
+  EXPECT_TRUE(
+      Falls(AppliedContiguous(Applies(4, {6}, 6).View(), Ghost()),
+            "applied_contiguous",
+            "node 1 applied entry 6, but the next entry to apply was 5"));
 }
 
 TEST(AppliedContiguous, FallsWhenAnEntryIsAppliedAgain) {
@@ -66,9 +67,9 @@ TEST(AppliedContiguous, FallsWhenAnEntryIsAppliedAgain) {
 TEST(AppliedContiguous, FallsWhenAGapFollowsASnapshot) {
   Scene scene = Applies(4, {11}, 11);
   scene.installed = SnapshotAt(9);
-  EXPECT_TRUE(Falls(AppliedContiguous(scene.View(), Ghost()),
-                    "applied_contiguous",
-                    "node 1 applied entry 11 where 10 was next"));
+  EXPECT_TRUE(
+      Falls(AppliedContiguous(scene.View(), Ghost()), "applied_contiguous",
+            "node 1 applied entry 11, but the next entry to apply was 10"));
 }
 
 TEST(AppliedContiguous, FallsWhenARestartLeavesEntriesOut) {
@@ -79,9 +80,10 @@ TEST(AppliedContiguous, FallsWhenARestartLeavesEntriesOut) {
 }
 
 TEST(AppliedContiguous, FallsWhenTheNodeSaysOtherwise) {
-  EXPECT_TRUE(Falls(AppliedContiguous(Applies(4, {5}, 6).View(), Ghost()),
-                    "applied_contiguous",
-                    "node 1 says that 6 is applied, but it is 5"));
+  EXPECT_TRUE(
+      Falls(AppliedContiguous(Applies(4, {5}, 6).View(), Ghost()),
+            "applied_contiguous",
+            "node 1 reports applied index 6, but its last applied entry is 5"));
 }
 
 }  // namespace

@@ -12,15 +12,16 @@ std::optional<Violation> AppliedNeverRetreats(const Step& step,
   if (step.before.up && step.after.noted < step.before.noted) {
     return Violation{
         "applied_never_retreats",
-        fmt::format("node {} took {} for applied, and takes {}", step.node,
-                    step.before.noted, step.after.noted),
+        fmt::format("node {} lowered its applied index from {} to {}",
+                    step.node, step.before.noted, step.after.noted),
         "decreased"};
   }
   // What a snapshot covers that waits to be written is passed over.
   const raft::Index most = std::max(step.after.applied, step.accepted_snapshot);
   if (step.after.noted <= most) return std::nullopt;
   return Violation{"applied_never_retreats",
-                   fmt::format("node {} takes {} for applied, and {} is",
+                   fmt::format("node {} has applied index {}, but its state "
+                               "machine has applied only up to index {}",
                                step.node, step.after.noted, step.after.applied),
                    "ahead_of_state_machine"};
 }

@@ -24,13 +24,14 @@ TEST(AppliedNeverRetreats, HoldsWhenItGoesUpAsFarAsIsApplied) {
 TEST(AppliedNeverRetreats, FallsWhenItGoesBack) {
   EXPECT_TRUE(Falls(AppliedNeverRetreats(Notes(5, 4, 6).View(), Ghost()),
                     "applied_never_retreats",
-                    "node 1 took 5 for applied, and takes 4"));
+                    "node 1 lowered its applied index from 5 to 4"));
 }
 
 TEST(AppliedNeverRetreats, FallsWhenItIsAheadOfTheStateMachine) {
   EXPECT_TRUE(Falls(AppliedNeverRetreats(Notes(3, 5, 4).View(), Ghost()),
                     "applied_never_retreats",
-                    "node 1 takes 5 for applied, and 4 is"));
+                    "node 1 has applied index 5, but its state machine has "
+                    "applied only up to index 4"));
 }
 
 TEST(AppliedNeverRetreats, LetsANodePassOverWhatASnapshotCovers) {

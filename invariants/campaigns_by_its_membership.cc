@@ -9,8 +9,9 @@ std::optional<Violation> CampaignsByItsMembership(const Step& step,
   if (step.committed_changes > 0) {
     return Violation{
         "campaigns_by_its_membership",
-        fmt::format("node {} campaigns in term {}; it has committed {} and "
-                    "applied {}, with {} membership changes in between",
+        fmt::format("node {} started an election in term {} with commit index "
+                    "{} and applied index {}; committed membership changes not "
+                    "yet applied: {}",
                     step.node, step.after.term, step.before.commit,
                     step.before.applied, step.committed_changes),
         "committed_change"};
@@ -18,9 +19,9 @@ std::optional<Violation> CampaignsByItsMembership(const Step& step,
   if (step.later_changes > 1) {
     return Violation{
         "campaigns_by_its_membership",
-        fmt::format("node {} campaigns in term {}; it has applied {}, and of "
-                    "the {} membership changes that follow all but the last "
-                    "are committed",
+        fmt::format("node {} started an election in term {} with applied index "
+                    "{} and {} later membership changes in its log, of which "
+                    "all but the last must be committed",
                     step.node, step.after.term, step.before.applied,
                     step.later_changes),
         "several_changes"};

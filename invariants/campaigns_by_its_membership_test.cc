@@ -15,10 +15,11 @@ TEST(CampaignsByItsMembership, HoldsWhenAllChangesAreApplied) {
 TEST(CampaignsByItsMembership, FallsWhenOneIsNot) {
   Scene scene = Elected(1, 2);
   scene.step.committed_changes = 1;
-  EXPECT_TRUE(Falls(CampaignsByItsMembership(scene.View(), Ghost()),
-                    "campaigns_by_its_membership",
-                    "node 1 campaigns in term 2; it has committed 0 and "
-                    "applied 0, with 1 membership changes"));
+  EXPECT_TRUE(Falls(
+      CampaignsByItsMembership(scene.View(), Ghost()),
+      "campaigns_by_its_membership",
+      "node 1 started an election in term 2 with commit index 0 and applied "
+      "index 0; committed membership changes not yet applied: 1"));
 }
 
 TEST(CampaignsByItsMembership, FallsWhenASecondShowsThatTheFirstIsCommitted) {
@@ -28,9 +29,9 @@ TEST(CampaignsByItsMembership, FallsWhenASecondShowsThatTheFirstIsCommitted) {
   scene.step.later_changes = 2;
   EXPECT_TRUE(Falls(CampaignsByItsMembership(scene.View(), Ghost()),
                     "campaigns_by_its_membership",
-                    "node 1 campaigns in term 2; it has applied 0, and of the "
-                    "2 membership changes that follow all but the last are "
-                    "committed"));
+                    "node 1 started an election in term 2 with applied index 0 "
+                    "and 2 later membership changes in its log, of which all "
+                    "but the last must be committed"));
 }
 
 }  // namespace

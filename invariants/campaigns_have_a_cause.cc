@@ -46,20 +46,21 @@ std::optional<Violation> CampaignsHaveACause(const Step& step,
   if (step.ticks != 0) {
     return Violation{
         "campaigns_have_a_cause",
-        fmt::format("node {} campaigns in term {} after {} ticks, and its "
-                    "election timeout is {}",
+        fmt::format("node {} started an election in term {} after {} ticks, "
+                    "but its election timeout is {} ticks",
                     step.node, step.after.term, step.memory->timer + step.ticks,
                     step.election_tick),
         "before_timeout"};
   }
   return Violation{
       "campaigns_have_a_cause",
-      fmt::format("node {} campaigns in term {} {}", step.node, step.after.term,
+      fmt::format("node {} started an election in term {} {}", step.node,
+                  step.after.term,
                   step.delivered
-                      ? fmt::format("because of {} of term {} from {}",
+                      ? fmt::format("in response to {} of term {} from node {}",
                                     raft::Name(step.delivered->type),
                                     step.delivered->term, step.delivered->from)
-                      : "and no time has passed"),
+                      : "without a timeout or a request"),
       step.delivered
           ? fmt::format("on_message.{}", raft::Name(step.delivered->type))
           : "no_input"};

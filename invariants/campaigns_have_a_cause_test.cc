@@ -32,8 +32,8 @@ TEST(CampaignsHaveACause, HoldsAfterAnElectionTimeout) {
 TEST(CampaignsHaveACause, FallsBeforeTheElectionTimeout) {
   EXPECT_TRUE(Falls(CampaignsHaveACause(Campaigns(8, 1).View(), Ghost()),
                     "campaigns_have_a_cause",
-                    "node 1 campaigns in term 4 after 9 ticks, and its "
-                    "election timeout is 10"));
+                    "node 1 started an election in term 4 after 9 ticks, but "
+                    "its election timeout is 10 ticks"));
 }
 
 TEST(CampaignsHaveACause, FallsForACandidateThatCampaignsBecauseItIsAsked) {
@@ -41,8 +41,8 @@ TEST(CampaignsHaveACause, FallsForACandidateThatCampaignsBecauseItIsAsked) {
   scene.step.before.role = raft::Role::kCandidate;
   EXPECT_TRUE(Falls(CampaignsHaveACause(scene.View(), Ghost()),
                     "campaigns_have_a_cause",
-                    "node 1 campaigns in term 4 because of MsgVote of term 3 "
-                    "from 2"));
+                    "node 1 started an election in term 4 in response to "
+                    "MsgVote of term 3 from node 2"));
   scene.step.after.term = 3;  // No other campaign than before.
   EXPECT_TRUE(Holds(CampaignsHaveACause(scene.View(), Ghost())));
 }
@@ -58,7 +58,8 @@ TEST(CampaignsHaveACause, HoldsForWhoIsToldByItsLeader) {
 TEST(CampaignsHaveACause, HoldsForWhoIsToldByAnOperator) {
   Scene scene = Campaigns(0, 0);
   EXPECT_TRUE(Falls(CampaignsHaveACause(scene.View(), Ghost()),
-                    "campaigns_have_a_cause", "and no time has passed"));
+                    "campaigns_have_a_cause",
+                    "without a timeout or a request"));
   scene.step.events = 1U << static_cast<int>(Event::kCampaignForced);
   EXPECT_TRUE(Holds(CampaignsHaveACause(scene.View(), Ghost())));
 }

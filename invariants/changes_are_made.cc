@@ -15,10 +15,10 @@ namespace invariants {
 namespace {
 
 std::string Text(const raft::ConfState& members) {
-  return fmt::format("voters {} outgoing {} learners {} next {}{}",
-                     members.voters, members.voters_outgoing, members.learners,
-                     members.learners_next,
-                     members.auto_leave ? " left by itself" : "");
+  return fmt::format(
+      "voters {}, outgoing voters {}, learners {}, next learners {}{}",
+      members.voters, members.voters_outgoing, members.learners,
+      members.learners_next, members.auto_leave ? ", auto-leave" : "");
 }
 
 const AskedChange* Find(const Step& step, raft::Index index) {
@@ -33,23 +33,30 @@ const AskedChange* Find(const Step& step, raft::Index index) {
 Reason Follow(const Step& step, const raft::Entry& entry,
               raft::ConfState& members) {
   const auto change = raft::wire::DecodeConfChangeEntry(entry);
-  if (!change) return {"undecodable", "it is no change"};
+  if (!change) {
+    return {"undecodable", "the entry does not decode as a membership change"};
+  }
   const AskedChange* asked = Find(step, entry.index);
-  if (asked == nullptr)
-    return {"not_offered", "the application was not asked for it"};
+  if (asked == nullptr) {
+    return {"not_offered", "the change was not offered to the application"};
+  }
   if (!asked->accepted) {
     if (!asked->failed) return {};
     return {"vetoed_and_failed",
-            "the application had refused it, and was told so"};
+            "the application rejected the change, but the library also "
+            "reported it as failed"};
   }
   const auto after = MembershipAfter(members, *change);
   if (!after) {
     if (asked->failed) return {};
     return {"failure_not_reported",
-            "it cannot be made, and the application was not told"};
+            "the change is invalid, but no failure was reported to the "
+            "application"};
   }
-  if (asked->failed)
-    return {"valid_change_failed", "it can be made, and was not"};
+  if (asked->failed) {
+    return {"valid_change_failed",
+            "the change is valid, but it was reported as failed"};
+  }
   members = *after;
   return {};
 }
@@ -75,16 +82,16 @@ std::optional<Violation> ChangesAreMade(const Step& step,
     if (wrong.key.empty()) continue;
     return Violation{
         "changes_are_made",
-        fmt::format("node {} applied the change at index {} to "
-                    "{}: {}",
-                    step.node, entry.index, Text(before), wrong.text),
+        fmt::format(
+            "node {} applied the membership change at index {} to ({}): {}",
+            step.node, entry.index, Text(before), wrong.text),
         std::string(wrong.key)};
   }
   if (last == 0 || members == *step.membership) return std::nullopt;
   return Violation{
       "changes_are_made",
-      fmt::format("node {} applied the change at index {} and has {}, where it "
-                  "leads to {}",
+      fmt::format("node {} applied the membership change at index {} and has "
+                  "({}), but the correct result is ({})",
                   step.node, last, Text(*step.membership), Text(members)),
       "wrong_result"};
 }

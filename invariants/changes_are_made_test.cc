@@ -53,7 +53,8 @@ TEST(ChangesAreMade, FallsForAnythingElse) {
   for (const raft::ConfState& other :
        {Of({1, 2, 3}), Of({1, 3}), Of({1}), Of({})}) {
     EXPECT_TRUE(Falls(Removal(3, Of({1, 2, 3}), other).Check(),
-                      "changes_are_made", "where it leads to voters [1, 2]"));
+                      "changes_are_made",
+                      "the correct result is (voters [1, 2]"));
   }
 }
 
@@ -61,7 +62,7 @@ TEST(ChangesAreMade, FallsWhereAllNodesFailAlikeToMakeIt) {
   Removal removal(3, Of({1, 2, 3}), Of({1, 2, 3}));
   removal.asked[0].failed = true;
   EXPECT_TRUE(Falls(removal.Check(), "changes_are_made",
-                    "it can be made, and was not"));
+                    "the change is valid, but it was reported as failed"));
 }
 
 TEST(ChangesAreMade, HoldsForARefusalOfWhichTheApplicationIsTold) {
@@ -69,8 +70,9 @@ TEST(ChangesAreMade, HoldsForARefusalOfWhichTheApplicationIsTold) {
   removal.asked[0].failed = true;
   EXPECT_TRUE(Holds(removal.Check()));
   removal.asked[0].failed = false;
-  EXPECT_TRUE(Falls(removal.Check(), "changes_are_made",
-                    "it cannot be made, and the application was not told"));
+  EXPECT_TRUE(Falls(
+      removal.Check(), "changes_are_made",
+      "the change is invalid, but no failure was reported to the application"));
 }
 
 TEST(ChangesAreMade, HoldsForWhatTheApplicationDoesNotWant) {
@@ -78,9 +80,10 @@ TEST(ChangesAreMade, HoldsForWhatTheApplicationDoesNotWant) {
   removal.asked[0].accepted = false;
   EXPECT_TRUE(Holds(removal.Check()));
   removal.asked[0].failed = true;
-  EXPECT_TRUE(Falls(removal.Check(), "changes_are_made", "had refused it"));
+  EXPECT_TRUE(Falls(removal.Check(), "changes_are_made",
+                    "the application rejected the change"));
   removal.asked.clear();
-  EXPECT_TRUE(Falls(removal.Check(), "changes_are_made", "was not asked"));
+  EXPECT_TRUE(Falls(removal.Check(), "changes_are_made", "was not offered"));
 }
 
 TEST(ChangesAreMade, ASnapshotBringsWhatCameBeforeIt) {

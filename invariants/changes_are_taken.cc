@@ -46,9 +46,10 @@ std::optional<Violation> ChangesAreTaken(const Step& step,
     if (!welcome) continue;
     return Violation{
         "changes_are_taken",
-        fmt::format("leader {} of term {} made the change that it was asked "
-                    "for an empty entry at index {}, though none was pending",
-                    step.node, step.after.term, taken.index),
+        fmt::format(
+            "leader {} of term {} replaced a proposed membership change with "
+            "an empty entry at index {}, although no other change was pending",
+            step.node, step.after.term, taken.index),
         "replaced_by_empty_entry"};
   }
   return std::nullopt;

@@ -51,7 +51,7 @@ TEST(ChangesAreTaken, HoldsForAChangeThatStays) {
 
 TEST(ChangesAreTaken, FallsForARefusalWithoutReason) {
   EXPECT_TRUE(Falls(Asked().Check(), "changes_are_taken",
-                    "though none was pending"));
+                    "although no other change was pending"));
 }
 
 TEST(ChangesAreTaken, HoldsWhileAnotherIsNotApplied) {

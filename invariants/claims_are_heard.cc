@@ -18,10 +18,11 @@ std::optional<Violation> ClaimsAreHeard(const Step& step,
   }
   return Violation{
       "claims_are_heard",
-      fmt::format("node {} of term {} heard from {} in term {} that entry {} "
-                  "is committed, has it, and takes {} for the last that is",
-                  step.node, step.after.term, step.delivered->from,
-                  step.delivered->term, claimed.index, step.after.commit),
+      fmt::format(
+          "node {} (term {}) learned from node {} (term {}) that entry {} is "
+          "committed and has that entry, but its commit index is still {}",
+          step.node, step.after.term, step.delivered->from,
+          step.delivered->term, claimed.index, step.after.commit),
       "commit_index_ignored"};
 }
 

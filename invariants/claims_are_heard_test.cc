@@ -30,8 +30,8 @@ TEST(ClaimsAreHeard, FallsWhenNothingComesOfOne) {
   EXPECT_TRUE(
       Falls(ClaimsAreHeard(Hears({.term = 2, .index = 3}).View(), Ghost()),
             "claims_are_heard",
-            "node 1 of term 5 heard from 2 in term 3 that entry 3 is "
-            "committed, has it, and takes 1 for the last that is"));
+            "node 1 (term 5) learned from node 2 (term 3) that entry 3 is "
+            "committed and has that entry, but its commit index is still 1"));
 }
 
 TEST(ClaimsAreHeard, HoldsWhenItIsBelieved) {

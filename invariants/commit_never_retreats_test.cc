@@ -29,13 +29,15 @@ TEST(CommitNeverRetreats, HoldsWhenACrashForgetsTheCommit) {
 
 TEST(CommitNeverRetreats, FallsWhenCommitShrinks) {
   EXPECT_TRUE(Falls(CommitNeverRetreats(At(0, 0).View(), Ghost()),
-                    "commit_never_retreats", "node 1 went from commit 1 to 0"));
+                    "commit_never_retreats",
+                    "node 1 lowered its commit index from 1 to 0"));
 }
 
 TEST(CommitNeverRetreats, FallsWhenMoreIsAppliedThanCommitted) {
   EXPECT_TRUE(Falls(CommitNeverRetreats(At(2, 3).View(), Ghost()),
                     "commit_never_retreats",
-                    "node 1 has applied 3, committed 2 and a log up to 3"));
+                    "node 1 has applied index 3, commit index 2 and last index "
+                    "3; expected applied <= commit <= last"));
 }
 
 TEST(CommitNeverRetreats, FallsWhenMoreIsCommittedThanTheLogHolds) {

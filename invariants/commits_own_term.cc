@@ -15,7 +15,7 @@ std::optional<Violation> CommitsOwnTerm(const Step& step,
   if (term == step.after.term) return std::nullopt;
   return Violation{"commits_own_term",
                    fmt::format("leader {} of term {} committed entry {} of "
-                               "term {} by counting",
+                               "term {} by counting replicas",
                                step.node, step.after.term, step.after.commit,
                                term.value_or(0)),
                    "earlier_term"};

@@ -19,10 +19,9 @@ TEST(CommitsOwnTerm, HoldsForAnEntryOfTheTerm) {
 }
 
 TEST(CommitsOwnTerm, FallsForAnOlderOne) {
-  EXPECT_TRUE(Falls(CommitsOwnTerm(LeaderCommits(2).View(), Ghost()),
-                    "commits_own_term",
-                    "leader 1 of term 3 committed entry 2 of term 2 by "
-                    "counting"));
+  EXPECT_TRUE(Falls(
+      CommitsOwnTerm(LeaderCommits(2).View(), Ghost()), "commits_own_term",
+      "leader 1 of term 3 committed entry 2 of term 2 by counting replicas"));
 }
 
 TEST(CommitsOwnTerm, HoldsForAFollowerAndWithoutNews) {

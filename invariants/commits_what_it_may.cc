@@ -53,8 +53,8 @@ std::optional<Violation> CommitsWhatItMay(const Step& step,
   }
   return Violation{
       "commits_what_it_may",
-      fmt::format("leader {} of term {} knows that a quorum has "
-                  "entry {}, and has committed only {}",
+      fmt::format("leader {} of term {} knows that a quorum has entry {}, but "
+                  "its commit index is only {}",
                   step.node, step.after.term, may, step.after.commit),
       "not_committed"};
 }

@@ -27,8 +27,8 @@ TEST(CommitsWhatItMay, HoldsUpToWhatAQuorumHas) {
 TEST(CommitsWhatItMay, FallsBehindIt) {
   EXPECT_TRUE(Falls(CommitsWhatItMay(Leads(3).View(), Ghost()),
                     "commits_what_it_may",
-                    "leader 1 of term 3 knows that a quorum has entry 3, and "
-                    "has committed only 2"));
+                    "leader 1 of term 3 knows that a quorum has entry 3, but "
+                    "its commit index is only 2"));
 }
 
 TEST(CommitsWhatItMay, AsksBothHalvesOfAJointMembership) {

@@ -53,8 +53,9 @@ std::optional<Violation> CommitsWhatItWasTold(const Step& step,
   }
   return Violation{
       "commits_what_it_was_told",
-      fmt::format("node {} of term {} has committed {} after {} of term {} "
-                  "from {}, which says that {} is, and {} was before",
+      fmt::format("node {} (term {}) set its commit index to {} after {} of "
+                  "term {} from node {}, which commits only up to index {}; "
+                  "its previous commit index was {}",
                   step.node, step.after.term, step.after.commit,
                   raft::Name(step.delivered->type), step.delivered->term,
                   step.delivered->from, told, step.before.commit),

@@ -27,8 +27,9 @@ TEST(CommitsWhatItWasTold, KeepsToWhatAnAppendVouchesFor) {
   EXPECT_TRUE(Holds(CommitsWhatItWasTold(Gets(append, 5).View(), Ghost())));
   EXPECT_TRUE(Falls(CommitsWhatItWasTold(Gets(append, 6).View(), Ghost()),
                     "commits_what_it_was_told",
-                    "node 1 of term 3 has committed 6 after MsgApp of term 3 "
-                    "from 2, which says that 5 is, and 2 was before"));
+                    "node 1 (term 3) set its commit index to 6 after MsgApp of "
+                    "term 3 from node 2, which commits only up to index 5; its "
+                    "previous commit index was 2"));
 }
 
 TEST(CommitsWhatItWasTold, KeepsToWhatHeartbeatsSnapshotsAndClaimsSay) {

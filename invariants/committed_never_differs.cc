@@ -20,8 +20,8 @@ std::optional<Violation> CommittedNeverDiffers(const Step& step,
     if (committed == 0 || !term || *term == committed) continue;
     return Violation{
         "committed_never_differs",
-        fmt::format("node {} committed entry {} of term {}, where one of term "
-                    "{} was committed",
+        fmt::format("node {} committed entry {} of term {}, but an entry of "
+                    "term {} was already committed at that index",
                     step.node, index, *term, committed),
         "different_term"};
   }

@@ -28,7 +28,8 @@ TEST(CommittedNeverDiffers, FallsWhenAnotherEntryIsCommitted) {
   EXPECT_TRUE(Falls(
       CommittedNeverDiffers(Commits(2, 3, {1, 2, 3}, 3).View(), AfterCommit()),
       "committed_never_differs",
-      "node 2 committed entry 3 of term 3, where one of term 2 was committed"));
+      "node 2 committed entry 3 of term 3, but an entry of term 2 was already "
+      "committed at that index"));
 }
 
 TEST(CommittedNeverDiffers, FallsWhenASnapshotEndsInAnotherEntry) {

@@ -32,8 +32,8 @@ std::optional<Violation> ElectedByItsLog(const Step& step,
     if (voters.empty() || behind > voters.size() / 2) continue;
     return Violation{
         "elected_by_its_log",
-        fmt::format("node {} was elected in term {} with a log that ends with "
-                    "entry {} of term {}: {} of {} voters have more",
+        fmt::format("node {} was elected in term {} with last entry {} of term "
+                    "{}, but {} of {} voters have a more up-to-date log",
                     step.node, step.after.term, step.last_before.index,
                     step.last_before.term, voters.size() - behind,
                     voters.size()),

@@ -29,8 +29,8 @@ TEST(ElectedByItsLog, FallsWhenAllOthersHaveMore) {
   Scene longer = Wins({.term = 1, .index = 3}, {.term = 2, .index = 1});
   EXPECT_TRUE(Falls(ElectedByItsLog(longer.View(), Ghost()),
                     "elected_by_its_log",
-                    "node 1 was elected in term 3 with a log that ends with "
-                    "entry 2 of term 1: 2 of 3 voters have more"));
+                    "node 1 was elected in term 3 with last entry 2 of term 1, "
+                    "but 2 of 3 voters have a more up-to-date log"));
 }
 
 TEST(ElectedByItsLog, SaysNothingOfVotersThatHaveGoneOn) {

@@ -11,13 +11,13 @@ std::optional<Violation> ElectionSafety(const Step& step, const Ghost& ghost) {
   if (*leader == step.node) {
     // Its log may differ from the one that it led with before.
     return Violation{"election_safety",
-                     fmt::format("node {} was elected in term {} twice",
+                     fmt::format("node {} was elected twice in term {}",
                                  step.node, step.after.term),
                      "elected_twice"};
   }
   return Violation{"election_safety",
-                   fmt::format("nodes {} and {} both lead term {}", *leader,
-                               step.node, step.after.term),
+                   fmt::format("nodes {} and {} were both elected in term {}",
+                               *leader, step.node, step.after.term),
                    "two_leaders"};
 }
 

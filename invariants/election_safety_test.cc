@@ -29,14 +29,15 @@ TEST(ElectionSafety, FallsWhenTwoNodesLeadATerm) {
   Remember(Elected(1, 2).View(), ghost);
   Remember(Elected(3, 5).View(), ghost);
   EXPECT_TRUE(Falls(ElectionSafety(Elected(2, 2).View(), ghost),
-                    "election_safety", "nodes 1 and 2 both lead term 2"));
+                    "election_safety",
+                    "nodes 1 and 2 were both elected in term 2"));
 }
 
 TEST(ElectionSafety, FallsWhenANodeIsElectedTwiceInATerm) {
   Ghost ghost;
   Remember(Elected(1, 2).View(), ghost);
   EXPECT_TRUE(Falls(ElectionSafety(Elected(1, 2).View(), ghost),
-                    "election_safety", "node 1 was elected in term 2 twice"));
+                    "election_safety", "node 1 was elected twice in term 2"));
 }
 
 }  // namespace

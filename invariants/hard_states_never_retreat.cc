@@ -21,18 +21,19 @@ std::optional<Violation> HardStatesNeverRetreat(const Step& step,
   if (after == before) return std::nullopt;
   if (after.term < before.term) {
     return Fall("term_decreased",
-                fmt::format("the disk of node {} goes from term {} to {}",
+                fmt::format("node {} lowered its stored term from {} to {}",
                             step.node, before.term, after.term));
   }
   if (after.commit < before.commit) {
-    return Fall("commit_decreased",
-                fmt::format("the disk of node {} goes from commit {} to {}",
-                            step.node, before.commit, after.commit));
+    return Fall(
+        "commit_decreased",
+        fmt::format("node {} lowered its stored commit index from {} to {}",
+                    step.node, before.commit, after.commit));
   }
   if (after.commit > step.durable.last_index) {
     return Fall("commit_beyond_log",
-                fmt::format("the disk of node {} has commit {}, and a log that "
-                            "ends at {}",
+                fmt::format("node {} stored commit index {}, but its stored "
+                            "log ends at index {}",
                             step.node, after.commit, step.durable.last_index));
   }
   return std::nullopt;

@@ -34,16 +34,15 @@ TEST(HardStatesNeverRetreat, HoldsForWhatGoesOn) {
 TEST(HardStatesNeverRetreat, FallsForEachThatGoesBack) {
   const raft::HardState before{.term = 3, .vote = 2, .commit = 5};
   EXPECT_TRUE(FallsWith(before, {.term = 2, .vote = 2, .commit = 5},
-                        "the disk of node 1 goes from term 3 to 2"));
+                        "node 1 lowered its stored term from 3 to 2"));
   EXPECT_TRUE(FallsWith(before, {.term = 4, .vote = 2, .commit = 4},
-                        "the disk of node 1 goes from commit 5 to 4"));
+                        "node 1 lowered its stored commit index from 5 to 4"));
 }
 
 TEST(HardStatesNeverRetreat, FallsForACommitBehindTheEndOfTheLog) {
-  EXPECT_TRUE(FallsWith({.term = 3, .vote = 2, .commit = 5},
-                        {.term = 3, .vote = 2, .commit = 8},
-                        "the disk of node 1 has commit 8, and a log that ends "
-                        "at 7"));
+  EXPECT_TRUE(FallsWith(
+      {.term = 3, .vote = 2, .commit = 5}, {.term = 3, .vote = 2, .commit = 8},
+      "node 1 stored commit index 8, but its stored log ends at index 7"));
 }
 
 }  // namespace

@@ -12,8 +12,8 @@ std::optional<Violation> LeaderAppendOnly(const Step& step, const Ghost&) {
   if (!leads) return std::nullopt;
   return Violation{
       "leader_append_only",
-      fmt::format("node {} leads term {} and cut its log from {} on", step.node,
-                  step.after.term, step.truncated_from),
+      fmt::format("leader {} of term {} truncated its own log from index {}",
+                  step.node, step.after.term, step.truncated_from),
       "truncated"};
 }
 

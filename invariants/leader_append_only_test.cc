@@ -34,7 +34,7 @@ TEST(LeaderAppendOnly, HoldsWhenADeposedLeaderCutsItsLog) {
 TEST(LeaderAppendOnly, FallsWhenALeaderCutsItsLog) {
   EXPECT_TRUE(Falls(LeaderAppendOnly(Cut().View(), Ghost()),
                     "leader_append_only",
-                    "node 1 leads term 2 and cut its log from 3 on"));
+                    "leader 1 of term 2 truncated its own log from index 3"));
 }
 
 TEST(LeaderAppendOnly, FallsWhenALeaderTakesASnapshotForItsLog) {

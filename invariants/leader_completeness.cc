@@ -19,11 +19,11 @@ std::optional<Violation> LeaderCompleteness(const Step& step,
   if (committed == 0 || (term && *term == committed)) return std::nullopt;
   return Violation{
       "leader_completeness",
-      fmt::format(
-          "node {} leads term {} without entry {} of term {}, which was "
-          "committed in term {}; it has term {} there (0: nothing)",
-          step.node, step.after.term, index, committed,
-          ghost.committed[index].committed_in, term.value_or(0)),
+      fmt::format("node {} leads term {} without entry {} of term {}, which "
+                  "was committed in term {}; its log has term {} at that index "
+                  "(0: no entry)",
+                  step.node, step.after.term, index, committed,
+                  ghost.committed[index].committed_in, term.value_or(0)),
       "missing_entry"};
 }
 

@@ -40,13 +40,13 @@ TEST(LeaderCompleteness, FallsWhenTheLeaderLacksIt) {
       Falls(LeaderCompleteness(Elected(2, 3, {1}).View(), AfterCommit()),
             "leader_completeness",
             "node 2 leads term 3 without entry 2 of term 2, which was "
-            "committed in term 2; it has term 0 there"));
+            "committed in term 2; its log has term 0 at that index"));
 }
 
 TEST(LeaderCompleteness, FallsWhenTheLeaderHasAnotherEntryThere) {
   EXPECT_TRUE(
       Falls(LeaderCompleteness(Elected(2, 3, {1, 1}).View(), AfterCommit()),
-            "leader_completeness", "it has term 1 there"));
+            "leader_completeness", "its log has term 1 at that index"));
 }
 
 TEST(LeaderCompleteness, LooksPastWhatWasCommittedInLaterTerms) {

@@ -20,8 +20,8 @@ std::optional<Violation> LeadersAreAnswered(const Step& step,
                                     : "a heartbeat";
   return Violation{
       "leaders_are_answered",
-      fmt::format("node {} of term {} has got {} from its leader {}, has "
-                  "nothing left to do, and does not answer",
+      fmt::format("node {} (term {}) received {} from leader {} and has no "
+                  "pending work, but sent no response",
                   step.node, step.after.term, what, step.after.lead),
       (owed & NodeMemory::kAppend) != 0 ? "append" : "heartbeat"};
 }

@@ -18,11 +18,11 @@ Scene Gets(raft::MessageType type) {
 }
 
 TEST(LeadersAreAnswered, FallsWhenNothingIsSent) {
-  EXPECT_TRUE(Falls(
-      LeadersAreAnswered(Gets(raft::MessageType::kApp).View(), Ghost()),
-      "leaders_are_answered",
-      "node 1 of term 3 has got entries or a snapshot from its leader 2, has "
-      "nothing left to do, and does not answer"));
+  EXPECT_TRUE(
+      Falls(LeadersAreAnswered(Gets(raft::MessageType::kApp).View(), Ghost()),
+            "leaders_are_answered",
+            "node 1 (term 3) received entries or a snapshot from leader 2 and "
+            "has no pending work, but sent no response"));
   EXPECT_FALSE(Holds(
       LeadersAreAnswered(Gets(raft::MessageType::kSnap).View(), Ghost())));
   EXPECT_FALSE(Holds(

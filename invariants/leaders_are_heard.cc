@@ -18,8 +18,8 @@ std::optional<Violation> LeadersAreHeard(const Step& step,
   }
   return Violation{
       "leaders_are_heard",
-      fmt::format("node {} heard from leader {} of term {}, and its election "
-                  "timer is at {}",
+      fmt::format("node {} received a message from leader {} of term {} but "
+                  "did not reset its election timer, which is at {}",
                   step.node, step.delivered->from, step.delivered->term,
                   step.after.election_elapsed),
       "timer_not_reset"};

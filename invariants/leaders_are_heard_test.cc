@@ -26,8 +26,8 @@ TEST(LeadersAreHeard, FallsWhenTheTimerGoesOn) {
         raft::MessageType::kSnap}) {
     EXPECT_TRUE(Falls(LeadersAreHeard(Heard(type, 4).View(), Ghost()),
                       "leaders_are_heard",
-                      "node 1 heard from leader 2 of term 3, and its election "
-                      "timer is at 4"));
+                      "node 1 received a message from leader 2 of term 3 but "
+                      "did not reset its election timer, which is at 4"));
   }
 }
 

@@ -56,8 +56,8 @@ std::optional<Violation> LeasesAreHonoured(const Step& step,
   }
   return Violation{
       "leases_are_honoured",
-      fmt::format("node {} of term {}, bound by a lease, helps node {} to be "
-                  "elected in term {}",
+      fmt::format("node {} (term {}) supported the election of node {} in term "
+                  "{} before the current leader's lease had expired",
                   step.node, step.before.term, step.delivered->from,
                   step.delivered->term),
       "voted_during_lease"};

@@ -31,8 +31,8 @@ TEST(LeasesAreHonoured, FallsWhenTheTermIsTakenUp) {
   scene.step.after.term = 4;
   EXPECT_TRUE(Falls(LeasesAreHonoured(scene.View(), Ghost()),
                     "leases_are_honoured",
-                    "node 1 of term 3, bound by a lease, helps node 3 to be "
-                    "elected in term 4"));
+                    "node 1 (term 3) supported the election of node 3 in term "
+                    "4 before the current leader's lease had expired"));
 }
 
 TEST(LeasesAreHonoured, FallsWhenAPreVoteIsGranted) {

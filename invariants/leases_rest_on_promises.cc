@@ -26,8 +26,8 @@ std::optional<Violation> LeasesRestOnPromises(const Step& step,
     if (voters.empty() || promised > voters.size() / 2) continue;
     return Violation{
         "leases_rest_on_promises",
-        fmt::format("leader {} of term {} holds a lease, and {} of {} voters "
-                    "keep to it",
+        fmt::format("leader {} of term {} holds a read lease, but only {} of "
+                    "{} voters are bound by it",
                     step.node, step.after.term, promised, voters.size()),
         "no_quorum"};
   }

@@ -24,10 +24,10 @@ TEST(LeasesRestOnPromises, HoldsWhileAQuorumKeepsToIt) {
 }
 
 TEST(LeasesRestOnPromises, FallsWhenNobodyElseDoes) {
-  EXPECT_TRUE(
-      Falls(LeasesRestOnPromises(Leases(false, false).View(), Ghost()),
-            "leases_rest_on_promises",
-            "leader 1 of term 2 holds a lease, and 1 of 3 voters keep to it"));
+  EXPECT_TRUE(Falls(LeasesRestOnPromises(Leases(false, false).View(), Ghost()),
+                    "leases_rest_on_promises",
+                    "leader 1 of term 2 holds a read lease, but only 1 of 3 "
+                    "voters are bound by it"));
 }
 
 TEST(LeasesRestOnPromises, AsksForBothHalvesOfAJointMembership) {

@@ -39,16 +39,15 @@ Reason Overfull(const Step& step, const PeerView& peer) {
     uint64_t bytes = 0;
     for (const NodeMemory::Sent& sent : window.sent) bytes += sent.bytes;
     if (window.sent.size() >= limits.max_inflight) {
-      return {
-          "unacknowledged_appends",
-          fmt::format("sent one more append to node {} than {} that are not "
-                      "acknowledged",
-                      peer.id, window.sent.size())};
+      return {"unacknowledged_appends",
+              fmt::format("sent another append to node {} although its "
+                          "unacknowledged appends had reached the limit ({})",
+                          peer.id, window.sent.size())};
     }
     if (!window.sent.empty() && bytes >= limits.max_inflight_bytes) {
       return {"unacknowledged_bytes",
-              fmt::format("sent one more append to node {} than {} bytes that "
-                          "are not acknowledged, allowed are {}",
+              fmt::format("sent another append to node {} with {} bytes "
+                          "unacknowledged; the limit is {}",
                           peer.id, bytes, limits.max_inflight_bytes)};
     }
     Send(message.entries.back().index,
@@ -68,10 +67,11 @@ Reason Broken(const Step& step) {
     }
     const uint64_t bytes = EncodedBytes(message.entries);
     if (bytes <= limits.max_size_per_message) continue;
-    return {"message_size",
-            fmt::format("{} entries of {} bytes in one append, allowed are {}",
-                        message.entries.size(), bytes,
-                        limits.max_size_per_message)};
+    return {
+        "message_size",
+        fmt::format(
+            "sent {} entries of {} bytes in one append; the limit is {} bytes",
+            message.entries.size(), bytes, limits.max_size_per_message)};
   }
   if (step.applied.size() > 1 &&
       limits.max_committed_size != raft::kUnlimited) {
@@ -79,15 +79,15 @@ Reason Broken(const Step& step) {
     if (bytes > limits.max_committed_size) {
       return {
           "apply_batch_size",
-          fmt::format("{} entries of {} bytes applied at once, allowed are "
-                      "{}",
+          fmt::format("applied {} entries of {} bytes in one batch; the limit "
+                      "is {} bytes",
                       step.applied.size(), bytes, limits.max_committed_size)};
     }
   }
   if (step.applying_bytes > limits.max_committed_size) {
     return {"applying_size",
-            fmt::format("{} bytes and one more entry handed out to be applied, "
-                        "allowed are {}",
+            fmt::format("released another entry for application with {} bytes "
+                        "still unapplied; the limit is {}",
                         step.applying_bytes, limits.max_committed_size)};
   }
   const bool may_overfill = !step.sent.empty() && !step.peers.empty() &&
@@ -98,15 +98,16 @@ Reason Broken(const Step& step) {
       if (!overfull.key.empty()) return overfull;
     }
     if (peer.inflight > limits.max_inflight) {
-      return {"inflight_appends",
-              fmt::format("{} appends in flight to node {}, allowed are {}",
-                          peer.inflight, peer.id, limits.max_inflight)};
+      return {
+          "inflight_appends",
+          fmt::format("has {} appends in flight to node {}; the limit is {}",
+                      peer.inflight, peer.id, limits.max_inflight)};
     }
     if (peer.inflight > 1 &&
         peer.inflight_bytes_before_newest >= limits.max_inflight_bytes) {
       return {"inflight_bytes",
-              fmt::format("{} bytes and one more append in flight to node {}, "
-                          "allowed are {}",
+              fmt::format("had {} bytes in flight to node {} and added another "
+                          "append; the limit is {} bytes",
                           peer.inflight_bytes_before_newest, peer.id,
                           limits.max_inflight_bytes)};
     }
@@ -121,7 +122,7 @@ Reason Broken(const Step& step) {
   const uint64_t unapplied = step.memory->unapplied + payload;
   if (payload == 0 || unapplied <= limits.max_uncommitted_size) return {};
   return {"uncommitted_size",
-          fmt::format("{} bytes that are not applied, allowed are {}",
+          fmt::format("has {} bytes of unapplied proposals; the limit is {}",
                       unapplied, limits.max_uncommitted_size)};
 }
 
@@ -136,7 +137,7 @@ std::optional<Violation> LimitsAreKept(const Step& step,
   const Reason broken = Broken(step);
   if (broken.key.empty()) return std::nullopt;
   return Violation{"limits_are_kept",
-                   fmt::format("node {} has {}", step.node, broken.text),
+                   fmt::format("node {} {}", step.node, broken.text),
                    std::string(broken.key)};
 }
 

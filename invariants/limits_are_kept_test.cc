@@ -27,8 +27,8 @@ TEST(LimitsAreKept, HoldsForMessagesWithinTheLimitAndForOneEntry) {
 TEST(LimitsAreKept, FallsForALargerMessage) {
   EXPECT_TRUE(Falls(LimitsAreKept(Appends(2, 31).View(), Ghost()),
                     "limits_are_kept",
-                    "node 1 has 2 entries of 32 bytes in one append, allowed "
-                    "are 31"));
+                    "node 1 sent 2 entries of 32 bytes in one append; the "
+                    "limit is 31 bytes"));
 }
 
 TEST(LimitsAreKept, FallsWhenTooMuchIsAppliedAtOnce) {
@@ -81,7 +81,8 @@ TEST(LimitsAreKept, FallsWhenMoreAppendsAreSentThanTheWindowHas) {
   EXPECT_TRUE(Holds(LimitsAreKept(scene.View(), Ghost())));
   scene.step.limits.max_inflight = 1;
   EXPECT_TRUE(Falls(LimitsAreKept(scene.View(), Ghost()), "limits_are_kept",
-                    "node 1 has sent one more append to node 2 than 1"));
+                    "node 1 sent another append to node 2 although its "
+                    "unacknowledged appends had reached the limit (1)"));
   scene.step.delivered = Delivered{.type = raft::MessageType::kAppResp,
                                    .from = 2,
                                    .term = 2,
@@ -108,8 +109,8 @@ TEST(LimitsAreKept, FallsWhenAnAppendFollowsAFullWindowOfBytes) {
   EXPECT_TRUE(Holds(LimitsAreKept(scene.View(), Ghost())));
   scene.peers.front().inflight_bytes_before_newest = 100;
   EXPECT_TRUE(Falls(LimitsAreKept(scene.View(), Ghost()), "limits_are_kept",
-                    "node 1 has 100 bytes and one more append in flight to "
-                    "node 2, allowed are 100"));
+                    "node 1 had 100 bytes in flight to node 2 and added "
+                    "another append; the limit is 100 bytes"));
 }
 
 // As when a second membership change is refused while the first one is large.

@@ -13,18 +13,18 @@ std::optional<Violation> LogMatching(const Step& step, const Ghost& ghost) {
     if (seen->content != content) {
       return Violation{
           "log_matching",
-          fmt::format("node {} has an entry of index {} and term {} with "
-                      "content {:016x}, where {:016x} was seen before",
-                      step.node, entry.index, entry.term, content,
-                      seen->content),
+          fmt::format(
+              "node {} has entry {} of term {} with content hash {:016x}, but "
+              "the same index and term had hash {:016x} before",
+              step.node, entry.index, entry.term, content, seen->content),
           "different_content"};
     }
     const auto previous = PreviousTerm(step, i);
     if (previous && *previous != seen->previous_term) {
       return Violation{
           "log_matching",
-          fmt::format("node {} has an entry of index {} and term {} after one "
-                      "of term {}, where term {} was seen before",
+          fmt::format("node {} has entry {} of term {} after an entry of term "
+                      "{}, but in another log it follows an entry of term {}",
                       step.node, entry.index, entry.term, *previous,
                       seen->previous_term),
           "different_previous_term"};

@@ -40,7 +40,7 @@ TEST(LogMatching, FallsWhenTheContentDiffers) {
   scene.appended = {EntryOf(2, 2, "c")};
   EXPECT_TRUE(Falls(LogMatching(scene.View(), AfterTwoEntries()),
                     "log_matching",
-                    "node 2 has an entry of index 2 and term 2 with content"));
+                    "node 2 has entry 2 of term 2 with content hash"));
 }
 
 TEST(LogMatching, FallsWhenTheTypeDiffers) {
@@ -53,10 +53,10 @@ TEST(LogMatching, FallsWhenTheTypeDiffers) {
 TEST(LogMatching, FallsWhenTheEntryBeforeDiffers) {
   Scene scene = WithLog(2, 2, {2, 2});
   scene.appended = {EntryOf(2, 2, "b")};
-  EXPECT_TRUE(
-      Falls(LogMatching(scene.View(), AfterTwoEntries()), "log_matching",
-            "node 2 has an entry of index 2 and term 2 after one of term 2, "
-            "where term 1 was seen before"));
+  EXPECT_TRUE(Falls(LogMatching(scene.View(), AfterTwoEntries()),
+                    "log_matching",
+                    "node 2 has entry 2 of term 2 after an entry of term 2, "
+                    "but in another log it follows an entry of term 1"));
 }
 
 TEST(LogMatching, FallsInTheMiddleOfWhatIsAppended) {

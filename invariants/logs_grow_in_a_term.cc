@@ -20,8 +20,7 @@ std::optional<Violation> LogsGrowInATerm(const Step& step,
   }
   return Violation{
       "logs_grow_in_a_term",
-      fmt::format("node {} of term {} had entry {} of that term, and has it no "
-                  "more",
+      fmt::format("node {} is still in term {} but lost entry {} of that term",
                   step.node, step.after.term, last.index),
       "entry_lost"};
 }

@@ -18,10 +18,9 @@ Scene Cut(raft::EntryId last, std::vector<raft::Term> terms) {
 }
 
 TEST(LogsGrowInATerm, FallsWhenEntriesOfTheTermAreGone) {
-  EXPECT_TRUE(
-      Falls(LogsGrowInATerm(Cut({2, 3}, {0, 1, 2}).View(), Ghost()),
-            "logs_grow_in_a_term",
-            "node 1 of term 2 had entry 3 of that term, and has it no more"));
+  EXPECT_TRUE(Falls(LogsGrowInATerm(Cut({2, 3}, {0, 1, 2}).View(), Ghost()),
+                    "logs_grow_in_a_term",
+                    "node 1 is still in term 2 but lost entry 3 of that term"));
 }
 
 TEST(LogsGrowInATerm, FallsWhenAnotherEntryStandsThere) {

@@ -15,8 +15,8 @@ std::optional<Violation> LongerLogsGetTime(const Step& step,
   return Violation{
       "longer_logs_get_time",
       fmt::format(
-          "node {} campaigns {} ticks after one whose log is longer and "
-          "whom it does not ask has asked it for a vote",
+          "node {} started an election only {} ticks after a vote request from "
+          "a node that has a longer log and is not among its voters",
           step.node, step.election_tick - step.memory->yields + step.ticks),
       "campaigned_early"};
 }

@@ -39,10 +39,11 @@ std::optional<Violation> ThenCampaignsAfter(uint64_t ticks, Scene asked,
 }
 
 TEST(LongerLogsGetTime, FallsWhenItCampaignsTooEarly) {
-  EXPECT_TRUE(Falls(ThenCampaignsAfter(3, AskedBy({.term = 4, .index = 8})),
-                    "longer_logs_get_time",
-                    "node 1 campaigns 3 ticks after one whose log is longer and "
-                    "whom it does not ask has asked it for a vote"));
+  EXPECT_TRUE(
+      Falls(ThenCampaignsAfter(3, AskedBy({.term = 4, .index = 8})),
+            "longer_logs_get_time",
+            "node 1 started an election only 3 ticks after a vote request from "
+            "a node that has a longer log and is not among its voters"));
   EXPECT_FALSE(Holds(ThenCampaignsAfter(9, AskedBy({.term = 5, .index = 2}))));
 }
 

@@ -22,10 +22,10 @@ std::optional<Violation> MatchIsAcknowledged(const Step& step,
     if (peer.match <= std::max(known, told) && peer.match >= least) continue;
     return Violation{
         "match_is_acknowledged",
-        fmt::format("leader {} of term {} counts on node {} for entries up to "
-                    "{}; it did so up to {}, and hears of {}",
-                    step.node, step.after.term, peer.id, peer.match, known,
-                    told),
+        fmt::format(
+            "leader {} of term {} set the match index of node {} to {}; it was "
+            "{} before, and this step acknowledged index {} (0: none)",
+            step.node, step.after.term, peer.id, peer.match, known, told),
         "wrong_match"};
   }
   return std::nullopt;

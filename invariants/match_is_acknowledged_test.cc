@@ -28,10 +28,11 @@ TEST(MatchIsAcknowledged, HoldsForWhatWasSaid) {
 }
 
 TEST(MatchIsAcknowledged, FallsForMoreAndForLess) {
-  EXPECT_TRUE(Falls(MatchIsAcknowledged(Counts(6, 5).View(), Ghost()),
-                    "match_is_acknowledged",
-                    "leader 1 of term 3 counts on node 2 for entries up to 6; "
-                    "it did so up to 4, and hears of 5"));
+  EXPECT_TRUE(
+      Falls(MatchIsAcknowledged(Counts(6, 5).View(), Ghost()),
+            "match_is_acknowledged",
+            "leader 1 of term 3 set the match index of node 2 to 6; it was 4 "
+            "before, and this step acknowledged index 5 (0: none)"));
   EXPECT_FALSE(Holds(MatchIsAcknowledged(Counts(4, 5).View(), Ghost())));
 }
 

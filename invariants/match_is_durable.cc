@@ -19,8 +19,8 @@ std::optional<Violation> MatchIsDurable(const Step& step,
     if (peer.match <= peer.durable.last_index) continue;
     return Violation{
         "match_is_durable",
-        fmt::format("leader {} of term {} counts on node {} for entries up to "
-                    "{}, where only {} are durable",
+        fmt::format("leader {} of term {} believes that node {} has entries up "
+                    "to index {}, but that node's durable log ends at index {}",
                     step.node, step.after.term, peer.id, peer.match,
                     peer.durable.last_index),
         "not_durable"};

@@ -31,8 +31,8 @@ TEST(MatchIsDurable, HoldsUpToWhatIsDurable) {
 TEST(MatchIsDurable, FallsBeyondIt) {
   EXPECT_TRUE(Falls(MatchIsDurable(Leads({Peer(5, 3, 4)}).View(), Ghost()),
                     "match_is_durable",
-                    "leader 1 of term 3 counts on node 2 for entries up to 5, "
-                    "where only 4 are durable"));
+                    "leader 1 of term 3 believes that node 2 has entries up to "
+                    "index 5, but that node's durable log ends at index 4"));
 }
 
 TEST(MatchIsDurable, FallsWhenThePeerForgotTheTermToo) {

@@ -11,9 +11,9 @@ std::optional<Violation> MatchNeverRetreats(const Step& step,
       if (after.id != before.id || after.match >= before.match) continue;
       return Violation{
           "match_never_retreats",
-          fmt::format("leader {} took back the match of node {} "
-                      "from {} to {}",
-                      step.node, after.id, before.match, after.match),
+          fmt::format(
+              "leader {} lowered the match index of node {} from {} to {}",
+              step.node, after.id, before.match, after.match),
           "decreased"};
     }
   }

@@ -32,7 +32,7 @@ TEST(MatchNeverRetreats, HoldsWhenItStaysOrGrows) {
 TEST(MatchNeverRetreats, FallsWhenItShrinks) {
   EXPECT_TRUE(Falls(MatchNeverRetreats(From(4, 3).View(), Ghost()),
                     "match_never_retreats",
-                    "leader 1 took back the match of node 2 from 4 to 3"));
+                    "leader 1 lowered the match index of node 2 from 4 to 3"));
 }
 
 TEST(MatchNeverRetreats, HoldsForANewLeader) {

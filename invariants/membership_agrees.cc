@@ -18,19 +18,24 @@ bool Has(const raft::IdList& ids, raft::NodeId id) {
 
 // Why nobody should go by this membership; empty if all is well with it.
 Reason Defect(const raft::ConfState& members) {
-  if (members.voters.empty()) return {"no_voters", "it has no voters"};
+  if (members.voters.empty()) {
+    return {"no_voters", "the membership has no voters"};
+  }
   if (members.voters_outgoing.empty() &&
       (!members.learners_next.empty() || members.auto_leave)) {
-    return {"joint_fields_set", "it is not joint and has to be left"};
+    return {
+        "joint_fields_set",
+        "the membership is not joint but has auto-leave or next learners set"};
   }
   for (const raft::NodeId id : members.learners) {
     if (Has(members.voters, id) || Has(members.voters_outgoing, id)) {
-      return {"learner_is_voter", "a learner votes"};
+      return {"learner_is_voter", "a node is both a learner and a voter"};
     }
   }
   for (const raft::NodeId id : members.learners_next) {
     if (!Has(members.voters_outgoing, id)) {
-      return {"demoted_not_outgoing", "a voter to be demoted is not leaving"};
+      return {"demoted_not_outgoing",
+              "a next learner is not an outgoing voter"};
     }
   }
   return {};
@@ -52,7 +57,8 @@ Reason BadlyLeft(const Step& step) {
   }
   if (after.voters != before.voters) {
     return {"wrong_voters_after_joint",
-            "the joint membership before it had other incoming voters"};
+            "the voters differ from the incoming voters of the joint "
+            "membership that it left"};
   }
   bool same_learners = after.learners.size() ==
                        before.learners.size() + before.learners_next.size();
@@ -61,7 +67,8 @@ Reason BadlyLeft(const Step& step) {
   }
   if (same_learners) return {};
   return {"wrong_learners_after_joint",
-          "the joint membership before it led to other learners"};
+          "the learners differ from those specified by the joint membership "
+          "that it left"};
 }
 
 }  // namespace
@@ -73,8 +80,8 @@ std::optional<Violation> MembershipAgrees(const Step& step,
   const auto fall = [&](const Reason& what) {
     return Violation{
         "membership_agrees",
-        fmt::format("node {} has at index {} voters {} outgoing "
-                    "{} learners {}: {}",
+        fmt::format("node {} at applied index {} has voters {}, outgoing "
+                    "voters {} and learners {}: {}",
                     step.node, step.after.applied, members.voters,
                     members.voters_outgoing, members.learners, what.text),
         std::string(what.key)};
@@ -86,7 +93,7 @@ std::optional<Violation> MembershipAgrees(const Step& step,
     }
   }
   if (step.node_membership != nullptr && *step.node_membership != members) {
-    return fall({"node_differs", "it goes by another membership"});
+    return fall({"node_differs", "its Raft core uses a different membership"});
   }
   const Ghost::Membership* known = ghost.MembershipAt(MembershipIndex(step));
   if (const auto defect = BadlyLeft(step); !defect.key.empty()) {
@@ -98,7 +105,8 @@ std::optional<Violation> MembershipAgrees(const Step& step,
       (known->index == MembershipIndex(step) || !AppliesChange(step));
   if (comparable && known->content != ContentOf(members)) {
     return fall({"nodes_differ",
-                 fmt::format("another was seen at index {}", known->index)});
+                 fmt::format("a different membership was recorded for index {}",
+                             known->index)});
   }
   return std::nullopt;
 }

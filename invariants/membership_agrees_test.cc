@@ -50,8 +50,8 @@ TEST(MembershipAgrees, FallsForAnotherAtTheSameChange) {
   EXPECT_TRUE(Falls(
       MembershipAgrees(Has(2, 5, kTwo).View(), After(Has(1, 5, kThree))),
       "membership_agrees",
-      "node 2 has at index 5 voters [1, 2] outgoing [] learners []: another "
-      "was seen at index 5"));
+      "node 2 at applied index 5 has voters [1, 2], outgoing voters [] and "
+      "learners []: a different membership was recorded for index 5"));
 }
 
 TEST(MembershipAgrees, FallsForASnapshotWithAnotherThanTheChangeBeforeIt) {
@@ -63,7 +63,8 @@ TEST(MembershipAgrees, FallsWhenTheNodeGoesByAnother) {
   Scene scene = Has(1, 5, kThree);
   scene.step.node_membership = &kTwo;
   EXPECT_TRUE(Falls(MembershipAgrees(scene.View(), Ghost()),
-                    "membership_agrees", "it goes by another membership"));
+                    "membership_agrees",
+                    "its Raft core uses a different membership"));
 }
 
 TEST(MembershipAgrees, FallsForAMembershipThatCannotBe) {

@@ -3,7 +3,7 @@
 // clang-format off
 
 // harness/action/apply.cc
-{"apply-1", "it has work or a membership that no step has shown"},
+{"apply-1", "the node has pending work or a membership that no step reported"},
 
 // harness/durable/disk_model.cc
 {"disk_model-1", "a snapshot that was opened is in memory"},
@@ -73,42 +73,42 @@
 {"wal_directory_fuzz-9", "a node has entries up to {}: {}"},
 
 // harness/world/clients.cc
-{"clients-1", "client {} has an open call"},
+{"clients-1", "client {} already has an open call"},
 
 // harness/world/disk.cc
-{"disk-1", "the simulated disk fails"},
+{"disk-1", "simulated disk failure"},
 
 // harness/world/file_disk.cc
-{"file_disk-1", "the disk is refused: {}"},
-{"file_disk-2", "a log of etcd's"},
-{"file_disk-3", "a new disk"},
+{"file_disk-1", "cannot open the storage: {}"},
+{"file_disk-2", "creating a log in etcd's format"},
+{"file_disk-3", "initializing the disk"},
 
 // harness/world/network.cc
-{"network-1", "there are {} messages, not {}"},
-{"network-2", "there are {} messages on the link, not {}"},
+{"network-1", "only {} messages are in flight, expected at least {}"},
+{"network-2", "only {} messages are on the link, expected at least {}"},
 
 // harness/world/proposal.cc
-{"proposal-1", "a change of {} nodes has no old form"},
+{"proposal-1", "a change of {} nodes cannot be encoded as a ConfChange (v1)"},
 
 // harness/world/replica.cc
-{"replica-1", "snapshot {} does not load: {}"},
-{"stepper-1/2", "node {} does not start: {}"},
+{"replica-1", "cannot load snapshot {}: {}"},
+{"stepper-1/2", "cannot start node {}: {}"},
 
 // harness/world/replica_bytes.cc
-{"replica_bytes-1", "a read has a context of {} bytes"},
-{"replica_bytes-2", "it has no change number"},
-{"replica_bytes-3", "an empty disk takes any snapshot"},
+{"replica_bytes-1", "a read context has the unexpected length of {} bytes"},
+{"replica_bytes-2", "the membership change number is missing"},
+{"replica_bytes-3", "an empty disk rejected the initial snapshot"},
 
 // harness/world/replica_effects.h
-{"replica_effects-1", "entry {} is no command: {}"},
-{"replica-1/2", "snapshot {} does not load: {}"},
+{"replica_effects-1", "entry {} is not a command: {}"},
+{"replica-1/2", "cannot load snapshot {}: {}"},
 
 // harness/world/sim_disk.cc
-{"sim_disk-1", "no write waits for a sync"},
-{"sim_disk-2", "a write waits for a sync of its own"},
+{"sim_disk-1", "no write is waiting for an fsync"},
+{"sim_disk-2", "an earlier write is still waiting for its fsync"},
 
 // harness/world/sim_file.cc
-{"sim_file-1", "no bit {} of byte {} in {} bytes"},
+{"sim_file-1", "bit {} of byte {} is outside a file of {} bytes"},
 
 // harness/world/sim_file_system.cc
 {"sim_file_system-1", "Input/output error"},
@@ -118,17 +118,17 @@
 {"sim_file_system-5", "file {} is not open"},
 {"sim_file_system-6", "File exists"},
 {"sim_file_system-7", "Is a directory"},
-{"sim_file_system-8", "file {} is only read"},
+{"sim_file_system-8", "file {} is open read-only"},
 {"sim_file_system-9", "make room in"},
 {"sim_file_system-10", " is locked"},
-{"sim_file_system-11", "{} and {} are not in one directory"},
+{"sim_file_system-11", "{} and {} are in different directories"},
 {"sim_file_system-12", "Directory not empty"},
 {"sim_file_system-13", "make the directory"},
 {"sim_file_system-14", "sync the directory"},
 
 // harness/world/sim_file_system_crash.cc
-{"sim_file_system_crash-1", "{} choices where {} are to be made"},
-{"sim_file_system_crash-2", "there is no {}"},
+{"sim_file_system_crash-1", "got {} crash choices, expected {}"},
+{"sim_file_system_crash-2", "file {} does not exist"},
 
 // invariants/linearizability/conflict_fuzz.cc
 {"conflict_fuzz-1", "of a {} {:b} {} in conflict:\n{}"},

@@ -15,144 +15,137 @@ struct Row {
 // In the order of the enumerators.
 constexpr auto kRows = std::to_array<Row>({
     {"leader elected",
-     "A node won an election. The first of a cluster counts, too."},
+     "A node won an election. The cluster's first election counts."},
     {"leader re-elected",
-     "A node won an election after another leader had been there before."},
+     "A node won an election after the cluster had already had a leader."},
     {"leader stepped down for a later term",
-     "A leader heard of a later term and became a follower."},
+     "A leader saw a later term and became a follower."},
     {"leader stepped down by check-quorum",
-     "A leader did not hear from a quorum for an election timeout and gave up,"
-     " in the same term."},
+     "A leader stepped down within its term because no quorum responded for "
+     "an election timeout."},
     {"leader removed",
-     "A leader applied the change that removed itself from the voters."},
+     "A leader applied the membership change that removed it from the voters."},
     {"campaign forced",
-     "A node began an election although no timeout had passed: it was told "
-     "to."},
-    {"pre-vote granted",
-     "A node would vote for a pre-candidate (thesis §9.6)."},
-    {"pre-vote refused", "A node would not vote for a pre-candidate."},
-    {"vote refused", "A candidate was refused a vote in its term."},
+     "A node started an election on request, before its election timeout."},
+    {"pre-vote granted", "A node granted a pre-vote (Raft thesis §9.6)."},
+    {"pre-vote refused", "A node rejected a pre-vote."},
+    {"vote refused", "A node rejected a vote request."},
     {"vote refused for a stale log",
-     "A voter that had voted for nobody in the term refused a vote: the "
-     "candidate's log ends before its own."},
+     "A node that had not voted in the term rejected a vote request, because "
+     "the candidate's log was less up-to-date than its own."},
     {"vote request ignored for a lease",
-     "A request for a vote of a later term was passed over without an answer, "
-     "because the node had heard from a leader lately."},
-    {"transfer done",
-     "A leader handed its leadership over to the node that it was asked for."},
+     "A node ignored a vote request for a later term, because it had recently "
+     "received a message from its leader."},
+    {"transfer done", "A leader transferred leadership to the requested node."},
     {"transfer aborted",
-     "A leader that was handing its leadership over gave up and leads on."},
-    {"leader forgotten", "A follower was told to forget who leads, and did."},
+     "A leader aborted a leadership transfer and stayed leader."},
+    {"leader forgotten",
+     "A follower forgot its leader on request (ForgetLeader)."},
     {"append rejected",
-     "A follower refused entries because its log has none, or another one, "
-     "before them."},
+     "A follower rejected an append, because the preceding entry was missing "
+     "from its log or had another term."},
     {"log conflict truncated",
-     "A follower's log had entries of another leader, which were cut off and "
-     "replaced."},
+     "A follower replaced conflicting entries from an earlier leader."},
     {"peer reported unreachable",
-     "A leader was told that a peer cannot be reached."},
+     "The application reported to a leader that a peer is unreachable."},
     {"inflights full",
-     "A leader had as many unacknowledged messages under way to a peer as it "
-     "may have."},
+     "A leader reached its limit of unacknowledged appends to a peer."},
     {"message cut by its size limit",
-     "A leader had more entries to send than a message may hold."},
+     "A leader had more entries to send than fit into one message."},
     {"application paged",
-     "A node applied some of its committed entries, and the others later: "
-     "together they were above the limit."},
+     "A node applied its committed entries in several batches, because "
+     "together they exceeded the size limit."},
     {"proposal dropped",
-     "A proposal was not taken: nobody leads, or the leader hands over, or has"
-     " too much that is not applied yet."},
-    {"proposal forwarded", "A follower passed a proposal on to its leader."},
+     "A node dropped a proposal: there was no leader, a leadership transfer "
+     "was in progress, or too many bytes were unapplied."},
+    {"proposal forwarded", "A follower forwarded a proposal to its leader."},
     {"snapshot sent",
-     "A leader sent a snapshot to a peer that lacks entries which are no "
-     "longer in its log."},
+     "A leader sent a snapshot to a peer that needed compacted entries."},
     {"snapshot installed",
-     "A node replaced its state and its log by a snapshot."},
-    {"snapshot refused",
-     "A node was sent a snapshot that it did not need, and took nothing of "
-     "it."},
+     "A node replaced its state machine and its log with a snapshot."},
+    {"snapshot refused", "A node ignored a snapshot that it did not need."},
     {"snapshot reported as failed",
-     "A leader was told that a snapshot did not arrive."},
+     "The application reported to a leader that a snapshot was not delivered."},
     {"membership entry applied",
-     "A node applied an entry that changes the membership, or could have."},
+     "A node applied a membership change entry, whether or not the change "
+     "took effect."},
     {"membership change refused when applied",
-     "A membership change was committed, but is none that can be made: all "
-     "nodes refuse it alike."},
+     "A committed membership change was invalid or obsolete, so a node "
+     "rejected it. All nodes reject the same changes."},
     {"joint membership entered",
-     "A node applied a change after which decisions need two majorities (paper"
-     " §6)."},
+     "A node entered joint consensus, in which decisions need two majorities "
+     "(Raft paper §6)."},
     {"joint membership left",
-     "A node applied the change that ends a joint membership."},
+     "A node applied the change that ends joint consensus."},
     {"joint membership left under another leader",
-     "A joint membership was entered under one leader and left under the next "
-     "one."},
+     "The cluster entered joint consensus under one leader and left it under "
+     "a later one."},
     {"learner promoted", "A learner became a voter."},
     {"voter demoted",
-     "A voter became a learner, at once or when a joint membership was left."},
+     "A voter became a learner, either directly or at the end of joint "
+     "consensus."},
     {"node joined with an empty disk",
-     "A node that had no log got its first state, by a snapshot."},
-    {"node crashed", "A node's process ended without warning."},
-    {"unsynced writes lost", "A crash took writes that were not synced yet."},
-    {"disk failed", "A disk refused to write, and its node halted."},
-    {"node restarted", "A node started again from its disk."},
-    {"write acknowledged", "A client was told that its write took effect."},
+     "A node without a log received its first state in a snapshot."},
+    {"node crashed", "A node's process stopped without warning."},
+    {"unsynced writes lost", "A crash lost writes that had not been fsynced."},
+    {"disk failed", "A disk write failed, and the node stopped."},
+    {"node restarted", "A node restarted from its disk."},
+    {"write acknowledged", "A client received the acknowledgement of a write."},
     {"repeated command applied once",
-     "A client asked again for a write that had taken effect already, and it "
-     "did not take effect twice."},
-    {"read answered", "A client got an answer to a read."},
+     "A client retried a write that had already taken effect, and the write "
+     "was not applied twice."},
+    {"read answered", "A client received the result of a read."},
     {"read confirmed by a quorum",
-     "A leader answered a read after a quorum had confirmed that it still "
-     "leads."},
+     "A leader served a read after a quorum had confirmed its leadership "
+     "(ReadIndex)."},
     {"read answered by a lease",
-     "A leader answered a read without asking anybody, by the promises of its "
-     "voters (thesis §6.4.1)."},
-    {"read forwarded", "A follower passed a read on to its leader."},
-    {"read refused", "A read was turned away, to be asked again."},
+     "A leader served a read under its lease, without contacting other nodes "
+     "(Raft thesis §6.4.1)."},
+    {"read forwarded", "A follower forwarded a read to its leader."},
+    {"read refused", "A node rejected a read, which the client can retry."},
     {"settled",
-     "After the last action all faults ended, or all but those that may last, "
-     "and the cluster did all that it owes then."},
+     "The liveness phase ran to its end. In this phase all faults stop, "
+     "except those that the run allows to last."},
     {"inflights full of bytes",
-     "A leader had as many unacknowledged bytes under way to a peer as it may "
-     "have."},
+     "A leader reached its limit of unacknowledged bytes to a peer."},
     {"proposal over the size limit",
-     "A leader refused a proposal because too many bytes wait to be applied."},
+     "A leader rejected a proposal because too many bytes were unapplied."},
     {"link full",
-     "A message was lost because too many were on its way between the same two"
-     " nodes."},
+     "The network dropped a message because the link between two nodes was "
+     "full."},
     {"follower found by probes",
-     "A leader found out, by sending a message at a time, where a follower's "
-     "log agrees with its own."},
+     "A leader found the point where a follower's log matches its own, by "
+     "probing with one append at a time."},
     {"follower caught up by a snapshot",
-     "A follower that had needed a snapshot goes on with entries."},
+     "A follower that had needed a snapshot resumed normal replication."},
     {"restarted from a snapshot",
-     "A node started again from a snapshot that it had taken or been sent "
-     "since it was born."},
+     "A node restarted from a snapshot that it had created or received, not "
+     "from its initial state."},
     {"entries kept without their term",
-     "A crash left entries of a term that the node's own term does not know of"
-     " yet."},
+     "A crash kept entries of a term but lost the write of that term itself."},
     {"straggler told",
-     "A node answered a message of an older term, so that who sent it hears of"
-     " the later one."},
+     "A node responded to a message from an earlier term, so that the sender "
+     "learns the later term."},
     {"commit learned from a claim",
-     "A node learned from an answer or a request, not from an append, that "
-     "entries are committed."},
+     "A node learned from a vote rejection that entries are committed."},
     {"write of an older term ignored",
-     "A node's storage thread finished a write that had been asked for in an "
-     "older term, which counts for nothing."},
+     "A node ignored the completion of a storage write that it had issued in "
+     "an earlier term."},
     {"vote for another log ignored",
-     "A candidate got a vote for a log that it no longer has, and did not "
-     "count it."},
-    {"log segment cut", "A node's log went on in a new file."},
-    {"disk full", "A disk had no room left for a write."},
+     "A candidate ignored a vote that was granted for a log that the "
+     "candidate has since lost or changed."},
+    {"log segment cut",
+     "A node's write-ahead log continued in a new segment file."},
+    {"disk full", "A write failed because the disk was full."},
     {"restarted after a kill",
-     "A node started again after its process was killed while its computer "
-     "went on, so that writes without a sync were still there."},
+     "A node restarted after its process was killed. The machine stayed up, "
+     "so writes without an fsync survived."},
     {"torn tail cut off",
-     "A node that started again cut off what a crash had left half written at "
-     "the end of its log."},
+     "A restarting node removed a partly written record from the end of its "
+     "log."},
     {"restarted from an older snapshot",
-     "A node that started again found its last snapshot unusable, and took an "
-     "older one."},
+     "A restarting node could not use its newest snapshot and loaded an older "
+     "one."},
 });
 static_assert(kRows.size() == kMilestones);
 

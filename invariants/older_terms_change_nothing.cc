@@ -19,20 +19,25 @@ Reason Changed(const Step& step) {
   const NodeView& before = step.before;
   const NodeView& after = step.after;
   if (before.term != after.term) {
-    return {"term_changed", fmt::format("goes to term {}", after.term)};
+    return {"term_changed", fmt::format("moved to term {}", after.term)};
   }
   if (before.vote != after.vote) {
     return {"vote_changed",
-            fmt::format("votes for {} after {}", after.vote, before.vote)};
+            fmt::format("changed its vote to {} (previously {}; 0: no vote)",
+                        after.vote, before.vote)};
   }
   if (before.role == after.role) return {};
-  if (Campaigns(after.role)) return {"campaign_started", "campaigns"};
-  if (after.role == raft::Role::kLeader) return {"became_leader", "leads"};
+  if (Campaigns(after.role)) return {"campaign_started", "started an election"};
+  if (after.role == raft::Role::kLeader) {
+    return {"became_leader", "became leader"};
+  }
   const bool learned =
       step.delivered->claimed.has_value() && after.commit > before.commit;
   if (Campaigns(before.role) && learned) return {};
-  if (Campaigns(before.role)) return {"campaign_ended", "campaigns no more"};
-  return {"stepped_down", "leads no more"};
+  if (Campaigns(before.role)) {
+    return {"campaign_ended", "abandoned its election"};
+  }
+  return {"stepped_down", "stepped down"};
 }
 
 }  // namespace
@@ -48,7 +53,8 @@ std::optional<Violation> OlderTermsChangeNothing(const Step& step,
   if (changed.key.empty()) return std::nullopt;
   return Violation{
       "older_terms_change_nothing",
-      fmt::format("node {} of term {} got {} of term {} from {}, and {}",
+      fmt::format("node {} (term {}) received a stale {} of term {} from node "
+                  "{} and {}",
                   step.node, step.before.term, raft::Name(step.delivered->type),
                   step.delivered->term, step.delivered->from, changed.text),
       fmt::format("{}.{}", changed.key, raft::Name(step.delivered->type))};

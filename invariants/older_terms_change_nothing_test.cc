@@ -27,11 +27,11 @@ TEST(OlderTermsChangeNothing, FallsWhenTheNodeCampaigns) {
   scene.step.after.role = raft::Role::kPreCandidate;
   EXPECT_TRUE(Falls(OlderTermsChangeNothing(scene.View(), Ghost()),
                     "older_terms_change_nothing",
-                    "node 1 of term 4 got MsgTimeoutNow of term 3 from 2, and "
-                    "campaigns"));
+                    "node 1 (term 4) received a stale MsgTimeoutNow of term 3 "
+                    "from node 2 and started an election"));
   scene.step.after.term = 5;
   EXPECT_TRUE(Falls(OlderTermsChangeNothing(scene.View(), Ghost()),
-                    "older_terms_change_nothing", "goes to term 5"));
+                    "older_terms_change_nothing", "moved to term 5"));
 }
 
 TEST(OlderTermsChangeNothing, FallsWhenTheNodeVotes) {
@@ -44,7 +44,7 @@ TEST(OlderTermsChangeNothing, LetsClaimsOfACommitEndACampaignAndNothingElse) {
   Scene scene = Gets(raft::MessageType::kVoteResp, raft::Role::kCandidate);
   scene.step.after.role = raft::Role::kFollower;
   EXPECT_TRUE(Falls(OlderTermsChangeNothing(scene.View(), Ghost()),
-                    "older_terms_change_nothing", "campaigns no more"));
+                    "older_terms_change_nothing", "abandoned its election"));
   scene.step.delivered->claimed = raft::EntryId{.term = 2, .index = 7};
   EXPECT_FALSE(Holds(OlderTermsChangeNothing(scene.View(), Ghost())));
   scene.step.after.commit = 7;

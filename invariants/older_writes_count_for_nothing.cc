@@ -11,12 +11,11 @@ std::optional<Violation> OlderWritesCountForNothing(const Step& step,
       !step.trusts_more) {
     return std::nullopt;
   }
-  return Violation{
-      "older_writes_count_for_nothing",
-      fmt::format("node {} of term {} heard of a write of term {}, and takes "
-                  "more of its log for durable than before",
-                  step.node, step.before.term, *step.heard_write),
-      "stale_completion"};
+  return Violation{"older_writes_count_for_nothing",
+                   fmt::format("node {} (term {}) marked more of its log as "
+                               "durable after a write completion from term {}",
+                               step.node, step.before.term, *step.heard_write),
+                   "stale_completion"};
 }
 
 }  // namespace invariants

@@ -26,8 +26,8 @@ testing::AssertionResult IsFine(Scene scene) {
 TEST(OlderWritesCountForNothing, FallsWhenOneCounts) {
   EXPECT_TRUE(Falls(OlderWritesCountForNothing(Hears(4).View(), Ghost()),
                     "older_writes_count_for_nothing",
-                    "node 1 of term 5 heard of a write of term 4, and takes "
-                    "more of its log for durable than before"));
+                    "node 1 (term 5) marked more of its log as durable after a "
+                    "write completion from term 4"));
 }
 
 TEST(OlderWritesCountForNothing, HoldsForOneOfItsTerm) {
@@ -37,7 +37,8 @@ TEST(OlderWritesCountForNothing, HoldsForOneOfItsTerm) {
 // An answer that has lost its term is not taken for one of this term.
 TEST(OlderWritesCountForNothing, FallsForOneOfNoTerm) {
   EXPECT_TRUE(Falls(OlderWritesCountForNothing(Hears(0).View(), Ghost()),
-                    "older_writes_count_for_nothing", "a write of term 0"));
+                    "older_writes_count_for_nothing",
+                    "a write completion from term 0"));
 }
 
 TEST(OlderWritesCountForNothing, HoldsWhenNothingComesOfIt) {

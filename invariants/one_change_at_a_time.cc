@@ -9,8 +9,8 @@ std::optional<Violation> OneChangeAtATime(const Step& step,
   if (step.unapplied_changes <= 1) return std::nullopt;
   return Violation{
       "one_change_at_a_time",
-      fmt::format("leader {} of term {} appended a membership change while {} "
-                  "others in its log are not applied",
+      fmt::format("leader {} of term {} appended a membership change while its "
+                  "log had unapplied ones ({})",
                   step.node, step.after.term, step.unapplied_changes - 1),
       "overlapping_changes"};
 }

@@ -17,8 +17,8 @@ TEST(OneChangeAtATime, HoldsForOneAndFallsForTwo) {
   scene.step.unapplied_changes = 2;
   EXPECT_TRUE(Falls(OneChangeAtATime(scene.View(), Ghost()),
                     "one_change_at_a_time",
-                    "leader 1 of term 3 appended a membership change while 1 "
-                    "others in its log are not applied"));
+                    "leader 1 of term 3 appended a membership change while its "
+                    "log had unapplied ones (1)"));
 }
 
 }  // namespace

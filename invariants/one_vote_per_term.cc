@@ -14,8 +14,8 @@ std::optional<Violation> KeepsItsVote(const Step& step) {
     return std::nullopt;
   }
   return Violation{"one_vote_per_term",
-                   fmt::format("the disk of node {} had a vote for {} in term "
-                               "{}, and has one for {}",
+                   fmt::format("node {} had stored a vote for node {} in term "
+                               "{}, and changed it to {} (0: no vote)",
                                step.node, before.vote, before.term, after.vote),
                    "stored_vote_changed"};
 }
@@ -29,10 +29,11 @@ std::optional<Violation> OneVotePerTerm(const Step& step, const Ghost& ghost) {
   ForEachVote(step, [&](raft::Term term, raft::NodeId candidate) {
     const auto vote = ghost.VoteOf(step.node, term);
     if (!vote || *vote == candidate) return;
-    violation = {"one_vote_per_term",
-                 fmt::format("node {} voted for {} and for {} in term {}",
-                             step.node, *vote, candidate, term),
-                 "two_votes"};
+    violation = {
+        "one_vote_per_term",
+        fmt::format("node {} voted for both node {} and node {} in term {}",
+                    step.node, *vote, candidate, term),
+        "two_votes"};
   });
   return violation;
 }

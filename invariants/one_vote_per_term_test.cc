@@ -55,17 +55,17 @@ TEST(OneVotePerTerm, FallsForADiskThatForgetsAVote) {
     scene.step.hard_state = {.term = 5, .vote = vote, .commit = 3};
     EXPECT_TRUE(Falls(OneVotePerTerm(scene.View(), Ghost()),
                       "one_vote_per_term",
-                      vote == 3 ? "the disk of node 1 had a vote for 2 in term "
-                                  "5, and has one for 3"
-                                : "the disk of node 1 had a vote for 2 in term "
-                                  "5, and has one for 0"));
+                      vote == 3 ? "node 1 had stored a vote for node 2 in term "
+                                  "5, and changed it to 3 (0: no vote)"
+                                : "node 1 had stored a vote for node 2 in term "
+                                  "5, and changed it to 0 (0: no vote)"));
   }
 }
 
 TEST(OneVotePerTerm, FallsWhenASecondCandidateGetsAVote) {
   EXPECT_TRUE(Falls(OneVotePerTerm(Votes(1, 3, 5).View(), AfterVote()),
                     "one_vote_per_term",
-                    "node 1 voted for 2 and for 3 in term 5"));
+                    "node 1 voted for both node 2 and node 3 in term 5"));
 }
 
 TEST(OneVotePerTerm, FallsWhenACrashForgotTheVote) {
@@ -78,7 +78,7 @@ TEST(OneVotePerTerm, FallsWhenACrashForgotTheVote) {
 TEST(OneVotePerTerm, CountsTheVoteThatALeaderGaveItself) {
   EXPECT_TRUE(Falls(OneVotePerTerm(Elected(1, 5).View(), AfterVote()),
                     "one_vote_per_term",
-                    "node 1 voted for 2 and for 1 in term 5"));
+                    "node 1 voted for both node 2 and node 1 in term 5"));
 }
 
 }  // namespace

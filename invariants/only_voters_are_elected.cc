@@ -8,8 +8,8 @@ std::optional<Violation> OnlyVotersAreElected(const Step& step,
                                               const Ghost& /*ghost*/) {
   if (step.elected_voter.value_or(true)) return std::nullopt;
   return Violation{"only_voters_are_elected",
-                   fmt::format("node {} leads term {} and is no voter of its "
-                               "own membership",
+                   fmt::format("node {} was elected in term {} but is not a "
+                               "voter in its own membership",
                                step.node, step.after.term),
                    "not_a_voter"};
 }

@@ -18,10 +18,9 @@ TEST(OnlyVotersAreElected, HoldsForAVoterAndWhenNobodyIsElected) {
 TEST(OnlyVotersAreElected, FallsForAnybodyElse) {
   Scene scene = Elected(1, 3);
   scene.step.elected_voter = false;
-  EXPECT_TRUE(Falls(OnlyVotersAreElected(scene.View(), Ghost()),
-                    "only_voters_are_elected",
-                    "node 1 leads term 3 and is no voter of its own "
-                    "membership"));
+  EXPECT_TRUE(Falls(
+      OnlyVotersAreElected(scene.View(), Ghost()), "only_voters_are_elected",
+      "node 1 was elected in term 3 but is not a voter in its own membership"));
 }
 
 }  // namespace

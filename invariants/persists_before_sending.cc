@@ -28,8 +28,8 @@ std::optional<Violation> PersistsBeforeSending(const Step& step,
     const auto fall = [&](std::string_view key, std::string_view what) {
       return Violation{
           "persists_before_sending",
-          fmt::format("node {} sent {} of term {} to {}, but {} (durable: term "
-                      "{}, vote {}, entries up to {})",
+          fmt::format("node {} sent {} of term {} to node {}, but {} (durable: "
+                      "term {}, vote {}, last index {})",
                       step.node, raft::Name(message.type), message.term,
                       message.to, what, durable.term, durable.vote,
                       durable.last_index),

@@ -39,8 +39,8 @@ TEST(PersistsBeforeSending, FallsForAnEntryThatIsNot) {
       PersistsBeforeSending(
           Sends(Acknowledges(4), {.term = 3, .last_index = 3}).View(), Ghost()),
       "persists_before_sending",
-      "node 1 sent MsgAppResp of term 3 to 2, but entry 4 is not durable "
-      "(durable: term 3, vote 0, entries up to 3)"));
+      "node 1 sent MsgAppResp of term 3 to node 2, but entry 4 is not durable "
+      "(durable: term 3, vote 0, last index 3)"));
 }
 
 TEST(PersistsBeforeSending, FallsForAVoteOrATermThatIsNot) {

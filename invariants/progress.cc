@@ -7,7 +7,7 @@ namespace invariants {
 std::optional<Violation> Progress(const Step& step, const Ghost& /*ghost*/) {
   if (!step.settled || step.settled->missing.empty()) return std::nullopt;
   return Violation{"progress",
-                   fmt::format("after {} rounds without a fault: {}",
+                   fmt::format("after {} rounds of the liveness phase, {}",
                                step.settled->rounds, step.settled->missing),
                    step.settled->key};
 }

@@ -25,30 +25,34 @@ std::optional<Violation> ProgressIsConsistent(const Step& step,
     const auto fall = [&](std::string_view key, std::string_view what) {
       return Violation{
           "progress_is_consistent",
-          fmt::format("leader {} has for node {} match {}, next {} and {} "
-                      "appends of {} bytes in flight: {}",
+          fmt::format("leader {} tracks node {} with match index {}, next "
+                      "index {} and {} appends ({} bytes) in flight: {}",
                       step.node, peer.id, peer.match, peer.next, peer.inflight,
                       peer.inflight_bytes, what),
           std::string(key)};
     };
     if (peer.match >= peer.next)
-      return fall("match_not_below_next", "match is not below next");
+      return fall("match_not_below_next",
+                  "the match index is not below the next index");
     if (peer.next > step.after.last_index + 1) {
-      return fall("next_beyond_log", "next is beyond the log");
+      return fall("next_beyond_log",
+                  "the next index is beyond the end of the leader's log");
     }
     if (peer.inflight == 0 && peer.inflight_bytes != 0) {
-      return fall("bytes_without_appends", "no append has bytes");
+      return fall("bytes_without_appends",
+                  "bytes are in flight without an append");
     }
     if (!peer.replicates && peer.inflight != 0) {
       return fall("inflight_without_replication",
-                  "only a peer that replicates has appends in flight");
+                  "appends are in flight although the peer is not in the "
+                  "replicate state");
     }
     if (peer.awaits_snapshot && peer.match + 1 >= step.after.first_index) {
       return fall("needless_snapshot",
-                  "it awaits a snapshot that it does not need");
+                  "the peer waits for a snapshot that it does not need");
     }
     if (!peer.active && IsNew(step, peer)) {
-      return fall("new_peer_inactive", "a new peer counts as silent");
+      return fall("new_peer_inactive", "a newly added peer is marked inactive");
     }
   }
   return std::nullopt;

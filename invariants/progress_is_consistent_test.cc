@@ -36,10 +36,10 @@ TEST(ProgressIsConsistent, HoldsWhenItFits) {
 }
 
 TEST(ProgressIsConsistent, FallsWhenMatchIsNotBelowNext) {
-  EXPECT_TRUE(Falls(Of({.id = 2, .match = 3, .next = 3}),
-                    "progress_is_consistent",
-                    "leader 1 has for node 2 match 3, next 3 and 0 appends of "
-                    "0 bytes in flight: match is not below next"));
+  EXPECT_TRUE(Falls(
+      Of({.id = 2, .match = 3, .next = 3}), "progress_is_consistent",
+      "leader 1 tracks node 2 with match index 3, next index 3 and 0 appends "
+      "(0 bytes) in flight: the match index is not below the next index"));
 }
 
 TEST(ProgressIsConsistent, FallsWhenNextIsBeyondTheLog) {

@@ -22,8 +22,9 @@ TEST(Progress, HoldsWhenNothingIsMissingAndOutsideOfASettlePhase) {
 }
 
 TEST(Progress, FallsWithWhatIsMissing) {
-  EXPECT_TRUE(Falls(AfterSettling("nobody leads"), "progress",
-                    "after 240 rounds without a fault: nobody leads"));
+  EXPECT_TRUE(
+      Falls(AfterSettling("there is no leader"), "progress",
+            "after 240 rounds of the liveness phase, there is no leader"));
 }
 
 }  // namespace

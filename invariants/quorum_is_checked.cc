@@ -39,8 +39,9 @@ std::optional<Violation> QuorumIsChecked(const Step& step,
   return Violation{
       "quorum_is_checked",
       fmt::format("leader {} of term {} {}", step.node, before.term,
-                  stays ? "stays, though it heard from no quorum"
-                        : "steps down, though it heard from a quorum"),
+                  stays ? "stayed leader although no quorum responded within "
+                          "an election timeout"
+                        : "stepped down although a quorum had responded"),
       stays ? "stayed_without_quorum" : "stepped_down_with_quorum"};
 }
 

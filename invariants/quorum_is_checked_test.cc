@@ -36,12 +36,12 @@ TEST(QuorumIsChecked, HoldsForALeaderThatHearsAQuorumAndStays) {
 TEST(QuorumIsChecked, FallsWhenALeaderStaysAlone) {
   EXPECT_TRUE(Falls(QuorumIsChecked(Checks(false, false).View(), Ghost()),
                     "quorum_is_checked",
-                    "leader 1 of term 2 stays, though it heard from no"));
+                    "leader 1 of term 2 stayed leader although no quorum"));
 }
 
 TEST(QuorumIsChecked, FallsWhenALeaderWithAQuorumStepsDown) {
   EXPECT_TRUE(Falls(QuorumIsChecked(StepsDown(false, true).View(), Ghost()),
-                    "quorum_is_checked", "steps down, though it heard from a"));
+                    "quorum_is_checked", "stepped down although a quorum"));
 }
 
 TEST(QuorumIsChecked, AsksForBothHalvesOfAJointMembership) {

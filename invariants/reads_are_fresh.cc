@@ -29,10 +29,10 @@ std::optional<Violation> ReadsAreFresh(const Step& step, const Ghost& ghost) {
     if (!floor || answer.index >= *floor) continue;
     return Violation{
         "reads_are_fresh",
-        fmt::format("node {} answered read {} of client {} from index {}, but "
-                    "index {} was answered before it began",
-                    step.node, answer.sequence, answer.client, answer.index,
-                    *floor),
+        fmt::format(
+            "node {} served read {} of client {} at index {}, but an operation "
+            "at index {} had completed before the read started",
+            step.node, answer.sequence, answer.client, answer.index, *floor),
         "stale_read"};
   }
   return std::nullopt;

@@ -50,8 +50,8 @@ TEST(ReadsAreFresh, FallsWhenAWriteBeforeItIsMissing) {
   EXPECT_TRUE(Falls(
       ReadsAreFresh(Answered(true, kReader, 4).View(), AfterBeginning(false)),
       "reads_are_fresh",
-      "node 1 answered read 1 of client 4 from index 4, but index 5 was "
-      "answered before it began"));
+      "node 1 served read 1 of client 4 at index 4, but an operation at index "
+      "5 had completed before the read started"));
 }
 
 TEST(ReadsAreFresh, FallsWhenItIsOlderThanAReadBeforeIt) {
@@ -67,9 +67,10 @@ TEST(ReadsAreFresh, AReadMayBeginAndBeAnsweredInOneStep) {
     return scene;
   };
   EXPECT_TRUE(Holds(ReadsAreFresh(at_once(8).View(), ghost)));
-  EXPECT_TRUE(Falls(ReadsAreFresh(at_once(7).View(), ghost), "reads_are_fresh",
-                    "node 1 answered read 1 of client 6 from index 7, but "
-                    "index 8 was answered before it began"));
+  EXPECT_TRUE(
+      Falls(ReadsAreFresh(at_once(7).View(), ghost), "reads_are_fresh",
+            "node 1 served read 1 of client 6 at index 7, but an operation at "
+            "index 8 had completed before the read started"));
   Ghost after = ghost;
   Remember(at_once(8).View(), after);
   EXPECT_EQ(after.reads, ghost.reads);

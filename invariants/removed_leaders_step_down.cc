@@ -17,12 +17,11 @@ std::optional<Violation> RemovedLeadersStepDown(const Step& step,
       return std::nullopt;
     }
   }
-  return Violation{
-      "removed_leaders_step_down",
-      fmt::format("node {} still leads term {}, is to step down when it is "
-                  "removed, and is no voter of its membership",
-                  step.node, step.after.term),
-      "still_leader"};
+  return Violation{"removed_leaders_step_down",
+                   fmt::format("node {} still leads term {} although it is not "
+                               "a voter and step_down_on_removal is set",
+                               step.node, step.after.term),
+                   "still_leader"};
 }
 
 }  // namespace invariants

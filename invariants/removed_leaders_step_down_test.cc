@@ -30,8 +30,8 @@ class RemovedLeadersStepDownTest : public ::testing::Test {
 
 TEST_F(RemovedLeadersStepDownTest, FallsForALeaderThatIsNoVoter) {
   EXPECT_TRUE(Falls(Check(), "removed_leaders_step_down",
-                    "node 1 still leads term 3, is to step down when it is "
-                    "removed, and is no voter of its membership"));
+                    "node 1 still leads term 3 although it is not a voter and "
+                    "step_down_on_removal is set"));
 }
 
 TEST_F(RemovedLeadersStepDownTest, HoldsForAVoterOfEitherHalf) {

@@ -12,11 +12,13 @@ std::optional<Violation> RolesAreClear(const Step& step,
       step.after.lead == (leads ? step.node : raft::kNone)) {
     return std::nullopt;
   }
-  return Violation{"roles_are_clear",
-                   fmt::format("node {} {} term {} and takes {} for its leader",
-                               step.node, leads ? "leads" : "campaigns in",
-                               step.after.term, step.after.lead),
-                   leads ? "leader" : "candidate"};
+  return Violation{
+      "roles_are_clear",
+      fmt::format(
+          "node {} is {} term {} but records node {} as the leader (0: none)",
+          step.node, leads ? "the leader of" : "a candidate in",
+          step.after.term, step.after.lead),
+      leads ? "leader" : "candidate"};
 }
 
 }  // namespace invariants

@@ -25,7 +25,8 @@ TEST(RolesAreClear, HoldsForALeaderOfItselfAndACandidateOfNobody) {
 
 TEST(RolesAreClear, FallsForTheOthers) {
   EXPECT_TRUE(Falls(With(raft::Role::kPreCandidate, 2), "roles_are_clear",
-                    "node 1 campaigns in term 3 and takes 2 for its leader"));
+                    "node 1 is a candidate in term 3 but records node 2 as the "
+                    "leader (0: none)"));
   EXPECT_FALSE(Holds(With(raft::Role::kCandidate, 2)));
   EXPECT_FALSE(Holds(With(raft::Role::kLeader, 2)));
   EXPECT_FALSE(Holds(With(raft::Role::kLeader, raft::kNone)));

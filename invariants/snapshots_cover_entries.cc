@@ -13,13 +13,11 @@ std::optional<Violation> SnapshotsCoverEntries(const Step& step,
                                    ? *step.accepted_when_handed_out
                                    : AcceptedBy(step);
   if (step.applied.front().index > accepted) return std::nullopt;
-  return Violation{
-      "snapshots_cover_entries",
-      fmt::format(
-          "node {} applied entry {}, which a snapshot of {} covers that "
-          "it has accepted",
-          step.node, step.applied.front().index, accepted),
-      "covered_entry_applied"};
+  return Violation{"snapshots_cover_entries",
+                   fmt::format("node {} applied entry {} after accepting a "
+                               "snapshot at index {}, which covers that entry",
+                               step.node, step.applied.front().index, accepted),
+                   "covered_entry_applied"};
 }
 
 }  // namespace invariants

@@ -25,8 +25,8 @@ TEST(SnapshotsCoverEntries, FallsWhenOneIsApplied) {
   for (const raft::Index accepted : {3, 4, 9}) {
     EXPECT_TRUE(Falls(SnapshotsCoverEntries(Applies(accepted).View(), Ghost()),
                       "snapshots_cover_entries",
-                      fmt::format("node 1 applied entry 3, which a snapshot of "
-                                  "{} covers",
+                      fmt::format("node 1 applied entry 3 after accepting a "
+                                  "snapshot at index {}, which covers",
                                   accepted)));
   }
 }

@@ -17,8 +17,8 @@ std::optional<Violation> SnapshotsGoToActivePeers(const Step& step,
       }
       return Violation{
           "snapshots_go_to_active_peers",
-          fmt::format("leader {} has sent node {} a snapshot, though it has "
-                      "not heard from it",
+          fmt::format("leader {} sent a snapshot to node {}, which has not "
+                      "responded since the last quorum check",
                       step.node, peer.id),
           "inactive_peer"};
     }

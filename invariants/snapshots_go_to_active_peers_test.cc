@@ -20,7 +20,7 @@ Scene Sends() {
 TEST(SnapshotsGoToActivePeers, FallsWhenNothingWasHeardFromThePeer) {
   EXPECT_TRUE(Falls(SnapshotsGoToActivePeers(Sends().View(), Ghost()),
                     "snapshots_go_to_active_peers",
-                    "leader 1 has sent node 2 a snapshot"));
+                    "leader 1 sent a snapshot to node 2"));
 }
 
 TEST(SnapshotsGoToActivePeers, HoldsWhenSomethingWas) {

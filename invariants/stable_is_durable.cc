@@ -13,8 +13,8 @@ std::optional<Violation> StableIsDurable(const Step& step,
   if (step.accepted_before > step.durable.snapshot_index) {
     return Violation{
         "stable_is_durable",
-        fmt::format("node {} takes a snapshot of {} for durable, and its disk "
-                    "has one of {}",
+        fmt::format("node {} treats the snapshot at index {} as durable, but "
+                    "the snapshot on its disk is at index {}",
                     step.node, step.accepted_before,
                     step.durable.snapshot_index),
         "snapshot_not_durable"};
@@ -23,25 +23,26 @@ std::optional<Violation> StableIsDurable(const Step& step,
   const auto fall = [&](std::string_view key, std::string_view what) {
     return Violation{
         "stable_is_durable",
-        fmt::format("node {} takes its log for durable up to {} of {}, but {}",
+        fmt::format("node {} treats its log as durable up to index {} (last "
+                    "index {}), but {}",
                     step.node, stable, step.after.last_index, what),
         std::string(key)};
   };
   if (step.idle && stable < step.after.last_index) {
-    return fall("unstable_when_idle", "nothing is left to write");
+    return fall("unstable_when_idle", "no write is pending for the rest");
   }
   if (step.durable.last_index < stable) {
-    return fall("beyond_disk",
-                fmt::format("its disk ends at {}", step.durable.last_index));
+    return fall("beyond_disk", fmt::format("the log on disk ends at index {}",
+                                           step.durable.last_index));
   }
   const auto term = step.log->TermAt(stable);
   if (!term || !step.stable_term || *term == *step.stable_term) {
     return std::nullopt;
   }
-  return fall("different_term",
-              fmt::format("the disk has an entry of term {} there, the log one "
-                          "of term {}",
-                          *step.stable_term, *term));
+  return fall(
+      "different_term",
+      fmt::format("that entry has term {} on disk and term {} in memory",
+                  *step.stable_term, *term));
 }
 
 }  // namespace invariants

@@ -25,23 +25,22 @@ TEST(StableIsDurable, FallsWhenTheDiskEndsBefore) {
   Scene scene = Writes();
   scene.step.durable.last_index = 1;
   EXPECT_TRUE(Falls(StableIsDurable(scene.View(), Ghost()), "stable_is_durable",
-                    "node 1 takes its log for durable up to 2 of 3, but its "
-                    "disk ends at 1"));
+                    "node 1 treats its log as durable up to index 2 (last "
+                    "index 3), but the log on disk ends at index 1"));
 }
 
 TEST(StableIsDurable, FallsWhenTheDiskHasAnotherEntry) {
   Scene scene = Writes();
   scene.step.stable_term = 1;
   EXPECT_TRUE(Falls(StableIsDurable(scene.View(), Ghost()), "stable_is_durable",
-                    "the disk has an entry of term 1 there, the log one of "
-                    "term 2"));
+                    "that entry has term 1 on disk and term 2 in memory"));
 }
 
 TEST(StableIsDurable, FallsWhenNobodyWillWriteTheRest) {
   Scene scene = Writes();
   scene.step.idle = true;
   EXPECT_TRUE(Falls(StableIsDurable(scene.View(), Ghost()), "stable_is_durable",
-                    "nothing is left to write"));
+                    "no write is pending for the rest"));
 }
 
 }  // namespace

@@ -14,8 +14,9 @@ std::optional<Violation> StateMachineSafety(const Step& step,
     if (known.term == entry.term && known.content == content) continue;
     return Violation{
         "state_machine_safety",
-        fmt::format("node {} applied entry {} of term {} with content {:016x}, "
-                    "where one of term {} with {:016x} was applied before",
+        fmt::format("node {} applied entry {} of term {} with content hash "
+                    "{:016x}, but an entry of term {} with hash {:016x} was "
+                    "already applied at that index",
                     step.node, entry.index, entry.term, content, known.term,
                     known.content),
         "different_entry"};

@@ -42,7 +42,7 @@ TEST(StateMachineSafety, FallsWhenTheDataDiffers) {
 TEST(StateMachineSafety, FallsWhenTheTermDiffers) {
   Scene scene = Applies(2, EntryOf(1, 3, "a"));
   EXPECT_TRUE(Falls(StateMachineSafety(scene.View(), AfterOneEntry()),
-                    "state_machine_safety", "where one of term 2"));
+                    "state_machine_safety", "but an entry of term 2"));
 }
 
 TEST(StateMachineSafety, FallsWhenTheTypeDiffers) {

@@ -13,8 +13,8 @@ std::optional<Violation> StateMachinesAgree(const Step& step,
   if (known == 0 || known == step.state_hash) return std::nullopt;
   return Violation{
       "state_machines_agree",
-      fmt::format("the state of node {} at index {} is {:016x}, "
-                  "where {:016x} was seen before",
+      fmt::format("the state machine of node {} at index {} has hash {:016x}, "
+                  "but hash {:016x} was recorded for that index before",
                   step.node, step.after.applied, step.state_hash, known),
       "different_state"};
 }

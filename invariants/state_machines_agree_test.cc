@@ -32,8 +32,8 @@ TEST(StateMachinesAgree, FallsForDifferentStatesAtOneIndex) {
   EXPECT_TRUE(
       Falls(StateMachinesAgree(At(2, 5, 78).View(), After(At(1, 5, 77))),
             "state_machines_agree",
-            "the state of node 2 at index 5 is 000000000000004e, where "
-            "000000000000004d was seen before"));
+            "the state machine of node 2 at index 5 has hash 000000000000004e, "
+            "but hash 000000000000004d was recorded for that index before"));
 }
 
 }  // namespace

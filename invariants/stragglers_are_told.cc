@@ -31,8 +31,8 @@ std::optional<Violation> StragglersAreTold(const Step& step,
   }
   return Violation{
       "stragglers_are_told",
-      fmt::format("node {} of term {} got {} of term {} from {} and says "
-                  "nothing",
+      fmt::format("node {} (term {}) received a stale {} of term {} from node "
+                  "{} and did not respond with its newer term",
                   step.node, step.after.term, raft::Name(type),
                   step.delivered->term, step.delivered->from),
       fmt::format("no_response.{}", raft::Name(type))};

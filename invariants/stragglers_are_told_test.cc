@@ -30,7 +30,8 @@ TEST(StragglersAreTold, FallsWhenTheyHearNothing) {
   EXPECT_TRUE(Falls(
       StragglersAreTold(Gets(raft::MessageType::kPreVote).View(), Ghost()),
       "stragglers_are_told",
-      "node 1 of term 5 got MsgPreVote of term 3 from 2 and says nothing"));
+      "node 1 (term 5) received a stale MsgPreVote of term 3 from node 2 and "
+      "did not respond with its newer term"));
   EXPECT_FALSE(Holds(
       StragglersAreTold(Gets(raft::MessageType::kHeartbeat).View(), Ghost())));
 }

@@ -11,7 +11,7 @@ std::optional<Violation> TermNeverRetreats(const Step& step,
       step.before.up ? step.before.term : ghost.PromiseOf(step.node);
   if (step.after.term < least) {
     return Violation{"term_never_retreats",
-                     fmt::format("node {} went from term {} to term {}",
+                     fmt::format("node {} went back from term {} to term {}",
                                  step.node, least, step.after.term),
                      "decreased"};
   }
@@ -22,8 +22,8 @@ std::optional<Violation> TermNeverRetreats(const Step& step,
     if (!PromisesTerm(message)) continue;
     if (message.term < least) {
       return Violation{"term_never_retreats",
-                       fmt::format("node {} answered node {} in term {} after "
-                                   "an answer in term {}",
+                       fmt::format("node {} responded to node {} in term {} "
+                                   "after it had sent a response in term {}",
                                    step.node, message.to, message.term, least),
                        "response_term_decreased"};
     }

@@ -42,21 +42,22 @@ TEST(TermNeverRetreats, FallsWhenTheTermShrinks) {
   scene.step.before.term = 3;
   EXPECT_TRUE(Falls(TermNeverRetreats(scene.View(), Ghost()),
                     "term_never_retreats",
-                    "node 1 went from term 3 to term 2"));
+                    "node 1 went back from term 3 to term 2"));
 }
 
 TEST(TermNeverRetreats, FallsWhenACrashForgetsATermThatOthersWereTold) {
   EXPECT_TRUE(Falls(TermNeverRetreats(Restarted(1, 2).View(), AfterAnswerIn(3)),
                     "term_never_retreats",
-                    "node 1 went from term 3 to term 2"));
+                    "node 1 went back from term 3 to term 2"));
 }
 
 TEST(TermNeverRetreats, FallsWhenAnAnswerIsOfATermLeftBehind) {
   Scene scene = Quiet(1, 3);
   scene.sent = {MessageOf(raft::MessageType::kVoteResp, 4, 2)};
-  EXPECT_TRUE(Falls(
-      TermNeverRetreats(scene.View(), AfterAnswerIn(3)), "term_never_retreats",
-      "node 1 answered node 4 in term 2 after an answer in term 3"));
+  EXPECT_TRUE(Falls(TermNeverRetreats(scene.View(), AfterAnswerIn(3)),
+                    "term_never_retreats",
+                    "node 1 responded to node 4 in term 2 after it had sent a "
+                    "response in term 3"));
 }
 
 }  // namespace

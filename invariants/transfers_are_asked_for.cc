@@ -27,24 +27,30 @@ Reason WrongOrder(const raft::Message& order, const Step& step,
   const bool leads =
       ghost.LeaderOf(order.term) == step.node ||
       (BecameLeader(step) && order.term == step.after.term);
-  if (!leads) return {"sender_not_leader", "without leading that term"};
+  if (!leads) {
+    return {"sender_not_leader",
+            "but the sender is not the leader of that term"};
+  }
   // Elsewhere the change may have been made since the message was.
   if (!step.atomic || Votes(order.to, step.membership_before) ||
       Votes(order.to, step.membership)) {
     return {};
   }
-  return {"target_not_voter", "which does not vote"};
+  return {"target_not_voter", "but the target is not a voter"};
 }
 
 // What is wrong with a vote request that says that it was told.
 Reason WrongRequest(const raft::Message& request, const Step& step,
                     const Ghost& ghost) {
-  if (request.type != MessageType::kVote)
-    return {"pre_vote", "with a pre-vote"};
+  if (request.type != MessageType::kVote) {
+    return {"pre_vote", "but a transfer must skip pre-vote"};
+  }
   const raft::Term asked_in = request.term - 1;
   if (!ghost.HasAsked(asked_in, step.node)) {
-    return {"never_requested",
-            fmt::format("and no leader of term {} did", asked_in)};
+    return {
+        "never_requested",
+        fmt::format("but no leader of term {} started a transfer to the sender",
+                    asked_in)};
   }
   const raft::Term told =
       IsTold(step, ghost) ? step.delivered->term : step.memory->told;
@@ -53,7 +59,8 @@ Reason WrongRequest(const raft::Message& request, const Step& step,
                                : told >= asked_in;
   if (was) return {};
   return {"request_not_received",
-          fmt::format("and has not heard so in term {}", asked_in)};
+          fmt::format("but the sender received no MsgTimeoutNow in term {}",
+                      asked_in)};
 }
 
 }  // namespace
@@ -64,21 +71,20 @@ std::optional<Violation> TransfersAreAskedFor(const Step& step,
     Reason wrong;
     std::string_view what;
     if (message.type == MessageType::kTimeoutNow) {
-      what = "tells it to campaign";
+      what = "to transfer leadership";
       wrong = WrongOrder(message, step, ghost);
     } else if ((message.type == MessageType::kVote ||
                 message.type == MessageType::kPreVote) &&
                message.context.view() == kTransferContext) {
-      what = "asks for its vote as told by a leader";
+      what = "as part of a leadership transfer";
       wrong = WrongRequest(message, step, ghost);
     }
     if (wrong.key.empty()) continue;
     return Violation{
         "transfers_are_asked_for",
-        fmt::format("node {} sends node {} {} of term {} and {}, "
-                    "{}",
-                    step.node, message.to, raft::Name(message.type),
-                    message.term, what, wrong.text),
+        fmt::format("node {} sent node {} a {} of term {} {}, {}", step.node,
+                    message.to, raft::Name(message.type), message.term, what,
+                    wrong.text),
         fmt::format("{}.{}", wrong.key, raft::Name(message.type))};
   }
   return std::nullopt;

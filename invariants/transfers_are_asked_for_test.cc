@@ -53,15 +53,16 @@ TEST(TransfersAreAskedFor, FallsForAnOrderToWhoDoesNotVote) {
   scene.step.membership_before = &members;
   EXPECT_TRUE(Falls(TransfersAreAskedFor(scene.View(), Knows()),
                     "transfers_are_asked_for",
-                    "node 1 sends node 2 MsgTimeoutNow of term 3 and tells it "
-                    "to campaign, which does not vote"));
+                    "node 1 sent node 2 a MsgTimeoutNow of term 3 to transfer "
+                    "leadership, but the target is not a voter"));
   members.voters_outgoing = {2};
   EXPECT_TRUE(Holds(TransfersAreAskedFor(scene.View(), Knows())));
 }
 
 TEST(TransfersAreAskedFor, FallsForAnOrderOfWhoDoesNotLead) {
   EXPECT_TRUE(Falls(TransfersAreAskedFor(Orders().View(), Ghost()),
-                    "transfers_are_asked_for", "without leading that term"));
+                    "transfers_are_asked_for",
+                    "but the sender is not the leader of that term"));
 }
 
 TEST(TransfersAreAskedFor, HoldsForARequestOfWhoWasTold) {
@@ -77,11 +78,10 @@ TEST(TransfersAreAskedFor, HoldsForARequestOfWhoWasTold) {
 TEST(TransfersAreAskedFor, FallsForARequestOfWhoWasNotTold) {
   Scene scene = Asks();
   scene.step.delivered.reset();
-  EXPECT_TRUE(Falls(TransfersAreAskedFor(scene.View(), Knows()),
-                    "transfers_are_asked_for",
-                    "node 2 sends node 3 MsgVote of term 4 and asks for its "
-                    "vote as told by a leader, and has not heard so in term "
-                    "3"));
+  EXPECT_TRUE(Falls(
+      TransfersAreAskedFor(scene.View(), Knows()), "transfers_are_asked_for",
+      "node 2 sent node 3 a MsgVote of term 4 as part of a leadership "
+      "transfer, but the sender received no MsgTimeoutNow in term 3"));
   scene.step.atomic = false;
   EXPECT_FALSE(Holds(TransfersAreAskedFor(scene.View(), Knows())));
 }
@@ -95,8 +95,9 @@ TEST(TransfersAreAskedFor, FallsWhenTheOrderIsOfAnOlderTerm) {
 TEST(TransfersAreAskedFor, FallsForARequestThatNoLeaderAskedFor) {
   Ghost ghost = Knows();
   ghost.asked = {{3, 3}, {2, 2}};
-  EXPECT_TRUE(Falls(TransfersAreAskedFor(Asks().View(), ghost),
-                    "transfers_are_asked_for", "and no leader of term 3 did"));
+  EXPECT_TRUE(Falls(
+      TransfersAreAskedFor(Asks().View(), ghost), "transfers_are_asked_for",
+      "but no leader of term 3 started a transfer to the sender"));
 }
 
 TEST(TransfersAreAskedFor, FallsForAPreVote) {

@@ -14,17 +14,17 @@ std::optional<Violation> TransfersEnd(const Step& step,
   }
   const uint64_t ticks = step.memory->timer + step.ticks;
   if (ticks >= step.election_tick) {
-    return Violation{
-        "transfers_end",
-        fmt::format("leader {} still hands over to {} after {} ticks",
-                    step.node, after.transferee, ticks),
-        "not_aborted"};
+    return Violation{"transfers_end",
+                     fmt::format("leader {} is still transferring leadership "
+                                 "to node {} after {} ticks",
+                                 step.node, after.transferee, ticks),
+                     "not_aborted"};
   }
   if (after.election_elapsed >= before.election_elapsed) return std::nullopt;
   return Violation{
       "transfers_end",
-      fmt::format("leader {} gives its transfer to {} more time: its timer "
-                  "goes from {} to {}",
+      fmt::format("leader {} extended its leadership transfer to node {} by "
+                  "setting its timer back from {} to {}",
                   step.node, after.transferee, before.election_elapsed,
                   after.election_elapsed),
       "timer_reset"};

@@ -25,8 +25,8 @@ TEST(TransfersEnd, HoldsWhileTheTimerRuns) {
 TEST(TransfersEnd, FallsWhenTheTimerStartsAnew) {
   EXPECT_TRUE(Falls(TransfersEnd(Transfers(3, 0).View(), Ghost()),
                     "transfers_end",
-                    "leader 1 gives its transfer to 3 more time: its timer "
-                    "goes from 3 to 0"));
+                    "leader 1 extended its leadership transfer to node 3 by "
+                    "setting its timer back from 3 to 0"));
 }
 
 TEST(TransfersEnd, FallsWhenTheTimeIsOverWhateverTheTimerSays) {
@@ -35,8 +35,9 @@ TEST(TransfersEnd, FallsWhenTheTimeIsOverWhateverTheTimerSays) {
   scene.step.ticks = 1;
   EXPECT_TRUE(Holds(TransfersEnd(scene.View(), Ghost())));
   scene.memory.timer = 9;
-  EXPECT_TRUE(Falls(TransfersEnd(scene.View(), Ghost()), "transfers_end",
-                    "leader 1 still hands over to 3 after 10 ticks"));
+  EXPECT_TRUE(Falls(
+      TransfersEnd(scene.View(), Ghost()), "transfers_end",
+      "leader 1 is still transferring leadership to node 3 after 10 ticks"));
 }
 
 TEST(TransfersEnd, HoldsForATransferToAnotherNode) {

@@ -12,8 +12,8 @@ std::optional<Violation> VotesAreForTheLog(const Step& step,
       continue;
     }
     return Violation{"votes_are_for_the_log",
-                     fmt::format("node {} votes for {} in term {} and does not "
-                                 "say for which log",
+                     fmt::format("node {} voted for node {} in term {} without "
+                                 "naming the log that the vote is for",
                                  step.node, message.to, message.term),
                      "log_not_named"};
   }
@@ -21,14 +21,14 @@ std::optional<Violation> VotesAreForTheLog(const Step& step,
     return std::nullopt;
   }
   const raft::EntryId& voted = *step.delivered->voted_log;
-  return Violation{
-      "votes_are_for_the_log",
-      fmt::format(
-          "node {} counts the vote of {} in term {} for a log that ends "
-          "with entry {} of term {}; its own ends with {} of term {}",
-          step.node, step.delivered->from, step.delivered->term, voted.index,
-          voted.term, step.last_before.index, step.last_before.term),
-      "other_log_counted"};
+  return Violation{"votes_are_for_the_log",
+                   fmt::format("node {} counted the vote of node {} in term {} "
+                               "for a log that ends with entry {} of term {}, "
+                               "but its own log ends with entry {} of term {}",
+                               step.node, step.delivered->from,
+                               step.delivered->term, voted.index, voted.term,
+                               step.last_before.index, step.last_before.term),
+                   "other_log_counted"};
 }
 
 }  // namespace invariants

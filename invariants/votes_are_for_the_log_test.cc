@@ -30,10 +30,10 @@ testing::AssertionResult IsFine(Scene scene) {
 
 TEST(VotesAreForTheLog, FallsForOneThatWasLost) {
   Scene scene = Counts(raft::EntryId{.term = 1, .index = 3});
-  EXPECT_TRUE(Falls(VotesAreForTheLog(scene.View(), Ghost()),
-                    "votes_are_for_the_log",
-                    "node 1 counts the vote of 2 in term 3 for a log that ends "
-                    "with entry 3 of term 1; its own ends with 2 of term 1"));
+  EXPECT_TRUE(Falls(
+      VotesAreForTheLog(scene.View(), Ghost()), "votes_are_for_the_log",
+      "node 1 counted the vote of node 2 in term 3 for a log that ends with "
+      "entry 3 of term 1, but its own log ends with entry 2 of term 1"));
 }
 
 TEST(VotesAreForTheLog, FallsForAnotherEntryAtTheSameIndex) {
@@ -47,8 +47,8 @@ TEST(VotesAreForTheLog, FallsWhenOneDoesNotSayForWhich) {
   scene.sent = {MessageOf(raft::MessageType::kVoteResp, 2, 3)};
   EXPECT_TRUE(Falls(VotesAreForTheLog(scene.View(), Ghost()),
                     "votes_are_for_the_log",
-                    "node 1 votes for 2 in term 3 and does not say for which "
-                    "log"));
+                    "node 1 voted for node 2 in term 3 without naming the log "
+                    "that the vote is for"));
   scene.sent.front().reject = true;
   EXPECT_TRUE(IsFine(scene));
 }

@@ -50,7 +50,7 @@ std::optional<invariants::Violation> Applier::Apply(World& world,
   } catch (const std::exception& thrown) {
     // What an action within a settle phase throws was caught there.
     const auto violation =
-        settles ? ThrownBetween(world, thrown.what(), "the settle phase")
+        settles ? ThrownBetween(world, thrown.what(), "the liveness phase")
                 : Caught(thrown.what());
     BreakWhatThrows(world);  // Somebody will show the world.
     return violation;
@@ -64,7 +64,7 @@ std::optional<invariants::Violation> Applier::NotStarted(World& world) const {
     const Replica& replica = world.replica(id);
     if (!replica.broken()) continue;
     ++world.record.actions;
-    return Thrown(id, replica.why_broken(), "its first start");
+    return Thrown(id, replica.why_broken(), "the node's first start");
   }
   return std::nullopt;
 }
@@ -88,16 +88,17 @@ RAFT_INLINE std::optional<invariants::Violation> Applier::ApplyOne(
   }
   if (step_.node == raft::kNone) return std::nullopt;
   if (output_.halted) world.clients.Disconnect(step_.node);
-  asks_ = "the observer after the step";
+  asks_ = "the inspection after the step";
   Observe(world);
-  asks_ = "the milestones";
+  asks_ = "the coverage goals";
   invariants::Note(step_, world.ghost, world.record.milestones);
   asks_ = "the invariants";
   auto violation = Check(world);
   if (!violation) {
     world.Touch(step_.node).Remember(step_, world.ghost);
-    RAFT_CHECK(!audits || world.replica(step_.node).IsShownTruly(),
-               "it has work or a membership that no step has shown");
+    RAFT_CHECK(
+        !audits || world.replica(step_.node).IsShownTruly(),
+        "the node has pending work or a membership that no step reported");
   }
   world.record.highest_commit =
       std::max(world.record.highest_commit, step_.after.commit);

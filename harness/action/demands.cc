@@ -25,9 +25,9 @@ Reason MissingOn(const World& world, const Outside& outside,
     if (!world.Knows(id) || !outside.IsCore(id)) continue;
     const invariants::NodeView view = world.replica(id).View();
     if (!view.up || view.applied == applied) continue;
-    return {"member_behind",
-            fmt::format("node {} has applied {} entries, leader {} {}", id,
-                        view.applied, leader, applied)};
+    return {"member_behind", fmt::format("node {} has applied index {}, while "
+                                         "leader {} has applied index {}",
+                                         id, view.applied, leader, applied)};
   }
   return {};
 }
@@ -37,7 +37,7 @@ Reason MissingAnswer(const World& world) {
     const Call* call = world.clients.OpenCall(client);
     if (call == nullptr) continue;
     return {call->is_read ? "read_unanswered" : "write_unanswered",
-            fmt::format("client {} has no answer to its {}", client,
+            fmt::format("client {} has no response to its {}", client,
                         call->is_read ? "read" : "write")};
   }
   return {};
@@ -58,9 +58,9 @@ class Transfer {
       rounds_.Pass([this] { return Done(); });
     }
     if (rounds_.over() || rounds_.Leader() == heir_) return {};
-    return {
-        "transfer_stuck",
-        fmt::format("leader {} does not hand over to node {}", leader, heir_)};
+    return {"transfer_stuck",
+            fmt::format("leader {} has not transferred leadership to node {}",
+                        leader, heir_)};
   }
 
  private:
@@ -117,22 +117,23 @@ class Transfer {
 Reason Missing(const World& world, const Outside& outside,
                const Rounds& rounds) {
   const raft::NodeId leader = rounds.Leader();
-  if (leader == raft::kNone) return {"no_leader", "nobody leads"};
+  if (leader == raft::kNone) return {"no_leader", "there is no leader"};
   if (Reason missing = MissingAnswer(world); !missing.key.empty()) {
     return missing;
   }
-  if (!rounds.wrote()) return {"no_new_write", "no new write was asked for"};
+  if (!rounds.wrote()) return {"no_new_write", "no new write was proposed"};
   const Replica& first = world.replica(leader);
   const invariants::NodeView ahead = first.View();
   if (ahead.applied < ahead.commit || ahead.commit < ahead.last_index) {
     return {"leader_behind",
-            fmt::format("leader {} has entries up to {}, committed {} and "
-                        "applied {}",
+            fmt::format("leader {} has not applied its whole log (last index "
+                        "{}, commit index {}, applied index {})",
                         leader, ahead.last_index, ahead.commit, ahead.applied)};
   }
   const raft::ConfState& members = first.membership();
-  if (members.auto_leave)
-    return {"joint_not_left", "a joint membership is not left"};
+  if (members.auto_leave) {
+    return {"joint_not_left", "the cluster has not left its joint membership"};
+  }
   for (const raft::IdList* ids :
        {&members.voters, &members.voters_outgoing, &members.learners}) {
     Reason missing = MissingOn(world, outside, *ids, leader);
@@ -153,7 +154,8 @@ raft::Index HighestCommit(const World& world, const Outside& outside) {
 Reason MissingCommit(const World& world, const Outside& outside,
                      raft::Index before) {
   if (HighestCommit(world, outside) > before) return {};
-  return {"no_commit", fmt::format("nothing commits after entry {}", before)};
+  return {"no_commit",
+          fmt::format("no entry after index {} is committed", before)};
 }
 
 Reason HandOver(const World& world, const Outside& outside, Rounds& rounds) {

@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view kLook = "a look at all that it says";
+constexpr std::string_view kLook = "the inspection of the node's state";
 
 // What is asked of nodes that are down, too.
 void AskAny(const Replica& replica) {
@@ -81,7 +81,7 @@ invariants::Violation Thrown(raft::NodeId node, std::string_view text,
                              std::string_view who) {
   const std::string whose =
       node == raft::kNone ? std::string() : fmt::format("node {}: ", node);
-  return {"no_panic", fmt::format("{}{}, thrown to {}", whose, text, who),
+  return {"no_panic", fmt::format("{}{} (exception in {})", whose, text, who),
           invariants::KeyOfMessage(text)};
 }
 

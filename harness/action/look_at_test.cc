@@ -28,10 +28,10 @@ TEST(LookAt, FindsNothingInAClusterThatWorks) {
 TEST(LookAt, SaysWhatWasThrownToWhom) {
   const invariants::Violation of_one = Thrown(2, "no such entry", "the view");
   EXPECT_EQ(of_one.invariant, "no_panic");
-  EXPECT_EQ(of_one.evidence, "node 2: no such entry, thrown to the view");
+  EXPECT_EQ(of_one.evidence, "node 2: no such entry (exception in the view)");
   const World world{harness::Setup()};
   EXPECT_EQ(ThrownBetween(world, "no draw", "the strategy").evidence,
-            "no draw, thrown to the strategy");
+            "no draw (exception in the strategy)");
 }
 
 TEST(LookAt, ABrokenNodeHasNothingToShowAndDoesNothing) {
@@ -57,7 +57,7 @@ TEST(LookAt, ANodeThatDoesNotStartIsAFallOfTheFirstAction) {
   ASSERT_TRUE(violation.has_value());
   EXPECT_EQ(violation->invariant, "no_panic");
   EXPECT_EQ(violation->evidence,
-            "node 2: its log has a gap, thrown to its first start");
+            "node 2: its log has a gap (exception in the node's first start)");
   EXPECT_EQ(world.record.actions, 1u);
 }
 

@@ -35,7 +35,7 @@ std::optional<invariants::Violation> Applier::Check(World& world) const {
 void Applier::Begin(const World& world, raft::NodeId node) {
   const Replica& replica = world.replica(node);
   step_.node = node;
-  asks_ = "the observer before the step";
+  asks_ = "the inspection before the step";
   step_.before = replica.View();
   step_.atomic = world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
   step_.election_tick = world.setup().election_tick;

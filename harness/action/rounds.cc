@@ -29,7 +29,7 @@ bool Rounds::over() const {
 
 std::string Rounds::Storm() const {
   if (!storm_) return {};
-  return fmt::format("round {} does not come to rest within {} actions",
+  return fmt::format("the nodes were still busy in round {} after {} actions",
                      passed_, kActionsInRound);
 }
 

@@ -76,7 +76,8 @@ TEST(Settle, SaysWhatIsMissingAtTheBound) {
   Losing losing;
   World world{harness::Setup()};
   const auto settled = SettleOf(world, {}, losing).settled;
-  EXPECT_EQ(settled.missing, "nobody leads");
+  EXPECT_EQ(settled.missing, "there is no leader");
+  EXPECT_EQ(settled.key, "no_leader");
   EXPECT_EQ(settled.rounds, SettleBound(harness::Setup()));
   EXPECT_EQ(settled.bound, settled.rounds);
 }
@@ -87,7 +88,7 @@ TEST(Settle, BesideFrayedNodesItIsCommitsThatAreDemanded) {
   Do(world, {"cut node=2 peer=1", "cut node=1 peer=3"});
   const SettleOption frayed = Lasts({Fault::kFrayed});
   EXPECT_EQ(SettleOf(world, frayed, losing).settled.missing,
-            "nothing commits after entry 2");
+            "no entry after index 2 is committed");
 }
 
 // A leader that is left with one of four others, and slow or without a disk.
@@ -144,7 +145,8 @@ TEST(Settle, AHandoverThatNothingHindersHasFiveTries) {
   Stubborn stubborn;
   World world = Led(3);
   const auto settled = SettleOf(world, {}, stubborn).settled;
-  EXPECT_EQ(settled.missing, "leader 1 does not hand over to node 3");
+  EXPECT_EQ(settled.missing,
+            "leader 1 has not transferred leadership to node 3");
   EXPECT_EQ(stubborn.asked, 6);
   EXPECT_LT(settled.rounds, 60u);
 }
@@ -176,16 +178,16 @@ TEST(Settle, AStormEndsThePhaseAtOnce) {
   World world = Led(3);
   const auto settled = SettleOf(world, {}, echoing).settled;
   EXPECT_LE(settled.rounds, 2u);
-  EXPECT_EQ(settled.missing,
-            "round " + std::to_string(settled.rounds) +
-                " does not come to rest within 100000 actions");
+  EXPECT_EQ(settled.missing, "the nodes were still busy in round " +
+                                 std::to_string(settled.rounds) +
+                                 " after 100000 actions");
 }
 
 TEST(Settle, SoDoesOneOfTheHandover) {
   Echoing echoing(Verb::kTransfer);
   World world = Led(3);
   const auto settled = SettleOf(world, {}, echoing).settled;
-  EXPECT_NE(settled.missing.find("does not come to rest"), std::string::npos)
+  EXPECT_NE(settled.missing.find("still busy"), std::string::npos)
       << settled.missing;
 }
 

@@ -57,7 +57,7 @@ lin::Verb VerbOf(const HistoryEvent& event) {
     case kv::Command::Kind::kDeleteEqual:
       break;
   }
-  raft::PanicWith("simulated clients send no such command");
+  raft::PanicWith("simulated clients do not send this kind of command");
 }
 
 uint32_t KeyOf(const std::string& name, std::vector<std::string>& keys) {
@@ -180,7 +180,7 @@ std::optional<invariants::Violation> CheckEndOfRun(World& world,
   try {
     return CheckHistory(world, budget);
   } catch (const std::exception& thrown) {
-    return Thrown(raft::kNone, thrown.what(), "the check of the history");
+    return Thrown(raft::kNone, thrown.what(), "the linearizability check");
   }
 }
 

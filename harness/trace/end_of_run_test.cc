@@ -41,6 +41,7 @@ TEST(EndOfRun, AReadOfWhatWasOverwrittenFalls) {
   const auto violation = CheckEndOfRun(world);
   ASSERT_TRUE(violation.has_value());
   EXPECT_EQ(violation->invariant, "linearizability");
+  EXPECT_EQ(violation->key, "read.value.conflict");
   EXPECT_EQ(world.record.undecided, 0u);
 }
 

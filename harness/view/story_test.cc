@@ -162,8 +162,8 @@ TEST(Story, TellsWhyNobodyLeads) {
   EXPECT_TRUE(story.contains("which hears of term 82 and steps down.\n"))
       << story;
   EXPECT_TRUE(story.ends_with(
-      "\nHere progress fell: after 800 rounds without a fault: nobody "
-      "leads\n"))
+      "\nHere progress fell: after 800 rounds of the liveness phase, there "
+      "is no leader\n"))
       << story;
 }
 

@@ -104,7 +104,7 @@ class ViewTest(page_case.PageCase):
     def test_a_failing_settle_phase_is_shown_part_by_part(self):
         self.open(self.settle)
         self.assertRegex(self.one("#panel h2").text, r"^Step 18\.(\d+) of 18\.\1$")
-        self.assertIn("nobody leads", self.one("#evidence").text)
+        self.assertIn("there is no leader", self.one("#evidence").text)
         self.assertEqual(self.count(".row.bad"), 1)
         self.press("k", "k", "j")
         number = self.one("#panel h2").text.split()[1]

@@ -24,7 +24,8 @@ Call* Clients::OpenCall(uint64_t client) {
 
 Call& Clients::Open(uint64_t client, uint64_t key) {
   Client& caller = clients_[client - 1];
-  RAFT_CHECK(!caller.call.has_value(), "client {} has an open call", client);
+  RAFT_CHECK(!caller.call.has_value(), "client {} already has an open call",
+             client);
   Call& call = caller.call.emplace();
   call.command.client = client;
   call.command.sequence = ++caller.sequence;

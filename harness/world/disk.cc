@@ -29,7 +29,7 @@ raft::Result<void> Disk::Write(const raft::SnapshotPtr& snapshot,
                                const raft::HardState* hard_state, bool waits,
                                Output& output) {
   if (std::exchange(fails_next_, false)) {
-    return raft::Fail(raft::ErrorCode::kIo, "the simulated disk fails");
+    return raft::Fail(raft::ErrorCode::kIo, "simulated disk failure");
   }
   if (files_ != nullptr) {
     auto written =

@@ -221,13 +221,13 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
   // cut with these files present.
   files_.KeepDiscardedFiles();
   const auto left = raft::durable::ListSnapshots(files_, kSnapshots);
-  RAFT_CHECK(is_new || left.has_value(), "the disk is refused: {}",
+  RAFT_CHECK(is_new || left.has_value(), "cannot open the storage: {}",
              left.error().Text());
   if (is_new && WasOfEtcd()) {
     Result<raft::durable::OpenedDisk> old =
         raft::durable::StartDisk(files_, Options(/*marks=*/false));
     Require(old ? old->storage.Close() : std::unexpected(old.error()),
-            "a log of etcd's");
+            "creating a log in etcd's format");
   }
   if (fails) Fail(*fails);
   Result<raft::durable::OpenedDisk> opened =
@@ -238,13 +238,14 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
     Kill();
     return std::nullopt;
   }
-  RAFT_CHECK(opened.has_value(), "the disk is refused: {}",
+  RAFT_CHECK(opened.has_value(), "cannot open the storage: {}",
              opened.error().Text());
   DiskStorage& storage = opened->storage;
   const raft::SnapshotPtr first = *initial.Snapshot();
   if (is_new && first->index != 0) {
-    Require(storage.Write(first, {}, &initial.hard_state()), "a new disk");
-    Require(storage.Sync(), "a new disk");
+    Require(storage.Write(first, {}, &initial.hard_state()),
+            "initializing the disk");
+    Require(storage.Sync(), "initializing the disk");
   }
   raft::MemoryStorage found = is_new ? initial : CopyOf(storage);
   Take(std::move(storage));

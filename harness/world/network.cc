@@ -70,7 +70,8 @@ bool Network::Duplicate(const MessageName& name) {
 }
 
 MessageName Network::NameOf(size_t position) const {
-  RAFT_CHECK(position < in_flight_, "there are {} messages, not {}", in_flight_,
+  RAFT_CHECK(position < in_flight_,
+             "only {} messages are in flight, expected at least {}", in_flight_,
              position + 1);
   size_t number = 0;
   while (position >= links_[number].messages.size()) {
@@ -84,8 +85,8 @@ MessageName Network::NameOn(raft::NodeId from, raft::NodeId to,
                             size_t position) const {
   const Link& link = LinkOf(from, to);
   RAFT_CHECK(position < link.messages.size(),
-             "there are {} messages on the link, not {}", link.messages.size(),
-             position + 1);
+             "only {} messages are on the link, expected at least {}",
+             link.messages.size(), position + 1);
   const raft::Message& message = link.messages.all()[position];
   MessageName name{.from = from,
                    .to = to,

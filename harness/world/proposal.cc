@@ -10,7 +10,8 @@ bool HasOldForm(const raft::ConfChangeV2& change) {
 }
 
 raft::ConfChange OldForm(const raft::ConfChangeV2& change) {
-  RAFT_CHECK(HasOldForm(change), "a change of {} nodes has no old form",
+  RAFT_CHECK(HasOldForm(change),
+             "a change of {} nodes cannot be encoded as a ConfChange (v1)",
              change.changes.size());
   return {.type = change.changes[0].type,
           .node_id = change.changes[0].node_id,

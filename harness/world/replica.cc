@@ -150,12 +150,12 @@ void Replica::Start(Output& output, std::optional<uint64_t> fails) {
       last_change_ = 0;
     } else {
       const auto loaded = LoadState(snapshot->data);
-      RAFT_CHECK(loaded.has_value(), "snapshot {} does not load: {}",
+      RAFT_CHECK(loaded.has_value(), "cannot load snapshot {}: {}",
                  snapshot->index, loaded.error().Text());
     }
     auto node =
         raft::RawNode::Create(ConfigOf(snapshot->index), disk_.storage());
-    RAFT_CHECK(node.has_value(), "node {} does not start: {}", id_,
+    RAFT_CHECK(node.has_value(), "cannot start node {}: {}", id_,
                node.error().Text());
     driver_.emplace(std::move(*node));
     Settle(output);

@@ -34,7 +34,8 @@ raft::Payload EncodeCall(const CallId& call) {
 
 CallId DecodeCall(const raft::Payload& context) {
   const std::string_view bytes = context.view();
-  RAFT_CHECK(bytes.size() == 16, "a read has a context of {} bytes",
+  RAFT_CHECK(bytes.size() == 16,
+             "a read context has the unexpected length of {} bytes",
              bytes.size());
   return {DecodeNumber(bytes.substr(0, 8)), DecodeNumber(bytes.substr(8))};
 }
@@ -49,7 +50,8 @@ raft::Payload EncodeImage(uint64_t last_change, const kv::Store& store) {
 raft::Result<StateImage> DecodeImage(const raft::Payload& bytes) {
   const std::string_view view = bytes.view();
   if (view.size() < 8) {
-    return raft::Fail(raft::ErrorCode::kBadBytes, "it has no change number");
+    return raft::Fail(raft::ErrorCode::kBadBytes,
+                      "the membership change number is missing");
   }
   auto store = kv::Store::Restore(view.substr(8));
   if (!store) return std::unexpected(store.error());
@@ -73,7 +75,7 @@ raft::MemoryStorage FirstDisk(const Setup& setup, raft::NodeId id) {
                  .ApplySnapshot(std::make_shared<const raft::Snapshot>(
                      std::move(snapshot)))
                  .has_value(),
-             "an empty disk takes any snapshot");
+             "an empty disk rejected the initial snapshot");
   storage.SetHardState({.term = 1, .vote = raft::kNone, .commit = 1});
   return storage;
 }

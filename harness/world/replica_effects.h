@@ -41,8 +41,8 @@ class Replica::Effecter : public raft::Effects {
     output_.applied.push_back(entry);
     if (entry.type != raft::EntryType::kNormal || entry.data.empty()) return;
     const auto command = kv::Decode(entry.data.view());
-    RAFT_CHECK(command.has_value(), "entry {} is no command: {}", entry.index,
-               command.error().Text());
+    RAFT_CHECK(command.has_value(), "entry {} is not a command: {}",
+               entry.index, command.error().Text());
     if (replica_.store_.LastOf(command->client) == command->sequence) {
       output_.Note(invariants::Event::kRepeatedCommand);
     }
@@ -63,7 +63,7 @@ class Replica::Effecter : public raft::Effects {
   }
   void Install(const raft::Snapshot& snapshot) override {
     const auto loaded = replica_.LoadState(snapshot.data);
-    RAFT_CHECK(loaded.has_value(), "snapshot {} does not load: {}",
+    RAFT_CHECK(loaded.has_value(), "cannot load snapshot {}: {}",
                snapshot.index, loaded.error().Text());
     replica_.SkipHandedOut();
     output_.installed = std::make_shared<const raft::Snapshot>(snapshot);

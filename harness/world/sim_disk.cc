@@ -68,13 +68,14 @@ void SimDisk::SyncFirst(size_t count) {
 
 void SimDisk::SyncOldest() {
   if (write_through_) return;
-  RAFT_CHECK(!groups_.empty(), "no write waits for a sync");
+  RAFT_CHECK(!groups_.empty(), "no write is waiting for an fsync");
   SyncFirst(groups_.front());
   groups_.erase(groups_.begin());
 }
 
 void SimDisk::SyncAll() {
-  RAFT_CHECK(groups_.empty(), "a write waits for a sync of its own");
+  RAFT_CHECK(groups_.empty(),
+             "an earlier write is still waiting for its fsync");
   SyncFirst(operations_.size());
   loose_ = 0;
 }

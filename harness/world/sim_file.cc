@@ -85,7 +85,8 @@ void SimFile::FailSync() {
 
 void SimFile::FlipBit(uint64_t offset, int bit) {
   RAFT_CHECK(offset < bytes_.size() && bit >= 0 && bit < 8,
-             "no bit {} of byte {} in {} bytes", bit, offset, bytes_.size());
+             "bit {} of byte {} is outside a file of {} bytes", bit, offset,
+             bytes_.size());
   const auto flip = [bit](char& byte) {
     byte = static_cast<char>(byte ^ 1 << bit);
   };

@@ -210,7 +210,7 @@ uint64_t SimFileSystem::SpaceLeft() const {
 SimFileSystem::Result<void> SimFileSystem::Write(FileHandle file,
                                                  uint64_t offset,
                                                  std::string_view bytes) {
-  RAFT_CHECK(HandleOf(file).writes, "file {} is only read", file);
+  RAFT_CHECK(HandleOf(file).writes, "file {} is open read-only", file);
   const uint64_t short_bytes = fault_ ? fault_->short_bytes : 0;
   const std::string_view all = bytes;
   std::string_view why;
@@ -243,7 +243,7 @@ SimFileSystem::Result<void> SimFileSystem::Resized(FileHandle file,
 
 SimFileSystem::Result<void> SimFileSystem::Truncate(FileHandle file,
                                                     uint64_t size) {
-  RAFT_CHECK(HandleOf(file).writes, "file {} is only read", file);
+  RAFT_CHECK(HandleOf(file).writes, "file {} is open read-only", file);
   if (Fails(FileCall::kTruncate)) {
     return Failed("truncate", NameOf(file), kFault);
   }
@@ -252,7 +252,7 @@ SimFileSystem::Result<void> SimFileSystem::Truncate(FileHandle file,
 
 SimFileSystem::Result<void> SimFileSystem::Preallocate(FileHandle file,
                                                        uint64_t size) {
-  RAFT_CHECK(HandleOf(file).writes, "file {} is only read", file);
+  RAFT_CHECK(HandleOf(file).writes, "file {} is open read-only", file);
   if (Fails(FileCall::kPreallocate)) {
     return Failed("make room in", NameOf(file), kFault);
   }
@@ -271,7 +271,7 @@ SimFileSystem::Result<void> SimFileSystem::SyncData(FileHandle file) {
 }
 
 SimFileSystem::Result<void> SimFileSystem::Lock(FileHandle file) {
-  RAFT_CHECK(HandleOf(file).writes, "file {} is only read", file);
+  RAFT_CHECK(HandleOf(file).writes, "file {} is open read-only", file);
   if (Fails(FileCall::kLock)) return Failed("lock", NameOf(file), kFault);
   Handle& mine = handles_[Position(file)];
   for (const Handle& other : handles_) {
@@ -297,7 +297,7 @@ SimFileSystem::Result<void> SimFileSystem::Rename(std::string_view from,
   if (!source) return std::unexpected(source.error());
   const std::optional<Place> target = Find(to);
   RAFT_CHECK(target && target->directory == source->directory,
-             "{} and {} are not in one directory", from, to);
+             "{} and {} are in different directories", from, to);
   if (target->number && (At(*target->number).directory ||
                          At(*source->number).directory)) {
     return Failed("rename", from, "File exists");

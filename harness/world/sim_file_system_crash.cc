@@ -31,7 +31,7 @@ std::vector<uint32_t> SimFileSystem::SeenChoices() const {
 
 void SimFileSystem::Crash(std::span<const uint32_t> choices) {
   RAFT_CHECK(choices.size() == CrashChoices().size(),
-             "{} choices where {} are to be made", choices.size(),
+             "got {} crash choices, expected {}", choices.size(),
              CrashChoices().size());
   for (size_t i = 0; i < nodes_.size(); ++i) {
     if (nodes_[i] == nullptr) continue;
@@ -54,13 +54,13 @@ void SimFileSystem::Kill() {
 
 void SimFileSystem::FlipBit(std::string_view path, uint64_t offset, int bit) {
   const std::optional<Place> place = Find(path);
-  RAFT_CHECK(place && place->number, "there is no {}", path);
+  RAFT_CHECK(place && place->number, "file {} does not exist", path);
   Changed(*place->number).file.FlipBit(offset, bit);
 }
 
 const std::string& SimFileSystem::Bytes(std::string_view path) const {
   const std::optional<Place> place = Find(path);
-  RAFT_CHECK(place && place->number, "there is no {}", path);
+  RAFT_CHECK(place && place->number, "file {} does not exist", path);
   return At(*place->number).file.bytes();
 }
 

@@ -45,13 +45,16 @@ def region_of(path, line):
             "endColumn": len(text) + 1}
 
 
+def claim_of(rule):
+    """The claim in the table of invariants; empty if `rule` is not there."""
+    table = (ROOT / "invariants/all.cc").read_text(encoding="utf-8")
+    row = re.search(rf'{{"{re.escape(rule)}",((?:\s*"[^"]*")+)', table)
+    return "".join(re.findall(r'"([^"]*)"', row[1])) if row else ""
+
+
 def descriptions_of(rule):
-    """The short and the full description. An invariant's header begins with
-    its claim."""
-    header = ROOT / f"{stem_of(rule)}.h"
-    if header.is_file():
-        comment = re.match(r"(// .*\n)*", header.read_text())[0]
-        claim = " ".join(line[3:] for line in comment.splitlines())
+    """The short and the full description."""
+    if claim := claim_of(rule):
         short = f"The invariant {rule} is violated."
         return short, f"{short} It requires: {claim}"
     if "_fuzz" in rule:

@@ -54,7 +54,7 @@ class FormatsTest(unittest.TestCase):
             self.assertEqual(set(region), {"startLine", "startColumn",
                                            "endLine", "endColumn"})
             self.assertGreater(region["endColumn"], region["startColumn"])
-        for rule, text in (("log_matching", "so are all before them (Raft"),
+        for rule, text in (("log_matching", "earlier entries are identical (Raft"),
                            ("linearizability", "invariant linearizability"),
                            ("wire_fuzz", "fuzz target wire_fuzz"),
                            ("died", "crashed")):
