@@ -106,10 +106,10 @@ std::string WithoutNumbers(std::string_view text) {
 std::span<const KeyedMessage> KeyedMessages() { return kKeyedMessages; }
 
 std::string KeyOfMessage(std::string_view text) {
-  static const std::vector<MessagePattern> kPatterns = SortedPatterns();
+  static const std::vector<MessagePattern> patterns = SortedPatterns();
   std::set<std::string_view> keys;
   std::string rest(text);
-  for (const MessagePattern& pattern : kPatterns) {
+  for (const MessagePattern& pattern : patterns) {
     if (!Consume(pattern, rest)) continue;
     keys.insert(pattern.key.substr(0, pattern.key.find('/')));
   }
