@@ -100,10 +100,11 @@ def says_what_is_wrong_with_files():
     expect(raftproof("replay", RAFTPROOF), 2, "it is a program, not a trace")
     expect(raftproof("wal"), 2, "it needs the directory of a log")
     expect(raftproof("wal", TEMPORARY / "none"), 2, "No such file")
-    expect(raftproof("wal", "verify", TEMPORARY), 2, "there is no log in it")
+    expect(raftproof("wal", "verify", TEMPORARY), 2,
+           "the directory contains no log")
     expect(raftproof("wal", "cut", TEMPORARY, "--after", "3"), 2, "--to")
     expect(raftproof("wal", "cut", TEMPORARY, "--after", "3", "--to",
-                     TEMPORARY / "copy"), 2, "there is no log in it")
+                     TEMPORARY / "copy"), 2, "the directory contains no log")
 
 
 def takes_traces_from_pipes():
@@ -122,8 +123,10 @@ def reads_all_logs_of_a_cluster_that_ran_on_one_machine():
     for node in "kv-1", "kv-2":
         (cluster / node / "log").mkdir(parents=True)
     names = f"{cluster}/kv-1, {cluster}/kv-2"
-    expect(raftproof("wal", cluster), 2, "kv-1/log: there is no log in it")
-    expect(raftproof("wal", "verify", cluster), 2, "kv-2/log: there is no log")
+    expect(raftproof("wal", cluster), 2,
+           "kv-1/log: the directory contains no log")
+    expect(raftproof("wal", "verify", cluster), 2,
+           "kv-2/log: the directory contains no log")
     expect(raftproof("wal", cluster, "--snapshots", cluster), 2, names)
     expect(raftproof("wal", "cut", cluster, "--after", "3", "--to",
                      TEMPORARY / "copy"), 2, names)

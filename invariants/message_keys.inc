@@ -150,7 +150,7 @@
 {"brute_conflict-1", "{} operations are too many"},
 
 // raft/base/byte_string.cc
-{"byte_string-1", "{} of {} bytes"},
+{"byte_string-1", "a part of {} bytes exceeds its buffer of {}"},
 
 // raft/base/error.cc
 {"error-1", "requested index is unavailable due to compaction"},
@@ -162,17 +162,17 @@
 {"error-7", "no election was started"},
 {"error-8", "raft: cannot step raft local message"},
 {"error-9", "raft: cannot step as peer not found"},
-{"error-10", "no correct peer sends this message"},
-{"error-11", "bytes do not decode"},
-{"error-12", "bad configuration"},
-{"error-13", "bad membership change"},
-{"error-14", "bad durable state"},
-{"error-15", "input or output failed"},
+{"error-10", "invalid message: no correct peer sends it"},
+{"error-11", "malformed data"},
+{"error-12", "invalid configuration"},
+{"error-13", "invalid membership change"},
+{"error-14", "invalid durable state"},
+{"error-15", "I/O error"},
 {"error-16", "raft: stopped"},
 {"error-17", "unknown error"},
 
 // raft/base/jitter.cc
-{"jitter-1", "a jitter cannot be below 0"},
+{"jitter-1", "the jitter range must be positive"},
 
 // raft/base/move_only_function.h
 {"move_only_function-1", "call of an empty function"},
@@ -197,12 +197,12 @@
 {"impossible_fuzz-5", "refused, it changed the node"},
 
 // raft/cluster/http/append_stream.cc
-{"append_stream-1", "a message of type {} on a stream of appends"},
-{"append_stream-2", "an entry behind the last of {}"},
-{"append_stream-3", "an append ends {} entries too early"},
+{"append_stream-1", "cannot send message type {} on an append stream"},
+{"append_stream-2", "unexpected entry after the last of {}"},
+{"append_stream-3", "an append is missing {} entries"},
 
 // raft/cluster/http/incoming_bytes.cc
-{"incoming_bytes-1", "{} of {} bytes were taken"},
+{"incoming_bytes-1", "consumed {} bytes of a buffer of {}"},
 
 // raft/cluster/http/streams_fuzz.cc
 {"streams_fuzz-1", "it depends on how it is cut"},
@@ -213,24 +213,24 @@
 {"streams_fuzz-1/2", "it depends on how it is cut"},
 
 // raft/cluster/http/web/parser.cc
-{"parser-1", "a head may have {} bytes"},
-{"parser-2", "{} of {} bytes were read"},
-{"parser-3", "the message has not ended"},
-{"parser-4", "no head says yet whether the connection goes on"},
-{"parser-5", "no head says yet how long the body is"},
+{"parser-1", "the header limit of {} bytes is too large"},
+{"parser-2", "read {} bytes from an input of {}"},
+{"parser-3", "Next called before the end of the message"},
+{"parser-4", "keep_alive called before the end of the headers"},
+{"parser-5", "body_size called before the end of the headers"},
 
 // raft/cluster/http/web/request.cc
-{"request-1", "a request '{} {}' to {}"},
-{"request-2", "an answer has status {}"},
+{"request-1", "invalid request '{} {}' to {}"},
+{"request-2", "invalid response status {}"},
 
 // raft/confchange/changer.cc
 {"changer-1", "{:x} is reserved for a storage thread"},
 {"changer-2", "unexpected conf type {}"},
 {"changer-3", "removed all voters"},
-{"changer-4", "{:x} is a member, and nothing is known of it"},
-{"changer-5", "nothing is known of the member {:x}"},
-{"changer-6", "members are out of order in {}"},
-{"changer-7", "{:x} is followed and no member of {}"},
+{"changer-4", "cannot add {:x}: it is already a member, but has no progress record"},
+{"changer-5", "member {:x} has no progress record"},
+{"changer-6", "members are not sorted in {}"},
+{"changer-7", "{:x} has a progress record but is not in {}"},
 {"changer-8", "{} is in LearnersNext, but not Voters[1]"},
 {"changer-9", "{} is in LearnersNext, but is already marked as learner"},
 {"changer-10", "{} is in Learners and Voters[1]"},
@@ -240,12 +240,12 @@
 {"changer-14", "AutoLeave must be false when not joint"},
 {"changer-15", "can't apply simple config change in joint config"},
 {"changer-16", "more than one voter changed without entering joint config"},
-{"changer-17", "a simple change leads to {}"},
+{"changer-17", "a simple change produced the joint configuration {}"},
 {"changer-18", "config is already joint"},
 {"changer-19", "can't make a zero-voter config joint"},
-{"changer-20", "a joint change leads to {}, which is not"},
+{"changer-20", "a joint change produced the non-joint configuration {}"},
 {"changer-21", "can't leave a non-joint config"},
-{"changer-22", "nobody votes after leaving {}"},
+{"changer-22", "no voters remain after leaving {}"},
 
 // raft/confchange/changer_fuzz.cc
 {"changer_fuzz-1", "a list is not sorted or names somebody twice"},
@@ -263,7 +263,7 @@
 {"changer_fuzz-13", "another change was made"},
 
 // raft/confchange/restore.cc
-{"restore-1", "no membership is equivalent to this ConfState"},
+{"restore-1", "the ConfState describes no valid membership"},
 {"restore-2", "a configuration with {} outgoing voters was restored as {}"},
 
 // raft/core/config.cc
@@ -277,22 +277,22 @@
 {"config-8", "CheckQuorum must be enabled when ReadOnlyOption is ReadOnlyLeaseBased"},
 
 // raft/core/election.cc
-{"election-1", "this node leads already"},
+{"election-1", "this node is already the leader"},
 {"election-2", "this node is no voter, or has yet to install a snapshot"},
 {"election-3", "a committed membership change has yet to be applied"},
-{"election-4", "{:x} asks {:x} for its vote as {}"},
-{"election-5", "{:x} promised {} ticks, which are more than a timeout of {}"},
-{"election-6", "{:x} votes at term {} for a candidate of {}"},
-{"election-7", "{:x} votes for {:x} and {:x} at term {}"},
-{"election-8", "{:x} checks its quorum as {}"},
-{"election-9", "{:x} is to hand over to {:x}, which is no voter"},
-{"election-10", "{:x} tells {:x} to campaign and, as {}, hands over to {:x}"},
+{"election-4", "{:x} requested a vote from {:x} in state {}"},
+{"election-5", "{:x} granted a lease of {} ticks, above the election timeout of {}"},
+{"election-6", "{:x} voted in term {} for a candidate of term {}"},
+{"election-7", "{:x} voted for both {:x} and {:x} in term {}"},
+{"election-8", "{:x} ran CheckQuorum in state {}"},
+{"election-9", "{:x} cannot transfer leadership to non-voter {:x}"},
+{"election-10", "{:x} sent MsgTimeoutNow to {:x} in state {} with transferee {:x}"},
 
 // raft/core/known_commits.cc
-{"known_commits-1", "the term of the committed entry {}: {}"},
+{"known_commits-1", "cannot read the term of committed entry {}: {}"},
 
 // raft/core/lease.cc
-{"lease-1", "{:x} echoes a heartbeat of {}, and it is {}"},
+{"lease-1", "{:x} acknowledged a heartbeat of tick {}, but the current tick is {}"},
 
 // raft/core/lower_term.cc
 {"lower_term-1", "term {} is not below {}"},
@@ -304,15 +304,15 @@
 {"membership-4", "not in joint state; refusing empty conf change"},
 {"membership-5", "must provide at least one peer to Bootstrap"},
 {"membership-6", "can't bootstrap a nonempty Storage"},
-{"membership-7", "a bootstrap change was checked and cannot be made"},
+{"membership-7", "a validated bootstrap change failed"},
 
 // raft/core/possibility.cc
-{"possibility-1", "no node refuses itself"},
-{"possibility-2", "this node was not in its term"},
-{"possibility-3", "it has a term"},
-{"possibility-4", "nobody else may ask for it"},
+{"possibility-1", "a node never rejects itself"},
+{"possibility-2", "this node has not reached that term"},
+{"possibility-3", "a local message must have no term"},
+{"possibility-4", "a peer must not send this local message"},
 {"possibility-5", "it is for a storage thread"},
-{"possibility-6", "no peer has this id"},
+{"possibility-6", "invalid sender id"},
 {"possibility-7", "it has no term"},
 {"possibility-8", "no node sends it to itself"},
 {"possibility-9", "index too large"},
@@ -321,75 +321,75 @@
 {"possibility-12", "impossible {} from {}: {}"},
 {"possibility-13", "term too large"},
 {"possibility-14", "it has no entries"},
-{"possibility-15", "it asks for other than one read"},
-{"possibility-16", "it acknowledges what was never sent"},
-{"possibility-17", "it echoes what was never sent"},
-{"possibility-18", "this node leads the term"},
-{"possibility-19", "it commits what this node does not have"},
-{"possibility-20", "its snapshot is of no term that was"},
-{"possibility-21", "its configuration cannot be"},
+{"possibility-15", "it must carry exactly one read request"},
+{"possibility-16", "it acknowledges entries that were never sent"},
+{"possibility-17", "it echoes a context that was never sent"},
+{"possibility-18", "this node is the leader of that term"},
+{"possibility-19", "its commit index exceeds the last log index"},
+{"possibility-20", "its snapshot has an invalid term"},
+{"possibility-21", "its configuration is invalid"},
 {"possibility-22", "there is no storage thread"},
-{"possibility-23", "it applied what was not handed out"},
+{"possibility-23", "it reports entries that were never handed out to apply"},
 {"possibility-24", "storage does not have the snapshot"},
 {"possibility-25", "storage does not have the entry"},
 
 // raft/core/proposals.cc
-{"proposals-1", "a membership change of {} bytes came in and does not decode"},
-{"proposals-2", "a membership change is pending at {}, and the log ends at {}"},
-{"proposals-3", "{:x} appends entries of term {}, which it does not lead"},
-{"proposals-4", "{:x} appends no entries at term {}"},
-{"proposals-5", "entries up to {} were appended, and {} is the last"},
+{"proposals-1", "cannot decode a proposed membership change of {} bytes"},
+{"proposals-2", "pending membership change at index {} exceeds last index {}"},
+{"proposals-3", "{:x} appended entries in term {} without being leader"},
+{"proposals-4", "{:x} appended an empty batch in term {}"},
+{"proposals-5", "appended entries up to {}, but the last index is {}"},
 
 // raft/core/raft.cc
 {"raft-1", "{:x} state.commit {} is out of range [{}, {}]"},
 {"raft-2", "applied({}) is out of range [prevApplied({}), committed({})]"},
-{"raft-3", "{:x} goes back from term {} to {}"},
-{"raft-4", "a jitter of {} ticks was drawn from [0, {})"},
-{"raft-5", "{:x} follows itself at term {}"},
+{"raft-3", "{:x} decreased its term from {} to {}"},
+{"raft-4", "jitter of {} ticks is outside [0, {})"},
+{"raft-5", "{:x} became its own follower in term {}"},
 {"raft-6", "invalid transition [leader -> pre-candidate]"},
 {"raft-7", "invalid transition [leader -> candidate]"},
 {"raft-8", "invalid transition [follower -> leader]"},
-{"raft-9", "{:x} wins term {}, in which it voted for {:x}"},
-{"raft-10", "{:x} wins term {}, which {:x} leads"},
-{"raft-11", "{:x} leads without being a member"},
+{"raft-9", "{:x} won term {} after voting for {:x}"},
+{"raft-10", "{:x} won term {}, which already has leader {:x}"},
+{"raft-11", "{:x} became leader without being a member"},
 {"raft-12", "empty entry was dropped"},
 {"raft-13", "message should not be self-addressed when sending {}"},
-{"raft-14", "{:x} passes {} on to {:x}"},
-{"raft-15", "this node has promised its leader some more ticks"},
-{"raft-16", "{:x} leads term {} and follows {:x}"},
+{"raft-14", "{:x} cannot forward {} to {:x}"},
+{"raft-15", "the lease that this node granted its leader has not expired"},
+{"raft-16", "{:x} is leader in term {} but follows {:x}"},
 
 // raft/core/read_only.cc
-{"read_only-1", "a read at index {} comes after one at {}"},
+{"read_only-1", "read index {} is below the previous read index {}"},
 
 // raft/core/reads.cc
-{"reads-1", "a request for {} reads was taken"},
-{"reads-2", "a read waits for entry {}, and {} is committed"},
+{"reads-1", "a read request has {} entries, expected 1"},
+{"reads-2", "read index {} exceeds commit index {}"},
 
 // raft/core/replication.cc
-{"replication-1", "{:x} sends entries to {:x} at term {}, which it does not lead"},
-{"replication-2", "{:x} is to be sent entry 0"},
-{"replication-3", "{:x} is not sent entry {}, which is next"},
-{"replication-4", "{:x} sends heartbeats at term {}, which it does not lead"},
-{"replication-5", "{:x} matches up to {}, {} is next, and the log ends at {}"},
-{"replication-6", "{:x} counts matches at term {}, which it does not lead"},
+{"replication-1", "{:x} sent entries to {:x} in term {} without being leader"},
+{"replication-2", "the next index of {:x} is 0"},
+{"replication-3", "the append to {:x} does not start at next index {}"},
+{"replication-4", "{:x} sent heartbeats in term {} without being leader"},
+{"replication-5", "invalid progress of {:x}: match {}, next {}, last index {}"},
+{"replication-6", "{:x} tried to commit in term {} without being leader"},
 
 // raft/core/snapshots.cc
 {"snapshots-1", "unexpected error ({})"},
 {"snapshots-2", "need non-empty snapshot"},
 {"snapshots-3", "unable to restore config {}: {}"},
-{"snapshots-4", "the log ends at {} and is committed up to {} after a snapshot at {}"},
-{"snapshots-5", "{:x} waits for a snapshot that it was not sent"},
+{"snapshots-4", "last index {} and commit index {} after restoring a snapshot at {}"},
+{"snapshots-5", "{:x} is in StateSnapshot without a pending snapshot"},
 
 // raft/driver.cc
-{"driver-1", "there is nothing to take"},
-{"driver-2", "no write waits"},
-{"driver-3", "there is nothing to hear of"},
-{"driver-4", "a Ready is durable at stage {}, where none is written"},
+{"driver-1", "no Ready to take"},
+{"driver-2", "no write is pending"},
+{"driver-3", "no write completion is pending"},
+{"driver-4", "a Ready became durable in stage {}, which has no write"},
 {"driver-5", "there is nothing to apply"},
-{"driver-6", "batch {} of {} is applied"},
+{"driver-6", "batch {} is out of range: {} are queued"},
 {"driver-7", "nothing is being applied"},
-{"driver-8", "{} entries are applied too early"},
-{"driver-9", "an own answer failed: {}"},
+{"driver-8", "{} entries finished applying before they started"},
+{"driver-9", "a self-addressed response failed: {}"},
 
 // raft/driver_fuzz.cc
 {"driver_fuzz-1", "no first snapshot"},
@@ -402,70 +402,70 @@
 {"driver_fuzz-8", "an impossible message changed the node"},
 
 // raft/durable/disk_storage/disk_appender.cc
-{"disk_appender-1", "{} writes are said to be durable, and one was not synced"},
+{"disk_appender-1", "{} writes reported durable before an fsync"},
 
 // raft/durable/disk_storage/disk_storage.cc
-{"disk_storage-1", "a log is written up to {} and shown up to {}"},
+{"disk_storage-1", "the log on disk ends at {}, but its view ends at {}"},
 
 // raft/durable/disk_storage/disk_storage_open.cc
 {"disk_storage_open-1", "{} is the log of another node or cluster"},
-{"disk_storage_open-2", "the snapshot at {} is listed behind that at {}"},
-{"disk_storage_open-3", "{} begins behind {}, and no snapshot in {} that can be read and was recorded leads there{}{}"},
-{"disk_storage_open-4", "{} is no snapshot: left alone"},
-{"disk_storage_open-5", "no snapshot is to be kept"},
+{"disk_storage_open-2", "the snapshots at {} and {} are out of order"},
+{"disk_storage_open-3", "{} starts after index {}, and no snapshot in {} that is readable and recorded covers the gap{}{}"},
+{"disk_storage_open-4", "ignored {}: not a snapshot file"},
+{"disk_storage_open-5", "snapshots_kept must be positive"},
 {"disk_storage_open-6", "{} has snapshots, but {} {}"},
 {"disk_storage_open-7", "has no log for them"},
-{"disk_storage_open-6/2", "is not there"},
+{"disk_storage_open-6/2", "does not exist"},
 
 // raft/durable/disk_storage/disk_view.cc
-{"disk_view-1", "entry {} is the last in memory of a log up to {}"},
-{"disk_view-2", "entry {} of a log up to {} is looked for"},
+{"disk_view-1", "the last cached entry is {}, but the last index is {}"},
+{"disk_view-2", "entry {} is beyond last index {}"},
 {"disk_view-3", "entries' hi({}) is out of bound lastindex({})"},
-{"disk_view-4", "entry {} was read back and is not there"},
-{"disk_view-5", "the end of a snapshot, {}, was read back and is not there"},
-{"disk_view-6", "write {} that replaces entries is shown after {}"},
-{"disk_view-7", "what was prepared is shown too late"},
+{"disk_view-4", "entry {} is missing after a read from disk"},
+{"disk_view-5", "the snapshot's last entry {} is missing after a read from disk"},
+{"disk_view-6", "truncation {} is out of order after truncation {}"},
+{"disk_view-7", "the prepared snapshot is out of date"},
 {"disk_view-8", "missing log entry [last: {}, append at: {}]"},
-{"disk_view-9", "no entries have {} bytes"},
-{"disk_view-10", "entry {} is shown behind entry {}"},
-{"disk_view-11", "an answer to write {} that replaces entries comes after {}"},
-{"disk_view-12", "entries up to {} were written of a log up to {}"},
-{"disk_view-13", "a snapshot at {} of a log up to {}"},
-{"disk_view-14", "a log behind {} does not follow on a snapshot at {}"},
+{"disk_view-9", "an empty cache accounts for {} bytes"},
+{"disk_view-10", "entry {} does not follow entry {}"},
+{"disk_view-11", "truncation {} completed, but the latest is {}"},
+{"disk_view-12", "wrote entries up to {}, beyond last index {}"},
+{"disk_view-13", "requested snapshot index {} exceeds last index {}"},
+{"disk_view-14", "the log starts after {}, beyond the snapshot at {}"},
 
 // raft/durable/disk_storage/disk_view_read.cc
-{"disk_view_read-1", "nothing says where entry {} is"},
-{"disk_view_read-2", "entry {} is read back, and those from {} are here"},
-{"disk_view_read-3", "no entries were read back"},
-{"disk_view_read-4", "{} entries were read back, {} to {}"},
-{"disk_view_read-5", "entries from {} on were wanted, and {} others were read"},
+{"disk_view_read-1", "the disk position of entry {} is unknown"},
+{"disk_view_read-2", "empty range to read from disk: [{}, {})"},
+{"disk_view_read-3", "a read from disk returned no entries"},
+{"disk_view_read-4", "{} entries read from disk span indexes {} to {}"},
+{"disk_view_read-5", "requested entries from index {}, but read {} others"},
 
 // raft/durable/disk_storage/disk_writer.cc
-{"disk_writer-1", "{} snapshots of a log up to {} are out of order"},
-{"disk_writer-2", "a snapshot at {} comes after one at {}"},
-{"disk_writer-3", "write {} that replaces entries comes after {}"},
-{"disk_writer-4", "a snapshot at {} is of a log up to {}"},
-{"disk_writer-5", "of {} snapshots {} are to be kept"},
+{"disk_writer-1", "{} snapshots are out of order (last index {})"},
+{"disk_writer-2", "cannot record the snapshot at index {} after the one at {}"},
+{"disk_writer-3", "cannot write truncation {} after truncation {}"},
+{"disk_writer-4", "snapshot index {} exceeds last index {}"},
+{"disk_writer-5", "cannot prune {} snapshots down to {}"},
 
 // raft/durable/file_system/paths.cc
 {"paths-1", "cannot read "},
-{"paths-2", ": it is longer than there is memory"},
-{"parser-2/2", "{} of {} bytes were read"},
-{"paths-3", "a file in {} has no name"},
+{"paths-2", ": the file does not fit in memory"},
+{"parser-2/2", "read {} bytes from an input of {}"},
+{"paths-3", "empty file name in {}"},
 
 // raft/durable/snapshots/snapshot_directory.cc
-{"snapshot_directory-1", "a snapshot of nothing"},
-{"snapshot_directory-2", "a snapshot at {} has data of {} bytes, and {} others"},
+{"snapshot_directory-1", "cannot write a snapshot file for index 0"},
+{"snapshot_directory-2", "the snapshot at index {} has {} bytes, but its pieces have {}"},
 {"snapshot_directory-5", "cannot save {}: its {} bytes exceed the limit of {}"},
-{"snapshot_directory-3", "{} is not made: its data changed meanwhile"},
+{"snapshot_directory-3", "cannot save {}: its data changed while it was written"},
 {"snapshot_directory-4", "{} is damaged: {}"},
 
 // raft/durable/snapshots/snapshot_file.cc
-{"snapshot_file-1", "a file for a snapshot of nothing, term {}"},
-{"snapshot_file-2", "its bytes are not a snapshot file's"},
+{"snapshot_file-1", "a snapshot of term {} has index 0"},
+{"snapshot_file-2", "not a snapshot file"},
 {"snapshot_file-5", "its {} bytes exceed the limit of {}"},
-{"snapshot_file-3", "its checksum does not fit its data"},
-{"snapshot_file-4", "it ends at {} of term {}, not as its name says"},
+{"snapshot_file-3", "snapshot checksum mismatch"},
+{"snapshot_file-4", "its index {} and term {} do not match its file name"},
 
 // raft/durable/snapshots/snapshot_file_fuzz.cc
 {"trace_fuzz-1/2", "refused without a reason"},
@@ -473,125 +473,125 @@
 {"snapshot_file_fuzz-2", "another snapshot is read after it was written again"},
 
 // raft/durable/wal/contents.cc
-{"contents-1", "metadata that is not that of the files before"},
-{"contents-2", "entry {} is in the place of {}"},
-{"contents-3", "an entry of index 0"},
-{"contents-4", "entry {} behind entry {}: those between are missing"},
-{"contents-5", "another entry {} of term {}"},
-{"contents-6", "a state that is said to be entry {}"},
-{"contents-7", "entry {} is kept behind {}"},
-{"disk_view-9/2", "no entries have {} bytes"},
-{"contents-8", "a state of term {} behind one of term {}"},
-{"contents-9", "entry {} of term {} behind one of term {}"},
-{"contents-10", "commit {} where the log ends at {}"},
+{"contents-1", "metadata differs from that of earlier segments"},
+{"contents-2", "found entry {}, expected {}"},
+{"contents-3", "an entry has index 0"},
+{"contents-4", "gap in the log: entry {} follows entry {}"},
+{"contents-5", "two different entries have index {} and term {}"},
+{"contents-6", "entry {} appears to be a hard state with a corrupt record type"},
+{"contents-7", "cached entry {} does not follow entry {}"},
+{"disk_view-9/2", "an empty cache accounts for {} bytes"},
+{"contents-8", "a hard state of term {} follows one of term {}"},
+{"contents-9", "entry {} of term {} follows an entry of term {}"},
+{"contents-10", "commit index {} exceeds last index {}"},
 
 // raft/durable/wal/directory.cc
-{"directory-1", "the segment {} is missing, which `tail` names"},
-{"directory-2", "there is no log in it"},
-{"directory-3", "no segments lead to {} snapshots"},
-{"directory-4", "of no segments some are kept for {}"},
-{"directory-5", "the log begins with {}, behind the snapshot at {}: segments are missing"},
-{"directory-6", "segment {} is missing or there twice, between {} and {}"},
+{"directory-1", "segment {} is missing, but the file `tail` names it"},
+{"directory-2", "the directory contains no log"},
+{"directory-3", "{} snapshots but no segments"},
+{"directory-4", "no segments to keep for index {}"},
+{"directory-5", "the log starts with {}, after the snapshot at index {}: segments are missing"},
+{"directory-6", "segment {} is missing or duplicated between {} and {}"},
 
 // raft/durable/wal/entry_places.cc
-{"entry_places-1", "an entry of index 0 stands at {}"},
-{"entry_places-2", "entry {} stands at {}, and {} before it at {}"},
+{"entry_places-1", "the entry at offset {} has index 0"},
+{"entry_places-2", "entry {} at offset {} is not after entry {} at offset {}"},
 
 // raft/durable/wal/frame.cc
-{"frame-1", "a frame of {} bytes and {} more has no length word"},
-{"frame-2", "there is no room for a length word at {} of {} bytes"},
-{"frame-3", "no frame holds {} bytes"},
+{"frame-1", "cannot encode a frame of {} bytes with {} bytes of padding"},
+{"frame-2", "no room for a frame length at offset {} of {} bytes"},
+{"frame-3", "a record of {} bytes does not fit in a frame"},
 {"frame-4", "offset {} is outside of {} bytes"},
 
 // raft/durable/wal/log.cc
 {"log-12", "open_segments_max is {}, but a new segment needs 2"},
-{"log-1", "{} bytes are written to a segment of {}, and {} are open"},
-{"log-2", "entry {} of {} bytes is too long for a log"},
-{"log-3", "entry {} where the log ends before {}"},
-{"log-4", "{} entries are numbered up to {}"},
-{"log-5", "a state of term {} is written behind one of term {}"},
-{"log-6", "a snapshot of nothing is recorded"},
-{"log-7", "a snapshot has too many members for a log"},
+{"log-1", "cannot write {} bytes to a segment of {} bytes with {} files open"},
+{"log-2", "entry {} of {} bytes is too long for the log"},
+{"log-3", "entry {} leaves a gap: the next index is {}"},
+{"log-4", "{} entries up to index {} are not contiguous"},
+{"log-5", "cannot write a hard state of term {} after term {}"},
+{"log-6", "cannot record a snapshot at index 0"},
+{"log-7", "the snapshot has too many members for a log record"},
 {"log-8", "a segment of {} bytes was synced up to {}"},
-{"log-9", "the last segment is to go"},
-{"log-10", "{} segments have {} locks"},
+{"log-9", "cannot remove the last segment"},
+{"log-10", "{} segments have {} open files"},
 {"log-11", "the log is closed"},
 
 // raft/durable/wal/log_open.cc
-{"log_open-1", "{} is there already"},
-{"log_open-2", "the metadata are too long for a log"},
-{"log_open-3", "a log is born with {} entries from {} on, and {} are committed"},
-{"log_open-4", "entry {} is too long for a log"},
-{"log_open-5", "of {} segments those in [{}, {}) are the log"},
-{"log_open-6", "{} is being changed"},
-{"log_open-7", "{} bytes are torn at {} of {}"},
-{"log_open-8", "records were read up to {} of {} bytes"},
-{"log_open-9", "cut {} bytes at {}:{} ({}); if this disk lies, an acknowledged entry may be among them"},
-{"log_open-10", "{} is not the log's: left alone"},
+{"log_open-1", "{} already exists"},
+{"log_open-2", "the metadata is too long for a log record"},
+{"log_open-3", "invalid initial log: {} entries from index {}, commit index {}"},
+{"log_open-4", "entry {} is too long for the log"},
+{"log_open-5", "invalid range of {} segments: [{}, {})"},
+{"log_open-6", "{} changed while it was being opened"},
+{"log_open-7", "a torn tail of {} bytes at offset {} exceeds the file size {}"},
+{"log_open-8", "records end at offset {}, beyond the file size {}"},
+{"log_open-9", "cut {} bytes at {}:{} ({}) as a torn tail; if this disk ignores fsync, an acknowledged entry may be lost"},
+{"log_open-10", "ignored {}: not a log file"},
 
 // raft/durable/wal/read_entries.cc
-{"read_entries-1", "{} is damaged at {}: {} (entry {} was to be read)"},
-{"read_entries-2", "entry {} in the place of {}"},
-{"read_entries-3", "{} is read before it is open"},
-{"read_entries-4", "the records end here"},
-{"disk_view_read-1/2", "nothing says where entry {} is"},
-{"read_entries-5", "the place of entry {} comes behind that of {}"},
+{"read_entries-1", "{} is damaged at {}: {} (while reading entry {})"},
+{"read_entries-2", "read entry {}, expected {}"},
+{"read_entries-3", "{} was read before it was opened"},
+{"read_entries-4", "unexpected end of records"},
+{"disk_view_read-1/2", "the disk position of entry {} is unknown"},
+{"read_entries-5", "the positions of entries {} and {} are out of order"},
 
 // raft/durable/wal/read_log.cc
 {"read_log-1", "; it is entry {} of term {}, {}"},
 {"read_log-2", "which is committed"},
 {"read_log-3", "not known to be committed"},
 {"read_log-4", "{} is damaged at {}: {} (before it: entries up to {}, commit {})"},
-{"read_log-5", "the number of another log"},
-{"read_log-6", "the records end before those of its head do"},
-{"read_log-7", "zeros behind the last record, and a segment after it"},
-{"read_log-8", "{}, and no crash did that: {}"},
-{"read_log-9", "a record at {} of {} bytes is torn"},
-{"read_log-10", "segment {} of {} is read"},
+{"read_log-5", "the segment belongs to another log"},
+{"read_log-6", "the segment header is incomplete"},
+{"read_log-7", "zeros follow the last record, but this is not the last segment"},
+{"read_log-8", "{}; this is not a torn write: {}"},
+{"read_log-9", "torn record at offset {}, beyond the file size {}"},
+{"read_log-10", "segment {} is out of range: the log has {}"},
 {"read_log-11", "it names no segment"},
 {"snapshot_directory-4/2", "{} is damaged: {}"},
 
 // raft/durable/wal/record.cc
-{"record-1", "a record of type {} has fields of another"},
-{"record-2", "a mark that ends with a 0, as torn records do"},
+{"record-1", "a record of type {} has fields of another type"},
+{"record-2", "a sync mark must not end with 0, as torn records do"},
 
 // raft/durable/wal/segment_reader.cc
-{"segment_reader-1", "a length of zero with something behind it"},
-{"segment_reader-2", "the file ends inside a length"},
-{"segment_reader-3", "a length that no writer writes"},
+{"segment_reader-1", "data follows a zero record length"},
+{"segment_reader-2", "the file ends inside a record length"},
+{"segment_reader-3", "invalid record length"},
 {"segment_reader-4", "the file ends inside the record"},
-{"segment_reader-5", "padding that is not zeros"},
-{"segment_reader-6", "a record of a type that cannot be here"},
-{"segment_reader-7", "a mark in a log without a number"},
-{"segment_reader-8", "a mark that was not written here"},
-{"segment_reader-9", "data that are not of the record's type"},
-{"segment_reader-10", "a checksum that does not fit the data"},
-{"segment_reader-11", "{} is read of a file from {} on"},
-{"segment_reader-12", "bytes that are no record's"},
-{"segment_reader-13", "a record ends at {}, and its file at {}"},
+{"segment_reader-5", "nonzero padding"},
+{"segment_reader-6", "unexpected record type"},
+{"segment_reader-7", "a sync mark in a log without an id"},
+{"segment_reader-8", "a sync mark from another position or log"},
+{"segment_reader-9", "the data does not match the record type"},
+{"segment_reader-10", "record checksum mismatch"},
+{"segment_reader-11", "offset {} is before the buffer, which starts at {}"},
+{"segment_reader-12", "malformed record"},
+{"segment_reader-13", "a record ends at offset {}, past the end of the file at {}"},
 
 // raft/durable/wal/segment_writer.cc
-{"segment_writer-1", "a head at {}"},
-{"segment_writer-2", "a record before the head"},
+{"segment_writer-1", "segment header at offset {}, expected 0"},
+{"segment_writer-2", "record written before the segment header"},
 {"segment_writer-3", "a segment of {} bytes is synced up to {}"},
-{"segment_writer-4", "a frame begins at {}"},
+{"segment_writer-4", "unaligned frame at offset {}"},
 
 // raft/durable/wal/tail_file.cc
 {"tail_file-1", " is damaged: it names no segment"},
 
 // raft/durable/wal/term_ranges.cc
-{"term_ranges-1", "the term at {} of a log from {} to {}"},
-{"term_ranges-2", "no term is known behind {}"},
-{"term_ranges-3", "{} is cut where a log begins behind {}"},
-{"term_ranges-4", "{} ranges of terms are left of the entries from {} to {}"},
+{"term_ranges-1", "index {} is outside the log [{}, {}]"},
+{"term_ranges-2", "no term is known after index {}"},
+{"term_ranges-3", "cannot truncate at index {}: the log starts after {}"},
+{"term_ranges-4", "{} term ranges remain for the entries [{}, {}]"},
 
 // raft/durable/wal/torn_tail.cc
-{"torn_tail-1", "a whole frame ends at unit {} of {}"},
-{"torn_tail-2", "a frame at {} of {} bytes cannot be read"},
-{"torn_tail-3", "it was synced before the file got its name"},
+{"torn_tail-1", "a frame ends at unit {}, beyond the last unit {}"},
+{"torn_tail-2", "invalid frame offset {} in a file of {} bytes"},
+{"torn_tail-3", "the header was synced before the file was renamed"},
 {"torn_tail-4", "the record at {} shows that it was synced"},
-{"torn_tail-5", "records follow from {} up to the end of the log"},
-{"torn_tail-6", "no write that a crash cut short leaves this"},
+{"torn_tail-5", "valid records follow from offset {} to the end of the log"},
+{"torn_tail-6", "an interrupted write cannot produce these bytes"},
 
 // raft/durable/wal/wal_record_fuzz.cc
 {"wal_record_fuzz-4", "another value is read back"},
@@ -607,17 +607,17 @@
 {"wal_segment_fuzz-4", "damage without a reason"},
 
 // raft/example/kv/command.cc
-{"command-1", "a command is cut short, has bytes left over or holds a malformed number"},
-{"command-2", "a command of an unknown kind"},
+{"command-1", "a command is truncated, has trailing bytes or holds a malformed number"},
+{"command-2", "unknown command type"},
 
 // raft/example/kv/gob.cc
-{"gob-1", "the field {} is no text"},
-{"gob-2", "the field {} is of a type without a name"},
-{"gob-3", "a value of a type that is not described"},
-{"gob-4", "a field that is not one"},
-{"gob-5", "the value does not end where it should"},
-{"gob-6", "not a description and a value"},
-{"gob-7", "the description is not one of a struct"},
+{"gob-1", "the field {} is not a string"},
+{"gob-2", "the field {} has an unsupported type"},
+{"gob-3", "the value has an undefined type"},
+{"gob-4", "field number out of range"},
+{"gob-5", "the value is truncated or has trailing bytes"},
+{"gob-6", "expected a type definition and a value"},
+{"gob-7", "the type definition is not a struct"},
 
 // raft/example/kv/gob_fuzz.cc
 {"gob_fuzz-1", "gob: "},
@@ -633,8 +633,8 @@
 {"kv_fuzz-6", "equal stores have different fingerprints"},
 
 // raft/example/kv/store.cc
-{"store-1", "the snapshot of a store is cut short or holds a malformed number"},
-{"store-2", "the snapshot of a store has keys or clients out of order, an outcome with unknown flags, what is no session, or bytes left over"},
+{"store-1", "the store snapshot is truncated or holds a malformed number"},
+{"store-2", "the store snapshot has unsorted keys or clients, an outcome with unknown flags, an invalid session, or trailing bytes"},
 
 // raft/example/kv_server/call_fuzz.cc
 {"call_fuzz-1", "a request was refused without a reason"},
@@ -661,14 +661,14 @@
 {"log_fuzz-16", "something else than what is stable is durable"},
 
 // raft/log/raft_log.cc
-{"raft_log-1", "storage says that it has the entries [{}, {}]"},
+{"raft_log-1", "storage reports the invalid index range [{}, {}]"},
 {"raft_log-2", "unexpected error when getting the last term at {}: {}"},
 {"snapshots-1/2", "unexpected error ({})"},
 {"raft_log-3", "entry {} conflict with committed entry [committed({})]"},
 {"raft_log-4", "index, {}, is out of range [{}]"},
 {"raft_log-5", "after({}) is out of range [committed({})]"},
 {"raft_log-6", "tocommit({}) is out of range [lastIndex({})]. Was the raft log corrupted, truncated, or lost?"},
-{"raft_log-7", "a snapshot at {} would take back what is committed up to {}"},
+{"raft_log-7", "a snapshot at index {} is below commit index {}"},
 {"raft_log-8", "applying entry size ({}-{})={} not positive"},
 {"raft_log-9", "unexpected error when getting unapplied entries ({})"},
 {"raft_log-10", "applying({}) is out of range [prevApplying({}), committed({})]"},
@@ -677,21 +677,21 @@
 {"raft_log-12", "slice[{},{}) out of bound [{},{}]"},
 {"raft_log-13", "entries[{}:{}) is unavailable from storage"},
 {"raft_log-14", "got 0 entries in [{}, {})"},
-{"raft_log-15", "asked for the entries [{}, {}), storage gave {} others"},
+{"raft_log-15", "requested entries [{}, {}), but storage returned {} others"},
 {"raft_log-16", "committed={}, applied={}, applying={}, unstable.offset={}, unstable.offsetInProgress={}, len(unstable.Entries)={}"},
 
 // raft/log/storage_guard.h
 {"storage_guard-1", "cannot read the log storage"},
 
 // raft/log/unstable.cc
-{"unstable-1", "entries before {} are being written, and [{}, {}) are unstable"},
-{"unstable-2", "{} entries are numbered from {} to {}"},
-{"unstable-3", "entry {} is appended to a log that starts after {}"},
+{"unstable-1", "in-progress offset {} is outside the unstable entries [{}, {})"},
+{"unstable-2", "{} entries from index {} to {} are not contiguous"},
+{"unstable-3", "cannot append entry {} to a log that starts after {}"},
 {"unstable-4", "invalid unstable.slice {} > {}"},
 {"unstable-5", "unstable.slice[{},{}) out of bound [{},{}]"},
 
 // raft/quorum/joint.cc
-{"joint-1", "the voter {:x} does not come after {:x}"},
+{"joint-1", "voters are not sorted: {:x} follows {:x}"},
 
 // raft/quorum/quorum_fuzz.cc
 {"log_fuzz-1/2", "another index is committed"},
@@ -703,11 +703,11 @@
 {"raw_node-1", "a local message failed: {}"},
 
 // raft/raw_node_ready.cc
-{"raw_node_ready-1", "{:x} overlooks a Ready"},
+{"raw_node_ready-1", "{:x} has work that HasReady does not report"},
 {"raw_node_ready-2", "two accepted Ready structs without call to Advance"},
-{"raw_node_ready-3", "{:x} has not heard that entry {} is applied"},
-{"raw_node_ready-4", "entry {} is handed out behind {}"},
-{"raw_node_ready-5", "{:x} has not heard {} answers to its last Ready"},
+{"raw_node_ready-3", "{:x} has no Advance for applied entry {}"},
+{"raw_node_ready-4", "committed entry {} does not follow entry {}"},
+{"raw_node_ready-5", "{:x} has {} undelivered responses to its last Ready"},
 {"raw_node_ready-6", "Advance must not be called when using AsyncStorageWrites"},
 
 // raft/storage/entry_chunks.cc
@@ -715,58 +715,58 @@
 
 // raft/storage/memory_storage.cc
 {"disk_view-3/2", "entries' hi({}) is out of bound lastindex({})"},
-{"memory_storage-1", "the entries [{}, {}) are asked for"},
-{"memory_storage-2", "no snapshot replaces the one at {}"},
+{"memory_storage-1", "empty range of entries [{}, {})"},
+{"memory_storage-2", "cannot replace the snapshot at index {} with null"},
 {"memory_storage-3", "snapshot {} is out of bound lastindex({})"},
 {"memory_storage-4", "compact {} is out of bound lastindex({})"},
-{"unstable-2/2", "{} entries are numbered from {} to {}"},
+{"unstable-2/2", "{} entries from index {} to {} are not contiguous"},
 {"disk_view-8/2", "missing log entry [last: {}, append at: {}]"},
 
 // raft/tracker/inflights.cc
 {"inflights-1", "cannot add into a full inflights"},
-{"inflights-2", "a message up to entry {} is sent after one up to {}"},
-{"inflights-3", "a message of {} bytes is one of {} bytes in flight"},
+{"inflights-2", "in-flight index {} is below the previous index {}"},
+{"inflights-3", "a message of {} bytes exceeds the {} bytes in flight"},
 
 // raft/tracker/progress.cc
-{"progress-1", "{} waits for a snapshot at {}"},
-{"progress-2", "a snapshot at {} is sent to who has the log up to {}"},
+{"progress-1", "{} has a pending snapshot at index {}"},
+{"progress-2", "snapshot index {} is below match index {}"},
 {"progress-3", "sending append in unhandled state {}"},
 
 // raft/tracker/tracker.cc
-{"tracker-1", "{} has what only joint configurations have"},
-{"tracker-2", "{:x} is to be a member of {}, which is not sorted"},
-{"tracker-3", "{:x} is to leave {}, which is not sorted"},
-{"tracker-4", "peer {:x} begins with match {} and next {}"},
+{"tracker-1", "{} is not joint but has LearnersNext or AutoLeave"},
+{"tracker-2", "cannot insert {:x} into the unsorted set {}"},
+{"tracker-3", "cannot erase {:x} from the unsorted set {}"},
+{"tracker-4", "invalid initial progress of peer {:x}: match {}, next {}"},
 {"tracker-5", "peer {:x} is already tracked"},
 
 // raft/wire/conf_change_codec.cc
 {"conf_change_codec-1", "a membership change of {} bytes was encoded in {}"},
-{"conf_change_codec-2", "type of change"},
+{"conf_change_codec-2", "change type"},
 {"conf_change_codec-3", "a membership change"},
 
 // raft/wire/decode.cc
-{"decode-1", "type of entry"},
+{"decode-1", "entry type"},
 {"decode-2", "more than {} levels of responses"},
-{"decode-3", "type of message"},
+{"decode-3", "message type"},
 {"decode-4", "an entry"},
 {"decode-5", "a hard state"},
 
 // raft/wire/encode.cc
 {"encode-2", "cannot encode {} bytes: no reader accepts more than {}"},
-{"encode-1", "{} bytes were encoded where {} fit"},
+{"encode-1", "encoded {} bytes into a buffer of {}"},
 {"decode-2/2", "more than {} levels of responses"},
 
 // raft/wire/reader.cc
 {"reader-1", "cannot decode {}: {}"},
-{"reader-2", "{} at byte {}, where {} are read"},
+{"reader-2", "{} at byte {}, outside the input of {} bytes"},
 {"reader-3", "{} at byte {}"},
-{"reader-4", "too large a field number"},
-{"reader-5", "a number that does not end"},
-{"reader-6", "a number that does not fit in 64 bits"},
-{"reader-7", "a bad length {}"},
-{"reader-8", "a fixed number that does not end"},
-{"reader-9", "a field with the number 0"},
-{"reader-10", "a field with the wire type {}"},
+{"reader-4", "field number too large"},
+{"reader-5", "truncated varint"},
+{"reader-6", "varint overflows 64 bits"},
+{"reader-7", "invalid length {}"},
+{"reader-8", "truncated fixed-width field"},
+{"reader-9", "field number 0"},
+{"reader-10", "unsupported wire type {}"},
 
 // raft/wire/reader.h
 {"reader-11", "too many bytes"},

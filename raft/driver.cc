@@ -71,7 +71,7 @@ size_t Driver::unsynced() const {
 }
 
 void Driver::Take(Effects& effects) {
-  RAFT_CHECK(CanTake(), "there is nothing to take");
+  RAFT_CHECK(CanTake(), "no Ready to take");
   node_.TakeReady(ready_);
   if (node_.failure() != nullptr) {
     Halt();
@@ -136,7 +136,7 @@ Result<void> Driver::Append(Message&& append, Effects& effects) {
 }
 
 void Driver::Failed() {
-  RAFT_CHECK(CanSync(), "no write waits");
+  RAFT_CHECK(CanSync(), "no write is pending");
   Halt();
 }
 
@@ -151,7 +151,7 @@ void Driver::Halt() {
 }
 
 void Driver::Synced(Effects& effects) {
-  RAFT_CHECK(CanSync(), "no write waits");
+  RAFT_CHECK(CanSync(), "no write is pending");
   if (!async()) {
     AdvanceTo(Stage::kApplying, effects);
     return;
@@ -161,7 +161,7 @@ void Driver::Synced(Effects& effects) {
 }
 
 void Driver::Durable(Effects& effects) {
-  RAFT_CHECK(async() && CanSync(), "no write waits");
+  RAFT_CHECK(async() && CanSync(), "no write is pending");
   Message append = std::move(appends_.front());
   appends_.erase(appends_.begin());
   InstallSnapshot(append.snapshot, effects);
@@ -180,7 +180,7 @@ void Driver::Spread(MessageList& responses, Effects& effects) {
 }
 
 void Driver::Hear() {
-  RAFT_CHECK(CanHear(), "there is nothing to hear of");
+  RAFT_CHECK(CanHear(), "no write completion is pending");
   Message answer = std::move(answers_.front());
   answers_.erase(answers_.begin());
   Answer(std::move(answer));
@@ -189,7 +189,7 @@ void Driver::Hear() {
 // What the Ready wrote is durable: goes on to what waited for that.
 void Driver::AdvanceTo(Stage stage, Effects& effects) {
   RAFT_CHECK(stage_ == Stage::kWriting,
-             "a Ready is durable at stage {}, where none is written",
+             "a Ready became durable in stage {}, which has no write",
              static_cast<int>(stage_));
   stage_ = stage;
   InstallSnapshot(ready_.snapshot, effects);
@@ -246,8 +246,9 @@ void Driver::FinishApplying(Effects& effects) {
 // The entries from `place` to the next membership change behind it, or to the
 // end of its message.
 std::span<const Entry> Driver::BatchAt(const Place& place) const {
-  RAFT_CHECK(place.message < applies_.size(), "batch {} of {} is applied",
-             place.message, applies_.size());
+  RAFT_CHECK(place.message < applies_.size(),
+             "batch {} is out of range: {} are queued", place.message,
+             applies_.size());
   const EntryList& entries = applies_[place.message].entries;
   size_t end = place.entry + 1;
   while (end < entries.size() && entries[end].type == EntryType::kNormal) ++end;
@@ -263,8 +264,8 @@ MessageList Driver::FinishBatch() {
   applied_ = std::max(applied_, std::min(applying_, batch.back().index));
   finished_.entry += batch.size();
   if (finished_.entry < applies_.front().entries.size()) return {};
-  RAFT_CHECK(started_.message > 0, "{} entries are applied too early",
-             batch.size());
+  RAFT_CHECK(started_.message > 0,
+             "{} entries finished applying before they started", batch.size());
   MessageList responses = std::move(applies_.front().responses);
   applies_.erase(applies_.begin());
   finished_.entry = 0;
@@ -301,7 +302,7 @@ void Driver::Answer(Message&& response) {
   // finds no peer any more.
   RAFT_CHECK(stepped.has_value() || node_.failure() != nullptr ||
                  stepped.error().code == ErrorCode::kStepPeerNotFound,
-             "an own answer failed: {}", stepped.error().Text());
+             "a self-addressed response failed: {}", stepped.error().Text());
 }
 
 void Driver::InstallSnapshot(const SnapshotPtr& snapshot, Effects& effects) {

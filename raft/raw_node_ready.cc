@@ -41,7 +41,8 @@ RAFT_INLINE void Divide(std::vector<Message>& queue, NodeId self,
 RAFT_INLINE bool RawNode::HasReady() const {
 #ifndef NDEBUG
   // Unlike other checks this one would cost all that is gained.
-  RAFT_CHECK(touched_ || !HasWork(), "{:x} overlooks a Ready", raft_.id());
+  RAFT_CHECK(touched_ || !HasWork(),
+             "{:x} has work that HasReady does not report", raft_.id());
 #endif
   return touched_ && HasWork();
 }
@@ -115,7 +116,7 @@ RAFT_INLINE void RawNode::HandOutUnstable(Ready& ready) {
 
 RAFT_INLINE void RawNode::HandOutCommitted(Ready& ready) {
   RAFT_CHECK(advanced_.applied_to == 0,
-             "{:x} has not heard that entry {} is applied", raft_.id(),
+             "{:x} has no Advance for applied entry {}", raft_.id(),
              advanced_.applied_to);
   RaftLog& log = raft_.mutable_log();
   EntryList& entries = ready.committed_entries;
@@ -124,8 +125,8 @@ RAFT_INLINE void RawNode::HandOutCommitted(Ready& ready) {
   log.NextCommitted(allow_unstable, entries);
   if (entries.empty()) return;
   RAFT_CHECK(entries.front().index == log.applying() + 1,
-             "entry {} is handed out behind {}", entries.front().index,
-             log.applying());
+             "committed entry {} does not follow entry {}",
+             entries.front().index, log.applying());
   uint64_t bytes = 0;
   uint64_t payload = 0;
   for (const Entry& entry : entries) {
@@ -192,7 +193,7 @@ RAFT_INLINE void RawNode::HandOutCommitted(Ready& ready) {
 // The same without threads: Advance will take the answers.
 RAFT_INLINE void RawNode::PrepareAdvance(Ready& ready) {
   RAFT_CHECK(advanced_.to_self.empty(),
-             "{:x} has not heard {} answers to its last Ready", raft_.id(),
+             "{:x} has {} undelivered responses to its last Ready", raft_.id(),
              advanced_.to_self.size());
   advanced_.accepted = true;
   Divide(raft_.messages_after_append(), raft_.id(), advanced_.to_self,

@@ -100,7 +100,8 @@ TEST(EmptyDirectory, IsRefusedIfTheOptionsSaySo) {
   disk.options().create_in_empty_directory = false;
   const Result<OpenedDisk> started = Start(disk, 1);
   ASSERT_FALSE(started);
-  EXPECT_THAT(started.error().detail, HasSubstr("there is no log in it"));
+  EXPECT_THAT(started.error().detail,
+              HasSubstr("the directory contains no log"));
 }
 
 // Lets a second creator run to its end just before the first one's nth step.

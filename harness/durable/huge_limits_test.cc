@@ -91,12 +91,12 @@ TEST_F(HugeLimits, NoLogIsCreatedWithMetadataOrAnEntryOverTheLimit) {
                              {.metadata = std::string(kProtobufBytesMax, 'x')})
                 .error()
                 .detail,
-            "the metadata are too long for a log");
+            "the metadata is too long for a log record");
   EXPECT_EQ(wal::Log::Create(files, path, {},
                              {.entries = OneEntry(kEntryDataBytesMax + 1)})
                 .error()
                 .detail,
-            "entry 1 is too long for a log");
+            "entry 1 is too long for the log");
   EXPECT_TRUE(std::filesystem::is_empty(directory));
 }
 

@@ -104,7 +104,8 @@ TEST(Opening, WithoutRoomForTheCopyOfATornTailNothingIsCutOff) {
   EXPECT_EQ(disk.files().Bytes(path), bytes);
   disk.files().SetSpace(std::nullopt);
   ASSERT_EQ(disk.Start(), "");
-  EXPECT_THAT(disk.warnings(), ElementsAre(HasSubstr("if this disk lies")));
+  EXPECT_THAT(disk.warnings(),
+              ElementsAre(HasSubstr("if this disk ignores fsync")));
   EXPECT_THAT(disk.Terms(), ElementsAre(1, 1));
 }
 

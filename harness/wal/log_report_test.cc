@@ -268,7 +268,8 @@ TEST_F(LogReportTest, ADirectoryWithoutALogIsAnError) {
   std::filesystem::create_directory(empty);
   const auto report = ReportOn(files_, empty, "");
   ASSERT_FALSE(report.has_value());
-  EXPECT_THAT(report.error().detail, HasSubstr("there is no log in it"));
+  EXPECT_THAT(report.error().detail,
+              HasSubstr("the directory contains no log"));
   EXPECT_THAT(ReportOn(files_, node_ + "/none", "").error().detail,
               HasSubstr("none: No such file or directory"));
 }

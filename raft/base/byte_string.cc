@@ -35,7 +35,8 @@ Payload PayloadMemory::Share(char* bytes, std::string_view part) {
 }
 
 Payload PayloadOf(ByteString&& bytes, std::string_view part) {
-  RAFT_CHECK(part.size() <= bytes.size(), "{} of {} bytes", part.size(),
+  RAFT_CHECK(part.size() <= bytes.size(),
+             "a part of {} bytes exceeds its buffer of {}", part.size(),
              bytes.size());
   // The shortest strings have no memory of their own; and a pool would take a
   // block for as small as what was last in it.

@@ -23,17 +23,17 @@ std::string_view ErrorText(ErrorCode code) {
     case ErrorCode::kStepPeerNotFound:
       return "raft: cannot step as peer not found";
     case ErrorCode::kImpossible:
-      return "no correct peer sends this message";
+      return "invalid message: no correct peer sends it";
     case ErrorCode::kBadBytes:
-      return "bytes do not decode";
+      return "malformed data";
     case ErrorCode::kBadConfig:
-      return "bad configuration";
+      return "invalid configuration";
     case ErrorCode::kBadConfChange:
-      return "bad membership change";
+      return "invalid membership change";
     case ErrorCode::kBadState:
-      return "bad durable state";
+      return "invalid durable state";
     case ErrorCode::kIo:
-      return "input or output failed";
+      return "I/O error";
     case ErrorCode::kStopped:
       return "raft: stopped";
   }

@@ -10,13 +10,15 @@ namespace raft {
 
 Histogram::Histogram(std::chrono::nanoseconds first, size_t buckets)
     : first_(first), buckets_(buckets) {
-  RAFT_CHECK(buckets > 0 && buckets <= kBucketsMax, "{} buckets", buckets);
-  RAFT_CHECK(first.count() > 0, "the first bucket ends at {} ns",
+  RAFT_CHECK(buckets > 0 && buckets <= kBucketsMax, "invalid bucket count {}",
+             buckets);
+  RAFT_CHECK(first.count() > 0,
+             "the first bucket bound must be positive, got {} ns",
              first.count());
 }
 
 void Histogram::Add(std::chrono::nanoseconds took) {
-  RAFT_CHECK(took.count() >= 0, "something took {} ns", took.count());
+  RAFT_CHECK(took.count() >= 0, "negative duration: {} ns", took.count());
   size_t bucket = 0;
   for (auto end = first_; bucket < buckets_ && took > end; end *= 2) ++bucket;
   ++counts_[bucket];

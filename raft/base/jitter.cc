@@ -6,7 +6,7 @@
 namespace raft {
 
 uint64_t HashJitter(const JitterInput& input) {
-  RAFT_CHECK(input.range > 0, "a jitter cannot be below 0");
+  RAFT_CHECK(input.range > 0, "the jitter range must be positive");
   Fingerprint hash;
   hash.Add(input.seed);
   hash.Add(input.node);

@@ -93,9 +93,11 @@ class Editor {
   }
 
   void AddMember(NodeId id, bool is_learner) {
-    RAFT_CHECK(!Contains(configuration_.voters.incoming, id) &&
-                   !Contains(configuration_.learners, id),
-               "{:x} is a member, and nothing is known of it", id);
+    RAFT_CHECK(
+        !Contains(configuration_.voters.incoming, id) &&
+            !Contains(configuration_.learners, id),
+        "cannot add {:x}: it is already a member, but has no progress record",
+        id);
     Insert(
         is_learner ? configuration_.learners : configuration_.voters.incoming,
         id);
@@ -118,7 +120,7 @@ class Editor {
 // What is known of a member. REQUIRES: it is one.
 Progress& ProgressOf(ProgressMap& progress, NodeId id) {
   Progress* const found = progress.Find(id);
-  RAFT_CHECK(found != nullptr, "nothing is known of the member {:x}", id);
+  RAFT_CHECK(found != nullptr, "member {:x} has no progress record", id);
   return *found;
 }
 
@@ -131,12 +133,12 @@ void RequireOrderAndNoStrangers(const Membership& membership) {
        {&voters.incoming, &voters.outgoing, &learners, &learners_next}) {
     RAFT_CHECK(std::adjacent_find(ids->begin(), ids->end(),
                                   std::greater_equal<NodeId>()) == ids->end(),
-               "members are out of order in {}",
+               "members are not sorted in {}",
                Describe(membership.configuration));
   }
   for (const auto& [id, progress] : membership.progress) {
     RAFT_CHECK(voters.Contains(id) || Contains(learners, id),
-               "{:x} is followed and no member of {}", id,
+               "{:x} has a progress record but is not in {}", id,
                Describe(membership.configuration));
   }
 }
@@ -223,7 +225,8 @@ Result<Membership> Changer::Simple(
   }
   RAFT_CHECK(!next.configuration.voters.joint() &&
                  next.configuration.learners_next.empty(),
-             "a simple change leads to {}", Describe(next.configuration));
+             "a simple change produced the joint configuration {}",
+             Describe(next.configuration));
   return Checked(std::move(next));
 }
 
@@ -258,7 +261,7 @@ Result<Membership> Changer::EnterJoint(
     return std::unexpected(std::move(made.error()));
   }
   RAFT_CHECK(next.configuration.voters.joint(),
-             "a joint change leads to {}, which is not",
+             "a joint change produced the non-joint configuration {}",
              Describe(next.configuration));
   next.configuration.auto_leave = auto_leave;
   return Checked(std::move(next));
@@ -284,7 +287,7 @@ Result<Membership> Changer::LeaveJoint() const {
   configuration.voters.outgoing.clear();
   configuration.auto_leave = false;
   RAFT_CHECK(!configuration.voters.incoming.empty(),
-             "nobody votes after leaving {}",
+             "no voters remain after leaving {}",
              Describe(membership_.configuration));
   return Checked(std::move(next));
 }

@@ -65,7 +65,7 @@ Result<Membership> Restore(const ConfState& conf_state, Index last_index,
   if (restored &&
       !Equivalent(conf_state, ToConfState(restored->configuration))) {
     restored = Fail(ErrorCode::kBadConfChange,
-                    "no membership is equivalent to this ConfState");
+                    "the ConfState describes no valid membership");
   }
   RAFT_CHECK(!restored || restored->configuration.voters.joint() ==
                               !conf_state.voters_outgoing.empty(),

@@ -31,7 +31,7 @@ MessageType ResponseTo(MessageType vote) {
 Result<void> Raft::StartElection(Campaign campaign) {
   if (role_ == Role::kLeader) {
     Log(LogLevel::kDebug, "{:x} ignoring MsgHup because already leader", id());
-    return Fail(ErrorCode::kNoElection, "this node leads already");
+    return Fail(ErrorCode::kNoElection, "this node is already the leader");
   }
   if (!Promotable()) {
     Log(LogLevel::kWarn, "{:x} is unpromotable and can not campaign", id());
@@ -90,7 +90,8 @@ Term Raft::AskedTerm() const {
 
 Message& Raft::RequestVote(NodeId voter) {
   RAFT_CHECK(role_ == Role::kCandidate || role_ == Role::kPreCandidate,
-             "{:x} asks {:x} for its vote as {}", id(), voter, Name(role_));
+             "{:x} requested a vote from {:x} in state {}", id(), voter,
+             Name(role_));
   const MessageType request = RequestOf(role_);
   const EntryId last = log_.LastEntryId();
   Log(LogLevel::kInfo,
@@ -132,9 +133,10 @@ bool Raft::BreaksPromise(const Message& message) const {
                         message.type != MessageType::kPreVote)) {
     return false;
   }
-  RAFT_CHECK(promise_ <= config_.election_tick,
-             "{:x} promised {} ticks, which are more than a timeout of {}",
-             id(), promise_, config_.election_tick);
+  RAFT_CHECK(
+      promise_ <= config_.election_tick,
+      "{:x} granted a lease of {} ticks, above the election timeout of {}",
+      id(), promise_, config_.election_tick);
   if (message.context.view() == kTransferContext) return false;
   Log(LogLevel::kInfo, "{:x} ignored {} from {:x}: a lease has {} ticks left",
       id(), Name(message.type), message.from, promise_);
@@ -170,10 +172,10 @@ void Raft::AnswerVote(const Message& message) {
   answer.term = message.term;
   const bool binds = message.type == MessageType::kVote;
   RAFT_CHECK(!binds || message.term == term_,
-             "{:x} votes at term {} for a candidate of {}", id(), term_,
+             "{:x} voted in term {} for a candidate of term {}", id(), term_,
              message.term);
   RAFT_CHECK(!binds || vote_ == kNone || vote_ == message.from,
-             "{:x} votes for {:x} and {:x} at term {}", id(), vote_,
+             "{:x} voted for both {:x} and {:x} in term {}", id(), vote_,
              message.from, term_);
   if (message.type == MessageType::kVote) {
     election_elapsed_ = 0;
@@ -248,7 +250,7 @@ void Raft::HandleVoteResponse(const Message& message) {
 }
 
 void Raft::CheckQuorumActive() {
-  RAFT_CHECK(role_ == Role::kLeader, "{:x} checks its quorum as {}", id(),
+  RAFT_CHECK(role_ == Role::kLeader, "{:x} ran CheckQuorum in state {}", id(),
              Name(role_));
   if (!tracker_.QuorumActive()) {
     Log(LogLevel::kWarn,
@@ -269,7 +271,7 @@ void Raft::HandleTransferLeader(const Message& message,
     return;
   }
   RAFT_CHECK(tracker_.voters().Contains(target),
-             "{:x} is to hand over to {:x}, which is no voter", id(), target);
+             "{:x} cannot transfer leadership to non-voter {:x}", id(), target);
   if (lead_transferee_ != kNone) {
     if (lead_transferee_ == target) {
       Log(LogLevel::kInfo,
@@ -307,8 +309,8 @@ void Raft::HandleTransferLeader(const Message& message,
 
 void Raft::SendTimeoutNow(NodeId to) {
   RAFT_CHECK(role_ == Role::kLeader && to == lead_transferee_,
-             "{:x} tells {:x} to campaign and, as {}, hands over to {:x}", id(),
-             to, Name(role_), lead_transferee_);
+             "{:x} sent MsgTimeoutNow to {:x} in state {} with transferee {:x}",
+             id(), to, Name(role_), lead_transferee_);
   Emit(MessageType::kTimeoutNow, to);
   lease_.Forfeit();
 }

@@ -50,7 +50,7 @@ void Raft::CommitAllButTheLastChange() {
 // context.
 void Raft::ClaimCommit(Message& message) const {
   const Result<Term> term = log_.TermAt(log_.committed());
-  RAFT_CHECK(term.has_value(), "the term of the committed entry {}: {}",
+  RAFT_CHECK(term.has_value(), "cannot read the term of committed entry {}: {}",
              log_.committed(), term.error().Text());
   message.commit = log_.committed();
   message.context = EncodePosition(*term);

@@ -10,8 +10,10 @@
 namespace raft {
 
 void Lease::Renew(NodeId from, uint64_t sent_at) {
-  RAFT_CHECK(sent_at <= now_, "{:x} echoes a heartbeat of {}, and it is {}",
-             from, sent_at, now_);
+  RAFT_CHECK(
+      sent_at <= now_,
+      "{:x} acknowledged a heartbeat of tick {}, but the current tick is {}",
+      from, sent_at, now_);
   const auto place =
       std::find_if(echoes_.begin(), echoes_.end(),
                    [from](const Echo& e) { return e.id >= from; });

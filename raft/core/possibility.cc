@@ -33,10 +33,10 @@ Term StoredTerm(const Storage& storage, Index index) {
 // The node itself may answer what it asks of everybody, itself included; but it
 // neither refuses itself nor is it in a later term than it is in.
 RAFT_INLINE const char* CheckOwnAnswer(const Message& message, Term term) {
-  if (message.reject) return "no node refuses itself";
+  if (message.reject) return "a node never rejects itself";
   const bool pre_vote = message.type == MessageType::kPreVoteResp;
   if (message.term > term + (pre_vote ? 1 : 0)) {
-    return "this node was not in its term";
+    return "this node has not reached that term";
   }
   return nullptr;
 }
@@ -56,28 +56,28 @@ RAFT_INLINE const char* CheckOrigin(const Message& message, NodeId self,
     case MessageType::kSnapStatus:
     case MessageType::kCheckQuorum:
       // The application's; it may name whom it likes.
-      if (message.term != 0) return "it has a term";
+      if (message.term != 0) return "a local message must have no term";
       return nullptr;
     case MessageType::kForgetLeader:
-      if (message.term != 0) return "it has a term";
+      if (message.term != 0) return "a local message must have no term";
       if (from_none || from_self) return nullptr;
-      return "nobody else may ask for it";
+      return "a peer must not send this local message";
     case MessageType::kStorageAppend:
     case MessageType::kStorageApply:
       return "it is for a storage thread";
     case MessageType::kStorageAppendResp:
     case MessageType::kStorageApplyResp:
       if (message.term <= term) return nullptr;  // See CheckStorageResponse.
-      return "this node was not in its term";
+      return "this node has not reached that term";
     case MessageType::kProp:
     case MessageType::kReadIndex:
       // Passed on without a term, and the application's without a sender.
-      if (from_thread) return "no peer has this id";
+      if (from_thread) return "invalid sender id";
       return nullptr;
     case MessageType::kTransferLeader:
       // The application's without a term. The sender is the one who is to lead.
       if (from_thread || (from_none && message.term != 0)) {
-        return "no peer has this id";
+        return "invalid sender id";
       }
       return nullptr;
     default:
@@ -85,7 +85,7 @@ RAFT_INLINE const char* CheckOrigin(const Message& message, NodeId self,
   }
   if (message.term == 0) return "it has no term";
   if (from_none || from_thread) [[unlikely]] {
-    return "no peer has this id";
+    return "invalid sender id";
   }
   if (!from_self) [[likely]]
     return nullptr;
@@ -142,7 +142,7 @@ RAFT_INLINE const char* Raft::WhyImpossible(const Message& message) const {
       return message.entries.empty() ? "it has no entries" : nullptr;
     case MessageType::kReadIndex:
       if (message.entries.size() != 1) {
-        return "it asks for other than one read";
+        return "it must carry exactly one read request";
       }
       return nullptr;
     case MessageType::kApp:
@@ -152,13 +152,13 @@ RAFT_INLINE const char* Raft::WhyImpossible(const Message& message) const {
       return stale ? nullptr : CheckSnapshot(message);
     case MessageType::kAppResp:
       if (to_leader && !message.reject && message.index > log_.LastIndex()) {
-        return "it acknowledges what was never sent";
+        return "it acknowledges entries that were never sent";
       }
       return nullptr;
     case MessageType::kHeartbeatResp:
       if (to_leader && !message.context.empty() &&
           !SentContext(message.context)) {
-        return "it echoes what was never sent";
+        return "it echoes a context that was never sent";
       }
       return nullptr;
     case MessageType::kStorageAppendResp:
@@ -181,11 +181,11 @@ bool Raft::SentContext(const Payload& context) const {
 
 RAFT_INLINE const char* Raft::CheckAppend(const Message& message) const {
   if (role_ == Role::kLeader && message.term == term_) {
-    return "this node leads the term";
+    return "this node is the leader of that term";
   }
   if (message.type == MessageType::kApp) return CheckEntries(message);
   if (message.commit > log_.LastIndex()) {
-    return "it commits what this node does not have";
+    return "its commit index exceeds the last log index";
   }
   return nullptr;
 }
@@ -198,10 +198,10 @@ const char* Raft::CheckSnapshot(const Message& message) const {
   if (snapshot.index > kLargest) return "index too large";
   if (snapshot.term == 0 || snapshot.term > kLargest ||
       snapshot.term > message.term) {
-    return "its snapshot is of no term that was";
+    return "its snapshot has an invalid term";
   }
   if (!raft::Restore(snapshot.conf_state, snapshot.index, tracker_.limits())) {
-    return "its configuration cannot be";
+    return "its configuration is invalid";
   }
   return nullptr;
 }
@@ -215,7 +215,7 @@ const char* Raft::CheckStorageResponse(const Message& message) const {
   if (message.type == MessageType::kStorageApplyResp) {
     if (!message.entries.empty() &&
         message.entries.back().index > log_.applying()) {
-      return "it applied what was not handed out";
+      return "it reports entries that were never handed out to apply";
     }
     return nullptr;
   }

@@ -14,7 +14,7 @@ namespace raft {
 
 void ReadOnly::Add(Message request, Index index) {
   RAFT_CHECK(waiting_.empty() || waiting_.back().index <= index,
-             "a read at index {} comes after one at {}", index,
+             "read index {} is below the previous read index {}", index,
              waiting_.back().index);
   waiting_.push_back({std::move(request), index});
 }

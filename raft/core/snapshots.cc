@@ -111,8 +111,7 @@ bool Raft::Restore(const SnapshotPtr& snapshot) {
   const EntryId restored = log_.LastEntryId();
   RAFT_CHECK(
       restored.index == snapshot->index && restored.index == log_.committed(),
-      "the log ends at {} and is committed up to {} after a snapshot at "
-      "{}",
+      "last index {} and commit index {} after restoring a snapshot at {}",
       restored.index, log_.committed(), snapshot->index);
   Log(LogLevel::kInfo,
       "{:x} [commit: {}, lastindex: {}, lastterm: {}] restored snapshot "
@@ -125,7 +124,8 @@ bool Raft::Restore(const SnapshotPtr& snapshot) {
 void Raft::HandleSnapshotStatus(const Message& message, Progress& progress) {
   if (progress.state != ProgressState::kSnapshot) return;
   RAFT_CHECK(progress.pending_snapshot != 0,
-             "{:x} waits for a snapshot that it was not sent", message.from);
+             "{:x} is in StateSnapshot without a pending snapshot",
+             message.from);
   // After a failure probing starts where the follower was, not after the
   // snapshot.
   if (message.reject) progress.pending_snapshot = 0;

@@ -129,6 +129,6 @@ int main(int argc, char** argv) {
   std::cout << "all three nodes have stopped\n";
   Cluster again(argv[1]);
   const std::string color = again.Read(put.key);
-  std::cout << "after a restart " << put.key << " = " << color << '\n';
+  std::cout << "after a restart: " << put.key << " = " << color << '\n';
   return color == put.value ? 0 : 1;
 }

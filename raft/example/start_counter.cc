@@ -73,7 +73,7 @@ class Counter : public raft::Effects {
 
 int main(int argc, char** argv) {
   if (argc != 2) {
-    std::cerr << "start_counter DIRECTORY\n";
+    std::cerr << "usage: start_counter DIRECTORY\n";
     return 2;
   }
   std::filesystem::create_directories(argv[1]);

@@ -75,8 +75,8 @@ class Member : public raft::Effects {
   }
   void ChangeFailed(const raft::Entry& entry,
                     const raft::Error& error) override {
-    std::cerr << "the membership change at " << entry.index
-              << " was not made: " << error.Text() << '\n';
+    std::cerr << "the membership change at index " << entry.index
+              << " failed: " << error.Text() << '\n';
   }
   void Install(const raft::Snapshot& snapshot) override {
     store_.Restore(snapshot.data.view());
@@ -152,7 +152,8 @@ int main() {
   while (cluster.Leader() == raft::kNone && ticks++ < 100) cluster.Tick();
   const raft::NodeId leader = cluster.Leader();
   if (leader == raft::kNone) return 1;
-  std::cout << "node " << leader << " leads after " << ticks << " ticks\n";
+  std::cout << "node " << leader << " became leader after " << ticks
+            << " ticks\n";
 
   for (const std::string_view command : {"color=red", "color=green", "color=blue"}) {
     cluster.at(leader).node().Propose(raft::Payload(command)).value();

@@ -14,7 +14,7 @@ std::string DescribeAcknowledgements(
     const std::function<std::optional<Index>(NodeId)>& acked) {
   RAFT_CHECK(std::ranges::adjacent_find(voters, std::greater_equal<NodeId>()) ==
                  voters.end(),
-             "{} voters are described out of order", voters.size());
+             "the {} voters are not sorted", voters.size());
   if (voters.empty()) return "<empty majority quorum>";
   InlineVector<Index, 7> sorted;
   for (const NodeId id : voters) sorted.push_back(acked(id).value_or(0));

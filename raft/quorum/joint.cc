@@ -11,7 +11,7 @@ namespace {
 void RequireOrder(const IdList& voters) {
   const auto wrong = std::adjacent_find(voters.begin(), voters.end(),
                                         std::greater_equal<NodeId>());
-  RAFT_CHECK(wrong == voters.end(), "the voter {:x} does not come after {:x}",
+  RAFT_CHECK(wrong == voters.end(), "voters are not sorted: {:x} follows {:x}",
              wrong[1], wrong[0]);
 }
 

@@ -68,8 +68,9 @@ std::string GivesAsMuchAsIsAskedFor(const MakeStorageSubject& make) {
       if (!read) return fmt::format("Entries: {}", read.error().Text());
       if (some.size() != wanted + 1 ||
           !std::equal(some.begin() + 1, some.end(), all.begin())) {
-        return fmt::format("of at most {} bytes it gives {} entries, not {}",
-                           limit, some.size() - 1, wanted);
+        return fmt::format(
+            "Entries with a limit of {} bytes returned {} entries, expected {}",
+            limit, some.size() - 1, wanted);
       }
     }
   }
@@ -78,7 +79,7 @@ std::string GivesAsMuchAsIsAskedFor(const MakeStorageSubject& make) {
   return std::equal(middle.begin(), middle.end(), all.begin() + 2,
                     all.begin() + 4)
              ? ""
-             : "Entries(3, 5) are others";
+             : "Entries(3, 5) returned the wrong entries";
 }
 
 std::string WhatItGaveOutlivesIt(const MakeStorageSubject& make) {
@@ -88,7 +89,8 @@ std::string WhatItGaveOutlivesIt(const MakeStorageSubject& make) {
   (void)pair.storage().Entries(1, 4, kUnlimited, given);
   const EntryList before = given;
   pair.Append(1, {2, 2, 2, 2});
-  if (given != before) pair.Complain("entries that were handed out changed");
+  if (given != before)
+    pair.Complain("entries changed after they were returned");
   return pair.complaint();
 }
 
@@ -128,13 +130,13 @@ std::string CompactsNoMoreThanItMay(const MakeStorageSubject& make) {
   const auto gone =
       pair.storage().Entries(first - 1, first + 1, kUnlimited, entries);
   if (gone || gone.error().code != ErrorCode::kCompacted) {
-    return "an entry that was forgotten is not kCompacted";
+    return "reading a compacted entry did not return kCompacted";
   }
   if (first < 2) return {};
   const Result<Term> term = pair.storage().TermAt(first - 2);
   return !term && term.error().code == ErrorCode::kCompacted
              ? ""
-             : "a term that was forgotten is not kCompacted";
+             : "reading a compacted term did not return kCompacted";
 }
 
 // What a node might do, in any order.
@@ -209,28 +211,29 @@ class Life {
 std::string LivesAsAPlainListWould(const MakeStorageSubject& make) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     const std::string wrong = Life(make, seed).Run();
-    if (!wrong.empty()) return fmt::format("life {}: {}", seed, wrong);
+    if (!wrong.empty()) return fmt::format("seed {}: {}", seed, wrong);
   }
   return {};
 }
 
 constexpr auto kChecks = std::to_array<StorageCheck>({
-    {"A new storage loads nothing, and has nothing.", LoadsNothingAtFirst},
-    {"What was appended is read back, also after a restart.",
+    {"A new storage has an empty state and an empty log.", LoadsNothingAtFirst},
+    {"Appended entries are read back, also after a restart.",
      ReadsBackWhatWasAppended},
-    {"Term, vote and commit index are read back as they were saved last.",
+    {"The last saved term, vote and commit index are read back.",
      KeepsTheHardStateAsOneWhole},
-    {"An append cuts what stands at its place and behind it, for good.",
+    {"An append permanently replaces the entries at and after its first index.",
      CutsWhatConflicts},
-    {"Entries come within the limit of encoded bytes, and at least one.",
+    {"Entries respects the limit on encoded bytes, but returns at least one "
+     "entry.",
      GivesAsMuchAsIsAskedFor},
-    {"Entries that were handed out stay as they are.", WhatItGaveOutlivesIt},
-    {"A snapshot from a leader replaces the log, whatever was in it.",
+    {"Returned entries never change.", WhatItGaveOutlivesIt},
+    {"A snapshot from a leader replaces the whole log.",
      StartsOverFromASnapshot},
-    {"A compaction keeps all that is behind its snapshot, and the term before "
-     "the first entry.",
+    {"Compaction keeps the entries after the snapshot, and the term before the "
+     "first entry.",
      CompactsNoMoreThanItMay},
-    {"Whatever a node does, it reads what a plain list would hold.",
+    {"After random operations, reads match a simple in-memory model.",
      LivesAsAPlainListWould},
 });
 

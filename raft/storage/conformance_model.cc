@@ -71,11 +71,11 @@ std::string StorageModel::Complaint(const Storage& storage) const {
   }
   // It may keep more than it was told to.
   if (storage.FirstIndex() > first()) {
-    return fmt::format("the log begins at {}, not at {} or before",
+    return fmt::format("the first index is {}, expected at most {}",
                        storage.FirstIndex(), first());
   }
   if (storage.LastIndex() != last()) {
-    return fmt::format("the log ends at {}, not at {}", storage.LastIndex(),
+    return fmt::format("the last index is {}, expected {}", storage.LastIndex(),
                        last());
   }
   if (std::string wrong = ComplaintOfTerms(storage); !wrong.empty()) {
@@ -87,17 +87,18 @@ std::string StorageModel::Complaint(const Storage& storage) const {
 std::string StorageModel::ComplaintOfState(const Storage& storage) const {
   const auto state = storage.Load();
   if (!state) return fmt::format("Load: {}", state.error().Text());
-  if (state->hard_state != hard_state_) return "another hard state is loaded";
+  if (state->hard_state != hard_state_)
+    return "Load returned the wrong hard state";
   const ConfState members =
       snapshot_ == nullptr ? ConfState() : snapshot_->conf_state;
-  if (state->conf_state != members) return "another membership is loaded";
+  if (state->conf_state != members) return "Load returned the wrong membership";
   if (snapshot_ == nullptr) return {};
   const auto snapshot = storage.Snapshot();
   if (!snapshot) return fmt::format("Snapshot: {}", snapshot.error().Text());
   if (*snapshot == nullptr) return "Snapshot: null";
   return **snapshot == *snapshot_
              ? ""
-             : fmt::format("the snapshot is another one, of {}",
+             : fmt::format("Snapshot returned the wrong snapshot, at index {}",
                            (*snapshot)->index);
 }
 
@@ -115,7 +116,7 @@ std::string StorageModel::ComplaintOfTerms(const Storage& storage) const {
   const Result<Term> beyond = storage.TermAt(last() + 1);
   return !beyond && beyond.error().code == ErrorCode::kUnavailable
              ? ""
-             : "a term beyond the end of the log is not kUnavailable";
+             : "TermAt beyond the last index did not return kUnavailable";
 }
 
 std::string StorageModel::ComplaintOfEntries(const Storage& storage) const {
@@ -125,7 +126,8 @@ std::string StorageModel::ComplaintOfEntries(const Storage& storage) const {
   if (!read) return fmt::format("Entries: {}", read.error().Text());
   return std::equal(entries.begin(), entries.end(), log_.begin(), log_.end())
              ? ""
-             : fmt::format("Entries({}, {}) are others", first(), last() + 1);
+             : fmt::format("Entries({}, {}) returned the wrong entries",
+                           first(), last() + 1);
 }
 
 void StoragePair::Write(const SnapshotPtr& snapshot,

@@ -25,7 +25,7 @@ std::optional<Message> Loopback::Receive() {
   Message message = std::move(messages_.front());
   messages_.pop_front();
   RAFT_CHECK(members_.contains(message.to),
-             "a message for {:x} arrives, who has left", message.to);
+             "message for {:x}, which is not connected", message.to);
   return message;
 }
 

@@ -142,48 +142,48 @@ TEST(Codec, PassesOverUnknownFields) {
 TEST(Codec, SaysWhatIsWrongAndWhere) {
   const std::string ten = "\x80\x80\x80\x80\x80\x80\x80\x80\x80";
   EXPECT_EQ(Why(DecodeMessage("\x10\x01\x08\x18")),
-            "cannot decode a message: unknown type of message 24 at byte 3");
+            "cannot decode a message: unknown message type 24 at byte 3");
   EXPECT_EQ(Why(DecodeEntry("\x08\x03")),
-            "cannot decode an entry: unknown type of entry 3 at byte 1");
+            "cannot decode an entry: unknown entry type 3 at byte 1");
   EXPECT_EQ(Why(DecodeConfChange("\x10\x04")),
-            "cannot decode a membership change: unknown type of change 4 at "
+            "cannot decode a membership change: unknown change type 4 at "
             "byte 1");
   EXPECT_EQ(Why(DecodeConfChangeV2("\x08\x03")),
             "cannot decode a membership change: unknown transition 3 at byte "
             "1");
   EXPECT_EQ(Why(DecodeConfChangeV2("\x12\x02\x08\x04")),
-            "cannot decode a membership change: unknown type of change 4 at "
+            "cannot decode a membership change: unknown change type 4 at "
             "byte 3");
   EXPECT_EQ(Why(DecodeMessage("\x10")),
-            "cannot decode a message: a number that does not end at byte 1");
+            "cannot decode a message: truncated varint at byte 1");
   EXPECT_EQ(Why(DecodeMessage("\x10\x80\x80")),
-            "cannot decode a message: a number that does not end at byte 1");
+            "cannot decode a message: truncated varint at byte 1");
   EXPECT_EQ(Why(DecodeMessage("\x10" + ten + "\x02")),
-            "cannot decode a message: a number that does not fit in 64 bits at "
+            "cannot decode a message: varint overflows 64 bits at "
             "byte 1");
   EXPECT_EQ(Why(DecodeMessage("\x10" + ten + "\x80\x01")),
-            "cannot decode a message: a number that does not fit in 64 bits at "
+            "cannot decode a message: varint overflows 64 bits at "
             "byte 1");
   EXPECT_EQ(Why(DecodeMessage("\x80\x80\x80\x80\x10")),
-            "cannot decode a message: too large a field number at byte 0");
+            "cannot decode a message: field number too large at byte 0");
   EXPECT_EQ(Why(DecodeMessage(Bytes("\xf8\x80\x80\x80\x80\x00\x01"))),
-            "cannot decode a message: too large a field number at byte 0");
+            "cannot decode a message: field number too large at byte 0");
   EXPECT_EQ(Why(DecodeMessage(Bytes("\x00"))),
-            "cannot decode a message: a field with the number 0 at byte 1");
+            "cannot decode a message: field number 0 at byte 1");
   EXPECT_EQ(Why(DecodeMessage("\x7b\x7c")),
-            "cannot decode a message: a field with the wire type 3 at byte 1");
+            "cannot decode a message: unsupported wire type 3 at byte 1");
   EXPECT_EQ(Why(DecodeMessage("\x7d---")),
-            "cannot decode a message: a fixed number that does not end at byte "
+            "cannot decode a message: truncated fixed-width field at byte "
             "1");
   EXPECT_EQ(Why(DecodeMessage("\x3a\x03\x10\x01")),
-            "cannot decode a message: a bad length 3 at byte 1");
+            "cannot decode a message: invalid length 3 at byte 1");
   EXPECT_EQ(Why(DecodeMessage(Bytes("\x62\x80\x80\x80\x80\x80\x00"))),
-            "cannot decode a message: a bad length 0 at byte 1");
+            "cannot decode a message: invalid length 0 at byte 1");
   // The entry ends in the middle of a number that its message could complete.
   EXPECT_EQ(Why(DecodeMessage("\x3a\x02\x10\x80\x01")),
-            "cannot decode a message: a number that does not end at byte 3");
+            "cannot decode a message: truncated varint at byte 3");
   EXPECT_EQ(Why(DecodeMessage("\x62\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01")),
-            "cannot decode a message: a bad length 18446744073709551615 "
+            "cannot decode a message: invalid length 18446744073709551615 "
             "at byte 1");
 }
 

@@ -41,7 +41,7 @@ std::string EncodeChange(const Change& change) {
 }
 
 ConfChangeType ReadType(Reader& reader) {
-  return reader.Enumerator<ConfChangeType>(kTypes, "type of change");
+  return reader.Enumerator<ConfChangeType>(kTypes, "change type");
 }
 
 void Read(Reader reader, ConfChangeSingle& single) {

@@ -136,7 +136,8 @@ void Append(const T& value, std::string& out) {
     size = static_cast<uint64_t>(end - bytes) - before;
     return before + size;
   });
-  RAFT_CHECK(size <= bound, "{} bytes were encoded where {} fit", size, bound);
+  RAFT_CHECK(size <= bound, "encoded {} bytes into a buffer of {}", size,
+             bound);
 }
 
 template <typename T>

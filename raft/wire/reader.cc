@@ -27,8 +27,8 @@ void Source::Give(std::string_view bytes, Payload& payload) {
 
 void Reader::Fail(std::string_view what) {
   RAFT_CHECK(source_->begin_ <= at_ && at_ <= source_->end_,
-             "{} at byte {}, where {} are read", what, at_ - source_->begin_,
-             source_->end_ - source_->begin_);
+             "{} at byte {}, outside the input of {} bytes", what,
+             at_ - source_->begin_, source_->end_ - source_->begin_);
   if (!source_->failed()) {
     source_->failure_ =
         fmt::format("{} at byte {}", what, at_ - source_->begin_);
@@ -42,7 +42,7 @@ Reader::Number Reader::LongTag(Reader reader) {
       number.end - reader.at_ <= kLongestOf32Bits) {
     return number;
   }
-  return FailNumber("too large a field number", reader);
+  return FailNumber("field number too large", reader);
 }
 
 Reader::Number Reader::LongVarint(Reader reader) {
@@ -57,12 +57,12 @@ Reader::Number Reader::LongVarint(Reader reader) {
     value |= static_cast<uint64_t>(byte & 0x7f) << shift;
     if (byte < 0x80) return {value, at};
   }
-  if (at == end) return FailNumber("a number that does not end", reader);
+  if (at == end) return FailNumber("truncated varint", reader);
   // Of the tenth byte only the lowest bit fits.
   if (static_cast<uint8_t>(*at) < 2) {
     return {value | static_cast<uint64_t>(*at) << kLastShift, at + 1};
   }
-  return FailNumber("a number that does not fit in 64 bits", reader);
+  return FailNumber("varint overflows 64 bits", reader);
 }
 
 Reader::Number Reader::FailNumber(const char* what, Reader reader) {
@@ -71,7 +71,7 @@ Reader::Number Reader::FailNumber(const char* what, Reader reader) {
 }
 
 const char* Reader::FailLength(uint64_t size, Reader reader) {
-  reader.Fail(fmt::format("a bad length {}", size));
+  reader.Fail(fmt::format("invalid length {}", size));
   return reader.at_;
 }
 
@@ -84,11 +84,11 @@ const char* Reader::FailEnumerator(const char* what, uint64_t value,
 Reader Reader::Skipped(uint32_t tag, Reader reader) {
   const auto skip = [&](ptrdiff_t size) {
     if (reader.source_->end_ - reader.at_ < size) {
-      return reader.Fail("a fixed number that does not end");
+      return reader.Fail("truncated fixed-width field");
     }
     reader.at_ += size;
   };
-  if (tag >> 3 == 0) reader.Fail("a field with the number 0");
+  if (tag >> 3 == 0) reader.Fail("field number 0");
   switch (static_cast<Layout>(tag & 7)) {
     case Layout::kVarint:
       reader.Varint();
@@ -103,7 +103,7 @@ Reader Reader::Skipped(uint32_t tag, Reader reader) {
       skip(4);
       break;
     default:
-      reader.Fail(fmt::format("a field with the wire type {}", tag & 7));
+      reader.Fail(fmt::format("unsupported wire type {}", tag & 7));
   }
   return reader;
 }

@@ -31,7 +31,7 @@ void AppendStreamWriter::Write(const Message& message, std::string& out) {
     return;
   }
   RAFT_CHECK(message.type == MessageType::kApp,
-             "a message of type {} on a stream of appends",
+             "cannot send message type {} on an append stream",
              static_cast<int>(message.type));
   const bool follows_on = message.index == place_.index &&
                           message.log_term == place_.term &&
@@ -77,10 +77,11 @@ Result<bool> AppendStreamReader::Step(const TakeMessage& take) {
       if (!count) return false;
       // Each has a length at least.
       if (*count > frame_bytes_max_ / kLengthBytes) {
-        return Fail(ErrorCode::kBadBytes,
-                    fmt::format("an append of {} entries, where a frame may "
-                                "have {} bytes",
-                                *count, frame_bytes_max_));
+        return Fail(
+            ErrorCode::kBadBytes,
+            fmt::format(
+                "an append of {} entries exceeds the frame limit of {} bytes",
+                *count, frame_bytes_max_));
       }
       entries_left_ = *count;
       frame_bytes_ = 0;
@@ -117,9 +118,9 @@ Result<void> AppendStreamReader::ReadKind(uint8_t kind) {
       part_ = Part::kMessageLength;
       return {};
     default:
-      return Fail(ErrorCode::kBadBytes,
-                  fmt::format("a frame of kind {}: 0, 1 and 2 there are",
-                              kind));
+      return Fail(
+          ErrorCode::kBadBytes,
+          fmt::format("unknown frame type {}: expected 0, 1 or 2", kind));
   }
 }
 
@@ -143,7 +144,7 @@ Result<bool> AppendStreamReader::ReadEntry() {
   if (!encoded) return false;
   auto entry = wire::DecodeEntry(*encoded);
   if (!entry) return std::unexpected(std::move(entry.error()));
-  RAFT_CHECK(entries_left_ > 0, "an entry behind the last of {}",
+  RAFT_CHECK(entries_left_ > 0, "unexpected entry after the last of {}",
              entries_.size());
   entries_.push_back(*std::move(entry));
   part_ = --entries_left_ == 0 ? Part::kCommit : Part::kEntryLength;
@@ -162,7 +163,7 @@ Result<bool> AppendStreamReader::ReadMessage(const TakeMessage& take) {
 }
 
 void AppendStreamReader::EndShortAppend(Index commit, const TakeMessage& take) {
-  RAFT_CHECK(entries_left_ == 0, "an append ends {} entries too early",
+  RAFT_CHECK(entries_left_ == 0, "an append is missing {} entries",
              entries_left_);
   Message message;
   message.type = MessageType::kApp;

@@ -16,8 +16,8 @@ void IncomingBytes::Put(std::string_view bytes) {
 }
 
 std::optional<std::string_view> IncomingBytes::Take(uint64_t count) {
-  RAFT_CHECK(taken_ <= bytes_.size(), "{} of {} bytes were taken", taken_,
-             bytes_.size());
+  RAFT_CHECK(taken_ <= bytes_.size(), "consumed {} bytes of a buffer of {}",
+             taken_, bytes_.size());
   if (size() < count) return std::nullopt;
   const auto taken = std::string_view(bytes_).substr(taken_, count);
   taken_ += count;

@@ -48,7 +48,7 @@ namespace frame {
 Result<void> CheckLength(uint64_t length, uint64_t frame_bytes_max) {
   if (length <= frame_bytes_max) return {};
   return Fail(ErrorCode::kBadBytes,
-              fmt::format("a frame of {} bytes, where {} are the most", length,
+              fmt::format("a frame of {} bytes exceeds the limit of {}", length,
                           frame_bytes_max));
 }
 

@@ -190,7 +190,7 @@ TEST(Streams, RefuseAShortAppendWhoseEntriesAreTooLongTogether) {
   const auto read = reader.Read(bytes, [](Message&&) { FAIL(); });
   ASSERT_FALSE(read.has_value());
   EXPECT_EQ(read.error().Text(),
-            "a frame of 120 bytes, where 100 are the most");
+            "a frame of 120 bytes exceeds the limit of 100");
 }
 
 TEST(Streams, RefuseWhatDoesNotDecode) {

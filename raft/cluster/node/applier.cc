@@ -12,11 +12,12 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
   std::vector<std::string> answers;
   for (const Entry& entry : batch.entries) {
     RAFT_CHECK(entry.index == place_.index + 1,
-               "entry {} is to be applied after {}", entry.index, place_.index);
+               "cannot apply entry {} after entry {}", entry.index,
+               place_.index);
     Result<std::string> answer;
     if (entry.type != EntryType::kNormal) {
       RAFT_CHECK(batch.change && entry.index == batch.entries.front().index,
-                 "nothing says what came of the membership change at {}",
+                 "the membership change at index {} has no result",
                  entry.index);
       answer = machine_->Changed(entry, *batch.change);
     } else if (IsLibraryEntry(entry.data.view())) {

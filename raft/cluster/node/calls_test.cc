@@ -39,7 +39,7 @@ TEST(Calls, WhatNoLeaderTakesIsRefusedAndNeverDone) {
       cluster.node(leader % 3 + 1).Propose(Payload("beside"), kElection);
   EXPECT_EQ(answer.outcome, Outcome::kRefused);
   EXPECT_EQ(answer.reason, Reason::kNoLeader);
-  EXPECT_EQ(answer.detail, "another node leads");
+  EXPECT_EQ(answer.detail, "another node is the leader");
   EXPECT_EQ(cluster.Converge(), "");
 }
 

@@ -100,7 +100,7 @@ DiskLog::~DiskLog() {
 }
 
 void DiskLog::Start(Worker& loop, Written written) {
-  RAFT_CHECK(loop_ == nullptr, "the log in {} is started twice",
+  RAFT_CHECK(loop_ == nullptr, "the log in {} was started twice",
              snapshot_directory_);
   loop_ = &loop;
   written_ = std::move(written);
@@ -111,8 +111,7 @@ void DiskLog::Start(Worker& loop, Written written) {
 Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
                             std::span<const Entry> entries,
                             const HardState* hard_state, bool waits) {
-  RAFT_CHECK(loop_ != nullptr,
-             "{} entries are written to a log that has not started",
+  RAFT_CHECK(loop_ != nullptr, "write of {} entries before the log started",
              entries.size());
   durable::DiskWrite write =
       view_.Prepare(snapshot, entries, hard_state, waits);
@@ -131,7 +130,7 @@ Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
 
 void DiskLog::Answer(durable::DiskAnswer answer) {
   RAFT_CHECK(append_.IsThisThread(),
-             "another thread says that the log is durable up to {}",
+             "entries up to {} reported durable outside the append thread",
              answer.end);
   loop_->Post([this, answer = std::move(answer)] {
     view_.Hear(answer);
@@ -192,7 +191,7 @@ void DiskLog::ReadSnapshot(EntryId end) {
 
 void DiskLog::Turn(Index applied, bool outdated) {
   RAFT_CHECK(loop_ != nullptr && loop_->IsThisThread(),
-             "another thread than the loop's has applied all up to {}",
+             "entries up to {} reported applied outside the loop thread",
              applied);
   applied_ = applied;
   view_.SetApplied(applied);
@@ -223,7 +222,7 @@ void DiskLog::Turn(Index applied, bool outdated) {
 Result<SnapshotPtr> DiskLog::Save(Snapshot head,
                                   const StateMachine::Pieces& data) {
   RAFT_CHECK(loop_ == nullptr || !loop_->IsThisThread(),
-             "the loop waits for the disk to save a snapshot at {}",
+             "saving the snapshot at index {} would block the loop thread",
              head.index);
   const Result<void> saved =
       files_.reserve->Save(*files_.snapshots, head, data);
@@ -233,8 +232,7 @@ Result<SnapshotPtr> DiskLog::Save(Snapshot head,
 
 void DiskLog::Compact(const SnapshotPtr& snapshot, uint64_t keep) {
   RAFT_CHECK(loop_ != nullptr && loop_->IsThisThread(),
-             "another thread than the loop's shows a snapshot at {}",
-             snapshot->index);
+             "compaction at index {} outside the loop thread", snapshot->index);
   Record(view_.Compact(snapshot, keep), /*may_drop_kept_log=*/keep > 0);
 }
 
@@ -264,7 +262,7 @@ Result<void> DiskLog::Stop(std::chrono::steady_clock::time_point deadline) {
   });
   append_.Close();
   if (!append_.EndsBefore(deadline) || !reader_.EndsBefore(deadline)) {
-    return Fail(ErrorCode::kIo, "the disk has not answered in time");
+    return Fail(ErrorCode::kIo, "timed out waiting for the disk");
   }
   if (append_failure_) return std::unexpected(*append_failure_);
   const std::optional<Error>& failure = appender_.writer().failure();

@@ -54,11 +54,12 @@ Result<std::optional<std::string>> OpenIdentityFile(
   Result<std::string> bytes = durable::ReadFile(files, path);
   if (!bytes) return std::unexpected(std::move(bytes.error()));
   if (*has_log || bytes->empty()) return *std::move(bytes);
-  return Fail(ErrorCode::kBadState,
-              fmt::format("{} shows that this member had a log, but {} is not "
-                          "there or is empty: mount or restore it, or replace "
-                          "the member by one with a new id",
-                          path, options.log_directory));
+  return Fail(
+      ErrorCode::kBadState,
+      fmt::format(
+          "{} shows that this member had a log, but {} is missing or empty: "
+          "mount or restore it, or replace the member by one with a new id",
+          path, options.log_directory));
 }
 
 void UndoIdentityFile(durable::FileSystem& files,

@@ -117,8 +117,8 @@ PeerIdentity IdentityKeeper::IdentityFor(NodeId to) const {
 
 std::string IdentityKeeper::ClusterMismatch(const PeerIdentity& peer) const {
   constexpr std::string_view kAdvice =
-      "Either a peer address is wrong, or a new member was started as a "
-      "founder; such a member must join with an empty data directory";
+      "Either a peer address is wrong, or a new member was started as an "
+      "initial member; such a member must join with an empty data directory";
   if (!record_.joining && !peer.joining && peer.cluster != ClusterId()) {
     return fmt::format(
         "it belongs to another cluster (its cluster id is {:#x}, this member's "
@@ -133,7 +133,7 @@ std::string IdentityKeeper::ClusterMismatch(const PeerIdentity& peer) const {
   if (Conflict(peer.history, record_.registry.history)) {
     return fmt::format(
         "it belongs to another cluster with the same initial members (its "
-        "history id is {:#x}, this member's is {:#x}). The cluster was founded "
+        "history id is {:#x}, this member's is {:#x}). The cluster was created "
         "again while a member kept its old data directory",
         peer.history, record_.registry.history);
   }

@@ -262,8 +262,8 @@ TEST_F(ClusterIdentity, AClusterThatIsFoundedAgainRefusesAnOldMember) {
   for (NodeId id = 1; id <= 2; ++id) ASSERT_EQ(Start(id), "");
   for (NodeId id = 1; id <= 2; ++id) ASSERT_TRUE(Knows(id, 2));
   ASSERT_EQ(Start(3), "");
-  EXPECT_TRUE(Reports(3, "was founded again"));
-  EXPECT_TRUE(Reports(Write("second"), "was founded again"));
+  EXPECT_TRUE(Reports(3, "was created again"));
+  EXPECT_TRUE(Reports(Write("second"), "was created again"));
   EXPECT_EQ(At(3).GetGlance().soft_state.lead, kNone);
 }
 

@@ -29,7 +29,7 @@ Result<SnapshotPtr> LeanView::Snapshot() const {
 
 void LeanView::Borrow(const SnapshotPtr& whole) {
   RAFT_CHECK(whole != nullptr && whole->index >= end().index,
-             "what is shown in place of the snapshot at {} is older",
+             "the replacement for the snapshot at index {} is null or older",
              end().index);
   lent_ = whole;
   wanted_ = false;
@@ -55,15 +55,15 @@ std::optional<EntryId> LeanView::TakeWantedSnapshot() {
 
 Result<void> LeanView::TakeSnapshot(const EntryId& end,
                                     const Result<SnapshotPtr>& snapshot) {
-  RAFT_CHECK(being_read_, "a snapshot at {} was read that nobody wants",
+  RAFT_CHECK(being_read_, "read the snapshot at index {} without a request",
              end.index);
   being_read_ = false;
   if (end != this->end()) return {};
   wanted_ = false;
   if (!snapshot) return std::unexpected(snapshot.error());
   RAFT_CHECK((*snapshot)->index == end.index,
-             "a snapshot at {} was read in place of one at {}",
-             (*snapshot)->index, end.index);
+             "read the snapshot at index {}, expected {}", (*snapshot)->index,
+             end.index);
   kept_ = *snapshot;
   lent_ = kept_;
   given_ = false;

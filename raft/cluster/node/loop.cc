@@ -26,7 +26,7 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
 }
 
 void Loop::Begin() {
-  RAFT_CHECK(!begun_, "node {:x} begins twice", core().id());
+  RAFT_CHECK(!begun_, "node {:x} started twice", core().id());
   begun_ = true;
   const Result<SnapshotPtr> snapshot = log_.view().Snapshot();
   if (!snapshot) {
@@ -72,7 +72,7 @@ void Loop::Abort(const Error& error) {
 
 void Loop::Work() {
   RAFT_CHECK(workers_.loop.IsThisThread(),
-             "another thread does the work of node {:x}", core().id());
+             "node {:x} ran outside its loop thread", core().id());
   if (!begun_ || ended_) return;
   // Ids that came with a message are stored before the entries that did.
   SaveIdentity();
@@ -179,7 +179,7 @@ void Loop::Written(const Result<size_t>& writes) {
     return;
   }
   RAFT_CHECK(*writes <= driver_.unsynced(),
-             "{} writes are durable where {} were waited for", *writes,
+             "{} writes completed, but {} were pending", *writes,
              driver_.unsynced());
   for (size_t i = 0; i < *writes; ++i) driver_.Durable(*this);
 }
@@ -196,7 +196,7 @@ void Loop::Await(const Payload& data, uint64_t ticks, Reply reply) {
   if (core().role() == Role::kLeader) {
     const EntryId place = core().log().LastEntryId();
     RAFT_CHECK(place.term == core().term(),
-               "what was proposed at term {} is entry {} of term {}",
+               "a proposal in term {} became entry {} of term {}",
                core().term(), place.index, place.term);
     calls_.AwaitAt(place, call);
   } else {
@@ -210,17 +210,18 @@ void Loop::Refuse(Reply reply, const Error& error) const {
   } else if (core().lead() == kNone) {
     reply.Fail(Reason::kNoLeader, "no leader is known");
   } else if (core().role() != Role::kLeader) {
-    reply.Fail(Reason::kNoLeader, "another node leads");
+    reply.Fail(Reason::kNoLeader, "another node is the leader");
   } else {
     reply.Fail(Reason::kBusy,
-               "the leader hands over, or has too much that is not committed");
+               "the leader is transferring leadership or has too many "
+               "uncommitted entries");
   }
 }
 
 void Loop::Propose(Payload data, uint64_t ticks, Reply reply) {
   if (ended_) return;
   if (data.empty()) {
-    reply.Fail(Reason::kRejected, "a command without bytes");
+    reply.Fail(Reason::kRejected, "the command is empty");
     return;
   }
   if (data.size() > options_.command_bytes_max) {
@@ -249,7 +250,8 @@ void Loop::Propose(Payload data, uint64_t ticks, Reply reply) {
 void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
   if (ended_) return;
   if (options_.old_changes && change.changes.size() != 1) {
-    reply.Fail(Reason::kRejected, "a change in the old form is of one node");
+    reply.Fail(Reason::kRejected,
+               "a ConfChange (v1) must change exactly one node");
     return;
   }
   ConfChange old;
@@ -276,8 +278,8 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
     // An empty entry went into the log in its place.
     const bool waits = core().pending_conf_index() > core().log().applied();
     reply.Fail(waits ? Reason::kBusy : Reason::kRejected,
-               waits ? "another change is under way"
-                     : "this membership has no use for it");
+               waits ? "another membership change is in progress"
+                     : "the change does not fit the current membership");
   } else {
     Await(data, ticks, std::move(reply));
   }
@@ -290,7 +292,7 @@ void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
     return;
   }
   if (!core().tracker().voters().Contains(to)) {
-    reply.Fail(Reason::kRejected, "only a voter can lead");
+    reply.Fail(Reason::kRejected, "only a voter can become leader");
     return;
   }
   reply.SetBegun();
@@ -305,8 +307,9 @@ void Loop::EndTransfers() {
                   {.outcome = Outcome::kApplied, .place = {core().term(), 0}});
     } else if (core().role() == Role::kLeader &&
                core().lead_transferee() != transfer.to) {
-      calls_.Fail(transfer.call, Reason::kDeadline,
-                  "it did not take over within an election timeout");
+      calls_.Fail(
+          transfer.call, Reason::kDeadline,
+          "the leadership transfer did not finish within an election timeout");
     }
     return !calls_.Has(transfer.call);
   });
@@ -320,8 +323,8 @@ Result<Status> Loop::GetStatus() const {
 Result<void> Loop::Write(const SnapshotPtr& snapshot,
                          std::span<const Entry> entries,
                          const HardState* hard_state, bool waits) {
-  RAFT_CHECK(begun_ && !ended_, "node {:x} writes {} entries {}", core().id(),
-             entries.size(), ended_ ? "after its end" : "before it begins");
+  RAFT_CHECK(begun_ && !ended_, "node {:x} wrote {} entries {}", core().id(),
+             entries.size(), ended_ ? "after it stopped" : "before it started");
   if (options_.watcher != nullptr) {
     options_.watcher->Wrote(snapshot, entries, hard_state);
   }
@@ -347,7 +350,7 @@ void Loop::Publish() {
   }
   if (!ended_) glance.load = Load();
   RAFT_CHECK(glance.applied <= glance.commit,
-             "node {:x} has applied {}, and {} is committed", core().id(),
+             "node {:x} applied index {} beyond commit index {}", core().id(),
              glance.applied, glance.commit);
   if (options_.watcher != nullptr) {
     options_.watcher->Rested(glance, driver_.conf_state());
@@ -355,7 +358,7 @@ void Loop::Publish() {
   const std::lock_guard lock(glance_mutex_);
   RAFT_CHECK(
       glance.term >= glance_.term && glance.applied >= glance_.applied,
-      "node {:x} goes back from term {} and entry {} to term {} and entry {}",
+      "node {:x} regressed from term {}, applied {} to term {}, applied {}",
       core().id(), glance_.term, glance_.applied, glance.term, glance.applied);
   glance_ = std::move(glance);
 }

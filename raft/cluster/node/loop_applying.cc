@@ -68,7 +68,7 @@ void Loop::HandOut() {
 
 bool Loop::Accepts(const Entry& entry, const ConfChangeV2& change) {
   change_ = {.change = change, .made = machine_.Accepts(entry, change)};
-  if (!change_->made) change_->refusal = "the application does not accept it";
+  if (!change_->made) change_->refusal = "the application rejected the change";
   return change_->made;
 }
 
@@ -80,7 +80,7 @@ void Loop::ChangeFailed(const Entry& /*entry*/, const Error& error) {
 
 void Loop::Applied(const Batch& batch,
                    Result<std::vector<std::string>> answers) {
-  RAFT_CHECK(batches_out_ > 0, "applied what was not handed out");
+  RAFT_CHECK(batches_out_ > 0, "apply completed with no batch pending");
   --batches_out_;
   if (ended_) return;
   if (!answers) {
@@ -88,7 +88,7 @@ void Loop::Applied(const Batch& batch,
     return;
   }
   RAFT_CHECK(answers->size() == batch.entries.size(),
-             "{} answers to {} entries", answers->size(),
+             "{} results for {} entries", answers->size(),
              batch.entries.size());
   if (const Result<void> applied = ApplyToIdentity(batch); !applied) {
     Halt(applied.error());
@@ -123,8 +123,8 @@ void Loop::Install(const Snapshot& snapshot) {
 
 void Loop::Restore(const SnapshotPtr& snapshot) {
   RAFT_CHECK(snapshot->index > snapshot_,
-             "a snapshot at {} takes the place of one at {}", snapshot->index,
-             snapshot_);
+             "the snapshot at index {} is not newer than the one at {}",
+             snapshot->index, snapshot_);
   snapshot_ = snapshot->index;
   snapshot_bytes_ = snapshot->data.size();
   applied_sizes_.DropThrough(snapshot_);
@@ -134,7 +134,7 @@ void Loop::Restore(const SnapshotPtr& snapshot) {
   workers_.apply.Post([this, snapshot] {
     auto restored = applier_.Install(*snapshot);
     workers_.loop.Post([this, restored = std::move(restored)] {
-      RAFT_CHECK(restoring_ > 0, "restored what was not handed out");
+      RAFT_CHECK(restoring_ > 0, "restore completed with no snapshot pending");
       --restoring_;
       if (!restored) Halt(restored.error());
     });
@@ -145,7 +145,7 @@ void Loop::Restore(const SnapshotPtr& snapshot) {
 // ever. It waits for a new one.
 void Loop::Send(Message&& message) {
   RAFT_CHECK(message.type != MessageType::kSnap || message.snapshot != nullptr,
-             "node {:x} is sent a snapshot that is none", message.to);
+             "MsgSnap to node {:x} has no snapshot", message.to);
   if (message.type == MessageType::kSnap &&
       !Names(message.snapshot->conf_state, message.to)) {
     unnamed_.push_back(message.to);
@@ -210,7 +210,7 @@ void Loop::MakeSnapshot() {
 }
 
 void Loop::Saved(const Result<SavedSnapshot>& saved) {
-  RAFT_CHECK(making_snapshot_, "a snapshot was saved that nobody has made");
+  RAFT_CHECK(making_snapshot_, "snapshot saved with none in progress");
   making_snapshot_ = false;
   making_wanted_ = false;
   // The ids must be stored before the entries that published them are dropped.
@@ -223,8 +223,8 @@ void Loop::Saved(const Result<SavedSnapshot>& saved) {
   }
   if (!saved || saved->snapshot->index <= snapshot_) return;
   RAFT_CHECK(saved->snapshot->index <= driver_.applied(),
-             "a snapshot at {} is of a state at {}", saved->snapshot->index,
-             driver_.applied());
+             "snapshot index {} exceeds applied index {}",
+             saved->snapshot->index, driver_.applied());
   snapshot_ = saved->snapshot->index;
   snapshot_bytes_ = saved->data_bytes;
   log_.Compact(saved->snapshot, LogToKeep(snapshot_));
@@ -253,7 +253,7 @@ uint64_t Loop::LogToKeep(Index end) const {
           : std::max(options_.log_kept_bytes_max, 2 * snapshot_bytes_);
   first = std::max(first, applied_sizes_.FirstWithin(end, bytes_max));
   RAFT_CHECK(first > 0 && first <= end + 1,
-             "the log is kept from {} on behind a snapshot at {}", first, end);
+             "first log index {} does not fit the snapshot at {}", first, end);
   const Index applied = std::min(core().log().applied(), end);
   return std::max(std::min(end + 1 - first, options_.log_kept_max),
                   end - applied);

@@ -49,7 +49,7 @@ TEST(Membership, WhatCannotOrMayNotBeMadeIsRefused) {
   const Answer refused = Change(cluster, ConfChangeType::kAddNode, 9);
   EXPECT_EQ(refused.outcome, Outcome::kRefused);
   EXPECT_EQ(refused.reason, Reason::kRejected);
-  EXPECT_EQ(refused.detail, "the application does not accept it");
+  EXPECT_EQ(refused.detail, "the application rejected the change");
   EXPECT_FALSE(HasVoter(cluster, leader, 9));
 
   Ticket first;

@@ -17,8 +17,7 @@ MemoryLog::MemoryLog(MemoryStorage storage) : storage_(std::move(storage)) {
 Result<void> MemoryLog::Write(const SnapshotPtr& snapshot,
                               std::span<const Entry> entries,
                               const HardState* hard_state, bool waits) {
-  RAFT_CHECK(loop_ != nullptr,
-             "{} entries are written to a log that has not started",
+  RAFT_CHECK(loop_ != nullptr, "write of {} entries before the log started",
              entries.size());
   // One that is no newer than the one there brings nothing.
   if (snapshot != nullptr) (void)storage_.ApplySnapshot(snapshot);

@@ -18,7 +18,7 @@ class Mailbox {
  public:
   void Put(T value) {
     const std::lock_guard lock(mutex_);
-    RAFT_CHECK(!value_.has_value(), "a call is answered twice");
+    RAFT_CHECK(!value_.has_value(), "a request completed twice");
     value_ = std::move(value);
     came_.notify_all();
   }
@@ -192,16 +192,17 @@ Result<void> Node::Stop() {
   });
   if (loop_thread_.IsThisThread() || apply_.IsThisThread() ||
       pictures_.IsThisThread()) {
-    return raft::Fail(ErrorCode::kIo, "a node cannot wait for its own end");
+    return raft::Fail(ErrorCode::kIo,
+                      "cannot stop a node from one of its own threads");
   }
   // The log is the loop's and the pictures' until they have ended.
-  const char* busy = !loop_thread_.EndsBefore(deadline) ? "the loop"
+  const char* busy = !loop_thread_.EndsBefore(deadline) ? "the event loop"
                      : !apply_.EndsBefore(deadline)     ? "the state machine"
-                     : !pictures_.EndsBefore(deadline)  ? "a snapshot"
+                     : !pictures_.EndsBefore(deadline)  ? "the snapshot thread"
                                                         : nullptr;
   if (busy != nullptr) {
     return raft::Fail(ErrorCode::kIo,
-                      std::string(busy) + " has not ended in time");
+                      std::string(busy) + " did not stop in time");
   }
   return log_->Stop(deadline);
 }
@@ -231,7 +232,7 @@ void Node::Begin(Done done, MoveOnlyFunction<void(Reply)> call) {
 // A retry from inside a refusal is refused by the loop, which ends other calls
 // in between.
 void Node::RefuseAsBusy(Done done) {
-  Answer busy = Refused(Reason::kBusy, "too many calls are open");
+  Answer busy = Refused(Reason::kBusy, "too many pending requests");
   if (!IsAnsweringImmediately()) {
     return AnswerImmediately(std::move(done), std::move(busy));
   }
@@ -242,7 +243,8 @@ void Node::RefuseAsBusy(Done done) {
 
 Answer Node::Wait(const std::function<void(Done)>& begin) {
   if (loop_thread_.IsThisThread()) {
-    return Refused(Reason::kBusy, "the node's loop cannot wait for itself");
+    return Refused(Reason::kBusy,
+                   "cannot make a blocking call on the node's loop thread");
   }
   const auto mailbox = std::make_shared<Mailbox<Answer>>();
   RunOutsideAnswers([&] {
@@ -325,7 +327,7 @@ Result<void> Node::Deliver(Message&& message) {
   if (messages_.fetch_add(1) >= options_.messages_max ||
       message_bytes_ >= options_.message_bytes_max) {
     messages_.fetch_sub(1);
-    return raft::Fail(ErrorCode::kUnavailable, "too many messages wait");
+    return raft::Fail(ErrorCode::kUnavailable, "too many queued messages");
   }
   const uint64_t bytes = PayloadBytes(message);
   message_bytes_ += bytes;

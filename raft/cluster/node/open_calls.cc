@@ -26,7 +26,7 @@ void OpenCalls::Expire(uint64_t now) {
     const CallId call = it->first;
     const bool over = it->second.deadline <= now;
     ++it;
-    if (over) Fail(call, Reason::kDeadline, "its time was up");
+    if (over) Fail(call, Reason::kDeadline, "the request timed out");
   }
   std::erase_if(copies_,
                 [this](const auto& copy) { return !Has(copy.second.call); });
@@ -42,20 +42,21 @@ void OpenCalls::FailAll(Reason reason, const std::string& detail) {
 }
 
 void OpenCalls::AwaitAt(EntryId place, CallId call) {
-  RAFT_CHECK(Has(call) && place.index != 0, "call {} waits for entry {}", call,
-             place.index);
+  RAFT_CHECK(Has(call) && place.index != 0,
+             "request {} cannot wait for entry {}", call, place.index);
   places_.emplace(place.index, Place{place.term, call});
 }
 
 void OpenCalls::AwaitCopy(const Payload& data, CallId call) {
-  RAFT_CHECK(Has(call) && !data.empty(), "call {} waits for {} bytes", call,
+  RAFT_CHECK(Has(call) && !data.empty(),
+             "request {} cannot wait for a command of {} bytes", call,
              data.size());
   copies_.emplace(data.Hash(), Copy{data, call});
 }
 
 void OpenCalls::Meet(const Entry& entry, const Answer& answer) {
   RAFT_CHECK(answer.place.index == entry.index,
-             "the answer to entry {} is about entry {}", entry.index,
+             "the result for entry {} has index {}", entry.index,
              answer.place.index);
   while (!places_.empty() && places_.begin()->first <= entry.index) {
     const auto [index, place] = *places_.begin();
@@ -63,7 +64,8 @@ void OpenCalls::Meet(const Entry& entry, const Answer& answer) {
     if (index == entry.index && place.term == entry.term) {
       Give(place.call, answer);
     } else {
-      Fail(place.call, Reason::kOvertaken, "another entry took its place");
+      Fail(place.call, Reason::kOvertaken,
+           "the entry was overwritten by another leader");
     }
   }
   if (copies_.empty() || entry.data.empty()) return;
@@ -82,7 +84,7 @@ void OpenCalls::SkipTo(Index index) {
   while (!places_.empty() && places_.begin()->first <= index) {
     const CallId call = places_.begin()->second.call;
     places_.erase(places_.begin());
-    Fail(call, Reason::kOvertaken, "a snapshot came in its place");
+    Fail(call, Reason::kOvertaken, "the entry was superseded by a snapshot");
   }
 }
 

@@ -31,7 +31,7 @@ StateMachine::Pieces PiecesOf(const StateMachine::Picture& picture) {
 
 Result<SavedSnapshot> SavePicture(LogStore& log, const PictureAt& taken,
                                   uint64_t bytes_max) {
-  RAFT_CHECK(taken.place.index != 0, "a snapshot is of no entry");
+  RAFT_CHECK(taken.place.index != 0, "cannot save a snapshot at index 0");
   Snapshot head;
   head.index = taken.place.index;
   head.term = taken.place.term;
@@ -51,11 +51,11 @@ Result<SavedSnapshot> SavePicture(LogStore& log, const PictureAt& taken,
       thrown = std::current_exception();
       return Fail(ErrorCode::kBadState);
     }
-    return Fail(ErrorCode::kBadState,
-                fmt::format("no snapshot is made and the log keeps growing: "
-                            "the state has {} bytes, and at most {} can be "
-                            "loaded and sent",
-                            bytes, bytes_max));
+    return Fail(
+        ErrorCode::kBadState,
+        fmt::format("cannot create a snapshot, so the log keeps growing: the "
+                    "state has {} bytes, and at most {} can be loaded and sent",
+                    bytes, bytes_max));
   };
   Result<SnapshotPtr> saved = log.Save(std::move(head), bounded);
   if (thrown) std::rethrow_exception(thrown);

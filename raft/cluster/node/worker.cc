@@ -17,7 +17,7 @@ Worker::~Worker() {
 }
 
 bool Worker::Post(Task task) {
-  RAFT_CHECK(task != nullptr, "a worker is handed a task that does nothing");
+  RAFT_CHECK(task != nullptr, "posted an empty task");
   const std::lock_guard lock(mutex_);
   if (closed_) return false;
   tasks_.push_back(std::move(task));
@@ -42,7 +42,7 @@ bool Worker::EndsBefore(std::chrono::steady_clock::time_point deadline) {
 }
 
 void Worker::Join() {
-  RAFT_CHECK(!IsThisThread(), "a worker is joined by one of its tasks");
+  RAFT_CHECK(!IsThisThread(), "Worker::Join called on the worker's own thread");
   if (thread_.joinable()) thread_.join();
 }
 

@@ -112,8 +112,7 @@ std::optional<Moment> MomentIn(std::string_view line) {
 
 std::string LineOf(const Moment& moment) {
   RAFT_CHECK(static_cast<size_t>(moment.what) < kWords.size(),
-             "there is no word for a moment of kind {}",
-             static_cast<int>(moment.what));
+             "unknown recording event type {}", static_cast<int>(moment.what));
   std::string line = fmt::format("{} {} {}", moment.at, moment.node,
                                  kWords[static_cast<size_t>(moment.what)]);
   if (moment.what == What::kRested) {
@@ -129,7 +128,7 @@ std::string LineOf(const Moment& moment) {
 
 Result<std::vector<Moment>> ReadRecording(std::string_view text) {
   if (!text.starts_with(kRecordingHead)) {
-    return Fail(ErrorCode::kBadBytes, "line 1: this is no recording");
+    return Fail(ErrorCode::kBadBytes, "line 1: not a recording");
   }
   text.remove_prefix(kRecordingHead.size());
   std::vector<Moment> moments;
@@ -143,7 +142,7 @@ Result<std::vector<Moment>> ReadRecording(std::string_view text) {
     std::optional<Moment> moment = MomentIn(line);
     if (!moment) {
       return Fail(ErrorCode::kBadBytes,
-                  fmt::format("line {}: no moment of a recording", number));
+                  fmt::format("line {}: malformed recording event", number));
     }
     moments.push_back(*std::move(moment));
   }

@@ -41,8 +41,7 @@ Result<void> DiskAppender::Close() {
 
 DiskAnswer DiskAppender::Answer(const Result<void>& done) {
   RAFT_CHECK(!done || !writer_.waits(),
-             "{} writes are said to be durable, and one was not synced",
-             waiting_);
+             "{} writes reported durable before an fsync", waiting_);
   DiskAnswer answer = writer_.TakeAnswer();
   if (done) {
     answer.durable = std::exchange(waiting_, 0);

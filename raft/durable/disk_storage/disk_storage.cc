@@ -20,7 +20,7 @@ Result<void> DiskStorage::Write(const SnapshotPtr& snapshot,
   view_.Show(write);
   const DiskAnswer answer = writer_.TakeAnswer();
   RAFT_CHECK(answer.end == view_.LastIndex(),
-             "a log is written up to {} and shown up to {}", answer.end,
+             "the log on disk ends at {}, but its view ends at {}", answer.end,
              view_.LastIndex());
   view_.Hear(answer);
   return {};

@@ -74,7 +74,7 @@ Result<void> Beginning::Accept(const Contents& contents) {
   for (const EntryId& end : names_.snapshots) {
     if (!contents.Recorded(end)) continue;
     RAFT_CHECK(recorded_.empty() || end.index <= recorded_.front().index,
-               "the snapshot at {} is listed behind that at {}", end.index,
+               "the snapshots at {} and {} are out of order", end.index,
                recorded_.front().index);
     if (snapshot_ == nullptr && Reaches(contents, end)) {
       Result<SnapshotPtr> loaded =
@@ -92,13 +92,13 @@ Result<void> Beginning::Accept(const Contents& contents) {
     recorded_.insert(recorded_.begin(), end);
   }
   if (snapshot_ != nullptr || contents.base().index == 0) return {};
-  return Fail(ErrorCode::kBadBytes,
-              fmt::format("{} begins behind {}, and no snapshot in {} that can "
-                          "be read and was recorded leads there{}{}",
-                          options_.log_directory, contents.base().index,
-                          options_.snapshot_directory,
-                          warnings_.empty() ? "" : ": ",
-                          warnings_.empty() ? "" : warnings_.front()));
+  return Fail(
+      ErrorCode::kBadBytes,
+      fmt::format("{} starts after index {}, and no snapshot in {} that is "
+                  "readable and recorded covers the gap{}{}",
+                  options_.log_directory, contents.base().index,
+                  options_.snapshot_directory, warnings_.empty() ? "" : ": ",
+                  warnings_.empty() ? "" : warnings_.front()));
 }
 
 Result<void> Beginning::Tidy(const Contents& contents) {
@@ -123,9 +123,8 @@ Result<void> Beginning::Tidy(const Contents& contents) {
     if (!removed) return removed;
   }
   for (const std::string& name : names_.others) {
-    warnings_.push_back(
-        fmt::format("{} is no snapshot: left alone",
-                    Join(options_.snapshot_directory, name)));
+    warnings_.push_back(fmt::format("ignored {}: not a snapshot file",
+                                    Join(options_.snapshot_directory, name)));
   }
   return {};
 }
@@ -148,7 +147,7 @@ DiskViewOptions ViewOptionsOf(const DiskOptions& options,
 Result<DiskStorage> DiskStorage::Create(FileSystem& files,
                                         const DiskOptions& options,
                                         const DiskBirth& birth) {
-  RAFT_CHECK(options.snapshots_kept > 0, "no snapshot is to be kept");
+  RAFT_CHECK(options.snapshots_kept > 0, "snapshots_kept must be positive");
   const Result<void> made =
       MakeSnapshotDirectory(files, options.snapshot_directory);
   if (!made) return std::unexpected(made.error());
@@ -161,7 +160,7 @@ Result<DiskStorage> DiskStorage::Create(FileSystem& files,
     return Fail(ErrorCode::kBadState,
                 fmt::format("{} has snapshots, but {} {}",
                             options.snapshot_directory, options.log_directory,
-                            exists ? "has no log for them" : "is not there"));
+                            exists ? "has no log for them" : "does not exist"));
   }
   Result<wal::Log> log = wal::Log::Create(
       files, options.log_directory, options.log,
@@ -179,7 +178,7 @@ Result<DiskStorage> DiskStorage::Create(FileSystem& files,
 
 Result<OpenedDisk> DiskStorage::Open(FileSystem& files,
                                      const DiskOptions& options) {
-  RAFT_CHECK(options.snapshots_kept > 0, "no snapshot is to be kept");
+  RAFT_CHECK(options.snapshots_kept > 0, "snapshots_kept must be positive");
   Result<SnapshotNames> names =
       ListSnapshots(files, options.snapshot_directory);
   if (!names) return std::unexpected(names.error());

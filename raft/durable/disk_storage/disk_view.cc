@@ -35,7 +35,7 @@ DiskView::DiskView(FileSystem& files, DiskViewOptions options,
   }
   RAFT_CHECK(
       recent_.empty() || recent_[recent_.size() - 1].index == LastIndex(),
-      "entry {} is the last in memory of a log up to {}",
+      "the last cached entry is {}, but the last index is {}",
       recent_[recent_.size() - 1].index, LastIndex());
 }
 
@@ -57,8 +57,8 @@ DiskView::DiskView(const DiskView& other, FileSystem& files)
 
 const Entry* DiskView::Find(Index index) const {
   const Index first = first_in_memory();
-  RAFT_CHECK(index <= LastIndex(), "entry {} of a log up to {} is looked for",
-             index, LastIndex());
+  RAFT_CHECK(index <= LastIndex(), "entry {} is beyond last index {}", index,
+             LastIndex());
   if (index >= first) return &recent_[index - first];
   for (const Page& page : pages_) {
     if (page->front().index <= index && index <= page->back().index) {
@@ -87,7 +87,7 @@ Result<void> DiskView::Entries(Index low, Index high, uint64_t max_bytes,
       const Result<void> read = ReadBack(index);
       if (!read) return read;
       entry = Find(index);
-      RAFT_CHECK(entry != nullptr, "entry {} was read back and is not there",
+      RAFT_CHECK(entry != nullptr, "entry {} is missing after a read from disk",
                  index);
     }
     bytes += wire::EncodedSize(*entry);
@@ -117,9 +117,10 @@ DiskWrite DiskView::Prepare(const SnapshotPtr& snapshot,
       const Result<void> read =
           Find(end) == nullptr ? ReadBack(end) : Result<void>{};
       const Entry* const last = read ? Find(end) : nullptr;
-      RAFT_CHECK(!read || last != nullptr,
-                 "the end of a snapshot, {}, was read back and is not there",
-                 end);
+      RAFT_CHECK(
+          !read || last != nullptr,
+          "the snapshot's last entry {} is missing after a read from disk",
+          end);
       if (read) write.covered = *last;
       if (!read) write.failure = read.error();
     }
@@ -140,11 +141,11 @@ DiskWrite DiskView::Prepare(const SnapshotPtr& snapshot,
 
 void DiskView::Show(const DiskWrite& write) {
   RAFT_CHECK(write.cuts == cuts_ || write.cuts == cuts_ + 1,
-             "write {} that replaces entries is shown after {}", write.cuts,
+             "truncation {} is out of order after truncation {}", write.cuts,
              cuts_);
   if (write.snapshot != nullptr) {
     RAFT_CHECK(write.snapshot->index > snapshot_->index,
-               "what was prepared is shown too late");
+               "the prepared snapshot is out of date");
     snapshot_ = write.snapshot;
     terms_ = wal::TermRanges({snapshot_->term, snapshot_->index});
     recent_ = {};
@@ -169,8 +170,8 @@ void DiskView::CutFrom(Index index) {
     recent_bytes_ -= SizeOf(recent_[--left]);
   }
   recent_.DropBack(recent_.size() - left);
-  RAFT_CHECK(left > 0 || recent_bytes_ == 0, "no entries have {} bytes",
-             recent_bytes_);
+  RAFT_CHECK(left > 0 || recent_bytes_ == 0,
+             "an empty cache accounts for {} bytes", recent_bytes_);
   std::erase_if(pages_, [index](const Page& page) {
     return page->back().index >= index;
   });
@@ -181,7 +182,7 @@ void DiskView::CutFrom(Index index) {
 void DiskView::Append(std::span<const Entry> entries) {
   for (const Entry& entry : entries) {
     RAFT_CHECK(entry.index == LastIndex() + 1,
-               "entry {} is shown behind entry {}", entry.index, LastIndex());
+               "entry {} does not follow entry {}", entry.index, LastIndex());
     terms_.Add(entry.term);
     recent_.PushBack(entry);
     recent_bytes_ += SizeOf(entry);
@@ -191,8 +192,8 @@ void DiskView::Append(std::span<const Entry> entries) {
 void DiskView::Hear(const DiskAnswer& answer) {
   if (!answer.durable) return;
   RAFT_CHECK(answer.cuts <= cuts_,
-             "an answer to write {} that replaces entries comes after {}",
-             answer.cuts, cuts_);
+             "truncation {} completed, but the latest is {}", answer.cuts,
+             cuts_);
   for (const wal::EntryPlace& place : answer.places) {
     wal::Remember(place, places_);
   }
@@ -201,7 +202,7 @@ void DiskView::Hear(const DiskAnswer& answer) {
   // were replaced may have come back.
   if (answer.cuts == cuts_) {
     RAFT_CHECK(answer.end <= LastIndex(),
-               "entries up to {} were written of a log up to {}", answer.end,
+               "wrote entries up to {}, beyond last index {}", answer.end,
                LastIndex());
     written_ = answer.end;
   }
@@ -230,7 +231,8 @@ Result<SnapshotPtr> DiskView::MakeSnapshot(Index index,
                                            const ConfState& conf_state,
                                            const Payload& data) const {
   if (index <= snapshot_->index) return Fail(ErrorCode::kSnapshotOutOfDate);
-  RAFT_CHECK(index <= LastIndex(), "a snapshot at {} of a log up to {}", index,
+  RAFT_CHECK(index <= LastIndex(),
+             "requested snapshot index {} exceeds last index {}", index,
              LastIndex());
   const Result<raft::Term> term = TermAt(index);
   if (!term) return std::unexpected(term.error());
@@ -243,7 +245,8 @@ Result<SnapshotPtr> DiskView::MakeSnapshot(Index index,
 
 DiskRecord DiskView::Compact(const SnapshotPtr& snapshot, uint64_t keep) {
   const Index end = snapshot->index;
-  RAFT_CHECK(end <= LastIndex(), "a snapshot at {} of a log up to {}", end,
+  RAFT_CHECK(end <= LastIndex(),
+             "requested snapshot index {} exceeds last index {}", end,
              LastIndex());
   // One that ends where that does says the same, and takes its place.
   if (end >= snapshot_->index) {
@@ -257,7 +260,7 @@ DiskRecord DiskView::Compact(const SnapshotPtr& snapshot, uint64_t keep) {
     if (needed != places_.begin()) places_.erase(places_.begin(), needed - 1);
   }
   RAFT_CHECK(terms_.base().index <= snapshot_->index,
-             "a log behind {} does not follow on a snapshot at {}",
+             "the log starts after {}, beyond the snapshot at {}",
              terms_.base().index, snapshot_->index);
   return {.snapshot = wal::RecordOf(*snapshot), .first = FirstIndex()};
 }

@@ -21,7 +21,7 @@ wal::EntriesToRead DiskView::Locate(Index low) const {
   auto place =
       std::ranges::upper_bound(places_, low, {}, &wal::EntryPlace::index);
   RAFT_CHECK(place != places_.begin() && low <= written_,
-             "nothing says where entry {} is", low);
+             "the disk position of entry {} is unknown", low);
   --place;
   const auto end = places_.end() - place > static_cast<long>(kPlacesMax)
                        ? place + static_cast<long>(kPlacesMax)
@@ -29,8 +29,7 @@ wal::EntriesToRead DiskView::Locate(Index low) const {
   // Behind the last of these places there may be entries that were overwritten.
   Index high = std::min(first_in_memory(), written_ + 1);
   if (end != places_.end()) high = std::min(high, end->index);
-  RAFT_CHECK(low < high, "entry {} is read back, and those from {} are here",
-             low, high);
+  RAFT_CHECK(low < high, "empty range to read from disk: [{}, {})", low, high);
   return {.directory = options_.log_directory,
           .number = options_.number,
           .low = low,
@@ -40,9 +39,9 @@ wal::EntriesToRead DiskView::Locate(Index low) const {
 }
 
 void DiskView::KeepPage(EntryList entries) const {
-  RAFT_CHECK(!entries.empty(), "no entries were read back");
+  RAFT_CHECK(!entries.empty(), "a read from disk returned no entries");
   RAFT_CHECK(entries.back().index - entries.front().index == entries.size() - 1,
-             "{} entries were read back, {} to {}", entries.size(),
+             "{} entries read from disk span indexes {} to {}", entries.size(),
              entries.front().index, entries.back().index);
   if (pages_.size() == kPagesMax) pages_.erase(pages_.begin());
   pages_.push_back(std::make_shared<const EntryList>(std::move(entries)));
@@ -87,8 +86,8 @@ Result<void> DiskView::Take(const wal::EntriesToRead& wanted,
   if (wanted.low < FirstIndex()) return {};
   if (!entries) return std::unexpected(entries.error());
   RAFT_CHECK(!entries->empty() && entries->front().index == wanted.low,
-             "entries from {} on were wanted, and {} others were read",
-             wanted.low, entries->size());
+             "requested entries from index {}, but read {} others", wanted.low,
+             entries->size());
   KeepPage(std::move(*entries));
   return {};
 }

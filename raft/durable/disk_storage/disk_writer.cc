@@ -19,8 +19,8 @@ DiskWriter::DiskWriter(FileSystem& files, DiskWriterOptions options,
       // A crash may have come before those that are too many were removed.
       has_old_(!snapshots_.empty()) {
   RAFT_CHECK(std::ranges::is_sorted(snapshots_, {}, &EntryId::index),
-             "{} snapshots of a log up to {} are out of order",
-             snapshots_.size(), end_);
+             "{} snapshots are out of order (last index {})", snapshots_.size(),
+             end_);
 }
 
 DiskWriter::DiskWriter(const DiskWriter& other, FileSystem& files)
@@ -59,8 +59,8 @@ Result<void> DiskWriter::Install(const DiskWrite& write) {
       });
   if (!recorded) return recorded;
   RAFT_CHECK(snapshots_.empty() || snapshots_.back().index < end.index,
-             "a snapshot at {} comes after one at {}", end.index,
-             snapshots_.back().index);
+             "cannot record the snapshot at index {} after the one at {}",
+             end.index, snapshots_.back().index);
   snapshots_.push_back(end);
   end_ = end.index;
   shown_from_ = kMaxIndex;
@@ -72,7 +72,7 @@ Result<void> DiskWriter::Write(const DiskWrite& write) {
   return Guarded([&]() -> Result<void> {
     if (write.failure) return std::unexpected(*write.failure);
     RAFT_CHECK(write.cuts >= cuts_,
-               "write {} that replaces entries comes after {}", write.cuts,
+               "cannot write truncation {} after truncation {}", write.cuts,
                cuts_);
     waits_ = waits_ || write.waits;
     if (write.snapshot != nullptr) {
@@ -106,7 +106,7 @@ Result<void> DiskWriter::WriteAll(std::span<const DiskWrite> writes) {
 Result<void> DiskWriter::Record(const DiskRecord& record) {
   const EntryId end = {.term = record.snapshot.term,
                        .index = record.snapshot.index};
-  RAFT_CHECK(end.index <= end_, "a snapshot at {} is of a log up to {}",
+  RAFT_CHECK(end.index <= end_, "snapshot index {} exceeds last index {}",
              end.index, end_);
   return Guarded([&]() -> Result<void> {
     if (!snapshots_.empty() && end == snapshots_.back() &&
@@ -144,7 +144,7 @@ Result<void> DiskWriter::DropOlderSnapshots() {
 Result<void> DiskWriter::DropOld() {
   if (!std::exchange(has_old_, false)) return {};
   RAFT_CHECK(!snapshots_.empty() && options_.snapshots_kept > 0,
-             "of {} snapshots {} are to be kept", snapshots_.size(),
+             "cannot prune {} snapshots down to {}", snapshots_.size(),
              options_.snapshots_kept);
   const bool too_many = snapshots_.size() > options_.snapshots_kept;
   while (snapshots_.size() > options_.snapshots_kept) {

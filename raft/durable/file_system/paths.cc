@@ -32,11 +32,12 @@ Result<String> ReadInto(String room, FileSystem& files, std::string_view path) {
       room.resize(*size);
     } catch (const std::bad_alloc&) {
       return Fail(ErrorCode::kIo, "cannot read " + std::string(path) +
-                                      ": it is longer than there is memory");
+                                      ": the file does not fit in memory");
     }
     const Result<size_t> count = files.Read(file, 0, room);
     if (!count) return std::unexpected(count.error());
-    RAFT_CHECK(*count <= *size, "{} of {} bytes were read", *count, *size);
+    RAFT_CHECK(*count <= *size, "read {} bytes from an input of {}", *count,
+               *size);
     room.resize(*count);
     return std::move(room);
   };
@@ -92,7 +93,7 @@ Result<void> RemoveIfThere(FileSystem& files, std::string_view path) {
 }  // namespace
 
 std::string Join(std::string_view directory, std::string_view name) {
-  RAFT_CHECK(!name.empty(), "a file in {} has no name", directory);
+  RAFT_CHECK(!name.empty(), "empty file name in {}", directory);
   std::string path(directory);
   path += '/';
   path += name;

@@ -42,7 +42,7 @@ int FlagsOf(OpenMode mode) {
     case OpenMode::kCreate:
       return O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC;
   }
-  PanicWith("no such mode {}", static_cast<int>(mode));
+  PanicWith("unknown open mode {}", static_cast<int>(mode));
 }
 
 }  // namespace
@@ -67,8 +67,8 @@ Result<FileHandle> PosixFileSystem::Open(std::string_view path, OpenMode mode) {
     return Failed(mode == OpenMode::kCreate ? "create" : "open", path);
   }
   const auto [other, opened] = open_.emplace(file, name);
-  RAFT_CHECK(opened, "file {} is {} already, and {} now", file, other->second,
-             name);
+  RAFT_CHECK(opened, "descriptor {} is in use for {}, but was returned for {}",
+             file, other->second, name);
   return file;
 }
 
@@ -127,7 +127,7 @@ Result<void> PosixFileSystem::Preallocate(FileHandle file, uint64_t size) {
     return ::fallocate(file, 0, 0, static_cast<off_t>(size));
   };
   if (size == 0 || Uninterrupted(allocate) == 0) return {};
-  if (errno != EOPNOTSUPP) return Failed("make room in", PathOf(file));
+  if (errno != EOPNOTSUPP) return Failed("allocate space for", PathOf(file));
   const Result<uint64_t> before = Size(file);
   if (!before) return std::unexpected(before.error());
   return *before < size ? Truncate(file, size) : Result<void>{};
@@ -198,7 +198,7 @@ Result<std::vector<std::string>> PosixFileSystem::List(
 
 Result<void> PosixFileSystem::MakeDirectory(std::string_view path) {
   if (::mkdir(std::string(path).c_str(), S_IRWXU) != 0) {
-    return Failed("make the directory", path);
+    return Failed("create the directory", path);
   }
   return {};
 }

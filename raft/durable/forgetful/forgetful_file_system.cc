@@ -187,7 +187,7 @@ Result<std::vector<std::string>> ForgetfulFileSystem::List(
 
 Result<void> ForgetfulFileSystem::MakeDirectory(std::string_view path) {
   const std::lock_guard lock(disk_->mutex);
-  const Result<Place> place = FindRoom(*disk_, "make the directory", path);
+  const Result<Place> place = FindRoom(*disk_, "create the directory", path);
   if (!place) return std::unexpected(place.error());
   const auto made = disk_->names().Create(*place, /*directory=*/true);
   if (!made) return std::unexpected(made.error());

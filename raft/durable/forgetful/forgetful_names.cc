@@ -60,7 +60,7 @@ Result<void> ForgetfulNames::ReadNames(ForgetfulNode& directory) {
 }
 
 Result<ForgetfulNames::Place> ForgetfulNames::Find(std::string_view path) {
-  RAFT_CHECK(path.starts_with(root_), "{} is not below {}", path, root_);
+  RAFT_CHECK(path.starts_with(root_), "{} is outside {}", path, root_);
   path.remove_prefix(root_.size());
   Place place;
   place.node = top_;

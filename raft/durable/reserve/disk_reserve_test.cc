@@ -87,7 +87,7 @@ class SmallFiles : public PosixFileSystem {
     return PosixFileSystem::Write(file, offset, bytes);
   }
   Result<void> Preallocate(FileHandle file, uint64_t size) override {
-    if (!Fits(file, size)) return NoSpace("make room in");
+    if (!Fits(file, size)) return NoSpace("allocate space for");
     if (!paths_[file].ends_with(kReserveFile)) ++machine_.preallocations;
     return Truncate(file, std::max(size, Size(file).value()));
   }

@@ -64,7 +64,7 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
                           const Snapshot& head, const Pieces& data,
                           uint64_t write_bytes) {
-  RAFT_CHECK(head.index != 0, "a snapshot of nothing");
+  RAFT_CHECK(head.index != 0, "cannot write a snapshot file for index 0");
   const std::string path = Join(
       directory, SnapshotFileName({.term = head.term, .index = head.index}));
   DataSum sum;
@@ -72,8 +72,8 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
       data([&](std::string_view piece) { sum.Add(piece); });
   if (!summed) return summed;
   RAFT_CHECK(head.data.empty() || head.data.size() == sum.size,
-             "a snapshot at {} has data of {} bytes, and {} others", head.index,
-             head.data.size(), sum.size);
+             "the snapshot at index {} has {} bytes, but its pieces have {}",
+             head.index, head.data.size(), sum.size);
   const uint64_t bytes = EncodedSnapshotBytes(head, sum.size);
   if (bytes > kSnapshotBytesMax) {
     return Fail(ErrorCode::kBadBytes,
@@ -90,9 +90,10 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
     });
     put(frame.behind);
     if (!done || written == sum) return done;
-    return Fail(ErrorCode::kBadBytes,
-                fmt::format("{} is not made: its data changed meanwhile",
-                            path));
+    return Fail(
+        ErrorCode::kBadBytes,
+        fmt::format("cannot save {}: its data changed while it was written",
+                    path));
   };
   return ReplaceFile(files, path, framed, write_bytes);
 }

@@ -55,8 +55,7 @@ uint64_t EncodedSnapshotBytes(const Snapshot& head, uint64_t data_bytes) {
 }
 
 std::string SnapshotFileName(EntryId end) {
-  RAFT_CHECK(end.index != 0, "a file for a snapshot of nothing, term {}",
-             end.term);
+  RAFT_CHECK(end.index != 0, "a snapshot of term {} has index 0", end.term);
   return fmt::format("{:016x}-{:016x}.snap", end.term, end.index);
 }
 
@@ -109,7 +108,7 @@ Result<Snapshot> DecodeSnapshotFile(ByteString&& bytes, EntryId end) {
   std::string_view data;
   if (reader.NextIs(wire::BytesTag(2))) data = reader.Bytes();
   if (!reader.Finished() || data.empty()) {
-    return Fail(ErrorCode::kBadBytes, "its bytes are not a snapshot file's");
+    return Fail(ErrorCode::kBadBytes, "not a snapshot file");
   }
   if (data.size() > kSnapshotBytesMax) {
     return Fail(ErrorCode::kBadBytes,
@@ -117,13 +116,14 @@ Result<Snapshot> DecodeSnapshotFile(ByteString&& bytes, EntryId end) {
                             kSnapshotBytesMax));
   }
   if (ExtendCrc32c(0, data) != crc) {
-    return Fail(ErrorCode::kBadBytes, "its checksum does not fit its data");
+    return Fail(ErrorCode::kBadBytes, "snapshot checksum mismatch");
   }
   Result<Snapshot> snapshot = wire::TakeSnapshot(std::move(bytes), data);
   if (snapshot && (snapshot->index != end.index || snapshot->term != end.term)) {
-    return Fail(ErrorCode::kBadBytes,
-                fmt::format("it ends at {} of term {}, not as its name says",
-                            snapshot->index, snapshot->term));
+    return Fail(
+        ErrorCode::kBadBytes,
+        fmt::format("its index {} and term {} do not match its file name",
+                    snapshot->index, snapshot->term));
   }
   return snapshot;
 }

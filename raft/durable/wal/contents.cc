@@ -31,7 +31,7 @@ std::string Contents::AddMetadata(const Record& record) {
   std::optional<std::string> metadata;
   if (record.data) metadata = std::string(*record.data);
   if (has_metadata_ && metadata != metadata_) {
-    return "metadata that is not that of the files before";
+    return "metadata differs from that of earlier segments";
   }
   has_metadata_ = true;
   metadata_ = std::move(metadata);
@@ -44,8 +44,8 @@ const Entry* Contents::Find(Index index) const {
     return nullptr;
   }
   const Entry& entry = entries_[index - entries_.front().index];
-  RAFT_CHECK(entry.index == index, "entry {} is in the place of {}",
-             entry.index, index);
+  RAFT_CHECK(entry.index == index, "found entry {}, expected {}", entry.index,
+             index);
   return &entry;
 }
 
@@ -55,22 +55,25 @@ const Entry* Contents::Find(Index index) const {
 // and who replaces entries so early does not begin with a membership change.
 std::string Contents::AddEntry(const SegmentRecord& record,
                                const Entry& entry) {
-  if (entry.index == 0) return "an entry of index 0";
+  if (entry.index == 0) return "an entry has index 0";
   if (entry.index > last_index() + 1) {
-    return fmt::format("entry {} behind entry {}: those between are missing",
-                       entry.index, last_index());
+    return fmt::format("gap in the log: entry {} follows entry {}", entry.index,
+                       last_index());
   }
   const Entry* const there = Find(entry.index);
   const bool may_be_state = !record.record.mark && entry.data.empty();
   if (may_be_state && there != nullptr && there->term == entry.term &&
       *there != entry) {
-    return fmt::format("another entry {} of term {}", entry.index, entry.term);
+    return fmt::format("two different entries have index {} and term {}",
+                       entry.index, entry.term);
   }
   const bool replaces =
       entry.index <= last_index() && (there == nullptr || *there != entry);
   if (may_be_state && replaces && entry.type != EntryType::kNormal &&
       state_.term <= static_cast<Term>(entry.type)) {
-    return fmt::format("a state that is said to be entry {}", entry.index);
+    return fmt::format(
+        "entry {} appears to be a hard state with a corrupt record type",
+        entry.index);
   }
   if (entry.index <= base().index) {
     StartOver({.term = 0, .index = entry.index - 1});
@@ -93,9 +96,10 @@ void Contents::Keep(const Entry& entry) {
     entries_.pop_back();
   }
   RAFT_CHECK(entries_.empty() || entries_.back().index + 1 == entry.index,
-             "entry {} is kept behind {}", entry.index, entries_.back().index);
-  RAFT_CHECK(!entries_.empty() || entry_bytes_ == 0, "no entries have {} bytes",
-             entry_bytes_);
+             "cached entry {} does not follow entry {}", entry.index,
+             entries_.back().index);
+  RAFT_CHECK(!entries_.empty() || entry_bytes_ == 0,
+             "an empty cache accounts for {} bytes", entry_bytes_);
   entries_.push_back(entry);
   entry_bytes_ += entry.data.size() + sizeof(Entry);
   if (entry_bytes_ <= entry_bytes_max_) return;
@@ -118,8 +122,8 @@ void Contents::StartOver(EntryId base) {
 // 0, where no check covers the type.
 std::string Contents::AddState(const HardState& state) {
   if (state.term < state_.term) {
-    return fmt::format("a state of term {} behind one of term {}", state.term,
-                       state_.term);
+    return fmt::format("a hard state of term {} follows one of term {}",
+                       state.term, state_.term);
   }
   state_ = state;
   return "";
@@ -141,13 +145,13 @@ std::string Contents::Judge() const {
   Term term = base().term;
   for (const EntryId& first : terms_.ranges()) {
     if (first.term < term) {
-      return fmt::format("entry {} of term {} behind one of term {}",
+      return fmt::format("entry {} of term {} follows an entry of term {}",
                          first.index, first.term, term);
     }
     term = first.term;
   }
   if (state_.commit > last_index()) {
-    return fmt::format("commit {} where the log ends at {}", state_.commit,
+    return fmt::format("commit index {} exceeds last index {}", state_.commit,
                        last_index());
   }
   return "";

@@ -87,12 +87,12 @@ TEST(Contents, ATermHasOneEntryAtAnIndex) {
   const Entry other = {.term = 1, .index = 5, .data = {},
                        .type = EntryType::kConfChange};
   EXPECT_EQ(contents.Add(RecordOf(RecordType::kEntry, other)),
-            "another entry 5 of term 1");
+            "two different entries have index 5 and term 1");
 }
 
 TEST(Contents, AGapIsRefused) {
   Contents contents = FiveEntries();
-  EXPECT_THAT(AddEntry(contents, 7, 1), HasSubstr("entry 7 behind entry 5"));
+  EXPECT_THAT(AddEntry(contents, 7, 1), HasSubstr("entry 7 follows entry 5"));
   Contents empty(4);
   EXPECT_NE(AddEntry(empty, 5, 1), "");
   EXPECT_NE(AddEntry(empty, 0, 1), "");
@@ -161,7 +161,8 @@ TEST(Contents, TermsDoNotRetreatAndCommitIsNotBehindTheEnd) {
   EXPECT_EQ(AddState(contents, {1, 0, 5}), "");
   EXPECT_EQ(contents.Judge(), "");
   EXPECT_EQ(AddState(contents, {1, 0, 6}), "");
-  EXPECT_THAT(contents.Judge(), HasSubstr("commit 6 where the log ends at 5"));
+  EXPECT_THAT(contents.Judge(),
+              HasSubstr("commit index 6 exceeds last index 5"));
   EXPECT_EQ(AddEntry(contents, 6, 3), "");
   EXPECT_EQ(AddEntry(contents, 7, 2), "");
   EXPECT_THAT(contents.Judge(), HasSubstr("entry 7 of term 2"));

@@ -53,7 +53,7 @@ std::string JudgeTail(const Directory& directory) {
   const bool missing = tail.sequence > last.sequence ||
                        (tail.sequence == last.sequence && tail != last);
   if (!missing) return "";
-  return fmt::format("the segment {} is missing, which `tail` names",
+  return fmt::format("segment {} is missing, but the file `tail` names it",
                      FileName(tail));
 }
 
@@ -87,10 +87,10 @@ Result<Directory> ReadDirectory(durable::FileSystem& files,
     directory.tail_is_damaged = !tail;
   }
   if (!directory.segments.empty()) return directory;
-  if (!directory.tail) return Damaged(path, "there is no log in it");
-  return Damaged(path,
-                 fmt::format("the segment {} is missing, which `tail` names",
-                             FileName(*directory.tail)));
+  if (!directory.tail) return Damaged(path, "the directory contains no log");
+  return Damaged(
+      path, fmt::format("segment {} is missing, but the file `tail` names it",
+                        FileName(*directory.tail)));
 }
 
 std::string FirstSegmentTemporary(uint64_t number) {
@@ -113,7 +113,7 @@ bool IsEmptyLogDirectory(const std::vector<std::string>& names) {
 
 Index OldestReached(const std::vector<SegmentName>& segments,
                     const std::vector<EntryId>& snapshots) {
-  RAFT_CHECK(!segments.empty(), "no segments lead to {} snapshots",
+  RAFT_CHECK(!segments.empty(), "{} snapshots but no segments",
              snapshots.size());
   // Their indexes need not rise: any may be the lowest.
   const Index first =
@@ -126,7 +126,7 @@ Index OldestReached(const std::vector<SegmentName>& segments,
 }
 
 size_t FirstKept(const std::vector<SegmentName>& segments, Index oldest) {
-  RAFT_CHECK(!segments.empty(), "of no segments some are kept for {}", oldest);
+  RAFT_CHECK(!segments.empty(), "no segments to keep for index {}", oldest);
   for (size_t i = segments.size(); i-- > 0;) {
     if (segments[i].index <= oldest) return i;
   }
@@ -137,9 +137,10 @@ SegmentRange FindSegments(const Directory& directory, Index oldest) {
   const std::vector<SegmentName>& segments = directory.segments;
   SegmentRange range{.begin = FirstKept(segments, oldest)};
   if (segments[range.begin].index > oldest) {
-    range.missing = fmt::format("the log begins with {}, behind the snapshot at "
-                                "{}: segments are missing",
-                                FileName(segments[range.begin]), oldest);
+    range.missing = fmt::format(
+        "the log starts with {}, after the snapshot at index {}: segments are "
+        "missing",
+        FileName(segments[range.begin]), oldest);
     return range;
   }
   while (range.begin > 0 && segments[range.begin - 1].sequence + 1 ==
@@ -150,10 +151,9 @@ SegmentRange FindSegments(const Directory& directory, Index oldest) {
     const SegmentName& before = segments[range.end - 1];
     const SegmentName& next = segments[range.end];
     if (next.sequence == before.sequence + 1) continue;
-    range.missing = fmt::format("segment {} is missing or there twice, between "
-                                "{} and {}",
-                                before.sequence + 1, FileName(before),
-                                FileName(next));
+    range.missing =
+        fmt::format("segment {} is missing or duplicated between {} and {}",
+                    before.sequence + 1, FileName(before), FileName(next));
     return range;
   }
   range.missing = JudgeTail(directory);

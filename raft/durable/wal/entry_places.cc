@@ -12,12 +12,12 @@ void Remember(const EntryPlace& place, std::vector<EntryPlace>& places) {
 }
 
 void EntryPlaces::Note(const EntryPlace& place) {
-  RAFT_CHECK(place.index != 0, "an entry of index 0 stands at {}",
+  RAFT_CHECK(place.index != 0, "the entry at offset {} has index 0",
              place.offset);
   RAFT_CHECK(remembered_.index == 0 || place.segment != remembered_.segment ||
                  place.offset > remembered_.offset,
-             "entry {} stands at {}, and {} before it at {}", place.index,
-             place.offset, remembered_.index, remembered_.offset);
+             "entry {} at offset {} is not after entry {} at offset {}",
+             place.index, place.offset, remembered_.index, remembered_.offset);
   const bool follows = remembered_.index != 0 && place.index == last_ + 1 &&
                        place.segment == remembered_.segment &&
                        place.offset - remembered_.offset < place_bytes_;

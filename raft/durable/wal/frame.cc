@@ -27,7 +27,7 @@ std::optional<FrameLength> LengthOfFrame(uint64_t record_bytes) {
 
 uint64_t LengthWord(const FrameLength& length) {
   RAFT_CHECK(length.record < kRecordBytesLimit && length.padding < kFrameUnit,
-             "a frame of {} bytes and {} more has no length word",
+             "cannot encode a frame of {} bytes with {} bytes of padding",
              length.record, length.padding);
   if (length.padding == 0) return length.record;
   return (kPadded | length.padding) << kPaddingShift | length.record;
@@ -49,11 +49,11 @@ void AppendFrame(std::string_view record, std::string& out) {
 
 void FinishFrame(size_t begin, std::string& out) {
   RAFT_CHECK(begin + kFrameUnit <= out.size(),
-             "there is no room for a length word at {} of {} bytes", begin,
+             "no room for a frame length at offset {} of {} bytes", begin,
              out.size());
   const uint64_t size = out.size() - begin - kFrameUnit;
   const std::optional<FrameLength> length = LengthOfFrame(size);
-  RAFT_CHECK(length, "no frame holds {} bytes", size);
+  RAFT_CHECK(length, "a record of {} bytes does not fit in a frame", size);
   const uint64_t word = LengthWord(*length);
   std::memcpy(out.data() + begin, &word, sizeof word);
   out.append(length->padding, '\0');

@@ -122,7 +122,7 @@ TEST(LateSnapshot, NeedsNoState) {
 }
 
 TEST(LateSnapshot, ExcusesNoOtherGap) {
-  const auto gap = HasSubstr("entry 51 behind entry 2");
+  const auto gap = HasSubstr("entry 51 follows entry 2");
   const Story saved = Story().Entries(51, 53).State(53);
   EXPECT_THAT(saved.Refusal(), gap);
   EXPECT_THAT(Story(saved).Snapshot(49).Refusal(), gap);
@@ -136,7 +136,7 @@ TEST(LateSnapshot, ExcusesNoOtherGap) {
 
 TEST(LateSnapshot, IsOfNoLaterTermThanItsEntries) {
   EXPECT_THAT(Story().Entries(51, 51).Snapshot(50, 4).Refusal(),
-              HasSubstr("entry 51 of term 3 behind one of term 4"));
+              HasSubstr("entry 51 of term 3 follows an entry of term 4"));
 }
 
 TEST(LateSnapshot, MayBeginTheNextSegment) {
@@ -149,7 +149,7 @@ TEST(LateSnapshot, MayBeginTheNextSegment) {
 }
 
 TEST(LateSnapshot, ExcusesNoOtherGapBeforeTheNextSegment) {
-  const auto gap = HasSubstr("entry 51 behind entry 2");
+  const auto gap = HasSubstr("entry 51 follows entry 2");
   const Story cut = Story().Entries(51, 53).State(53).Cut(53);
   EXPECT_THAT(cut.Refusal(), gap);
   EXPECT_THAT(Story(cut).Snapshot(49).Refusal(), gap);

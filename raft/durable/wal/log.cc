@@ -45,9 +45,10 @@ Result<void> Log::Guarded(const Change& change) {
 
 Result<void> Log::WriteOut(std::string& bytes) {
   if (bytes.empty()) return {};
-  RAFT_CHECK(!state_.handles.empty() && bytes.size() <= state_.writer.end(),
-             "{} bytes are written to a segment of {}, and {} are open",
-             bytes.size(), state_.writer.end(), state_.handles.size());
+  RAFT_CHECK(
+      !state_.handles.empty() && bytes.size() <= state_.writer.end(),
+      "cannot write {} bytes to a segment of {} bytes with {} files open",
+      bytes.size(), state_.writer.end(), state_.handles.size());
   const uint64_t begin = state_.writer.end() - bytes.size();
   Result<void> written = files_->Write(last(), begin, bytes);
   bytes.clear();
@@ -81,16 +82,16 @@ Result<void> Log::Append(std::span<const Entry> entries,
   for (const Entry& entry : entries) {
     if (DataFits(entry.data.size() + kEntryFieldsMax)) continue;
     return Fail(ErrorCode::kBadBytes,
-                fmt::format("entry {} of {} bytes is too long for a log",
+                fmt::format("entry {} of {} bytes is too long for the log",
                             entry.index, entry.data.size()));
   }
   const Index end = std::max(state_.last_entry, state_.last_snapshot) + 1;
   RAFT_CHECK(entries.empty() || entries.front().index <= end,
-             "entry {} where the log ends before {}",
+             "entry {} leaves a gap: the next index is {}",
              entries.empty() ? 0 : entries.front().index, end);
   RAFT_CHECK(entries.empty() || entries.back().index - entries.front().index ==
                                     entries.size() - 1,
-             "{} entries are numbered up to {}", entries.size(),
+             "{} entries up to index {} are not contiguous", entries.size(),
              entries.empty() ? 0 : entries.back().index);
   return Guarded([&]() -> Result<void> {
     std::string& bytes = buffer_;
@@ -103,7 +104,7 @@ Result<void> Log::Append(std::span<const Entry> entries,
     if (hard_state != nullptr) {
       // Or the log could not be opened again.
       RAFT_CHECK(hard_state->term >= state_.hard_state.term,
-                 "a state of term {} is written behind one of term {}",
+                 "cannot write a hard state of term {} after term {}",
                  hard_state->term, state_.hard_state.term);
       std::string data;
       AppendState(*hard_state, data);
@@ -118,13 +119,14 @@ Result<void> Log::Append(std::span<const Entry> entries,
 }
 
 Result<void> Log::AppendSnapshot(const SnapshotRecord& snapshot) {
-  RAFT_CHECK(snapshot.index != 0, "a snapshot of nothing is recorded");
+  RAFT_CHECK(snapshot.index != 0, "cannot record a snapshot at index 0");
   return Guarded([&] {
     std::string data;
     AppendSnapshotRecord(snapshot, data);
     if (!DataFits(data.size())) {
-      return Result<void>(Fail(ErrorCode::kBadBytes,
-                               "a snapshot has too many members for a log"));
+      return Result<void>(
+          Fail(ErrorCode::kBadBytes,
+               "the snapshot has too many members for a log record"));
     }
     std::string bytes;
     state_.writer.Append(RecordType::kSnapshot, data, bytes);
@@ -220,9 +222,9 @@ Result<void> Log::Compact(Index oldest) {
     // that have left a file.
     for (size_t count = FirstKept(state_.segments, oldest); count > 0;
          --count) {
-      RAFT_CHECK(state_.segments.size() > 1, "the last segment is to go");
+      RAFT_CHECK(state_.segments.size() > 1, "cannot remove the last segment");
       RAFT_CHECK(state_.segments.size() >= state_.handles.size(),
-                 "{} segments have {} locks", state_.segments.size(),
+                 "{} segments have {} open files", state_.segments.size(),
                  state_.handles.size());
       if (state_.segments.size() == state_.handles.size()) CloseOldestSegment();
       const SegmentName name = state_.segments.front();

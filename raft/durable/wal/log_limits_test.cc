@@ -138,7 +138,8 @@ TEST_F(LogLimits, AHighBitInTheLastLengthIsDamageAndNotATornTail) {
       SetSegment(bytes);
       const Result<LogReading> reading = ReadLog(files, directory, 0);
       ASSERT_FALSE(reading) << bit;
-      EXPECT_THAT(reading.error().detail, HasSubstr("no crash did that"));
+      EXPECT_THAT(reading.error().detail,
+                  HasSubstr("this is not a torn write"));
     }
   }
 }

@@ -36,7 +36,7 @@ Result<void> RemoveAttempt(FileSystem& files, const std::string& directory) {
 }
 
 std::unexpected<Error> AlreadyExists(std::string_view directory) {
-  return Fail(ErrorCode::kIo, fmt::format("{} is there already", directory));
+  return Fail(ErrorCode::kIo, fmt::format("{} already exists", directory));
 }
 
 Result<void> CheckThatNothingIsThere(FileSystem& files,
@@ -122,7 +122,8 @@ void RemoveOtherAttempts(FileSystem& files, const std::string& directory) {
 // all that it is born with.
 Result<void> Log::Bear(const LogBirth& birth, bool in_place) {
   if (birth.metadata && !DataFits(birth.metadata->size())) {
-    return Fail(ErrorCode::kBadBytes, "the metadata are too long for a log");
+    return Fail(ErrorCode::kBadBytes,
+                "the metadata is too long for a log record");
   }
   SegmentWriter& writer = state_.writer;
   std::string bytes;
@@ -135,12 +136,12 @@ Result<void> Log::Bear(const LogBirth& birth, bool in_place) {
   RAFT_CHECK(
       birth.entries.empty() || (birth.entries.front().index == 1 &&
                                 birth.state.commit <= birth.entries.size()),
-      "a log is born with {} entries from {} on, and {} are committed",
+      "invalid initial log: {} entries from index {}, commit index {}",
       birth.entries.size(), birth.entries.front().index, birth.state.commit);
   for (const Entry& entry : birth.entries) {
     if (!DataFits(entry.data.size() + kEntryFieldsMax)) {
       return Fail(ErrorCode::kBadBytes,
-                  fmt::format("entry {} is too long for a log", entry.index));
+                  fmt::format("entry {} is too long for the log", entry.index));
     }
   }
   for (std::span<const Entry> rest = birth.entries; !rest.empty();) {
@@ -243,8 +244,8 @@ Result<LogReading> Log::LockAndRead(Index oldest) {
   if (!range) return std::unexpected(range.error());
   RAFT_CHECK(
       range->begin < range->end && range->end == directory->segments.size(),
-      "of {} segments those in [{}, {}) are the log",
-      directory->segments.size(), range->begin, range->end);
+      "invalid range of {} segments: [{}, {})", directory->segments.size(),
+      range->begin, range->end);
   for (size_t i = range->begin; i < range->end; ++i) {
     const SegmentName& name = directory->segments[i];
     if (range->end - i > state_.options.open_segments_max) {
@@ -264,8 +265,9 @@ Result<LogReading> Log::LockAndRead(Index oldest) {
               {.entry_bytes = state_.options.entry_bytes,
                .place_bytes = state_.options.place_bytes});
   if (reading && reading->directory.segments != directory->segments) {
-    return Fail(ErrorCode::kIo,
-                fmt::format("{} is being changed", state_.directory));
+    return Fail(
+        ErrorCode::kIo,
+        fmt::format("{} changed while it was being opened", state_.directory));
   }
   return reading;
 }
@@ -274,8 +276,8 @@ Result<void> Log::KeepTorn(const LogReading& reading) {
   if (!reading.torn || reading.torn->bytes == 0) return {};
   if (!state_.options.copy_torn_tail) return {};
   RAFT_CHECK(reading.end + reading.torn->bytes <= reading.last.size(),
-             "{} bytes are torn at {} of {}", reading.torn->bytes, reading.end,
-             reading.last.size());
+             "a torn tail of {} bytes at offset {} exceeds the file size {}",
+             reading.torn->bytes, reading.end, reading.last.size());
   return durable::ReplaceFile(
       *files_, PathOf(FileName(state_.segments.back()) + ".broken"),
       std::string_view(reading.last)
@@ -288,7 +290,7 @@ Result<void> Log::KeepTorn(const LogReading& reading) {
 // behind the end.
 Result<void> Log::MakeDurable(const LogReading& reading) {
   RAFT_CHECK(reading.end <= reading.last.size(),
-             "records were read up to {} of {} bytes", reading.end,
+             "records end at offset {}, beyond the file size {}", reading.end,
              reading.last.size());
   const uint64_t synced_to =
       reading.synced_to == 1 ? 0 : std::min(reading.synced_to, reading.end);
@@ -372,13 +374,13 @@ Result<OpenedLog> Log::Open(FileSystem& files, std::string_view directory,
   std::vector<std::string> warnings;
   if (reading->torn && reading->torn->bytes != 0) {
     warnings.push_back(fmt::format(
-        "cut {} bytes at {}:{} ({}); if this disk lies, an acknowledged entry "
-        "may be among them",
+        "cut {} bytes at {}:{} ({}) as a torn tail; if this disk ignores "
+        "fsync, an acknowledged entry may be lost",
         reading->torn->bytes, FileName(reading->directory.segments.back()),
         reading->end, reading->torn->why));
   }
   for (const std::string& name : reading->directory.others) {
-    warnings.push_back(fmt::format("{} is not the log's: left alone", name));
+    warnings.push_back(fmt::format("ignored {}: not a log file", name));
   }
   return OpenedLog{std::move(log), std::move(reading->contents),
                    std::move(warnings)};

@@ -208,7 +208,7 @@ TEST_F(LogTest, IsNotCreatedWhereSomethingIs) {
   Create().Abandon();
   const auto again = Log::Create(files_, directory_, options_, {});
   ASSERT_FALSE(again);
-  EXPECT_EQ(again.error().detail, directory_ + " is there already");
+  EXPECT_EQ(again.error().detail, directory_ + " already exists");
 }
 
 TEST_F(LogTest, LeftOversOfCreationsGo) {
@@ -261,7 +261,7 @@ TEST_F(LogTest, ADirectoryWithoutALogIsRefusedAndLeftAsItIs) {
   EXPECT_THAT(Refusal(), HasSubstr("cannot list " + directory_));
   ASSERT_TRUE(files_.MakeDirectory(directory_));
   SetBytes(Join(directory_, "0.tmp"), "somebody's");
-  EXPECT_EQ(Refusal(), directory_ + ": there is no log in it");
+  EXPECT_EQ(Refusal(), directory_ + ": the directory contains no log");
   EXPECT_EQ(BytesOf(Join(directory_, "0.tmp")), "somebody's");
 }
 
@@ -272,7 +272,7 @@ TEST_F(LogTest, LeftOversGoAndWhatIsNotTheLogsStays) {
   }
   OpenedLog opened = Open();
   EXPECT_THAT(opened.warnings,
-              ElementsAre("notes.txt is not the log's: left alone"));
+              ElementsAre("ignored notes.txt: not a log file"));
   SaveAll(opened.log, 1, 20);
   ASSERT_TRUE(opened.log.Close());
   EXPECT_EQ(ReadBack().last_index(), 20) << "0.tmp was not used again";
@@ -288,7 +288,7 @@ TEST_F(LogTest, AMissingSegmentIsNamed) {
   ASSERT_TRUE(log.Close());
   const std::string last = BytesOf(PathOf(segments.back()));
   ASSERT_TRUE(files_.Remove(PathOf(segments.back())));
-  EXPECT_THAT(Refusal(), HasSubstr("the segment " + FileName(segments.back()) +
+  EXPECT_THAT(Refusal(), HasSubstr("segment " + FileName(segments.back()) +
                                    " is missing"));
   SetBytes(PathOf(segments.back()), last);
   ASSERT_TRUE(files_.Remove(PathOf(segments[1])));
@@ -322,7 +322,7 @@ TEST_F(LogTest, OnlySegmentsThatNobodyNeedsAreCompacted) {
   EXPECT_EQ(contents.base().index, oldest - 1);
   EXPECT_EQ(contents.last_index(), 30);
   EXPECT_TRUE(contents.Recorded({1, oldest}));
-  EXPECT_THAT(Refusal(oldest - 1), HasSubstr("behind the snapshot"));
+  EXPECT_THAT(Refusal(oldest - 1), HasSubstr("after the snapshot"));
 }
 
 // A crash may have kept any of the removals of a compaction.
@@ -378,7 +378,7 @@ TEST_F(LogTest, AnyChangedBitOfAMiddleSegmentIsRefused) {
     SetBytes(path, whole);
   }
   SetBytes(path, whole + std::string(8, '\0'));
-  EXPECT_THAT(Refusal(), HasSubstr("zeros behind the last record"));
+  EXPECT_THAT(Refusal(), HasSubstr("zeros follow the last record"));
   SetBytes(path, whole.substr(0, whole.size() - 8));
   EXPECT_NE(Refusal(), "");
   SetBytes(path, whole);
@@ -431,7 +431,7 @@ TEST_F(LogTest, ATornTailIsCutOffAndKeptBesideTheLog) {
   OpenedLog opened = Open();
   EXPECT_EQ(opened.contents.last_index(), 2);
   EXPECT_THAT(opened.warnings,
-              ElementsAre(HasSubstr("if this disk lies")));
+              ElementsAre(HasSubstr("if this disk ignores fsync")));
   EXPECT_EQ(BytesOf(path + ".broken"), bytes.substr(end, last - end));
   EXPECT_THAT(BytesOf(path).substr(end), ::testing::Each('\0'));
   SaveAll(opened.log, 3, 3);

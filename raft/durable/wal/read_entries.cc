@@ -58,7 +58,7 @@ class EntryFetcher {
 std::unexpected<Error> EntryFetcher::Damaged(uint64_t offset,
                                              std::string_view why) const {
   return Fail(ErrorCode::kBadBytes,
-              fmt::format("{} is damaged at {}: {} (entry {} was to be read)",
+              fmt::format("{} is damaged at {}: {} (while reading entry {})",
                           path_, offset, why, what_.low + entries_.size()));
 }
 
@@ -67,7 +67,7 @@ Result<void> EntryFetcher::Take(const SegmentRecord& record, Index& next) {
   const auto* const entry = std::get_if<Entry>(&record.content);
   if (entry == nullptr) return {};
   if (entry->index != next) {
-    return Damaged(record.begin, fmt::format("entry {} in the place of {}",
+    return Damaged(record.begin, fmt::format("read entry {}, expected {}",
                                              entry->index, next));
   }
   ++next;
@@ -97,7 +97,7 @@ Result<std::string_view> EntryFetcher::BytesAt(uint64_t offset,
   const bool there = piece_begin_ <= offset &&
                      offset + count <= piece_begin_ + piece_.size();
   if (!there) {
-    RAFT_CHECK(file_.has_value(), "{} is read before it is open", path_);
+    RAFT_CHECK(file_.has_value(), "{} was read before it was opened", path_);
     if (count >= kLongRecordBytes) {
       // A damaged length must not allocate more than the file holds.
       const Result<uint64_t> end = files_.Size(*file_);
@@ -129,7 +129,7 @@ Result<void> EntryFetcher::Read(const EntryPlace& place, Index end) {
     SegmentReader reader(*bytes, at, place.segment.sequence, what_.number, crc);
     const std::optional<SegmentRecord> record = reader.Next();
     if (!record) {
-      return Damaged(at, reader.why().empty() ? "the records end here"
+      return Damaged(at, reader.why().empty() ? "unexpected end of records"
                                               : reader.why());
     }
     const Result<void> taken = Take(*record, next);
@@ -147,12 +147,12 @@ Result<EntryList> ReadEntries(durable::FileSystem& files,
   const std::vector<EntryPlace>& places = what.places;
   RAFT_CHECK(what.low < what.high && !places.empty() &&
                  places.front().index <= what.low,
-             "nothing says where entry {} is", what.low);
+             "the disk position of entry {} is unknown", what.low);
   EntryFetcher fetcher(files, what);
   for (size_t i = 0; i < places.size() && !fetcher.full(); ++i) {
     RAFT_CHECK(i == 0 || places[i - 1].index < places[i].index,
-               "the place of entry {} comes behind that of {}", places[i].index,
-               places[i - 1].index);
+               "the positions of entries {} and {} are out of order",
+               places[i].index, places[i - 1].index);
     if (places[i].index >= what.high) break;
     const Index end = i + 1 < places.size()
                           ? std::min(places[i + 1].index, what.high)

@@ -166,7 +166,7 @@ Result<void> LogReader::AddRecords(SegmentReader& reader) {
   reading_.numbered = reader.number().has_value();
   if (!reader.number()) return {};
   if (reading_.number && reading_.number != reader.number()) {
-    return Damaged(0, "the number of another log");
+    return Damaged(0, "the segment belongs to another log");
   }
   reading_.number = reader.number();
   return {};
@@ -176,13 +176,14 @@ Result<void> LogReader::AddRecords(SegmentReader& reader) {
 Result<void> LogReader::JudgeEnd(const SegmentReader& reader) {
   const uint64_t end = reader.position();
   if (reader.why().empty() && InHead(reader, name_.sequence)) {
-    return Damaged(end, "the records end before those of its head do");
+    return Damaged(end, "the segment header is incomplete");
   }
   const bool last = name_ == reading_.directory.segments.back();
   if (!last) {
     if (!reader.why().empty()) return Damaged(end, reader.why());
     if (end == bytes_.size()) return {};
-    return Damaged(end, "zeros behind the last record, and a segment after it");
+    return Damaged(
+        end, "zeros follow the last record, but this is not the last segment");
   }
   if (reader.why().empty()) return {};
   const std::optional<std::string> why_not = WhyNotTorn(
@@ -193,10 +194,11 @@ Result<void> LogReader::JudgeEnd(const SegmentReader& reader) {
        .after_a_mark = reader.last_mark().has_value(),
        .in_head = InHead(reader, name_.sequence)});
   if (why_not) {
-    return Damaged(end, fmt::format("{}, and no crash did that: {}",
+    return Damaged(end, fmt::format("{}; this is not a torn write: {}",
                                     reader.why(), *why_not));
   }
-  RAFT_CHECK(end < bytes_.size(), "a record at {} of {} bytes is torn", end,
+  RAFT_CHECK(end < bytes_.size(),
+             "torn record at offset {}, beyond the file size {}", end,
              bytes_.size());
   const size_t written = bytes_.find_last_not_of('\0') + 1;
   reading_.torn = {.bytes = written < end ? 0 : written - end,
@@ -206,7 +208,8 @@ Result<void> LogReader::JudgeEnd(const SegmentReader& reader) {
 
 Result<void> LogReader::Read(size_t position) {
   const std::vector<SegmentName>& segments = reading_.directory.segments;
-  RAFT_CHECK(position < segments.size(), "segment {} of {} is read", position,
+  RAFT_CHECK(position < segments.size(),
+             "segment {} is out of range: the log has {}", position,
              segments.size());
   position_ = position;
   name_ = segments[position];

@@ -46,10 +46,11 @@ uint64_t RecordSize(const Record& record) {
 }
 
 void AppendRecord(const Record& record, std::string& out) {
-  RAFT_CHECK(FieldsFit(record), "a record of type {} has fields of another",
+  RAFT_CHECK(FieldsFit(record),
+             "a record of type {} has fields of another type",
              static_cast<int>(record.type));
   RAFT_CHECK(!record.mark || record.mark->synced_to != 0,
-             "a mark that ends with a 0, as torn records do");
+             "a sync mark must not end with 0, as torn records do");
   char fields[kRecordFieldsMax];
   wire::Writer head(fields);
   head.ElementField(kTypeTag, static_cast<uint64_t>(record.type));

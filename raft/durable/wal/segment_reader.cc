@@ -16,15 +16,15 @@ const char* WhyNot(FrameState state) {
     case FrameState::kNothing:
       return "";
     case FrameState::kZeros:
-      return "a length of zero with something behind it";
+      return "data follows a zero record length";
     case FrameState::kCutWord:
-      return "the file ends inside a length";
+      return "the file ends inside a record length";
     case FrameState::kBadWord:
-      return "a length that no writer writes";
+      return "invalid record length";
     case FrameState::kCutRecord:
       return "the file ends inside the record";
     case FrameState::kBadPadding:
-      return "padding that is not zeros";
+      return "nonzero padding";
   }
   return "";
 }
@@ -75,24 +75,25 @@ bool SegmentReader::Chains(const Record& record) {
 
 std::string SegmentReader::Judge(const Record& record, Content& content) {
   if (!MayBeHere(record.type, records_)) {
-    return "a record of a type that cannot be here";
+    return "unexpected record type";
   }
-  if (record.mark && !number_) return "a mark in a log without a number";
+  if (record.mark && !number_) return "a sync mark in a log without an id";
   const Place place = {number_.value_or(0), sequence_, position_};
   if (record.mark && !HasGoodCheck(record, place)) {
-    return "a mark that was not written here";
+    return "a sync mark from another position or log";
   }
   if (!ParseContent(record, content)) {
-    return "data that are not of the record's type";
+    return "the data does not match the record type";
   }
-  if (!Chains(record)) return "a checksum that does not fit the data";
+  if (!Chains(record)) return "record checksum mismatch";
   return "";
 }
 
 std::optional<SegmentRecord> SegmentReader::Next() {
   if (!why_.empty()) return std::nullopt;
-  RAFT_CHECK(position_ >= file_begin_, "{} is read of a file from {} on",
-             position_, file_begin_);
+  RAFT_CHECK(position_ >= file_begin_,
+             "offset {} is before the buffer, which starts at {}", position_,
+             file_begin_);
   const Frame frame = ReadFrame(file_, position_ - file_begin_);
   if (frame.state != FrameState::kWhole) {
     const bool may_end = frame.state == FrameState::kZeros ||
@@ -104,14 +105,13 @@ std::optional<SegmentRecord> SegmentReader::Next() {
   SegmentRecord read;
   read.crc_before = crc_.value_or(0);
   const std::optional<Record> record = ParseRecord(frame.record);
-  why_ = record ? Judge(*record, read.content)
-                : "bytes that are no record's";
+  why_ = record ? Judge(*record, read.content) : "malformed record";
   if (!why_.empty()) return std::nullopt;
   read.begin = position_;
   read.end = position_ += frame.length.total();
   RAFT_CHECK(read.end - file_begin_ <= file_.size(),
-             "a record ends at {}, and its file at {}", read.end,
-             file_begin_ + file_.size());
+             "a record ends at offset {}, past the end of the file at {}",
+             read.end, file_begin_ + file_.size());
   read.record = *record;
   if (records_++ == 0) number_ = record->number;
   last_type_ = record->type;

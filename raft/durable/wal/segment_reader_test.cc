@@ -97,7 +97,7 @@ TEST(SegmentReader, StopsAtZerosThatReachToTheEndOfTheFile) {
 TEST(SegmentReader, ZerosWithSomethingBehindThemAreNoEnd) {
   Segment segment(kNumber);
   EXPECT_THAT(Read(segment.bytes + std::string(99, '\0') + "x").why,
-              HasSubstr("a length of zero"));
+              HasSubstr("a zero record length"));
 }
 
 TEST(SegmentReader, TheChecksumGoesOnFromTheFileBefore) {
@@ -112,11 +112,11 @@ TEST(SegmentReader, ASegmentBeginsWithChecksumAndMetadataAndHasNoOthers) {
   writer.AppendHead(bytes);
   const uint64_t first = bytes.size();
   writer.Append(RecordType::kState, "\x08\x00\x10\x00\x18\x00", bytes);
-  EXPECT_THAT(Read(bytes).why, HasSubstr("a type that cannot be here"));
+  EXPECT_THAT(Read(bytes).why, HasSubstr("unexpected record type"));
   EXPECT_NE(Read(bytes.substr(first)).why, "");
   Segment segment(kNumber);
   segment.writer.Append(RecordType::kMetadata, "node", segment.bytes);
-  EXPECT_THAT(Read(segment.bytes).why, HasSubstr("cannot be here"));
+  EXPECT_THAT(Read(segment.bytes).why, HasSubstr("unexpected record type"));
 }
 
 TEST(SegmentReader, AnotherLogsRecordsAreNotRead) {
@@ -125,7 +125,7 @@ TEST(SegmentReader, AnotherLogsRecordsAreNotRead) {
   const uint64_t second = Read(segment.bytes).ends[0];
   std::string mixed = segment.bytes.substr(0, second);
   mixed += other.bytes.substr(second);
-  EXPECT_THAT(Read(mixed).why, HasSubstr("not written here"));
+  EXPECT_THAT(Read(mixed).why, HasSubstr("from another position or log"));
 }
 
 TEST(SegmentReader, RecordsWithoutMarksAreReadBehindOthers) {
@@ -146,7 +146,7 @@ TEST(SegmentReader, MarksWithoutANumberAreNotRead) {
   std::string data;
   AppendState({4, 5, 6}, data);
   ours.Append(RecordType::kState, data, segment.bytes);
-  EXPECT_THAT(Read(segment.bytes).why, HasSubstr("without a number"));
+  EXPECT_THAT(Read(segment.bytes).why, HasSubstr("without an id"));
 }
 
 // etcd's checksum covers the data only: there the entry would just be gone.

@@ -8,7 +8,7 @@
 namespace raft::wal {
 
 void SegmentWriter::AppendHead(std::string& out) {
-  RAFT_CHECK(end_ == 0, "a head at {}", end_);
+  RAFT_CHECK(end_ == 0, "segment header at offset {}, expected 0", end_);
   AppendFrameOf(
       {.type = RecordType::kCrc, .crc = crc_, .data = {}, .number = number_},
       out);
@@ -17,7 +17,7 @@ void SegmentWriter::AppendHead(std::string& out) {
 void SegmentWriter::Append(RecordType type,
                            std::optional<std::string_view> data,
                            std::string& out) {
-  RAFT_CHECK(end_ != 0, "a record before the head");
+  RAFT_CHECK(end_ != 0, "record written before the segment header");
   RAFT_CHECK(synced_to_ <= end_, "a segment of {} bytes is synced up to {}",
              end_, synced_to_);
   crc_ = durable::ExtendCrc32c(crc_, data.value_or(""));
@@ -31,7 +31,7 @@ void SegmentWriter::Append(RecordType type,
 }
 
 void SegmentWriter::AppendFrameOf(const Record& record, std::string& out) {
-  RAFT_CHECK(end_ % kFrameUnit == 0, "a frame begins at {}", end_);
+  RAFT_CHECK(end_ % kFrameUnit == 0, "unaligned frame at offset {}", end_);
   const size_t begin = out.size();
   out.append(kFrameUnit, '\0');
   AppendRecord(record, out);

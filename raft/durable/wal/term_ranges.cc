@@ -8,11 +8,10 @@ namespace raft::wal {
 
 Term TermRanges::At(Index index) const {
   RAFT_CHECK(base_.index <= index && index <= last_,
-             "the term at {} of a log from {} to {}", index, base_.index,
-             last_);
+             "index {} is outside the log [{}, {}]", index, base_.index, last_);
   if (index == base_.index) return base_.term;
   RAFT_CHECK(!ranges_.empty() && ranges_.front().index == base_.index + 1,
-             "no term is known behind {}", base_.index);
+             "no term is known after index {}", base_.index);
   // Mostly it is one of the last range.
   if (ranges_.back().index <= index) return ranges_.back().term;
   const auto* const behind = std::upper_bound(
@@ -29,8 +28,9 @@ void TermRanges::Add(Term term) {
 }
 
 void TermRanges::CutFrom(Index index) {
-  RAFT_CHECK(base_.index < index, "{} is cut where a log begins behind {}",
-             index, base_.index);
+  RAFT_CHECK(base_.index < index,
+             "cannot truncate at index {}: the log starts after {}", index,
+             base_.index);
   while (!ranges_.empty() && ranges_.back().index >= index) ranges_.pop_back();
   last_ = std::min(last_, index - 1);
 }
@@ -49,8 +49,8 @@ void TermRanges::DropTo(Index index) {
   }
   ranges_.erase(ranges_.begin(), ranges_.begin() + dropped);
   RAFT_CHECK(ranges_.empty() == (last_ == index),
-             "{} ranges of terms are left of the entries from {} to {}",
-             ranges_.size(), index + 1, last_);
+             "{} term ranges remain for the entries [{}, {}]", ranges_.size(),
+             index + 1, last_);
 }
 
 }  // namespace raft::wal

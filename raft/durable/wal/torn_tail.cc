@@ -56,7 +56,8 @@ std::optional<uint64_t> FindChain(const UnreadableFrame& frame) {
     const Frame behind = ReadFrame(file, at);
     if (behind.state != FrameState::kWhole) continue;
     const uint64_t end = unit + behind.length.total() / kFrameUnit;
-    RAFT_CHECK(end <= units, "a whole frame ends at unit {} of {}", end, units);
+    RAFT_CHECK(end <= units, "a frame ends at unit {}, beyond the last unit {}",
+               end, units);
     if (!ends[end]) continue;
     const std::optional<Record> record = ParseRecord(behind.record);
     if (!record || record->mark) continue;
@@ -126,20 +127,20 @@ bool TearingExplains(std::string_view file, uint64_t begin) {
 
 std::optional<std::string> WhyNotTorn(const UnreadableFrame& frame) {
   RAFT_CHECK(frame.begin % kFrameUnit == 0 && frame.begin < frame.file.size(),
-             "a frame at {} of {} bytes cannot be read", frame.begin,
+             "invalid frame offset {} in a file of {} bytes", frame.begin,
              frame.file.size());
-  if (frame.in_head) return "it was synced before the file got its name";
+  if (frame.in_head) return "the header was synced before the file was renamed";
   if (const std::optional<uint64_t> at = FindMark(frame)) {
     return fmt::format("the record at {} shows that it was synced", *at);
   }
   if (!frame.number || !frame.after_a_mark) {
     if (const std::optional<uint64_t> at = FindChain(frame)) {
-      return fmt::format("records follow from {} up to the end of the log",
-                         *at);
+      return fmt::format(
+          "valid records follow from offset {} to the end of the log", *at);
     }
   }
   if (!TearingExplains(frame.file, frame.begin)) {
-    return "no write that a crash cut short leaves this";
+    return "an interrupted write cannot produce these bytes";
   }
   return std::nullopt;
 }

@@ -87,7 +87,7 @@ TEST_F(TornTailTest, AFrameOfWhichZerosFollowOnTheFirstBytesIsTorn) {
     bytes_ = all;
   }
   Zero(begin + 7, begin + 8);
-  EXPECT_THAT(Why(begin), HasSubstr("no write that a crash cut short"))
+  EXPECT_THAT(Why(begin), HasSubstr("an interrupted write cannot"))
       << "a word that is cut short, and a record";
 }
 
@@ -106,7 +106,7 @@ TEST_F(TornTailTest, ASectorOfZerosIsTorn) {
 TEST_F(TornTailTest, ALengthOfZeroWithItsSectorNotZeroIsDamage) {
   const uint64_t begin = Add(40);
   Zero(begin, begin + 8);
-  EXPECT_THAT(Why(begin), HasSubstr("no write that a crash cut short"));
+  EXPECT_THAT(Why(begin), HasSubstr("an interrupted write cannot"));
 }
 
 TEST_F(TornTailTest, AFlippedBitIsDamage) {
@@ -166,7 +166,7 @@ TEST_F(TornTailTest, TheHeadIsNeverTorn) {
                                .sequence = kSequence,
                                .number = kNumber,
                                .in_head = true});
-  EXPECT_THAT(why.value_or(""), HasSubstr("before the file got its name"));
+  EXPECT_THAT(why.value_or(""), HasSubstr("before the file was renamed"));
 }
 
 // A client's value that holds frames of this log, copied from it, with its
@@ -223,8 +223,8 @@ TEST_F(TornTailTest, WithoutMarksAChainUpToTheEndIsTakenForSynced) {
   const uint64_t first = Add(1200);
   const uint64_t whole = Add(40);
   ZeroSector(1);
-  EXPECT_EQ(Why(first), "records follow from " + std::to_string(whole) +
-                            " up to the end of the log");
+  EXPECT_EQ(Why(first), "valid records follow from offset " +
+                            std::to_string(whole) + " to the end of the log");
   bytes_.append(1000, '\0');
   EXPECT_NE(Why(first), "") << "a log may end before its file does";
   bytes_.append(1, 'x');

@@ -64,7 +64,7 @@ raft::NodeId Cluster::AwaitLeader() {
     }
     Pass(1);
   }
-  raft::PanicWith("nobody leads after 200 ticks");
+  raft::PanicWith("no leader after 200 ticks");
 }
 
 }  // namespace guide

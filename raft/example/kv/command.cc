@@ -27,12 +27,11 @@ raft::Result<Command> Decode(std::string_view bytes) {
   const std::string_view expected = reader.String();
   if (!reader.Done()) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "a command is cut short, has bytes left over or holds a "
+                      "a command is truncated, has trailing bytes or holds a "
                       "malformed number");
   }
   if (kind > static_cast<uint64_t>(Command::Kind::kDeleteEqual)) {
-    return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "a command of an unknown kind");
+    return raft::Fail(raft::ErrorCode::kBadBytes, "unknown command type");
   }
   return Command{.kind = static_cast<Command::Kind>(kind),
                  .client = client,

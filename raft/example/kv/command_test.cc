@@ -107,24 +107,24 @@ TEST(Command, RefusesEveryPrefix) {
   const std::string bytes = Encode(Put(std::string(300, 'k'), "value"));
   for (size_t size = 0; size < bytes.size(); ++size) {
     // A copy of its own, so that a sanitizer sees a read beyond it.
-    ExpectRefused(std::string(bytes, 0, size), "cut short");
+    ExpectRefused(std::string(bytes, 0, size), "truncated");
   }
 }
 
 TEST(Command, RefusesBytesLeftOver) {
-  ExpectRefused(Encode(Put("k", "v")) + '\0', "left over");
+  ExpectRefused(Encode(Put("k", "v")) + '\0', "trailing bytes");
 }
 
 TEST(Command, RefusesAnUnknownKind) {
   std::string bytes = Encode(Put("k", "v"));
   bytes[0] = 7;
-  ExpectRefused(bytes, "unknown kind");
+  ExpectRefused(bytes, "unknown command type");
 }
 
 TEST(Command, RefusesATextLongerThanAllThereIs) {
   std::string bytes("\0\1\2", 3);
   bytes += std::string(9, '\xff');  // A key of 2^64 - 1 bytes.
-  ExpectRefused(bytes, "cut short");
+  ExpectRefused(bytes, "truncated");
 }
 
 TEST(Command, RefusesANumberWrittenLongerThanNeedBe) {

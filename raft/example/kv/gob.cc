@@ -224,33 +224,34 @@ raft::Result<void> ReadField(const Field& field, Reader& reader, GobPut& put) {
                            field.name == "Sequence")) {
     (field.name == "Client" ? put.client : put.sequence) = reader.Uint();
   } else if (field.name == "Key" || field.name == "Val") {
-    return Bad(fmt::format("the field {} is no text", field.name));
+    return Bad(fmt::format("the field {} is not a string", field.name));
   } else if (is_text || field.type == kBytes) {
     (void)reader.Text();
   } else if (is_number || field.type == kInt || field.type == kBool ||
              field.type == kFloat) {
     (void)reader.Uint();
   } else {
-    return Bad(fmt::format("the field {} is of a type without a name",
-                           field.name));
+    return Bad(fmt::format("the field {} has an unsupported type", field.name));
   }
   return {};
 }
 
 raft::Result<GobPut> ReadPut(const Described& described, Reader reader) {
   if (reader.Int() != described.type) {
-    return Bad("a value of a type that is not described");
+    return Bad("the value has an undefined type");
   }
   GobPut put;
   FieldNumbers numbers;
   while (const uint64_t number = numbers.Next(reader)) {
-    if (number > described.fields.size()) return Bad("a field that is not one");
+    if (number > described.fields.size())
+      return Bad("field number out of range");
     const Field& field = described.fields[number - 1];
     if (auto read = ReadField(field, reader, put); !read) {
       return std::unexpected(read.error());
     }
   }
-  if (!reader.Done()) return Bad("the value does not end where it should");
+  if (!reader.Done())
+    return Bad("the value is truncated or has trailing bytes");
   return put;
 }
 
@@ -276,9 +277,9 @@ raft::Result<GobPut> DecodeGob(std::string_view bytes) {
   Reader messages(bytes);
   const std::string_view description = messages.Text();
   const std::string_view value = messages.Text();
-  if (!messages.Done()) return Bad("not a description and a value");
+  if (!messages.Done()) return Bad("expected a type definition and a value");
   const auto described = ReadDescription(Reader(description));
-  if (!described) return Bad("the description is not one of a struct");
+  if (!described) return Bad("the type definition is not a struct");
   return ReadPut(*described, Reader(value));
 }
 

@@ -112,15 +112,15 @@ raft::Result<Store> Store::Restore(std::string_view snapshot,
   Store store(clients_kept);
   makes_sense &= store.sessions_.Read(reader);
   if (reader.failed()) {
-    return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "the snapshot of a store is cut short or holds a "
-                      "malformed number");
+    return raft::Fail(
+        raft::ErrorCode::kBadBytes,
+        "the store snapshot is truncated or holds a malformed number");
   }
   if (!makes_sense || !reader.Done()) {
-    return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "the snapshot of a store has keys or clients out of "
-                      "order, an outcome with unknown flags, what is no "
-                      "session, or bytes left over");
+    return raft::Fail(
+        raft::ErrorCode::kBadBytes,
+        "the store snapshot has unsorted keys or clients, an outcome with "
+        "unknown flags, an invalid session, or trailing bytes");
   }
   store.pairs_ = SharedMap<Pair, &Pair::key>(std::move(pairs));
   return store;

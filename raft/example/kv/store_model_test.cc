@@ -206,18 +206,18 @@ struct Refusal {
 TEST(StoreModel, RestoreRefusesWhatIsOutOfOrder) {
   using std::string;
   const Refusal refusals[] = {
-      {"nothing", "", "cut short"},
-      {"bytes left over", string("\0\0\0", 3), "left over"},
-      {"a key twice", string("\2\1a\1x\1a\1y\0", 10), "out of order"},
-      {"falling keys", string("\2\1b\1x\1a\1y\0", 10), "out of order"},
-      {"a client twice", string("\0\2\1\1\1\0\1\2\1\0", 10), "out of order"},
-      {"falling clients", string("\0\2\2\1\1\0\1\1\1\0", 10), "out of order"},
+      {"nothing", "", "truncated"},
+      {"bytes left over", string("\0\0\0", 3), "trailing bytes"},
+      {"a key twice", string("\2\1a\1x\1a\1y\0", 10), "unsorted"},
+      {"falling keys", string("\2\1b\1x\1a\1y\0", 10), "unsorted"},
+      {"a client twice", string("\0\2\1\1\1\0\1\2\1\0", 10), "unsorted"},
+      {"falling clients", string("\0\2\2\1\1\0\1\1\1\0", 10), "unsorted"},
       {"a session before its first command", string("\0\1\1\0\1\0", 6),
-       "no session"},
+       "invalid session"},
       {"a flag too many", string("\0\1\1\1\4\0", 6), "unknown flags"},
       {"a long number", string("\xff\0\0\0\0\0\0\0\0\0", 10), "malformed"},
-      {"2^64 - 1 pairs", string(9, '\xff'), "cut short"},
-      {"2^64 - 1 sessions", '\0' + string(9, '\xff'), "cut short"},
+      {"2^64 - 1 pairs", string(9, '\xff'), "truncated"},
+      {"2^64 - 1 sessions", '\0' + string(9, '\xff'), "truncated"},
   };
   for (const Refusal& refusal : refusals) {
     const auto store = Store::Restore(refusal.bytes);

@@ -129,7 +129,7 @@ class BadDirectoriesTest(unittest.TestCase):
         self.be_born()
         notes = self.logs / "notes.txt"
         notes.write_text("mine")
-        self.assertIn("notes.txt is not the log's: left alone",
+        self.assertIn("ignored notes.txt: not a log file",
                       self.check_values())
         self.assertEqual(notes.read_text(), "mine")
 

@@ -25,7 +25,8 @@ std::unexpected<Response> Refuse(unsigned status, std::string_view text) {
 }
 
 std::unexpected<Response> WrongMethod(std::string_view allowed) {
-  Response refusal = Refusal(405, fmt::format("the methods are {}", allowed));
+  Response refusal =
+      Refusal(405, fmt::format("method not allowed: use {}", allowed));
   refusal.headers.Add("Allow", allowed);
   return std::unexpected(std::move(refusal));
 }
@@ -83,8 +84,8 @@ std::optional<Response> AddCondition(const Request& request, Command& command) {
   if (none) {
     if (none != "*" || !puts || match) {
       return Refusal(400,
-                     "If-None-Match is for PUT, alone, and takes a * only: it "
-                     "writes if there is no such key");
+                     "If-None-Match must be *, on a PUT without If-Match; it "
+                     "writes only if the key does not exist");
     }
     command.kind = Command::Kind::kCreate;
   }
@@ -92,8 +93,8 @@ std::optional<Response> AddCondition(const Request& request, Command& command) {
   auto value = ValueOfTag(*match);
   if (!value) {
     return Refusal(400,
-                   "If-Match takes the value that is expected, in double "
-                   "quotes, with %XX for what is no plain character");
+                   "If-Match must be the expected value, percent-encoded and "
+                   "in double quotes");
   }
   if (value->size() > kTaggedBytesMax) {
     return Refusal(400,
@@ -113,8 +114,8 @@ std::optional<Response> AddSession(const Request& request, Command& command) {
   const auto number = NumberFrom(sequence.value_or(""));
   if (!id || !number || *number == 0) {
     return Refusal(400,
-                   "Client-Id and Client-Sequence are numbers, both or none, "
-                   "and sequences begin at 1");
+                   "Client-Id and Client-Sequence must be sent together, as "
+                   "numbers; sequences start at 1");
   }
   command.client = *id;
   command.sequence = *number;
@@ -127,7 +128,7 @@ std::optional<Response> AddLevel(const Query& query, Call& call) {
     return std::nullopt;
   }
   if (level->second != "lease" && level->second != "stale") {
-    return Refusal(400, "level is linearizable, lease or stale");
+    return Refusal(400, "level must be linearizable, lease or stale");
   }
   call.level =
       level->second == "lease" ? Call::Level::kLease : Call::Level::kStale;
@@ -137,7 +138,7 @@ std::optional<Response> AddLevel(const Query& query, Call& call) {
 CallOrRefusal ListCall(const Query& query) {
   if (const auto unknown =
           UnknownIn(query, {"level", "prefix", "limit", "after"})) {
-    return Refuse(400, fmt::format("a list has no parameter {}", *unknown));
+    return Refuse(400, fmt::format("unknown list parameter {}", *unknown));
   }
   Call call{.kind = Kind::kList};
   if (auto refusal = AddLevel(query, call)) return std::unexpected(*refusal);
@@ -147,13 +148,13 @@ CallOrRefusal ListCall(const Query& query) {
   }
   if (const auto after = query.find("after"); after != query.end()) {
     auto key = PercentDecode(after->second);
-    if (!key) return Refuse(400, "after is a key of a list, percent-encoded");
+    if (!key) return Refuse(400, "after must be a percent-encoded key");
     call.after = *std::move(key);
   }
   if (const auto limit = query.find("limit"); limit != query.end()) {
     const auto number = NumberFrom(limit->second);
     if (!number || *number == 0 || *number > kListedMax) {
-      return Refuse(400, fmt::format("limit is from 1 to {}", kListedMax));
+      return Refuse(400, fmt::format("limit must be from 1 to {}", kListedMax));
     }
     call.limit = *number;
   }
@@ -165,7 +166,8 @@ CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
   // Percent-encoded, it must fit into the head of a request for a list.
   constexpr size_t kKeyBytesMax = 4096;
   if (call.command.key.size() > kKeyBytesMax) {
-    return Refuse(414, fmt::format("a key may have {} bytes", kKeyBytesMax));
+    return Refuse(414, fmt::format("the key exceeds the limit of {} bytes",
+                                   kKeyBytesMax));
   }
   call.kind = Kind::kWrite;
   call.command.kind =
@@ -177,8 +179,8 @@ CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
       call.command.kind == Command::Kind::kPut && call.command.sequence == 0;
   if (compatible && !plain) {
     return Refuse(422,
-                  "members of raftexample's know plain puts only: no deletes, "
-                  "conditions and sessions with --compat=raftexample");
+                  "--compat=raftexample supports only plain puts: no deletes, "
+                  "conditions or sessions");
   }
   return call;
 }
@@ -190,9 +192,10 @@ CallOrRefusal KeyCall(const Request& request, std::string_view key,
     return ListCall(query);
   }
   if (const auto unknown = UnknownIn(query, {"level"})) {
-    return Refuse(400, fmt::format("a key has no parameter {}; in a key, write "
-                                   "%3F for a question mark",
-                                   *unknown));
+    return Refuse(
+        400, fmt::format(
+                 "unknown parameter {}; write a question mark in a key as %3F",
+                 *unknown));
   }
   Call call;
   call.command.key = key;
@@ -212,7 +215,7 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
   const bool puts = request.method == "PUT";
   if (const auto unknown =
           puts ? UnknownIn(query, {"learner"}) : UnknownIn(query, {})) {
-    return Refuse(400, fmt::format("there is no parameter {} here", *unknown));
+    return Refuse(400, fmt::format("unknown parameter {}", *unknown));
   }
   if (path.empty()) {
     if (request.method != "GET") return WrongMethod("GET");
@@ -223,7 +226,7 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
       path.substr(std::min(path.size(), id.size() + 1));
   const auto number = NumberFrom(id);
   if (!number || *number == raft::kNone || raft::IsLocalTarget(*number)) {
-    return Refuse(400, "the id of a member is a number above 0");
+    return Refuse(400, "a member id must be a positive integer");
   }
   Call call{.kind = Kind::kAdd, .member = *number};
   if (verb.empty() && puts) {
@@ -239,12 +242,10 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
   } else if (verb == "promote") {
     call.kind = Kind::kPromote;
   } else {
-    return Refuse(404, "a member can be told to promote or to lead");
+    return Refuse(404, "unknown member action: expected promote or lead");
   }
   if (compatible && (call.learner || call.kind == Kind::kPromote)) {
-    return Refuse(422,
-                  "members of raftexample's know no learners, and would not "
-                  "speak to one");
+    return Refuse(422, "--compat=raftexample does not support learners");
   }
   return call;
 }
@@ -253,9 +254,10 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
 CallOrRefusal OldMemberCall(const Request& request) {
   const auto id = NumberFrom(std::string_view(request.target).substr(1));
   if (!id || *id == raft::kNone || raft::IsLocalTarget(*id)) {
-    return Refuse(400, fmt::format("{} /ID changes the members, and {} is no "
-                                   "id; keys are deleted below /-/kv/",
-                                   request.method, request.target));
+    return Refuse(
+        400, fmt::format("{} /ID changes the membership, but {} is not a "
+                         "member id; to delete a key, use DELETE /-/kv/KEY",
+                         request.method, request.target));
   }
   return Call{.kind = request.method == "POST" ? Kind::kAdd : Kind::kRemove,
               .member = *id,
@@ -267,7 +269,7 @@ CallOrRefusal OldMemberCall(const Request& request) {
 CallOrRefusal CallFrom(const Request& request, bool compatible) {
   const std::string_view path = request.path();
   if (!path.starts_with('/')) {
-    return Refuse(400, "the target of a request begins with a slash");
+    return Refuse(400, "the request path must start with a slash");
   }
   if (path.starts_with("/-/kv/")) {
     return KeyCall(request, path.substr(5), compatible);
@@ -290,9 +292,8 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
       if (request.method != "GET") return WrongMethod("GET");
       return Call{.kind = kind};
     }
-    return Refuse(404,
-                  "there is no such page; the key of that name is below "
-                  "/-/kv/-/");
+    return Refuse(
+        404, "page not found; for a key that starts with /-/, use /-/kv/-/");
   }
   if (request.method == "POST" || request.method == "DELETE") {
     return OldMemberCall(request);
@@ -310,8 +311,8 @@ CallOrRefusal WithBody(Call call, std::string_view body, bool compatible) {
     if (compatible &&
         !(IsUtf8(call.command.key) && IsUtf8(call.command.value))) {
       return Refuse(422,
-                    "keys and values are UTF-8 with --compat=raftexample, for "
-                    "its snapshots destroy others");
+                    "keys and values must be UTF-8 with --compat=raftexample, "
+                    "because raftexample's snapshots corrupt other bytes");
     }
     return call;
   }

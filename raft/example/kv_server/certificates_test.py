@@ -120,8 +120,10 @@ class CertificatesTest(unittest.TestCase):
         Authority.make("genpkey", "-algorithm", "ed25519", "-out", other_kind)
         for files, why in (
                 (self.authority.sign("old", days=-1), "has expired"),
-                (self.stranger.sign("one"), "is refused by --tls-ca"),
-                ((cluster.shown[0], other_kind), "is not that of")):
+                (self.stranger.sign("one"),
+                 "fails verification against --tls-ca"),
+                ((cluster.shown[0], other_kind),
+                 "does not match the certificate")):
             cluster.others[1] = files
             cluster.start(1)
             self.assertEqual(cluster.processes[1].wait(60), 2)

@@ -14,16 +14,17 @@ using Kind = Call::Kind;
 // These two say why not; empty: it may be.
 std::string ClashOfAdding(const Call& call, const Report& report) {
   if (report.members.removed.contains(call.member)) {
-    return "that member was removed, and ids never come back: take a new one";
+    return "that member was removed, and ids cannot be reused: choose a new id";
   }
   for (const auto& [id, member] : report.members.there) {
     if (member.peers.empty()) continue;
     if ((id == call.member) != (member.peers == call.address)) {
-      return fmt::format("member {} is at {}", id, member.peers);
+      return fmt::format("member {} already has the address {}", id,
+                         member.peers);
     }
   }
   const bool votes = report.status.configuration.voters.Contains(call.member);
-  return call.learner && votes ? "that member votes already" : "";
+  return call.learner && votes ? "that member is already a voter" : "";
 }
 
 std::string QuorumLostBy(const Call& call, const Report& report) {
@@ -37,10 +38,10 @@ std::string QuorumLostBy(const Call& call, const Report& report) {
   }
   const size_t quorum = voters / 2 + 1;
   if (reached >= quorum || (call.kind == Kind::kAdd && voters == 2)) return {};
-  if (voters == 0) return "that is the last voter";
+  if (voters == 0) return "cannot remove the last voter";
   return fmt::format(
-      "then {} of {} voters would have to agree, and {} can be reached", quorum,
-      voters, reached);
+      "the change would lose the quorum: {} of {} voters needed, {} reachable",
+      quorum, voters, reached);
 }
 
 }  // namespace
@@ -55,7 +56,7 @@ std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
   }
   if (call.kind != Kind::kAdd && !compatible &&
       !members.there.contains(call.member)) {
-    return Refusal(404, "there is no such member");
+    return Refusal(404, "member not found");
   }
   std::string why = call.kind == Kind::kAdd ? ClashOfAdding(call, report) : "";
   if (why.empty() && !call.learner) why = QuorumLostBy(call, report);

@@ -67,8 +67,8 @@ raft::Result<void> MakeDirectories(const std::filesystem::path& path) {
   if (!above) return above;
   if (!std::filesystem::create_directory(path, error) && error) {
     return raft::Fail(raft::ErrorCode::kIo,
-                      fmt::format("--data: {} cannot be made: {}",
-                                  path.string(), error.message()));
+                      fmt::format("--data: cannot create {}: {}", path.string(),
+                                  error.message()));
   }
   return raft::durable::PosixFileSystem().SyncDirectory(
       parent.empty() ? "." : parent.string());

@@ -12,7 +12,8 @@ constexpr uint64_t kStale = 4;
 
 // These strings never leave the process.
 void CheckRead(const Reader& reader) {
-  RAFT_CHECK(reader.Done(), "the service and its state machine misunderstand");
+  RAFT_CHECK(reader.Done(),
+             "malformed message between the service and its state machine");
 }
 
 }  // namespace
@@ -33,8 +34,9 @@ raft::Result<Announcement> DecodeAnnouncement(std::string_view bytes) {
   announcement.clients = reader.String();
   announcement.number = reader.Number();
   if (!reader.Done() || first != kAnnouncementByte) {
-    return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "an announcement is cut short or has bytes left over");
+    return raft::Fail(
+        raft::ErrorCode::kBadBytes,
+        "an address announcement is truncated or has trailing bytes");
   }
   return announcement;
 }

@@ -28,25 +28,28 @@ raft::Result<std::map<raft::NodeId, std::string>> MembersIn(
         named ? NumberFrom(std::string_view(item).substr(0, equals)) : place;
     const std::string address = named ? item.substr(equals + 1) : item;
     if (!id || *id == raft::kNone || raft::IsLocalTarget(*id)) {
-      return Bad(fmt::format("--cluster: {}: an id is a number above 0", item));
+      return Bad(
+          fmt::format("--cluster: {}: an id must be a positive integer", item));
     }
     const auto parsed = raft::http::ParseAddress(address);
     if (!parsed) {
       return Bad(fmt::format("--cluster: {}", parsed.error().Text()));
     }
     if (parsed->tls != secure) {
-      return Bad(fmt::format("--cluster: {}: {}", item,
-                             secure ? "with --tls-cert all members have https://"
-                                    : "https:// needs --tls-cert, --tls-key and "
-                                      "--tls-ca"));
+      return Bad(fmt::format(
+          "--cluster: {}: {}", item,
+          secure ? "with --tls-cert, every address must use https://"
+                 : "https:// needs --tls-cert, --tls-key and "
+                   "--tls-ca"));
     }
     for (const auto& [other, there] : members) {
       if (there != address) continue;
-      return Bad(fmt::format("--cluster: the members {} and {} are both at {}",
-                             other, *id, address));
+      return Bad(
+          fmt::format("--cluster: members {} and {} have the same address {}",
+                      other, *id, address));
     }
     if (!members.emplace(*id, address).second) {
-      return Bad(fmt::format("--cluster: the member {} is there twice", *id));
+      return Bad(fmt::format("--cluster: member {} is listed twice", *id));
     }
   }
   return members;
@@ -58,7 +61,7 @@ raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
   const auto& [certificate, key, authority] = flags.tls;
   const int files = !certificate.empty() + !key.empty() + !authority.empty();
   if (files != 0 && files != 3) {
-    return Bad("--tls-cert, --tls-key and --tls-ca go together");
+    return Bad("--tls-cert, --tls-key and --tls-ca must be given together");
   }
   auto members = MembersIn(cluster, flags.secure());
   if (!members) return std::unexpected(std::move(members.error()));
@@ -66,7 +69,7 @@ raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
   const auto self = flags.cluster.find(flags.id);
   if (self == flags.cluster.end()) {
     return Bad(fmt::format(
-        "--id {} is not in --cluster, which has to say where it listens",
+        "--id {} is not in --cluster, which must list this member's address",
         flags.id));
   }
   const bool elsewhere = !listen_peers.empty();
@@ -77,20 +80,22 @@ raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
   }
   flags.own = *std::move(own);
   if (!compat.empty() && compat != "raftexample") {
-    return Bad(fmt::format("--compat {}: only raftexample is known", compat));
+    return Bad(fmt::format("--compat {}: expected raftexample", compat));
   }
   flags.compatible = !compat.empty();
   if (flags.compatible && flags.lease_reads) {
-    return Bad("--lease-reads: members of raftexample's do not respect leases");
+    return Bad(
+        "--lease-reads cannot be used with --compat: raftexample does not "
+        "respect leases");
   }
   if (flags.own.tls != flags.secure()) {
-    return Bad(fmt::format("--listen-peers: {}: as the members of --cluster, it "
-                           "begins with {}",
-                           address, flags.secure() ? "https://" : "http://"));
+    return Bad(
+        fmt::format("--listen-peers: {}: must start with {}, like the "
+                    "addresses in --cluster",
+                    address, flags.secure() ? "https://" : "http://"));
   }
   if (flags.compatible && flags.cluster_id != Flags().cluster_id) {
-    return Bad("--cluster-id: members of raftexample's have no other than "
-               "0x1000");
+    return Bad("--cluster-id must be 0x1000 with --compat raftexample");
   }
   return flags;
 }
@@ -121,8 +126,12 @@ std::string LogDirectory(const Flags& flags, bool compatible) {
 
 raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                                std::string& help) {
-  CLI::App app("A replicated key-value store: one member of its cluster");
+  CLI::App app(
+      "Run one member of a replicated key-value store built on Raftproof");
   app.name("kv_server");
+  app.footer(
+      "Exit codes: 0 stopped by a signal or removed from the cluster, 1 failed "
+      "while running, 2 bad usage or cannot start.");
   app.option_defaults()->always_capture_default();
   app.get_formatter()->label("UINT", "NUMBER");
   Flags flags;
@@ -131,62 +140,66 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   std::string compat;
   std::string snapshot_every = "automatic";
   flags.host = "127.0.0.1";
-  app.add_option("--id", flags.id, "which member of --cluster this is");
+  app.add_option("--id", flags.id, "this member's id in --cluster");
   app.add_option("--cluster", cluster,
-                 "where the members listen for each other: URL,URL... or "
+                 "peer addresses of all members: URL,URL... (ids 1, 2, ...) or "
                  "ID=URL,ID=URL...");
   app.add_option("--listen-peers", listen_peers,
-                 "the URL where it listens for the other members, if they "
-                 "reach it by another one");
-  app.add_option("--port", flags.port,
-                 "where it listens for clients; 0: a free "
-                 "one, which it says");
+                 "URL to listen on for peers, if it differs from this member's "
+                 "address in --cluster");
+  app.add_option(
+      "--port", flags.port,
+      "port to listen on for clients; 0 picks a free port and logs it");
   app.add_flag("--join", flags.join,
-               "join a cluster that runs, and that is told to add this member");
-  app.add_option("--listen", flags.host,
-                 "the IP address of this machine for clients");
-  app.add_option("--data", flags.data, "the directory of its files");
-  app.add_option("--cluster-id", flags.cluster_id,
-                 "the same number on all members; without it, founders derive "
-                 "one from --cluster and joining members learn it")
+               "join a running cluster; add this member there with 'kv add'");
+  app.add_option("--listen", flags.host, "IP address to listen on for clients");
+  app.add_option("--data", flags.data, "data directory");
+  app.add_option(
+         "--cluster-id", flags.cluster_id,
+         "cluster id, the same on all members; by default, initial members "
+         "derive it from --cluster and joining members learn it")
       ->default_str("");
-  app.add_option("--segment-bytes", flags.segment_bytes,
-                 "how long a file of the log is (4096 to 1000000000)")
+  app.add_option(
+         "--segment-bytes", flags.segment_bytes,
+         "size of a write-ahead log segment, in bytes (4096 to 1000000000)")
       ->check(Between(4'096, 1'000'000'000));
   app.add_option("--unsynced-in-memory", flags.forgetful,
-                 "for tests: what is not synced is lost in a kill, as in a "
-                 "power cut, by this seed");
+                 "for tests: killing the process loses unsynced writes, as a "
+                 "power failure does; the value is the random seed");
   app.add_option("--snapshot-every", snapshot_every,
-                 "make a snapshot after this many entries; automatic: when the "
-                 "log is as large as the last snapshot, or 16 MiB");
+                 "take a snapshot after this many entries; automatic: when the "
+                 "log is as large as the last snapshot, and at least 16 MiB");
   app.add_option("--quota-bytes", flags.quota_bytes,
-                 "refuse with 507 the writes that grow keys and values past "
-                 "this size; the default is also the maximum")
+                 "reject with status 507 any write that grows keys and values "
+                 "past this size; the default is also the maximum")
       ->check(Between(1, kQuotaBytesMax));
-  app.add_option("--tick", flags.tick_ms,
-                 "a heartbeat, in milliseconds (1 to 10000)")
+  app.add_option(
+         "--tick", flags.tick_ms,
+         "tick length and heartbeat interval, in milliseconds (1 to 10000)")
       ->check(Between(1, 10'000));
   app.add_option("--election-ticks", flags.election_ticks,
-                 "how many without a leader begin an election (2 to 1000)")
+                 "election timeout, in ticks (2 to 1000)")
       ->check(Between(2, 1'000));
   app.add_option("--timeout", flags.patience_ms,
-                 "how long a request may take, in milliseconds (1 to 3600000)")
+                 "request timeout, in milliseconds (1 to 3600000)")
       ->check(Between(1, 3'600'000));
   app.add_option("--compat", compat,
-                 "raftexample: members of etcd's example take part");
+                 "raftexample: run in one cluster with etcd's raftexample");
   app.add_flag("--lease-reads", flags.lease_reads,
-               "?level=lease asks no quorum, trusting clocks, and other reads "
-               "cost as much as a write; on all members or none");
+               "allow ?level=lease reads, which rely on clocks instead of a "
+               "quorum; linearizable reads then cost as much as a write; set "
+               "on all members or none");
   app.add_option("--record", flags.record,
-                 "write all that this member does to a file, for raftproof "
-                 "view; it grows without end");
-  app.add_flag("--log-json", flags.log_json, "log lines are JSON");
-  app.add_flag("--log-debug", flags.log_debug, "log more");
+                 "record this member's events in a file for 'raftproof view'; "
+                 "the file grows without limit");
+  app.add_flag("--log-json", flags.log_json, "write log lines as JSON");
+  app.add_flag("--log-debug", flags.log_debug, "include debug log lines");
   app.add_option("--tls-cert", flags.tls.certificate,
-                 "PEM file of this member");
-  app.add_option("--tls-key", flags.tls.key, "PEM file with its key");
+                 "this member's certificate (PEM file)");
+  app.add_option("--tls-key", flags.tls.key,
+                 "this member's private key (PEM file)");
   app.add_option("--tls-ca", flags.tls.authority,
-                 "PEM file of who signs the certificates of all");
+                 "CA certificate that signs members and clients (PEM file)");
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {

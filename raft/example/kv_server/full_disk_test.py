@@ -216,7 +216,7 @@ class FullDiskTest(unittest.TestCase):
         self.delete("/b")
         self.assert_value("/a", b"1")
         self.assertEqual(
-            re.findall(r"(\S+) is no.*: left alone", cluster.log(1).read_text()),
+            re.findall(r"ignored (\S+): not a ", cluster.log(1).read_text()),
             ["foreign"],
         )
 

@@ -96,7 +96,7 @@ class IdentityTest(unittest.TestCase):
         addresses = {member: cluster.add_ports(member) for member in (2, 3)}
         for member in addresses:
             cluster.start(member, "--join")
-        self.assert_logs(cluster, 3, "hears node 2's msgapp stream")
+        self.assert_logs(cluster, 3, "connected to node 2's msgapp stream")
         self.add(cluster, 2, addresses[2])
         for step in ("promote", "lead"):
             target = f"/-/members/2/{step}"
@@ -159,7 +159,7 @@ class IdentityTest(unittest.TestCase):
             self.ids(cluster, member, 2)
         cluster.start(3)
         for member in (1, 3):
-            self.assert_logs(cluster, member, "was founded again")
+            self.assert_logs(cluster, member, "was created again")
         self.assert_not_ready(cluster, 3)
 
     def test_a_joiner_learns_and_stores_the_ids(self):

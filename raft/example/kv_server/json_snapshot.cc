@@ -102,11 +102,10 @@ raft::Result<void> WriteJson(const Store& store, const Sink& put) {
                     });
   put("}");
   if (bad == nullptr) return {};
-  return raft::Fail(raft::ErrorCode::kBadBytes,
-                    "no snapshot can be made, for what is under the key " +
-                        raft::Quote(*bad) +
-                        " is not UTF-8, and members of raftexample's would "
-                        "destroy it");
+  return raft::Fail(
+      raft::ErrorCode::kBadBytes,
+      "cannot create a snapshot: the key " + raft::Quote(*bad) +
+          " or its value is not UTF-8, so raftexample would corrupt it");
 }
 
 raft::Result<Store> ReadJson(std::string_view text, size_t clients_kept) {
@@ -114,11 +113,12 @@ raft::Result<Store> ReadJson(std::string_view text, size_t clients_kept) {
   PairReader reader(store);
   if (!Json::sax_parse(text, &reader) || !reader.found_object()) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "the snapshot is neither a store's nor a JSON object");
+                      "unrecognized snapshot format: expected a kv_server "
+                      "snapshot or a JSON object");
   }
   if (reader.bad_key()) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
-                      "the snapshot has no text under the key " +
+                      "the snapshot has a non-string value for the key " +
                           raft::Quote(*reader.bad_key()));
   }
   return store;

@@ -31,14 +31,17 @@ TEST(JsonSnapshot, IsAnObjectOfTexts) {
   for (const char* const text :
        {"", "7", "\"a\"", "[\"a\"]", "[{\"a\":\"b\"}]", "{\"a\":\"b\"",
         "{\"a\":7,", "{\"a\":\"b\"}{}"}) {
-    EXPECT_EQ(Why(text), "the snapshot is neither a store's nor a JSON object")
+    EXPECT_EQ(Why(text),
+              "unrecognized snapshot format: expected a kv_server snapshot or "
+              "a JSON object")
         << text;
   }
   for (const char* const value :
        {"7", "-7", "0.5", "null", "true", "[\"b\"]", "{\"x\":\"y\"}"}) {
     const std::string text =
         R"({"a":"b","c":)" + std::string(value) + R"(,"d":"e"})";
-    EXPECT_EQ(Why(text), "the snapshot has no text under the key \"c\"")
+    EXPECT_EQ(Why(text),
+              "the snapshot has a non-string value for the key \"c\"")
         << text;
   }
 }

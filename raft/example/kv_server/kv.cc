@@ -57,11 +57,10 @@ int Say(const std::string& line) {
 // Prints the body of a success, or why there was none.
 int Show(const raft::Result<Response>& answer, bool prints = false) {
   if (!answer && answer.error().code == raft::ErrorCode::kUnavailable) {
-    return Say(fmt::format("it was not done: {}", answer.error().Text()));
+    return Say(fmt::format("request failed: {}", answer.error().Text()));
   }
   if (!answer) {
-    Say(fmt::format("nobody knows whether it was done: {}",
-                    answer.error().Text()));
+    Say(fmt::format("outcome unknown: {}", answer.error().Text()));
     return kUnknown;
   }
   std::string body = answer->body;
@@ -114,7 +113,7 @@ int List(KvClient& client, const Arguments& given) {
     const auto answer = client.Call(Ask("GET", target));
     if (!answer || answer->status != 200) return Show(answer);
     const auto list = nlohmann::json::parse(answer->body, nullptr, false);
-    if (!list.contains("pairs")) return Say("the answer is no list");
+    if (!list.contains("pairs")) return Say("malformed list response");
     for (const auto& pair : list["pairs"]) {
       const auto raw = kv::PercentDecode(pair.value("key_percent_encoded", ""));
       key = pair.value("key", raw.value_or(""));
@@ -159,10 +158,10 @@ int WatchLeader(KvClient& client, const Arguments&) {
     const auto answer = client.Call(Ask("GET", "/-/status"));
     if (!answer || answer->status != 200) return Show(answer);
     const auto status = nlohmann::json::parse(answer->body, nullptr, false);
-    if (!status.is_object()) return Say("the answer is no status");
+    if (!status.is_object()) return Say("malformed status response");
     const uint64_t leader = status.value("leader", uint64_t{0});
     const std::string line =
-        leader == 0 ? "nobody leads"
+        leader == 0 ? "no leader"
                     : fmt::format("member {} leads in term {}", leader,
                                   status.value("term", uint64_t{0}));
     if (line != last) {
@@ -177,23 +176,27 @@ int WatchLeader(KvClient& client, const Arguments&) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("Asks a cluster of kv_server");
+  CLI::App app("Command-line client for a kv_server cluster");
   app.name("kv")->fallthrough()->require_subcommand(0, 1);
   app.option_defaults()->always_capture_default();
   app.get_formatter()->label("UINT", "NUMBER");
-  app.footer("Exit codes: 0 done, 1 not done, 2 bad usage, 3 nobody knows.");
+  app.footer(
+      "Exit codes: 0 success, 1 failure, 2 bad usage, 3 outcome unknown.");
   std::string servers =
       "http://127.0.0.1:12380,http://127.0.0.1:22380,http://127.0.0.1:32380";
   uint64_t patience_ms = 10'000;
   raft::http::TlsFiles tls;
-  app.add_option("--servers", servers, "where they listen for clients: URL,URL")
+  app.add_option("--servers", servers,
+                 "client addresses of the servers: URL,URL...")
       ->envname("KV_SERVERS");
   app.add_option("--timeout", patience_ms,
-                 "how long to try, in milliseconds (1 to 3600000)")
+                 "how long to retry, in milliseconds (1 to 3600000)")
       ->check(CLI::Range(1, 3'600'000).description(""));
-  app.add_option("--tls-cert", tls.certificate, "PEM file of this client");
-  app.add_option("--tls-key", tls.key, "PEM file with its key");
-  app.add_option("--tls-ca", tls.authority, "PEM file of who signs all");
+  app.add_option("--tls-cert", tls.certificate,
+                 "client certificate (PEM file)");
+  app.add_option("--tls-key", tls.key, "client private key (PEM file)");
+  app.add_option("--tls-ca", tls.authority,
+                 "CA certificate that signs the servers (PEM file)");
 
   Arguments given;
   std::function<int(KvClient&, const Arguments&)> chosen;
@@ -210,28 +213,33 @@ int main(int argc, char** argv) {
     sub->add_option("id", given.id)->required();
     return sub;
   };
-  key(add("put", "write a value", Put))
+  key(add("put", "set the value of a key", Put))
       ->add_option("value", given.value)
       ->required();
-  key(add("get", "print a value", Get))
-      ->add_flag("--stale", given.stale, "as that server has it, maybe old");
+  key(add("get", "print the value of a key", Get))
+      ->add_flag("--stale", given.stale,
+                 "read one server's local state, which may be stale");
   CLI::App* const cas =
-      key(add("cas", "write a value if it is what you think", CompareAndSet));
-  cas->add_option("expected", given.expected, "empty: there is no such key")
+      key(add("cas", "set a key if it has the expected value (compare-and-set)",
+              CompareAndSet));
+  cas->add_option("expected", given.expected,
+                  "expected value; empty means that the key must not exist")
       ->required();
   cas->add_option("value", given.value)->required();
   key(add("delete", "delete a key", Delete));
-  add("list", "print what begins alike", List)->add_option("prefix", given.key);
-  add("members", "print who belongs to the cluster", Members);
+  add("list", "list keys with a prefix, and their values", List)
+      ->add_option("prefix", given.key);
+  add("members", "list the cluster's members", Members);
   CLI::App* const joins = member(add("add", "add a member", Add));
-  joins->add_option("address", given.address, "where it listens for members")
+  joins->add_option("address", given.address, "the new member's peer URL")
       ->required();
-  joins->add_flag("--learner", given.learner, "without a vote, for now");
-  member(add("promote", "give a learner its vote", Promote));
-  member(add("remove", "remove a member for ever", Remove));
-  member(add("transfer", "let this member lead", Transfer));
-  add("status", "print what one server knows", Status);
-  add("watch-leader", "say who leads, whenever that changes", WatchLeader);
+  joins->add_flag("--learner", given.learner,
+                  "add it as a learner (non-voting)");
+  member(add("promote", "promote a learner to voter", Promote));
+  member(add("remove", "remove a member permanently", Remove));
+  member(add("transfer", "transfer leadership to a member", Transfer));
+  add("status", "print one server's status", Status);
+  add("watch-leader", "print the leader whenever it changes", WatchLeader);
 
   try {
     app.parse(argc, argv);

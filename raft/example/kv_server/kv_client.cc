@@ -45,7 +45,7 @@ uint64_t Drawn() {
 raft::Result<std::unique_ptr<KvClient>> KvClient::Make(
     KvClientOptions options) {
   if (options.servers.empty()) {
-    return raft::Fail(raft::ErrorCode::kBadConfig, "there is no server to ask");
+    return raft::Fail(raft::ErrorCode::kBadConfig, "no server address given");
   }
   for (const std::string& server : options.servers) {
     const auto address = raft::http::ParseAddress(server);
@@ -71,7 +71,7 @@ raft::Result<Response> KvClient::Write(Request request) {
 
 raft::Result<Response> KvClient::Call(Request request) {
   const auto deadline = Clock::now() + options_.patience;
-  std::string heard = "no server was asked";
+  std::string heard = "timed out before contacting a server";
   std::string leader;  // Where a redirection led to.
   auto failure = raft::ErrorCode::kUnavailable;
   for (size_t tries = 0;; ++tries) {

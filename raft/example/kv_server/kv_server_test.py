@@ -276,7 +276,8 @@ class KvServerTest(unittest.TestCase):
             self.assert_status(204, cluster.retry("PUT", "/a", b"1"))
             leader = cluster.leader()
             self.assertEqual(cluster.stop(leader), 0)
-            self.assertIn("has taken over", cluster.log(leader).read_text())
+            self.assertIn("transferred leadership to",
+                          cluster.log(leader).read_text())
 
     def test_one_alone_comes_back_with_all(self):
         with self.cluster(1, "--snapshot-every", "3") as cluster:
@@ -323,7 +324,8 @@ class KvServerTest(unittest.TestCase):
         self.assertIn("--tls-ca", last_line("--tls-cert", "x"))
         self.assertIn("--prot", last_line("--prot", "1"))
         secure = "--tls-cert", "x", "--tls-key", "x", "--tls-ca", "x"
-        self.assertIn("2=http://b:1: with --tls-cert all members have https://",
+        self.assertIn("2=http://b:1: with --tls-cert, every address "
+                      "must use https://",
                       last_line("--cluster", "1=https://a:1,2=http://b:1",
                                 *secure))
         file = pathlib.Path(self.scratch, "file")

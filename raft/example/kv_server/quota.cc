@@ -53,10 +53,11 @@ raft::Result<void> AdmitCommand(std::string_view command,
   }
   if (PairBytesAfter(pair_bytes, load, command.size(), compatible) >
       kPairBytesMax) {
-    return raft::Fail(raft::ErrorCode::kIo,
-                      fmt::format("the store holds {} bytes, and its snapshot "
-                                  "could not be loaded past {}: delete keys",
-                                  pair_bytes, kPairBytesMax));
+    return raft::Fail(
+        raft::ErrorCode::kIo,
+        fmt::format("the store holds {} bytes, and a snapshot of more than {} "
+                    "could not be loaded: delete keys",
+                    pair_bytes, kPairBytesMax));
   }
   return {};
 }

@@ -89,41 +89,46 @@ std::string MetricsText(const Report& report, const Counters& counters) {
     }
   };
   const bool leads = status.soft_state.role == raft::Role::kLeader;
-  add("etcd_server_has_leader", "gauge", "Whether a leader is known.",
+  add("etcd_server_has_leader", "gauge",
+      "1 if this member knows a leader, otherwise 0.",
       status.soft_state.lead != raft::kNone ? 1 : 0);
-  add("etcd_server_is_leader", "gauge", "Whether this node leads.",
-      leads ? 1 : 0);
+  add("etcd_server_is_leader", "gauge",
+      "1 if this member is the leader, otherwise 0.", leads ? 1 : 0);
   add("etcd_server_leader_changes_seen_total", "counter",
-      "How often another node has led.", counters.leader_changes);
+      "Number of leader changes seen.", counters.leader_changes);
   add("etcd_server_proposals_committed_total", "gauge",
-      "The last entry that is committed.", status.hard_state.commit);
+      "Index of the last committed entry.", status.hard_state.commit);
   add("etcd_server_proposals_applied_total", "gauge",
-      "The last entry that is applied.", status.applied);
+      "Index of the last applied entry.", status.applied);
   add("etcd_server_proposals_pending", "gauge",
-      "Writes and changes that wait for their answer.", counters.pending);
+      "Number of writes, membership changes and leadership transfers in "
+      "progress.",
+      counters.pending);
   add("etcd_server_proposals_failed_total", "counter",
-      "Writes and changes that were not done, or nobody knows.",
+      "Number of writes, membership changes and leadership transfers that "
+      "failed or have an unknown outcome.",
       counters.proposals_failed);
   add("etcd_server_read_indexes_failed_total", "counter",
-      "Reads that nobody confirmed in time.", counters.reads_failed);
-  add_bytes("etcd_network_peer_sent_bytes_total", "Of messages to a peer.",
-            "To", &raft::http::PeerStatus::sent_bytes);
+      "Number of reads that failed or timed out.", counters.reads_failed);
+  add_bytes("etcd_network_peer_sent_bytes_total",
+            "Bytes of messages sent to a peer.", "To",
+            &raft::http::PeerStatus::sent_bytes);
   add_bytes("etcd_network_peer_received_bytes_total",
-            "Of messages from a peer.", "From",
+            "Bytes of messages received from a peer.", "From",
             &raft::http::PeerStatus::received_bytes);
   constexpr std::string_view kTrips =
       "etcd_network_peer_round_trip_time_seconds";
-  begin(kTrips, "histogram", "How long peers took to say that they are there.");
+  begin(kTrips, "histogram", "Round-trip time of peer probes.");
   for (const raft::http::PeerStatus& peer : report.peers) {
     if (peer.round_trips == nullptr) continue;
     peer.round_trips->AppendTo(text, kTrips,
                                fmt::format("To=\"{:x}\"", peer.id));
   }
   constexpr std::string_view kSyncs = "etcd_disk_wal_fsync_duration_seconds";
-  begin(kSyncs, "histogram", "How long the disk took to make writes durable.");
+  begin(kSyncs, "histogram", "Duration of fsync calls.");
   counters.syncs.AppendTo(text, kSyncs, "");
-  add("process_resident_memory_bytes", "gauge", "Of this process.",
-      report.memory_bytes);
+  add("process_resident_memory_bytes", "gauge",
+      "Resident memory of this process, in bytes.", report.memory_bytes);
   return text;
 }
 

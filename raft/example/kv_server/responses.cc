@@ -24,7 +24,7 @@ void AddTag(Response& response, std::string_view value) {
 
 Response ToGet(const std::string& answer) {
   const auto value = DecodeValue(answer);
-  if (!value) return Refusal(404, "there is no such key");
+  if (!value) return Refusal(404, "key not found");
   Response response{.status = 200, .body = std::string(*value)};
   response.headers.Add("Content-Type", "application/octet-stream");
   AddTag(response, *value);
@@ -72,21 +72,21 @@ Response ToMembers(const std::string& answer) {
 Response ToWrite(const Call& call, const std::string& answer) {
   const Outcome outcome = DecodeOutcome(answer);
   if (outcome.stale) {
-    return Refusal(
-        504,
-        "a later command of this client has come first: whether this "
-        "one was done nobody remembers");
+    return Refusal(504,
+                   "outcome unknown: a later request of this client was "
+                   "already applied, and the result of this one is not kept");
   }
   if (!outcome.ok && !outcome.found) {
-    return Refusal(412, "there is no such key");
+    return Refusal(412, "key not found");
   }
   if (!outcome.ok) {
-    Response response = Refusal(412, "the key has another value");
+    Response response =
+        Refusal(412, "the key does not have the expected value");
     AddTag(response, outcome.value.view());
     return response;
   }
   if (call.command.kind == Command::Kind::kDelete && !outcome.found) {
-    return Refusal(404, "there was no such key");
+    return Refusal(404, "key not found");
   }
   return {.status = 204};
 }
@@ -95,7 +95,8 @@ Response ToWrite(const Call& call, const std::string& answer) {
 
 Response FailureOf(const raft::Answer& answer) {
   if (answer.outcome == raft::Outcome::kUnknown) {
-    return Refusal(504, fmt::format("it may still happen: {}", answer.detail));
+    return Refusal(504, fmt::format("the request may still take effect: {}",
+                                    answer.detail));
   }
   if (answer.reason == raft::Reason::kRejected) {
     return Refusal(409, answer.detail);

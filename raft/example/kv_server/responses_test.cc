@@ -75,7 +75,8 @@ TEST(Responses, WhatIsNotDoneIsToldApartFromWhatNobodyKnows) {
   const Response unknown =
       ResponseTo(call, raft::Unknown(Reason::kDeadline, "its time is up"));
   EXPECT_EQ(unknown.status, 504u);
-  EXPECT_EQ(unknown.body, "it may still happen: its time is up\n");
+  EXPECT_EQ(unknown.body,
+            "the request may still take effect: its time is up\n");
 }
 
 TEST(Responses, ListsAreJsonWhateverTheirBytes) {

@@ -83,10 +83,11 @@ raft::Result<std::shared_ptr<Tls>> TlsOf(const Flags& flags) {
   if (!tls) return tls;
   const raft::Result<void> verified = (*tls)->VerifyOwn();
   if (verified) return tls;
-  return raft::Fail(raft::ErrorCode::kBadConfig,
-                    fmt::format("--tls-cert {} is refused by --tls-ca {}: {}",
-                                flags.tls.certificate, flags.tls.authority,
-                                verified.error().Text()));
+  return raft::Fail(
+      raft::ErrorCode::kBadConfig,
+      fmt::format("--tls-cert {} fails verification against --tls-ca {}: {}",
+                  flags.tls.certificate, flags.tls.authority,
+                  verified.error().Text()));
 }
 
 // Listens at both addresses for a moment. REQUIRES: the loop's thread.
@@ -224,7 +225,8 @@ void Server::WarnOfOtherMembers(const Flags& flags) {
     const std::string& known = members.there[id].peers;
     if (known == address || members.removed.contains(id)) continue;
     Log(&logger_, LogLevel::kWarn,
-        "--cluster has member {} at {}, but the log in {} counts, which has {}",
+        "--cluster has member {} at {}, but the log in {} takes precedence and "
+        "has {}",
         id, address, flags.data, known.empty() ? "no such member" : known);
   }
 }
@@ -277,10 +279,10 @@ void Server::HandOver() {
   if (to == raft::kNone) return;
   const raft::Answer answer = node_->Transfer(to, patience_ticks_);
   if (answer.outcome == raft::Outcome::kApplied) {
-    Log(&logger_, LogLevel::kInfo, "member {} has taken over", to);
+    Log(&logger_, LogLevel::kInfo, "transferred leadership to member {}", to);
   } else {
-    Log(&logger_, LogLevel::kWarn, "member {} has not taken over: {}", to,
-        answer.detail);
+    Log(&logger_, LogLevel::kWarn,
+        "cannot transfer leadership to member {}: {}", to, answer.detail);
   }
 }
 

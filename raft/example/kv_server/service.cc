@@ -99,9 +99,8 @@ std::optional<Response> Service::Refuse(const Request& request) {
   auto call = CallFrom(request, options_.compatible);
   if (!call) return std::move(call.error());
   if (call->level == Call::Level::kLease && !options_.lease_reads) {
-    return Refusal(400,
-                   "this cluster reads without leases: all its members would "
-                   "have to be started with --lease-reads");
+    return Refusal(
+        400, "lease reads are disabled: start all members with --lease-reads");
   }
   return std::nullopt;
 }
@@ -121,7 +120,7 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
   if (call->kind == Kind::kAdd &&
       raft::http::ParseAddress(call->address)->tls != (options_.tls != nullptr)) {
     return answer.Send(Refusal(
-        400, fmt::format("members of this cluster have addresses with {}",
+        400, fmt::format("member addresses in this cluster must start with {}",
                          options_.tls == nullptr ? "http://" : "https://")));
   }
   const auto shared = std::make_shared<raft::http::Answer>(std::move(answer));
@@ -220,7 +219,8 @@ void Service::Change(Call call, Request&& request, AnswerPtr answer) {
                                target = std::move(request.target),
                                answer](const std::string& leader) {
       if (call.old) return PassOn(call, leader, answer);
-      Response response = Refusal(307, "the leader decides on members");
+      Response response =
+          Refusal(307, "membership changes must be sent to the leader");
       response.headers.Add("Location", leader + target);
       answer->Send(std::move(response));
     });
@@ -284,8 +284,8 @@ void Service::WithLeader(
         if (leader != members.there.end() && !leader->second.clients.empty()) {
           return then(leader->second.clients);
         }
-        answer->Send(
-            Unavailable("the leader decides on members, and is not known"));
+        answer->Send(Unavailable(
+            "membership changes need the leader, whose address is unknown"));
       });
 }
 

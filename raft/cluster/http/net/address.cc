@@ -54,8 +54,8 @@ std::optional<Address> Parse(std::string_view text) {
 Result<Address> ParseAddress(std::string_view text) {
   if (auto address = Parse(text)) return *std::move(address);
   return Fail(ErrorCode::kBadConfig,
-              fmt::format("'{}' is no address of a node: http://HOST:PORT or "
-                          "https://HOST:PORT was expected",
+              fmt::format("invalid address '{}': expected http://HOST:PORT or "
+                          "https://HOST:PORT",
                           text));
 }
 

@@ -29,8 +29,8 @@ TEST(Address, RefusesAllElse) {
     EXPECT_EQ(address.error().code, ErrorCode::kBadConfig);
   }
   EXPECT_EQ(ParseAddress("a:1").error().Text(),
-            "'a:1' is no address of a node: http://HOST:PORT or "
-            "https://HOST:PORT was expected");
+            "invalid address 'a:1': expected http://HOST:PORT or "
+            "https://HOST:PORT");
 }
 
 }  // namespace

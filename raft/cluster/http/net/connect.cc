@@ -40,12 +40,13 @@ class Connecting : public std::enable_shared_from_this<Connecting> {
         done_(std::move(done)) {}
 
   void Begin() {
-    RAFT_CHECK(loop_.IsCurrent(),
-               "another thread than the loop's connects to {}", address_.host);
+    RAFT_CHECK(loop_.IsCurrent(), "connecting to {} outside the loop thread",
+               address_.host);
     if (address_.tls && tls_ == nullptr) {
-      return Later(Error{ErrorCode::kBadConfig,
-                         fmt::format("https://{} needs a TLS certificate here",
-                                     HostAndPort(address_))});
+      return Later(Error{
+          ErrorCode::kBadConfig,
+          fmt::format("connecting to https://{} requires a TLS certificate",
+                      HostAndPort(address_))});
     }
     error_code error;
     const auto ip = asio::ip::make_address(address_.host, error);

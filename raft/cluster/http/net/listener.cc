@@ -63,8 +63,7 @@ struct Listener::State : std::enable_shared_from_this<State> {
       return AcceptWhenReady();
     }
     if (error) return AcceptAfterPause();
-    RAFT_CHECK(on_accepted != nullptr,
-               "nobody is there for a connection that was accepted");
+    RAFT_CHECK(on_accepted != nullptr, "the listener has no accept callback");
     on_accepted(MakeSocket(std::move(socket), tls, ""));
     // Posted, so that a flood of connections does not starve the loop.
     asio::post(acceptor.get_executor(),

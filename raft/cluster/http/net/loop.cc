@@ -51,7 +51,7 @@ bool Loop::IsCurrent() const {
 }
 
 void Loop::Stop() {
-  RAFT_CHECK(!IsCurrent(), "a loop is stopped by its own thread");
+  RAFT_CHECK(!IsCurrent(), "Loop::Stop called on the loop thread");
   const std::lock_guard lock(stopping_);
   {
     const std::lock_guard door_lock(door_->mutex_);
@@ -75,7 +75,7 @@ Timer::Timer(Loop& loop) : state_(std::make_shared<State>(loop.context())) {}
 Timer::~Timer() { Cancel(); }
 
 void Timer::Set(Milliseconds delay, Task task) {
-  RAFT_CHECK(task != nullptr, "a timer of {} ms has nothing to do",
+  RAFT_CHECK(task != nullptr, "a timer of {} ms has an empty task",
              delay.count());
   state_->task = std::move(task);
   state_->timer.expires_after(delay);

@@ -157,7 +157,7 @@ class SocketOf : public Socket,
 
   void Read(Milliseconds limit, OnRead done) override {
     RAFT_CHECK(!std::exchange(reading_, true),
-               "two reads of a socket are under way");
+               "concurrent reads on one socket");
     if (buffer_size_ != wanted_size_) {
       buffer_size_ = wanted_size_;
       buffer_ = std::make_unique_for_overwrite<char[]>(buffer_size_);
@@ -174,8 +174,8 @@ class SocketOf : public Socket,
   void Write(std::vector<Piece> pieces, Milliseconds limit,
              OnWritten done) override {
     RAFT_CHECK(on_written_ == nullptr,
-               "{} pieces are written while {} are under way", pieces.size(),
-               pieces_.size());
+               "write of {} buffers while {} are still being written",
+               pieces.size(), pieces_.size());
     pieces_ = std::move(pieces);
     buffers_.clear();
     for (const Piece& piece : pieces_) {
@@ -223,8 +223,7 @@ class SocketOf : public Socket,
 
   Error ErrorOf(std::string_view what, const error_code& error) const {
     if (!patience_.ended()) return NetworkError(what, error);
-    return {ErrorCode::kIo,
-            fmt::format("{}: nothing moved for too long", what)};
+    return {ErrorCode::kIo, fmt::format("{}: timed out", what)};
   }
 
   void HasRead(const error_code& error, size_t size, OnRead& done) {
@@ -236,7 +235,7 @@ class SocketOf : public Socket,
       return done(std::string_view());
     }
     if (error) return done(std::unexpected(ErrorOf("reading", error)));
-    RAFT_CHECK(size <= buffer_size_, "{} bytes were read into {}", size,
+    RAFT_CHECK(size <= buffer_size_, "read {} bytes into a buffer of {}", size,
                buffer_size_);
     const std::string_view bytes(buffer_.get(), size);
     if (size == buffer_size_) {
@@ -265,7 +264,7 @@ class SocketOf : public Socket,
   void HasWritten(const error_code& error, size_t size) {
     queued_ += static_cast<int>(size);  // Or less, if some has gone: it moves.
     while (size > 0) {
-      RAFT_CHECK(!buffers_.empty(), "{} bytes more were written than there are",
+      RAFT_CHECK(!buffers_.empty(), "wrote {} bytes more than were queued",
                  size);
       const size_t part = std::min(size, buffers_.back().size());
       buffers_.back() += part;

@@ -101,7 +101,7 @@ TEST_F(SocketTest, SaysThatTheOtherEndHasClosed) {
 TEST_F(SocketTest, LosesPatienceWithOneWhoSaysNothing) {
   const auto read = Read(near_, kShort);
   ASSERT_FALSE(read.has_value());
-  EXPECT_EQ(read.error().Text(), "reading: nothing moved for too long");
+  EXPECT_EQ(read.error().Text(), "reading: timed out");
   EXPECT_EQ(Read(far_, kLong), "") << "it has closed";
 }
 
@@ -109,7 +109,7 @@ TEST_F(SocketTest, LosesPatienceWithOneWhoReadsNothing) {
   const auto written =
       Write(near_, {{std::string(16 << 20, 'x'), {}}}, Milliseconds(300));
   ASSERT_FALSE(written.has_value());
-  EXPECT_EQ(written.error().Text(), "writing: nothing moved for too long");
+  EXPECT_EQ(written.error().Text(), "writing: timed out");
 }
 
 TEST_F(SocketTest, KeepsAnEarlierLimitAlthoughALaterOneWasSetBefore) {

@@ -16,7 +16,7 @@ using boost::system::error_code;
 
 Result<void> Bad(std::string_view what, const std::string& file,
                  const error_code& error) {
-  return Fail(ErrorCode::kBadConfig, fmt::format("{} '{}' cannot be used: {}",
+  return Fail(ErrorCode::kBadConfig, fmt::format("cannot load {} '{}': {}",
                                                  what, file, error.message()));
 }
 
@@ -36,12 +36,13 @@ Result<void> Prepare(const TlsFiles& files, ssl::context& context) {
   error = UsePrivateKey(context.native_handle(), files.key);
   if (error) return Bad("the TLS key", files.key, error);
   if (SSL_CTX_check_private_key(context.native_handle()) != 1) {
-    return Fail(ErrorCode::kBadConfig,
-                fmt::format("the TLS key '{}' is not that of '{}'", files.key,
-                            files.certificate));
+    return Fail(
+        ErrorCode::kBadConfig,
+        fmt::format("the TLS key '{}' does not match the certificate '{}'",
+                    files.key, files.certificate));
   }
   error = TrustAuthorities(context.native_handle(), files.authority);
-  if (error) return Bad("the TLS authority", files.authority, error);
+  if (error) return Bad("the TLS CA certificate", files.authority, error);
   return {};
 }
 

@@ -179,14 +179,18 @@ TEST_F(TlsTest, NamesTheFileThatIsWrong) {
   EXPECT_EQ(ErrorWith(good), "none");
   TlsFiles files = good;
   files.certificate = "/nowhere";
-  EXPECT_EQ(ErrorWith(files).find("the TLS certificate '/nowhere'"), 0u);
+  EXPECT_EQ(ErrorWith(files).find("cannot load the TLS certificate '/nowhere'"),
+            0u);
   files = good;
   files.key = authority_.Sign({.name = "b"}).key;
-  EXPECT_EQ(ErrorWith(files).find("the TLS key '" + files.key + "'"), 0u)
+  EXPECT_EQ(
+      ErrorWith(files).find("cannot load the TLS key '" + files.key + "'"), 0u)
       << ErrorWith(files);
   files = good;
   files.authority = good.key;
-  EXPECT_EQ(ErrorWith(files).find("the TLS authority '" + good.key + "'"), 0u);
+  EXPECT_EQ(ErrorWith(files).find("cannot load the TLS CA certificate '" +
+                                  good.key + "'"),
+            0u);
 }
 
 }  // namespace

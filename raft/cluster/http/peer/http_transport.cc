@@ -24,7 +24,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
         members_(options_.outbox) {}
 
   Result<void> Start(Receiver& receiver) {
-    RAFT_CHECK(running_ == nullptr, "a transport is started twice");
+    RAFT_CHECK(running_ == nullptr, "transport started twice");
     running_ = std::make_unique<Running>(*this, receiver);
     auto server = Server::Open(loop_, running_->routes, server_options_);
     if (!server) return std::unexpected(std::move(server.error()));
@@ -33,7 +33,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   }
 
   uint64_t CarryIdentity(IdentityGate& gate) {
-    RAFT_CHECK(running_ == nullptr, "a transport gets its gate after Start");
+    RAFT_CHECK(running_ == nullptr, "CarryIdentity called after Start");
     options_.gate = &gate;
     return options_.own.cluster;
   }
@@ -71,8 +71,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     if (!address) return std::unexpected(std::move(address.error()));
     if (id == options_.own.node) return {};
     RAFT_CHECK(running_ != nullptr,
-               "node {} becomes a member of a transport that has not started",
-               IdText(id));
+               "node {} added before the transport started", IdText(id));
     if (stopped_) return Fail(ErrorCode::kStopped);
     auto outbox = members_.Set(id, std::string(text));
     if (outbox == nullptr) return {};
@@ -107,7 +106,8 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   }
 
   uint16_t port() const {
-    RAFT_CHECK(server_ != nullptr, "a transport listens once it has started");
+    RAFT_CHECK(server_ != nullptr,
+               "port requested before the transport started");
     return server_->port();
   }
 
@@ -155,7 +155,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     const auto peer =
         peers_.emplace(id, std::make_unique<Peer>(running_->context, id,
                                                   address, std::move(outbox)));
-    RAFT_CHECK(peer.second, "node {} has two peers", IdText(id));
+    RAFT_CHECK(peer.second, "peer {} added twice", IdText(id));
     peer.first->second->Wake();
   }
 
@@ -173,7 +173,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
 
   void Attach(StreamWish wish, std::unique_ptr<OpenAnswer> answer) {
     RAFT_CHECK(loop_.IsCurrent(),
-               "another thread than the loop's attaches the stream of node {}",
+               "stream of node {} attached outside the loop thread",
                IdText(wish.from));
     const auto peer = peers_.find(wish.from);
     // Just removed, or not met yet: it dials again.

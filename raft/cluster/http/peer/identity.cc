@@ -89,7 +89,7 @@ std::optional<std::pair<NodeId, std::string>> SenderOf(const Request& request) {
 }
 
 Request StreamRequest(const Identity& own, NodeId peer, StreamKind kind) {
-  RAFT_CHECK(peer != own.node, "node {} asks itself for a stream",
+  RAFT_CHECK(peer != own.node, "node {} requested a stream from itself",
              IdText(peer));
   Request request;
   request.target =

@@ -43,7 +43,7 @@ MessageBody BodyOf(const Message& message) {
   body.text += encoded_head;
   AppendHead(kDataOfSnapshot, data.size(), body.text);
   RAFT_CHECK(body.text.size() + data.size() == wire::EncodedSize(message),
-             "a message of {} bytes has a body of {}",
+             "a message of {} bytes was encoded in {}",
              wire::EncodedSize(message), body.text.size() + data.size());
   return body;
 }

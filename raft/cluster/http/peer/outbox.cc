@@ -29,7 +29,7 @@ bool Outbox::Put(Message&& message) {
   const std::lock_guard lock(mutex_);
   Queue& queue = QueueOf(kind);
   RAFT_CHECK(!queue.messages.empty() || queue.bytes == 0,
-             "no messages that wait have {} bytes", queue.bytes);
+             "an empty queue accounts for {} bytes", queue.bytes);
   const bool fits =
       queue.messages.empty() || (queue.messages.size() < limits_.messages_max &&
                                  queue.bytes + bytes <= limits_.bytes_max);
@@ -57,7 +57,7 @@ std::optional<Message> Outbox::Take(Waiting kind) {
   queue.messages.pop_front();
   const uint64_t bytes = wire::EncodedSize(*message);
   RAFT_CHECK(bytes <= queue.bytes,
-             "a message of {} bytes is one of {} bytes that wait", bytes,
+             "a message of {} bytes exceeds the {} bytes queued", bytes,
              queue.bytes);
   queue.bytes -= bytes;
   return message;

@@ -41,7 +41,7 @@ Peer::Peer(PeerContext& context, NodeId id, const Address& address,
       heard_appends_(context, id, StreamKind::kAppends, address),
       prober_(context, address) {
   RAFT_CHECK(outbox_ != nullptr && id != context.options.own.node,
-             "node {} is a peer of node {}", IdText(id),
+             "invalid peer {} for node {}", IdText(id),
              IdText(context.options.own.node));
 }
 

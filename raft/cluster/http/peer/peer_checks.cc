@@ -122,7 +122,7 @@ Result<PeerIdentity> CheckResponder(const PeerOptions& options, NodeId peer,
   std::optional<PeerIdentity> ids =
       IdentityIn(head.headers, peer, options.own.node);
   if (!ids || (options.gate == nullptr && !IsOfCluster(options.own, head))) {
-    return Fail(ErrorCode::kIo, "it is no member of this cluster");
+    return Fail(ErrorCode::kIo, "the peer is not a member of this cluster");
   }
   ids->in_response = true;
   if (options.gate == nullptr) return *ids;

@@ -35,7 +35,7 @@ std::optional<Response> RefuseStream(const PeerOptions& options,
   const auto wish = StreamWishOf(request);
   if (!wish) {
     return Refusal(404,
-                   "a stream's path is /raft/stream/message/ID or "
+                   "invalid stream path: expected /raft/stream/message/ID or "
                    "/raft/stream/msgapp/ID");
   }
   const auto standing = members.StandingOf(wish->from);
@@ -130,7 +130,7 @@ std::optional<Response> WantedStreams::Refuse(const Request& request) {
 
 void WantedStreams::Handle(Request&& request, Answer answer) {
   const std::optional<StreamWish> wish = StreamWishOf(request);
-  RAFT_CHECK(wish.has_value(), "{} was let in as the path of a stream",
+  RAFT_CHECK(wish.has_value(), "accepted the invalid stream path {}",
              request.target);
   Response head;
   AddStreamHeaders(options_, request, head.headers);

@@ -25,8 +25,9 @@ void PostSender::Wake() {
 
 void PostSender::Send(const Message& message) {
   RAFT_CHECK(!sending_ && message.to == peer_,
-             "a message for node {} is posted to node {}{}", IdText(message.to),
-             IdText(peer_), sending_ ? ", behind another" : "");
+             "cannot post a message for node {} to node {}{}",
+             IdText(message.to), IdText(peer_),
+             sending_ ? " while another is in flight" : "");
   sending_ = true;
   const PeerTimes& times = context_.options.times;
   const bool snapshot = message.type == MessageType::kSnap;
@@ -48,7 +49,8 @@ void PostSender::Send(const Message& message) {
 }
 
 void PostSender::HasAnswer(bool snapshot, const Result<Response>& answer) {
-  RAFT_CHECK(sending_, "node {} answers what it was not sent", IdText(peer_));
+  RAFT_CHECK(sending_, "response from node {} without a request",
+             IdText(peer_));
   sending_ = false;
   const bool arrived = answer.has_value() && answer->status == 204;
   if (answer.has_value() && CheckResponder(context_.options, peer_, *answer) &&

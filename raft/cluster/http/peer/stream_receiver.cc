@@ -26,7 +26,7 @@ StreamReceiver::StreamReceiver(PeerContext& context, NodeId peer,
 }
 
 void StreamReceiver::Dial() {
-  RAFT_CHECK(!hears_, "dials the {} stream of node {}, which it hears",
+  RAFT_CHECK(!hears_, "the {} stream from node {} is already connected",
              NameOf(kind_), IdText(peer_));
   client_.Hear(
       IdentifiedStream(context_.options, peer_, kind_),
@@ -42,16 +42,16 @@ Result<void> StreamReceiver::Look(const Response& head) {
   }
   if (head.status != 200) {
     return Fail(ErrorCode::kIo,
-                fmt::format("it answers with status {}", head.status));
+                fmt::format("the peer responded with status {}", head.status));
   }
   if (!speaker || !IsStreamAnswer({.cluster = speaker->cluster}, head)) {
-    return Fail(ErrorCode::kIo, "it is no member of this cluster");
+    return Fail(ErrorCode::kIo, "the peer is not a member of this cluster");
   }
   speaker_ = *speaker;
   hears_ = true;
   last_problem_.clear();
-  Log(context_.options.logger, LogLevel::kInfo, "hears node {}'s {} stream",
-      IdText(peer_), NameOf(kind_));
+  Log(context_.options.logger, LogLevel::kInfo,
+      "connected to node {}'s {} stream", IdText(peer_), NameOf(kind_));
   return {};
 }
 
@@ -78,7 +78,8 @@ Client::OnBytes StreamReceiver::Reader() {
 Result<void> StreamReceiver::Deliver(Message&& message) {
   if (message.to != context_.options.own.node) {
     return Fail(ErrorCode::kBadBytes,
-                fmt::format("a message for node {}", IdText(message.to)));
+                fmt::format("received a message addressed to node {}",
+                            IdText(message.to)));
   }
   Result<void> admitted = AdmitMessage(context_.options, speaker_, message);
   if (!admitted) return admitted;
@@ -89,11 +90,12 @@ Result<void> StreamReceiver::Deliver(Message&& message) {
 
 void StreamReceiver::HasEnded(const Result<Response>& answer) {
   hears_ = false;
-  const std::string problem(answer ? "it has closed" : answer.error().Text());
+  const std::string problem(answer ? "closed by the peer"
+                                   : answer.error().Text());
   if (problem != last_problem_) {
     Log(context_.options.logger, LogLevel::kWarn,
-        "does not hear node {}'s {} stream: {}", IdText(peer_), NameOf(kind_),
-        problem);
+        "no connection to node {}'s {} stream: {}", IdText(peer_),
+        NameOf(kind_), problem);
     last_problem_ = problem;
   }
   redial_.Set(context_.options.times.redial, [this] { Dial(); });

@@ -24,7 +24,7 @@ StreamSender::StreamSender(PeerContext& context, StreamKind kind,
       heartbeat_(context.loop) {}
 
 void StreamSender::Attach(std::unique_ptr<OpenAnswer> answer) {
-  RAFT_CHECK(answer != nullptr, "nobody hears a {} stream", NameOf(kind_));
+  RAFT_CHECK(answer != nullptr, "attached a null {} stream", NameOf(kind_));
   const bool replaces = answer_ != nullptr;
   answer_ = std::move(answer);
   appends_ = {};
@@ -64,8 +64,9 @@ void StreamSender::WriteHeartbeat() {
 
 void StreamSender::Write(std::string bytes) {
   RAFT_CHECK(answer_ != nullptr && !writing_,
-             "{} bytes for a {} stream that {}", bytes.size(), NameOf(kind_),
-             writing_ ? "is being written to" : "nobody hears");
+             "cannot write {} bytes to a {} stream that {}", bytes.size(),
+             NameOf(kind_),
+             writing_ ? "has a write in progress" : "is not connected");
   writing_ = true;
   sent_bytes_ += bytes.size();
   heartbeat_.Cancel();

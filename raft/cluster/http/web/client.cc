@@ -22,8 +22,8 @@ class Client::State : public std::enable_shared_from_this<State> {
         timer_(loop) {}
 
   void Begin(std::vector<Piece> pieces, Milliseconds patience, OnAnswer done) {
-    RAFT_CHECK(!done_, "a client has one call at a time");
-    RAFT_CHECK(done, "nobody hears what {} answers", host());
+    RAFT_CHECK(!done_, "the client already has a request in progress");
+    RAFT_CHECK(done, "the request to {} has no callback", host());
     done_ = std::move(done);
     patience_ = patience;
     has_sent_ = false;
@@ -74,8 +74,8 @@ class Client::State : public std::enable_shared_from_this<State> {
   }
 
   void Send() {
-    RAFT_CHECK(socket_ != nullptr && !sending_, "a request to {} is sent {}",
-               host(), sending_ ? "behind another" : "without a connection");
+    RAFT_CHECK(socket_ != nullptr && !sending_, "request to {} sent {}", host(),
+               sending_ ? "during another request" : "without a connection");
     sending_ = true;
     has_sent_ = true;
     socket_->Write(
@@ -97,11 +97,11 @@ class Client::State : public std::enable_shared_from_this<State> {
   void WaitFor(Milliseconds patience) {
     timer_.Set(patience, [self = shared_from_this(), patience] {
       RAFT_CHECK(self->socket_ != nullptr,
-                 "{} is waited for, and not connected", self->host());
+                 "waiting for {} without a connection", self->host());
       // What was written may take its time to leave this machine.
       if (self->socket_->HasMoved()) return self->WaitFor(patience);
       self->End(Fail(ErrorCode::kIo,
-                     fmt::format("{} did not answer in time", self->host())));
+                     fmt::format("{} did not respond in time", self->host())));
     });
   }
 
@@ -139,9 +139,9 @@ class Client::State : public std::enable_shared_from_this<State> {
     if (!parser_.has_head()) return {};
     if (!on_bytes_) {
       if (parser_.body().size() <= options_.answer_bytes_max) return {};
-      return Fail(
-          ErrorCode::kBadBytes,
-          fmt::format("an answer of over {} bytes", options_.answer_bytes_max));
+      return Fail(ErrorCode::kBadBytes,
+                  fmt::format("the response exceeds the limit of {} bytes",
+                              options_.answer_bytes_max));
     }
     if (on_head_) {
       const Response head{parser_.status(), parser_.message().headers, {}};

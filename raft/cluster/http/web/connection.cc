@@ -17,7 +17,9 @@ constexpr uint64_t kDrainedBytesMax = 1 << 20;
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
 Response TooLong(uint64_t bytes_max) {
-  return Refusal(413, fmt::format("the body may have {} bytes", bytes_max));
+  return Refusal(
+      413,
+      fmt::format("the request body exceeds the limit of {} bytes", bytes_max));
 }
 
 }  // namespace
@@ -32,7 +34,7 @@ Connection::Connection(SocketPtr socket, std::shared_ptr<LoopDoor> door,
 
 void Connection::Begin(Connections& waiting, Connections& busy,
                        Holders& holders) {
-  RAFT_CHECK(in_ == nullptr, "a connection begins twice");
+  RAFT_CHECK(in_ == nullptr, "connection started twice");
   waiting_ = &waiting;
   busy_ = &busy;
   holders_ = &holders;
@@ -56,7 +58,7 @@ void Connection::Close() {
 }
 
 void Connection::MoveTo(Connections& connections) {
-  RAFT_CHECK(waiting_ != nullptr, "a connection goes on after it has closed");
+  RAFT_CHECK(waiting_ != nullptr, "connection used after it was closed");
   connections.splice(connections.end(), *in_, place_);
   in_ = &connections;
 }
@@ -101,9 +103,8 @@ void Connection::HasRead(const Result<std::string_view>& bytes) {
   if (!bytes || bytes->empty()) return Close();
   if (!parser_.begun()) end_ = Clock::now() + limits_.head;
   if (!parser_.Put(*bytes)) {
-    return Refuse(Refusal(400,
-                          "this is no HTTP/1.1 request, or its head is "
-                          "too long"));
+    return Refuse(
+        Refusal(400, "malformed HTTP/1.1 request, or headers too long"));
   }
   MoveTo(*waiting_);
   GoOn();
@@ -186,7 +187,7 @@ void Connection::NextRequest() {
   head_taken_ = false;
   end_ = Clock::now() + limits_.head;
   if (!parser_.Next()) {
-    return Refuse(Refusal(400, "this is no HTTP/1.1 request"));
+    return Refuse(Refusal(400, "malformed HTTP/1.1 request"));
   }
   MoveTo(*waiting_);
   GoOn();
@@ -220,8 +221,9 @@ void Connection::WatchForLoss() {
 }
 
 void Connection::WriteChunk(std::string bytes, Socket::OnWritten done) {
-  RAFT_CHECK(next_written_ == nullptr, "{} bytes are written behind {}",
-             bytes.size(), next_chunk_.size());
+  RAFT_CHECK(next_written_ == nullptr,
+             "write of {} bytes while {} are still queued", bytes.size(),
+             next_chunk_.size());
   if (writing_) {  // The head.
     next_chunk_ = std::move(bytes);
     next_written_ = std::move(done);
@@ -235,7 +237,7 @@ void Connection::WriteChunk(std::string bytes, Socket::OnWritten done) {
 }
 
 void Connection::WriteOpen(std::vector<Piece> pieces, Socket::OnWritten done) {
-  RAFT_CHECK(!writing_, "{} pieces of an answer are written behind others",
+  RAFT_CHECK(!writing_, "write of {} response buffers during another write",
              pieces.size());
   writing_ = true;
   socket_->Write(std::move(pieces), limits_.progress,

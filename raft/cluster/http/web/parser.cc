@@ -129,7 +129,7 @@ std::unique_ptr<AnyParser> MakeParser(Parser::Of of, size_t head_bytes_max) {
 }
 
 Result<void> NoHttp(std::string_view what) {
-  return Fail(ErrorCode::kBadBytes, fmt::format("this is no HTTP: {}", what));
+  return Fail(ErrorCode::kBadBytes, fmt::format("malformed HTTP: {}", what));
 }
 
 }  // namespace
@@ -139,7 +139,7 @@ Parser::Parser(Of of, size_t head_bytes_max)
       of_(of),
       head_bytes_max_(head_bytes_max) {
   RAFT_CHECK(head_bytes_max <= std::numeric_limits<uint32_t>::max(),
-             "a head may have {} bytes", head_bytes_max);
+             "the header limit of {} bytes is too large", head_bytes_max);
 }
 Parser::Parser(Parser&&) noexcept = default;
 Parser& Parser::operator=(Parser&&) noexcept = default;
@@ -156,7 +156,7 @@ Result<void> Parser::PutSome(std::string_view bytes) {
   while (!bytes.empty() && !parser_->done()) {
     error_code error;
     const size_t read = parser_->Put(bytes, error);
-    RAFT_CHECK(read <= bytes.size(), "{} of {} bytes were read", read,
+    RAFT_CHECK(read <= bytes.size(), "read {} bytes from an input of {}", read,
                bytes.size());
     bytes.remove_prefix(read);
     if (error == beast::http::error::need_more) break;
@@ -164,7 +164,7 @@ Result<void> Parser::PutSome(std::string_view bytes) {
   }
   waiting_ = bytes;
   if (!parser_->done() && waiting_.size() > head_bytes_max_) {
-    return NoHttp("a line that does not end");
+    return NoHttp("line too long");
   }
   return {};
 }
@@ -173,12 +173,12 @@ Result<void> Parser::PutEnd() {
   if (parser_->done()) return {};
   error_code error = beast::http::error::partial_message;
   if (parser_->begun() && waiting_.empty()) parser_->PutEnd(error);
-  if (error) return NoHttp("it ends too early");
+  if (error) return NoHttp("unexpected end of input");
   return {};
 }
 
 Result<void> Parser::Next() {
-  RAFT_CHECK(done(), "the message has not ended");
+  RAFT_CHECK(done(), "Next called before the end of the message");
   parser_ = MakeParser(of_, head_bytes_max_);
   const std::string rest = std::exchange(waiting_, {});
   return PutSome(rest);
@@ -190,11 +190,11 @@ bool Parser::done() const { return parser_->done(); }
 Request& Parser::message() { return parser_->message; }
 unsigned Parser::status() const { return parser_->status; }
 bool Parser::keep_alive() const {
-  RAFT_CHECK(has_head(), "no head says yet whether the connection goes on");
+  RAFT_CHECK(has_head(), "keep_alive called before the end of the headers");
   return parser_->keep_alive();
 }
 std::optional<uint64_t> Parser::body_size() const {
-  RAFT_CHECK(has_head(), "no head says yet how long the body is");
+  RAFT_CHECK(has_head(), "body_size called before the end of the headers");
   return parser_->body_size();
 }
 

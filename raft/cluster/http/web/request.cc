@@ -59,7 +59,8 @@ Response Refusal(unsigned status, std::string_view text) {
 std::string HeadOf(const Request& request, std::string_view host,
                    uint64_t length) {
   RAFT_CHECK(!request.method.empty() && request.target.starts_with('/'),
-             "a request '{} {}' to {}", request.method, request.target, host);
+             "invalid request '{} {}' to {}", request.method, request.target,
+             host);
   std::string head = fmt::format("{} ", request.method);
   AppendWithoutControls(request.target, head);
   head += " HTTP/1.1\r\n";
@@ -73,7 +74,7 @@ std::string HeadOf(const Request& request, std::string_view host,
 
 std::string HeadOf(const Response& response, uint64_t length, bool keep_alive) {
   RAFT_CHECK(response.status >= 100 && response.status < 1000,
-             "an answer has status {}", response.status);
+             "invalid response status {}", response.status);
   const std::string_view reason = boost::beast::http::obsolete_reason(
       boost::beast::http::int_to_status(response.status));
   std::string head = fmt::format("HTTP/1.1 {} {}\r\n", response.status, reason);

@@ -8,7 +8,8 @@
 namespace raft::http {
 
 void Routes::Add(std::string method, std::string path, Handler& handler) {
-  RAFT_CHECK(path.starts_with('/'), "a handler for the path '{}'", path);
+  RAFT_CHECK(path.starts_with('/'), "the route '{}' must start with a slash",
+             path);
   RAFT_CHECK(std::ranges::none_of(routes_,
                                   [&](const Route& route) {
                                     return route.method == method &&
@@ -42,28 +43,28 @@ Handler* Routes::HandlerFor(const Request& request) const {
 std::optional<Response> Routes::Refuse(const Request& request) {
   if (Handler* handler = HandlerFor(request)) return handler->Refuse(request);
   const std::string_view path = PathFor(request);
-  if (path.empty()) return Refusal(404, "there is nothing at this path");
+  if (path.empty()) return Refusal(404, "not found");
   std::string allowed;
   for (const Route& route : routes_) {
     if (route.path != path) continue;
     if (!allowed.empty()) allowed += ", ";
     allowed += route.method;
   }
-  Response refusal = Refusal(405, "not with this method");
+  Response refusal = Refusal(405, "method not allowed");
   refusal.headers.Add("Allow", allowed);
   return refusal;
 }
 
 uint64_t Routes::BodyBytesMax(const Request& request) {
   Handler* const handler = HandlerFor(request);
-  RAFT_CHECK(handler != nullptr, "{} {} was let in, and nobody handles it",
+  RAFT_CHECK(handler != nullptr, "accepted {} {}, which has no handler",
              request.method, request.target);
   return handler->BodyBytesMax(request);
 }
 
 void Routes::Handle(Request&& request, Answer answer) {
   Handler* const handler = HandlerFor(request);
-  RAFT_CHECK(handler != nullptr, "nobody handles {} {}", request.method,
+  RAFT_CHECK(handler != nullptr, "no handler for {} {}", request.method,
              request.target);
   handler->Handle(std::move(request), std::move(answer));
 }

@@ -15,7 +15,8 @@ namespace {
 // some are left to others: a log that cannot open its next one stops its node.
 size_t ConnectionsMax() {
   rlimit files{};
-  RAFT_CHECK(getrlimit(RLIMIT_NOFILE, &files) == 0, "no limit of files");
+  RAFT_CHECK(getrlimit(RLIMIT_NOFILE, &files) == 0,
+             "cannot read the open file limit");
   return files.rlim_cur - files.rlim_cur / 4;
 }
 
@@ -26,8 +27,7 @@ struct Server::State {
       : loop(loop), handler(handler), options(std::move(options)) {}
 
   void Accept(SocketPtr socket) {
-    RAFT_CHECK(loop.IsCurrent(),
-               "another thread than the loop's accepts a connection");
+    RAFT_CHECK(loop.IsCurrent(), "connection accepted outside the loop thread");
     if (waiting.size() + busy.size() >= options.limits.connections_max) {
       if (waiting.empty()) return socket->Close();
       const std::shared_ptr<Connection> quietest = waiting.front();
@@ -62,7 +62,7 @@ Result<std::unique_ptr<Server>> Server::Open(Loop& loop, Handler& handler,
   options.limits.connections_max =
       std::min(options.limits.connections_max, ConnectionsMax());
   RAFT_CHECK(options.limits.connections_max > 0,
-             "a server on port {} that takes no connection", options.port);
+             "connections_max must be positive (port {})", options.port);
   auto state = std::make_shared<State>(loop, handler, std::move(options));
   auto listener =
       Listener::Open(loop, state->options.host, state->options.port,
@@ -94,11 +94,11 @@ Answer::Answer(std::shared_ptr<LoopDoor> door,
     : door_(std::move(door)), connection_(std::move(connection)) {}
 
 Answer::~Answer() {
-  if (door_ != nullptr) Send(Refusal(500, "this was not answered"));
+  if (door_ != nullptr) Send(Refusal(500, "the handler sent no response"));
 }
 
 void Answer::Send(Response response) {
-  RAFT_CHECK(door_ != nullptr, "a request is answered twice");
+  RAFT_CHECK(door_ != nullptr, "two responses to one request");
   // The connection is touched by the loop's thread alone, its count included.
   std::exchange(door_, nullptr)
       ->Post([connection = std::move(connection_),
@@ -110,7 +110,7 @@ void Answer::Send(Response response) {
 }
 
 std::unique_ptr<OpenAnswer> Answer::Begin(const Response& head) {
-  RAFT_CHECK(door_ != nullptr, "a request is answered twice");
+  RAFT_CHECK(door_ != nullptr, "two responses to one request");
   door_ = nullptr;
   auto client = connection_.lock();
   if (client == nullptr || !client->BeginOpen(head)) return nullptr;
@@ -123,7 +123,7 @@ OpenAnswer::OpenAnswer(std::shared_ptr<Connection> connection)
 OpenAnswer::~OpenAnswer() { Close(); }
 
 void OpenAnswer::Write(std::string bytes, Socket::OnWritten done) {
-  RAFT_CHECK(!bytes.empty(), "an empty chunk would end the answer");
+  RAFT_CHECK(!bytes.empty(), "an empty chunk would end the response");
   connection_->WriteChunk(std::move(bytes), std::move(done));
 }
 

@@ -131,7 +131,7 @@ TEST_F(ServerTest, AnswersRequestsOneBehindTheOther) {
             "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabc"
             "HTTP/1.1 405 Method Not Allowed\r\n"
             "Content-Type: text/plain; charset=utf-8\r\nAllow: GET, PUT\r\n"
-            "Content-Length: 21\r\n\r\n"
+            "Content-Length: 19\r\n\r\n"
             "HTTP/1.1 200 OK\r\nConnection: close\r\n"
             "Content-Length: 1\r\n\r\nd");
 }
@@ -344,7 +344,8 @@ TEST_F(ClientTest, SendsAgainWhereItWasCutShort) {
 TEST_F(ClientTest, TakesNoLongerAnswerThanItMay) {
   const auto answer = Put("/a", "long" + std::string(1000, 'x'));
   ASSERT_FALSE(answer.has_value());
-  EXPECT_EQ(answer.error().Text(), "an answer of over 1000 bytes");
+  EXPECT_EQ(answer.error().Text(),
+            "the response exceeds the limit of 1000 bytes");
 }
 
 TEST_F(ClientTest, LosesPatience) {
@@ -358,7 +359,7 @@ TEST_F(ClientTest, LosesPatience) {
   });
   const auto got = answer.Take();
   ASSERT_FALSE(got.has_value());
-  EXPECT_NE(got.error().Text().find("did not answer in time"),
+  EXPECT_NE(got.error().Text().find("did not respond in time"),
             std::string_view::npos);
 }
 
