@@ -133,7 +133,7 @@ TEST_F(BadDisksTest, ALogWhoseOnlySnapshotIsDamagedIsDamaged) {
   ASSERT_TRUE(damaged);
   EXPECT_EQ(damaged->verdict, LogVerdict::kDamaged);
   EXPECT_THAT(Conclusion(*damaged),
-              HasSubstr("no snapshot leads there that can be read"));
+              HasSubstr("no readable, recorded snapshot covers"));
   std::string text;
   ASSERT_TRUE(ShowLog(disk_.files(), *damaged, [&](std::string_view piece) {
     text += piece;

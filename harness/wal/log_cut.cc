@@ -135,12 +135,12 @@ Result<void> WriteLog(FileSystem& files, const std::string& path,
 std::string WhyNot(const LogReading& reading, Index after) {
   const Contents& contents = reading.contents;
   if (after > contents.last_index()) {
-    return fmt::format("it can be read up to entry {} only{}{}",
+    return fmt::format("the log is readable only up to entry {}{}{}",
                        contents.last_index(), reading.damage ? ": " : "",
                        reading.damage ? reading.damage->why : "");
   }
   if (after < contents.base().index) {
-    return fmt::format("it begins behind entry {}", contents.base().index);
+    return fmt::format("the log starts after entry {}", contents.base().index);
   }
   return "";
 }
@@ -150,7 +150,7 @@ Result<void> CheckThatNothingIsThere(FileSystem& files,
   const auto kind = files.Kind(path);
   if (!kind) return std::unexpected(kind.error());
   if (*kind == raft::durable::PathKind::kNothing) return {};
-  return raft::Fail(raft::ErrorCode::kIo, path + " is there already");
+  return raft::Fail(raft::ErrorCode::kIo, path + " already exists");
 }
 
 // Removes an unfinished copy: a file, or a directory with all that is in it.
@@ -193,10 +193,10 @@ Result<LogCut> Plan(FileSystem& files, const CutRequest& request,
       .committed = state.commit};
   if (contents.base().index == 0) return cut;
   if (cut.snapshots.empty()) {
-    return Bad(
-        fmt::format("{} begins behind entry {}, and no snapshot leads "
-                    "there; --snapshots names their directory",
-                    request.directory, contents.base().index));
+    return Bad(fmt::format(
+        "{} starts after entry {}, and no usable snapshot covers the earlier "
+        "entries; specify the snapshot directory with --snapshots",
+        request.directory, contents.base().index));
   }
   cut.first = cut.snapshots.front().index + 1;
   return cut;
@@ -237,18 +237,19 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
       [&] { return files.Rename(unfinished, request.to); });
   if (!written) {
     if (RemoveTree(files, unfinished)) return std::unexpected(written.error());
-    return raft::Fail(written.error().code,
-                      fmt::format("{} (what there is of {} is incomplete: "
-                                  "remove it)",
-                                  written.error().Text(), unfinished));
+    return raft::Fail(
+        written.error().code,
+        fmt::format("{} (the copy in {} is incomplete: remove it)",
+                    written.error().Text(), unfinished));
   }
   const Result<void> named =
       files.SyncDirectory(raft::durable::ParentOf(request.to));
   if (named) return cut;
-  return raft::Fail(named.error().code,
-                    fmt::format("{} ({} is complete, but a power cut may take "
-                                "it away)",
-                                named.error().Text(), request.to));
+  return raft::Fail(
+      named.error().code,
+      fmt::format(
+          "{} ({} is complete, but not synced: a power failure may lose it)",
+          named.error().Text(), request.to));
 }
 
 }  // namespace harness

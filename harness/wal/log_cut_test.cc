@@ -93,7 +93,7 @@ TEST_F(LogCutTest, WhatStandsBeforeTheDamageCanBeCopiedAndNoMore) {
   const std::string second =
       folder_ + "/wal/" + FileName(storage_->log().segments()[1]);
   std::fstream(second, std::ios::in | std::ios::out).seekp(150) << "y";
-  EXPECT_THAT(Refusal(), HasSubstr("it can be read up to entry "));
+  EXPECT_THAT(Refusal(), HasSubstr("the log is readable only up to entry "));
   request_.after = 3;
   EXPECT_TRUE(CutLog(files_, request_).has_value());
 }
@@ -124,7 +124,7 @@ TEST_F(LogCutTest, ALogThatBeginsLaterNeedsItsSnapshot) {
 
   std::filesystem::remove_all(request_.to);
   request_.snapshots = "";
-  EXPECT_THAT(Refusal(), HasSubstr("no snapshot leads there"));
+  EXPECT_THAT(Refusal(), HasSubstr("no usable snapshot covers"));
 }
 
 TEST_F(LogCutTest, NothingThatIsThereIsReplaced) {
@@ -132,7 +132,7 @@ TEST_F(LogCutTest, NothingThatIsThereIsReplaced) {
   request_.to = folder_ + "/wal";
   const auto cut = CutLog(files_, request_);
   ASSERT_FALSE(cut.has_value());
-  EXPECT_EQ(cut.error().detail, folder_ + "/wal is there already");
+  EXPECT_EQ(cut.error().detail, folder_ + "/wal already exists");
 }
 
 TEST_F(LogCutTest, ADamagedTailOrSnapshotIsNotInTheWay) {

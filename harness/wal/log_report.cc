@@ -63,9 +63,9 @@ raft::Result<std::vector<SnapshotFile>> ReadSnapshots(
     if (!loaded) {
       snapshot.why = loaded.error().detail;
     } else if (!contents.Recorded(end)) {
-      snapshot.why = "the log does not record it";
+      snapshot.why = "the log has no record of this snapshot";
     } else if (!LeadsOnFrom(contents, end.index)) {
-      snapshot.why = "the log does not lead on from it";
+      snapshot.why = "the snapshot's index is outside the log's range";
     }
     found.push_back(std::move(snapshot));
   }
@@ -89,10 +89,11 @@ void Conclude(const LogReading& reading, bool snapshots_known,
     report.file =
         FileName(reading.directory.segments[reading.range.begin]);
     report.why = fmt::format(
-        "it begins behind entry {}, and {}", contents.base().index,
+        "the log starts after entry {}, and {}", contents.base().index,
         snapshots_known
-            ? "no snapshot leads there that can be read and is recorded"
-            : "records no snapshot that leads there: segments are missing");
+            ? "no readable, recorded snapshot covers the earlier entries"
+            : "records no snapshot that covers the earlier entries: segments "
+              "are missing");
   } else if (reading.torn && reading.torn->bytes != 0) {
     report.verdict = LogVerdict::kTorn;
     report.file = FileName(reading.directory.segments.back());
@@ -127,7 +128,7 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
     if (!lost) return std::unexpected(oldest.error());
     report.verdict = LogVerdict::kDamaged;
     report.file = FileName(*lost);
-    report.why = "the segment is missing, which `tail` names";
+    report.why = "the segment named in the `tail` file is missing";
     return report;
   }
   const auto reading =
@@ -169,7 +170,7 @@ std::string Conclusion(const LogReport& report) {
       return text + fmt::format("before the damage\ndamaged at {}:{}: {}{}",
                                 report.file, report.offset, report.why,
                                 report.below_commit
-                                    ? " (committed entries are behind it)"
+                                    ? " (committed entries follow the damage)"
                                     : "");
   }
   return text;

@@ -182,9 +182,9 @@ TEST_F(LogReportTest, WhoTheMembersAreAtASnapshotIsSaidWhereItIsRecorded) {
   ASSERT_TRUE(opened->log.Close().has_value());
   const std::string text = Text();
   EXPECT_THAT(text, HasSubstr("snapshot  up to entry 1 of term 2\n"));
-  EXPECT_THAT(text, HasSubstr("snapshot  up to entry 2 of term 2, voters 1 2, "
-                              "outgoing voters 2 3, learners 4, learners to be "
-                              "3, to be left by itself\n"));
+  EXPECT_THAT(
+      text, HasSubstr("snapshot  up to entry 2 of term 2, voters 1 2, outgoing "
+                      "voters 2 3, learners 4, next learners 3, auto-leave\n"));
 }
 
 TEST_F(LogReportTest, NothingIsWritten) {
@@ -252,7 +252,7 @@ TEST_F(SegmentsTest, ASegmentThatGoesWhileTheyAreShownIsNamed) {
 
 TEST_F(SegmentsTest, AMissingLastSegmentIsDamageToo) {
   Remove(4);
-  EXPECT_THAT(Report().why, HasSubstr("which `tail` names"));
+  EXPECT_THAT(Report().why, HasSubstr("the file `tail` names it"));
 }
 
 TEST_F(SegmentsTest, ALogWithoutItsBeginningIsDamaged) {
@@ -260,7 +260,7 @@ TEST_F(SegmentsTest, ALogWithoutItsBeginningIsDamaged) {
   Remove(1);
   const LogReport report = Report();
   EXPECT_EQ(report.verdict, LogVerdict::kDamaged);
-  EXPECT_THAT(report.why, HasSubstr("records no snapshot that leads there"));
+  EXPECT_THAT(report.why, HasSubstr("records no snapshot that covers"));
 }
 
 TEST_F(LogReportTest, ADirectoryWithoutALogIsAnError) {

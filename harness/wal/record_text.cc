@@ -24,13 +24,13 @@ std::string TextOf(const raft::ConfState& members) {
       {"voters", &members.voters},
       {"outgoing voters", &members.voters_outgoing},
       {"learners", &members.learners},
-      {"learners to be", &members.learners_next}};
+      {"next learners", &members.learners_next}};
   std::string text;
   for (const auto& [name, ids] : groups) {
     if (ids->empty()) continue;
     text += fmt::format(", {} {}", name, fmt::join(*ids, " "));
   }
-  return text + (members.auto_leave ? ", to be left by itself" : "");
+  return text + (members.auto_leave ? ", auto-leave" : "");
 }
 
 // Whose log it is: as text where it is one, else as hexadecimal digits.
@@ -74,9 +74,8 @@ std::string TextOf(const raft::HardState& state) {
 std::string TextOf(const SegmentRecord& read) {
   const raft::wal::Record& record = read.record;
   if (const auto* entry = std::get_if<raft::Entry>(&read.content)) {
-    const char* kind = entry->type == raft::EntryType::kNormal
-                           ? ""
-                           : ", a membership change";
+    const char* kind =
+        entry->type == raft::EntryType::kNormal ? "" : ", membership change";
     return fmt::format("{} of term {}, {} bytes{}", entry->index, entry->term,
                        entry->data.size(), kind);
   }

@@ -29,14 +29,14 @@ struct Options {
 
 void AddOptions(CLI::App& command, Options& options) {
   command.add_option("directory", options.directory,
-                     "of a log, of a node that has it in wal/ or log/, or of "
-                     "several of them");
-  command.add_option("--snapshots", options.snapshots,
-                     "the directory of the node's snapshots, if it is not snap/ "
-                     "there: read is what the node would read from the oldest "
-                     "of them on");
+                     "a log directory, a node directory that contains wal/ or "
+                     "log/, or the parent of several such directories");
+  command.add_option(
+      "--snapshots", options.snapshots,
+      "the node's snapshot directory (default: snap/ in the node directory); "
+      "the log is read from the oldest usable snapshot");
   command.add_flag("--json", options.json,
-                   "print the report as JSON, a line for each log");
+                   "print the report as JSON, one line per log");
 }
 
 int Refuse(std::string_view why) {
@@ -56,13 +56,14 @@ std::string InShort(const LogReport& report, bool is_named) {
 
 int RefuseSeveral(std::string_view what,
                   const std::vector<std::string>& nodes) {
-  return Refuse(fmt::format("{} is of one log, and there are several: {}", what,
-                            fmt::join(nodes, ", ")));
+  return Refuse(fmt::format(
+      "{} needs a single log, but the directory contains several: {}", what,
+      fmt::join(nodes, ", ")));
 }
 
 int Run(const Options& options, bool verify) {
   if (options.directory.empty()) {
-    return Refuse("it needs the directory of a log; see --help");
+    return Refuse("missing log directory; see --help");
   }
   raft::durable::PosixFileSystem files;
   const auto nodes = FindNodes(files, options.directory);
@@ -98,43 +99,49 @@ int Cut(CutRequest request) {
   raft::durable::PosixFileSystem files;
   const auto nodes = FindNodes(files, request.directory);
   if (!nodes) return Refuse(nodes.error().Text());
-  if (nodes->size() > 1) return RefuseSeveral("a copy", *nodes);
+  if (nodes->size() > 1) return RefuseSeveral("cut", *nodes);
   request.directory = nodes->front();
   const auto cut = CutLog(files, request);
   if (!cut) return Refuse(cut.error().Text());
-  fmt::print("{} has entries {}..{}, commit {}, term {}, and {} snapshots\n",
+  fmt::print("Wrote {}: entries {}..{}, commit {}, term {}, snapshots: {}\n",
              request.to, cut->first, request.after, cut->state.commit,
              cut->state.term, cut->snapshots.size());
   if (cut->committed > request.after) {
-    fmt::print("left out are entries up to {} that were committed\n",
+    fmt::print("Warning: the copy omits committed entries, up to index {}.\n",
                cut->committed);
   }
-  fmt::print("start it under a new id only, as a learner\n");
+  fmt::print("Use the copy only for a learner with a new node ID.\n");
   return 0;
 }
 
 void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   CLI::App* command = wal.add_subcommand(
-      "cut",
-      "copy the beginning of a log, which may be damaged behind that, for a "
-      "node of a new id (docs/kv-server.md)");
+      "cut", "copy the intact prefix of a log, for a node with a new ID");
+  command->footer(
+      "The recovery procedure is in docs/kv-server.md.\n"
+      "Exit codes: 0 copied, 2 bad usage or the copy failed.");
   const auto request = std::make_shared<CutRequest>();
   command
-      ->add_option("directory", request->directory,
-                   "of a log, or of a node that has it in wal/ or log/")
-      ->required();
-  command->add_option("--after", request->after, "the last entry to be copied")
+      ->add_option(
+          "directory", request->directory,
+          "a log directory, or a node directory that contains wal/ or log/")
       ->required();
   command
-      ->add_option("--to", request->to,
-                   "a directory that is to be made, with wal/ and snap/")
+      ->add_option("--after", request->after, "index of the last entry to copy")
       ->required();
-  command->add_option("--snapshots", options->snapshots,
-                      "the directory of the node's snapshots, if it is not snap/ "
-                      "there: copied are those that the copied log leads on from");
+  command
+      ->add_option(
+          "--to", request->to,
+          "new directory for the copy, which will contain wal/ and snap/")
+      ->required();
+  command->add_option(
+      "--snapshots", options->snapshots,
+      "the node's snapshot directory (default: snap/ in the node directory); "
+      "snapshots within the copied range are copied too");
   command->callback([=, &exit_code] {
     request->snapshots = options->snapshots;
-    exit_code = options->json ? Refuse("cut has no --json") : Cut(*request);
+    exit_code =
+        options->json ? Refuse("cut does not support --json") : Cut(*request);
   });
 }
 
@@ -142,16 +149,17 @@ void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
 
 void AddWalCommand(CLI::App& app, int& exit_code) {
   CLI::App* wal = app.add_subcommand(
-      "wal",
-      "show the logs of nodes, record by record; nothing is written there");
+      "wal", "print, verify or copy write-ahead logs without modifying them");
   wal->footer(
-      "Exit codes: 0 sound, or torn by a crash; 1 damaged; 2 no log, or one "
-      "that cannot be read. A node cuts a torn tail off when it starts; a "
-      "damaged log it refuses. Of several logs the highest code counts.");
+      "A node truncates a torn tail when it starts, and refuses to start with "
+      "a damaged log.\nExit codes: 0 intact or torn tail, 1 damaged, 2 bad "
+      "usage or a missing or unreadable log. With several logs, the highest "
+      "code is returned.");
   // They may stand before the command, too.
   const auto options = std::make_shared<Options>();
   AddOptions(*wal, *options);
-  CLI::App* verify = wal->add_subcommand("verify", "say whether it is sound");
+  CLI::App* verify = wal->add_subcommand(
+      "verify", "report whether a log is intact, torn or damaged");
   AddOptions(*verify, *options);
   AddCut(*wal, options, exit_code);
   wal->callback([=, &exit_code] {
