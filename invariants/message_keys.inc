@@ -141,7 +141,7 @@
 {"lin_fuzz-1", "a small budget"},
 
 // invariants/linearizability/registers/sweep.cc
-{"sweep-1", "the last of {} breadths is not all"},
+{"sweep-1", "the last of {} search widths must be unlimited"},
 
 // invariants/linearizability/testing/brute_conflict.cc
 {"brute_conflict-1/2", "{} operations are too many"},

@@ -28,7 +28,7 @@ class Assembler {
 
   raft::Result<Loaded> Run() {
     if (MakeTransactions(log_)) {
-      log_.notes.push_back("reads and writes are taken for transactions");
+      log_.notes.push_back("reads and writes are treated as transactions");
     }
     if (auto done = FindFunctions(); !done) {
       return std::unexpected(done.error());
@@ -40,10 +40,9 @@ class Assembler {
       return std::unexpected(done.error());
     }
     if (log_.fraction_digits > 0) {
-      log_.notes.push_back(
-          fmt::format("times are told without their points, "
-                      "which stand before the last {} digits",
-                      log_.fraction_digits));
+      log_.notes.push_back(fmt::format(
+          "times are printed multiplied by 10^{}, so that they are integers",
+          log_.fraction_digits));
     }
     Untie(loaded_.history);
     loaded_.history.values = std::move(log_.values);
@@ -67,8 +66,8 @@ class Assembler {
       if (function) continue;
       for (const Call& call : log_.calls) {
         if (call.function != i) continue;
-        return BadCall(call, fmt::format("nobody knows the function '{}'",
-                                         log_.functions[i]));
+        return BadCall(call,
+                       fmt::format("unknown function '{}'", log_.functions[i]));
       }
     }
     return {};
@@ -100,8 +99,9 @@ class Assembler {
       const uint32_t number = processes.Number(call.process);
       if (number == ends.size()) ends.push_back(lin::kAlways);
       if (ends[number] > call.called_at) {
-        return BadCall(call, fmt::format("process {} has a call open already",
-                                         log_.values.Text(call.process)));
+        return BadCall(call,
+                       fmt::format("process {} already has a pending operation",
+                                   log_.values.Text(call.process)));
       }
       ends[number] = std::max(ends[number], BusyUntil(call));
     }
@@ -124,18 +124,18 @@ class Assembler {
       if (keys == Keys::kNone) keys = Keys::kAll;
     } else if (keys == Keys::kAll) {
       log_.notes.push_back(
-          "values are taken for [key value], as of jepsen.independent; "
-          "--no-independent leaves them whole");
+          "values are treated as [key value] pairs, as in jepsen.independent; "
+          "use --no-independent to treat each pair as one value");
     } else if (has_pairs && !rules_.independent && keys == Keys::kNone) {
       log_.notes.push_back(
-          "pairs are taken for values; --independent takes them for [key "
-          "value]");
+          "each pair is treated as one value; use --independent to treat pairs "
+          "as [key value]");
     }
     if (keys != Keys::kNone) {
       for (Call& call : log_.calls) {
         const Function function = functions_[call.function];
         if (TakeKey(log_.values, function, keys, call)) continue;
-        return BadCall(call, "its value is no [key value]");
+        return BadCall(call, "the value is not a [key value] pair");
       }
     }
     if (!rules_.model.empty()) {
@@ -143,7 +143,8 @@ class Assembler {
     } else if (AreVersioned(log_, functions_, keys)) {
       versions_ = true;
       log_.notes.push_back(
-          "values are taken for [version value]; --model says otherwise");
+          "values are treated as [version value] pairs; use --model to "
+          "override this");
     }
     return {};
   }
@@ -158,13 +159,14 @@ class Assembler {
         (model_ != nullptr && (model_->kind == lin::Kind::kRegister ||
                                model_->kind == lin::Kind::kList));
     if (may_be_plain && MakePlain(log_, functions_)) {
-      log_.notes.push_back("each transaction is taken for what it does alone");
+      log_.notes.push_back(
+          "each transaction has one step and is treated as a plain operation");
     }
     if (name.empty()) name = ChooseModel(log_, functions_, versions_);
     model_ = lin::FindModel(name);
     if (model_ != nullptr) return {};
     return BadLine(log_.files.empty() ? "" : log_.files[0], 1,
-                   fmt::format("there is no model '{}'", name));
+                   fmt::format("unknown model '{}'", name));
   }
 
   raft::Result<void> MakeOperations() {
@@ -172,8 +174,8 @@ class Assembler {
     if (initial.is_set() && !HoldsValues()) {
       if (!IsEmpty(initial.value())) {
         return BadLine(log_.files.empty() ? "" : log_.files[0], 1,
-                       fmt::format("only registers have an initial value, and "
-                                   "this is a {}",
+                       fmt::format("only register models take an initial "
+                                   "value, but the model is {}",
                                    model_->name));
       }
       initial = Initial();
@@ -212,7 +214,7 @@ class Assembler {
     }
     if (!drained.empty()) {
       log_.notes.push_back(
-          "a drain counts as a dequeue for each element that it may have taken");
+          "a drain counts as one dequeue per element that it may have removed");
     }
     if (history.keys.empty()) KeyOf(lin::kUnseen);
     loaded_.initial = initial.value();

@@ -35,7 +35,7 @@ raft::Result<bool> CsvRecords::Next(Record& record) {
   if (!more || !*more) return more;
   record.line = line_;
   if (cells_.size() != names_.size()) {
-    return Bad(fmt::format("the header has {} columns, here are {}",
+    return Bad(fmt::format("the header has {} columns, but this row has {}",
                            names_.size(), cells_.size()));
   }
   for (size_t i = 0; i < cells_.size(); ++i) {
@@ -44,7 +44,7 @@ raft::Result<bool> CsvRecords::Next(Record& record) {
   }
   const std::string_view twice = NameThatComesTwice(record.fields);
   if (twice.empty()) return true;
-  return Bad(fmt::format("the column '{}' comes twice", twice));
+  return Bad(fmt::format("duplicate column '{}'", twice));
 }
 
 raft::Result<bool> CsvRecords::Row(std::vector<std::string_view>& cells) {
@@ -76,12 +76,12 @@ raft::Result<std::string_view> CsvRecords::Cell() {
   for (++at_; at_ != end_; ++at_) {
     if (*at_ == '"' && (++at_ == end_ || *at_ != '"')) {
       if (ends()) return std::string_view(text);
-      return Bad("something follows a cell in quotes");
+      return Bad("unexpected characters after a quoted cell");
     }
     if (*at_ == '\n') ++next_line_;
     text += *at_;
   }
-  return Bad("a cell in quotes has no end");
+  return Bad("unterminated quoted cell");
 }
 
 }  // namespace harness

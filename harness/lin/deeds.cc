@@ -48,8 +48,8 @@ bool EndsWithARead(const lin::Values& values, lin::Value list) {
 }
 
 constexpr std::string_view kExpected =
-    "a transaction is a list of [:r key value], [:w key value] and [:append "
-    "key value]";
+    "a transaction must be a list of [:r key value], [:w key value] and "
+    "[:append key value]";
 
 }  // namespace
 
@@ -64,7 +64,7 @@ raft::Result<void> ReadDeeds(CallLog& log, Function function, const Call& call,
     } else if (function == Function::kWrite || function == Function::kAppend) {
       deed.what = function == Function::kWrite ? What::kWrite : What::kAppend;
       deed.value = call.argument;
-      if (deed.value == lin::kUnseen) return Bad("it does not say what value");
+      if (deed.value == lin::kUnseen) return Bad("the operation has no value");
     } else {
       return Bad(fmt::format("'{}' cannot be part of a transaction",
                              log.functions[call.function]));

@@ -33,7 +33,7 @@ constexpr std::array<bool, 256> kBlank = [] {
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 
 std::unexpected<raft::Error> TooDeep() {
-  return Bad(fmt::format("more than {} levels in one another", kDepthMax));
+  return Bad(fmt::format("more than {} levels of nesting", kDepthMax));
 }
 
 }  // namespace
@@ -55,7 +55,7 @@ raft::Result<bool> EdnParser::Blanks(int depth) {
       if (depth == kDepthMax) return TooDeep();
       const auto more = Blanks(depth + 1);
       if (!more) return more;
-      if (!*more) return Bad("nothing follows '#_'");
+      if (!*more) return Bad("expected a value after '#_'");
       if (auto left_out = Read(depth + 1); !left_out) {
         return std::unexpected(left_out.error());
       }
@@ -74,7 +74,7 @@ raft::Result<void> EdnParser::PassOverMetadata(int depth) {
     for (const bool is_metadata : {true, false}) {
       const auto more = Blanks(depth + 1);
       if (!more) return std::unexpected(more.error());
-      if (!*more) return Bad("nothing follows '^'");
+      if (!*more) return Bad("expected a value after '^'");
       if (!is_metadata) break;
       if (auto passed = Read(depth + 1); !passed) {
         return std::unexpected(passed.error());
@@ -108,9 +108,9 @@ raft::Result<Datum> EdnParser::Read(int depth) {
       ++at_;
       auto elements = Elements('}', depth);
       if (!elements) return std::unexpected(elements.error());
-      if (elements->size() % 2 != 0) return Bad("a name in a map has no value");
+      if (elements->size() % 2 != 0) return Bad("a map key has no value");
       const auto map = MapOf(values_, *elements);
-      if (!map) return Bad("a name comes twice in a map");
+      if (!map) return Bad("duplicate key in a map");
       return Datum::Of(*map);
     }
     default:
@@ -130,7 +130,8 @@ raft::Result<std::vector<lin::Value>> EdnParser::Elements(char close,
   while (true) {
     const auto more = Blanks(depth + 1);
     if (!more) return std::unexpected(more.error());
-    if (!*more) return Bad(fmt::format("it ends too early: no '{}'", close));
+    if (!*more)
+      return Bad(fmt::format("unexpected end of input: missing '{}'", close));
     if (Take(close)) return elements;
     const auto element = Element(depth + 1);
     if (!element) return std::unexpected(element.error());
@@ -159,7 +160,7 @@ raft::Result<void> EdnParser::Fields(std::vector<Field>& fields) {
       more = Blanks();
       if (!more) return std::unexpected(more.error());
     }
-    if (!*more) return Bad("the map ends too early");
+    if (!*more) return Bad("unterminated map");
     if (*at_ == '}') return Bad(fmt::format(":{} has no value", field.name));
     const auto datum = Read();
     if (!datum) return std::unexpected(datum.error());
@@ -186,14 +187,14 @@ raft::Result<Datum> EdnParser::Text() {
       return std::unexpected(read.error());
     }
   }
-  if (!Take('"')) return Bad("a text has no end");
+  if (!Take('"')) return Bad("unterminated string");
   return Datum{Datum::Kind::kText, lin::kNil, decoded_};
 }
 
 raft::Result<void> EdnParser::Escape(std::string& text) {
   constexpr std::string_view kNames = "tnrbf\\\"'";
   constexpr std::string_view kMeant = "\t\n\r\b\f\\\"'";
-  if (at_ == end_) return Bad("a text has no end");
+  if (at_ == end_) return Bad("unterminated string");
   const size_t place = kNames.find(*at_);
   if (place != std::string_view::npos) {
     text += kMeant[place];
@@ -205,12 +206,12 @@ raft::Result<void> EdnParser::Escape(std::string& text) {
     if (AppendEscaped(text, at_, end_)) return {};
     return Bad("'\\u' needs four hexadecimal digits");
   }
-  return Bad(fmt::format("nobody knows the escape '\\{}'", *at_));
+  return Bad(fmt::format("unknown escape sequence '\\{}'", *at_));
 }
 
 raft::Result<Datum> EdnParser::Character() {
   const char* const begin = at_++;
-  if (at_ == end_) return Bad("a character is missing behind '\\'");
+  if (at_ == end_) return Bad("expected a character after '\\'");
   ++at_;  // It may be a delimiter.
   while (at_ != end_ && !kEnds[static_cast<unsigned char>(*at_)]) ++at_;
   const char* digits = begin + 2;
@@ -242,7 +243,7 @@ raft::Result<Datum> EdnParser::Word() {
   if (word.empty() || word == "'" || word == "`" || word == "~" ||
       word == "@") {
     if (!word.empty()) --at_;
-    return Bad(fmt::format("'{}' does not belong there", *at_));
+    return Bad(fmt::format("unexpected '{}'", *at_));
   }
   if (IsDigit(word[0]) ||
       (word.size() > 1 && (word[0] == '-' || word[0] == '+') &&
@@ -267,7 +268,9 @@ raft::Result<Datum> EdnParser::Number(std::string_view word) {
     for (const char digit : digits) number = 10 * number + (digit - '0');
     return Datum::Of(word[0] == '-' ? -number : number);
   }
-  const auto bad = [&] { return Bad(fmt::format("no number: '{}'", word)); };
+  const auto bad = [&] {
+    return Bad(fmt::format("invalid number '{}'", word));
+  };
   if (digits.starts_with("0x") || digits.starts_with("0X")) {
     uint64_t number = 0;
     const char* const last = digits.data() + digits.size();
@@ -316,7 +319,7 @@ raft::Result<Datum> EdnParser::Tagged(int depth) {
     auto elements = Elements('}', depth);
     if (!elements) return std::unexpected(elements.error());
     const auto set = SetOf(values_, *std::move(elements));
-    if (!set) return Bad("an element comes twice in a set");
+    if (!set) return Bad("duplicate element in a set");
     return Datum::Of(*set);
   }
   if (at_ + 1 != end_ && (at_[1] == '#' || at_[1] == '\'')) {  // ##NaN, #'a/b
@@ -324,7 +327,7 @@ raft::Result<Datum> EdnParser::Tagged(int depth) {
   }
   if (at_ + 1 != end_ && at_[1] == '<') {  // What Clojure cannot write.
     while (at_ != end_ && *at_ != '>' && *at_ != '\n') ++at_;
-    if (!Take('>')) return Bad("'#<' has no end");
+    if (!Take('>')) return Bad("unterminated '#<'");
     return Datum::Of(values_.Literal({begin, at_}));
   }
   std::string_view tag = Tag();
@@ -333,14 +336,14 @@ raft::Result<Datum> EdnParser::Tagged(int depth) {
     const char* const pattern = at_++;
     while (at_ != end_ && *at_ != '"')
       at_ += *at_ == '\\' && at_ + 1 != end_ ? 2 : 1;
-    if (!Take('"')) return Bad("a pattern has no end");
+    if (!Take('"')) return Bad("unterminated regular expression");
     const lin::Value text = values_.Name({pattern, at_});
     return Datum::Of(values_.Collection("#pattern", {&text, 1}));
   }
   if (tag.empty()) return Bad("'#' needs a tag");
   const auto more = Blanks(depth + 1);
   if (!more) return std::unexpected(more.error());
-  if (!*more) return Bad(fmt::format("nothing follows the tag {}", tag));
+  if (!*more) return Bad(fmt::format("expected a value after the tag {}", tag));
   const auto value = Element(depth + 1);
   if (!value) return std::unexpected(value.error());
   return Datum::Of(values_.Collection(tag, {&*value, 1}));
@@ -350,13 +353,13 @@ raft::Result<lin::Value> ParseEdn(std::string_view text, lin::Values& values) {
   EdnParser parser(text, values);
   const auto more = parser.Blanks();
   if (!more) return std::unexpected(more.error());
-  if (!*more) return Bad("there is no value");
+  if (!*more) return Bad("expected a value");
   const auto datum = parser.Read();
   if (!datum) return std::unexpected(datum.error());
   const lin::Value value = datum->In(values);
   const auto rest = parser.Blanks();
   if (!rest) return std::unexpected(rest.error());
-  if (*rest) return Bad("something follows the value");
+  if (*rest) return Bad("unexpected characters after the value");
   return value;
 }
 

@@ -60,21 +60,21 @@ TEST(EdnParser, CollectionsAreEqualIfTheyHoldTheSame) {
 TEST(EdnParser, MetadataIsNoPartOfAValue) {
   EXPECT_TRUE(AreEqual("^{:line 1} [1 2]", "[1 2]"));
   EXPECT_TRUE(AreEqual("[^:a ^b 5 #^{:c 1} x]", "[5 x]"));
-  EXPECT_EQ(Read("^:a"), "nothing follows '^'");
-  EXPECT_EQ(Read("@(1 2)"), "'@' does not belong there");
+  EXPECT_EQ(Read("^:a"), "expected a value after '^'");
+  EXPECT_EQ(Read("@(1 2)"), "unexpected '@'");
 }
 
 TEST(EdnParser, SaysWhatIsWrong) {
-  EXPECT_EQ(Read("{:a 1 :a 2}"), "a name comes twice in a map");
-  EXPECT_EQ(Read("{:a}"), "a name in a map has no value");
-  EXPECT_EQ(Read("#{1 1}"), "an element comes twice in a set");
-  EXPECT_EQ(Read("[1 2"), "it ends too early: no ']'");
-  EXPECT_EQ(Read("[1 2}"), "'}' does not belong there");
-  EXPECT_EQ(Read("\"a"), "a text has no end");
-  EXPECT_EQ(Read(R"("\q")"), "nobody knows the escape '\\q'");
-  EXPECT_EQ(Read("1x"), "no number: '1x'");
-  EXPECT_EQ(Read("1 2"), "something follows the value");
-  EXPECT_EQ(Read("#_ 1"), "there is no value");
+  EXPECT_EQ(Read("{:a 1 :a 2}"), "duplicate key in a map");
+  EXPECT_EQ(Read("{:a}"), "a map key has no value");
+  EXPECT_EQ(Read("#{1 1}"), "duplicate element in a set");
+  EXPECT_EQ(Read("[1 2"), "unexpected end of input: missing ']'");
+  EXPECT_EQ(Read("[1 2}"), "unexpected '}'");
+  EXPECT_EQ(Read("\"a"), "unterminated string");
+  EXPECT_EQ(Read(R"("\q")"), "unknown escape sequence '\\q'");
+  EXPECT_EQ(Read("1x"), "invalid number '1x'");
+  EXPECT_EQ(Read("1 2"), "unexpected characters after the value");
+  EXPECT_EQ(Read("#_ 1"), "expected a value");
 }
 
 // Values in one another, written as EDN or JSON.

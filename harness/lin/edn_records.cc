@@ -16,7 +16,7 @@ raft::Result<bool> EdnRecords::Next(Record& record) {
   if (!*found) return false;
   const std::string_view twice = NameThatComesTwice(record.fields);
   if (twice.empty()) return true;
-  return Bad(fmt::format(":{} comes twice", twice));
+  return Bad(fmt::format("duplicate field :{}", twice));
 }
 
 raft::Result<bool> EdnRecords::Find(Record& record) {
@@ -28,9 +28,11 @@ raft::Result<bool> EdnRecords::Find(Record& record) {
       return std::unexpected(passed.error());
     }
     if (!*more) {
-      if (!tag.empty()) return Bad(fmt::format("nothing follows {}", tag));
+      if (!tag.empty())
+        return Bad(fmt::format("expected a value after {}", tag));
       if (open_.empty()) return false;
-      return Bad(fmt::format("it ends too early: no '{}'", open_.back()));
+      return Bad(
+          fmt::format("unexpected end of input: missing '{}'", open_.back()));
     }
     record.line = lines_.At(parser_.place());
     if (parser_.Take('{')) {
@@ -42,13 +44,14 @@ raft::Result<bool> EdnRecords::Find(Record& record) {
     if (!open_.empty() && parser_.Take(open_.back())) {
       open_.pop_back();
     } else if (open_.size() == kDepthMax) {
-      return Bad(fmt::format("more than {} levels in one another", kDepthMax));
+      return Bad(fmt::format("more than {} levels of nesting", kDepthMax));
     } else if (parser_.Take('[')) {
       open_.push_back(']');
     } else if (parser_.Take('(')) {
       open_.push_back(')');
     } else if (tag = parser_.Tag(); tag.empty()) {
-      return Bad("no map as {:process 0, :type :invoke, :f :read}");
+      return Bad(
+          "expected a map such as {:process 0, :type :invoke, :f :read}");
     } else {
       continue;
     }

@@ -49,9 +49,7 @@ raft::Result<lin::Value> EtcdReader::TextIn(lin::Value map,
   const auto found = Get(log_.values, map, name);
   if (found && log_.values.IsText(*found)) return *found;
   return Bad(
-      fmt::format("a layout of etcd's reports that is not known: '{}' "
-                  "is missing",
-                  name));
+      fmt::format("unsupported etcd report format: '{}' is missing", name));
 }
 
 std::vector<lin::Value> EtcdReader::ListIn(lin::Value map,
@@ -101,10 +99,8 @@ raft::Result<etcd::Deed> EtcdReader::ReadDeed(lin::Value operation) {
   }
   const bool puts = name == "put-operation";
   if (!puts && name != "delete-operation") {
-    return Bad(
-        fmt::format("a layout of etcd's reports that is not known: an "
-                    "operation '{}'",
-                    name));
+    return Bad(fmt::format(
+        "unsupported etcd report format: unknown operation '{}'", name));
   }
   deed.what = puts ? etcd::Deed::What::kPut : etcd::Deed::What::kDelete;
   const lin::Value options =
@@ -128,7 +124,7 @@ raft::Result<void> EtcdReader::ReadTxn(lin::Value txn, Request& request) {
   }
   if (!Get(log_.values, txn, "OperationsOnSuccess")) {
     return Bad(
-        "a layout of etcd's reports that is not known: a transaction without "
+        "unsupported etcd report format: a transaction has no "
         "'OperationsOnSuccess'");
   }
   for (const bool success : {true, false}) {
@@ -170,7 +166,7 @@ raft::Result<etcd::Request> EtcdReader::ReadRequest(lin::Value input) {
   } else if (name == "defragment") {
     request.what = What::kDefragment;
   } else {
-    return Bad(fmt::format("requests of the type '{}' are not known", name));
+    return Bad(fmt::format("unsupported request type '{}'", name));
   }
   return request;
 }
@@ -199,7 +195,7 @@ raft::Result<etcd::Response> EtcdReader::ReadResponse(lin::Value output,
       NumberIn(output, is("Persisted") ? "PersistedRevision" : "Revision");
   response.whole = true;
   if (response.revision <= 0) {
-    return Bad("a response of etcd without its 'Revision'");
+    return Bad("the etcd response has no 'Revision'");
   }
   if (is("PartialResponse") || is("Persisted") ||
       (request.what == What::kRange && request.revision != 0 &&
@@ -236,7 +232,7 @@ raft::Result<void> EtcdReader::Add(const Record& record) {
            lin::Values::IsInteger(datum->value);
   };
   if (input == nullptr || output == nullptr || !is_time(called)) {
-    return Bad("an operation of etcd's reports needs Input, Output and Call");
+    return Bad("an operation in an etcd report needs Input, Output and Call");
   }
   const auto request = ReadRequest(input->In(log_.values));
   if (!request) return std::unexpected(request.error());
@@ -255,7 +251,7 @@ raft::Result<void> EtcdReader::Add(const Record& record) {
       Get(log_.values, told, "ClientError").value_or(nothing) != nothing;
   if (!wrong) {
     if (!is_time(returned) || returned->value < called->value) {
-      return Bad("it returned before it was called, or never");
+      return Bad("the return time is missing or earlier than the call time");
     }
     call.returned_at = returned->value;
     call.ended = Ended::kOk;

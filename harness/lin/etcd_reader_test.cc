@@ -97,14 +97,13 @@ TEST(EtcdReader, AnErrorLeavesAWriteOpenForEver) {
 TEST(EtcdReader, NamesWhatItDoesNotKnow) {
   EXPECT_EQ(Told(Line(0, R"("Type":"compact","Txn":null,"Compact":{})",
                       R"("Revision":1)")),
-            "f:1: requests of the type 'compact' are not known");
+            "f:1: unsupported request type 'compact'");
   const std::string old =
       Told(Line(0,
                 R"("Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put",)"
                 R"("Key":"a"}]})",
                 Done(2)));
-  EXPECT_NE(old.find("layout of etcd's reports that is not known"),
-            std::string::npos)
+  EXPECT_NE(old.find("unsupported etcd report format"), std::string::npos)
       << old;
 }
 

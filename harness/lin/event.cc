@@ -123,12 +123,15 @@ raft::Result<std::optional<Event>> EventParser::Parse(const Record& record) {
     return std::nullopt;
   }
   if (fields.type == nullptr) {
-    return Bad("it has no type, as invoke or ok, nor a time of call");
+    return Bad(
+        "the record has neither an event type (such as invoke or ok) nor a "
+        "call time");
   }
   const auto type = FindType(*fields.type);
   if (!type) {
-    return Bad(fmt::format("its type is neither invoke, ok, fail nor info: {}",
-                           log_.values.Text(fields.type->In(log_.values))));
+    return Bad(
+        fmt::format("unknown event type {}: expected invoke, ok, fail or info",
+                    log_.values.Text(fields.type->In(log_.values))));
   }
   const auto value = [&](const Datum* datum) {
     return datum == nullptr ? lin::kUnseen : datum->In(log_.values);

@@ -10,8 +10,8 @@ namespace harness {
 namespace {
 
 constexpr std::string_view kNoOrder =
-    "without processes and invocations there is no order in time; what holds "
-    "of transactions without one, Elle checks";
+    "linearizability needs processes and invocations; Elle checks transactions "
+    "without a real-time order";
 
 // What an event says that was told.
 lin::Value ToldBy(const Event& event, Function function) {
@@ -53,7 +53,7 @@ raft::Result<void> EventReader::Add(const Record& record) {
     return {};
   }
   if ((*event)->process == lin::kUnseen) {
-    return Bad(fmt::format("it has no process; {}", kNoOrder));
+    return Bad(fmt::format("the event has no process; {}", kNoOrder));
   }
   if (by_time_) return Hold(**event);
   CountTime();
@@ -78,11 +78,11 @@ void EventReader::CountTime() {
 
 raft::Result<void> EventReader::Hold(Event event) {
   if (parser_.time() == nullptr) {
-    return Bad("it has no time by which to order it");
+    return Bad("the event has no time, which --by-time and --join need");
   }
   const int digits = log_.fraction_digits;
   const auto time = ReadTime(*parser_.time(), log_);
-  if (!time) return Bad("its time is no number");
+  if (!time) return Bad("the event's time is not a number or a date");
   if (log_.fraction_digits != digits) {
     for (Event& earlier : held_) Lengthen(earlier.time, log_.fraction_digits);
   }
@@ -148,11 +148,11 @@ raft::Result<void> EventReader::Take(const Event& event) {
 
 raft::Result<void> EventReader::Invoke(const Event& event, size_t& open) {
   if (event.function == Event::kNoFunction) {
-    return Bad("it does not say what was called");
+    return Bad("the operation has no function name");
   }
   invoked_ = true;
   if (open != kNone) {
-    return Bad(fmt::format("process {} has a call open already",
+    return Bad(fmt::format("process {} already has a pending operation",
                            log_.values.Text(event.process)));
   }
   open = log_.calls.size();
@@ -176,7 +176,7 @@ raft::Result<void> EventReader::Invoke(const Event& event, size_t& open) {
 
 raft::Result<void> EventReader::Return(const Event& event, size_t& open) {
   if (open == kNone) {
-    return Bad(fmt::format("a return, but process {} has no call open{}{}",
+    return Bad(fmt::format("process {} returns without a pending operation{}{}",
                            log_.values.Text(event.process),
                            invoked_ ? "" : "; ", invoked_ ? "" : kNoOrder));
   }
@@ -186,14 +186,14 @@ raft::Result<void> EventReader::Return(const Event& event, size_t& open) {
   if (event.function != Event::kNoFunction && event.function != call.function &&
       (!log_.meanings[event.function] ||
        log_.meanings[event.function] != log_.meanings[call.function])) {
-    return Bad(fmt::format("it returns from {}, and {} was called",
-                           log_.functions[event.function],
-                           log_.functions[call.function]));
+    return Bad(fmt::format(
+        "the response is for {}, but the pending operation is {}",
+        log_.functions[event.function], log_.functions[call.function]));
   }
   if (event.key != lin::kUnseen) {
     if (call.key == lin::kUnseen) call.key = event.key;
     if (event.key != call.key) {
-      return Bad("it returns for another key than was called");
+      return Bad("the response has a different key than the call");
     }
   }
   const Function function =
@@ -221,10 +221,10 @@ raft::Result<void> EventReader::Finish() {
   }
   if (named_ != 0 && has_numbers_) LeaveOutNamed();
   if (back_ != 0) {
-    log_.notes.push_back(fmt::format(
-        "{} of {} times {} earlier than one that stands above; the order of "
-        "the lines counts, unless you say --by-time",
-        back_, times_, back_ == 1 ? "is" : "are"));
+    log_.notes.push_back(
+        fmt::format("{} of {} times {} earlier than a preceding time; events "
+                    "are ordered by line unless you pass --by-time",
+                    back_, times_, back_ == 1 ? "is" : "are"));
   }
   return {};
 }

@@ -55,6 +55,17 @@ std::vector<Mark> MarksOf(const lin::History& history,
   return marks;
 }
 
+std::string ExplainConflicts(const lin::History& history,
+                             const lin::Model& model,
+                             const lin::Report& report) {
+  std::string text;
+  for (const lin::PartReport& part : report.parts) {
+    if (part.finding.verdict != lin::Verdict::kNot) continue;
+    text += lin::Explain(history, model, part);
+  }
+  return text;
+}
+
 // Replaces a mark of the page.
 void Fill(std::string& page, std::string_view mark, std::string_view text) {
   const size_t place = page.find(mark);
@@ -77,10 +88,16 @@ std::string Safe(const json& all) {
 }  // namespace
 
 std::string HistoryPage(std::string_view title, const lin::History& history,
-                        const lin::Model& model, const lin::Report& report) {
+                        const lin::Model& model, const lin::Report& report,
+                        std::string_view nothing_to_check) {
   json all = {
       {"title", title}, {"verdict", NameOf(report.verdict)}, {"why", ""}};
-  if (const auto* part = report.First(lin::Verdict::kNot)) {
+  all["model"] = model.name;
+  all["explanation"] = ExplainConflicts(history, model, report);
+  if (!nothing_to_check.empty()) {
+    all["verdict"] = NameOf(lin::Verdict::kUndecided);
+    all["why"] = nothing_to_check;
+  } else if (const auto* part = report.First(lin::Verdict::kNot)) {
     all["why"] = lin::InOneLine(history, model, *part);
   } else if (report.verdict == lin::Verdict::kUndecided) {
     all["why"] = lin::DecidedInWords(history, report);

@@ -9,7 +9,10 @@
 
 namespace harness {
 
+// If `nothing_to_check` is not empty, the page shows it as the reason for the
+// verdict "undecided".
 std::string HistoryPage(std::string_view title, const lin::History& history,
-                        const lin::Model& model, const lin::Report& report);
+                        const lin::Model& model, const lin::Report& report,
+                        std::string_view nothing_to_check = {});
 
 }  // namespace harness

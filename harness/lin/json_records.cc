@@ -42,14 +42,16 @@ class Builder : public nlohmann::json_sax<Json> {
                    : FloatOf(values_, number));
   }
   bool string(string_t& text) override { return Add(values_.Name(text)); }
-  bool binary(binary_t&) override { return Stop("it is binary"); }
+  bool binary(binary_t&) override {
+    return Stop("binary values are not supported");
+  }
   bool start_object(std::size_t) override { return Open(true); }
   bool key(string_t& name) override { return Push(values_.Name(name)); }
   bool end_object() override {
     const std::vector<lin::Value> elements = Close();
     if (open_.empty() && fields_ != nullptr) return PutFields(elements);
     const auto map = MapOf(values_, elements);
-    return map ? Add(*map) : Stop("a name comes twice in an object");
+    return map ? Add(*map) : Stop("duplicate key in an object");
   }
   bool start_array(std::size_t) override { return Open(false); }
   bool end_array() override { return Add(ListOf(values_, Close())); }
@@ -69,7 +71,7 @@ class Builder : public nlohmann::json_sax<Json> {
   }
   bool Open(bool) {
     if (open_.size() == kDepthMax) {
-      return Stop(fmt::format("more than {} levels in one another", kDepthMax));
+      return Stop(fmt::format("more than {} levels of nesting", kDepthMax));
     }
     open_.emplace_back();
     return true;
@@ -149,7 +151,7 @@ raft::Result<bool> JsonRecords::Next(Record& record) {
   if (!blanks()) {
     if (!in_array_) return false;
     lines_.AtWrong(at_);
-    return Bad("the array has no end");
+    return Bad("unterminated array");
   }
   record.line = lines_.At(at_);
   if (*at_ == '[' && !in_array_ && !after_array_ && first_) {
@@ -163,18 +165,18 @@ raft::Result<bool> JsonRecords::Next(Record& record) {
     ++at_;
     return Next(record);
   }
-  if (after_array_) return Bad("something follows the array");
+  if (after_array_) return Bad("unexpected characters after the array");
   if (in_array_ && !first_) {
-    if (*at_ != ',') return Bad("',' or ']' is missing");
+    if (*at_ != ',') return Bad("expected ',' or ']'");
     ++at_;
     if (!blanks()) {
       lines_.AtWrong(at_);
-      return Bad("the array has no end");
+      return Bad("unterminated array");
     }
     record.line = lines_.At(at_);
   }
   first_ = false;
-  if (*at_ != '{') return Bad("no JSON object");
+  if (*at_ != '{') return Bad("expected a JSON object");
   JsonScanner scanner(at_, end_, values_);
   if (scanner.Object(record.fields)) {
     at_ = scanner.place();
@@ -183,7 +185,7 @@ raft::Result<bool> JsonRecords::Next(Record& record) {
   }
   const std::string_view twice = NameThatComesTwice(record.fields);
   if (twice.empty()) return true;
-  return Bad(fmt::format("'{}' comes twice", twice));
+  return Bad(fmt::format("duplicate field '{}'", twice));
 }
 
 raft::Result<void> JsonRecords::ReadByLibrary(Record& record) {

@@ -85,7 +85,9 @@ std::string JunitCases(const Verdict& verdict) {
           Escaped(lin::Explain(history, *verdict.model, *key.worst) +
                   HintOf(verdict)));
     } else if (key.verdict == lin::Verdict::kUndecided) {
-      inner = Error("undecided within the budget");
+      inner = Error(
+          "undecided: the search reached its limit (see --budget and "
+          "--memory)");
     }
     const std::string& name = history.keys[key.key];
     cases +=

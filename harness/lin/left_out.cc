@@ -16,11 +16,11 @@ std::string InWords(const LeftOut& left_out) {
     words += count == 1 ? one : many;
   };
   add(left_out.failed, "operation", " that failed", " that failed");
-  add(left_out.silent, "operation", " that says nothing", " that say nothing");
-  add(left_out.of_others, "event", " of what is no client",
-      " of what is no client");
-  add(left_out.lines, "line", " that is no operation",
-      " that are no operations");
+  add(left_out.silent, "operation", " without an effect or result",
+      " without an effect or result");
+  add(left_out.of_others, "event", " from a non-client process",
+      " from a non-client process");
+  add(left_out.lines, "line", " without an operation", " without an operation");
   return words;
 }
 

@@ -77,10 +77,11 @@ class Command {
 
   int Run() {
     if (!options_.html.empty() && histories_.size() != 1) {
-      return Complain("--html is for one history");
+      return Complain(
+          "--html needs a single history: pass one file, or use --join");
     }
     if (std::count(options_.files.begin(), options_.files.end(), "-") > 1) {
-      return Complain("the standard input can be read only once");
+      return Complain("standard input can be read only once");
     }
     Json results = Json::array();
     std::vector<std::string> cases;
@@ -141,8 +142,9 @@ class Command {
         std::chrono::duration<double>(Clock::now() - begin).count();
     if (!options_.html.empty()) {
       const auto written = WriteFile(
-          options_.html, HistoryPage(verdict.name, verdict.loaded.history,
-                                     *verdict.model, verdict.report));
+          options_.html,
+          HistoryPage(verdict.name, verdict.loaded.history, *verdict.model,
+                      verdict.report, verdict.nothing));
       if (!written) return Wrong(verdict.name, written.error());
     }
     Said said;
@@ -163,7 +165,7 @@ class Command {
     bool told = false;
     if (tells) {
       budget.progress = [&](uint64_t steps, lin::Time) {
-        fmt::print(stderr, "\r{}: {} states looked at ", verdict.name, steps);
+        fmt::print(stderr, "\r{}: {} states searched ", verdict.name, steps);
         std::fflush(stderr);
         told = true;
       };
@@ -195,35 +197,38 @@ void AddRules(CLI::App& lin, const std::shared_ptr<Options>& options) {
   Rules& rules = options->rules;
   std::vector<std::string> models;
   for (const lin::Model& model : lin::Models()) models.emplace_back(model.name);
-  lin.add_option("--model", rules.model,
-                 "what was called; else the file says or shows it")
+  lin.add_option(
+         "--model", rules.model,
+         "the data type to check against; inferred from the file by default")
       ->check(CLI::IsMember(models));
-  lin.add_option("--initial", rules.initial,
-                 "what registers hold at first, as the file writes it; else "
-                 "nil");
-  lin.add_flag("--nil-says-nothing", rules.nil_says_nothing,
-               "a read of nil may have seen anything, as in Knossos");
+  lin.add_option(
+      "--initial", rules.initial,
+      "initial value of registers, in the file's notation (default: nil)");
+  lin.add_flag(
+      "--nil-says-nothing", rules.nil_says_nothing,
+      "treat a read of nil as a read with an unknown result, as Knossos does");
   lin.add_flag("--failed-cas-differs", rules.failed_cas_differs,
-               "a compare-and-set that failed found another value; else it "
-               "never happened");
+               "treat a failed compare-and-set as proof that the value "
+               "differed; by default it is ignored");
   CLI::Option* const keyed = lin.add_flag_callback(
       "--independent", [options] { options->rules.independent = true; },
-      "values are pairs of a key and a value, as of jepsen.independent; else "
-      "the file shows it");
+      "treat values as [key value] pairs, as in jepsen.independent; inferred "
+      "from the file by default");
   lin.add_flag_callback(
          "--no-independent", [options] { options->rules.independent = false; },
-         "they are not")
+         "treat each pair as one value")
       ->excludes(keyed);
   lin.add_flag("--by-time", rules.by_time,
-               "the times of events order them, and not their lines");
-  lin.add_option("--fields", options->fields,
-                 "what the file calls a field, like process=who,value=val")
+               "order events by timestamp instead of by line");
+  lin.add_option(
+         "--fields", options->fields,
+         "map fields to the names in the file, such as process=who,value=val")
       ->delimiter(',')
       ->check([](const std::string& field) {
         return WrongNames({field}, kFields);
       });
   lin.add_flag("--join", options->join,
-               "all files are one history, by their times");
+               "merge all files into one history, by timestamp");
 }
 
 }  // namespace
@@ -233,30 +238,34 @@ void AddLinCommand(CLI::App& app, int& exit_code) {
   CLI::App* lin = app.add_subcommand(
       "lin", "check histories of any system for linearizability");
   lin->add_option("files", options->files,
-                  "files with histories, - for the standard input, or a "
-                  "folder with reports of etcd's robustness tests")
+                  "history files, - for standard input, or a report directory "
+                  "of etcd's robustness tests")
       ->required();
   AddRules(*lin, options);
-  lin->add_option("--html", options->html, "write one history as a page");
-  lin->add_flag("--json", options->json, "the verdicts as one JSON object");
-  lin->add_option("--junit", options->junit,
-                  "write the verdicts as results of tests");
-  lin->add_flag("--order", options->order,
-                "with --json: the orders found, of an undecided part "
-                "that of its beginning");
+  lin->add_option(
+      "--html", options->html,
+      "write an interactive timeline of one history to this HTML file");
+  lin->add_flag("--json", options->json,
+                "print the verdicts as one JSON object");
+  lin->add_option(
+      "--junit", options->junit,
+      "write the verdicts to this JUnit XML file, one test case per key");
+  lin->add_flag(
+      "--order", options->order,
+      "with --json: include the linearizations (of a prefix, if undecided)");
   lin->add_option("--budget", options->steps,
-                  "how many states may be looked at, for each history")
+                  "maximum number of states to search per history")
       ->capture_default_str()
       ->transform(Count());
   lin->add_option("--memory", options->bytes,
-                  "how much may be filled with them, like 500M, 4G")
+                  "memory limit of the search, such as 500M or 4G")
       ->default_str("1G")
       ->transform(Size());
   lin->footer(
-      "Formats: docs/history-formats.md.\n"
-      "Exit codes: 0 linearizable, 1 not, 2 bad input, 3 undecided within the "
-      "budget, or nothing to check; of several histories the worst, and 2 is "
-      "worse than 1, 1 than 3.");
+      "Input formats: docs/history-formats.md.\n"
+      "Exit codes: 0 linearizable, 1 not linearizable, 2 bad usage or input, 3 "
+      "undecided (a limit was reached, or there is nothing to check). With "
+      "several histories, 2 takes precedence over 1, and 1 over 3.");
   lin->callback([options, &exit_code] {
     for (const std::string& field : options->fields) {
       const size_t equals = field.find('=');

@@ -46,13 +46,13 @@ class LinCommandTest(unittest.TestCase):
             self.assertEqual(words.returncode, 3)
             said = (f"until time {prefix['until']}, when "
                     f"{prefix['operations']} of {len(operations)} operations"
-                    if called else "nothing is decided")
+                    if called else "no prefix was verified")
             self.assertIn(said, words.stdout)
         self.assertGreater(len(operations), 10)
 
     def test_bad_input_is_told_with_file_line_and_reason(self):
         for name, reason in (("truncated.jsonl", "truncated.jsonl:3: "),
-                             ("two-open-calls.log", "has a call open already"),
+                             ("two-open-calls.log", "already has a pending"),
                              ("missing.jsonl", "No such file")):
             done = lin(HISTORIES / name)
             self.assertEqual(done.returncode, 2, name)
@@ -62,9 +62,10 @@ class LinCommandTest(unittest.TestCase):
             self.assertIn(reason, done.stderr)
 
     def test_where_nothing_has_an_outcome_it_says_why(self):
-        for name, reason in (("empty.jsonl", "there is no operation"),
+        for name, reason in (("empty.jsonl", "has no operations"),
                              ("cases/all-failed.edn", "1 operation that failed"),
-                             ("cases/nobody-knows.edn", "nobody knows how")):
+                             ("cases/nobody-knows.edn",
+                              "no completed operations")):
             done = lin(HISTORIES / name)
             self.assertEqual(done.returncode, 3, name)
             self.assertIn(reason, done.stdout)
@@ -82,13 +83,13 @@ class LinCommandTest(unittest.TestCase):
                            "0,invoke,write,1\n0,fail,write,1\n"
                            "0,invoke,write,2\n0,info,write,2\n"
                            "0,invoke,read,\n0,info,read,\n")
-        self.assertIn("nobody knows how 1 operation ended, and else there is "
-                      "but 1 operation that failed, 1 operation that says "
-                      "nothing", done.stdout)
+        self.assertIn("no completed operations, and 1 operation with an "
+                      "unknown outcome; ignored 1 operation that failed, "
+                      "1 operation without an effect or result", done.stdout)
 
     def test_one_operation_is_not_many(self):
         done = self.lin_of("start,end,op,key,value\n1,2,read,a,1\n")
-        self.assertIn("Of 1 operation on key 'a' 1 is in conflict", done.stdout)
+        self.assertIn("Conflict in 1 of 1 operation on key 'a'", done.stdout)
 
     def test_results_of_tests_are_xml_whatever_the_values_are(self):
         from xml.etree import ElementTree
@@ -105,8 +106,8 @@ class LinCommandTest(unittest.TestCase):
 
     def test_what_is_left_out_is_told(self):
         file = HISTORIES / "cases/jepsen.log"
-        self.assertIn("Left out: 1 operation that failed, 2 lines that are no "
-                      "operations.", lin(file).stdout)
+        self.assertIn("Ignored: 1 operation that failed, 2 lines without an "
+                      "operation.", lin(file).stdout)
         result = json.loads(lin("--json", file).stdout)["files"][0]
         self.assertEqual(result["left_out"], {
             "failed": 1, "say_nothing": 0, "of_no_client": 0, "lines": 2})
@@ -158,7 +159,8 @@ class LinCommandTest(unittest.TestCase):
                  "Output": response, "Return": 10 * client + 5}))
         done = lin(scratch)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("(etcd, 2 operations, hint)", done.stdout)
+        self.assertIn("(etcd model, 2 operations, algorithm: hint)",
+                      done.stdout)
         shutil.rmtree(scratch / "client-1")
         self.assertEqual(lin(scratch).returncode, 1)  # Nobody wrote it.
 
@@ -186,7 +188,7 @@ class LinCommandTest(unittest.TestCase):
         file = HISTORIES / "cases/table.csv"
         for options, reason in ((["--fields", "colour=x"], "'colour'"),
                                 (["--fields", "key=nowhere"], "'nowhere'"),
-                                (["--html", "x.html", file], "one history"),
+                                (["--html", "x.html", file], "single history"),
                                 (["-", "-"], "only once")):
             done = lin(*options, file)
             self.assertEqual(done.returncode, 2, options)

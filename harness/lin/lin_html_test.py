@@ -138,6 +138,31 @@ class LinHtmlTest(unittest.TestCase):
         self.assertGreaterEqual(int(self.data("drawn")), len(named))
         self.assertGreater(self.painted("bad"), 300)
 
+    def test_the_explanation_names_the_writes_behind_the_conflict(self):
+        self.open(self.short)
+        self.assertIn("Value 3 was last written by #2",
+                      self.text("#explanation"))
+
+    def test_a_history_without_operations_is_undecided(self):
+        self.open(self.page_of(SHORT.with_name("empty.jsonl"), 3))
+        self.assertEqual(self.text("#verdict"), "undecided")
+        self.assertEqual(self.text("#why"), "the history has no operations")
+
+    def test_a_label_never_shows_part_of_a_value(self):
+        self.open(self.short)
+        labels = self.browser.execute_script("""
+            return Array.from({length: 200},
+                              (_, width) => labelFor('read 15', null, width));
+            """)
+        self.assertEqual(set(labels), {"", "r 15", "read 15"})
+
+    def test_processes_are_sorted(self):
+        self.open(self.short)
+        self.assertEqual(
+            self.browser.execute_script(
+                "return rows.map((_, row) => lanes[rows.indexOf(row)])"),
+            [f"process {number}" for number in range(8)])
+
     def test_c_goes_back_to_the_conflict(self):
         self.open(self.short)
         at_first = self.data("from"), self.data("to")
@@ -151,11 +176,11 @@ class LinHtmlTest(unittest.TestCase):
     def test_the_legend_says_what_is_there(self):
         self.open(self.short)
         legend = self.text("#legend")
-        self.assertIn("it saw something", legend)
+        self.assertIn("read", legend.splitlines())
         self.assertIn("in conflict", legend)
         self.open(self.long)
         legend = self.text("#legend")
-        self.assertIn("nobody knows how it ended", legend)
+        self.assertIn("outcome unknown", legend)
         self.assertNotIn("in conflict", legend)
 
     def test_an_operation_can_be_chosen_from_the_conflict(self):
@@ -183,7 +208,7 @@ class LinHtmlTest(unittest.TestCase):
         # Its line is under the pointer where nothing else is.
         x, y = self.place_of(998)
         self.move_to(x + 20, y)
-        self.assertIn("nobody knows how it ended", self.text("#hint"))
+        self.assertIn("outcome unknown", self.text("#hint"))
 
     def test_20000_operations_can_be_read_and_seen_as_a_whole(self):
         from selenium.webdriver.common.keys import Keys
@@ -194,7 +219,7 @@ class LinHtmlTest(unittest.TestCase):
         for _ in range(3):
             self.press(Keys.ARROW_DOWN)
         self.assertEqual(self.data("chosen"), "2")
-        self.assertIn("3. in the order", self.text("#chosen"))
+        self.assertIn("position 3 in the linearization", self.text("#chosen"))
         self.press("0")
         self.settle()
         self.assertEqual(int(self.data("drawn")), OPERATIONS)

@@ -20,7 +20,7 @@ bool IsInteger(const Datum& datum) {
 
 std::unexpected<raft::Error> BadField(std::string_view field,
                                       std::string_view wanted) {
-  return Bad(fmt::format("'{}' is not {}", field, wanted));
+  return Bad(fmt::format("'{}' must be {}", field, wanted));
 }
 
 // The name of a field that the function has no use for; empty if there is none.
@@ -58,9 +58,7 @@ raft::Result<void> LinOpsReader::ReadHeader(const Record& header) {
   }
   const bool is_first = log_.files.size() == 1;
   if (!is_first && (log_.model != model || log_.initial != initial)) {
-    return Bad(
-        "its header has another model or init than that of the first "
-        "file");
+    return Bad("the header's model or init differs from the first file's");
   }
   log_.model = model;
   log_.initial = initial;
@@ -76,10 +74,10 @@ raft::Result<void> LinOpsReader::ReadField(std::string_view name,
     return {};
   };
   if (name == "p") {
-    if (datum.is_nil()) return BadField(name, "a process");
+    if (datum.is_nil()) return BadField(name, "a process number or name");
     call.process = datum.In(log_.values);
   } else if (name == "f") {
-    if (datum.kind == Datum::Kind::kValue) return BadField(name, "a text");
+    if (datum.kind == Datum::Kind::kValue) return BadField(name, "a string");
     call.function = log_.FunctionOf(datum.Word());
   } else if (name == "k") {
     call.key = datum.In(log_.values);
@@ -141,21 +139,23 @@ raft::Result<void> LinOpsReader::Add(const Record& record) {
   if (const auto function = log_.meanings[call.function]) {
     const std::string_view field = WithoutMeaning(*function, call);
     if (!field.empty()) {
-      return Bad(fmt::format("'{}' has no meaning here", field));
+      return Bad(
+          fmt::format("field '{}' is not allowed for this function", field));
     }
   }
   if (call.ended == Ended::kUnknown) {
     // Whoever gave up may say when.
     call.returned_at = lin::kNever;
     if (call.result != lin::kUnseen && call.result != lin::kNil) {
-      return Bad("'o' has no meaning where nobody knows how it ended");
+      return Bad("field 'o' is not allowed when the outcome is unknown");
     }
     call.result = lin::kUnseen;
   } else if (call.returned_at == lin::kNever) {
-    return Bad("it is not unknown, but has no t1");
+    return Bad("a completed operation needs t1");
   } else if (call.returned_at < call.called_at) {
-    return Bad(fmt::format("it returned at {}, before it was called at {}",
-                           call.returned_at, call.called_at));
+    return Bad(
+        fmt::format("the return time {} is earlier than the call time {}",
+                    call.returned_at, call.called_at));
   }
   call.line = static_cast<uint32_t>(record.line);
   call.file = static_cast<uint16_t>(log_.files.size() - 1);
@@ -165,9 +165,9 @@ raft::Result<void> LinOpsReader::Add(const Record& record) {
 
 raft::Result<void> LinOpsReader::Finish() {
   if (!promises_ || promised_ == count_) return {};
-  return Bad(fmt::format("the header promises {} operation{}, here {} {}",
-                         promised_, promised_ == 1 ? "" : "s",
-                         count_ == 1 ? "is" : "are", count_));
+  return Bad(
+      fmt::format("the header declares {} operation{}, but the file has {}",
+                  promised_, promised_ == 1 ? "" : "s", count_));
 }
 
 }  // namespace harness

@@ -96,7 +96,7 @@ raft::Result<void> OperationMaker::Make(Function function, const Call& told,
                                         std::vector<lin::Operation>& made) {
   const Verb verb = VerbIn(model_, function);
   if (!model_.Knows(verb) && !joins_) {
-    return Bad(fmt::format("the model {} has no '{}'", model_.name,
+    return Bad(fmt::format("the {} model does not support '{}'", model_.name,
                            log_.functions[told.function]));
   }
   const Call call = WithoutBlanks(verb, told);
@@ -106,7 +106,9 @@ raft::Result<void> OperationMaker::Make(Function function, const Call& told,
     return {};
   }
   if (call.ended == Ended::kDiffered && verb != Verb::kCompareAndSet) {
-    return Bad("only a cas can fail; what never happened is left out");
+    return Bad(
+        "only a cas can have the status fail; omit operations that had no "
+        "effect");
   }
   if (function == Function::kDrain) return MakeDrain(call, made);
   lin::Operation operation;
@@ -187,7 +189,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeRead(
   lin::Value version = kUnseen;
   if (is_versioned_) {
     const auto pair = Versioned(seen);
-    if (!pair) return Bad("what it saw is no [version value]");
+    if (!pair) return Bad("the result is not a [version value] pair");
     std::tie(version, seen) = *pair;
   }
   const bool saw_nothing = seen == kNil || seen == blank_;
@@ -239,12 +241,12 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeSwap(
   }
   if (versions_) {
     const auto both = Versioned(told);
-    if (!both) return Bad("what it returns is no [version value]");
+    if (!both) return Bad("the result is not a [version value] pair");
     std::tie(operation.result, told) = *both;
   }
   const auto again = BothOf(log_.values, told);
   if (again && *again != *pair) {
-    return Bad("it returns from another cas than was called");
+    return Bad("the cas response has different values than the call");
   }
   return Fate::kKept;
 }
@@ -253,7 +255,7 @@ raft::Result<lin::Value> OperationMaker::Repeated(lin::Value asked,
                                                   lin::Value told) const {
   if (!IsSaid(told) || told == asked || IsYes(log_.values, told)) return asked;
   if (!IsSaid(asked) || asked == blank_) return told;
-  return Bad(fmt::format("it returns {}, and was called with {}",
+  return Bad(fmt::format("the response has the value {}, but the call has {}",
                          log_.values.Text(told), log_.values.Text(asked)));
 }
 
@@ -271,7 +273,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
   lin::Value told = operation.status == Status::kOk ? call.result : kUnseen;
   if (versions_) {
     const auto before = Versioned(asked);
-    if (!before) return Bad("its value is no [version value]");
+    if (!before) return Bad("the value is not a [version value] pair");
     asked = before->second;
     if (const auto after = Versioned(told)) {
       std::tie(operation.result, told) = *after;
@@ -283,7 +285,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
     if (model_.name == "mutex") {
       // The others have use for it.
       if (IsSaid(asked) && log_.format == kLinOps) {
-        return Bad("'a' has no meaning here");
+        return Bad("field 'a' is not allowed for this function");
       }
     } else {
       operation.argument = IsSaid(asked) ? asked : call.process;
@@ -309,7 +311,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
     if (!repeated) return std::unexpected(repeated.error());
     asked = *repeated;
   }
-  if (asked == kUnseen) return Bad("it does not say with what value");
+  if (asked == kUnseen) return Bad("the operation has no value");
   if (counts_) asked = Number(asked);
   if (function == Function::kDecrement && lin::Values::IsInteger(asked)) {
     asked = -asked;
@@ -375,7 +377,7 @@ raft::Result<void> OperationMaker::MakeDrain(
   }
   const lin::Value told = Elements(call.result == kUnseen ? kNil : call.result);
   if (told != kNil && !lin::Values::IsList(told)) {
-    return Bad("what it took is no list");
+    return Bad("the result of a drain must be a list");
   }
   if (told == kNil) ++log_.left_out.silent;
   dequeue.status = Status::kOk;

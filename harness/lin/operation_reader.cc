@@ -102,7 +102,7 @@ raft::Result<void> OperationReader::SayTime(Role role, const Datum& datum,
   }
   const auto time = ReadTime(datum, log_);
   if (!time) {
-    return Bad(fmt::format("no time of a {}: {}", returned ? "return" : "call",
+    return Bad(fmt::format("invalid {} time: {}", returned ? "return" : "call",
                            log_.values.Text(datum.In(log_.values))));
   }
   (returned ? call.returned_at : call.called_at) = *time;
@@ -150,7 +150,7 @@ raft::Result<void> OperationReader::Add(const Record& record) {
     }
     if (auto read = Say(role, datum, false, said); !read) return read;
   }
-  if (!said.has_call) return Bad("it does not say when it was called");
+  if (!said.has_call) return Bad("the operation has no call time");
   said.call.id = static_cast<uint32_t>(log_.calls.size());
   said.call.line = static_cast<uint32_t>(record.line);
   said.call.file = static_cast<uint16_t>(log_.files.size() - 1);
@@ -164,7 +164,7 @@ raft::Result<Function> OperationReader::FindCalled(Said& said) {
     said.function = said.type;
     said.has_type = false;
   } else if (!said.has_function) {
-    return Bad("it does not say what was called");
+    return Bad("the operation has no function name");
   }
   std::string name(said.function.Word());
   if (said.function.kind == Datum::Kind::kValue) {
@@ -173,7 +173,7 @@ raft::Result<Function> OperationReader::FindCalled(Said& said) {
   }
   const auto function = FindFunction(name);
   if (!function) {
-    return Bad(fmt::format("nobody knows the function {}",
+    return Bad(fmt::format("unknown function {}",
                            log_.values.Text(said.function.In(log_.values))));
   }
   said.call.function = log_.FunctionOf(name);
@@ -224,10 +224,8 @@ raft::Result<Ended> OperationReader::FindEnd(Function function,
   const bool failed = is({"fail", "failed", "FAILED"});
   if (is({"info", "unknown", "timeout", "error"})) return Ended::kUnknown;
   if (!ok && !failed) {
-    return Bad(
-        fmt::format("it ended neither as ok, fail nor unknown, but as "
-                    "{}",
-                    log_.values.Text(said.type.In(log_.values))));
+    return Bad(fmt::format("invalid status {}: expected ok, fail or unknown",
+                           log_.values.Text(said.type.In(log_.values))));
   }
   if (!said.done.value_or(true)) {
     if (function == Function::kCompareAndSet) return Ended::kDiffered;
@@ -251,8 +249,9 @@ raft::Result<void> OperationReader::PutTogether(Said& said) {
       call.returned_at = lin::kNever;
       return {};
     }
-    return Bad(fmt::format("it returned at {}, before it was called at {}",
-                           call.returned_at, call.called_at));
+    return Bad(
+        fmt::format("the return time {} is earlier than the call time {}",
+                    call.returned_at, call.called_at));
   }
   return {};
 }

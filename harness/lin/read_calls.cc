@@ -89,9 +89,8 @@ class File {
     records_ = Open(text, rules_, log_);
     if (records_ == nullptr) {
       return BadLine(log_.files.back(), 1,
-                     "nobody knows this format: neither JSON, EDN, a log of "
-                     "Jepsen nor CSV with a header (--fields says what other "
-                     "names mean)");
+                     "unrecognized format: expected JSON, EDN, a Jepsen log or "
+                     "CSV with a header (use --fields for other column names)");
     }
     ReserveFor(text);
     before_last_ = text.data();
@@ -150,18 +149,17 @@ class File {
   }
   std::unexpected<raft::Error> NowhereIs(std::string_view field) {
     return BadLine(log_.files.back(), 1,
-                   fmt::format("nowhere is a field '{}'", field));
+                   fmt::format("no record has the field '{}'", field));
   }
 
   template <typename Reader>
   raft::Result<void> AddAll(Reader& reader) {
     constexpr bool kHasRoles = requires { reader.roles(); };
     if (!kHasRoles && !rules_.fields.empty()) {
-      return BadLine(
-          log_.files.back(), record_.line,
-          fmt::format("files of {} always have the same fields, so that "
-                      "--fields '{}' has no meaning",
-                      log_.format, rules_.fields.begin()->second));
+      return BadLine(log_.files.back(), record_.line,
+                     fmt::format("the field names of {} are fixed, so --fields "
+                                 "'{}' does not apply",
+                                 log_.format, rules_.fields.begin()->second));
     }
     while (true) {
       if (auto added = reader.Add(record_); !added) {
@@ -186,12 +184,12 @@ class File {
       return ReadLinOps(is_header);
     }
     if (format != nullptr && format->text.starts_with("lin-ops-")) {
-      return BadLine(
-          log_.files.back(), record_.line,
-          fmt::format("only lin-ops-1 is known, not {}", format->text));
+      return BadLine(log_.files.back(), record_.line,
+                     fmt::format("unsupported format {}: expected lin-ops-1",
+                                 format->text));
     }
     if (EtcdReader::Knows(record_, log_.values)) {
-      if (auto one = BeOne("etcd's operations"); !one) return one;
+      if (auto one = BeOne("etcd operations"); !one) return one;
       EtcdReader reader(log_);
       return AddAll(reader);
     }
@@ -236,9 +234,11 @@ class File {
       log_.format = format;
       return {};
     }
-    return BadLine(log_.files.back(), record_.line,
-                   fmt::format("these are {}, and in the first file are {}",
-                               format, log_.format));
+    return BadLine(
+        log_.files.back(), record_.line,
+        fmt::format(
+            "cannot join formats: this file has {} but the first file has {}",
+            format, log_.format));
   }
 
   raft::Result<void> NoteFields(const Roles& roles) {

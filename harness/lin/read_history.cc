@@ -34,7 +34,8 @@ raft::Result<std::vector<std::string>> LogsIn(const std::string& folder) {
   if (logs.empty()) {
     return raft::Fail(
         raft::ErrorCode::kBadBytes,
-        fmt::format("{}: a folder without client-*/operations.json", folder));
+        fmt::format("{}: the directory contains no client-*/operations.json",
+                    folder));
   }
   std::sort(logs.begin(), logs.end());
   return logs;

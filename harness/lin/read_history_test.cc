@@ -103,25 +103,25 @@ TEST(ReadHistory, ReadsTimesOfAllSpellingsAsTimes) {
 
 TEST(ReadHistory, SaysWhatNobodyKnowsAndWhere) {
   EXPECT_EQ(Told("hello"),
-            "f:1: nobody knows this format: neither JSON, EDN, a log of Jepsen "
-            "nor CSV with a header (--fields says what other names mean)");
+            "f:1: unrecognized format: expected JSON, EDN, a Jepsen log or CSV "
+            "with a header (use --fields for other column names)");
   EXPECT_EQ(Told("{:process 0, :type :invoke, :f :fly}"),
-            "f:1: nobody knows the function 'fly'");
+            "f:1: unknown function 'fly'");
   EXPECT_EQ(Lines(R"({"p":0,"f":"w","k":0,"a":1,"s":"ok","t0":5,"t1":3})"),
-            "f:2: it returned at 3, before it was called at 5");
+            "f:2: the return time 3 is earlier than the call time 5");
   EXPECT_EQ(Told("INFO  jepsen.util - 3 :invoke :read nil\n"
                  "INFO  jepsen.util - 3 :invoke :read nil\n"),
-            "f:2: process 3 has a call open already");
+            "f:2: process 3 already has a pending operation");
   EXPECT_EQ(
       Lines("{\"p\":0,\"f\":\"w\",\"a\":1,\"s\":\"ok\",\"t0\":0,\"t1\":3}\n"
             "{\"p\":0,\"f\":\"w\",\"a\":2,\"s\":\"ok\",\"t0\":1,\"t1\":4}"),
-      "f:3: process 0 has a call open already");
+      "f:3: process 0 already has a pending operation");
   EXPECT_EQ(Told("{:process 0, :type :invoke, :f :write, :value 1, :value 2}"),
-            "f:1: :value comes twice");
+            "f:1: duplicate field :value");
   EXPECT_EQ(Lines(R"({"p":0,"f":"w","a":1,"s":"ok","t0":0,"t1":1,"t1":null})"),
-            "f:2: 't1' comes twice");
+            "f:2: duplicate field 't1'");
   EXPECT_EQ(Told("start,end,op,value\n1,2,write,1,1\n"),
-            "f:2: the header has 4 columns, here are 5");
+            "f:2: the header has 4 columns, but this row has 5");
 }
 
 TEST(ReadHistory, AnEventMaySayMoreThanItsType) {
@@ -162,23 +162,23 @@ TEST(ReadHistory, NamesElleWhereThereIsNoOrderInTime) {
 TEST(ReadHistory, NoticesALastLineThatIsCutShort) {
   EXPECT_TRUE(Lines(R"({"p":0,"f":"w","a":1,"s)").starts_with("f:2: "));
   EXPECT_EQ(Told("0 :invoke :read nil\n0 :ok :re"),
-            "f:2: it returns from re, and read was called");
+            "f:2: the response is for re, but the pending operation is read");
   EXPECT_EQ(Told("{:process 0, :type :invoke, :f :get, :key"),
-            "f:1: the map ends too early");
+            "f:1: unterminated map");
   EXPECT_EQ(Told("[{:process 0, :type :invoke, :f :get}\n"),
-            "f:1: it ends too early: no ']'");
+            "f:1: unexpected end of input: missing ']'");
   EXPECT_EQ(Told("{:process 0, :type :invoke, :f :get}\n#jepsen.history.Op"),
-            "f:2: nothing follows #jepsen.history.Op");
+            "f:2: expected a value after #jepsen.history.Op");
   EXPECT_EQ(Told(R"({"format":"lin-ops-1","n":3})"),
-            "f:1: the header promises 3 operations, here are 0");
+            "f:1: the header declares 3 operations, but the file has 0");
 }
 
 TEST(ReadHistory, ARecordThatIsCutOffIsWrongWhereItStands) {
   const std::string edn = "{:process 0 :type :invoke :f :get}\n";
   EXPECT_EQ(Told(edn + "{:process 0 :type :ok :f :get\n" + edn + edn),
-            "f:2: the map ends too early");
+            "f:2: unterminated map");
   EXPECT_EQ(Told("[" + edn + " {:process 0 :type :ok\n  :f :get\n " + edn),
-            "f:3: the map ends too early");
+            "f:3: unterminated map");
   const std::string json = R"({"p":0,"f":"r","s":"ok","t0":1,"t1":2})"
                            "\n";
   for (const std::string cut : {"{\"p\":0,\"f\"\n", "{\"p\":0,\"f\":\"r\n",
@@ -204,19 +204,19 @@ TEST(ReadHistory, AKnownFieldWithoutAMeaningIsAnErrorInLinOps) {
   };
   EXPECT_EQ(
       wrong("queue", R"({"p":0,"f":"enq","a":1,"o":2,"s":"ok","t0":0,"t1":1})"),
-      "f:2: it sees nothing");
+      "f:2: this operation cannot have a result");
   EXPECT_EQ(
       wrong("queue", R"({"p":0,"f":"enq","a":null,"s":"ok","t0":0,"t1":1})"),
-      "f:2: null cannot be in a queue");
+      "f:2: nil cannot be enqueued");
   EXPECT_EQ(wrong("register",
                   R"({"p":0,"f":"r","a":1,"o":2,"s":"ok","t0":0,"t1":1})"),
-            "f:2: 'a' has no meaning here");
+            "f:2: field 'a' is not allowed for this function");
   EXPECT_EQ(wrong("register",
                   R"({"p":0,"f":"w","a":1,"b":2,"s":"ok","t0":0,"t1":1})"),
-            "f:2: 'b' has no meaning here");
+            "f:2: field 'b' is not allowed for this function");
   EXPECT_EQ(
       wrong("register", R"({"p":0,"f":"r","o":2,"s":"unknown","t0":0,"t1":1})"),
-      "f:2: 'o' has no meaning where nobody knows how it ended");
+      "f:2: field 'o' is not allowed when the outcome is unknown");
   for (const std::string fields :
        {R"("f":"dequeue","b":1)", R"("f":"pop","b":1)", R"("f":"drain","b":1)",
         R"("f":"drain","a":1)", R"("f":"contains","a":1,"b":1)",
@@ -224,14 +224,15 @@ TEST(ReadHistory, AKnownFieldWithoutAMeaningIsAnErrorInLinOps) {
         R"("f":"acquire","a":1)"}) {
     const std::string told = Told("{\"format\":\"lin-ops-1\"}\n{" + fields +
                                   R"(,"p":0,"s":"ok","t0":0,"t1":1})");
-    EXPECT_TRUE(told.ends_with("has no meaning here")) << fields << told;
+    EXPECT_TRUE(told.ends_with("is not allowed for this function"))
+        << fields << told;
   }
   EXPECT_EQ(wrong("list", R"({"p":0,"f":"w","a":5,"s":"ok","t0":0,"t1":1})"),
-            "f:2: its argument is no list");
+            "f:2: the argument is not a list");
   EXPECT_EQ(wrong("set", R"({"p":0,"f":"r","o":5,"s":"ok","t0":0,"t1":1})"),
-            "f:2: what it saw is no list");
+            "f:2: the result is not a list");
   EXPECT_EQ(wrong("tree", R"({"p":0,"f":"r","o":5,"s":"ok","t0":0,"t1":1})"),
-            "f:1: there is no model 'tree'");
+            "f:1: unknown model 'tree'");
 }
 
 TEST(ReadHistory, CountsWhatIsLeftOut) {
@@ -256,17 +257,17 @@ TEST(ReadHistory, FieldsWithoutAMeaningAreNamed) {
   EXPECT_EQ(loaded->unused_fields, std::vector<std::string>{"node"});
   EXPECT_EQ(Told("{:process 0, :type :invoke, :f :write, :value 1}",
                  {.fields = {{"process", "who"}}}),
-            "f:1: nowhere is a field 'who'");
+            "f:1: no record has the field 'who'");
   EXPECT_EQ(Told("start,end,op,value\n1,2,write,1\n",
                  {.fields = {{"call", "begun"}}}),
-            "f:1: nowhere is a field 'begun'");
+            "f:1: no record has the field 'begun'");
   EXPECT_EQ(Told(R"({"p":0,"f":"r","s":"ok","t0":1,"t1":2})",
                  {.fields = {{"process", "who"}}}),
-            "f:1: files of lin-ops-1 always have the same fields, so that "
-            "--fields 'who' has no meaning");
+            "f:1: the field names of lin-ops-1 are fixed, so --fields 'who' "
+            "does not apply");
   EXPECT_EQ(
       Told("start,end,op,value\n1,2,write,1\n", {.fields = {{"key", "id"}}}),
-      "f:1: nowhere is a field 'id'");
+      "f:1: no record has the field 'id'");
 }
 
 TEST(ReadHistory, TheLinesOrderEventsUnlessTheirTimesAreAskedFor) {

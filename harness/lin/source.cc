@@ -54,7 +54,7 @@ raft::Result<Source> Source::Read(const std::string& path) {
     }
     if (code != Z_OK && code != Z_STREAM_END) {
       return Fail(raft::ErrorCode::kBadBytes, path,
-                  fmt::format("it is packed, and damaged or cut short ({})",
+                  fmt::format("corrupt or truncated gzip file ({})",
                               why.substr(why.find(": ") + 2)));
     }
     if (read < static_cast<int>(chunk)) break;
@@ -64,7 +64,7 @@ raft::Result<Source> Source::Read(const std::string& path) {
   if (text.starts_with("\xef\xbb\xbf")) source.begin_ = 3;
   if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
     return Fail(raft::ErrorCode::kBadBytes, path,
-                "it is UTF-16; it must be UTF-8");
+                "the file is UTF-16; convert it to UTF-8");
   }
   return source;
 }

@@ -59,10 +59,9 @@ bool BlamesNil(const Verdict& verdict) {
 }  // namespace
 
 std::string HintOf(const Verdict& verdict) {
-  return BlamesNil(verdict)
-             ? "If a read of nil says nothing here, as in Knossos, say "
-               "--nil-says-nothing"
-             : "";
+  return BlamesNil(verdict) ? "If nil means that a read's result is unknown, "
+                              "as in Knossos, use --nil-says-nothing"
+                            : "";
 }
 
 std::string WhyNothing(const Loaded& loaded) {
@@ -72,12 +71,13 @@ std::string WhyNothing(const Loaded& loaded) {
   }
   const std::string left_out = InWords(loaded.left_out);
   if (operations.empty()) {
-    return left_out.empty() ? "there is no operation in it"
-                            : "there is nothing to check but " + left_out;
+    return left_out.empty() ? "the history has no operations"
+                            : "no operations to check; ignored " + left_out;
   }
   return fmt::format(
-      "nobody knows how {} ended{}", Plural(operations.size(), "operation"),
-      left_out.empty() ? "" : ", and else there is but " + left_out);
+      "no completed operations, and {} with an unknown outcome{}",
+      Plural(operations.size(), "operation"),
+      left_out.empty() ? "" : "; ignored " + left_out);
 }
 
 int ExitCodeOf(const Verdict& verdict) {

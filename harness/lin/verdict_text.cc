@@ -21,8 +21,9 @@ std::string PartsInText(const Verdict& verdict) {
                verdict.report.parts.size() > 1) {
       const std::string& key = history.keys[part.key];
       text += fmt::format(
-          "  {}{}; the {} gave up there.\n",
-          key.empty() ? "Of a part, " : fmt::format("Of key '{}', ", key),
+          "  {}: {} (algorithm: {}).\n",
+          key.empty() ? "Undecided partition"
+                      : fmt::format("Undecided key '{}'", key),
           lin::DecidedInWords(history, part.part, part.finding.decided_until),
           part.engine);
     }
@@ -38,22 +39,23 @@ std::string InText(const Verdict& verdict) {
   if (!verdict.nothing.empty()) {
     text += fmt::format("undecided: {}\n", verdict.nothing);
   } else {
-    text += fmt::format("{} ({}, {}, {})\n", NameOf(verdict.report.verdict),
-                        loaded.model,
+    text += fmt::format("{} ({} model, {}, algorithm: {})\n",
+                        NameOf(verdict.report.verdict), loaded.model,
                         Plural(loaded.history.operations.size(), "operation"),
                         EnginesOf(verdict.report));
     if (verdict.report.verdict == lin::Verdict::kUndecided) {
-      text += fmt::format("  Of all, {}.\n",
-                          lin::DecidedInWords(loaded.history, verdict.report));
+      text += fmt::format(
+          "  The search reached its limit (see --budget and --memory): {}.\n",
+          lin::DecidedInWords(loaded.history, verdict.report));
     }
     text += PartsInText(verdict);
     const std::string hint = HintOf(verdict);
     if (!hint.empty()) text += fmt::format("  {}.\n", hint);
     const std::string left_out = InWords(loaded.left_out);
-    if (!left_out.empty()) text += fmt::format("  Left out: {}.\n", left_out);
+    if (!left_out.empty()) text += fmt::format("  Ignored: {}.\n", left_out);
   }
   if (!loaded.unused_fields.empty()) {
-    text += fmt::format("  Fields without a meaning here: {}.\n",
+    text += fmt::format("  Unused fields: {}.\n",
                         fmt::join(loaded.unused_fields, ", "));
   }
   for (const std::string& note : loaded.notes) {

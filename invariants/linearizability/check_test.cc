@@ -150,13 +150,14 @@ TEST(Explain, NamesAStaleReadAndWhoWroteWhatItSaw) {
   Shrink(history, model, part.part, part.finding);
   EXPECT_EQ(part.finding.conflict.size(), 2u);
   const std::string words = Explain(history, model, part);
-  EXPECT_NE(words.find("two values had to be there at once"), std::string::npos)
-      << words;
-  EXPECT_NE(words.find("#15 process 1 read 2"), std::string::npos) << words;
-  EXPECT_NE(words.find("2 was written last by #4 (called at 8"),
+  EXPECT_NE(words.find("would have to hold two values at once"),
             std::string::npos)
       << words;
-  EXPECT_EQ(words.find("Fewer may do"), std::string::npos) << words;
+  EXPECT_NE(words.find("#15 process 1: read 2"), std::string::npos) << words;
+  EXPECT_NE(words.find("Value 2 was last written by #4 (called at 8"),
+            std::string::npos)
+      << words;
+  EXPECT_EQ(words.find("may not be minimal"), std::string::npos) << words;
 }
 
 TEST(Explain, SaysWhereFewerMayDo) {
@@ -182,7 +183,7 @@ TEST(Explain, SaysWhereFewerMayDo) {
   PartReport& other = report.parts.front();
   Shrink(history, model, other.part, other.finding);
   EXPECT_GT(other.finding.conflict.size(), 64u);
-  EXPECT_NE(Explain(history, model, other).find("Fewer may do"),
+  EXPECT_NE(Explain(history, model, other).find("may not be minimal"),
             std::string::npos);
 }
 

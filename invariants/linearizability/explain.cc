@@ -16,8 +16,9 @@ namespace {
 std::string_view ReasonOf(const Finding& finding) {
   if (!finding.reason.empty()) return finding.reason;
   return finding.conflict.size() == 1
-             ? "at no time can it have been so"
-             : "no order gives the answers that were seen";
+             ? "the result is impossible at every point between the call and "
+               "the return"
+             : "no order of the operations produces the observed results";
 }
 
 // The operation of the conflict that returned last, as a position: the others
@@ -39,8 +40,7 @@ uint32_t LastOf(const History& history, const PartReport& report) {
 std::string When(const History& history, const Operation& operation) {
   const Time called_at = history.ToldOf(operation.called_at);
   if (operation.returned_at == kNever) {
-    return fmt::format("called at {}, and nobody knows how it ended",
-                       called_at);
+    return fmt::format("called at {}, outcome unknown", called_at);
   }
   return fmt::format("called at {}, returned at {}", called_at,
                      history.ToldOf(operation.returned_at));
@@ -49,7 +49,7 @@ std::string When(const History& history, const Operation& operation) {
 // `process 3 read 5`, without when.
 std::string InWords(const Model& model, const History& history,
                     const Operation& operation) {
-  return fmt::format("process {} {}", history.values.Text(operation.process),
+  return fmt::format("process {}: {}", history.values.Text(operation.process),
                      DeedInWords(model, history, operation));
 }
 
@@ -93,18 +93,18 @@ std::string WhoWrote(const History& history, const PartReport& report) {
   for (const auto& [value, writes] : seen) {
     if (writes.until == kAlways || value == kNil) continue;
     if (writes.count == 0) {
-      text += fmt::format("  Nobody had written {} by then.\n",
+      text += fmt::format("  No operation had written {} by then.\n",
                           history.values.Text(value));
       continue;
     }
     const Operation& last = history.operations[writes.last];
-    text += fmt::format("  {} was written last by #{} ({})",
+    text += fmt::format("  Value {} was last written by #{} ({})",
                         history.values.Text(value), history.IdOf(writes.last),
                         When(history, last));
     text += writes.count == 1
                 ? ".\n"
-                : fmt::format(", and {} time{} before.\n", writes.count - 1,
-                              writes.count == 2 ? "" : "s");
+                : fmt::format(", and {} time{} before that.\n",
+                              writes.count - 1, writes.count == 2 ? "" : "s");
   }
   return text;
 }
@@ -118,9 +118,8 @@ std::string Explain(const History& history, const Model& model,
   const size_t count = finding.conflict.size();
   const std::string& key = history.keys[report.key];
   std::string text = fmt::format(
-      "  Of {}{} {} {} in conflict: {}.\n", Operations(report.part.size()),
-      key.empty() ? "" : fmt::format(" on key '{}'", key), count,
-      count == 1 ? "is" : "are", ReasonOf(finding));
+      "  Conflict in {} of {}{}: {}.\n", count, Operations(report.part.size()),
+      key.empty() ? "" : fmt::format(" on key '{}'", key), ReasonOf(finding));
   const auto id = [&](uint32_t position) {
     return history.IdOf(report.part[position]);
   };
@@ -135,18 +134,18 @@ std::string Explain(const History& history, const Model& model,
     text += fmt::format("    and {} more\n", count - kShown);
   }
   if (finding.fewer_may_do) {
-    text += "  Fewer may do, but that takes too long to find out.\n";
+    text += "  This set may not be minimal: minimization reached its limit.\n";
   }
   if (finding.stands_alone && model.kind == Kind::kRegister) {
     text += WhoWrote(history, report);
   }
   if (finding.order.size() > 1) {
-    text += fmt::format("  Without #{} they can have happened in the order",
+    text += fmt::format("  Without #{}, a valid order is",
                         id(LastOf(history, report)));
     for (const uint32_t position : finding.order) {
       text += fmt::format(" #{}", id(position));
     }
-    text += "; with it, in none.\n";
+    text += ".\n";
   }
   return text;
 }
@@ -164,18 +163,19 @@ std::string DecidedInWords(const History& history, Part part, Time until) {
     called += history.operations[index].called_at < until ? 1 : 0;
     returned += history.operations[index].returned_at < until ? 1 : 0;
   }
-  if (called == 0) return "nothing is decided";
+  if (called == 0) return "no prefix was verified";
   return fmt::format(
-      "it is linearizable until time {}, when {} of {} had been called and {} "
-      "had returned",
+      "the history is linearizable until time {}, when {} of {} had been "
+      "called and {} had returned",
       history.ToldOf(until), called, Operations(part.size()), returned);
 }
 
 std::string InOneLine(const History& history, const Model& model,
                       const PartReport& report) {
   const uint32_t last = report.part[LastOf(history, report)];
-  return fmt::format("{}, after all that was answered before: {}",
-                     InWords(model, history, history.operations[last]),
+  return fmt::format("cannot linearize process {}'s operation ({}): {}",
+                     history.values.Text(history.operations[last].process),
+                     DeedInWords(model, history, history.operations[last]),
                      ReasonOf(report.finding));
 }
 

@@ -33,12 +33,12 @@ std::string WrongFor(const Model& model, const History& history) {
   for (size_t i = 0; i < history.operations.size(); ++i) {
     const Operation& operation = history.operations[i];
     if (!model.Knows(operation.verb)) {
-      return fmt::format("operation {}: the model {} has no {}",
+      return fmt::format("operation {}: the {} model does not support {}",
                          history.IdOf(i), model.name, NameOf(operation.verb));
     }
     const std::string_view wrong = model.wrong(operation, history.values);
     if (wrong.empty()) continue;
-    return fmt::format("operation {}, {} of a {}: {}", history.IdOf(i),
+    return fmt::format("operation {} ({}, {} model): {}", history.IdOf(i),
                        NameOf(operation.verb), model.name, wrong);
   }
   return {};

@@ -170,7 +170,7 @@ TEST(Models, SayWhatIsWrongWithAnOperation) {
     return WrongFor(*FindModel(model), story.history);
   };
   EXPECT_EQ(wrong("queue", Verb::kRead, kNil, 1),
-            "operation 0: the model queue has no read");
+            "operation 0: the queue model does not support read");
   EXPECT_NE(wrong("list", Verb::kWrite, 1, kUnseen), "");
   EXPECT_NE(wrong("set", Verb::kRead, kNil, 1), "");
   EXPECT_NE(wrong("queue", Verb::kEnqueue, kNil, kUnseen), "");

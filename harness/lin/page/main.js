@@ -6,10 +6,11 @@ const history_ = JSON.parse(document.getElementById('history').textContent);
 const ops = history_.operations;
 const lanes = history_.lanes;
 const byId = (id) => document.getElementById(id);
+const plural = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 const canvas = byId('lanes');
 const pen = canvas.getContext('2d');
 const OUTCOMES = ['ok', 'failed', 'unknown'];
-const KINDS = ['it saw something', 'it changed something', 'both'];
+const KINDS = ['read', 'write', 'read and write'];
 const TOP = 24;
 const LEFT = Math.min(110, 14 + 7 * Math.max(...lanes.map((l) => l.length), 4));
 let from = 0, to = 1, top_ = 0, chosen = -1;
@@ -34,6 +35,9 @@ const lowerBound = (count, isBefore) => {
 // By lane, its row in the picture, or -1: only where something happens there is
 // one.
 let rows = lanes.map((_, lane) => lane), rowCount = lanes.length;
+const collator = new Intl.Collator('en', {numeric: true});
+const lanesByName =
+    [...lanes.keys()].sort((a, b) => collator.compare(lanes[a], lanes[b]));
 // Of the picture that was drawn last: its width, and the height of a row.
 let wide = 1, each = 1;
 const xOf = (time) => LEFT + (time - from) / (to - from) * (wide - LEFT);
@@ -82,9 +86,10 @@ function layOut(first, last) {
     }
   }
   rowCount = 0;
-  rows = busy.map((is) => is ? rowCount++ : -1);
+  for (const lane of lanesByName) rows[lane] = busy[lane] ? rowCount++ : -1;
   byId('before').textContent = before === 0 ? '' :
-      `${before} earlier without a known end may still take effect.`;
+      `${plural(before, 'earlier operation')} with an unknown outcome ` +
+          'may still take effect.';
 }
 
 // Where most operations are narrower than a line, those that would stand upon
@@ -103,6 +108,21 @@ function drawNarrow(op, y, height) {
   return true;
 }
 
+// Returns the longest label that fits in `width` pixels, or ''. Labels are not
+// clipped, because "read 1" cut from "read 15" would show a wrong value.
+function labelFor(words, place, width) {
+  const short = words.replace(/^attempted (.*)/, '$1?')
+                    .replace(/^compare-and-set from ([\w:.-]+|"\w*") to /,
+                             'cas $1→')
+                    .replace(/^(cas \S+), which failed/, '$1');
+  const shortest = short.replace(/^read /, 'r ').replace(/^write /, 'w ');
+  const verb = short.match(/^[\w-]*/)[0] + '…';
+  const labels = [words, short, shortest];
+  const numbered = place === null ? [] : labels.map((l) => `${place}: ${l}`);
+  return [...numbered, ...labels, verb].find(
+      (label) => pen.measureText(label).width <= width) ?? '';
+}
+
 function drawOne(i) {
   const y = yOf(ops[i][0]) + 3, height = each - 7;
   if (ops[i][2] !== null && !ops[i][7] && i !== chosen &&
@@ -113,7 +133,7 @@ function drawOne(i) {
   const [, called, returned, kind, outcome, words, place, bad] = ops[i];
   const open = returned === null;
   const x = Math.max(xOf(called), LEFT - 20);
-  const width = open ? Math.min(60, each) :
+  const width = open ? Math.min(72, wide / 12) :
                        Math.max(2, Math.min(xOf(returned), wide + 20) - x);
   pen.fillStyle = pen.strokeStyle =
       bad ? colours.bad : colours[OUTCOMES[outcome]];
@@ -130,13 +150,27 @@ function drawOne(i) {
     pen.lineWidth = 3;
     pen.stroke();
   }
-  if (width < 40) return;
-  pen.save();
-  pen.clip();
+  if (width < 30) return;
+  const left = Math.max(x + (kind === 2 ? height / 2 + 2 : 4), LEFT + 2);
+  const right = Math.min(x + width, wide) - 3;
   pen.fillStyle = colours.label;
-  pen.fillText((place === null ? '' : place + ': ') + words,
-               x + (kind === 2 ? height / 2 + 4 : 8), y + height / 2 + 1);
-  pen.restore();
+  pen.fillText(labelFor(words, place, right - left), left, y + height / 2 + 1);
+}
+
+// Draws ticks at round offsets from the first call, as many as have room.
+function drawAxis() {
+  pen.fillText('time', 8, 12);
+  const room = Math.max(70, pen.measureText(told(to)).width + 24);
+  const least = Math.max(1, (to - from) * room / (wide - LEFT));
+  const power = 10 ** Math.floor(Math.log10(least));
+  const step = power * [1, 2, 5, 10].find((n) => n * power >= least);
+  const first = Math.max(0, Math.ceil(from / step));
+  for (let i = 0; i <= (to - from) / step; ++i) {
+    const time = (first + i) * step, x = xOf(time), label = told(time);
+    if (x + 4 + pen.measureText(label).width > wide) break;
+    pen.fillRect(x, 6, 1, TOP - 6);
+    pen.fillText(label, x + 4, 12);
+  }
 }
 
 function draw() {
@@ -182,13 +216,7 @@ function draw() {
     const y = yOf(lane) + each / 2;
     if (y > TOP - 4 && y < high + each) pen.fillText(name, 8, y, LEFT - 12);
   });
-  const marks = wide < 600 ? 2 : 4;
-  for (let i = 0; i <= marks; ++i) {
-    const time = from + (to - from) * i / marks;
-    pen.textAlign = i === marks ? 'right' : i === 0 ? 'left' : 'center';
-    pen.fillText(told(time), Math.min(xOf(time), wide - 4), 12);
-  }
-  pen.textAlign = 'left';
+  drawAxis();
   canvas.dataset.drawn = drawn;
   canvas.dataset.from = from;
   canvas.dataset.to = to;
@@ -214,10 +242,10 @@ function tell(i) {
   const [lane, called, returned, kind, outcome, words, place, bad] = ops[i];
   return `#${history_.ids[i]} ${lanes[lane]}\n${words}\n` +
       `called at ${told(called)}, ` +
-      (returned === null ? 'and nobody knows how it ended' :
+      (returned === null ? 'outcome unknown' :
                            `returned at ${told(returned)}`) +
-      (outcome === 1 ? '\nit found another value' : '') +
-      (place === null ? '' : `\n${place}. in the order of its key`) +
+      (outcome === 1 ? '\nfailed: the value differed' : '') +
+      (place === null ? '' : `\nposition ${place} in the linearization`) +
       (bad ? '\nin conflict' : '');
 }
 
@@ -353,6 +381,8 @@ function addToLegend(words, colour, kind, open) {
 
 function start() {
   readColours();
+  byId('summary').textContent = 'Raftproof linearizability check · ' +
+      `${history_.model} model · ${plural(ops.length, 'operation')}`;
   byId('title').textContent = history_.title;
   const verdict = byId('verdict');
   verdict.textContent = history_.verdict;
@@ -365,15 +395,21 @@ function start() {
     if (ops.some((op) => op[3] === kind)) addToLegend(words, 'ok', kind, false);
   });
   if (ops.some((op) => op[4] === 1)) {
-    addToLegend('it found another value', 'failed', 2, false);
+    addToLegend('failed compare-and-set', 'failed', 2, false);
   }
   if (ops.some((op) => op[2] === null)) {
-    addToLegend('nobody knows how it ended', 'unknown', 1, true);
+    addToLegend('outcome unknown', 'unknown', 1, true);
   }
   const bad = ops.some((op) => op[7]);
   if (bad) addToLegend('in conflict', 'bad', 1, false);
   byId('to-conflict').disabled = !bad;
-  byId('conflict-part').hidden = !bad;
+  byId('conflict-part').hidden = byId('explanation-part').hidden = !bad;
+  byId('explanation').textContent = history_.explanation.replace(/^  /gm, '');
+  if (ops.some((op) => op[6] !== null)) {
+    const item = document.createElement('li');
+    item.textContent = 'N: position in the linearization';
+    byId('legend').append(item);
+  }
 }
 
 start();
@@ -381,7 +417,7 @@ ops.forEach((op, i) => {
   if (!op[7]) return;
   const item = document.createElement('li');
   item.tabIndex = 0;
-  item.textContent = `#${history_.ids[i]} ${lanes[op[0]]} ${op[5]}`;
+  item.textContent = `#${history_.ids[i]} ${lanes[op[0]]}: ${op[5]}`;
   item.addEventListener('click', () => choose(i, true));
   item.addEventListener('focus', () => choose(i, true));
   byId('conflict').append(item);

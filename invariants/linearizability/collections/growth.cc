@@ -92,7 +92,8 @@ class Grower {
       if (says == Says::kIsThere) continue;
       if (says == Says::kIsNew) {
         if (member.is_told) {
-          return Fail({member.adder, i}, "both were the first to add the same");
+          return Fail({member.adder, i},
+                      "two adds both reported the same element as new");
         }
         member.is_told = true;
         member.adder = i;
@@ -139,11 +140,12 @@ class Grower {
       list = rest;
       const uint32_t number = numbers_.Find(element);
       if (number == ValueIndex::kNone || members_[number].adder == kNoOne) {
-        return Fail({read}, "nobody added what it saw");
+        return Fail({read},
+                    "an operation observed an element that was never added");
       }
       Member& member = members_[number];
       if (member.read_by == read) {
-        return Fail({read}, "it saw the same element twice");
+        return Fail({read}, "a read returned the same element twice");
       }
       member.read_by = read;
       if (member.level != kNoOne) continue;
@@ -158,7 +160,8 @@ class Grower {
   bool BlameChain(uint32_t read) {
     for (const Member& member : members_) {
       if (member.level == kNoOne || member.read_by == read) continue;
-      return Fail({member.read_by, read}, "each saw what the other one missed");
+      return Fail({member.read_by, read},
+                  "each of two reads returned an element that the other lacks");
     }
     return true;  // Never: it has fewer elements than are there.
   }
@@ -189,7 +192,8 @@ class Grower {
       conflict.push_back(levels_[wait.level].front());
     }
     return Fail(std::move(conflict),
-                "one returned before what had to come first was called");
+                "an operation returned before an operation that must precede "
+                "it was called");
   }
 
   bool Schedule() {
@@ -232,7 +236,8 @@ class Grower {
       if (says == Says::kIsMissing) {
         steps_.push_back({At(i).called_at, 0, i});
       } else if (member.adder == kNoOne) {
-        return Fail({i}, "nobody added what it saw");
+        return Fail({i},
+                    "an operation observed an element that was never added");
       } else if (!Add(i, added_at_[number], member.level,
                       2 * member.level + 2)) {
         return false;

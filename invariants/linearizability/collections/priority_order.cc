@@ -30,15 +30,15 @@ class Orderer {
     for (const uint32_t i : by_element) {
       if (!Place(i)) {
         return Blame(stays_.all[i].when_taken, i,
-                     "something less was there all the time that it was taken");
+                     "a smaller element was present throughout the delete-min");
       }
     }
     for (const Visit& visit : stays_.empty) {
       const uint32_t slot = FreeFrom(visit.when.first);
       if (slot > visit.when.last) {
-        Finding finding =
-            Blame(visit.when, kNoOne,
-                  "something was there all the time that one found nothing");
+        Finding finding = Blame(visit.when, kNoOne,
+                                "a removal returned empty, but the collection "
+                                "was never empty during that call");
         finding.conflict.push_back({visit.position});
         return finding;
       }

@@ -124,8 +124,7 @@ class Orderer {
     // Another moment for those that found nothing may be better.
     if (!only_stays) return {};
     return MakeConflict(stays_, path,
-                        "they did not come out in the order in which they were "
-                        "put in");
+                        "elements were not dequeued in FIFO order");
   }
 
   // All as early as can be.

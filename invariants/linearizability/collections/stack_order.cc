@@ -133,7 +133,7 @@ class Orderer {
     return MakeConflict(
         stays_,
         Covering(stays_, std::move(among), {stretch.first, stretch.end - 1}),
-        "none of them can have lain below all others");
+        "elements were not popped in LIFO order");
   }
 
   const Stays& stays_;

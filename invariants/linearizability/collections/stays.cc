@@ -71,13 +71,13 @@ class Maker {
     }
     const uint32_t number = numbers_.Find(dequeue.result);
     if (number == ValueIndex::kNone) {
-      Break({{i}}, "nobody put in what it took");
+      Break({{i}}, "a removal returned an element that was never inserted");
       return true;
     }
     Stay& stay = stays_.all[number];
     if (stay.taken != kNoOne) {
       Break({{stay.put}, {stay.taken}, {i}},
-            "both took what was put in only once");
+            "an element was inserted once but removed twice");
       return true;
     }
     stay.taken = i;
@@ -86,7 +86,7 @@ class Maker {
         std::max(stay.when_taken.first, stay.when_put.first);
     stay.when_put.last = std::min(stay.when_put.last, stay.when_taken.last);
     if (stay.when_taken.first > stay.when_taken.last) {
-      Break({{stay.put}, {i}}, "it was taken out before it was put in");
+      Break({{stay.put}, {i}}, "an element was removed before it was inserted");
       return true;
     }
     if (dequeue.argument != kNil) NoteDrain(number, dequeue);

@@ -12,7 +12,8 @@ Finding Blame(const Stays& stays, const Visit& visit) {
   }
   Finding finding =
       MakeConflict(stays, Covering(stays, std::move(all), visit.when),
-                   "something was there all the time that one found nothing");
+                   "a removal returned empty, but the collection was never "
+                   "empty during that call");
   finding.conflict.push_back({visit.position});
   return finding;
 }

@@ -57,17 +57,17 @@ bool IsPure(const Operation& operation, const Values& values) {
 
 std::string_view Wrong(const Operation& operation, const Values& values) {
   if (!etcd::RequestOf(values, operation.argument)) {
-    return "its argument is no request to etcd";
+    return "the argument is not an etcd request";
   }
   return operation.result == kUnseen ||
                  etcd::ResponseOf(values, operation.result)
              ? ""
-             : "what it saw is no response of etcd";
+             : "the result is not an etcd response";
 }
 
 constexpr auto kModels = std::to_array<Model>({
     {.name = "etcd",
-     .claim = "etcd's store of all keys, with its revisions and leases",
+     .claim = "etcd's key-value store, with revisions and leases",
      .verbs = BitOf(Verb::kTransaction),
      .step = Step,
      .is_pure = IsPure,

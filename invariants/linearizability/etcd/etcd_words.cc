@@ -15,14 +15,14 @@ std::string RangeInWords(const Values& values, const Range& range) {
     words = fmt::format("get [{}, {})", values.Text(range.start),
                         values.Text(range.end));
   }
-  if (range.limit != 0) words += fmt::format(", at most {}", range.limit);
+  if (range.limit != 0) words += fmt::format(", limit {}", range.limit);
   return words;
 }
 
 std::string DeedInWords(const Values& values, const Deed& deed) {
   switch (deed.what) {
     case Deed::What::kPut:
-      return fmt::format("put {} {}", values.Text(deed.key),
+      return fmt::format("put {} = {}", values.Text(deed.key),
                          values.Text(deed.value));
     case Deed::What::kDelete:
       return "delete " + values.Text(deed.key);
@@ -60,12 +60,12 @@ std::string RequestInWords(const Values& values, const Request& request) {
       const std::string words = RangeInWords(values, request.range);
       return request.revision == 0
                  ? words
-                 : fmt::format("{} of revision {}", words, request.revision);
+                 : fmt::format("{} as of revision {}", words, request.revision);
     }
     case Request::What::kGrant:
-      return fmt::format("grant the lease {}", values.Text(request.lease));
+      return fmt::format("grant lease {}", values.Text(request.lease));
     case Request::What::kRevoke:
-      return fmt::format("revoke the lease {}", values.Text(request.lease));
+      return fmt::format("revoke lease {}", values.Text(request.lease));
     case Request::What::kDefragment:
       return "defragment";
     default:
@@ -75,13 +75,13 @@ std::string RequestInWords(const Values& values, const Request& request) {
 
 std::string ResponseInWords(const Values& values, const Response& response) {
   constexpr size_t kShown = 3;
-  std::string words = response.failed ? ", but that did not hold" : "";
+  std::string words = response.failed ? ", condition failed" : "";
   size_t count = 0;
   for (const Found& found : response.found) {
     for (const Entry& entry : found.entries) {
       if (++count > kShown) continue;
       words += fmt::format(
-          "{}{} {} of revision {}", count == 1 ? ", found " : ", ",
+          "{}{} = {} (revision {})", count == 1 ? ", found " : ", ",
           values.Text(entry.key), values.Text(entry.value), entry.modified);
     }
   }
@@ -93,7 +93,7 @@ std::string ResponseInWords(const Values& values, const Response& response) {
 
 std::string InWords(const Values& values, const Operation& operation) {
   const auto request = RequestOf(values, operation.argument);
-  if (!request) return "ask for something";
+  if (!request) return "unrecognized request";
   const auto response = ResponseOf(values, operation.result);
   return RequestInWords(values, *request) +
          (response ? ResponseInWords(values, *response) : "");

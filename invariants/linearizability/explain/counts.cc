@@ -131,9 +131,10 @@ class Finder {
 }  // namespace
 
 const Model& CountsAmongOthers() {
-  static const Model kModel = {.name = "counts among others",
-                               .claim = "a counter that others count, too",
-                               .step = StepCounts};
+  static const Model kModel = {
+      .name = "counts among others",
+      .claim = "a counter that other operations also change",
+      .step = StepCounts};
   return kModel;
 }
 

@@ -53,7 +53,7 @@ bool MakesVersion(const Operation& operation) {
 const Model& VersionsAmongOthers() {
   static const Model kModel = {
       .name = "versions among others",
-      .claim = "a versioned register that others write, too",
+      .claim = "a versioned register that other operations also write",
       .step = StepVersions,
       .is_pure = [](const Operation&, const Values&) { return false; }};
   return kModel;

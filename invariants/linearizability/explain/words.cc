@@ -19,7 +19,8 @@ struct Spoken {
 
 Spoken SpokenOn(const Model& model) {
   if (model.kind == Kind::kStack) return {"push", "pop", "popped"};
-  if (model.kind == Kind::kPriorityQueue) return {"insert", "take", "took"};
+  if (model.kind == Kind::kPriorityQueue)
+    return {"insert", "delete-min", "removed the minimum"};
   return {};
 }
 
@@ -31,20 +32,20 @@ std::string Listed(const Values& values, Value argument) {
     const std::string key = values.Text(deed.key);
     const std::string value = values.Text(deed.value);
     if (deed.what == Deed::What::kWrite) {
-      words += fmt::format("write {} {}", key, value);
+      words += fmt::format("write {} = {}", key, value);
     } else if (deed.what == Deed::What::kAppend) {
       words += fmt::format("append {} to {}", value, key);
     } else if (deed.value == kUnseen) {
       words += fmt::format("read {}", key);
     } else {
-      words += fmt::format("read {}, which was {}", key, value);
+      words += fmt::format("read {} = {}", key, value);
     }
   }
   return words;
 }
 
 std::string ReadInWords(const Model& model, const Values& values, Value seen) {
-  if (seen == kUnseen) return "read something";
+  if (seen == kUnseen) return "read an unknown value";
   if (seen == kNil && model.kind == Kind::kSet) return "read the empty set";
   if (seen == kNil && model.kind == Kind::kList) return "read the empty list";
   if (model.name != "versioned-register") return "read " + values.Text(seen);
@@ -62,15 +63,15 @@ std::string ToldInWords(const Model& model, const Values& values,
   const Value told = operation.result;
   if (told == kUnseen) return {};
   if (model.name == "versioned-register") {
-    return fmt::format(", which made version {}", told);
+    return fmt::format(", new version {}", told);
   }
   if (model.kind != Kind::kSet) {
-    return fmt::format(", where it found {}", values.Text(told));
+    return fmt::format(", previous value {}", values.Text(told));
   }
   if (operation.verb == Verb::kRemove) {
-    return told == 1 ? ", which was there" : ", which was not there";
+    return told == 1 ? ", which was present" : ", which was absent";
   }
-  return told == 1 ? ", which was new" : ", which was there already";
+  return told == 1 ? ", which was new" : ", which was already present";
 }
 
 }  // namespace
@@ -79,25 +80,25 @@ std::string DeedInWords(const Model& model, const History& history,
                         const Operation& operation) {
   const Values& values = history.values;
   const bool unknown = operation.status == Status::kUnknown;
-  const std::string_view maybe = unknown ? "maybe " : "";
+  const std::string_view maybe = unknown ? "attempted " : "";
   const std::string argument = values.Text(operation.argument);
   const Spoken spoken = SpokenOn(model);
   switch (operation.verb) {
     case Verb::kRead:
       return ReadInWords(model, values, unknown ? kUnseen : operation.result);
     case Verb::kContains:
-      return fmt::format("asked for {}, which was {}there", argument,
-                         operation.result == 0 ? "not " : "");
+      return fmt::format("contains {} returned {}", argument,
+                         operation.result == 0 ? "false" : "true");
     case Verb::kEnqueue:
       return fmt::format("{}{} {}", maybe, spoken.put, argument);
     case Verb::kDequeue:
-      if (unknown) return fmt::format("maybe {} something", spoken.take);
+      if (unknown) return fmt::format("attempted {}", spoken.take);
       if (operation.result == kNil) {
-        return fmt::format("found nothing to {}", spoken.take);
+        return fmt::format("{} returned empty", spoken.take);
       }
       return fmt::format("{} {}", spoken.took,
                          operation.result == kUnseen
-                             ? "something"
+                             ? "(value unknown)"
                              : values.Text(operation.result));
     case Verb::kTransaction:
       if (model.name == "etcd") {

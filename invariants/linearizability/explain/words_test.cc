@@ -22,20 +22,20 @@ struct Case {
 TEST(Words, SayWhatTheModelDoes) {
   for (const Case& one : {
            Case{"versioned-register", Verb::kWrite, 3, 1,
-                "write 3, which made version 1"},
-           {"register", Verb::kWrite, 3, 1, "write 3, where it found 1"},
+                "write 3, new version 1"},
+           {"register", Verb::kWrite, 3, 1, "write 3, previous value 1"},
            {"set", Verb::kAdd, 3, 1, "add 3, which was new"},
-           {"set", Verb::kAdd, 3, 0, "add 3, which was there already"},
-           {"set", Verb::kRemove, 3, 1, "remove 3, which was there"},
+           {"set", Verb::kAdd, 3, 0, "add 3, which was already present"},
+           {"set", Verb::kRemove, 3, 1, "remove 3, which was present"},
            {"set", Verb::kRead, kNil, kNil, "read the empty set"},
            {"list", Verb::kRead, kNil, kNil, "read the empty list"},
            {"register", Verb::kRead, kNil, kNil, "read nil"},
            {"queue", Verb::kEnqueue, 3, kNothing, "enqueue 3"},
            {"stack", Verb::kEnqueue, 3, kNothing, "push 3"},
            {"stack", Verb::kDequeue, kNil, 3, "popped 3"},
-           {"stack", Verb::kDequeue, kNil, kNil, "found nothing to pop"},
+           {"stack", Verb::kDequeue, kNil, kNil, "pop returned empty"},
            {"priority-queue", Verb::kEnqueue, 3, kNothing, "insert 3"},
-           {"priority-queue", Verb::kDequeue, kNil, 3, "took 3"},
+           {"priority-queue", Verb::kDequeue, kNil, 3, "removed the minimum 3"},
        }) {
     History history;
     Operation operation;
@@ -78,18 +78,18 @@ TEST(Words, NameKeysAndRevisionsOfEtcd) {
   response.revision = 5;
   response.whole = true;
   response.found.push_back({{{key, 8, 4, 1}}, 1, 0});
-  EXPECT_EQ(words(), "get k1, found k1 8 of revision 4, at revision 5");
+  EXPECT_EQ(words(), "get k1, found k1 = 8 (revision 4), at revision 5");
   response.found.clear();
   request.what = etcd::Request::What::kTxn;
   etcd::Deed& put = request.success.emplace_back();
   put.what = etcd::Deed::What::kPut;
   put.key = key;
   put.value = 8;
-  EXPECT_EQ(words(), "put k1 8, at revision 5");
+  EXPECT_EQ(words(), "put k1 = 8, at revision 5");
   request.conditions.push_back({key, 3, 0});
   response.failed = true;
   EXPECT_EQ(words(),
-            "if the revision of k1 is 3: put k1 8, but that did not hold, at "
+            "if the revision of k1 is 3: put k1 = 8, condition failed, at "
             "revision 5");
 }
 

@@ -43,12 +43,13 @@ bool StepReentrant(State& state, const Operation& operation, Values&) {
 bool IsPure(const Operation&, const Values&) { return false; }
 
 std::string_view Wrong(const Operation& operation, const Values&) {
-  return operation.result == kUnseen ? "" : "it sees nothing";
+  return operation.result == kUnseen ? ""
+                                     : "this operation cannot have a result";
 }
 
 std::string_view WrongOnOwned(const Operation& operation,
                               const Values& values) {
-  return operation.argument == kNil ? "it does not say who"
+  return operation.argument == kNil ? "the operation specifies no owner"
                                     : Wrong(operation, values);
 }
 
@@ -56,19 +57,19 @@ constexpr uint32_t kVerbsOfAll = BitOf(Verb::kAcquire) | BitOf(Verb::kRelease);
 
 constexpr auto kModels = std::to_array<Model>({
     {.name = "mutex",
-     .claim = "a lock for each key, which anybody may release",
+     .claim = "a lock per key, which any process may release",
      .verbs = kVerbsOfAll,
      .step = StepMutex,
      .is_pure = IsPure,
      .wrong = Wrong},
     {.name = "owned-mutex",
-     .claim = "a lock for each key, which only who has it may release",
+     .claim = "a lock per key, which only its owner may release",
      .verbs = kVerbsOfAll,
      .step = StepOwned,
      .is_pure = IsPure,
      .wrong = WrongOnOwned},
     {.name = "reentrant-mutex",
-     .claim = "the same, which who has it may acquire again",
+     .claim = "a lock per key, which its owner may acquire repeatedly",
      .verbs = kVerbsOfAll,
      .step = StepReentrant,
      .is_pure = IsPure,

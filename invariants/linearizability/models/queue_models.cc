@@ -180,14 +180,15 @@ bool IsPureOnUnordered(const Operation&, const Values&) { return false; }
 // A dequeue that saw null would look like one that saw nothing.
 std::string_view Wrong(const Operation& operation, const Values&) {
   if (operation.verb == Verb::kEnqueue) {
-    if (operation.argument == kNil) return "null cannot be in a queue";
-    return operation.result == kUnseen ? "" : "it sees nothing";
+    if (operation.argument == kNil) return "nil cannot be enqueued";
+    return operation.result == kUnseen ? ""
+                                       : "this operation cannot have a result";
   }
   if (operation.argument == kNil) return "";
   return operation.argument >= 0 && operation.expected >= 0 &&
                  operation.result != kNil
              ? ""
-             : "it is no part of a drain";
+             : "a dequeue takes no argument unless it is part of a drain";
 }
 
 std::string_view WrongOnUnordered(const Operation& operation,
@@ -195,7 +196,7 @@ std::string_view WrongOnUnordered(const Operation& operation,
   // What is left out may have been empty, and taken nothing.
   if (operation.verb == Verb::kDequeue && operation.result == kUnseen &&
       operation.status == Status::kOk) {
-    return "it does not say what it took";
+    return "a completed dequeue needs a result";
   }
   return Wrong(operation, values);
 }
@@ -205,7 +206,7 @@ std::string_view WrongOnPriorities(const Operation& operation,
   const Value element =
       operation.verb == Verb::kEnqueue ? operation.argument : operation.result;
   if (element != kNil && element != kUnseen && !Values::IsInteger(element)) {
-    return "a priority is an integer between -2^61 and 2^61";
+    return "a priority must be an integer between -2^61 and 2^61";
   }
   return Wrong(operation, values);
 }
@@ -221,14 +222,15 @@ constexpr auto kModels = std::to_array<Model>({
      .is_pure = IsPure,
      .wrong = Wrong},
     {.name = "unordered-queue",
-     .claim = "a queue for each key out of which anything may come first",
+     .claim =
+         "a queue for each key, which may return its elements in any order",
      .verbs = kVerbsOfAll,
      .kind = Kind::kUnorderedQueue,
      .step = StepUnordered,
      .is_pure = IsPureOnUnordered,
      .wrong = WrongOnUnordered},
     {.name = "priority-queue",
-     .claim = "a queue for each key out of which the least number comes first",
+     .claim = "a queue for each key, which returns its smallest integer first",
      .verbs = kVerbsOfAll,
      .kind = Kind::kPriorityQueue,
      .step = StepPriorityQueue,

@@ -50,10 +50,10 @@ std::string_view NothingIsWrong(const Operation&, const Values&) { return ""; }
 bool IsListOrNil(Value value) { return value == kNil || Values::IsList(value); }
 
 std::string_view WrongOnLists(const Operation& operation, const Values&) {
-  if (!IsListOrNil(operation.argument)) return "its argument is no list";
+  if (!IsListOrNil(operation.argument)) return "the argument is not a list";
   return operation.result == kUnseen || IsListOrNil(operation.result)
              ? ""
-             : "what it saw is no list";
+             : "the result is not a list";
 }
 
 // Its state is the version, which is at least 1, and the value.
@@ -81,17 +81,17 @@ std::string_view WrongOnVersioned(const Operation& operation,
   if (seen == kUnseen) return "";
   if (operation.verb != Verb::kRead) {
     if (operation.status == Status::kFailed)
-      return "it failed, and saw a value";
-    return Values::IsInteger(seen) ? ""
-                                   : "the version that it made is no number";
+      return "a failed operation cannot have a result";
+    return Values::IsInteger(seen) ? "" : "the new version is not an integer";
   }
-  constexpr std::string_view kWrong = "it did not see [version value]";
+  constexpr std::string_view kWrong =
+      "the result is not a [version value] pair";
   if (!Values::IsList(seen)) return kWrong;
   const std::vector<Value> both = values.Elements(seen);
   if (both.size() != 2) return kWrong;
   return both[0] == kUnseen || Values::IsInteger(both[0])
              ? ""
-             : "the version that it saw is no number";
+             : "the version read is not an integer";
 }
 
 constexpr uint32_t kVerbsOfAll =
@@ -113,7 +113,7 @@ constexpr auto kModels = std::to_array<Model>({
      .is_pure = IsPure,
      .wrong = NothingIsWrong},
     {.name = "versioned-register",
-     .claim = "a value for each key, and how often it was written",
+     .claim = "a value for each key, with a version that counts its writes",
      .verbs = kVerbsOfAll,
      .step = StepVersioned,
      .is_pure = IsPure,

@@ -44,10 +44,11 @@ std::string_view WrongOnSets(const Operation& operation, const Values&) {
   const Value seen = operation.result;
   if (seen == kUnseen) return "";
   if (operation.verb == Verb::kRead) {
-    return seen == kNil || Values::IsList(seen) ? "" : "what it saw is no list";
+    return seen == kNil || Values::IsList(seen) ? ""
+                                                : "the result is not a list";
   }
   return seen == 0 || seen == 1 ? ""
-                                : "what it saw is neither 1, for there, nor 0";
+                                : "the result must be true (1) or false (0)";
 }
 
 // 0 is the empty state.
@@ -68,7 +69,7 @@ std::string_view WrongOnCounters(const Operation& operation, const Values&) {
   const Value seen = operation.result;
   return seen == kUnseen || seen == kNil || Values::IsInteger(seen)
              ? ""
-             : "what it saw is no integer between -2^61 and 2^61";
+             : "the result is not an integer between -2^61 and 2^61";
 }
 
 constexpr auto kModels = std::to_array<Model>({

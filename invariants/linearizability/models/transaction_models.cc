@@ -50,15 +50,17 @@ bool IsPure(const Operation& operation, const Values& values) {
 }
 
 std::string_view Wrong(const Operation& operation, const Values& values) {
-  if (operation.result != kUnseen) return "what it saw is in its argument";
+  if (operation.result != kUnseen)
+    return "a transaction has no separate result: its reads belong in the "
+           "argument";
   return DeedsOf(values, operation.argument).empty()
-             ? "it is no list of reads, writes and appends"
+             ? "the argument is not a list of reads, writes and appends"
              : "";
 }
 
 constexpr auto kModels = std::to_array<Model>({
     {.name = "multi-register",
-     .claim = "registers and lists that transactions read and write at once",
+     .claim = "registers and lists that transactions read and write atomically",
      .verbs = BitOf(Verb::kTransaction),
      .parts = Parts::kTransactions,
      .step = Step,

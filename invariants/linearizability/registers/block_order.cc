@@ -36,7 +36,8 @@ class Orderer {
       finding.order = Merge();
       return finding;
     }
-    finding.reason = "a compare-and-set that failed finds no place";
+    finding.reason =
+        "no linearization point was found for a failed compare-and-set";
     return finding;
   }
 

@@ -73,8 +73,9 @@ class Maker {
       for (uint32_t seer = i;;) {
         const uint32_t number = result_.found[seer];
         if (number == kNoOne) {
-          result_.broken = MakeConflict(part_, result_, {{seer}},
-                                        "nobody wrote what it saw");
+          result_.broken = MakeConflict(
+              part_, result_, {{seer}},
+              "an operation observed a value that was never written");
           return;
         }
         Cluster& cluster = result_.all[number];
@@ -102,9 +103,9 @@ class Maker {
         if (before.mover != kNoOne) {
           std::vector<Witness> both = {{before.mover}, {i}};
           if (before.writer != kNoOne) both.push_back({before.writer, true});
-          result_.broken = MakeConflict(
-              part_, result_, std::move(both),
-              "both found and replaced a value that was written once");
+          result_.broken =
+              MakeConflict(part_, result_, std::move(both),
+                           "a value was written once but replaced twice");
           return;
         }
         before.mover = i;

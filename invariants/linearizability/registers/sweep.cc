@@ -33,7 +33,7 @@ Sweep::Sweep(const RegisterPart& part, std::span<const Breadth> breadths,
       leap_(part, alikes_, trail_),
       trail_limit_(kTrailFirst) {
   RAFT_CHECK(breadths.back().width == 0 && breadths.back().tries == 0,
-             "the last of {} breadths is not all", breadths.size());
+             "the last of {} search widths must be unlimited", breadths.size());
   Begin();
   NoteQuiet(kAlways);
   TakeSnapshot(kAlways);
@@ -132,7 +132,7 @@ Sweep::End Sweep::Return(const Event& event) {
     const Breadth& breadth = breadths_[level_];
     const auto end = closure_.Explain(place, breadth.tries, budget_, frontier_);
     if (end == Closure::End::kSpent) {
-      reason_ = "the budget is spent";
+      reason_ = "the search reached its limit";
       return End::kGaveUp;
     }
     forgot_ |= end == Closure::End::kLeftSomeOut;
@@ -265,7 +265,7 @@ void Sweep::TakeSnapshot(Time now) {
 
 Finding Sweep::Undecided() {
   lost_ = false;
-  reason_ = "the search is not sure of a window";
+  reason_ = "the search of a time window was inconclusive";
   return Ended(Verdict::kUndecided);
 }
 

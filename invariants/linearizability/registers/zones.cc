@@ -67,7 +67,8 @@ class Zones {
         conflict.push_back({At(at).mover});
       }
       return Fail(std::move(conflict),
-                  "each needs the value that the one before it wrote");
+                  "the operations form a cycle: each needs a value that the "
+                  "previous one wrote");
     }
     return true;
   }
@@ -89,7 +90,8 @@ class Zones {
                                          {latest_operation}};
         AddChain(latest_cluster, at, conflict);
         return Fail(std::move(conflict),
-                    "one returned before what had to come first was called");
+                    "an operation returned before an operation that must "
+                    "precede it was called");
       }
       if (cluster.begin > latest) {
         latest = cluster.begin;
@@ -140,7 +142,8 @@ class Zones {
       std::vector<Witness> conflict;
       AddZone(before, conflict);
       AddZone(after, conflict);
-      return Fail(std::move(conflict), "two values had to be there at once");
+      return Fail(std::move(conflict),
+                  "the register would have to hold two values at once");
     }
     return true;
   }
@@ -155,8 +158,8 @@ class Zones {
         AddZone(blocks_[around], conflict);
         AddZone(block, conflict);
         return Fail(std::move(conflict),
-                    "one value had to be there all the time that another one "
-                    "was seen or written");
+                    "the register had to hold one value for the whole time in "
+                    "which another was read or written");
       }
       block.after = around;
     }
@@ -179,7 +182,8 @@ class Zones {
                    {cluster.writer, true},
                    {cluster.first_end},
                    {cluster.last_begin}},
-                  "its expected value was there all the time");
+                  "a compare-and-set failed although the register held the "
+                  "expected value throughout the call");
     }
     return true;
   }
@@ -197,7 +201,8 @@ Finding CheckZones(const RegisterPart& part) {
   if (part.contradiction) {
     Finding finding;
     finding.verdict = Verdict::kNot;
-    finding.reason = "it contradicts itself";
+    finding.reason =
+        "the operation's result contradicts its arguments or status";
     finding.conflict = {{*part.contradiction}};
     return finding;
   }
