@@ -2,8 +2,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <array>
 #include <cstdio>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -14,6 +16,7 @@
 #include "harness/flags/called.h"
 #include "harness/flags/help.h"
 #include "harness/flags/nearest.h"
+#include "harness/launcher/launcher.h"
 #include "harness/lin/lin_command.h"
 #include "harness/run/explain_command.h"
 #include "harness/run/minimize_command.h"
@@ -56,7 +59,7 @@ int RefuseCommand(const CLI::App& app, const std::string& name) {
   }
   const std::vector<std::string_view> names(commands.begin(), commands.end());
   fmt::print(stderr, "raftproof: {}\n",
-             OrHelp(fmt::format("there is no '{}'{}", name,
+             OrHelp(fmt::format("unknown command '{}'{}", name,
                                 harness::DidYouMean(name, names))));
   return 2;
 }
@@ -72,22 +75,31 @@ std::string Complaint(const CLI::App& command, const CLI::ParseError& error) {
   for (const std::string& word : command.remaining()) {
     if (!word.starts_with('-') || word == "--") continue;
     const std::string option = word.substr(0, word.find('='));
-    return "there is no option " + option + harness::DidYouMean(option, names);
+    return "unknown option " + option + harness::DidYouMean(option, names);
   }
   return error.what();
+}
+
+int PrintPythonHelp(std::string_view name) {
+  constexpr std::array kArguments = {"--help"};
+  return harness::LaunchPythonCommand(name, kArguments);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app("Raftproof: runs a Raft library under faults and checks it");
+  if (argc > 1 && harness::IsPythonCommand(argv[1])) {
+    return harness::LaunchPythonCommand(argv[1],
+                                        std::span(argv + 2, argv + argc));
+  }
+  CLI::App app("Tests a Raft library under simulated faults");
   app.name("raftproof");
   app.formatter(std::make_shared<harness::Help>());
   app.require_subcommand(0, 1);
   app.set_version_flag("--version", Version());
   app.footer(
-      "Exit codes: 0 nothing wrong, 1 a violation or a mismatch, 2 bad usage "
-      "or input, 3 undecided within the budget.");
+      "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
+      "input, 3 undecided within the limits.");
   int exit_code = 0;
   harness::AddRunCommand(app, exit_code);
   harness::AddExploreCommand(app, exit_code);
@@ -99,9 +111,17 @@ int main(int argc, char** argv) {
   harness::AddBugsCommand(app, exit_code);
   harness::AddWalCommand(app, exit_code);
   harness::AddExplainCommand(app, exit_code);
+  for (const harness::PythonCommand& command : harness::kPythonCommands) {
+    app.add_subcommand(std::string(command.name),
+                       std::string(command.description))
+        ->callback([&command, &exit_code] {
+          exit_code = harness::LaunchPythonCommand(command.name, {});
+        });
+  }
   std::string topic;
-  CLI::App* help = app.add_subcommand("help", "the same as --help");
-  help->add_option("command", topic, "which to tell about");
+  CLI::App* help = app.add_subcommand("help", "print the help of a command");
+  help->footer("Exit codes: 0 success, 2 unknown command.");
+  help->add_option("command", topic, "the command to describe");
   // CLI11 alone would only say that one is required.
   if (argc > 1 && argv[1][0] != '-' && CommandOf(app, argv[1]) == nullptr) {
     return RefuseCommand(app, argv[1]);
@@ -115,9 +135,16 @@ int main(int argc, char** argv) {
     } else if (help->parsed()) {
       const CLI::App* command = CommandOf(app, topic);
       if (command == nullptr) return RefuseCommand(app, topic);
+      if (harness::IsPythonCommand(topic)) return PrintPythonHelp(topic);
       fmt::print("{}", command->help(app.get_name()));
     }
   } catch (const CLI::ParseError& error) {
+    for (const CLI::App* parsed : app.get_subcommands()) {
+      if (error.get_name() == "CallForHelp" &&
+          harness::IsPythonCommand(parsed->get_name())) {
+        return PrintPythonHelp(parsed->get_name());
+      }
+    }
     if (error.get_exit_code() == 0) return app.exit(error);  // --help.
     const CLI::App* command = &app;
     std::string name = app.get_name();
@@ -132,7 +159,7 @@ int main(int argc, char** argv) {
     return 2;
   }
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
-    fmt::print(stderr, "raftproof: the report could not be written\n");
+    fmt::print(stderr, "raftproof: cannot write to standard output\n");
     return 2;
   }
   return exit_code;

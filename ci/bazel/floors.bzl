@@ -71,6 +71,7 @@ ROOMS = {
     "harness/action": _WORLD,
     "harness/trace": _ACTION,
     "harness/flags": [],
+    "harness/launcher": [],
     "harness/lin": _TRACE + ["harness/flags"],
     "harness/strategy": _TRACE,
     "harness/view": _CHOSEN + ["harness/flags", "raft/cluster/recording"],
@@ -87,7 +88,7 @@ ROOMS = {
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording"],
     "harness/wal": _WORLD + ["harness/durable"],
     "harness/interop": _STORED + _DURABLE,
-    "harness/raftproof": _TESTED + ["harness/view", "harness/bugs", "harness/lin", "harness/wal"],
+    "harness/raftproof": _TESTED + ["harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
 
 # A header that only some files may name, although the floors would allow more:

@@ -97,7 +97,16 @@ def parse(arguments=None):
                              "(default: out/chaos)",
                         default=pathlib.Path(
                             os.environ.get("TEST_TMPDIR", "out"), "chaos"))
+    if not installation.HAS_CHECKOUT:  # In a checkout, ci/chaos handles it.
+        parser.add_argument("--bugs", help=argparse.SUPPRESS)
     options = parser.parse_args(arguments)
+    if not installation.HAS_CHECKOUT:
+        for name, given in (("--bugs", options.bugs is not None),
+                            ("--build", options.build is not None),
+                            ("--subject mixed", options.subject == "mixed")):
+            if given:
+                parser.exit(
+                    2, f"{CHAOS}: {installation.needs_checkout(name)}\n")
     options.members_given = options.members is not None
     if not options.members_given:
         options.members = 3

@@ -1,0 +1,97 @@
+#include "harness/launcher/launcher.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <vector>
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view kScript = "harness/launcher/launch.py";
+
+fs::path InstalledRoot(const fs::path& executable) {
+  return executable.parent_path().parent_path() / "share/raftproof";
+}
+
+// Returns the folders that may hold the Python code, best first. In Bazel's
+// runfiles, the name of our repository depends on who builds it.
+std::vector<fs::path> Roots(const fs::path& executable) {
+  std::vector<fs::path> runfiles = {executable.string() + ".runfiles"};
+  if (const char* const folder = std::getenv("TEST_SRCDIR")) {
+    runfiles.emplace_back(folder);
+  }
+  std::vector<fs::path> roots = {InstalledRoot(executable)};
+  for (const fs::path& folder : runfiles) {
+    std::error_code error;  // Outside Bazel the folder does not exist.
+    for (const auto& repository : fs::directory_iterator(folder, error)) {
+      roots.push_back(repository.path());
+    }
+  }
+  return roots;
+}
+
+std::optional<fs::path> FindScript(const fs::path& executable) {
+  for (const fs::path& root : Roots(executable)) {
+    std::error_code error;
+    if (fs::is_regular_file(root / kScript, error)) return root / kScript;
+  }
+  return std::nullopt;
+}
+
+int Fail(std::string_view name, std::string_view reason) {
+  fmt::print(stderr, "raftproof {}: {}\n", name, reason);
+  return 2;
+}
+
+}  // namespace
+
+bool IsPythonCommand(std::string_view name) {
+  return std::ranges::find(kPythonCommands, name, &PythonCommand::name) !=
+         kPythonCommands.end();
+}
+
+int LaunchPythonCommand(std::string_view name,
+                        std::span<const char* const> arguments) {
+  // Unlike argv[0], this is the real file, also when called through a symlink.
+  std::error_code error;
+  const fs::path executable = fs::read_symlink("/proc/self/exe", error);
+  if (error) {
+    return Fail(name, "cannot read /proc/self/exe: " + error.message());
+  }
+  const std::optional<fs::path> script = FindScript(executable);
+  if (!script) {
+    return Fail(name,
+                fmt::format("cannot find {}; keep bin/ and share/ of the "
+                            "package together, and link to the program "
+                            "instead of copying it",
+                            (InstalledRoot(executable) / kScript).string()));
+  }
+  std::vector<std::string> words = {"python3", script->string(),
+                                    executable.string(), std::string(name)};
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  std::vector<char*> argv;
+  argv.reserve(words.size() + 1);
+  for (std::string& word : words) argv.push_back(word.data());
+  argv.push_back(nullptr);
+  execvp(argv[0], argv.data());
+  error.assign(errno, std::generic_category());
+  if (error == std::errc::no_such_file_or_directory) {
+    return Fail(name, "python3 is not on PATH; install Python 3.11 or later");
+  }
+  return Fail(name, "cannot start python3: " + error.message());
+}
+
+}  // namespace harness

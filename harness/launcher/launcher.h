@@ -1,0 +1,30 @@
+// Starts the subcommands that are written in Python.
+#pragma once
+
+#include <array>
+#include <span>
+#include <string_view>
+
+namespace harness {
+
+struct PythonCommand {
+  std::string_view name;
+  std::string_view description;  // For `raftproof --help`.
+};
+
+// To add a command, list it here and in harness/launcher/launch.py.
+inline constexpr std::array<PythonCommand, 2> kPythonCommands = {{
+    {"campaign",
+     "run simulations on all cores, keep the violations in a store, and write "
+     "reports"},
+    {"chaos", "test a cluster of real kv_server processes under faults"},
+}};
+
+bool IsPythonCommand(std::string_view name);
+
+// Replaces this process with the command, which parses `arguments` itself.
+// Returns only on failure: it prints the error and returns exit code 2.
+int LaunchPythonCommand(std::string_view name,
+                        std::span<const char* const> arguments);
+
+}  // namespace harness
