@@ -80,7 +80,7 @@ use_conda() {
 $options
 common --repo_env='RAFTPROOF_TOOLS=$prefix/bin'
 build --action_env='PATH=$prefix/bin:/usr/local/bin:/usr/bin:/bin'
-$(has_browser || echo "test --test_tag_filters=-browser")
+test --test_tag_filters=-debian$(has_browser || echo ,-browser)
 END
 }
 

@@ -132,6 +132,14 @@ def afl(length):
                    f"{length:g}s")
 
 
+def package(_):
+    """The checks need bubblewrap, which a plain ci/setup installs."""
+    folder = "out/package"
+    if call("ci/setup")[0] or call("ci/package", "--out", folder)[0]:
+        return 0, 1
+    return counted("ci/run_module.sh", "ci.packaging.package_test", folder)
+
+
 @dataclasses.dataclass(frozen=True)
 class Part:
     run: typing.Callable  # With the seconds that it may take: passed, failed.
@@ -179,6 +187,8 @@ PARTS = {
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
     "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
                     "from release 0.3.0; ignores --for"),
+    "package": Part(package, 10, "build the tarball and the .deb, and test "
+                    "them without the checkout; ignores --for"),
     "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
                                         "12 GiB of memory; ignores --for"),
     "store-size": Part(lambda _: counted("ci/store_size"), 10, "stores of a "

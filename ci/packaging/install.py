@@ -1,23 +1,24 @@
-"""Installs the library for programs that are not built with Bazel.
+"""Builds Raftproof and installs it into a folder.
 
     ci/install --prefix DIR [core | durable | cluster]...
 
-Static libraries, headers, and files for pkg-config (raftproof-core) and CMake
-(find_package(Raftproof COMPONENTS core)). Without names, all components; each
-brings those before it. What a component needs of Debian, and a guide:
-docs/library.md.
+Without a component, installs everything that ci/package ships: raftproof,
+kv_server, kv, the libraries, the manual and bash completion.
+
+With components, installs only those static libraries and the ones they depend
+on, with headers and files for pkg-config and CMake. See docs/install.md.
+
+Exit codes: 0 success; 2 invalid usage, a failed build or a write error.
 """
 
 import argparse
 import pathlib
-import subprocess
+import shlex
 import sys
 
-from ci.packaging import installed
+from ci.packaging import build, installed, layout
 from harness.support import children
 from harness.support.paths import ROOT
-
-CONFIG = "--config=install"
 
 
 def refuse(why):
@@ -30,13 +31,13 @@ def parse():
         prog="ci/install", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--prefix", metavar="DIR", type=pathlib.Path,
-                        required=True, help="for example /usr/local")
+                        required=True, help="the folder, such as /usr/local")
     parser.add_argument("components", nargs="*", metavar="COMPONENT",
                         help=" or ".join(installed.COMPONENTS))
     given = parser.parse_args()
     for name in given.components:
         if name not in installed.COMPONENTS:
-            refuse(f"there is no component '{name}': it is one of "
+            refuse(f"unknown component '{name}'; choose from: "
                    f"{', '.join(installed.COMPONENTS)}")
     return given
 
@@ -51,26 +52,31 @@ def main():
         (prefix / "lib").mkdir(parents=True, exist_ok=True)
     except OSError as error:
         refuse(f"cannot write to {prefix}: {error.strerror}")
-    subprocess.run([ROOT / "ci/setup"], check=True)
-    print("ci/install: building, which takes some minutes the first time ...",
-          flush=True)
-    labels = [f"//raft/embed:{name}_archive" for name in names]
-    if subprocess.run(["bazel", "build", CONFIG, *labels],
-                      cwd=ROOT).returncode:
-        refuse("it does not build")
-    bin_folder = subprocess.run(["bazel", "info", CONFIG, "bazel-bin"], cwd=ROOT,
-                                check=True, text=True, stdout=subprocess.PIPE,
-                                stderr=subprocess.DEVNULL).stdout.strip()
     try:
-        installed.install(ROOT, pathlib.Path(bin_folder, "raft/embed"), prefix,
-                          names)
+        build.set_up("--build")
+        print("ci/install: building; the first build takes several minutes",
+              flush=True)
+        if given.components:
+            installed.install(ROOT, build.libraries(names), prefix, names)
+        else:
+            layout.install(build.everything(), prefix)
+    except build.PackagingError as error:
+        refuse(error)
     except OSError as error:
-        refuse(f"{error.filename}: {error.strerror}")
-    print(f"Installed {', '.join(names)} in {prefix}. To use it from there:\n"
-          f"    export PKG_CONFIG_PATH={prefix}/lib/pkgconfig\n"
+        refuse(f"{error.filename or prefix}: {error.strerror or error}")
+    folder = shlex.quote(str(prefix))
+    if not given.components:
+        if missing := layout.missing_licenses():
+            print(f"No license text was found for: {', '.join(missing)}. Add "
+                  "them before you distribute the programs.")
+        print(f"Installed {', '.join(build.PROGRAMS)}. To use them:\n"
+              f"    export PATH={folder}/bin:$PATH")
+    print(f"Installed the libraries {', '.join(names)} in {prefix}. To use "
+          "them:\n"
+          f"    export PKG_CONFIG_PATH={folder}/lib/pkgconfig\n"
           f"    c++ -std=c++23 mine.cc "
           f"$(pkg-config --cflags --libs raftproof-{names[-1]})\n"
-          f"    cmake -DCMAKE_PREFIX_PATH={prefix} ...")
+          f"    cmake -DCMAKE_PREFIX_PATH={folder} ...")
 
 
 if __name__ == "__main__":

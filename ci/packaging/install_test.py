@@ -106,12 +106,13 @@ class InstallTest(unittest.TestCase):
         code, output = run("cmake", "-S", folder, "-B", folder / "out",
                            f"-DCMAKE_PREFIX_PATH={only_core}")
         self.assertNotEqual(code, 0)
-        self.assertIn("no component cluster is installed there", output)
+        self.assertIn("component cluster is not installed", output)
 
     def test_wrong_calls(self):
         for arguments, says in (
                 ([], "--prefix"),
-                (["--prefix", self.scratch, "kernel"], "no component 'kernel'"),
+                (["--prefix", self.scratch, "kernel"],
+                 "unknown component 'kernel'"),
                 (["--prefix", "/dev/null/x"], "cannot write to /dev/null/x")):
             code, output = run(ROOT / "ci/install", *arguments)
             self.assertEqual(code, 2, output)

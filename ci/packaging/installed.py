@@ -32,7 +32,7 @@ COMPONENTS = {
 PKG_CONFIG = """\
 prefix=${{pcfiledir}}/../..
 Name: raftproof-{name}
-Description: Raft, proven by simulation: {name}
+Description: Raft consensus library ({name})
 Version: {version}
 Requires: {requires}
 Cflags: {flags}
@@ -56,7 +56,7 @@ foreach(_raftproof_part IN LISTS _raftproof_wanted)
          NOT Raftproof_FIND_COMPONENTS)
     set(Raftproof_FOUND FALSE)
     set(Raftproof_NOT_FOUND_MESSAGE
-        "no component ${_raftproof_part} is installed there")
+        "component ${_raftproof_part} is not installed")
     return()
   endif()
 endforeach()
