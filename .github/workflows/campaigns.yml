@@ -157,7 +157,7 @@ jobs:
         if: always()
         run: |
           apt-get install -y --no-install-recommends afl++
-          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade,slurm --out report
+          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade,slurm,package --out report
       - uses: actions/upload-artifact@v7
         if: always()
         with:

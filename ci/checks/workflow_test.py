@@ -12,6 +12,8 @@ import tempfile
 
 import yaml
 
+from ci.checks import nightly
+from ci.packaging.installed import version_of
 from harness.campaign.engines import targets
 from harness.campaign.merge import doubled
 from harness.campaign.store import Store
@@ -21,10 +23,11 @@ from harness.support.toolchain import tool
 
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
 CHECKS = ROOT / ".github/workflows/checks.yml"
+RELEASE = ROOT / ".github/workflows/release.yml"
 KEYS = {  # What may stand where.
     "workflow": {"name", "on", "permissions", "concurrency", "env", "jobs"},
     "concurrency": {"group", "cancel-in-progress"},
-    "on": {"pull_request", "schedule", "workflow_dispatch"},
+    "on": {"pull_request", "push", "schedule", "workflow_dispatch"},
     "job": {"if", "runs-on", "container", "timeout-minutes", "strategy",
             "needs", "steps"},
     "container": {"image", "options"},
@@ -61,6 +64,13 @@ mkdir -p "$4" && echo "$2" >"$4/nightly.md"
 """
 # Stands in for a check, and logs the call.
 CHECK = '#!/bin/sh\necho "$0" >>"$HOME/checks"\n'
+# Stands in for the nightly part `package`, which names its files like this.
+PACKAGE = """#!/bin/sh -e
+[ "$*" = "--only package" ]
+mkdir -p out/package
+cd out/package
+touch raftproof-{version}-linux-x86_64.tar.xz raftproof_{version}_amd64.deb
+"""
 NEEDS_CONDA = 'test "$(micromamba)" = "from the action"\n'
 NO_STORE = "::warning::No campaign store was restored"
 EXPRESSION = re.compile(r"\$\{\{ (\S+) \}\}")
@@ -134,6 +144,7 @@ class Host:
         self.folder, self.workflow = folder, workflow
         self.summary = folder / "summary"
         self.run_id = "71"  # The next one's is a little higher.
+        self.tag = ""
         for name in ("bin", "home", "caches", "artefacts"):
             (folder / name).mkdir()
         self.write("bin/bazel", BAZEL.format(folder=folder))
@@ -226,6 +237,7 @@ class Host:
         env = {**os.environ, "PATH": f"{self.folder}/bin:{os.environ['PATH']}",
                "HOME": str(self.folder / "home"), "GITHUB_RUN_ID": self.run_id,
                "GITHUB_RUN_ATTEMPT": "2", "GITHUB_BASE_REF": "main",
+               "GITHUB_REF_NAME": self.tag,
                "GITHUB_WORKSPACE": str(work),
                "GITHUB_STEP_SUMMARY": str(self.summary),
                **{key: str(value) for key, value
@@ -267,6 +279,32 @@ def check_pull_requests(host):
     assert called == ["ci/test", "ci/lint", "ci/lint_test.py"], called
 
 
+def check_release(host):
+    """A tag yields both packages, but only if it names their version."""
+    host.workflow = workflow = yaml.safe_load(RELEASE.read_text())
+    check_keys(workflow)
+    check_namespaces(workflow)
+    check_python(workflow)
+    assert workflow[True] == {"push": {"tags": ["v*"]}}, workflow[True]
+    assert "package" in nightly.PARTS
+    version = version_of(ROOT)
+    host.write("origin/ci/nightly", PACKAGE.format(version=version))
+    subprocess.run(("git", "-c", "user.name=x", "-c", "user.email=x@x",
+                    "commit", "-qam", "release"), cwd=host.origin, check=True)
+    uploaded = host.folder / "artefacts/packages"
+    host.run_id, host.tag = "73", f"v{version}1"
+    try:
+        host.job("package")
+    except AssertionError as error:
+        assert f"::error::Tag {host.tag} " in str(error), error
+    assert not uploaded.exists()
+    host.run_id, host.tag = "74", f"v{version}"
+    host.job("package")
+    assert sorted(os.listdir(uploaded)) == [
+        "SHA256SUMS", f"raftproof-{version}-linux-x86_64.tar.xz",
+        f"raftproof_{version}_amd64.deb"]
+
+
 def main():
     workflow = yaml.safe_load(WORKFLOW.read_text())
     check_keys(workflow)
@@ -299,6 +337,7 @@ def main():
         host.job("morning", until="merge")
         assert len(Store(host.folder / "morning-72/out/campaign").runs()) == 3
         check_pull_requests(host)
+        check_release(host)
     print("all workflow tests passed")
 
 
