@@ -22,6 +22,8 @@ import unittest
 from ci.packaging import installed
 from ci.packaging.sandbox import TIMEOUT_SECONDS, Sandbox
 from ci.slurm.fake import FakeSlurm
+from harness.compat import campaign_store
+from harness.compat.programs import FIXTURES
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -136,6 +138,16 @@ class PackageTest(unittest.TestCase):
                            "--json")
         commit = (self.prefix / "share/raftproof/COMMIT").read_text().strip()
         self.assertEqual(json.loads(done.stdout)["build"]["commit"], commit)
+
+    def test_a_store_of_release_0_3_0_opens(self):
+        campaign_store.unpack(FIXTURES, self.work / "old")
+        violations = len(list(self.work.glob("old/falls/*.json")))
+        self.assertGreater(violations, 0)
+        self.campaign(0, "report", "--store", "old")
+        rows = self.report("old/report")["falls"]
+        self.assertEqual(len(rows), violations)
+        for row in rows:
+            self.assertNotRegex(row["command"], CHECKOUT_COMMAND)
 
     def test_prune_removes_old_records(self):
         self.campaign(0, *SMALL, "--runs", "1")
