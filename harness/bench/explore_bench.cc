@@ -29,11 +29,11 @@ int Refuse(const raft::Error& error) {
 
 void PrintSpeed(const ExploreCounts& counts, double cpu_seconds) {
   fmt::print(
-      "{} states, {} bytes each; {} transitions; {} moves executed, all others "
-      "recalled\n",
+      "{} states, {} bytes each; {} transitions; {} executed, the rest "
+      "cached\n",
       counts.states, counts.bytes / counts.states, counts.transitions,
       counts.applied);
-  fmt::print("{:.2f} M transitions a second, {:.2f} M a second of CPU\n",
+  fmt::print("{:.2f} M transitions per second, {:.2f} M per CPU second\n",
              counts.transitions / counts.seconds / 1e6,
              counts.transitions / cpu_seconds / 1e6);
   std::fflush(stdout);
@@ -54,7 +54,7 @@ raft::Result<void> PrintInstructions(const std::string& path,
   }
   const auto counted = InstructionSlope({path, "--states"}, half);
   if (!counted) return std::unexpected(counted.error());
-  fmt::print("{} instructions a transition\n", *counted / between);
+  fmt::print("{} instructions per transition\n", *counted / between);
   return {};
 }
 
@@ -68,7 +68,7 @@ int Measure(const Wishes& wishes) {
       const auto explored = Explore(*model, options);
       if (!explored) Refuse(explored.error());
       const bool fell = explored && explored->end == Exploration::End::kFell;
-      if (fell) fmt::print(stderr, "explore_bench: an invariant has fallen\n");
+      if (fell) fmt::print(stderr, "explore_bench: an invariant is violated\n");
       return explored && !fell;
     };
     const auto printed =
@@ -90,19 +90,21 @@ int Measure(const Wishes& wishes) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
-  CLI::App app("How fast a model is explored", "explore_bench");
+  CLI::App app("Measures the speed of the model checker", "explore_bench");
   harness::Wishes wishes;
-  app.add_option("model", wishes.path, "as in corpus/models/")->required();
-  auto* const jobs = app.add_option("--jobs", wishes.options.jobs, "threads")
-                         ->check(CLI::Range(1, 256));
-  app.add_option("--states", wishes.options.states, "at most; 0: all");
+  app.add_option("model", wishes.path, "a model file, as in corpus/models/")
+      ->required();
+  auto* const jobs =
+      app.add_option("--jobs", wishes.options.jobs, "number of threads")
+          ->check(CLI::Range(1, 256));
+  app.add_option("--states", wishes.options.states,
+                 "state limit; 0 is unlimited");
   auto* const instructions = app.add_flag(
       "--instructions", wishes.instructions,
-      "counts them by two runs under valgrind: takes thirty times as long");
-  app.add_option(
-         "--scaling", wishes.scaling_rounds,
-         "so many rounds of what --jobs gains over one thread, and what "
-         "as many processes do")
+      "count instructions with two runs under valgrind (30 times slower)");
+  app.add_option("--scaling", wishes.scaling_rounds,
+                 "compare --jobs threads and as many processes with one "
+                 "thread, for this many rounds")
       ->check(CLI::PositiveNumber)
       ->needs(jobs)
       ->excludes(instructions);

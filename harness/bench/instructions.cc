@@ -26,8 +26,8 @@ raft::Result<uint64_t> Count(std::string_view arguments, uint64_t size) {
     if (pclose(said) == 0 && count != 0) return count;
   }
   return raft::Fail(raft::ErrorCode::kIo,
-                    fmt::format("valgrind did not count `{} {}`; "
-                                "`ci/setup --peers` installs it",
+                    fmt::format("valgrind gave no instruction count for `{} "
+                                "{}`; `ci/setup --peers` installs it",
                                 arguments, size));
 }
 

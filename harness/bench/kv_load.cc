@@ -54,7 +54,7 @@ size_t AnswerSize(std::string_view bytes) {
     while (*number == ' ') ++number;
     std::from_chars(number, lines.end(), body);
   } else if (!bytes.starts_with("HTTP/1.1 204")) {
-    End(fmt::format("an answer without a length: {}", lines));
+    End(fmt::format("response without Content-Length: {}", lines));
   }
   return bytes.size() < head + 4 + body ? 0 : head + 4 + body;
 }
@@ -94,7 +94,7 @@ class Client {
     const size_t size = AnswerSize(heard_);
     if (size == 0) return false;
     if (!heard_.starts_with("HTTP/1.1 20")) {
-      End(fmt::format("it answers: {}", heard_));
+      End(fmt::format("unexpected response: {}", heard_));
     }
     heard_.erase(0, size);
     return true;
@@ -155,10 +155,10 @@ std::string Input() {
 
 int main(int argc, char** argv) {
   CLI::App app(
-      "Sends the request on its standard input, in which ######## becomes the "
-      "client's number, to a server on this machine. Prints answers per "
-      "second, and the median and the 99th percentile of their times in "
-      "milliseconds.");
+      "Reads an HTTP request from standard input and sends it repeatedly to a "
+      "server on this machine. Each client replaces ######## with its number. "
+      "Prints responses per second, and the median and 99th percentile latency "
+      "in milliseconds.");
   uint16_t port = 0;
   size_t count = 0;
   double seconds = 0;
@@ -172,7 +172,7 @@ int main(int argc, char** argv) {
     clients.emplace_back(port, RequestOf(text, i));
   }
   const std::vector<double> times = Load(clients, seconds);
-  if (times.empty()) End("nothing was answered in time");
+  if (times.empty()) End("no response arrived in time");
   fmt::print("{:.1f} {:.3f} {:.3f}\n",
              static_cast<double>(times.size()) / seconds,
              times[times.size() / 2], times[times.size() * 99 / 100]);

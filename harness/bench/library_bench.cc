@@ -89,32 +89,33 @@ int PrintAll(bool by_valgrind) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
-  CLI::App app("What the library costs by itself; all of it, or one row",
+  CLI::App app("Measures the library alone: all workloads, or one",
                "library_bench");
   harness::Workload own;
   uint64_t rounds = 0;
   size_t row = 0;
   bool instructions = false;
-  auto* const one =
-      app.add_option("--rounds", rounds, "one row: so many rounds")
-          ->check(CLI::PositiveNumber);
+  auto* const one = app.add_option("--rounds", rounds,
+                                   "run one workload for this many rounds")
+                        ->check(CLI::PositiveNumber);
   auto* const stored =
-      app.add_option("--row", row, "that of the table, from 0 on")
+      app.add_option("--row", row,
+                     "the workload's row in the table, starting at 0")
           ->check(CLI::Range(std::size(harness::kRows) - 1))
           ->needs(one);
   for (CLI::Option* option :
-       {app.add_option("--nodes", own.nodes, "voters")
+       {app.add_option("--nodes", own.nodes, "number of voters")
             ->check(CLI::Range(1, 100)),
-        app.add_option("--payload", own.payload, "bytes")
+        app.add_option("--payload", own.payload, "bytes per entry")
             ->check(CLI::Range(1, 1 << 20)),
-        app.add_option("--batch", own.batch, "entries")
+        app.add_option("--batch", own.batch, "entries per batch")
             ->check(CLI::Range(1, 100'000)),
-        app.add_flag("--coded", own.coded,
-                     "messages are encoded and decoded")}) {
+        app.add_flag("--coded", own.coded, "encode and decode all messages")}) {
     option->needs(one)->excludes(stored);
   }
-  app.add_flag("--instructions", instructions,
-               "counts them by two runs under valgrind: takes a minute")
+  app.add_flag(
+         "--instructions", instructions,
+         "count instructions with two runs under valgrind (about a minute)")
       ->excludes(one);
   CLI11_PARSE(app, argc, argv);
   harness::PrintHeader();

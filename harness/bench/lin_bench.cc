@@ -67,7 +67,7 @@ int PrintInstructions() {
                (both ? making : both).error().Text());
     return 2;
   }
-  fmt::print("{} instructions an operation of a register with 100 clients\n",
+  fmt::print("{} instructions per operation on a register with 100 clients\n",
              (*both - *making) / kOperations);
   return 0;
 }
@@ -76,18 +76,21 @@ int PrintInstructions() {
 
 int main(int argc, char** argv) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
-  CLI::App app("How long histories take to check", "lin_bench");
+  CLI::App app("Measures the linearizability checker", "lin_bench");
   std::string logs;
-  app.add_option("folder", logs, "Jepsen's logs of etcd, to be checked, too")
+  app.add_option("folder", logs,
+                 "also check the Jepsen logs of etcd in this directory")
       ->check(CLI::ExistingDirectory);
   bool instructions = false;
   app.add_flag(
       "--instructions", instructions,
-      "counts those of a long history under valgrind, and that is all");
+      "only count the instructions for a long history, under valgrind");
   uint64_t operations = 0;
   auto* const make =
-      app.add_option("--make", operations, "only makes so long a history");
-  app.add_option("--check", operations, "only makes one, and checks it")
+      app.add_option("--make", operations,
+                     "only generate a history with this many operations");
+  app.add_option("--check", operations,
+                 "only generate and check a history with this many operations")
       ->check(CLI::PositiveNumber)
       ->excludes(make->check(CLI::PositiveNumber));
   CLI11_PARSE(app, argc, argv);

@@ -43,7 +43,7 @@ void MeasureRegister(const std::string& name, std::string_view aim,
   Print(name, aim, Measure(MakeRegister(shape), "register"));
 }
 
-constexpr std::string_view kASecond = "  (aim: 1000)";
+constexpr std::string_view kASecond = "  (target: 1000)";
 
 // Nobody hears of one of a hundred that put something in.
 void Lose(lin::History& history) {
@@ -105,7 +105,7 @@ void MeasureHard(const std::string& name, RegisterShape shape) {
     decided += measured.report.verdict != lin::Verdict::kUndecided ? 1 : 0;
     most = std::max(most, measured.milliseconds);
   }
-  fmt::print("{:<46} {:>9.1f} ms at most  (aim: 20000) {} of {} decided\n",
+  fmt::print("{:<46} {:>9.1f} ms at most  (target: 20000) {} of {} decided\n",
              name, most, decided, kSeeds);
 }
 
@@ -124,7 +124,7 @@ void MeasureRegisters() {
     MeasureRegister("the same with a violation", aim, shape);
   };
   measure_both("1,000,000 operations, 100 clients, 1 % unknown",
-               "  (aim: 500)");
+               "  (target: 500)");
   shape = {.operations = 10'000, .clients = 10, .values = 5};
   measure_both("10,000 operations, 10 clients, 5 values", "");
   shape.unknown_of = 50;
@@ -135,8 +135,9 @@ void MeasureRegisters() {
 }
 
 void MeasureContainers() {
-  fmt::print("{} operations, 20 clients, 1 % of what is put in unknown:\n",
-             kOperations);
+  fmt::print(
+      "{} operations, 20 clients, 1 % of insertions with unknown outcome:\n",
+      kOperations);
   for (const char* model : {"queue", "stack", "priority-queue"}) {
     lin::History history = lin::MakeSample(*lin::FindModel(model), Honest(),
                                            lin::DrawFrom(kOperations));
@@ -151,7 +152,7 @@ void MeasureContainers() {
   Print("set, by elements", kASecond, Measure(std::move(history), "set"));
   history = GrowingSet();
   Lose(history);
-  Print("set, only adds and 20 reads of all", kASecond,
+  Print("set, only adds and 20 full reads", kASecond,
         Measure(std::move(history), "set"));
 }
 

@@ -126,7 +126,7 @@ void MeasureLargeFile() {
   Scratch scratch;
   for (uint64_t i = 0; i < kTimes; ++i) {
     if (scratch.Write(AsJsonLines(i * kOperations))) continue;
-    fmt::print("{}: there is no room\n", scratch.path());
+    fmt::print("{}: write failed; is the disk full?\n", scratch.path());
     return;
   }
   // A process of its own has a peak of its own.
@@ -142,7 +142,7 @@ void MeasureLargeFile() {
     return static_cast<double>(time.tv_sec) +
            static_cast<double>(time.tv_usec) / 1e6;
   };
-  fmt::print("{:<46} {:>9.1f} s {:>7} MB  (aim: 12, 1500)\n",
+  fmt::print("{:<46} {:>9.1f} s {:>7} MB  (target: 12, 1500)\n",
              "reading and checking 10,000,000 operations",
              seconds(usage.ru_utime) + seconds(usage.ru_stime),
              usage.ru_maxrss / 1000);
@@ -152,7 +152,7 @@ void MeasureReading() {
   const double json =
       Measure("reading 1,000,000 operations, JSON lines", AsJsonLines(0), "");
   Measure("the same as EDN", AsEdn(),
-          fmt::format("(aim: at most {:.1f})", 2 * json));
+          fmt::format("(target: at most {:.1f})", 2 * json));
 }
 
 void MeasureConflicts(uint64_t operations) {
@@ -177,8 +177,8 @@ void MeasureConflicts(uint64_t operations) {
     sizes.push_back(part.finding.conflict.size());
   }
   std::sort(sizes.begin(), sizes.end());
-  fmt::print("{:<46} {:>9} operations, at most {}  (aim: 6)\n",
-             fmt::format("named in conflicts of {} operations", operations),
+  fmt::print("{:<46} {:>9} operations, at most {}  (target: 6)\n",
+             fmt::format("conflict set size for {} operations", operations),
              sizes[50], sizes.back());
 }
 

@@ -35,7 +35,8 @@ bool Measure(const std::string& path) {
   }
   const auto violation = Replay(*trace).violation;
   if (!violation) {
-    fmt::print(stderr, "minimize_bench: {}: nothing falls under it\n", path);
+    fmt::print(stderr, "minimize_bench: {}: the trace has no violation\n",
+               path);
     return false;
   }
   uint64_t replays = 0;
@@ -56,9 +57,10 @@ bool Measure(const std::string& path) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
-  CLI::App app("How long failures take to minimize", "minimize_bench");
+  CLI::App app("Measures the minimization of failing traces", "minimize_bench");
   std::vector<std::string> paths;
-  app.add_option("traces", paths, "others than those of corpus/failures");
+  app.add_option("traces", paths,
+                 "trace files; default those in corpus/failures");
   CLI11_PARSE(app, argc, argv);
   if (paths.empty()) paths = harness::StoredFailures();
   fmt::print("{:<28} {:>8} {:>8} {:>8} {:>9}\n", "invariant", "actions",

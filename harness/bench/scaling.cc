@@ -39,7 +39,7 @@ double Median(std::vector<double> values) {
 
 raft::Result<void> PrintScaling(const ThreadedWork& work, uint64_t threads,
                                 uint64_t rounds) {
-  RAFT_CHECK(rounds > 0, "there is no median of no rounds");
+  RAFT_CHECK(rounds > 0, "at least one round is needed");
   const auto print = [&](auto name, double one, double shared, double apart) {
     fmt::print(
         "{:>6}: one thread {:.2f} s; {} threads do {:.2f} times as much, {} "
@@ -56,7 +56,7 @@ raft::Result<void> PrintScaling(const ThreadedWork& work, uint64_t threads,
     const auto apart = SecondsOf(work, threads, 1);
     if (!one || !shared || !apart) {
       return raft::Fail(raft::ErrorCode::kIo,
-                        "the work has failed, or could not be started");
+                        "the workload failed or did not start");
     }
     seconds.push_back(*one);
     of_threads.push_back(*one / *shared);

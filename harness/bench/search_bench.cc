@@ -42,7 +42,7 @@ struct Seen {
 };
 
 void Fell(std::string_view search, const invariants::Violation& violation) {
-  fmt::print(stderr, "search_bench: {}: {} fell: {}\n", search,
+  fmt::print(stderr, "search_bench: {}: {} violated: {}\n", search,
              violation.invariant, violation.evidence);
 }
 
@@ -156,7 +156,7 @@ void Measure(std::string_view name, double seconds, Searcher& searcher) {
 
 void Compare(std::string_view title, const Setup& setup, double seconds) {
   fmt::print("{}, {} s each\n  {:<22} {:>9} {:>11} {:>9} {:>9}\n", title,
-             seconds, "search", "runs", "actions", "features", "shapes");
+             seconds, "search", "runs", "actions", "features", "states");
   for (const StrategyRow& row : Strategies()) {
     BySeeds searcher(row, setup);
     Measure(row.name, seconds, searcher);
@@ -164,7 +164,7 @@ void Compare(std::string_view title, const Setup& setup, double seconds) {
   ByMutation blind(setup, /*guided=*/false);
   Measure("mutation, blind", seconds, blind);
   ByMutation guided(setup, /*guided=*/true);
-  Measure("mutation, by shapes", seconds, guided);
+  Measure("mutation, state-guided", seconds, guided);
 }
 
 // What one input of 100 actions costs a fuzzer, instrumentation aside.
@@ -193,10 +193,12 @@ void MeasureTarget(double seconds) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
-  CLI::App app("Shapes of worlds that each way of searching sees in equal time",
-               "search_bench");
+  CLI::App app(
+      "Counts the abstract states that each search method reaches in equal "
+      "time",
+      "search_bench");
   double seconds = 10;
-  app.add_option("time", seconds, "for each of them, like 30s, 2m")
+  app.add_option("time", seconds, "time per method, like 30s, 2m")
       ->transform(harness::Time())
       ->capture_default_str();
   CLI11_PARSE(app, argc, argv);

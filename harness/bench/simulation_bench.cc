@@ -21,12 +21,9 @@ struct Row {
   int drive = 0;
 };
 constexpr Row kRows[] = {
-    {"drawn"},
-    {"3 nodes, atomic", 3, 0},
-    {"3 nodes, sync", 3, 1},
-    {"3 nodes, async", 3, 2},
-    {"3 nodes, disk", 3, 4},
-    {"5 nodes, atomic", 5, 0},
+    {"random settings"},     {"3 nodes, atomic", 3, 0},
+    {"3 nodes, sync", 3, 1}, {"3 nodes, async", 3, 2},
+    {"3 nodes, disk", 3, 4}, {"5 nodes, atomic", 5, 0},
 };
 
 [[noreturn]] void End(std::string_view why) {
@@ -50,7 +47,7 @@ Actions Run(const Row& row, uint64_t first_seed, uint64_t last_seed) {
   for (spec.seed = first_seed; spec.seed <= last_seed; ++spec.seed) {
     const auto result = runner.Run(spec);
     if (!result || result->violation)
-      End(fmt::format("seed {} fell", spec.seed));
+      End(fmt::format("violation with seed {}", spec.seed));
     actions.all += result->record.actions;
     actions.happened += result->record.actions - result->record.no_ops;
   }
@@ -84,20 +81,21 @@ void PrintRow(size_t row, uint64_t seeds, bool by_valgrind) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
-  CLI::App app("How fast the simulation is", "simulation_bench");
+  CLI::App app("Measures the speed of the simulator", "simulation_bench");
   size_t only = 0;
   uint64_t seeds = 1000;
   bool instructions = false;
   const auto* const one =
-      app.add_option("--row", only, "only that one, from 0 on")
+      app.add_option("--row", only, "run only this row, starting at 0")
           ->check(CLI::Range(std::size(harness::kRows) - 1));
-  app.add_option("--seeds", seeds, "runs of a row")->check(CLI::PositiveNumber);
-  app.add_flag("--instructions", instructions,
-               "counts them by two runs under valgrind: takes minutes");
+  app.add_option("--seeds", seeds, "runs per row")->check(CLI::PositiveNumber);
+  app.add_flag(
+      "--instructions", instructions,
+      "count instructions with two runs under valgrind (several minutes)");
   CLI11_PARSE(app, argc, argv);
-  fmt::print("{:<16} {:>10} {:>10} {:>15} {:>13} {:>12} {:>6}\n", "setup",
-             "actions/s", "of CPU", "without no-ops", "instructions",
-             "allocations", "bytes");
+  fmt::print("{:<16} {:>10} {:>10} {:>15} {:>13} {:>12} {:>6}\n",
+             "configuration", "actions/s", "per CPU s", "without no-ops",
+             "instructions", "allocations", "bytes");
   for (size_t row = 0; row < std::size(harness::kRows); ++row) {
     if (!*one || row == only) harness::PrintRow(row, seeds, instructions);
   }

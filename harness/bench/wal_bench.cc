@@ -215,8 +215,9 @@ int main(int argc, char** argv) {
   CLI::App app("Measures a write-ahead log, one part at a time");
   app.require_subcommand(1);
   Request request;
-  app.add_option("folder", request.folder,
-                 "is emptied, but for `recover` and `read`")
+  app.add_option(
+         "folder", request.folder,
+         "working directory; emptied first, except by `recover` and `read`")
       ->required();
   const auto add = [&](const char* name, const char* what, auto run) {
     CLI::App* const part = app.add_subcommand(name, what);
@@ -225,28 +226,28 @@ int main(int argc, char** argv) {
   };
   const auto add_saves = [&](const char* name, const char* what, auto run) {
     CLI::App* const part = add(name, what, run);
-    part->add_option("entries", request.count, "in a save");
-    part->add_option("bytes", request.bytes, "of an entry");
+    part->add_option("entries", request.count, "entries per save");
+    part->add_option("bytes", request.bytes, "bytes per entry");
     part->add_option("seconds", request.seconds);
   };
-  add_saves("saves", "prints how many a second become durable", [&] {
+  add_saves("saves", "print durable saves per second", [&] {
     const Saved saved = Save(request, true);
     fmt::print("{:f}\n", saved.saves / saved.seconds);
   });
-  add_saves("cpu", "prints ns of CPU per entry, without syncs", [&] {
+  add_saves("cpu", "print CPU ns per entry, without fsync", [&] {
     const Saved saved = Save(request, false);
     fmt::print("{:f}\n", saved.cpu_seconds * 1e9 / saved.saves /
                              static_cast<double>(request.count));
   });
-  add_saves("bare", "prints how often a second fdatasync returns",
+  add_saves("bare", "print plain fdatasync calls per second",
             [&] { fmt::print("{:f}\n", BareSyncs(request)); });
   // These print MB/s and the peak memory in MB.
-  CLI::App* const fill = add("fill", "writes a log", [&] { Fill(request); });
+  CLI::App* const fill = add("fill", "write a log", [&] { Fill(request); });
   fill->add_option("megabytes", request.megabytes)->required();
-  fill->add_option("bytes", request.fill_bytes, "of an entry (1000)")
+  fill->add_option("bytes", request.fill_bytes, "bytes per entry; default 1000")
       ->check(CLI::PositiveNumber);
-  add("recover", "opens it", [&] { Recover(request); });
-  add("read", "opens it and reads all entries", [&] { ReadAll(request); });
+  add("recover", "open the log", [&] { Recover(request); });
+  add("read", "open the log and read all entries", [&] { ReadAll(request); });
   CLI11_PARSE(app, argc, argv);
   return 0;
 }

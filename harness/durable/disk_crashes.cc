@@ -24,7 +24,7 @@ constexpr uint64_t kSecondRecoveryEvery = 100;
 Wrong OpensTo(const raft::durable::DiskOptions& options, SimFileSystem files,
               const DiskModel& model) {
   const Result<OpenedDisk> opened = DiskStorage::Open(files, options);
-  if (!opened) return "it is refused: " + opened.error().detail;
+  if (!opened) return "recovery failed: " + opened.error().detail;
   return model.WhyNot(MemoryOf(opened->storage));
 }
 
@@ -36,7 +36,7 @@ Wrong Stays(const raft::durable::DiskOptions& options,
     wrong = OpensTo(options, left, DiskModel(told));
     return !wrong;
   });
-  if (wrong) return "after it was opened and crashed again, " + *wrong;
+  if (wrong) return "after a recovery and a second crash, " + *wrong;
   return std::nullopt;
 }
 
@@ -51,15 +51,15 @@ Wrong CanBeCreated(const raft::durable::DiskOptions& options,
                    SimFileSystem files) {
   const Result<DiskStorage> made = DiskStorage::Create(files, options, {});
   if (made) return std::nullopt;
-  return "it cannot be created: " + made.error().detail;
+  return "cannot create the storage: " + made.error().detail;
 }
 
 }  // namespace
 
 std::string TextOf(const DiskCrashCounts& counts) {
   return fmt::format(
-      "{} sequences, {} ends of a power cut, {} different states, {} crashes "
-      "inside a recovery, {} inside the next one",
+      "{} sequences, {} power-cut outcomes, {} distinct states, {} crashes "
+      "during a recovery, {} during a second recovery",
       counts.sequences, counts.ways, counts.states, counts.recoveries,
       counts.recoveries_twice);
 }
@@ -114,13 +114,13 @@ Wrong DiskCrashes::CheckOpened(const DiskUnderTest& disk,
                                const SimFileSystem& left) {
   SimFileSystem files = left;
   Result<OpenedDisk> opened = DiskStorage::Open(files, options_);
-  if (!opened) return "it is refused: " + opened.error().detail;
+  if (!opened) return "recovery failed: " + opened.error().detail;
   const raft::MemoryStorage memory = MemoryOf(opened->storage);
   const Wrong wrong = disk.model().WhyNot(memory);
   if (wrong) return wrong;
   // What was opened was told to others; the sync removes what is old.
   const Result<void> synced = opened->storage.Sync();
-  if (!synced) return "it cannot be synced: " + synced.error().detail;
+  if (!synced) return "sync failed: " + synced.error().detail;
   return Stays(options_, files, memory);
 }
 
@@ -155,7 +155,7 @@ Wrong DiskCrashes::GoOn(DiskUnderTest& disk) {
     return std::nullopt;
   }
   const Wrong wrong = Crash(disk);
-  return wrong ? "after it went on, " + *wrong : wrong;
+  return wrong ? "after further writes, " + *wrong : wrong;
 }
 
 // Does `step` with a failure of each of its calls, of that one alone and of all

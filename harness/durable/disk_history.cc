@@ -86,7 +86,7 @@ Wrong CrashAndStart(DiskUnderTest& disk, Choices& choices,
       path += fmt::format(", start failing at {}", nth);
     }
     const auto wrong = disk.Start();
-    if (!wrong) return "it is refused: " + wrong.error().detail;
+    if (!wrong) return "recovery failed: " + wrong.error().detail;
     if (*wrong) return **wrong;
     failing = failing && disk.stopped();
     if (failing) ++counts.failures;

@@ -110,7 +110,8 @@ std::optional<std::string> DiskModel::WhyNot(const MemoryStorage& real) const {
     if (Allows(real, may_be)) return std::nullopt;
   }
   return fmt::format(
-      "it holds {}; what was synced is {}; with all {} operations since: {}",
+      "the recovered state is {}; the synced state is {}; the state with all "
+      "{} later operations is {}",
       TextOf(real), TextOf(durable_), issued_.size(), TextOf(visible_));
 }
 

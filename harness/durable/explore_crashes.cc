@@ -37,7 +37,7 @@ std::optional<uint64_t> NumberOf(std::string_view text) {
 bool Report(const char* what, const std::string& counts, bool complete,
             const std::optional<std::string>& wrong) {
   std::printf("%s: %s\n", what, counts.c_str());
-  if (!complete) std::printf("%s: not all of that was tried\n", what);
+  if (!complete) std::printf("%s: the exploration is incomplete\n", what);
   if (wrong) std::printf("%s: %s\n", what, wrong->c_str());
   return complete && !wrong;
 }

@@ -49,7 +49,7 @@ Wrong StaysClosed(const LogUnderTest& log) {
   LogUnderTest again(log);
   again.files().ClearFault();
   if (!again.Do({.kind = LogStepKind::kSync})) return std::nullopt;
-  return "it goes on after a failure";
+  return "the log accepts a sync after a failure";
 }
 
 bool WasTorn(const OpenedLog& opened) {
@@ -62,11 +62,11 @@ bool WasTorn(const OpenedLog& opened) {
 
 std::string TextOf(const LogCrashCounts& counts) {
   return fmt::format(
-      "{} sequences, {} ends of a power cut, {} different states: {} with a "
-      "torn tail, {} with a hole and records behind it, {} after a write over "
-      "a sector's edge, {} after a cut; {} crashes inside a recovery, {} "
-      "inside the next one; {} writes to where a tail had been, {} writes that "
-      "stopped in their middle",
+      "{} sequences, {} power-cut outcomes, {} distinct states: {} with a torn "
+      "tail, {} with records after a hole, {} after a write across a sector "
+      "boundary, {} after a segment cut; {} crashes during a recovery, {} "
+      "during a second recovery; {} writes over a truncated tail, {} partial "
+      "writes",
       counts.sequences, counts.ways, counts.states, counts.torn, counts.holes,
       counts.edges, counts.cuts, counts.recoveries, counts.recoveries_twice,
       counts.reused, counts.cut_short);
@@ -82,7 +82,7 @@ Wrong LogCrashes::CheckStays(const LogUnderTest& log,
     return !wrong;
   };
   ForEachCrashState(opened, check, survivors_);
-  if (wrong) return "after it was opened and crashed again, " + *wrong;
+  if (wrong) return "after a recovery and a second crash, " + *wrong;
   return std::nullopt;
 }
 
@@ -99,7 +99,7 @@ Wrong LogCrashes::CheckAppends(const LogUnderTest& log, SimFileSystem& files,
   model.Issue(entry);
   model.Issue(state);
   Result<void> written = opened.Append({&entry, 1}, &state);
-  if (!written) return "it cannot be written to: " + written.error().detail;
+  if (!written) return "write failed: " + written.error().detail;
   Wrong wrong;
   const auto check = [&](const SimFileSystem& left) {
     wrong = log.WhyNot(left, model);
@@ -108,7 +108,7 @@ Wrong LogCrashes::CheckAppends(const LogUnderTest& log, SimFileSystem& files,
   counts_.ways += ForEachCrashState(files, check, survivors_);
   if (wrong) return "after a crash of the next write, " + *wrong;
   written = opened.Sync();
-  if (!written) return "it cannot be synced: " + written.error().detail;
+  if (!written) return "sync failed: " + written.error().detail;
   model.Synced();
   ForEachCrashState(files, check, survivors_);
   if (wrong) return "after the next write, " + *wrong;
@@ -120,7 +120,7 @@ Wrong LogCrashes::CheckOpened(const LogUnderTest& log,
                               const SimFileSystem& left, bool& torn) {
   SimFileSystem files = left;
   Result<OpenedLog> opened = log.Open(files);
-  if (!opened) return "it is refused: " + opened.error().detail;
+  if (!opened) return "recovery failed: " + opened.error().detail;
   Wrong wrong = log.model().WhyNot(opened->contents, log.oldest());
   if (wrong) return wrong;
   const PlainLog plain = PlainLogOf(opened->contents);
@@ -141,7 +141,7 @@ Wrong LogCrashes::Open(const LogUnderTest& log, const SimFileSystem& left) {
     const Result<Log> created = Log::Create(
         files, LogUnderTest::kDirectory, log.options(), {});
     if (created) return std::nullopt;
-    return "it cannot be created: " + created.error().detail;
+    return "cannot create the log: " + created.error().detail;
   }
   bool torn = false;
   Wrong wrong = CheckOpened(log, left, torn);

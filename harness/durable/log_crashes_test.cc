@@ -100,7 +100,7 @@ TEST(LogCrashes, ALogWithoutMarksNeedsADiskThatKeepsTheOrder) {
   LogCrashes any(options, 50);
   const std::optional<std::string> wrong = any.Explore(AllKinds(), 2);
   ASSERT_NE(wrong, std::nullopt);
-  EXPECT_NE(wrong->find("it is refused"), std::string::npos) << *wrong;
+  EXPECT_NE(wrong->find("recovery failed:"), std::string::npos) << *wrong;
 }
 
 // A first long value leaves room for many of the others in one sector, so that

@@ -55,9 +55,9 @@ std::string TextOf(const PlainLog& log) {
   for (const auto& [index, entry] : log.entries) {
     entries += fmt::format(" {}/{}({})", index, entry.term, entry.data.size());
   }
-  return fmt::format("term {} vote {} commit {}, behind {}:{}", log.state.term,
-                     log.state.vote, log.state.commit, log.base.index,
-                     entries);
+  return fmt::format("term {} vote {} commit {}, entries after {}:{}",
+                     log.state.term, log.state.vote, log.state.commit,
+                     log.base.index, entries);
 }
 
 }  // namespace
@@ -96,7 +96,8 @@ std::optional<std::string> LogModel::WhyNot(
     if (Same(real, may_be, oldest)) return std::nullopt;
   }
   return fmt::format(
-      "it holds {}; what was synced is {}; with all {} operations since: {}",
+      "the recovered state is {}; the synced state is {}; the state with all "
+      "{} later operations is {}",
       TextOf(real), TextOf(durable_), issued_.size(), TextOf(visible_));
 }
 

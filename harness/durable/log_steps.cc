@@ -110,7 +110,7 @@ Result<raft::wal::OpenedLog> LogUnderTest::Open(SimFileSystem& files) const {
 std::optional<std::string> LogUnderTest::WhyNot(SimFileSystem files,
                                                 const LogModel& model) const {
   const Result<raft::wal::OpenedLog> opened = Open(files);
-  if (!opened) return "it is refused: " + opened.error().detail;
+  if (!opened) return "recovery failed: " + opened.error().detail;
   return model.WhyNot(opened->contents, oldest_);
 }
 
