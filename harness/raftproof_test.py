@@ -54,14 +54,14 @@ def replays_and_minimizes_what_fuzzers_leave():
     for name in inputs:
         crash = TEMPORARY / "crash-1"
         shutil.copyfile(name, crash)
-        expect(raftproof("replay", crash), 0, "actions, nothing fell")
+        expect(raftproof("replay", crash), 0, "actions, no violation")
         expect(raftproof("replay", crash, "--json"), 0, '"violation":null')
         expect(raftproof("replay", crash, "--verbose"), 0, ") Term:")
         expect(raftproof("view", crash), 0, "")
-        expect(raftproof("minimize", crash), 2, "nothing falls under it")
+        expect(raftproof("minimize", crash), 2, "the trace has no violation")
         for command in ("replay", "view", "minimize"):
             said = raftproof(command, crash)[1]
-            assert said.count("crash-1: read as a fuzzer's schedule of ") == 1
+            assert said.count("crash-1: read as a fuzzer input with ") == 1
 
 
 def replays_and_minimizes_what_falls_under_a_fuzzer():
@@ -80,24 +80,24 @@ def replays_and_minimizes_what_falls_under_a_fuzzer():
                                      program=PLANTED)[1].splitlines()[0])
         invariant = short["signature"].split(":")[0]
         again = raftproof("replay", short["trace"], program=PLANTED)
-        expect(again, 1, f"{invariant} fell at action ")
+        expect(again, 1, f"{invariant} violated at action ")
         assert "differs" not in again[1], again
         expect(raftproof("view", crash, "--story", program=PLANTED), 0,
-               f"Here {invariant} fell: ")
+               f"Violation of {invariant}: ")
     assert fell > 0, "nothing falls with the bug"
 
 
 def says_what_is_wrong_with_files():
     nearly = TEMPORARY / "nearly.textproto"
     nearly.write_text("format: 9\n")
-    expect(raftproof("replay", nearly), 2, "format 9 is not known")
-    expect(raftproof("minimize", nearly), 2, "format 9 is not known")
+    expect(raftproof("replay", nearly), 2, "unknown trace format 9")
+    expect(raftproof("minimize", nearly), 2, "unknown trace format 9")
     expect(raftproof("replay", TEMPORARY / "none"), 2, "No such file")
     damaged = TEMPORARY / "damaged"
     damaged.write_bytes(falling().read_bytes() + b"\0")
     for command in ("replay", "view", "minimize"):
         expect(raftproof(command, damaged), 2, "/damaged: line ")
-    expect(raftproof("replay", RAFTPROOF), 2, "it is a program, not a trace")
+    expect(raftproof("replay", RAFTPROOF), 2, "is an executable, not a trace")
     expect(raftproof("wal"), 2, "missing log directory")
     expect(raftproof("wal", TEMPORARY / "none"), 2, "No such file")
     expect(raftproof("wal", "verify", TEMPORARY), 2,
@@ -110,11 +110,11 @@ def says_what_is_wrong_with_files():
 def takes_traces_from_pipes():
     trace = falling().read_text()
     for name in "-", "/dev/stdin":
-        expect(raftproof("replay", name, given=trace), 1, "fingerprints agreed")
-        expect(raftproof("view", name, "--story", given=trace), 0, "Here ")
+        expect(raftproof("replay", name, given=trace), 1, "fingerprints match")
+        expect(raftproof("view", name, "--story", given=trace), 0, "Violation ")
         expect(raftproof("minimize", name, given=trace), 2, "--out")
     short = TEMPORARY / "piped.textproto"
-    expect(raftproof("minimize", "-", "--out", short, given=trace), 0, "left")
+    expect(raftproof("minimize", "-", "--out", short, given=trace), 0, "from")
     assert short.exists()
 
 
@@ -146,9 +146,9 @@ def helps_whoever_asks():
         assert max(map(len, text.splitlines())) <= 80, text
         # What only those know who know the library that reads the options.
         assert not re.search(r"[{}]|UINT|:[A-Z]| in \[|Excludes", text), text
-    expect(one, 0, "--jobs NUMBER=1         threads (1 to 256)")
-    expect(one, 0, "--json                  the report")
-    expect(raftproof("explore", "--help"), 0, "first (breadth, depth)")
+    expect(one, 0, "--jobs NUMBER=1         number of threads (1 to 256)")
+    expect(one, 0, "--json                  print the report")
+    expect(raftproof("explore", "--help"), 0, "order (breadth, depth)")
     expect(raftproof("--version"), 0, "raftproof 0.")
     expect(raftproof("--version", environment=dict(
         os.environ, RAFTPROOF_COMMIT="abc")), 0, " of abc\n")
@@ -178,11 +178,66 @@ def explains_what_it_reports():
     for counter in counters:
         expect(raftproof("explain", counter), 0, f"{counter} (counter)\n    ")
     both = raftproof("explain", "lease_margin", "drive")
-    expect(both, 0, "lease_margin (setup field)")
-    expect(both, 0, "drive (setup field)")
+    expect(both, 0, "lease_margin (setting)")
+    expect(both, 0, "drive (setting)")
     everything = raftproof("explain")
-    for name in "no_panic (invariant)", "swarm (strategy)", "nodes (setup":
+    for name in "no_panic (invariant)", "swarm (strategy)", "nodes (setting)":
         expect(everything, 0, f"\n{name}"[name == "no_panic (invariant)":])
+
+
+def explains_to_programs():
+    entries = json.loads(raftproof("explain", "--json")[1])
+    assert "swarm" in [row["name"] for row in entries["strategies"]]
+    text = raftproof("explain")[1]
+    headings = re.findall(r"^\S", text, re.M)
+    assert sum(map(len, entries.values())) == len(headings)
+    chosen = json.loads(raftproof("explain", "--json", "drive")[1])
+    drive, = chosen.pop("settings")
+    assert drive["values"]["async"] == 2 and drive["max"] == 4, drive
+    assert not any(chosen.values()), chosen
+    expect(raftproof("explain", "disk", "full"), 0, "disk full (counter)")
+
+
+def each_help_lists_its_own_exit_codes():
+    for command, codes in dict(run="0123", explore="0123", replay="0123",
+                               minimize="023", view="02", script="012",
+                               bugs="02", explain="02").items():
+        footer = raftproof(command, "--help")[1].split("Exit codes:")[1]
+        assert re.findall(r"\s(\d)\s", footer) == list(codes), footer
+
+
+def named_values_give_the_same_runs_as_numbers():
+    def report(*settings):
+        code, text = raftproof("run", "--runs", "5", "--json", "--out",
+                               TEMPORARY, "--set", *settings)
+        assert code == 0, text
+        return json.loads(text)["milestones"]
+
+    numbers = report("drive=2", "pre_vote=5", "check_quorum=511")
+    assert report("drive=async", "pre_vote=1,3", "check_quorum=all") == numbers
+    assert report("drive=sync", "pre_vote=1,3", "check_quorum=all") != numbers
+    expect(raftproof("run", "--set", "drive=fast", "--out", TEMPORARY), 2,
+           "--set: drive must be atomic, sync, async, late or disk")
+
+
+def every_report_states_that_a_run_is_outside_the_fault_model():
+    out = ("--out", TEMPORARY)
+    quiet = ("run", "--runs", "1", "--steps", "1", *out)
+    overlapping = ("explore", "--set", "timeouts=1", "terms=1", *out)
+    trace = falling()
+    for words in ((*quiet, "--set", "reuse_ids=on"), ("replay", trace),
+                  ("minimize", trace), ("view", trace),
+                  ("view", trace, "--story"), ("view", trace, "--mermaid"),
+                  (*overlapping, "--set", "overlapping_changes=on",
+                   "disable_conf_change_validation=all")):
+        text = " ".join(raftproof(*words)[1].split())
+        assert re.search(r"outside the fault model\. With (reuse_ids|"
+                         r"overlapping_changes)=on", text), (words, text)
+        if words[0] != "view":
+            report = json.loads(raftproof(*words, "--json")[1])
+            assert len(report["outside_fault_model"]) == 1, report
+    for words in quiet, overlapping:
+        assert "fault model" not in raftproof(*words)[1], words
 
 
 def slow_to_minimize():
@@ -236,7 +291,7 @@ def keeps_to_the_width_and_the_colours_of_a_terminal():
     assert "\x1b[32mno violation\x1b[0m" in told, told
     assert "\x1b[32m" not in on_a_terminal(*run, columns=80, NO_COLOR="1")
     fell = on_a_terminal("replay", falling(), columns=80)
-    assert "\x1b[31mmatch_is_durable fell\x1b[0m at action" in fell, fell
+    assert "\x1b[31mmatch_is_durable violated\x1b[0m at action" in fell, fell
 
 
 def interrupted_at_its_first_progress(*arguments):
@@ -267,8 +322,8 @@ def minimizing_that_is_interrupted_ends_with_what_it_has():
     minimize = ("minimize", trace, "--out", short)
     code, text = interrupted_at_its_first_progress(*minimize)
     # A very quick machine may be done before the signal comes.
-    assert code == (3 if "(interrupted: it may get shorter)" in text else 0)
-    expect(raftproof("replay", short), 1, "leases_rest_on_promises fell")
+    assert code == (3 if "(interrupted; may not be minimal)" in text else 0)
+    expect(raftproof("replay", short), 1, "leases_rest_on_promises violated")
     code, text = interrupted_at_its_first_progress(*minimize, "--json")
     assert code == (3 if json.loads(text)["interrupted"] else 0), text
 
@@ -279,12 +334,13 @@ def minimizes_what_falls_now_and_says_that_it_is_not_what_was_stored():
     changed = TEMPORARY / "changed.textproto"
     for old, new, warning in (
             (r"(fingerprints: \[\d+, )\d+", r"\g<1>7",
-             "the fingerprints differ from action 2 on: made by another "
-             "version or edited"),
-            (f'"{fell}"', '"progress"', "the trace is of a fall of progress")):
+             "the fingerprints differ from action 2 on; the trace was edited "
+             "or comes from another version"),
+            (f'"{fell}"', '"progress"',
+             "the trace records a violation of progress")):
         changed.write_text(re.sub(old, new, text))
         code, said = raftproof("minimize", changed)
-        assert code == 0 and f"Here {fell} fell: " in said, said
+        assert code == 0 and f"Violation of {fell}: " in said, said
         assert said.count("raftproof minimize: ") == 1, said
         expect((code, said), 0, f"minimize: {changed}: {warning}\n")
     assert "raftproof minimize: " not in raftproof("minimize", falling())[1]
@@ -314,7 +370,7 @@ def writes_into_what_is_no_file():
         expect(raftproof(*arguments, TEMPORARY), 2, ": Is a directory")
     assert (TEMPORARY / "link.story.txt").read_text() == story
     expect(raftproof("view", trace, "--html", trace), 2,
-           "the page would replace the trace")
+           "the page would overwrite the trace")
     assert not (TEMPORARY / "pipe.story.txt").exists()
 
 
@@ -331,26 +387,26 @@ def says_where_a_replay_contradicts_the_trace():
         expect(raftproof("replay", changed), code, line)
 
     replay_with(f'invariant: "{fell}"', 'invariant: "progress"', 3,
-                "\nthe trace is of a fall of progress\n")
-    replay_with("no_ops: ", "no_ops: 9", 3, "no-ops, not ")
+                "\nthe trace records a violation of progress\n")
+    replay_with("no_ops: ", "no_ops: 9", 3, "no-ops, but the replay had ")
     replay_with('name: "leader elected"\n  count: ',
                 'name: "leader elected"\n  count: 9', 3,
-                "of 'leader elected', not ")
+                "of 'leader elected', but the replay had ")
     head, _, last = text.rpartition("actions {")
     changed.write_text(head + "actions {\n")
-    expect(raftproof("replay", changed), 2, "the end; it was cut off")
+    expect(raftproof("replay", changed), 2, "the trace is truncated")
     shorter = head + last[last.index("}\n") + 2:]
     shorter = re.sub(r", \d+\]\n", "]\n", shorter)
     changed.write_text(shorter)
-    expect(raftproof("replay", changed), 2, "it was cut off, or edited")
+    expect(raftproof("replay", changed), 2, "is truncated or was edited")
     shorter = re.sub(r"action_count: .*\n", "", shorter)
-    silent = f"the trace is of a fall of {fell}\n"
+    silent = f"the trace records a violation of {fell}\n"
     for kept in shorter, re.sub(r"fingerprints: .*\n", "", shorter):
         changed.write_text(kept)
         code, said = raftproof("replay", changed)
-        assert "actions, nothing fell\n" in said and silent in said, said
+        assert "actions, no violation\n" in said and silent in said, said
         report = json.loads(raftproof("replay", changed, "--json")[1])
-        said = f"the trace is of a fall of {fell}"
+        said = f"the trace records a violation of {fell}"
         assert said in report["contradictions"], report
 
 
@@ -379,7 +435,7 @@ def explores_and_says_with_what_result():
     model = TEMPORARY / "bad.model"
     model.write_text("nodes=3\nfoo=2\n")
     expect(raftproof("explore", model, *out), 2,
-           "bad.model:2: there is no bound 'foo'")
+           "bad.model:2: unknown setting 'foo'")
 
 
 def a_count_of_other_semantics_is_only_a_warning():
@@ -412,9 +468,9 @@ def goes_on_with_an_exploration_from_its_checkpoint():
            '"verdict":"undecided"')
     cut.write_bytes(file.read_bytes()[:-9])
     expect(raftproof(*explore, "--resume", cut), 2,
-           "cut: it was cut or altered\n")
+           "cut: the checkpoint is truncated or corrupt\n")
     expect(raftproof(*explore, "--set", "drops=1", "--resume", file), 2,
-           "checkpoint: it was written for another model\n")
+           "checkpoint: the checkpoint is for another model\n")
     expect(raftproof(*explore, "--checkpoint-every", "1s"), 2,
            "--checkpoint-every needs --checkpoint\n")
     code, text = raftproof(*explore, "--resume", file)
@@ -436,7 +492,7 @@ def minimizes_one_of_each_that_falls():
         minimized = one["minimized"]
         expect(raftproof("replay", minimized["trace"]), 1, one["invariant"])
         story = pathlib.Path(minimized["story"]).read_text()
-        assert f"{one['invariant']} fell" in story, story
+        assert f"Violation of {one['invariant']}: " in story, story
         whole = out / f"{one['invariant']}-{one['seed']}.textproto"
         assert whole.read_text().count("actions {") > minimized["actions"]
     code, text = raftproof(*run, "--no-minimize")
@@ -447,14 +503,13 @@ def prints_what_pct_guarantees_at_the_depth_that_is_chosen():
     run = ("run", "--runs", "2", "--steps", "100", "--nodes", "3", "--set",
            "learners=0", "--set", "spares=0", "--out", TEMPORARY)
     pct = (*run, "--strategy", "pct")
-    nine = "pct with 9 links and nodes at most, 100 steps and depth "
+    nine = "PCT with at most 9 links and nodes, 100 steps and depth "
     expect(raftproof(*pct), 0, nine + "4:")
     expect(raftproof(*pct, "--depth", "1"), 0, nine + "1:")
     expect(raftproof(*pct, "--depth", "1"), 0,
-           "a run with a chance of 0.11 at least, in all 2 runs with 0.21\n")
+           "at least 0.11 per run, and 0.21 over 2 runs\n")
     expect(raftproof(*pct, "--depth", "16"), 0,
-           "a run with a chance of 1.1e-31 at least, in all 2 runs with "
-           "2.2e-31\n")
+           "at least 1.1e-31 per run, and 2.2e-31 over 2 runs\n")
     for wrong in ("0", "17", "-1", "x"):
         expect(raftproof(*pct, "--depth", wrong), 2, "--depth")
     needs = "raftproof run: --depth needs --strategy pct\n"
@@ -464,6 +519,9 @@ def prints_what_pct_guarantees_at_the_depth_that_is_chosen():
 
 def main():
     tests = (a_count_of_other_semantics_is_only_a_warning,
+             each_help_lists_its_own_exit_codes,
+             every_report_states_that_a_run_is_outside_the_fault_model,
+             explains_to_programs,
              explains_what_it_reports,
              explores_and_says_with_what_result,
              goes_on_with_an_exploration_from_its_checkpoint,
@@ -472,6 +530,7 @@ def main():
              minimizes_one_of_each_that_falls,
              minimizes_what_falls_now_and_says_that_it_is_not_what_was_stored,
              minimizing_that_is_interrupted_ends_with_what_it_has,
+             named_values_give_the_same_runs_as_numbers,
              prints_what_pct_guarantees_at_the_depth_that_is_chosen,
              reads_all_logs_of_a_cluster_that_ran_on_one_machine,
              replays_and_minimizes_what_fuzzers_leave,

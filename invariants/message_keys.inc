@@ -13,26 +13,26 @@
 {"disk_steps-2", "after an orderly stop, {}"},
 
 // harness/explore/checked_stream.cc
-{"checked_stream-1", "there is no memory for a checksum"},
+{"checked_stream-1", "out of memory for a checksum"},
 
 // harness/explore/checkpoint_fuzz.cc
-{"checkpoint_fuzz-1", "it is not read again: {}"},
-{"checkpoint_fuzz-2", "it says something else the second time"},
+{"checkpoint_fuzz-1", "the written checkpoint does not parse: {}"},
+{"checkpoint_fuzz-2", "the checkpoint changed in a round trip"},
 
 // harness/explore/memo.cc
 {"memo-1", "a memo cannot have {} slots"},
 
 // harness/explore/model_fuzz.cc
-{"model_fuzz-1", "no line is named: {}"},
-{"checkpoint_fuzz-1/2", "it is not read again: {}"},
-{"checkpoint_fuzz-2/2", "it says something else the second time"},
+{"model_fuzz-1", "the error has no line number: {}"},
+{"checkpoint_fuzz-1/2", "the written model does not parse: {}"},
+{"checkpoint_fuzz-2/2", "the model changed in a round trip"},
 
 // harness/explore/part_table.h
 {"part_table-1", "{} keys, not {}"},
 
 // harness/explore/state_set.cc
-{"state_set-1", "{} slots cannot be told apart"},
-{"state_set-2", "a distance of {} cannot be kept"},
+{"state_set-1", "too many slots: {}"},
+{"state_set-2", "distance {} is too large"},
 
 // harness/explore/stepper.cc
 {"stepper-1", "node {} does not start: {}"},
@@ -40,10 +40,10 @@
 {"stepper-3", "a link holds more messages than it can"},
 
 // harness/fuzz/fuzz_flags.cc
-{"fuzz_flags-1", "{} was set before"},
+{"fuzz_flags-1", "{} was not validated"},
 
 // harness/fuzz/mutate.cc
-{"mutate-1", "{} bytes hold no header"},
+{"mutate-1", "{} bytes are too few for a header"},
 
 // harness/lin/history_fuzz.cc
 {"history_fuzz-1", "no words"},
@@ -52,14 +52,14 @@
 {"history_fuzz-4", "it is read back as another:\n{}{}"},
 
 // harness/strategy/byte_settling.cc
-{"byte_settling-1", "{} nodes have no byte each"},
+{"byte_settling-1", "too many nodes to encode: {}"},
 
 // harness/trace/trace_fuzz.cc
-{"trace_fuzz-1", "refused without a reason"},
-{"trace_fuzz-2", "refused in more than one line"},
-{"trace_fuzz-3", "what was written is refused"},
-{"trace_fuzz-4", "what was written is another trace"},
-{"trace_fuzz-5", "it is written in two ways"},
+{"trace_fuzz-1", "the error message is empty"},
+{"trace_fuzz-2", "the error message has several lines"},
+{"trace_fuzz-3", "the written trace does not parse"},
+{"trace_fuzz-4", "the trace changed in a round trip"},
+{"trace_fuzz-5", "the text changed in a round trip"},
 
 // harness/wal/wal_directory_fuzz.cc
 {"wal_directory_fuzz-1", "{} cannot be written"},
@@ -82,6 +82,10 @@
 {"file_disk-1", "cannot open the storage: {}"},
 {"file_disk-2", "creating a log in etcd's format"},
 {"file_disk-3", "initializing the disk"},
+
+// harness/world/named_values.cc
+{"named_values-1", "{}none, a list of nodes (1,3), one node (node1 to node{}) or a bit mask ({} to {})"},
+{"named_values-2", "a number from {} to {}"},
 
 // harness/world/network.cc
 {"network-1", "only {} messages are in flight, expected at least {}"},

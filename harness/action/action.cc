@@ -89,7 +89,7 @@ raft::Result<void> ParseField(std::string_view word, Action& action) {
   const std::string_view value = word.substr(equals + 1);
   if (name == "type") {
     const auto type = MessageTypeOf(value);
-    if (!type) return Refuse(fmt::format("no message type '{}'", value));
+    if (!type) return Refuse(fmt::format("unknown message type '{}'", value));
     action.type = *type;
     return {};
   }
@@ -103,7 +103,7 @@ raft::Result<void> ParseField(std::string_view word, Action& action) {
     }
     return {};
   }
-  return Refuse(fmt::format("no field '{}'", name));
+  return Refuse(fmt::format("unknown field '{}'", name));
 }
 
 }  // namespace
@@ -136,7 +136,7 @@ raft::Result<Action> ParseAction(std::string_view text) {
       first = false;
       uint64_t verb = 1;
       while (verb < kVerbs && kNames[verb] != word) ++verb;
-      if (verb == kVerbs) return Refuse(fmt::format("no verb '{}'", word));
+      if (verb == kVerbs) return Refuse(fmt::format("unknown verb '{}'", word));
       action.verb = static_cast<Verb>(verb);
     } else if (auto parsed = ParseField(word, action); !parsed) {
       return std::unexpected(parsed.error());

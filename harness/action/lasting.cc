@@ -12,14 +12,14 @@ constexpr int kBitsOfFault = 3;
 static_assert(kFaults == 1 << kBitsOfFault, "every digit is a fault");
 
 constexpr std::array<std::string_view, kFaults> kWords = {
-    "well",
+    "healthy",
     "down",
-    "cut off from all others",
-    "deaf, but heard",
-    "mute, but hears",
-    "left with the links that it has",
-    "left with the links that it has, and slow",
-    "left with the links that it has, and its disk is stalled",
+    "isolated",
+    "unable to receive",
+    "unable to send",
+    "running with its cut links still cut",
+    "slow, with its cut links still cut",
+    "stalled on its disk, with its cut links still cut",
 };
 
 }  // namespace

@@ -67,7 +67,7 @@ TEST(Lasting, IsToldNodeByNode) {
   const auto option = DecodeSettling(
       OptionOf({Fault::kDeaf, Fault::kNone, Fault::kDown, Fault::kMute}));
   EXPECT_EQ(Describe(option->faults, 3),
-            (std::vector<std::string>{"node 1 is deaf, but heard",
+            (std::vector<std::string>{"node 1 is unable to receive",
                                       "node 3 is down"}));
 }
 

@@ -47,9 +47,10 @@ class RecordingsTest(unittest.TestCase):
             [RAFTPROOF, "view", *sorted(scratch.glob("*.recording")), "--story",
              "--html", page], text=True, stdout=subprocess.PIPE, check=True)
         story = told.stdout
-        for text in (rf"ode {first}\b[^.]* has the votes and leads",
+        for text in (rf"ode {first}\b[^.]* becomes leader of",
                      "put /a=first", rf"Node {first} is killed\.",
-                     "put /a=second", f"Node {first} restarts and finds term"):
+                     "put /a=second",
+                     f"Node {first} restarts and recovers term"):
             self.assertRegex(story, text)
             story = story[re.search(text, story).start():]
         self.assertIn("put /a=second", page.read_text())

@@ -58,9 +58,9 @@ raft::Result<std::optional<Budget>> BudgetOf(const Action& action) {
     case Verb::kSettle:
       return std::nullopt;
     default:
-      return raft::Fail(
-          raft::ErrorCode::kBadConfig,
-          fmt::format("exploration makes no '{}'", Name(action.verb)));
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        fmt::format("the model checker has no '{}' action",
+                                    Name(action.verb)));
   }
 }
 
@@ -108,7 +108,7 @@ raft::Result<Certificate> Certify(const Trace& trace, ExploreOptions options) {
   if (!replayed.violation ||
       SignatureOf(*replayed.violation) != SignatureOf(*trace.violation)) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "it does not fall so without jitter=1");
+                      "the violation does not occur with jitter=off");
   }
   const auto model = ModelOf(plain);
   if (!model) return std::unexpected(model.error());
@@ -129,7 +129,7 @@ raft::Result<Certificate> Certify(const Trace& trace, ExploreOptions options) {
              found->trace->actions.size() < trace.actions.size()) {
     certificate.shorter = std::move(found->trace);
     certificate.excluded = certificate.shorter->actions.size() - 1;
-    certificate.reason = "there is a shorter one";
+    certificate.reason = "a shorter trace exists";
   }
   return certificate;
 }

@@ -14,7 +14,7 @@ struct Checksum::State {
 };
 
 Checksum::Checksum() : state_(std::make_unique<State>(XXH3_createState())) {
-  RAFT_CHECK(state_->xxh != nullptr, "there is no memory for a checksum");
+  RAFT_CHECK(state_->xxh != nullptr, "out of memory for a checksum");
   XXH3_128bits_reset(state_->xxh);
 }
 

@@ -199,8 +199,8 @@ std::string WrongLine(CheckedReader& in) {
     line += next;
   }
   if (line == FirstLine()) return "";
-  if (!line.starts_with(kMagic)) return "it is no checkpoint";
-  return "it was written by another version of raftproof";
+  if (!line.starts_with(kMagic)) return "not a checkpoint";
+  return "the checkpoint is from another version of raftproof";
 }
 
 raft::Error AtPath(const std::string& path, raft::Error error) {
@@ -252,7 +252,7 @@ raft::Result<Checkpoint> ReadCheckpoint(std::istream& stream, uint64_t size,
   }
   Checkpoint checkpoint;
   if (!Read(in, checkpoint, seen)) {
-    return std::unexpected(Bad("it was cut or altered"));
+    return std::unexpected(Bad("the checkpoint is truncated or corrupt"));
   }
   return checkpoint;
 }
@@ -284,7 +284,7 @@ raft::Result<void> MayHoldACheckpoint(const std::string& path) {
   file.read(line.data(), static_cast<std::streamsize>(line.size()));
   if (file && line == kMagic) return {};
   return raft::Fail(raft::ErrorCode::kIo,
-                    path + ": it is no checkpoint and is not written over");
+                    path + ": not a checkpoint; refusing to overwrite it");
 }
 
 }  // namespace harness

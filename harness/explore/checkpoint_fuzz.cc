@@ -45,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   WriteCheckpoint(written, *checkpoint, seen);
   StateSet seen_again;
   const auto again = Read(written.str(), seen_again);
-  RAFT_CHECK(again.has_value(), "it is not read again: {}",
+  RAFT_CHECK(again.has_value(), "the written checkpoint does not parse: {}",
              again.error().detail);
   RAFT_CHECK(again->model == checkpoint->model &&
                  again->levels == checkpoint->levels &&
@@ -53,7 +53,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
                  again->now.size() == checkpoint->now.size() &&
                  again->next.size() == checkpoint->next.size() &&
                  seen_again.size() == seen.size(),
-             "it says something else the second time");
+             "the checkpoint changed in a round trip");
   const harness::Model model = harness::DefaultModel();
   harness::Parts parts(harness::RenamingsOf(model, true));
   harness::Recipes recipes;

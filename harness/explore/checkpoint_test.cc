@@ -170,15 +170,15 @@ RC_GTEST_PROP(CheckpointBytes, WhatIsCutOrAlteredIsRefused, ()) {
 TEST(CheckpointBytes, SayWhatIsWrongWithThem) {
   const std::string bytes = Written(PathOf("wrong"));
   EXPECT_EQ(WhyRefused(bytes), "");
-  EXPECT_EQ(WhyRefused(bytes + "x"), "it was cut or altered");
+  EXPECT_EQ(WhyRefused(bytes + "x"), "the checkpoint is truncated or corrupt");
   EXPECT_EQ(WhyRefused(bytes.substr(0, bytes.size() - 1)),
-            "it was cut or altered");
-  EXPECT_EQ(WhyRefused(""), "it is no checkpoint");
-  EXPECT_EQ(WhyRefused("timeouts=1\n"), "it is no checkpoint");
+            "the checkpoint is truncated or corrupt");
+  EXPECT_EQ(WhyRefused(""), "not a checkpoint");
+  EXPECT_EQ(WhyRefused("timeouts=1\n"), "not a checkpoint");
   std::string later = bytes;
   later[later.find('\n') - 1] += 1;
   EXPECT_EQ(WhyRefused(later),
-            "it was written by another version of raftproof");
+            "the checkpoint is from another version of raftproof");
 }
 
 std::string WhyNotResumed(const Model& model, const ExploreOptions& options) {
@@ -193,9 +193,9 @@ TEST(Checkpoint, IsGoodForItsOwnModelAndOrderOnly) {
   EXPECT_EQ(WhyNotResumed(same, {.resume = path}), "");
   const Model other = ModelOf("timeouts=1\nterms=1\nproposals=2\n");
   EXPECT_EQ(WhyNotResumed(other, {.resume = path}),
-            path + ": it was written for another model");
+            path + ": the checkpoint is for another model");
   EXPECT_EQ(WhyNotResumed(same, {.signature = "x", .resume = path}),
-            path + ": it was written for another order");
+            path + ": the checkpoint is for another --order");
   const std::string none = PathOf("none");
   EXPECT_EQ(WhyNotResumed(same, {.resume = none}),
             none + ": No such file or directory");
@@ -215,15 +215,15 @@ TEST(Checkpoint, OfALibraryThatDoesSomethingElseIsRefused) {
   EXPECT_EQ(WhyNotResumed(ModelOf("timeouts=1\nterms=1\nproposals=1\n"),
                           {.resume = path}),
             path +
-                ": what it holds does not come about in this version of "
-                "raftproof");
+                ": this version of raftproof cannot reproduce the checkpoint's "
+                "states");
 }
 
 TEST(Checkpoint, IsNotWrittenOverAnythingElse) {
   const std::string path = PathOf("precious");
   std::ofstream(path) << "timeouts=1\n";
   EXPECT_EQ(WhyNotResumed(DefaultModel(), {.checkpoint = path}),
-            path + ": it is no checkpoint and is not written over");
+            path + ": not a checkpoint; refusing to overwrite it");
   EXPECT_EQ(std::filesystem::file_size(path), 11u);
   const std::string nowhere = PathOf("no/such/folder/file");
   EXPECT_EQ(WhyNotResumed(DefaultModel(), {.checkpoint = nowhere}),

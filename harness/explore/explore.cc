@@ -279,11 +279,11 @@ class Explorer {
     if (!checkpoint) return std::unexpected(std::move(checkpoint.error()));
     const Checkpoint wanted = ForThis();
     if (checkpoint->model != wanted.model) {
-      return wrong("it was written for another model");
+      return wrong("the checkpoint is for another model");
     }
     if (checkpoint->order != wanted.order ||
         checkpoint->signature != wanted.signature) {
-      return wrong("it was written for another order");
+      return wrong("the checkpoint is for another --order");
     }
     if (const auto restored =
             Restore(search_.model, search_.parts, search_.recipes, *checkpoint);

@@ -20,9 +20,12 @@
 #include "harness/explore/state_set.h"
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
+#include "harness/flags/help_item.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
+#include "harness/flags/wrap.h"
 #include "harness/trace/trace.h"
+#include "harness/world/named_values.h"
 
 namespace harness {
 namespace {
@@ -55,7 +58,7 @@ std::string Expected(const ExploreCounts& counts) {
   if (!counts.expected) return "";
   const auto states = static_cast<double>(counts.states);
   const double left = std::max(*counts.expected - states, 0.0);
-  return fmt::format("  estimate: {:.2g} states in all, {:.0f} s left",
+  return fmt::format("  estimate: {:.2g} states in total, {:.0f} s left",
                      std::max(*counts.expected, states),
                      left * counts.seconds / std::max(states, 1.0));
 }
@@ -79,11 +82,13 @@ void ShowProgress(const ExploreCounts& counts, double& shown_at) {
 std::string Verdict(const Exploration& found) {
   switch (found.end) {
     case Exploration::End::kAll:
-      return Good(found.depth_bound ? "all states up to the depth were explored"
-                                    : "all states were explored");
+      return Good(
+          found.depth_bound
+              ? "no violation: all states up to the depth limit were explored"
+              : "no violation: all states were explored");
     case Exploration::End::kFell:
       return fmt::format("{}: {}",
-                         Bad(found.trace->violation->invariant + " fell"),
+                         Bad(found.trace->violation->invariant + " violated"),
                          found.trace->violation->evidence);
     case Exploration::End::kUndecided:
       break;
@@ -96,42 +101,51 @@ void ShowReport(const Model& model, const Exploration& found) {
   const auto states = static_cast<double>(c.states);
   fmt::print("{}\n", Verdict(found));
   fmt::print("{:<34} {}\n", "distinct states", c.states);
-  fmt::print("{:<34} {}, {} left to expand\n", "transitions", c.transitions,
-             c.waiting);
+  fmt::print("{:<34} {}, {} states left to expand\n", "transitions",
+             c.transitions, c.waiting);
   fmt::print("{:<34} {}\n", model.deviations != 0 ? "deviations" : "depth",
              c.depth);
-  fmt::print("{:<34} {}\n", "transitions past a bound in flight", c.beyond);
+  fmt::print("{:<34} {}\n", "transitions over the in_flight cap", c.beyond);
   fmt::print("{:<34} {:.0f} states/s, {:.0f} transitions/s, {:.1f} s\n",
              "speed", PerSecond(c.states, c.seconds),
              PerSecond(c.transitions, c.seconds), c.seconds);
-  fmt::print("{:<34} {:.1f} % of the transitions, the others as remembered\n",
-             "made by the library",
+  fmt::print("{:<34} {:.1f} % of the transitions; the rest were cached\n",
+             "executed by the library",
              100 * Factor(static_cast<double>(c.applied),
                           static_cast<double>(c.transitions)));
-  fmt::print("{:<34} {:.0f}\n", "bytes for each state",
+  fmt::print("{:<34} {:.0f}\n", "bytes per state",
              Factor(static_cast<double>(c.bytes), states));
-  fmt::print("{:<34} {:.2f} by names of nodes, {:.2f} by names of clients\n",
-             "fewer states",
+  fmt::print("{:<34} {:.2f}x by node ids, {:.2f}x by client ids\n",
+             "symmetry reduction",
              Factor(static_cast<double>(c.with_node_names), states),
              Factor(c.with_all_names, static_cast<double>(c.with_node_names)));
-  fmt::print("{:<34} {:.2f} by partial order\n", "fewer transitions",
+  fmt::print("{:<34} {:.2f}x fewer transitions\n", "partial-order reduction",
              Factor(static_cast<double>(c.transitions),
                     static_cast<double>(c.transitions - c.skipped)));
-  fmt::print("{:<34} {:.1e}, of states with the same fingerprint\n",
-             "chance of a miss", ChanceOfCollision(c.states));
+  fmt::print("{:<34} {:.1e}\n", "fingerprint collision probability",
+             ChanceOfCollision(c.states));
   if (model.settle != 0) {
-    fmt::print("{:<34} {} of the states settle, a sample of one in {}\n",
-               "liveness", c.settled, model.settle);
+    fmt::print("{:<34} passed from {} states (one in {} sampled)\n", "liveness",
+               c.settled, model.settle);
   }
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
     if (found.milestones.Count(milestone) == 0) continue;
-    fmt::print("{:<34} {}\n", i == 0 ? "reached" : "",
+    fmt::print("{:<34} {}\n", i == 0 ? "coverage goals reached" : "",
                invariants::Name(milestone));
   }
 }
 
-void ShowJson(const Exploration& found, const std::string& trace) {
+// Every model has jitter=off, which matters only for a liveness violation.
+Setup SetupForFaultModel(const Model& model, const Exploration& found) {
+  Setup setup = model.setup;
+  setup.jitter =
+      !found.trace || found.trace->violation->invariant != "progress";
+  return setup;
+}
+
+void ShowJson(const Model& model, const Exploration& found,
+              const std::string& trace) {
   const ExploreCounts& c = found.counts;
   nlohmann::json report = {
       {"verdict", found.end == Exploration::End::kAll    ? "all"
@@ -159,6 +173,8 @@ void ShowJson(const Exploration& found, const std::string& trace) {
     report["actions"] = found.trace->actions.size();
     report["trace"] = trace;
   }
+  report["outside_fault_model"] =
+      OutsideFaultModel(SetupForFaultModel(model, found));
   report["milestones"] = nlohmann::json::array();
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
@@ -201,8 +217,8 @@ int CompareCount(const Model& model, uint64_t states) {
   if (!model.states || *model.states == states) return 0;
   if (model.semantics == kCountSemantics) {
     fmt::print(stderr,
-               "raftproof explore: the model has {} states, not {} as its file "
-               "says\n",
+               "raftproof explore: the model has {} states, not {} as "
+               "specified by states=\n",
                states, *model.states);
     return 1;
   }
@@ -226,7 +242,7 @@ void ShowCheckpoint(const Options& options, const Exploration& found) {
                found.checkpoint_failed);
   } else if (!options.json && !path.empty() &&
              found.end == Exploration::End::kUndecided) {
-    fmt::print("go on with it: the same command and --resume {}\n", path);
+    fmt::print("to continue, repeat the command with --resume {}\n", path);
   }
 }
 
@@ -242,25 +258,24 @@ int Finish(const Options& options, const Model& model,
     }
   }
   if (options.json) {
-    ShowJson(found, path);
+    ShowJson(model, found, path);
   } else {
     ShowReport(model, found);
     if (found.trace) {
-      fmt::print(
-          "{} actions, none fewer can do it: {}\nreplay it: "
-          "{} replay {}\n",
-          found.trace->actions.size(),
-          model.deviations != 0 || options.order == "depth"
-              ? "but this was no breadth-first search"
-              : "as this was a breadth-first search",
-          Called(), path);
+      fmt::print("counterexample: {} actions, {}\nreplay it: {} replay {}\n",
+                 found.trace->actions.size(),
+                 model.deviations != 0 || options.order == "depth"
+                     ? "not necessarily the shortest"
+                     : "the shortest within the bounds",
+                 Called(), path);
     }
+    const std::string note = FaultModelNote(SetupForFaultModel(model, found));
+    if (!note.empty()) fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
   ShowCheckpoint(options, found);
   if (found.end == Exploration::End::kAll && found.counts.transitions == 0) {
     return Refuse(
-        "the bounds let nothing happen; allow something, for example --set "
-        "timeouts=1");
+        "the bounds allow no action; raise one, as in --set timeouts=1");
   }
   if (found.end == Exploration::End::kFell) return 1;
   if (found.end == Exploration::End::kUndecided) return 3;
@@ -313,11 +328,13 @@ int Run(Options& options) {
 }
 
 std::string SetHelp() {
-  std::string text = "name=value, as lines of a model file; bounds:";
+  std::string text = "name=value, as in a model file. The bounds are:";
   for (const Bound& bound : Bounds()) {
-    text += fmt::format("\n  {} ({})", bound.name, bound.help);
+    const std::string choices = ListChoices(bound.names);
+    text += HelpItem(fmt::format("{} ({}{}{})", bound.name, bound.help,
+                                 choices.empty() ? "" : ": ", choices));
   }
-  return text + "\nand everything that run --set takes";
+  return text + "\nThe settings of run --set are accepted too.";
 }
 
 }  // namespace
@@ -325,50 +342,49 @@ std::string SetHelp() {
 void AddExploreCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
   CLI::App* explore = app.add_subcommand(
-      "explore", "every schedule within the bounds of a model");
+      "explore", "model-check every schedule within given bounds");
   explore->footer(
-      "Exit codes: 0 nothing fell, 1 a violation or other counts than the "
-      "model's, 2 bad input, 3 undecided within the budgets. A differing count "
-      "is only a warning if the file's semantics= is missing or from another "
-      "version.");
+      "Exit codes: 0 no violation, 1 a violation or a state count that differs "
+      "from states=, 2 bad usage or input, 3 stopped by a limit or "
+      "interrupted. A differing count is only a warning if the file's "
+      "semantics= is missing or from another version.");
   explore->add_option("model", options->model,
-                      "a file of corpus/models; the default one if not given");
+                      "a model file, as in corpus/models; optional");
   explore->add_option("--set", options->set, SetHelp());
-  explore->add_option("--order", options->order, "breadth or depth first")
+  explore->add_option("--order", options->order, "search order")
       ->capture_default_str()
       ->check(CLI::IsMember({"breadth", "depth"}));
-  explore->add_option("--jobs", options->explore.jobs, "threads")
+  explore->add_option("--jobs", options->explore.jobs, "number of threads")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{256}));
   explore
-      ->add_option("--for", options->seconds,
-                   "how long at most, like 30s, 10m, 2h")
+      ->add_option("--for", options->seconds, "time limit, like 30s, 10m, 2h")
       ->transform(Time());
   explore
       ->add_option("--memory", options->explore.memory,
-                   "how much, like 500M, 4G")
+                   "memory limit, like 500M, 4G")
       ->default_str("4G")
       ->transform(Size());
   explore
       ->add_option("--states", options->explore.states,
-                   "how many at most, like 500k, 20M")
+                   "state limit, like 500k, 20M")
       ->transform(Count());
   explore->add_flag("--without-memo", options->without_memo,
-                    "make every transition by the library");
+                    "execute every transition; do not cache results");
   explore->add_option(
       "--checkpoint", options->explore.checkpoint,
-      "a file for what is unfinished when it is interrupted or a budget ends; "
-      "every order can go on from it");
+      "save the search to this file when it is interrupted or reaches a limit");
   explore
       ->add_option("--checkpoint-every", options->checkpoint_every,
-                   "write it that often, too, like 60s, 10m")
+                   "also save at this interval, like 60s, 10m")
       ->transform(Time());
   explore->add_option("--resume", options->explore.resume,
-                      "go on from such a file, of the same model and order and "
-                      "the same library, and keep it up to date");
-  explore->add_option("--out", options->folder, "where traces are stored")
+                      "continue from this checkpoint and update it; needs the "
+                      "same model, order and library");
+  explore->add_option("--out", options->folder, "directory for failing traces")
       ->capture_default_str();
-  explore->add_flag("--json", options->json, "the report as one JSON object");
+  explore->add_flag("--json", options->json,
+                    "print the report as one JSON object");
   explore->callback([options, &exit_code] { exit_code = Run(*options); });
 }
 

@@ -28,45 +28,64 @@ constexpr Bound Row(std::string_view name, std::string_view help) {
   return {name, Of<budget>, 0, kMostOfABudget, help};
 }
 
+// In the order of Transition (harness/action/action.h).
+constexpr std::array<std::string_view, 3> kTransitionNames = {
+    "auto", "implicit", "explicit"};
+constexpr ValueNames kSwitchNames = {.choices = kOffOn};
+// Without `all`: a later line of the file may still change the number of nodes.
+constexpr ValueNames kNodeSetNames = {.is_node_set = true};
+
 constexpr auto kBounds = std::to_array<Bound>({
     Row<Budget::kTimeouts>("timeouts", "election timeouts"),
-    Row<Budget::kBeats>("beats", "heartbeats of leaders"),
-    Row<Budget::kTicks>("ticks", "single ticks"),
-    Row<Budget::kProposals>("proposals", "writes of clients"),
-    Row<Budget::kReads>("reads", "reads of clients"),
-    Row<Budget::kRetries>("retries", "of open calls"),
-    Row<Budget::kCrashes>("crashes", "restarts are free"),
-    Row<Budget::kDrops>("drops", "messages lost"),
-    Row<Budget::kDuplicates>("duplicates", "messages doubled"),
-    Row<Budget::kIsolations>("isolations", "nodes cut off; mending is free"),
-    Row<Budget::kChanges>("changes", "of the membership"),
-    Row<Budget::kSnapshots>("snapshots", "made by nodes"),
-    Row<Budget::kTransfers>("transfers", "of the leadership"),
-    Row<Budget::kReports>("reports", "of lost snapshots and messages"),
-    Row<Budget::kFailures>("failures", "of disks"),
-    Row<Budget::kForgets>("forgets", "followers that forget their leader"),
-    {"terms", Of<&Model::terms>, 1, 1000, "that may begin"},
-    {"in_flight", Of<&Model::in_flight>, 1, 1000, "messages at a time"},
-    {"depth", Of<&Model::depth>, 0, 65000, "actions; 0: no bound"},
+    Row<Budget::kBeats>("beats", "leader heartbeats"),
+    Row<Budget::kTicks>("ticks", "single clock ticks"),
+    Row<Budget::kProposals>("proposals", "client writes"),
+    Row<Budget::kReads>("reads", "client reads"),
+    Row<Budget::kRetries>("retries", "retries of pending requests"),
+    Row<Budget::kCrashes>("crashes", "node crashes; restarts are not counted"),
+    Row<Budget::kDrops>("drops", "dropped messages"),
+    Row<Budget::kDuplicates>("duplicates", "duplicated messages"),
+    Row<Budget::kIsolations>("isolations",
+                             "node isolations; healing is not counted"),
+    Row<Budget::kChanges>("changes", "membership changes"),
+    Row<Budget::kSnapshots>("snapshots", "snapshots taken"),
+    Row<Budget::kTransfers>("transfers", "leadership transfers"),
+    Row<Budget::kReports>(
+        "reports", "reports of a failed snapshot or an unreachable peer"),
+    Row<Budget::kFailures>("failures", "failed disk writes"),
+    Row<Budget::kForgets>("forgets", "followers told to forget their leader"),
+    {"terms", Of<&Model::terms>, 1, 1000, "new terms"},
+    {"in_flight", Of<&Model::in_flight>, 1, 1000,
+     "messages in flight at a time"},
+    {"depth", Of<&Model::depth>, 0, 65000,
+     "actions per schedule; 0 is unlimited"},
     {"propose_anywhere", Of<&Model::propose_anywhere>, 0, 1,
-     "1: not to leaders alone"},
+     "also send proposals to followers", kSwitchNames},
     {"change_voters", Of<&Model::change_voters>, 0, 255,
-     "mask of the voters that a change leads to; 0: single changes"},
+     "the voters after a membership change, like 2,3,4; none tries all "
+     "single-node changes",
+     kNodeSetNames},
     {"change_learners", Of<&Model::change_learners>, 0, 255,
-     "mask of the learners that it leads to"},
-    {"change_how", Of<&Model::change_how>, 0, 2,
-     "0 as it must be, 1 joint and left by itself, 2 joint"},
+     "the learners after a membership change, like 1,4 or node4",
+     kNodeSetNames},
+    {"change_how",
+     Of<&Model::change_how>,
+     0,
+     2,
+     "use joint consensus only if needed, always with an automatic exit, or "
+     "always with an explicit exit",
+     {.choices = kTransitionNames}},
     {"deviations", Of<&Model::deviations>, 0, 1000,
-     "one more than the places in which schedules differ from the default "
-     "one; 0: no such bound"},
+     "explore only schedules that deviate from the default schedule in fewer "
+     "places than this; 0 is unlimited"},
     {"settle", Of<&Model::settle>, 0, 1000000000,
-     "demand progress from one state in so many; 1: from all; 0: from none"},
+     "check liveness from one state in this many; 0 disables the check"},
     {"node_symmetry", Of<&Model::node_symmetry>, 0, 1,
-     "merge what differs only in the names of nodes"},
+     "merge states that differ only in node ids", kSwitchNames},
     {"value_symmetry", Of<&Model::value_symmetry>, 0, 1,
-     "merge what differs only in the names of clients"},
+     "merge states that differ only in client ids", kSwitchNames},
     {"partial_order", Of<&Model::partial_order>, 0, 1,
-     "skip orders of actions that do not matter"},
+     "skip equivalent orders of independent actions", kSwitchNames},
 });
 
 std::unexpected<raft::Error> Wrong(std::string text) {
@@ -133,7 +152,7 @@ Model DefaultModel() {
 raft::Result<void> Set(Model& model, std::string_view assignment) {
   const size_t equals = assignment.find('=');
   if (equals == std::string_view::npos) {
-    return Wrong(fmt::format("'{}' is no name=value", assignment));
+    return Wrong(fmt::format("'{}' is not name=value", assignment));
   }
   const std::string_view name = Trimmed(assignment.substr(0, equals));
   const std::string_view value = Trimmed(assignment.substr(equals + 1));
@@ -142,10 +161,12 @@ raft::Result<void> Set(Model& model, std::string_view assignment) {
   if (*expected) return {};
   for (const Bound& bound : kBounds) {
     if (bound.name != name) continue;
-    const auto number = Number(value);
+    auto number = Number(value);
+    if (!number) number = ParseValueName(bound.names, value);
     if (!number || *number < bound.least || *number > bound.most) {
-      return Wrong(fmt::format("{} must be in [{}, {}], not '{}'", name,
-                               bound.least, bound.most, value));
+      return Wrong(fmt::format(
+          "{} must be {}, not '{}'", name,
+          AllowedValues(bound.names, bound.least, bound.most), value));
     }
     bound.of(model) = *number;
     return {};
@@ -153,7 +174,7 @@ raft::Result<void> Set(Model& model, std::string_view assignment) {
   const auto fields = SetupFields();
   if (std::none_of(fields.begin(), fields.end(),
                    [&](const SetupField& f) { return f.name == name; })) {
-    return Wrong(fmt::format("there is no bound '{}'", name));
+    return Wrong(fmt::format("unknown setting '{}'", name));
   }
   return Set(model.setup, fmt::format("{}={}", name, value));
 }
@@ -161,21 +182,24 @@ raft::Result<void> Set(Model& model, std::string_view assignment) {
 raft::Result<void> Validate(const Model& model) {
   if (const auto valid = Validate(model.setup); !valid) return valid;
   if (model.setup.total() > kMostNodes) {
-    return Wrong(fmt::format("{} nodes are more than {}", model.setup.total(),
-                             kMostNodes));
+    return Wrong(fmt::format("the model has {} nodes; the limit is {}",
+                             model.setup.total(), kMostNodes));
   }
   if (model.setup.reuse_ids != 0) {
-    return Wrong("reuse_ids must be 0: no disk is lost in an exploration");
+    return Wrong(
+        "reuse_ids must be off: the model checker does not wipe disks");
   }
   if (model.setup.jitter != 0) {
-    return Wrong("jitter must be 0: every draw would be another state");
+    return Wrong(
+        "jitter must be off: each random timeout would be a new state");
   }
   if (((model.change_voters | model.change_learners) >> model.setup.total()) !=
       0) {
-    return Wrong("a change leads to nodes that are not there");
+    return Wrong(
+        "change_voters or change_learners names a node that does not exist");
   }
   if ((model.change_voters & model.change_learners) != 0) {
-    return Wrong("a change makes a node a voter and a learner");
+    return Wrong("a node is in both change_voters and change_learners");
   }
   return {};
 }
@@ -227,6 +251,25 @@ std::string ToText(const Model& model) {
   }
   if (!model.falls.empty()) text += fmt::format("falls={}\n", model.falls);
   if (!model.bug.empty()) text += fmt::format("bug={}\n", model.bug);
+  return text;
+}
+
+std::string DescribeWithNames(const Model& model) {
+  Model given = model;
+  Model standard = DefaultModel();
+  std::string text;
+  const auto add = [&text](std::string_view name, const std::string& value) {
+    text += fmt::format("{}{}={}", text.empty() ? "" : " ", name, value);
+  };
+  for (const SetupField& field : SetupFields()) {
+    const uint64_t value = given.setup.*field.member;
+    if (value == standard.setup.*field.member) continue;
+    add(field.name, FormatValue(NamesOf(field), value));
+  }
+  for (const Bound& bound : kBounds) {
+    if (bound.of(given) == bound.of(standard)) continue;
+    add(bound.name, FormatValue(bound.names, bound.of(given)));
+  }
   return text;
 }
 

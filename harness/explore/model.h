@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "raft/base/error.h"
 
@@ -89,6 +90,7 @@ struct Bound {
   uint64_t least;
   uint64_t most;
   std::string_view help;
+  ValueNames names = {};  // Accepted besides numbers.
 };
 std::span<const Bound> Bounds();
 
@@ -109,5 +111,9 @@ raft::Result<Model> ReadModel(const std::string& path);
 
 // All that differs from the default, a line each: ParseModel reads it.
 std::string ToText(const Model& model);
+
+// The settings and bounds that differ from the default, on one line and with
+// the names of their values. For display: checkpoints store ToText.
+std::string DescribeWithNames(const Model& model);
 
 }  // namespace harness

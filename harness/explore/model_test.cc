@@ -33,18 +33,41 @@ TEST(Model, KeepsTheSemanticsVersionOfItsCount) {
 
 TEST(Model, ErrorsNameFileLineAndReason) {
   EXPECT_EQ(ErrorOf("nodes=3\n\nfoo=1\n"),
-            "file.model:3: there is no bound 'foo'");
+            "file.model:3: unknown setting 'foo'");
   EXPECT_EQ(ErrorOf("crashes=256\n"),
-            "file.model:1: crashes must be in [0, 255], not '256'");
+            "file.model:1: crashes must be a number from 0 to 255, not '256'");
   EXPECT_EQ(ErrorOf("crashes=-1\n"),
-            "file.model:1: crashes must be in [0, 255], not '-1'");
-  EXPECT_EQ(ErrorOf("terms\n"), "file.model:1: 'terms' is no name=value");
+            "file.model:1: crashes must be a number from 0 to 255, not '-1'");
+  EXPECT_EQ(ErrorOf("terms\n"), "file.model:1: 'terms' is not name=value");
   EXPECT_EQ(ErrorOf("states=many"),
             "file.model:1: states must be a number, not 'many'");
   EXPECT_EQ(ErrorOf("nodes=x\n").substr(0, 14), "file.model:1: ");
-  EXPECT_EQ(ErrorOf("nodes=9\n"), "file.model:1: 9 nodes are more than 8");
+  EXPECT_EQ(ErrorOf("nodes=9\n"),
+            "file.model:1: the model has 9 nodes; the limit is 8");
   EXPECT_EQ(ErrorOf("change_voters=8\n"),
-            "file.model:1: a change leads to nodes that are not there");
+            "file.model:1: change_voters or change_learners names a node that "
+            "does not exist");
+}
+
+TEST(Model, ReadsNamedValuesAndStoresNumbers) {
+  const auto model = ParseModel(
+      "spares=1\ndrive = "
+      "async\npre_vote=all\nchange_voters=2,3,4\nchange_learners=node1\nchange_"
+      "how=explicit\npartial_order=off\n",
+      "m");
+  ASSERT_TRUE(model.has_value()) << model.error().Text();
+  EXPECT_EQ(ToText(*model),
+            "spares=1\ndrive=2\npre_vote=511\nchange_voters=14\n"
+            "change_learners=1\nchange_how=2\npartial_order=0\n");
+  EXPECT_EQ(DescribeWithNames(*model),
+            "spares=1 drive=async pre_vote=all change_voters=2,3,4 "
+            "change_learners=node1 change_how=explicit partial_order=off");
+  EXPECT_EQ(ErrorOf("change_how=joint"),
+            "file.model:1: change_how must be auto, implicit or explicit (0 to "
+            "2), not 'joint'");
+  EXPECT_EQ(ErrorOf("change_voters=all"),
+            "file.model:1: change_voters must be none, a list of nodes (1,3), "
+            "one node (node1 to node8) or a bit mask (0 to 255), not 'all'");
 }
 
 TEST(Model, AFileThatIsNotThereIsNamed) {

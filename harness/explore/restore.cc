@@ -159,9 +159,9 @@ raft::Result<void> Restore(const Model& model, Parts& parts, Recipes& recipes,
       restorer.Renumber(checkpoint.now) && restorer.Renumber(checkpoint.next)) {
     return {};
   }
-  return raft::Fail(raft::ErrorCode::kBadBytes,
-                    "what it holds does not come about in this version of "
-                    "raftproof");
+  return raft::Fail(
+      raft::ErrorCode::kBadBytes,
+      "this version of raftproof cannot reproduce the checkpoint's states");
 }
 
 }  // namespace harness

@@ -68,7 +68,7 @@ void StateSet::Add(Shard& shard, size_t place, const Record& record) {
 }
 
 void StateSet::Resize(Shard& shard, size_t slots) {
-  RAFT_CHECK(slots >> 32 == 0, "{} slots cannot be told apart", slots);
+  RAFT_CHECK(slots >> 32 == 0, "too many slots: {}", slots);
   decltype(shard.slots) larger(slots);
   for (const Slot slot : shard.slots) {
     if (slot.number == 0) continue;
@@ -122,8 +122,7 @@ void StateSet::InsertAll(Shard& shard, std::span<Visit* const> visits) {
 
 Seen StateSet::Insert(Shard& shard, const Visit& visit) {
   const uint64_t distance = visit.distance;
-  RAFT_CHECK(distance < kDistances, "a distance of {} cannot be kept",
-             distance);
+  RAFT_CHECK(distance < kDistances, "distance {} is too large", distance);
   const uint64_t link = Prefix(visit.parent.high) | distance;
   const auto [known, place] = Find(shard, visit.key.high, Is(visit.key));
   if (known == nullptr) {

@@ -80,13 +80,14 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
   std::vector<Move> way;
   RAFT_CHECK(Follow(search, stepper, search.seen.PathTo(keys.Of(fall.state)),
                     state, way),
-             "a state on the way cannot be reached again");
+             "a state of the counterexample cannot be reproduced");
   Trace trace;
   trace.setup = search.model.setup;
   trace.strategy = "explore";
   if (fall.move) {
     const auto last = LastMove(search, stepper, state);
-    RAFT_CHECK(last.has_value(), "nothing falls after the same states");
+    RAFT_CHECK(last.has_value(),
+               "the counterexample's states lead to no violation");
     way.push_back(*last);
   }
   World world(trace.setup);
@@ -97,7 +98,8 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
   }
   if (!fall.move) trace.actions.push_back({.verb = Verb::kSettle});
   Complete(trace);
-  RAFT_CHECK(trace.violation.has_value(), "nothing falls under the trace");
+  RAFT_CHECK(trace.violation.has_value(),
+             "the counterexample has no violation");
   return trace;
 }
 

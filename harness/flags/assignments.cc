@@ -19,7 +19,8 @@ std::string WrongNames(const std::vector<std::string>& assignments,
     }
     const std::string_view name = assignment.substr(0, equals);
     if (std::ranges::find(names, name) == names.end()) {
-      return fmt::format("there is no '{}'{}", name, DidYouMean(name, names));
+      return fmt::format("unknown setting '{}'{}", name,
+                         DidYouMean(name, names));
     }
     if (!seen.insert(name).second) {
       return fmt::format("{} is set twice", name);

@@ -15,8 +15,8 @@ TEST(Assignments, OfKnownNamesAreFine) {
 TEST(Assignments, WhatIsWrongIsNamed) {
   EXPECT_EQ(WrongNames({"nodes"}, kNames), "'nodes' is not name=value");
   EXPECT_EQ(WrongNames({"node=3"}, kNames),
-            "there is no 'node'; did you mean 'nodes'?");
-  EXPECT_EQ(WrongNames({"colour=3"}, kNames), "there is no 'colour'");
+            "unknown setting 'node'; did you mean 'nodes'?");
+  EXPECT_EQ(WrongNames({"colour=3"}, kNames), "unknown setting 'colour'");
   EXPECT_EQ(WrongNames({"nodes=3", "drive=1", "nodes=3"}, kNames),
             "nodes is set twice");
 }

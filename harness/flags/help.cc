@@ -8,13 +8,14 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/flags/help_item.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 
 namespace harness {
 namespace {
 
-constexpr size_t kColumn = 26;  // Where descriptions begin.
+constexpr size_t kColumn = kHelpColumn;  // Where descriptions begin.
 
 // A name and, beside or below it, what it is for.
 std::string Row(std::string_view name, std::string_view description) {
@@ -96,7 +97,7 @@ std::string Help::make_option_desc(const CLI::Option* option) const {
     rules.push_back(fmt::format("not with {}", fmt::join(others, ", ")));
   }
   if (option->get_required() && option->nonpositional()) {
-    rules.push_back("must be given");
+    rules.push_back("required");
   }
   if (rules.empty()) return option->get_description();
   return fmt::format("{} ({})", option->get_description(),

@@ -28,7 +28,7 @@ OPTIONS = ("-seed=2", f"-runs={RUNS}", "-max_len=1624", "-entropic=0",
            "-detect_leaks=0", f"-artifact_prefix={TEMPORARY}/", "--report")
 REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, .*, (\d+) shapes in .*$",
                     re.MULTILINE)
-FELL = re.compile(r"^schedule_fuzz: (\w+) fell at action .*$", re.MULTILINE)
+FELL = re.compile(r"^schedule_fuzz: (\w+) violated at action .*$", re.MULTILINE)
 
 
 def run(program, *arguments):

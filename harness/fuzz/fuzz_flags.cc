@@ -69,7 +69,7 @@ raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
     return Set(setup, flags.set.back());
   } else {
     return raft::Fail(raft::ErrorCode::kBadConfig,
-                      fmt::format("{} is no flag of this fuzzer", argument));
+                      fmt::format("unknown flag {}", argument));
   }
   return {};
 }
@@ -102,8 +102,8 @@ Header WithSet(const FuzzFlags& flags, Header header) {
   if (!flags.settles) header.settling.reset();
   if (flags.only_set) header.setup = Setup();
   for (const std::string& assignment : flags.set) {
-    RAFT_CHECK(Set(header.setup, assignment).has_value(), "{} was set before",
-               assignment);
+    RAFT_CHECK(Set(header.setup, assignment).has_value(),
+               "{} was not validated", assignment);
   }
   return header;
 }

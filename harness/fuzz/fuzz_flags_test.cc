@@ -91,7 +91,7 @@ TEST(FuzzFlags, RefuseWhatTheyDoNotKnow) {
     const auto flags = TakeFuzzFlags(arguments.count, arguments.pointers());
     return flags ? "none" : std::string(flags.error().Text());
   };
-  EXPECT_EQ(error("--shape"), "--shape is no flag of this fuzzer");
+  EXPECT_EQ(error("--shape"), "unknown flag --shape");
   EXPECT_NE(error("--set=drive=7").find("drive"), std::string::npos);
   EXPECT_NE(error("--set=nodes=60"), "none");
 }

@@ -205,7 +205,8 @@ void ChangeOnce(Schedule& schedule, Random& random) {
 }  // namespace
 
 void Mutate(std::string& bytes, size_t size_max, Random& random) {
-  RAFT_CHECK(size_max >= kHeaderSize, "{} bytes hold no header", size_max);
+  RAFT_CHECK(size_max >= kHeaderSize, "{} bytes are too few for a header",
+             size_max);
   Schedule schedule = Parse(bytes);
   const uint64_t changes = 1 + random.Below(kChangesMost);
   for (uint64_t i = 0; i < changes; ++i) ChangeOnce(schedule, random);
@@ -214,7 +215,8 @@ void Mutate(std::string& bytes, size_t size_max, Random& random) {
 
 std::string CrossOver(std::string_view first, std::string_view second,
                       size_t size_max, Random& random) {
-  RAFT_CHECK(size_max >= kHeaderSize, "{} bytes hold no header", size_max);
+  RAFT_CHECK(size_max >= kHeaderSize, "{} bytes are too few for a header",
+             size_max);
   Schedule result = Parse(first);
   const Schedule other = Parse(second);
   if (random.Below(kSetupsOneIn) == 0) {

@@ -157,7 +157,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (flags.sifts && size != 0) LeaveOnlyNews();
   if (!result.violation) return 0;
   if (flags.report) Report();
-  fmt::print(stderr, "schedule_fuzz: {} fell at action {}: {}\n",
+  fmt::print(stderr, "schedule_fuzz: {} violated at action {}: {}\n",
              result.violation->invariant, result.actions,
              result.violation->evidence);
   std::abort();

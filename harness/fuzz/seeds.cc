@@ -39,6 +39,6 @@ int main(int argc, char** argv) {
       std::ofstream(out, std::ios::binary) << *bytes;
     }
   }
-  fmt::print("{} traces, {} of them left out\n", argc - 2, left_out);
+  fmt::print("{} traces, {} skipped\n", argc - 2, left_out);
   return 0;
 }

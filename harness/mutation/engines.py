@@ -62,10 +62,9 @@ class Hunted:
 
 
 def engines_of(program):
-    """The strategies that `raftproof run --help` names, and libFuzzer."""
-    text = call(program, "run", "--help", seconds=10).output
-    listed = re.search(r"^  --strategy (.*\n)((?: {3,}.*\n)*)", text, re.M)
-    return [MIXED, *re.findall(r"^ +(\w+): ", listed[2], re.M), *LIBFUZZER]
+    """The strategies that `raftproof explain` lists, and libFuzzer."""
+    terms = json.loads(call(program, "explain", "--json", seconds=10).output)
+    return [MIXED, *(row["name"] for row in terms["strategies"]), *LIBFUZZER]
 
 
 def hunt(built, bug, engine, seed, budget, watch=None):

@@ -103,6 +103,9 @@ class Campaign {
     if (done.setup.total() > result_.largest.total()) {
       result_.largest = done.setup;
     }
+    const auto reasons = OutsideFaultModel(done.setup);
+    if (!reasons.empty()) ++result_.runs_outside_fault_model;
+    result_.outside_fault_model.insert(reasons.begin(), reasons.end());
     result_.expected.Add(done.setup, done.strategy, done.record.actions);
     if (run.looks) result_.discovery.Add(run.seed, done.features);
     result_.seconds = Since(started_);

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -72,6 +73,8 @@ struct CampaignResult {
   // What long campaigns must reach and this one did not; see expected.h.
   std::vector<invariants::Milestone> missing;
   bool interrupted = false;  // Less was done than was asked for.
+  uint64_t runs_outside_fault_model = 0;
+  std::set<std::string_view> outside_fault_model;  // The reasons of those runs.
 };
 
 // Runs until a limit is reached. `on_fallen` and `on_progress` (at most twice a

@@ -46,11 +46,12 @@ Guarantee GuaranteeOf(const CampaignReport& report) {
 
 std::string TextOf(const Guarantee& guarantee, uint64_t runs) {
   return fmt::format(
-      "pct with {} links and nodes at most, {} steps and depth {}:\n"
-      "  a bug that takes {} constraints on their order, or fewer, shows in a "
-      "run with a chance of {:.2g} at least, in all {} runs with {:.2g}\n",
+      "PCT with at most {} links and nodes, {} steps and depth {}:\n"
+      "  a bug that needs at most {} ordering constraints is found with a "
+      "probability\n"
+      "  of at least {:.2g} per run, and {:.2g} over {}\n",
       guarantee.agents, guarantee.steps, guarantee.depth, guarantee.depth,
-      guarantee.in_a_run, runs, guarantee.in_all);
+      guarantee.in_a_run, guarantee.in_all, Plural(runs, "run"));
 }
 
 double Rate(uint64_t actions, double seconds) {
@@ -63,23 +64,24 @@ uint64_t LastSeed(const CampaignReport& report) {
 
 std::string Seeds(const CampaignReport& report) {
   const uint64_t first = report.spec.first.seed;
-  if (first == LastSeed(report)) return fmt::format("the seed {}", first);
-  return fmt::format("the seeds {} to {}", first, LastSeed(report));
+  if (first == LastSeed(report)) return fmt::format("seed {}", first);
+  return fmt::format("seeds {} to {}", first, LastSeed(report));
 }
 
 constexpr std::string_view kWhatActionsAre =
-    "An action is one thing that happens to a cluster: a message arrives, a "
-    "clock ticks, a client asks, a node crashes.";
+    "An action is one simulated event, such as a message delivery, a clock "
+    "tick, a client request or a crash.";
 
 // Who ran what, and how fast.
 std::string Work(const CampaignReport& report) {
   const CampaignResult& result = report.result;
   std::string text = fmt::format(
-      "raftproof {}{}{}: run {}\n{}\n\n"
-      "{} actions in {:.1f} s, {:.0f} a second; {}, of {}\n",
+      "raftproof {}{}{}: run {}\n"
+      "{}\n\n"
+      "{} actions in {:.1f} s, {:.0f} per second; {}, {}\n",
       raft::kVersion, report.commit.empty() ? "" : " of ", report.commit,
-      report.options, Wrapped(kWhatActionsAre, TerminalWidth()),
-      result.actions, result.seconds, Rate(result.actions, result.seconds),
+      report.options, Wrapped(kWhatActionsAre, TerminalWidth()), result.actions,
+      result.seconds, Rate(result.actions, result.seconds),
       Plural(result.runs, "run"), Seeds(report));
   for (const auto& [strategy, spent] : result.by_strategy) {
     text += fmt::format("  {:<8} {:>14} {:>13} actions {:>10.0f}/s\n",
@@ -87,7 +89,8 @@ std::string Work(const CampaignReport& report) {
                         Rate(spent.actions, spent.seconds));
   }
   if (result.interrupted) {
-    text += Bad("INTERRUPTED") + ": less was done than was asked for\n";
+    text += Bad("INTERRUPTED") +
+            ": stopped before the requested runs were finished\n";
   }
   return text;
 }
@@ -113,26 +116,28 @@ std::string Summary(const CampaignReport& report) {
     return report.result.milestones.Count(milestone);
   };
   std::string text = fmt::format(
-      "{} elections, {} entries committed, {} writes and {} reads answered, {} "
-      "crashes\n",
+      "{} elections, {} entries committed, {} writes, {} reads, {} crashes\n",
       count(Milestone::kLeaderElected), report.result.committed,
       count(Milestone::kWriteAcknowledged), count(Milestone::kReadAnswered),
       count(Milestone::kCrashed));
   if (report.result.undecided != 0) {
     text += fmt::format(
-        "{} parts of histories are undecided: they may or may not be "
-        "linearizable\n",
+        "{} linearizability checks were undecided within their budget\n",
         report.result.undecided);
   }
   return text;
 }
 
-// Of one fall what it was; of several what they have in common, where `#` is
-// any number.
+// The message is that of the first run with this violation.
 std::string WhatFell(const Fallen& fallen) {
-  if (fallen.times > 1) return fallen.signature;
-  return fmt::format("{}: {}", fallen.violation.invariant,
-                     fallen.violation.evidence);
+  constexpr size_t kIndent = 4;
+  return fmt::format(
+      "  {} in {}{}\n{:{}}{}\n", fallen.violation.invariant,
+      Plural(fallen.times, "run"),
+      InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas, "", kIndent,
+      Wrapped(
+          fmt::format("seed {}: {}", fallen.seed, fallen.violation.evidence),
+          TerminalWidth(), kIndent));
 }
 
 std::string Fell(const CampaignReport& report) {
@@ -140,25 +145,38 @@ std::string Fell(const CampaignReport& report) {
   std::string text = Bad(Plural(count, "violation")) + "\n";
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
-    text += fmt::format("  {:>6} time{}: {}{}\n", fallen.times,
-                        fallen.times == 1 ? "" : "s", WhatFell(fallen),
-                        InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas);
+    text += WhatFell(fallen);
     if (i >= report.shortened.size()) continue;
     const Shortened& shortened = report.shortened[i];
     if (shortened.kept.trace.empty()) continue;
-    text += fmt::format("{:>16}{} of {} actions: {}, told in {}\n", "",
-                        shortened.actions, fallen.trace.actions.size(),
-                        shortened.kept.trace, shortened.kept.story);
+    text += fmt::format(
+        "    minimized from {} to {}: {}\n"
+        "    explanation: {}\n",
+        fallen.trace.actions.size(), Plural(shortened.actions, "action"),
+        shortened.kept.trace, shortened.kept.story);
   }
   return text;
+}
+
+// Empty if all runs were inside the fault model.
+std::string FaultModelParagraph(const CampaignResult& result) {
+  const uint64_t outside = result.runs_outside_fault_model;
+  if (outside == 0) return "";
+  std::string text =
+      fmt::format("{} of {} {} outside the fault model.", outside,
+                  Plural(result.runs, "run"), outside == 1 ? "was" : "were");
+  for (const std::string_view reason : result.outside_fault_model) {
+    text += fmt::format(" {}", reason);
+  }
+  return "\n" + Wrapped(text, TerminalWidth()) + "\n";
 }
 
 std::string Verdict(const CampaignReport& report) {
   std::string text;
   for (const Milestone milestone : report.result.missing) {
-    text += fmt::format("{} in {} actions that could have: {}\n",
-                        Bad("NEVER REACHED"), ActionsFor(milestone),
-                        invariants::Name(milestone));
+    text += fmt::format("{} in {} eligible actions: {}\n",
+                        Bad("COVERAGE GOAL NEVER REACHED"),
+                        ActionsFor(milestone), invariants::Name(milestone));
   }
   if (report.result.violations != 0) return text + Fell(report);
   return text + Good("no violation") + "\n";
@@ -170,6 +188,7 @@ nlohmann::json JsonOf(const Fallen& fallen, const std::string& folder) {
           {"signature", fallen.signature},
           {"times", fallen.times},
           {"inside_atlas", InsideAtlas(fallen.trace.setup)},
+          {"outside_fault_model", OutsideFaultModel(fallen.trace.setup)},
           {"strategy", fallen.trace.strategy},
           {"seed", fallen.seed},
           {"trace", PathOf(folder, fallen)},
@@ -224,12 +243,12 @@ std::string TextOf(const CampaignReport& report) {
   std::string text = Work(report) + Summary(report);
   if (report.counters) {
     text += "\n" + Counters(report) +
-            "`raftproof explain NAME` says what one of them means.\n";
+            "`raftproof explain NAME` describes a counter.\n";
   }
   if (report.spec.first.strategy == "pct") {
     text += TextOf(GuaranteeOf(report), report.result.runs);
   }
-  return text + "\n" + Verdict(report);
+  return text + "\n" + Verdict(report) + FaultModelParagraph(report.result);
 }
 
 std::string JsonOf(const CampaignReport& report) {
@@ -247,6 +266,8 @@ std::string JsonOf(const CampaignReport& report) {
   json["committed"] = result.committed;
   json["seconds"] = result.seconds;
   json["interrupted"] = result.interrupted;
+  json["runs_outside_fault_model"] = result.runs_outside_fault_model;
+  json["outside_fault_model"] = result.outside_fault_model;
   json["violation_count"] = result.violations;
   json["violations"] = ViolationsOf(report);
   json["strategies"] = nlohmann::json::object();

@@ -27,8 +27,7 @@ struct CampaignReport {
 };
 
 // Follows the evidence of what fell where nothing is promised.
-inline constexpr std::string_view kBeyondAtlas =
-    "; beyond the fault atlas, so no bug by itself";
+inline constexpr std::string_view kBeyondAtlas = " (outside the fault model)";
 
 // Where the trace of what fell is stored.
 std::string PathOf(const std::string& folder, const Fallen& fallen);

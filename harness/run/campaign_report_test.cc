@@ -42,10 +42,9 @@ bool Says(const std::string& text, const std::string& line) {
 TEST(CampaignReport, SaysWhatWasRunAndHow) {
   const std::string text = TextOf(Campaign().Report());
   EXPECT_TRUE(Says(text, " of abc: run --runs 3\n")) << text;
-  EXPECT_TRUE(Says(text, "An action is one thing")) << text;
-  EXPECT_TRUE(Says(text,
-                   "6000 actions in 2.0 s, 3000 a second; 3 runs, of the "
-                   "seeds 7 to 9\n"))
+  EXPECT_TRUE(Says(text, "An action is one simulated event")) << text;
+  EXPECT_TRUE(Says(
+      text, "6000 actions in 2.0 s, 3000 per second; 3 runs, seeds 7 to 9\n"))
       << text;
   EXPECT_TRUE(Says(text, "swarm")) << text;
   EXPECT_TRUE(Says(text, "4000/s\n")) << text;
@@ -65,22 +64,37 @@ TEST(CampaignReport, EndsWithWhatFellOrWasNeverReached) {
   Campaign campaign;
   campaign.result.missing.push_back(Milestone::kJointLeft);
   EXPECT_TRUE(Says(TextOf(campaign.Report()),
-                   "could have: joint membership "
-                   "left\n"));
+                   "eligible actions: joint membership left\n"));
   campaign.result.violations = 2;
-  campaign.result.fallen.push_back(
-      {.signature = "progress: x", .times = 2, .violation = {}, .trace = {}});
+  campaign.result.fallen.push_back({.seed = 8,
+                                    .signature = "progress: node #",
+                                    .times = 2,
+                                    .violation = {"progress", "node 7 waits"},
+                                    .trace = {}});
   campaign.shortened.push_back(
       {.actions = 4,
        .kept = {.trace = "a.min", .story = "a.story", .story_text = ""}});
   const std::string text = TextOf(campaign.Report());
-  EXPECT_TRUE(Says(text, "2 violations\n       2 times: progress: x\n"))
-      << text;
-  EXPECT_TRUE(Says(text, "4 of 0 actions: a.min, told in a.story\n")) << text;
-  campaign.result.fallen[0].times = 1;
-  campaign.result.fallen[0].violation = {"progress", "node 7 waits"};
   EXPECT_TRUE(
-      Says(TextOf(campaign.Report()), "1 time: progress: node 7 waits\n"));
+      text.ends_with("2 violations\n"
+                     "  progress in 2 runs\n"
+                     "    seed 8: node 7 waits\n"
+                     "    minimized from 0 to 4 actions: a.min\n"
+                     "    explanation: a.story\n"))
+      << text;
+}
+
+TEST(CampaignReport, ReportsRunsOutsideTheFaultModelWithoutAViolation) {
+  Campaign campaign;
+  campaign.result.runs_outside_fault_model = 2;
+  campaign.result.outside_fault_model = {"A reason."};
+  const std::string text = TextOf(campaign.Report());
+  EXPECT_TRUE(text.ends_with(
+      "no violation\n\n2 of 3 runs were outside the fault model. A reason.\n"))
+      << text;
+  const auto json = nlohmann::json::parse(JsonOf(campaign.Report()));
+  EXPECT_EQ(json["runs_outside_fault_model"], 2);
+  EXPECT_EQ(json["outside_fault_model"][0], "A reason.");
 }
 
 TEST(CampaignReport, SaysTheSameToPrograms) {

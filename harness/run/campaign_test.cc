@@ -231,7 +231,7 @@ TEST(Campaign, PinnedNonsenseIsAnError) {
   };
   const Case cases[] = {
       {{"nodes=99"}, "nodes must be a number from 1 to 9, not '99'"},
-      {{"nodes=3", "size=3"}, "there is no setup field 'size'"},
+      {{"nodes=3", "size=3"}, "unknown setting 'size'"},
       {{"nodes"}, "'nodes' is not name=value"},
       {{"heartbeat_tick=10", "election_tick=5"},
        "heartbeat_tick must be below election_tick"},

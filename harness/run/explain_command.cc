@@ -5,14 +5,17 @@
 
 #include <algorithm>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "harness/explore/model.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 #include "harness/strategy/strategies.h"
+#include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/all.h"
 #include "invariants/milestones.h"
@@ -24,18 +27,75 @@ struct Term {
   std::string_view kind;
   std::string_view name;
   std::string meaning;
+  // Of a setting or a bound: its values, as a sentence and for --json.
+  std::string values = {};
+  nlohmann::json range = nlohmann::json::object();
+};
+
+// Each kind of term, and the key of its list in the JSON output.
+constexpr std::pair<std::string_view, const char*> kJsonKeys[] = {
+    {"invariant", "invariants"}, {"counter", "counters"},
+    {"strategy", "strategies"},  {"setting", "settings"},
+    {"model bound", "bounds"},   {"concept", "concepts"}};
+
+constexpr std::pair<std::string_view, std::string_view> kConcepts[] = {
+    {"action",
+     "One simulated event, such as a message delivery, a clock tick, a client "
+     "request or a crash. A trace is a cluster configuration and a list of "
+     "actions."},
+    {"fault model",
+     "The faults that Raft must tolerate: lost, duplicated and reordered "
+     "messages, partitions, crashes that lose unsynced writes, failed writes "
+     "and bounded clock skew. A violation inside the fault model is a bug. The "
+     "settings reuse_ids, jitter, lease_margin and overlapping_changes can "
+     "take a run outside the fault model; its reports then state the reason."},
+    {"liveness phase",
+     "The last part of a run, written `settle` in a trace. The simulator heals "
+     "the faults, or enough of them to leave a quorum. The cluster must then "
+     "elect a leader, commit a new entry, converge and respond to its "
+     "clients."},
+    {"atomic",
+     "An I/O mode (drive=atomic). One action delivers an input to a node, and "
+     "persists, sends and applies all that follows from it."},
+    {"sync",
+     "An I/O mode (drive=sync). Taking a Ready, syncing its writes and "
+     "applying its entries are separate actions."},
+    {"async",
+     "An I/O mode (drive=async). Each node has queues for an append thread and "
+     "an apply thread, which advance in separate actions."},
+    {"late",
+     "An I/O mode (drive=late). Like async, but a node learns of a completed "
+     "write in a later action."},
+    {"disk",
+     "An I/O mode (drive=disk). Like async, but with the library's write-ahead "
+     "log on a simulated file system."},
 };
 
 // What a report counts besides milestones.
 constexpr std::pair<std::string_view, std::string_view> kCounts[] = {
     {"actions that could not happen",
-     "A schedule asked for something that was not possible then, a message "
-     "that was not there, say; nothing happened."},
-    {"entries committed", "The highest commit index of each run, added up."},
+     "Actions that were not applicable and had no effect, such as the delivery "
+     "of a message that was not in flight."},
+    {"entries committed", "The sum of the highest commit index of each run."},
     {"histories undecided",
-     "What clients saw in a part of a run may or may not be linearizable: the "
-     "check ran out of its budget."},
+     "Linearizability checks of a part of a run's client history that "
+     "exhausted their budget without a result."},
 };
+
+void AddValues(const ValueNames& names, uint64_t least, uint64_t most,
+               uint64_t standard, Term& term) {
+  term.values = fmt::format("\nValues: {}. Default: {}.",
+                            AllowedValues(names, least, most),
+                            FormatValue(names, standard));
+  term.range = {{"min", least}, {"max", most}, {"default", standard}};
+  term.range["node_set"] = names.is_node_set;
+  nlohmann::json& values = term.range["values"] = nlohmann::json::object();
+  for (size_t i = 0; i < names.choices.size(); ++i) {
+    values[std::string(names.choices[i])] = i;
+  }
+  if (names.is_node_set) values["none"] = 0;
+  if (names.all_nodes != 0) values["all"] = names.all_nodes;
+}
 
 std::vector<Term> Terms() {
   std::vector<Term> terms;
@@ -55,54 +115,85 @@ std::vector<Term> Terms() {
     terms.push_back({"strategy", row.name, std::string(row.help)});
   }
   for (const SetupField& field : SetupFields()) {
-    terms.push_back({"setup field", field.name,
-                     fmt::format("{}; from {} to {}", field.help, field.least,
-                                 field.most)});
+    terms.push_back({"setting", field.name, std::string(field.help)});
+    AddValues(NamesOf(field), field.least, field.most, Setup().*field.member,
+              terms.back());
+  }
+  Model model = DefaultModel();
+  for (const Bound& bound : Bounds()) {
+    terms.push_back({"model bound", bound.name, std::string(bound.help)});
+    AddValues(bound.names, bound.least, bound.most, bound.of(model),
+              terms.back());
+  }
+  for (const auto& [name, meaning] : kConcepts) {
+    terms.push_back({"concept", name, std::string(meaning)});
   }
   return terms;
 }
 
 std::string TextOf(const Term& term) {
   constexpr size_t kIndent = 4;
-  return fmt::format("{} ({})\n{}{}\n", term.name, term.kind,
-                     std::string(kIndent, ' '),
-                     Wrapped(term.meaning, TerminalWidth(), kIndent));
+  return fmt::format(
+      "{} ({})\n{}{}\n", term.name, term.kind, std::string(kIndent, ' '),
+      Wrapped(term.meaning + term.values, TerminalWidth(), kIndent));
+}
+
+void PrintTerms(const std::vector<Term>& terms, bool json) {
+  if (!json) {
+    for (const Term& term : terms) fmt::print("{}", TextOf(term));
+    return;
+  }
+  nlohmann::json report;
+  for (const auto& [kind, key] : kJsonKeys) {
+    report[key] = nlohmann::json::array();
+    for (const Term& term : terms) {
+      if (term.kind != kind) continue;
+      nlohmann::json entry = term.range;
+      entry["name"] = term.name;
+      entry["description"] = term.meaning;
+      report[key].push_back(std::move(entry));
+    }
+  }
+  fmt::print("{}\n", report.dump());
 }
 
 // False if nothing has this name.
-bool Explained(const std::vector<Term>& terms, std::string_view name) {
+bool Explained(const std::vector<Term>& terms, std::string_view name,
+               std::vector<Term>& chosen) {
   bool found = false;
   for (const Term& term : terms) {
     if (term.name != name) continue;
-    fmt::print("{}", TextOf(term));
+    chosen.push_back(term);
     found = true;
   }
   return found;
 }
 
-int Explain(const std::vector<std::string>& words) {
+int Explain(const std::vector<std::string>& words, bool json) {
   const std::vector<Term> terms = Terms();
   if (words.empty()) {
-    for (const Term& term : terms) fmt::print("{}", TextOf(term));
+    PrintTerms(terms, json);
     return 0;
   }
   std::vector<std::string_view> names;
   for (const Term& term : terms) names.push_back(term.name);
-  // They are one name of several words, unless one of them is a name itself.
-  const bool several = std::ranges::any_of(words, [&](const auto& word) {
+  const auto is_name = [&](const std::string& word) {
     return std::ranges::find(names, word) != names.end();
-  });
-  const std::vector<std::string> asked =
-      several ? words
-              : std::vector{fmt::format("{}", fmt::join(words, " "))};
+  };
+  // The words may be one name, as in `disk full`, or a name each.
+  const std::string joined = fmt::format("{}", fmt::join(words, " "));
+  const bool several = !is_name(joined) && std::ranges::any_of(words, is_name);
+  const std::vector<std::string> asked = several ? words : std::vector{joined};
+  std::vector<Term> chosen;
   int exit_code = 0;
   for (const std::string& name : asked) {
-    if (Explained(terms, name)) continue;
+    if (Explained(terms, name, chosen)) continue;
     const std::string meant = DidYouMean(name, names);
-    fmt::print(stderr, "raftproof explain: there is no '{}'{}\n", name,
-               meant.empty() ? "; without a name it explains all" : meant);
+    fmt::print(stderr, "raftproof explain: unknown name '{}'{}\n", name,
+               meant.empty() ? "; omit the name to list all" : meant);
     exit_code = 2;
   }
+  PrintTerms(chosen, json);
   return exit_code;
 }
 
@@ -112,10 +203,13 @@ void AddExplainCommand(CLI::App& app, int& exit_code) {
   auto words = std::make_shared<std::vector<std::string>>();
   CLI::App* explain = app.add_subcommand(
       "explain",
-      "say what a name in a report means: an invariant, a counter, a strategy "
-      "or a field of --set");
-  explain->add_option("name", *words, "all of them, if none is given");
-  explain->callback([words, &exit_code] { exit_code = Explain(*words); });
+      "describe an invariant, counter, strategy, setting or model bound");
+  explain->footer("Exit codes: 0 success, 2 bad usage or an unknown name.");
+  explain->add_option("name", *words, "names to describe; default all");
+  auto json = std::make_shared<bool>(false);
+  explain->add_flag("--json", *json, "print the entries as one JSON object");
+  explain->callback(
+      [words, json, &exit_code] { exit_code = Explain(*words, *json); });
 }
 
 }  // namespace harness

@@ -36,7 +36,7 @@ std::vector<GoldenRun> GoldenRuns() {
 
 GoldenRun Perform(GoldenRun run) {
   const StrategyRow* row = FindStrategy(run.strategy);
-  RAFT_CHECK(row != nullptr, "there is no strategy '{}'", run.strategy);
+  RAFT_CHECK(row != nullptr, "unknown strategy '{}'", run.strategy);
   Random random(run.seed);
   Setup setup = DrawSetup(random);
   setup.drive = run.drive;

@@ -56,14 +56,13 @@ std::string CertifiedText(const Options& options, Trace& trace) {
     trace = std::move(*certificate->shorter);
     certificate->reason.clear();
   }
-  std::string bounds = ToText(certificate->model);
-  std::replace(bounds.begin(), bounds.end(), '\n', ' ');
+  const std::string bounds = DescribeWithNames(certificate->model);
   return fmt::format(
-      "{}: no trace with fewer than {} actions shows the same ({} states "
-      "within {})",
+      "{}: no trace with fewer than {} actions has this violation ({} states "
+      "explored with {})",
       certificate->reason.empty()
           ? "certified"
-          : "not certified to its length, " + certificate->reason,
+          : "partly certified (" + certificate->reason + ")",
       certificate->excluded + 1, certificate->states, bounds);
 }
 
@@ -73,7 +72,7 @@ void WarnOfAnotherOutcome(const Options& options, const Trace& trace) {
   if (result.differs_at != 0) {
     fmt::print(stderr,
                "raftproof minimize: {}: the fingerprints differ from action {} "
-               "on: made by another version or edited\n",
+               "on; the trace was edited or comes from another version\n",
                options.path, result.differs_at);
   }
   for (const std::string& line : Contradictions(trace, result)) {
@@ -101,15 +100,15 @@ int Run(const Options& options) {
   }
   if (out.empty()) {
     fmt::print(stderr,
-               "raftproof minimize: {}: nothing stands beside a pipe; say with "
-               "--out where the result goes\n",
+               "raftproof minimize: {}: --out is required when the trace comes "
+               "from a pipe\n",
                options.path);
     return 2;
   }
   Trace exact = *trace;
   exact.fingerprints.clear();
   if (!Replay(exact).violation) {
-    fmt::print(stderr, "raftproof minimize: {}: nothing falls under it\n",
+    fmt::print(stderr, "raftproof minimize: {}: the trace has no violation\n",
                options.path);
     return 2;
   }
@@ -137,20 +136,24 @@ int Run(const Options& options) {
                              {"setup", Describe(minimized.setup)},
                              {"trace", kept->trace},
                              {"story", kept->story}};
+    report["outside_fault_model"] = OutsideFaultModel(minimized.setup);
     if (options.certify) report["certified"] = certified;
     fmt::print("{}\n", report.dump(-1, ' ', false,
                                    nlohmann::json::error_handler_t::replace));
     return cut_short ? 3 : 0;
   }
-  fmt::print("{} of {} actions left{}: {}\n  {}\n", minimized.actions.size(),
-             trace->actions.size(),
-             cut_short ? " (interrupted: it may get shorter)" : "", kept->trace,
+  fmt::print("minimized from {} to {} actions{}: {}\n  {}\n",
+             trace->actions.size(), minimized.actions.size(),
+             cut_short ? " (interrupted; may not be minimal)" : "", kept->trace,
              minimized.violation->evidence);
   if (options.certify) fmt::print("{}\n", certified);
   fmt::print("\n{}", kept->story_text);
   if (!kept->story.empty()) {
-    fmt::print("\nits story: {}\nsee it: {} view {} --html trace.html\n",
-               kept->story, Called(), kept->trace);
+    fmt::print(
+        "\n"
+        "explanation: {}\n"
+        "view it: {} view {} --html trace.html\n",
+        kept->story, Called(), kept->trace);
   }
   return cut_short ? 3 : 0;
 }
@@ -160,24 +163,28 @@ int Run(const Options& options) {
 void AddMinimizeCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
   CLI::App* minimize =
-      app.add_subcommand("minimize", "make a failing trace short and plain");
+      app.add_subcommand("minimize", "shrink a failing trace and explain it");
   minimize->footer(
-      "Exit codes: 0 it was minimized, 2 bad usage or input, or nothing "
-      "falls, 3 interrupted: what was written may get shorter.");
+      "Exit codes: 0 minimized, 2 bad usage or input, or the trace has no "
+      "violation, 3 interrupted: the written trace may not be minimal.");
   minimize
-      ->add_option("trace", options->path,
-                   "a file that run or a fuzzer has written")
+      ->add_option(
+          "trace", options->path,
+          "a trace file or a schedule fuzzer's input; - reads standard input")
       ->required();
-  minimize->add_option("--out", options->out,
-                       "where to write it; beside the trace, if not given");
+  minimize->add_option(
+      "--out", options->out,
+      "output file; default NAME.min.textproto next to the trace");
   minimize->add_flag("--certify", options->certify,
-                     "explore whether a shorter trace shows the same");
+                     "use the model checker to search for a shorter trace with "
+                     "the same violation");
   minimize
       ->add_option("--certify-for", options->seconds,
-                   "how long at most, like 30s, 10m, 2h")
+                   "time limit for --certify, like 30s, 10m, 2h")
       ->default_str("60s")
       ->transform(Time());
-  minimize->add_flag("--json", options->json, "the result as one JSON object");
+  minimize->add_flag("--json", options->json,
+                     "print the result as one JSON object");
   AddWatchdogOption(*minimize, options->watchdog_seconds);
   minimize->callback([options, minimize, &exit_code] {
     options->command = fmt::format("{} minimize {}", ShellWord(Called()),

@@ -14,6 +14,7 @@
 #include "harness/flags/given.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
+#include "harness/flags/wrap.h"
 #include "harness/run/watchdog.h"
 #include "harness/run/watchdog_option.h"
 #include "harness/run/watched_trace.h"
@@ -69,6 +70,7 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
   nlohmann::json report;
   report["actions"] = result.actions;
   report["inside_atlas"] = InsideAtlas(trace.setup);
+  report["outside_fault_model"] = OutsideFaultModel(trace.setup);
   report["strategy"] = trace.strategy;
   report["seed"] = trace.seed;
   report["actions_in_trace"] = trace.actions.size();
@@ -96,29 +98,33 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
 void ShowText(const Trace& trace, const ReplayResult& result,
               const std::vector<std::string>& contradictions) {
   if (!trace.fingerprints.empty() && !ComparesFingerprints(trace)) {
-    fmt::print("fingerprints are of version {}, not {}: not compared\n",
-               trace.fingerprint_version, kFingerprintVersion);
+    fmt::print(
+        "fingerprints not compared: the trace has version {}, this build {}\n",
+        trace.fingerprint_version, kFingerprintVersion);
   }
   if (result.differs_at != 0) {
     fmt::print(
-        "the state differs from the stored one after action {} of {}: {}\n",
+        "the state differs from the recorded one after action {} of {}: {}\n",
         result.differs_at, trace.actions.size(),
         Describe(trace.actions[result.differs_at - 1]));
   } else if (result.violation) {
     fmt::print("{} at action {}: {}\n",
-               Bad(result.violation->invariant + " fell"), result.actions,
+               Bad(result.violation->invariant + " violated"), result.actions,
                result.violation->evidence);
   } else {
-    fmt::print("{} actions, {}\n", result.actions, Good("nothing fell"));
+    fmt::print("{} actions, {}\n", result.actions, Good("no violation"));
   }
   if (ComparesFingerprints(trace)) {
-    fmt::print("{} of {} fingerprints agreed\n", Agreed(trace, result),
+    fmt::print("{} of {} fingerprints match\n", Agreed(trace, result),
                trace.fingerprints.size());
   }
   for (const std::string& line : contradictions) fmt::print("{}\n", line);
   if (result.no_ops != 0) {
-    fmt::print("{} of the actions could not happen and did nothing\n",
+    fmt::print("{} of the actions were not applicable and had no effect\n",
                result.no_ops);
+  }
+  if (const std::string note = FaultModelNote(trace.setup); !note.empty()) {
+    fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
 }
 
@@ -141,7 +147,7 @@ int Replay(const Options& options) {
     return 2;
   }
   if (options.step > trace->actions.size()) {
-    fmt::print(stderr, "raftproof replay: --step: {} has {} actions\n",
+    fmt::print(stderr, "raftproof replay: --step: {} has only {} actions\n",
                options.path, trace->actions.size());
     return 2;
   }
@@ -178,28 +184,31 @@ int Replay(const Options& options) {
 void AddReplayCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
   CLI::App* replay =
-      app.add_subcommand("replay", "make a stored trace happen again");
+      app.add_subcommand("replay", "replay a trace and check the invariants");
   replay->footer(
-      "Exit codes: 0 nothing falls (any more); 1 it falls as stored; 2 bad "
-      "usage or input; 3 something else falls than is stored, or the states "
-      "or counts are not the stored ones.");
+      "Exit codes: 0 no violation, 1 a violation, 2 bad usage or input, 3 the "
+      "replay diverged: the violation, a state or a counter differs from the "
+      "recorded one.");
   replay
-      ->add_option("trace", options->path,
-                   "a file that run or a fuzzer has written")
+      ->add_option(
+          "trace", options->path,
+          "a trace file or a schedule fuzzer's input; - reads standard input")
       ->required();
   auto* verbose =
       replay->add_flag("--verbose", options->verbose,
-                       "show after each action the nodes that it changed");
+                       "print each action and the nodes that it changed");
   replay
-      ->add_option("--step", options->step,
-                   "show all nodes before and after this action, from 1 on")
+      ->add_option(
+          "--step", options->step,
+          "print all nodes before and after the action with this number")
       ->check(CLI::Range(uint64_t{1}, uint64_t{1000000000}))
       ->excludes(verbose);
   auto* fingerprints =
       replay->add_flag("--fingerprints", options->fingerprints,
-                       "show the fingerprint after each action");
+                       "print the state's fingerprint after each action");
   fingerprints->excludes(verbose);
-  replay->add_flag("--json", options->json, "the result as one JSON object")
+  replay
+      ->add_flag("--json", options->json, "print the result as one JSON object")
       ->excludes(verbose)
       ->excludes(fingerprints);
   AddWatchdogOption(*replay, options->watchdog_seconds);

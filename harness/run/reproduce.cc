@@ -4,6 +4,7 @@
 
 #include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
+#include "harness/world/setup.h"
 
 namespace harness {
 
@@ -17,7 +18,7 @@ std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
   if (!run.strategy.empty()) command += " --strategy " + run.strategy;
   if (run.depth) command += fmt::format(" --depth {}", *run.depth);
   for (const std::string& assignment : run.pinned) {
-    command += " --set " + ShellWord(assignment);
+    command += " --set " + ShellWord(WithValueName(assignment));
   }
   if (run.looks) command += " --discovery";
   if (!inputs.empty()) command += " --inputs " + ShellWord(inputs);

@@ -10,7 +10,7 @@
 int main() {
   const char* root = std::getenv("BUILD_WORKSPACE_DIRECTORY");
   if (root == nullptr) {
-    fmt::print(stderr, "rewrite_golden: start it by bazel run\n");
+    fmt::print(stderr, "rewrite_golden: start this program with bazel run\n");
     return 2;
   }
   const std::string path = std::string(root) + "/corpus/golden.txt";
@@ -23,6 +23,6 @@ int main() {
     fmt::print(stderr, "rewrite_golden: cannot write {}\n", path);
     return 2;
   }
-  fmt::print("{} is written; say in the commit why it changed\n", path);
+  fmt::print("wrote {}; explain the change in the commit message\n", path);
   return 0;
 }

@@ -23,11 +23,11 @@ raft::Result<const StrategyRow*> Choose(const RunSpec& spec, Random& random) {
       named ? FindStrategy(spec.strategy) : &DrawStrategy(random);
   if (row == nullptr) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "there is no strategy '" + spec.strategy + "'");
+                      "unknown strategy '" + spec.strategy + "'");
   }
   if (spec.depth && (!named || row->make_with_depth == nullptr)) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "a depth needs the name of a strategy that has one");
+                      "a depth needs a strategy that supports it, such as pct");
   }
   return row;
 }

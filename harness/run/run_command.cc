@@ -21,6 +21,7 @@
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
+#include "harness/flags/help_item.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
@@ -32,6 +33,7 @@
 #include "harness/run/watchdog_option.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
+#include "harness/world/named_values.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -71,18 +73,19 @@ void ShowProgress(const CampaignResult& result, double& last_line_at) {
 // Stores the trace at once: an interruption must not lose it.
 void ShowFallen(const Options& options, const Fallen& fallen) {
   const std::string path = PathOf(options.folder, fallen);
-  fmt::print(stderr, "\n{} fell: {}\n  seed {}, action {} of its run{}\n",
+  fmt::print(stderr, "\n{} violated: {}\n  seed {}, action {}{}\n",
              fallen.violation.invariant, fallen.violation.evidence, fallen.seed,
              fallen.trace.actions.size(),
              InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas);
   if (const auto written = WriteTrace(path, fallen.trace); !written) {
-    fmt::print(stderr, "  the trace could not be stored: {}\n",
+    fmt::print(stderr, "  cannot write the trace: {}\n",
                written.error().Text());
     return;
   }
   if (!fallen.trace.violation) {
     fmt::print(stderr,
-               "  its actions alone do not show it; --seed {} --runs 1 does\n",
+               "  the trace does not reproduce the violation; use --seed {} "
+               "--runs 1\n",
                fallen.seed);
     return;
   }
@@ -133,7 +136,7 @@ std::string WrongIn(const Options& options) {
     return "--set: " + wrong;
   }
   if (options.nodes != 0 && std::ranges::any_of(first.pinned, NamesNodes)) {
-    return "--nodes and --set nodes= say the same; give one of them";
+    return "use either --nodes or --set nodes=, not both";
   }
   if (first.depth && first.strategy != "pct") {
     return "--depth needs --strategy pct";
@@ -210,14 +213,19 @@ std::string WrongStrategy(const std::string& name) {
   if (FindStrategy(name) != nullptr) return {};
   std::vector<std::string_view> names;
   for (const StrategyRow& row : Strategies()) names.push_back(row.name);
-  return "there is no strategy " + name + DidYouMean(name, names);
+  return "unknown strategy '" + name + "'" + DidYouMean(name, names);
 }
 
 std::string SetupHelp() {
   std::string text =
-      "name=value for the cluster; what is not set is drawn from the seed:";
+      "set the cluster configuration, as name=value. Each run picks the other "
+      "settings from its seed. A set of nodes is all, none, a list like 1,3 or "
+      "one node like node3. A plain number is a bit mask, so 3 means nodes 1 "
+      "and 2. Sets cover nodes 1 to 9. Settings:";
   for (const SetupField& field : SetupFields()) {
-    text += fmt::format("\n  {} ({})", field.name, field.help);
+    const std::string choices = ListChoices(NamesOf(field));
+    text += HelpItem(fmt::format("{} ({}{}{})", field.name, field.help,
+                                 choices.empty() ? "" : ": ", choices));
   }
   return text;
 }
@@ -228,56 +236,61 @@ void AddRunCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
   CampaignSpec& spec = options->spec;
   CLI::App* run = app.add_subcommand(
-      "run", "simulate many seeded schedules and check everything");
-  run->add_option("--seed", spec.first.seed, "the first seed")
+      "run", "simulate clusters under random faults and check the invariants");
+  run->footer(
+      "Exit codes: 0 no violation, 1 a violation or an expected coverage goal "
+      "that was never reached, 2 bad usage or input, 3 interrupted.");
+  run->add_option("--seed", spec.first.seed, "seed of the first run")
       ->capture_default_str()
       ->check(NotNegative());
-  run->add_option("--runs", spec.runs, "how many seeds; 1000 if nothing else")
+  run->add_option("--runs", spec.runs,
+                  "number of runs; default 1000 if no other limit is given")
       ->transform(Count());
   run->add_option("--actions", spec.actions,
-                  "no new run after so many actions in all, like 20M")
+                  "start no new run after this many actions in total, like 20M")
       ->transform(Count());
   run->add_option("--for", options->seconds,
-                  "no new run after so long, like 90, 30s, 10m, 2h")
+                  "start no new run after this time, like 90, 30s, 10m, 2h")
       ->transform(Time());
-  run->add_option("--steps", spec.first.steps, "actions in a run")
+  run->add_option("--steps", spec.first.steps,
+                  "actions per run, before the liveness phase")
       ->capture_default_str()
       ->transform(Count(100000000));
-  run->add_option("--jobs", spec.jobs, "threads")
+  run->add_option("--jobs", spec.jobs, "number of threads")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{256}));
-  run->add_option("--nodes", options->nodes, "voters at the start")
+  run->add_option("--nodes", options->nodes, "initial voters")
       ->check(CLI::Range(uint64_t{1}, uint64_t{9}));
   run->add_option("--set", spec.first.pinned, SetupHelp());
   std::string strategies =
-      "how actions are chosen; if not given, each run draws one of them:";
+      "how to choose actions; by default each run picks one of these:";
   for (const StrategyRow& row : Strategies()) {
-    strategies += fmt::format("\n  {}: {}", row.name, row.help);
+    strategies += HelpItem(fmt::format("{}: {}", row.name, row.help));
   }
   run->add_option("--strategy", spec.first.strategy, strategies)
       ->check(WrongStrategy);
-  run->add_option("--depth", spec.first.depth,
-                  fmt::format("of pct: so many constraints on the order of "
-                              "what happens may have to come together; {} if "
-                              "it is not given",
-                              Pct::kDepth))
+  run->add_option(
+         "--depth", spec.first.depth,
+         fmt::format("bug depth for --strategy pct: the number of ordering "
+                     "constraints that a bug may need; default {}",
+                     Pct::kDepth))
       ->check(CLI::Range(uint64_t{1}, uint64_t{16}));
-  run->add_option("--out", options->folder, "where traces are stored")
+  run->add_option("--out", options->folder, "directory for failing traces")
       ->capture_default_str();
   run->add_flag("--until-violation", spec.until_violation,
                 "stop at the first violation");
   run->add_flag("--no-minimize", options->no_minimize,
-                "leave what fell as long as it is");
+                "do not minimize failing traces");
   run->add_flag("--counters", options->counters,
-                "report each thing that was counted, too; `raftproof explain` "
-                "says what they mean");
-  run->add_flag("--json", options->json, "the report as one JSON object");
+                "also print all counters; `raftproof explain` describes them");
+  run->add_flag("--json", options->json, "print the report as one JSON object");
   run->add_option("--inputs", spec.inputs,
-                  "where the beginning of each run is stored as an input of "
-                  "the fuzzers of schedules, if bytes can say it")
+                  "save a prefix of each run in this directory as input for "
+                  "the schedule fuzzers, if their format can encode it")
       ->check(CLI::ExistingDirectory);
-  run->add_flag("--discovery", spec.first.looks,
-                "let one run in 16 look at what it sees, for the JSON report");
+  run->add_flag(
+      "--discovery", spec.first.looks,
+      "record the coverage features of one run in 16 in the JSON report");
   AddWatchdogOption(*run, spec.watchdog_seconds);
   run->callback([options, run, &exit_code] {
     options->given = GivenOptions(*run);

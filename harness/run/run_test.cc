@@ -113,14 +113,16 @@ TEST(Run, BadTracesAreRefusedWithOneLine) {
     const auto trace = ParseTrace(text);
     return trace ? "" : std::string(trace.error().Text());
   };
-  EXPECT_EQ(refusal(""), "it is empty; expected a raftproof.Trace");
-  EXPECT_EQ(refusal("format: 9"), "format 9 is not known; expected 1");
-  EXPECT_EQ(refusal("format: 1 actions { verb: 77 }"), "action 1: no verb 77");
-  EXPECT_EQ(refusal("format: 1 actions { node: 1 }"), "action 1: no verb 0");
+  EXPECT_EQ(refusal(""), "the file is empty; expected a raftproof.Trace");
+  EXPECT_EQ(refusal("format: 9"), "unknown trace format 9; expected 1");
+  EXPECT_EQ(refusal("format: 1 actions { verb: 77 }"),
+            "action 1: unknown verb 77");
+  EXPECT_EQ(refusal("format: 1 actions { node: 1 }"),
+            "action 1: unknown verb 0");
   EXPECT_EQ(refusal("format: 1 setup { name: \"nodes\" value: 99 }"),
             "nodes must be a number from 1 to 9, not '99'");
   EXPECT_EQ(refusal("format: 1 setup { name: \"x\" value: 1 }"),
-            "there is no setup field 'x'");
+            "unknown setting 'x'");
   EXPECT_EQ(refusal("format: 1 setup { name: \"nodes\" value: 3 } "
                     "setup { name: \"nodes\" value: 5 }"),
             "nodes is set twice");

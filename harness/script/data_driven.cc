@@ -99,7 +99,7 @@ class Parser {
     }
     if (file_.directives.empty()) {
       return raft::Fail(raft::ErrorCode::kBadBytes,
-                        "1: expected a directive; there is none");
+                        "1: the script has no directive");
     }
     return {};
   }

@@ -53,7 +53,7 @@ std::string Interaction::Run(const Directive& directive) {
 
 ScriptNode& Interaction::NodeOf(uint64_t id) {
   if (id < 1 || id > nodes_.size()) {
-    throw ScriptError{fmt::format("there is no node {}", id)};
+    throw ScriptError{fmt::format("unknown node {}", id)};
   }
   return nodes_[id - 1];
 }

@@ -22,7 +22,7 @@ std::unexpected<raft::Error> Refuse(std::string text) {
 std::string Word(const Directive& directive, size_t position) {
   const std::vector<std::string> words = directive.Words();
   if (position >= words.size()) {
-    throw ScriptError{fmt::format("expected {} or more words after {}",
+    throw ScriptError{fmt::format("expected {} or more arguments after {}",
                                   position + 1, directive.command)};
   }
   return words[position];

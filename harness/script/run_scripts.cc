@@ -154,7 +154,8 @@ raft::Result<std::vector<std::string>> FindScripts(const std::string& path) {
   if (files.empty()) {
     return raft::Fail(
         raft::ErrorCode::kIo,
-        fmt::format("{}: expected a script or a folder with *.txt", path));
+        fmt::format("{}: expected a script or a directory with *.txt files",
+                    path));
   }
   return files;
 }

@@ -71,8 +71,8 @@ void RunFile(const std::string& path, const Options& options, Count& count) {
   file << result->rewritten;
   file.close();
   if (!file) {
-    return Complain(
-        path, {raft::ErrorCode::kIo, path + ": cannot be written"}, count);
+    return Complain(path, {raft::ErrorCode::kIo, path + ": write failed"},
+                    count);
   }
   if (!options.json) fmt::print("rewrote {}\n", path);
   ++count.passed;
@@ -107,13 +107,22 @@ int Run(const Options& options) {
 
 void AddScriptCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
-  CLI::App* script = app.add_subcommand(
-      "script", "run interaction, confchange and quorum scripts");
-  script->add_option("paths", options->paths, "files, or folders with *.txt")
+  CLI::App* script =
+      app.add_subcommand("script",
+                         "run data-driven test scripts in etcd/raft's format "
+                         "(interaction, confchange, quorum)");
+  script->footer(
+      "Exit codes: 0 all scripts passed or were rewritten, 1 an output differs "
+      "from the expected one, 2 bad usage or input.");
+  script
+      ->add_option("paths", options->paths,
+                   "script files, or directories of *.txt")
       ->required();
-  script->add_flag("--rewrite", options->rewrite,
-                   "write the outputs as they are into the files");
-  script->add_flag("--json", options->json, "the report as one JSON object");
+  script->add_flag(
+      "--rewrite", options->rewrite,
+      "replace the expected outputs in the files with the actual ones");
+  script->add_flag("--json", options->json,
+                   "print the report as one JSON object");
   script->callback([options, &exit_code] { exit_code = Run(*options); });
 }
 

@@ -21,7 +21,7 @@ int main(int argc, char** argv) {
     return 2;
   }
   if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
-    fmt::print(stderr, "scripts: the report could not be written\n");
+    fmt::print(stderr, "scripts: cannot write the report\n");
     return 2;
   }
   return exit_code;

@@ -67,14 +67,14 @@ TEST(Scripts, BadOnesAreRefusedWithTheirLine) {
     const auto result = RunScript("x.txt", text);
     return result.has_value() ? "" : std::string(result.error().Text());
   };
-  EXPECT_EQ(refusal(""), "x.txt:1: expected a directive; there is none");
+  EXPECT_EQ(refusal(""), "x.txt:1: the script has no directive");
   EXPECT_EQ(refusal("# only a comment\n"),
-            "x.txt:1: expected a directive; there is none");
+            "x.txt:1: the script has no directive");
   EXPECT_EQ(refusal("\ncampaign 1\n"),
             "x.txt:2: expected ---- after this directive");
   EXPECT_EQ(refusal("add-nodes 1 voters=(1\n----\n"),
             "x.txt:1: expected ) after voters=(");
-  EXPECT_EQ(refusal("\n\ncampaign 7\n----\n"), "x.txt:3: there is no node 7");
+  EXPECT_EQ(refusal("\n\ncampaign 7\n----\n"), "x.txt:3: unknown node 7");
   EXPECT_EQ(refusal("campaign one\n----\n"),
             "x.txt:1: expected a number, not 'one'");
   EXPECT_EQ(refusal("vote cfg=(1,2) votes=(y)\n----\n"),

@@ -27,7 +27,7 @@ uint64_t SettlingAt(std::string_view bytes, size_t end, const Header& header) {
 
 void AppendSettling(const SettleOption& option, uint64_t nodes,
                     std::string& bytes) {
-  RAFT_CHECK(nodes <= kSettlingSize, "{} nodes have no byte each", nodes);
+  RAFT_CHECK(nodes <= kSettlingSize, "too many nodes to encode: {}", nodes);
   if (option.settling != Settling::kLasting) return;
   for (size_t i = 0; i < kSettlingSize; ++i) {
     bytes.push_back(i < nodes ? static_cast<char>(option.faults[i]) : '\0');

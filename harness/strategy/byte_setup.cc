@@ -147,8 +147,8 @@ raft::Result<void> SaysTheSame(const Header& wanted, const Header& said) {
   for (const SetupField& field : SetupFields()) {
     if (wanted.setup.*field.member == said.setup.*field.member) continue;
     return raft::Fail(raft::ErrorCode::kBadConfig,
-                      fmt::format("bytes cannot say {}={}", field.name,
-                                  wanted.setup.*field.member));
+                      fmt::format("the fuzzer input format cannot encode {}={}",
+                                  field.name, wanted.setup.*field.member));
   }
   return {};
 }

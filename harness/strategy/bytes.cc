@@ -379,9 +379,9 @@ raft::Result<std::string> ToBytes(const Trace& trace, Mix mix) {
     const auto violation = applier.Apply(world, action);
     if (world.record.no_ops != no_ops) continue;
     if (!record) {
-      return raft::Fail(raft::ErrorCode::kBadBytes,
-                        fmt::format("bytes cannot say action {}: {}", i + 1,
-                                    Describe(action)));
+      return raft::Fail(
+          raft::ErrorCode::kBadBytes,
+          fmt::format("cannot encode action {}: {}", i + 1, Describe(action)));
     }
     bytes.append(record->begin(), record->end());
     if (violation) break;

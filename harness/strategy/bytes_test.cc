@@ -97,11 +97,12 @@ TEST(Bytes, WhatBytesCannotSayIsRefusedByName) {
     return bytes ? "" : bytes.error().detail;
   };
   EXPECT_EQ(refusal(&harness::Setup::nodes, 3), "");
-  EXPECT_EQ(refusal(&harness::Setup::nodes, 9), "bytes cannot say nodes=9");
+  EXPECT_EQ(refusal(&harness::Setup::nodes, 9),
+            "the fuzzer input format cannot encode nodes=9");
   EXPECT_EQ(refusal(&harness::Setup::reuse_ids, 1),
-            "bytes cannot say reuse_ids=1");
+            "the fuzzer input format cannot encode reuse_ids=1");
   EXPECT_EQ(refusal(&harness::Setup::election_tick, 1000),
-            "bytes cannot say election_tick=1000");
+            "the fuzzer input format cannot encode election_tick=1000");
 }
 
 TEST(Bytes, EveryVerbButSettleAndWipeHasAByteInEveryMix) {
@@ -184,7 +185,8 @@ TEST(Bytes, TheFirstNodeMayBeWithoutLimitsAndNoOther) {
   other.setup.unlimited = 0b010;
   const auto refused = EncodeHeader(other);
   ASSERT_FALSE(refused.has_value());
-  EXPECT_EQ(refused.error().Text(), "bytes cannot say unlimited=2");
+  EXPECT_EQ(refused.error().Text(),
+            "the fuzzer input format cannot encode unlimited=2");
 }
 
 // A header that says that faults last, then `rest`.
@@ -219,7 +221,7 @@ TEST(Bytes, SettlingInBetweenHasNoBytes) {
   trace.actions.push_back({.verb = Verb::kTick, .node = 1});
   const auto bytes = ToBytes(trace);
   ASSERT_FALSE(bytes.has_value());
-  EXPECT_EQ(bytes.error().detail, "bytes cannot say action 1: settle");
+  EXPECT_EQ(bytes.error().detail, "cannot encode action 1: settle");
 }
 
 TEST(Bytes, StoredTracesHaveBytes) {
@@ -231,8 +233,7 @@ TEST(Bytes, StoredTracesHaveBytes) {
     const auto bytes = ToBytes(*trace);
     if (!bytes) {
       // A setup or an action that bytes cannot say, and nothing else.
-      EXPECT_NE(bytes.error().detail.find("bytes cannot say"),
-                std::string::npos)
+      EXPECT_NE(bytes.error().detail.find("cannot encode"), std::string::npos)
           << file.path();
       continue;
     }
@@ -258,7 +259,7 @@ TEST(Bytes, FilesAreTracesOrBytes) {
   const auto nearly = read("format: 9");
   ASSERT_FALSE(nearly.has_value());
   EXPECT_EQ(nearly.error().detail,
-            path + ": format 9 is not known; expected 1");
+            path + ": unknown trace format 9; expected 1");
   EXPECT_FALSE(ReadTraceOrBytes(path + ".not").has_value());
 }
 
@@ -278,11 +279,11 @@ TEST(Bytes, FilesThatAreNeitherAreRefused) {
   EXPECT_TRUE(why("a.textproto", zeros).starts_with("a.textproto: line 1, "))
       << why("a.textproto", zeros);
   EXPECT_EQ(why("a", "\x1f\x8b\x08" + zeros),
-            "a: it is compressed by gzip, not a trace");
+            "a: the file is gzip-compressed, not a trace");
   EXPECT_EQ(why("a", std::string(4824, '\0')), "nothing");
   EXPECT_EQ(why("a", std::string(4825, '\0')),
-            "a: 4825 bytes are neither a trace nor a fuzzer's schedule of at "
-            "most 4824");
+            "a: not a trace, and too large for a fuzzer input (4825 bytes; the "
+            "limit is 4824)");
 }
 
 TEST(Bytes, AStrategyDrawsThem) {

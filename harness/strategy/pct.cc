@@ -18,7 +18,7 @@ constexpr uint64_t kOthersOneIn = 2;
 Pct::Pct(const Setup& setup, uint64_t steps, uint64_t depth, Random random)
     : random_(random),
       others_(WithoutFlow(DefaultWeights(setup)), Random(random_.Next())) {
-  RAFT_CHECK(depth > 0, "pct has a depth of 1 at least");
+  RAFT_CHECK(depth > 0, "the PCT depth must be at least 1");
   for (raft::NodeId from = 1; from <= setup.total(); ++from) {
     for (raft::NodeId to = 1; to <= setup.total(); ++to) {
       agents_.push_back({.from = from, .to = to});

@@ -24,19 +24,19 @@ raft::Result<Trace> ParseTraceOrBytes(const std::string& bytes,
                       fmt::format("{}: {}", path, why));
   };
   if (const std::string_view kind = KnownKind(bytes); !kind.empty()) {
-    return refuse(fmt::format("it is {}, not a trace", kind));
+    return refuse(fmt::format("the file is {}, not a trace", kind));
   }
   if (path.ends_with(".textproto") || IsMeantAsTrace(bytes)) {
     return refuse(trace.error().Text());
   }
   if (bytes.size() > kScheduleMost) {
     return refuse(
-        fmt::format("{} bytes are neither a trace nor a fuzzer's schedule of "
-                    "at most {}",
+        fmt::format("not a trace, and too large for a fuzzer input ({} bytes; "
+                    "the limit is {})",
                     bytes.size(), kScheduleMost));
   }
   trace = FromBytes(bytes);
-  fmt::print(stderr, "{}: read as a fuzzer's schedule of {} actions\n", path,
+  fmt::print(stderr, "{}: read as a fuzzer input with {} actions\n", path,
              trace->actions.size());
   return trace;
 }

@@ -103,23 +103,26 @@ std::unique_ptr<Strategy> MakeTurns(const Setup& setup, uint64_t /*steps*/,
 }
 
 constexpr auto kStrategies = std::to_array<StrategyRow>({
-    {"random", "every action by its weight, the same in all runs", MakeRandom,
+    {"random", "picks each action at random, with fixed weights", MakeRandom,
      3},
     {"swarm",
-     "each run draws its own weights, leaves some actions out, and slows some "
-     "nodes and links down, or does so again and again",
+     "swarm testing; each run, or each phase of a run, picks its own weights, "
+     "omits some kinds of action and slows down some nodes and links",
      MakeSwarm, 4},
-    {"pct", "links and nodes have priorities that change a few times", MakePct,
-     2, MakePctWithDepth},
-    {"timed", "latencies and clocks as in the field, faults that last",
+    {"pct",
+     "probabilistic concurrency testing; links and nodes run by priority, and "
+     "the priorities change at a few random points",
+     MakePct, 2, MakePctWithDepth},
+    {"timed",
+     "realistic latencies and clocks, with rare faults that last a while",
      MakeTimed, 1},
     {"bytes",
-     "random bytes, read as the schedules of fuzzers are; some nodes and links "
-     "are slow, others in each phase",
+     "decodes random bytes as the schedule fuzzers do; each phase slows down "
+     "different nodes and links",
      MakeBytes, 3},
     {"turns",
-     "a few nodes at a time are alone with one another, and one of them wants "
-     "to lead; some are slow",
+     "small groups of nodes take turns to run in isolation, and one node of "
+     "each group campaigns; some nodes are slow",
      MakeTurns, 5},
 });
 

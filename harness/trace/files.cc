@@ -38,7 +38,7 @@ raft::Result<void> Fill(std::ofstream& file, const std::string& path,
                         const std::function<void(std::ostream&)>& write) {
   write(file);
   file.close();  // What is still in the buffer may fail, too.
-  if (!file) return Fail(path, "cannot be written; is the disk full?");
+  if (!file) return Fail(path, "write failed; is the disk full?");
   return {};
 }
 
@@ -51,14 +51,14 @@ raft::Result<std::string> ReadFile(const std::string& path) {
   if (error) return Fail(path, error.message());
   if (!std::filesystem::is_regular_file(status) &&
       !std::filesystem::is_fifo(status)) {
-    return Fail(path, "it is no file");
+    return Fail(path, "not a regular file or pipe");
   }
   std::ifstream file(place, std::ios::binary);
   if (!file) return Fail(path, std::strerror(errno));
   std::ostringstream text;
   // Of an empty file nothing can be taken, which is no failure.
   if (file.peek() != std::ifstream::traits_type::eof()) text << file.rdbuf();
-  if (file.bad() || text.fail()) return Fail(path, "it cannot be read");
+  if (file.bad() || text.fail()) return Fail(path, "read failed");
   return std::move(text).str();
 }
 

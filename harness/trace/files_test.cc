@@ -58,7 +58,7 @@ TEST_F(Files, AFileThatCannotBeWrittenToItsEndStaysAsItWas) {
     file.setstate(std::ios::badbit);
   };
   EXPECT_EQ(Why(ReplaceFile(At("a"), fails)),
-            At("a") + ": cannot be written; is the disk full?");
+            At("a") + ": write failed; is the disk full?");
   EXPECT_EQ(Text(At("a")), "text");
   EXPECT_EQ(Count(), 2u);
 }
@@ -163,7 +163,7 @@ TEST_F(Files, WhatDoesNotTakeAllThatIsWrittenIsAnError) {
     file << "short enough to stay in the buffer";
   };
   EXPECT_EQ(Why(ReplaceFile(At("pipe"), write)),
-            At("pipe") + ": cannot be written; is the disk full?");
+            At("pipe") + ": write failed; is the disk full?");
   EXPECT_TRUE(fs::is_fifo(At("pipe")));
 }
 

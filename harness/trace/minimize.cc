@@ -45,10 +45,10 @@ class Minimizer {
         falls_at_the_end_ = true;
       }
     }
-    RAFT_CHECK(!signature_.empty(), "nothing falls under this trace");
+    RAFT_CHECK(!signature_.empty(), "the trace has no violation");
     actions_ = std::move(actions);
     // Without no-ops and what comes after the fall.
-    RAFT_CHECK(Try(setup_, actions_), "a trace fell once and not twice");
+    RAFT_CHECK(Try(setup_, actions_), "the violation did not reproduce");
   }
 
   void Run() {

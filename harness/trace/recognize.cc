@@ -14,11 +14,9 @@ struct Kind {
   std::string_view what;
 };
 constexpr Kind kKinds[] = {
-    {"\x1f\x8b\x08", "compressed by gzip"},
-    {"\xfd\x37zXZ", "compressed by xz"},
-    {"\x28\xb5\x2f\xfd", "compressed by zstd"},
-    {"PK\x03\x04", "a zip archive"},
-    {"\x7f\x45LF", "a program"},
+    {"\x1f\x8b\x08", "gzip-compressed"},     {"\xfd\x37zXZ", "xz-compressed"},
+    {"\x28\xb5\x2f\xfd", "zstd-compressed"}, {"PK\x03\x04", "a zip archive"},
+    {"\x7f\x45LF", "an executable"},
 };
 
 bool IsVisible(char c) { return c > ' ' && c <= '~'; }

@@ -65,10 +65,10 @@ TEST(Recognize, ShortTextIsMeantAsTrace) {
 }
 
 TEST(Recognize, KnownKindsAreNamed) {
-  EXPECT_EQ(KnownKind("\x1f\x8b\x08rest"), "compressed by gzip");
+  EXPECT_EQ(KnownKind("\x1f\x8b\x08rest"), "gzip-compressed");
   EXPECT_EQ(KnownKind("\x7f"
                       "ELF\x02"),
-            "a program");
+            "an executable");
   EXPECT_EQ(KnownKind("\x1f\x8b"), "");
   EXPECT_EQ(KnownKind(TextOfATrace()), "");
   EXPECT_EQ(KnownKind(""), "");

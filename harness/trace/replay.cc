@@ -42,11 +42,11 @@ ReplayResult Run(const Trace& trace,
 std::string OtherFall(const Trace& trace, const ReplayResult& result) {
   if (!trace.violation) {
     if (!result.violation || !ComparesFingerprints(trace)) return {};
-    return "the trace is of a run in which nothing fell";
+    return "the trace records no violation";
   }
   const std::string& stored = trace.violation->invariant;
   if (result.violation && result.violation->invariant == stored) return {};
-  return fmt::format("the trace is of a fall of {}", stored);
+  return fmt::format("the trace records a violation of {}", stored);
 }
 
 }  // namespace
@@ -95,8 +95,9 @@ std::vector<std::string> Contradictions(const Trace& trace,
   }
   if (!ComparesFingerprints(trace)) return lines;
   if (trace.no_ops != result.no_ops) {
-    lines.push_back(fmt::format("the trace says {} no-ops, not {}",
-                                trace.no_ops, result.no_ops));
+    lines.push_back(
+        fmt::format("the trace records {} no-ops, but the replay had {}",
+                    trace.no_ops, result.no_ops));
   }
   std::map<std::string, std::pair<uint64_t, uint64_t>> counts;
   for (const auto& [name, count] : trace.milestones) {
@@ -105,8 +106,9 @@ std::vector<std::string> Contradictions(const Trace& trace,
   for (const auto& [name, count] : Reached(result)) counts[name].second = count;
   for (const auto& [name, count] : counts) {
     if (count.first == count.second) continue;
-    lines.push_back(fmt::format("the trace says {} of '{}', not {}",
-                                count.first, name, count.second));
+    lines.push_back(
+        fmt::format("the trace records {} of '{}', but the replay had {}",
+                    count.first, name, count.second));
   }
   // Names from a file may hold anything.
   for (std::string& line : lines) {

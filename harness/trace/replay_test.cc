@@ -60,17 +60,17 @@ TEST(Replay, WhatWasStoredHappensAgain) {
 TEST(Replay, AnotherFallThanTheStoredOneIsAContradiction) {
   Trace trace = Falling();
   trace.violation->invariant = "progress";
-  EXPECT_EQ(Said(trace), Lines{"the trace is of a fall of progress"});
+  EXPECT_EQ(Said(trace), Lines{"the trace records a violation of progress"});
   trace.violation.reset();
-  EXPECT_EQ(Said(trace), Lines{"the trace is of a run in which nothing fell"});
+  EXPECT_EQ(Said(trace), Lines{"the trace records no violation"});
 }
 
 TEST(Replay, AFallThatDoesNotHappenIsAContradiction) {
   Trace trace = Silent();
   trace.violation = {"progress", "nobody leads"};
-  EXPECT_EQ(Said(trace), Lines{"the trace is of a fall of progress"});
+  EXPECT_EQ(Said(trace), Lines{"the trace records a violation of progress"});
   trace.fingerprints.clear();
-  EXPECT_EQ(Said(trace), Lines{"the trace is of a fall of progress"});
+  EXPECT_EQ(Said(trace), Lines{"the trace records a violation of progress"});
 }
 
 TEST(Replay, OtherCountsThanTheStoredOnesAreContradictions) {
@@ -81,9 +81,11 @@ TEST(Replay, OtherCountsThanTheStoredOnesAreContradictions) {
     if (name == "node crashed") count = 999;
   }
   trace.milestones.emplace_back("unheard of", 3);
-  EXPECT_EQ(Said(trace), (Lines{"the trace says 0 no-ops, not 1",
-                                "the trace says 999 of 'node crashed', not 1",
-                                "the trace says 3 of 'unheard of', not 0"}));
+  EXPECT_EQ(
+      Said(trace),
+      (Lines{"the trace records 0 no-ops, but the replay had 1",
+             "the trace records 999 of 'node crashed', but the replay had 1",
+             "the trace records 3 of 'unheard of', but the replay had 0"}));
   const size_t reached = trace.milestones.size() - 1;
   trace = Falling();
   trace.milestones.clear();
@@ -93,8 +95,8 @@ TEST(Replay, OtherCountsThanTheStoredOnesAreContradictions) {
 TEST(Replay, WhateverIsStoredAContradictionIsOneLine) {
   Trace trace = Silent();
   trace.violation = {"one\nprogress fell at action 2: \x1b[2J", ""};
-  EXPECT_EQ(Said(trace), Lines{"the trace is of a fall of one progress fell at "
-                               "action 2:  [2J"});
+  EXPECT_EQ(Said(trace), Lines{"the trace records a violation of one progress "
+                               "fell at action 2:  [2J"});
 }
 
 TEST(Replay, WithoutFingerprintsNobodyHasCounted) {

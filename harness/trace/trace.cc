@@ -66,7 +66,8 @@ raftproof::Action ToProto(const Action& action) {
 raft::Result<Action> FromProto(const raftproof::Action& proto) {
   Action action;
   if (proto.verb() <= 0 || static_cast<uint64_t>(proto.verb()) >= kVerbs) {
-    return Refuse(fmt::format("no verb {}", static_cast<int>(proto.verb())));
+    return Refuse(
+        fmt::format("unknown verb {}", static_cast<int>(proto.verb())));
   }
   action.verb = static_cast<Verb>(proto.verb());
   action.node = proto.node();
@@ -76,7 +77,8 @@ raft::Result<Action> FromProto(const raftproof::Action& proto) {
     action.type = static_cast<raft::MessageType>(i);
     known = raft::Name(action.type) == proto.type();
   }
-  if (!known) return Refuse(fmt::format("no message type '{}'", proto.type()));
+  if (!known)
+    return Refuse(fmt::format("unknown message type '{}'", proto.type()));
   action.term = proto.term();
   action.index = proto.index();
   action.nth = proto.nth();
@@ -150,7 +152,7 @@ raft::Result<Trace> ParseTrace(std::string_view text) {
     text.remove_prefix(kByteOrderMark.size());
   }
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
-    return Refuse("it is empty; expected a raftproof.Trace");
+    return Refuse("the file is empty; expected a raftproof.Trace");
   }
   raftproof::Trace proto;
   FirstError error;
@@ -159,10 +161,11 @@ raft::Result<Trace> ParseTrace(std::string_view text) {
   if (!parser.ParseFromString(std::string(text), &proto)) {
     // So protobuf speaks of the end of the text.
     const bool ends_early = error.text().ends_with("got: ");
-    return Refuse(error.text() + (ends_early ? "the end; it was cut off" : ""));
+    return Refuse(error.text() +
+                  (ends_early ? "end of file; the trace is truncated" : ""));
   }
   if (proto.format() != kFormat) {
-    return Refuse(fmt::format("format {} is not known; expected {}",
+    return Refuse(fmt::format("unknown trace format {}; expected {}",
                               proto.format(), kFormat));
   }
   Trace trace;
@@ -183,8 +186,8 @@ raft::Result<Trace> ParseTrace(std::string_view text) {
   if (proto.action_count() != 0 &&
       proto.action_count() != trace.actions.size()) {
     return Refuse(fmt::format(
-        "it has {} actions and says that there are {}: it was cut off, or "
-        "edited (then leave out the line action_count)",
+        "the trace has {} actions, but action_count is {}: the file is "
+        "truncated or was edited (after editing, remove action_count)",
         trace.actions.size(), proto.action_count()));
   }
   trace.fingerprints.assign(proto.fingerprints().begin(),

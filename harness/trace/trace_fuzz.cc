@@ -24,17 +24,18 @@ void Check(std::string_view text) {
   const raft::Result<Trace> trace = ParseTrace(text);
   if (!trace) {
     const std::string_view why = trace.error().Text();
-    Require(!trace.error().detail.empty(), "refused without a reason", why);
+    Require(!trace.error().detail.empty(), "the error message is empty", why);
     Require(why.find_first_of("\r\n") == std::string_view::npos,
-            "refused in more than one line", why);
+            "the error message has several lines", why);
     return;
   }
   const std::string written = ToText(*trace);
   const raft::Result<Trace> again = ParseTrace(written);
-  Require(again.has_value(), "what was written is refused",
+  Require(again.has_value(), "the written trace does not parse",
           again ? "" : again.error().Text());
-  Require(*again == *trace, "what was written is another trace", written);
-  Require(ToText(*again) == written, "it is written in two ways", written);
+  Require(*again == *trace, "the trace changed in a round trip", written);
+  Require(ToText(*again) == written, "the text changed in a round trip",
+          written);
 }
 
 }  // namespace

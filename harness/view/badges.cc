@@ -76,10 +76,13 @@ std::vector<Badge> BadgesOf(const Frames& frames, uint64_t step,
     return {};
   }
   const std::string term = fmt::format("T{}", is.term);
+  if (frames.steps[step].action.verb == Verb::kWipe) {
+    return {{"disk wiped", "bad"}};
+  }
   if (!was.up) return {{"up", "up"}, {term, "term"}};
   std::vector<Badge> badges;
-  if (is.role != was.role) {
-    badges.push_back({fmt::format("{} {}", RoleWord(is.role), term), "term"});
+  if (RoleWord(after) != RoleWord(before)) {
+    badges.push_back({fmt::format("{} {}", RoleWord(after), term), "term"});
   } else if (is.term != was.term) {
     const bool follows = is.role == raft::Role::kFollower;
     badges.push_back(
@@ -95,7 +98,7 @@ std::vector<Badge> BadgesOf(const Frames& frames, uint64_t step,
     badges.push_back({fmt::format("✓{}", is.commit), "ask"});
   }
   if (after.configuration != before.configuration) {
-    badges.push_back({"members", "other"});
+    badges.push_back({"config", "other"});
   }
   return badges;
 }

@@ -8,10 +8,10 @@ namespace harness {
 namespace {
 
 std::string Writes(uint64_t clients) {
-  return fmt::format("for the write{} {}",
-                     std::has_single_bit(clients) ? " of client"
-                                                  : "s of clients",
-                     NumbersIn(clients));
+  return fmt::format(
+      "to apply the write{} {}",
+      std::has_single_bit(clients) ? " of client" : "s of clients",
+      NumbersIn(clients));
 }
 
 std::string Changes(uint64_t nodes, Change change) {

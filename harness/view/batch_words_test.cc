@@ -14,10 +14,10 @@ TEST(BatchWords, NumbersAreThoseOfTheBits) {
 }
 
 TEST(BatchWords, SayWhoseWritesAndWhatChanges) {
-  EXPECT_EQ(WordsOf("batch node=1 option=1"), "for the write of client 1");
+  EXPECT_EQ(WordsOf("batch node=1 option=1"), "to apply the write of client 1");
   EXPECT_EQ(WordsOf("batch node=1 option=3 key=5"),
-            "for the writes of clients 1, 2 and to make each of nodes 1, 3 a "
-            "voter");
+            "to apply the writes of clients 1, 2 and to make each of nodes 1, "
+            "3 a voter");
   EXPECT_EQ(WordsOf("batch node=1 key=2 nth=1"),
             "to remove node 2 from the cluster");
   EXPECT_EQ(WordsOf("batch node=1 key=2 nth=2"), "to make node 2 a learner");

@@ -38,11 +38,11 @@ class Deeds {
     if (was_.up && !is_.up) {
       const bool said = step_.action.verb == Verb::kCrash ||
                         step_.action.verb == Verb::kKill;
-      if (!said) Say("stops and is down");
+      if (!said) Say("stops");
       return std::move(deeds_);
     }
     if (!was_.up) {
-      if (is_.up) TellStart();
+      if (is_.up && step_.action.verb != Verb::kWipe) TellStart();
     } else {
       TellRole();
       TellVote();
@@ -62,9 +62,9 @@ class Deeds {
 
   void TellStart() {
     if (is_.last_index == 0) {
-      Say("is there with an empty disk");
+      Say("finds its disk empty");
     } else {
-      Say("finds term {} and a log up to entry {} on its disk", is_.term,
+      Say("recovers term {} with a log up to entry {}", is_.term,
           is_.last_index);
     }
   }
@@ -75,20 +75,20 @@ class Deeds {
     if (is_.role == Role::kCandidate && changed) {
       Say("campaigns in term {}", is_.term);
     } else if (is_.role == Role::kPreCandidate && changed) {
-      Say("asks whether it would win term {}", is_.term + 1);
+      Say("starts a pre-vote for term {}", is_.term + 1);
     } else if (is_.role == Role::kLeader && changed) {
-      Say("has the votes and leads term {}", is_.term);
+      Say("becomes leader of term {}", is_.term);
     } else if (is_.role == Role::kFollower && changed) {
-      if (newer) Say("hears of term {}", is_.term);
+      if (newer) Say("advances to term {}", is_.term);
       if (was_.role == Role::kLeader) Say("steps down");
-      if (was_.role == Role::kCandidate) Say("is no candidate any more");
-      if (was_.role == Role::kPreCandidate) Say("gives up asking");
+      if (was_.role == Role::kCandidate) Say("abandons its campaign");
+      if (was_.role == Role::kPreCandidate) Say("abandons its pre-vote");
     }
     if (is_.lead == was_.lead || is_.lead == id_) return;
     if (is_.lead != raft::kNone) {
-      Say("follows node {}", is_.lead);
+      Say("recognizes node {} as leader", is_.lead);
     } else if (!changed) {
-      Say("follows nobody any more");
+      Say("forgets its leader");
     }
   }
 
@@ -99,14 +99,13 @@ class Deeds {
     for (const ShownMessage* message : sent_) {
       if (message->type == MessageType::kVoteResp) {
         if (message->reject) {
-          Say("refuses node {} its vote", message->to);
+          Say("rejects node {}'s vote request", message->to);
         } else if (message->to != id_ && !(cast && is_.vote == message->to)) {
-          Say("sends node {} its vote of term {}", message->to, message->term);
+          Say("sends node {} its vote for term {}", message->to, message->term);
         }
       } else if (message->type == MessageType::kPreVoteResp) {
-        Say("{} vote for node {} in term {}",
-            message->reject ? "would not" : "would", message->to,
-            message->term);
+        Say("{} node {}'s pre-vote request",
+            message->reject ? "rejects" : "grants", message->to);
       }
     }
   }
@@ -114,19 +113,22 @@ class Deeds {
   void TellLog() {
     const LogChange change = LogChangeOf(frames_, number_, id_);
     if (change.compacted != 0 && step_.action.verb == Verb::kCompact) {
-      Say("forgets its log up to entry {}", change.compacted);
+      Say("compacts its log up to entry {}", change.compacted);
+    } else if (change.compacted != 0 && step_.action.verb == Verb::kSettle) {
+      // The node may have taken the snapshot or received it.
+      Say("replaces its log up to entry {} with a snapshot", change.compacted);
     } else if (change.compacted != 0) {
       Say("installs a snapshot up to entry {}", change.compacted);
     }
     if (!change.removed.empty()) {
-      Say("removes its own {}", Entries(frames_, change.removed));
+      Say("truncates its {}", Entries(frames_, change.removed));
     }
     if (change.added.empty()) return;
     std::string what = Entries(frames_, change.added);
     if (change.added.size() == 1) {
       what += fmt::format(" ({})", frames_.entries[change.added.front()].text);
     }
-    Say("{} {}", is_.role == Role::kLeader ? "appends" : "stores", what);
+    Say("appends {}", what);
   }
 
   void TellProgress() {
@@ -135,11 +137,11 @@ class Deeds {
       Say("applies {}", Entries(was_.applied + 1, is_.applied));
     }
     if (after_.unsynced > before_.unsynced) {
-      Say("has {} write{} that {} not durable yet", after_.unsynced,
-          after_.unsynced == 1 ? "" : "s", after_.unsynced == 1 ? "is" : "are");
+      Say("has {} unsynced write{}", after_.unsynced,
+          after_.unsynced == 1 ? "" : "s");
     }
     if (after_.configuration != before_.configuration) {
-      Say("now has the configuration {}", after_.configuration);
+      Say("switches to the configuration {}", after_.configuration);
     }
   }
 
@@ -174,14 +176,14 @@ class Deeds {
       std::string text = deed;
       text.replace(text.find('@'), 1, Nodes(targets));
       if (lost.size() == targets.size()) {
-        text += ", in vain: it is lost";
+        text += " (lost)";
       } else if (!lost.empty()) {
         text += fmt::format(" (lost on the way to {})", Nodes(lost));
       }
       deeds_.push_back(std::move(text));
     }
     if (shown < told.size()) {
-      Say("sends {} things more", told.size() - shown);
+      Say("sends {} other kinds of message", told.size() - shown);
     }
   }
 
@@ -189,9 +191,9 @@ class Deeds {
   std::string Deed(const ShownMessage& message) const {
     switch (message.type) {
       case MessageType::kVote:
-        return "asks @ for a vote";
+        return "sends a vote request to @";
       case MessageType::kPreVote:
-        return "asks @ for a pre-vote";
+        return "sends a pre-vote request to @";
       case MessageType::kVoteResp:
       case MessageType::kPreVoteResp:
         return "";
@@ -202,9 +204,10 @@ class Deeds {
                    : "sends " + Entries(frames_, message.entries) + " to @";
       case MessageType::kAppResp:
         return message.reject
-                   ? fmt::format("tells @ that it cannot append after entry {}",
-                                 message.index)
-                   : fmt::format("acknowledges to @ up to entry {}",
+                   ? fmt::format(
+                         "sends a rejection of the append after entry {} to @",
+                         message.index)
+                   : fmt::format("sends an acknowledgement up to entry {} to @",
                                  message.index);
       case MessageType::kSnap:
         return fmt::format("sends a snapshot up to entry {} to @",
@@ -212,17 +215,17 @@ class Deeds {
       case MessageType::kHeartbeat:
         return "sends a heartbeat to @";
       case MessageType::kHeartbeatResp:
-        return "answers the heartbeat of @";
+        return "sends a heartbeat response to @";
       case MessageType::kProp:
-        return "passes the proposal on to @";
+        return "forwards the proposal to @";
       case MessageType::kReadIndex:
-        return "passes the read on to @";
+        return "forwards the read to @";
       case MessageType::kReadIndexResp:
-        return fmt::format("lets @ read from entry {} on", message.index);
+        return fmt::format("sends read index {} to @", message.index);
       case MessageType::kTransferLeader:
-        return "asks @ to hand over the leadership";
+        return "forwards the transfer request to @";
       case MessageType::kTimeoutNow:
-        return "tells @ to campaign at once";
+        return "sends TimeoutNow to @";
       default:
         return fmt::format("sends {} to @", raft::Name(message.type));
     }

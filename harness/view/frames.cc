@@ -23,7 +23,7 @@ namespace {
 std::string OriginOf(const Trace& trace) {
   std::string origin = fmt::format("{} actions", trace.actions.size());
   if (!trace.strategy.empty()) {
-    origin += fmt::format(", {} with seed {}", trace.strategy, trace.seed);
+    origin += fmt::format(", strategy {}, seed {}", trace.strategy, trace.seed);
   }
   return origin;
 }
@@ -47,6 +47,14 @@ std::string DescribeMembers(const raft::Configuration& members) {
   }
   if (members.auto_leave) text += " autoleave";
   return text;
+}
+
+MemberKind KindOf(raft::NodeId id, const raft::Configuration& members) {
+  if (members.voters.incoming.empty()) return MemberKind::kEmpty;
+  if (raft::Contains(members.learners, id)) return MemberKind::kLearner;
+  const bool votes = raft::Contains(members.voters.incoming, id) ||
+                     raft::Contains(members.voters.outgoing, id);
+  return votes ? MemberKind::kVoter : MemberKind::kNonMember;
 }
 
 // Builds the frames step by step.
@@ -212,7 +220,7 @@ class Filmer {
   static std::string QuietText(uint64_t shown, uint64_t now, bool beats,
                                bool is_last) {
     const std::string text =
-        beats ? "nothing but heartbeats shows " : "nothing shows ";
+        beats ? "only heartbeats are exchanged " : "nothing changes ";
     if (!is_last) {
       return text + (now == shown ? "for a while"
                                   : fmt::format("until round {}", now));
@@ -246,6 +254,7 @@ class Filmer {
     node.unsure = replica.disk().unsure();
     if (replica.up()) {
       node.configuration = DescribeMembers(replica.configuration());
+      node.kind = KindOf(id, replica.configuration());
       const raft::Index end = node.view.last_index + 1;
       const raft::Index low = std::max<raft::Index>(
           node.view.first_index, end > kShownEntries ? end - kShownEntries : 0);
@@ -301,7 +310,8 @@ std::string_view Name(Fate fate) {
 Frames FramesOf(const Trace& trace, std::string title) {
   Frames frames;
   frames.title = std::move(title);
-  frames.setup = Describe(trace.setup);
+  frames.setup = DescribeWithNames(trace.setup);
+  frames.fault_model_note = FaultModelNote(trace.setup);
   frames.origin = OriginOf(trace);
   frames.nodes = trace.setup.total();
   frames.members = trace.setup.members();

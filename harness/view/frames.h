@@ -26,9 +26,18 @@ struct ShownEntry {
   friend bool operator==(const ShownEntry&, const ShownEntry&) = default;
 };
 
+// A node's place in the configuration that the node itself has.
+enum class MemberKind : uint8_t {
+  kVoter = 0,
+  kLearner = 1,
+  kNonMember = 2,  // The configuration does not list the node.
+  kEmpty = 3,      // The node has no configuration: a spare or a wiped node.
+};
+
 // A node as it is after a step.
 struct ShownNode {
   invariants::NodeView view;
+  MemberKind kind = MemberKind::kVoter;
   std::string configuration;  // Empty while it is down.
   size_t unsynced = 0;        // Operations that a crash may lose.
   // With the drive disk: from which number on it loses nothing; else 0.
@@ -125,6 +134,8 @@ struct Frames {
   std::string title;  // What the trace is called.
   std::string setup;
   std::string origin;  // How the trace came to be.
+  // Why the run is outside the fault model; empty if it is inside.
+  std::string fault_model_note;
   // The command that makes the trace happen again; empty if it is in no file.
   std::string replay;
   // What is said of step 0; empty: how all simulated clusters begin.

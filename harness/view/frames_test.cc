@@ -171,7 +171,7 @@ TEST(Frames, ShowCallsAndTheirAnswers) {
   EXPECT_EQ(frames.calls[0].text, "put k0=v1.1");
   EXPECT_EQ(frames.calls[0].called_at, 2u);
   EXPECT_EQ(frames.calls[0].answered_at, 2u);
-  EXPECT_EQ(frames.calls[0].answer, "done, it was nothing");
+  EXPECT_EQ(frames.calls[0].answer, "ok, the value was absent");
   EXPECT_EQ(frames.calls[1].text, "read k0");
   EXPECT_EQ(frames.calls[1].answer, "v1.1");
   EXPECT_EQ(frames.steps[3].began, std::vector<size_t>{1});
@@ -179,7 +179,7 @@ TEST(Frames, ShowCallsAndTheirAnswers) {
   const ShownNode& node = frames.At(4, 1);
   ASSERT_EQ(node.log.size(), 3u);
   EXPECT_EQ(frames.entries[node.log[1]].text,
-            "put k0=v1.1, call 1 of client 1");
+            "put k0=v1.1, request 1 of client 1");
   EXPECT_TRUE(frames.At(5, 1).log.empty());
   EXPECT_FALSE(frames.At(5, 1).view.up);
 }
@@ -303,7 +303,7 @@ TEST(Frames, JoinWhatShowsNothingButHeartbeats) {
     }
     if (!step.place->quiet) continue;
     ++joined;
-    EXPECT_TRUE(step.text.starts_with("nothing but heartbeats shows "))
+    EXPECT_TRUE(step.text.starts_with("only heartbeats are exchanged "))
         << step.text;
     for (const raft::NodeId id : step.touched) {
       const auto number = static_cast<uint64_t>(&step - frames.steps.data());

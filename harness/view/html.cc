@@ -18,7 +18,7 @@ json ToJson(const ShownNode& node) {
   const invariants::NodeView& view = node.view;
   if (!view.up) return {{"up", false}, {"log", json::array()}};
   return {{"up", true},
-          {"role", RoleWord(view.role)},
+          {"role", RoleWord(node)},
           {"term", view.term},
           {"vote", view.vote},
           {"lead", view.lead},
@@ -80,6 +80,9 @@ json ToJson(const Frames& frames, uint64_t number, const std::string& story) {
                 {"ended", step.ended},
                 {"badges", BadgesToJson(frames, number)}};
   if (step.no_op) shown["noOp"] = true;
+  if (step.action.verb == Verb::kWipe && !step.no_op) {
+    shown["wiped"] = step.action.node;
+  }
   if (!step.began.empty()) shown["began"] = step.began;
   if (!step.answered.empty()) shown["answered"] = step.answered;
   if (step.lost != 0) shown["lost"] = step.lost;
@@ -108,6 +111,7 @@ std::string JsonOf(const Frames& frames) {
               {"origin", frames.origin},   {"replay", frames.replay},
               {"nodes", frames.nodes},     {"members", frames.members},
               {"differsAt", frames.differs_at}};
+  all["faultModelNote"] = frames.fault_model_note;
   json& entries = all["entries"] = json::array();
   for (const ShownEntry& entry : frames.entries) {
     entries.push_back(json::array({entry.index, entry.term, entry.text}));

@@ -73,12 +73,12 @@ std::string MermaidOf(const Frames& frames) {
   for (uint64_t step = 1; step < frames.steps.size(); ++step) {
     AddStep(frames, step, text);
   }
-  const std::string fall = FallOf(frames);
-  if (!fall.empty()) {
+  for (const std::string& note : {FallOf(frames), frames.fault_model_note}) {
+    if (note.empty()) continue;
     text += frames.nodes == 1
-                ? fmt::format("  Note over n1: {}\n", Escaped(fall))
+                ? fmt::format("  Note over n1: {}\n", Escaped(note))
                 : fmt::format("  Note over n1,n{}: {}\n", frames.nodes,
-                              Escaped(fall));
+                              Escaped(note));
   }
   return text;
 }

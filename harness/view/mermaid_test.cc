@@ -27,13 +27,14 @@ TEST(Mermaid, DrawsMessagesWhereTheyArriveOrAreLost) {
       "  n1->>n2: 3. Vote T2\n"
       "  Note over n2: 3. T2, votes 1\n"
       "  n2-xn1: 4. VoteResp (dropped)\n"
-      "  Note over n1,n3: Here log_matching fell: entry 3#59; is #35;1\n");
+      "  Note over n1,n3: Violation of log_matching: entry 3#59; is #35;1\n");
 }
 
 TEST(Mermaid, NumbersThePartsOfASettlePhase) {
   const std::string text =
       MermaidOf(FramesOf(TraceInWhichNobodyLeads(), "nobody leads"));
   EXPECT_NE(text.find("n2->>n1: 18.2. Vote T"), std::string::npos) << text;
+  EXPECT_TRUE(text.contains("n1,n5: This run is outside the fault model."));
 }
 
 TEST(Mermaid, DrawsALongRun) {

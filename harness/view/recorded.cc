@@ -99,6 +99,10 @@ class Recorded {
     view.first_index = moment.first;
     log_.erase(log_.begin(), log_.lower_bound(moment.first));
     shown_.configuration = DescribeMembers(moment.members);
+    const auto& learners = moment.members.learners;
+    const bool is_learner =
+        std::ranges::find(learners, moment.node) != learners.end();
+    shown_.kind = is_learner ? MemberKind::kLearner : MemberKind::kVoter;
   }
 
   ShownNode shown_;

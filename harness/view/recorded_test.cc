@@ -94,9 +94,8 @@ TEST(Recorded, IsToldAsASimulatedRunIs) {
   const std::string story = StoryText(frames);
   for (const std::string_view told :
        {"The recording begins at 00:00:01.000000.", "campaigns in term 2",
-        "asks node 2 for a vote", "votes for node 1 in term 2",
-        "has the votes and leads term 2", "Node 2 is killed",
-        "Node 2 restarts"}) {
+        "sends a vote request to node 2", "votes for node 1 in term 2",
+        "becomes leader of term 2", "Node 2 is killed", "Node 2 restarts"}) {
     EXPECT_NE(story.find(told), std::string::npos) << told << "\n" << story;
   }
   // Nobody heard it, and it changed nothing.

@@ -41,6 +41,17 @@ function hidden() {
       .filter(one => inSight(one) && covered(one)).map(nameOf);
 }
 
+// Explanations that overflow their row, and headings that are clipped.
+function clippedTexts() {
+  const overflowing = all('.told').filter(
+      text => text.scrollHeight > text.parentElement.clientHeight);
+  const clipped = all('.told, h1, #setup, #fall, #outside')
+                      .filter(
+                          text => text.scrollWidth > text.clientWidth + 1 ||
+                              text.scrollHeight > text.clientHeight + 1);
+  return [...overflowing, ...clipped].map(nameOf);
+}
+
 // What a finger would miss.
 function tooSmall() {
   const small = (selector, width, height) => all(selector).filter(one => {

@@ -11,6 +11,26 @@ namespace {
 
 constexpr size_t kShownMost = 32;  // Characters of a value.
 
+// Spells out etcd's notation: `v1 r2` is `add voter 1, remove node 2`.
+std::string ChangeWords(std::string_view changes) {
+  std::string text;
+  for (size_t i = 0; i < changes.size(); ++i) {
+    const char c = changes[i];
+    const bool starts_word = i == 0 || changes[i - 1] == ' ';
+    const bool has_id = i + 1 < changes.size() && changes[i + 1] >= '0' &&
+                        changes[i + 1] <= '9';
+    const size_t kind = std::string_view("vlru").find(c);
+    if (starts_word && has_id && kind != std::string_view::npos) {
+      constexpr std::string_view kVerbWords[] = {
+          "add voter ", "add learner ", "remove node ", "update node "};
+      text += kVerbWords[kind];
+    } else {
+      text += c == ' ' ? std::string(", ") : std::string(1, c);
+    }
+  }
+  return text;
+}
+
 std::string TextOf(const raft::Entry& entry) {
   if (entry.type != raft::EntryType::kNormal) {
     // `1/2 EntryConfChangeV2 v1`: what comes after the type.
@@ -20,12 +40,12 @@ std::string TextOf(const raft::Entry& entry) {
         first == std::string::npos ? first : text.find(' ', first + 1);
     return second == std::string::npos || second + 1 == text.size()
                ? "leave the joint configuration"
-               : "membership " + text.substr(second + 1);
+               : ChangeWords(text.substr(second + 1));
   }
   if (entry.data.empty()) return "empty";
   const auto command = kv::Decode(entry.data.view());
   if (!command) return raft::Quote(entry.data.view());
-  return fmt::format("{}, call {} of client {}", DescribeCommand(*command),
+  return fmt::format("{}, request {} of client {}", DescribeCommand(*command),
                      command->sequence, command->client);
 }
 
@@ -37,7 +57,7 @@ std::string Short(std::string_view value) {
 }
 
 std::string OrNothing(std::string_view value) {
-  return value.empty() ? "nothing" : Short(value);
+  return value.empty() ? "absent" : Short(value);
 }
 
 }  // namespace
@@ -62,23 +82,23 @@ std::string DescribeCommand(const kv::Command& command) {
       return fmt::format("delete {} if it is {}", command.key,
                          Short(command.expected));
   }
-  return "something unknown";
+  return "unknown command";
 }
 
 std::string DescribeOutcome(const kv::Command& command,
                             const kv::Outcome& outcome) {
-  if (outcome.stale) return "a later call came first";
+  if (outcome.stale) return "superseded by a later request";
   const std::string value = OrNothing(outcome.value.view());
   switch (command.kind) {
     case kv::Command::Kind::kGet:
       return value;
     case kv::Command::Kind::kCompareAndSet:
-      if (!outcome.ok) return fmt::format("no, it is {}", value);
+      if (!outcome.ok) return fmt::format("failed, the value is {}", value);
       break;
     default:
       break;
   }
-  return fmt::format("done, it was {}", value);
+  return fmt::format("ok, the value was {}", value);
 }
 
 size_t ShownEntries::PositionOf(const raft::Entry& entry) {

@@ -38,15 +38,15 @@ class Teller {
  private:
   std::string TellIt() {
     if (step_.no_op) {
-      return fmt::format("Nothing happens: “{}” makes no sense now.",
+      return fmt::format("“{}” is not applicable and has no effect.",
                          step_.text);
     }
     std::string text =
         step_.touched.size() > 1 || step_.left_out ? Many() : One();
     for (const size_t position : step_.answered) {
       const ShownCall& call = frames_.calls[position];
-      text += fmt::format(" Client {} is answered “{}”: {}.", call.client,
-                          call.text, call.answer);
+      text += fmt::format(" Client {} gets the response to “{}”: {}.",
+                          call.client, call.text, call.answer);
     }
     return text;
   }
@@ -54,7 +54,7 @@ class Teller {
   // How a step begins, and whose deeds follow: `node 2 times out` is about 2.
   struct Opening {
     std::string text;
-    bool about_node = false;  // Deeds follow as `and ...`, not `which ...`.
+    bool about_node = false;  // Deeds follow as `and ...`, not as a sentence.
     bool has_words = true;    // False: it is only the action's text.
   };
 
@@ -72,7 +72,7 @@ class Teller {
       text += deeds.size() == 1 ? " and " : ", ";
       text += Listed(deeds);
     } else {
-      text += fmt::format(", which {}", Listed(deeds));
+      text += fmt::format(". Node {} {}", step_.touched.front(), Listed(deeds));
     }
     return Sentence(std::move(text));
   }
@@ -82,13 +82,13 @@ class Teller {
     switch (step_.action.verb) {
       case Verb::kDeliver:
         return IsLate(frames_.messages[step_.ended.front()])
-                   ? " and changes nothing"
-                   : ", which takes note of it";
+                   ? " and ignores it"
+                   : ", with no visible effect";
       case Verb::kPropose:
       case Verb::kRetry:
       case Verb::kRead:
       case Verb::kChange:
-        return step_.answered.empty() ? "; nothing shows yet" : "";
+        return step_.answered.empty() ? ", with no visible effect yet" : "";
       default:
         return "";
     }
@@ -107,10 +107,8 @@ class Teller {
                            });
     };
     if (const auto delivered = count(Fate::kDelivered); delivered > 0) {
-      text += fmt::format(
-          " {} that {} in flight {} delivered.",
-          delivered == 1 ? "A message" : fmt::format("{} messages", delivered),
-          delivered == 1 ? "was" : "were", delivered == 1 ? "is" : "are");
+      text += fmt::format(" {} in-flight message{} delivered.", delivered,
+                          delivered == 1 ? " is" : "s are");
     }
     for (const raft::NodeId node : step_.touched) {
       const auto deeds = DeedsOf(frames_, number_, node, /*all=*/false);
@@ -127,28 +125,31 @@ class Teller {
       case Verb::kDeliver:
       case Verb::kDrop:
       case Verb::kDuplicate:
-        return {OpenMessage()};
+        return {OpenMessage(), action.verb == Verb::kDeliver};
       case Verb::kTick:
-        return {fmt::format("a tick passes on node {}", action.node)};
+        return {fmt::format("node {} ticks", action.node), true};
       case Verb::kTimeout:
-        return {fmt::format("node {} {}", action.node,
-                            WasLeader() ? "has led for an election timeout"
-                                        : "times out"),
-                true};
-      case Verb::kBeat:
-        return {fmt::format("node {} comes to its next heartbeat", action.node),
-                true};
-      case Verb::kReady:
-        return {fmt::format("node {} takes up its work", action.node), true};
-      case Verb::kSync:
-        return {fmt::format("node {} makes a write durable", action.node),
-                true};
-      case Verb::kHear:
         return {
-            fmt::format("node {} hears from its append thread", action.node),
+            fmt::format("node {} {}", action.node,
+                        WasLeader() ? "completes an election timeout as leader"
+                                    : "times out"),
             true};
+      case Verb::kBeat:
+        return {
+            fmt::format("node {} reaches its heartbeat timeout", action.node),
+            true};
+      case Verb::kReady:
+        return {fmt::format("node {} processes pending work", action.node),
+                true};
+      case Verb::kSync:
+        return {fmt::format("node {} fsyncs a write", action.node), true};
+      case Verb::kHear:
+        return {fmt::format("node {} learns that a write has completed",
+                            action.node),
+                true};
       case Verb::kApply:
-        return {fmt::format("node {} gets to apply", action.node), true};
+        return {fmt::format("node {} runs its state machine", action.node),
+                true};
       case Verb::kCrash:
         return {fmt::format("node {} crashes{}", action.node, LostWrites()),
                 true};
@@ -159,61 +160,62 @@ class Teller {
                             action.node, action.option)};
       case Verb::kRestart:
         return {fmt::format("node {} restarts{}", action.node,
-                            action.option == 0 ? "" : " while its disk fails"),
+                            action.option == 0 ? "" : " with a failing disk"),
                 true};
       case Verb::kCut:
-        return {fmt::format("the link from {} to {} is cut", action.node,
-                            action.peer)};
+        return {fmt::format("the link from node {} to node {} is cut",
+                            action.node, action.peer)};
       case Verb::kHeal:
-        return {fmt::format("the link from {} to {} works again", action.node,
-                            action.peer)};
+        return {fmt::format("the link from node {} to node {} is healed",
+                            action.node, action.peer)};
       case Verb::kPropose:
       case Verb::kRetry:
       case Verb::kRead:
       case Verb::kAbandon:
         return {OpenCall()};
       case Verb::kChange:
-        return {fmt::format("node {} is asked to {}", action.node, Change())};
+        return Request("to " + Change());
       case Verb::kCompact:
-        return {fmt::format("node {} makes a snapshot", action.node), true};
+        return {fmt::format("node {} takes a snapshot", action.node), true};
       case Verb::kTransfer:
-        return {fmt::format("node {} is asked to hand the leadership to {}",
-                            action.node, action.peer)};
+        return Request(
+            fmt::format("to transfer leadership to node {}", action.peer));
       case Verb::kForget:
-        return {
-            fmt::format("node {} is told to forget who leads", action.node)};
+        return Request("to forget its leader");
       case Verb::kCampaign:
-        return {fmt::format("node {} is told to campaign", action.node)};
+        return Request("to campaign");
       case Verb::kReport:
-        return {fmt::format("node {} hears that its snapshot {} node {}",
+        return {fmt::format("node {} learns that its snapshot {} node {}",
                             action.node,
                             action.option == static_cast<uint64_t>(Fared::kWell)
-                                ? "has arrived at"
-                                : "did not get to",
-                            action.peer)};
+                                ? "reached"
+                                : "did not reach",
+                            action.peer),
+                true};
       case Verb::kUnreachable:
-        return {fmt::format("node {} hears that node {} cannot be reached",
-                            action.node, action.peer)};
+        return {fmt::format("node {} learns that node {} is unreachable",
+                            action.node, action.peer),
+                true};
       case Verb::kFail:
         return {fmt::format("the disk of node {} fails", action.node)};
       case Verb::kIsolate:
-        return {fmt::format("node {} is cut off from all others", action.node)};
+        return {fmt::format("node {} is isolated", action.node)};
       case Verb::kPartition:
         return {fmt::format(
-            "{} cut off from the others",
+            "{} partitioned from the others",
             std::has_single_bit(action.option)
                 ? fmt::format("node {} is", NumbersIn(action.option))
                 : fmt::format("nodes {} are", NumbersIn(action.option)))};
       case Verb::kMend:
-        return {"all links work again"};
+        return {"all links are healed"};
       case Verb::kWipe:
         return {
-            fmt::format("node {} has lost its disk, and is up with an "
-                        "empty one",
+            fmt::format("the disk of node {0} is wiped. Node {0} restarts "
+                        "without its term, vote and log",
                         action.node)};
       case Verb::kReconfigure:
-        return {fmt::format(
-            "node {} is asked for a membership of {}{}{}", action.node,
+        return Request(fmt::format(
+            "for a configuration with {}{}{}",
             action.option == 0
                 ? "no voters"
                 : fmt::format("voters {}", NumbersIn(action.option)),
@@ -221,14 +223,12 @@ class Teller {
                 ? ""
                 : fmt::format(" and learners {}", NumbersIn(action.key)),
             action.nth == static_cast<uint64_t>(Transition::kExplicit)
-                ? ", to be left when told to"
-                : "")};
+                ? " (joint until told to leave)"
+                : ""));
       case Verb::kBatch:
-        return {fmt::format("node {} is asked, in one message, {}", action.node,
-                            BatchWords(action))};
+        return Request(BatchWords(action) + " in one batch");
       case Verb::kLeave:
-        return {fmt::format("node {} is asked to leave the joint membership",
-                            action.node)};
+        return Request("to leave the joint configuration");
       case Verb::kSettle:
         return {OpenSettling()};
       default:
@@ -236,15 +236,21 @@ class Teller {
     }
   }
 
+  Opening Request(std::string_view what) const {
+    return {
+        fmt::format("node {} receives a request {}", step_.action.node, what),
+        true};
+  }
+
   std::string OpenSettling() const {
     const auto option = DecodeSettling(step_.action.option);
     if (!option || option->settling != Settling::kLasting) {
-      return "all links heal, nodes restart, and time passes without a fault";
+      return "the liveness phase starts: links heal, nodes restart and no new "
+             "faults occur";
     }
     return fmt::format(
-        "all links heal, nodes restart, and time passes without a fault but "
-        "those that last, as long as every membership has a quorum without "
-        "these nodes: {}",
+        "the liveness phase starts: faults end, except that {} (as long as "
+        "every configuration has a quorum without them)",
         Listed(Describe(option->faults, step_.nodes.size())));
   }
 
@@ -256,22 +262,20 @@ class Teller {
       message = &frames_.messages[step_.sent.front()];
     }
     if (message == nullptr) return fmt::format("“{}”", step_.text);
-    std::string what =
-        fmt::format("the {}{} from node {}", message->copy_of ? "doubled " : "",
-                    Phrase(*message, frames_), message->from);
-    if (action.verb == Verb::kDrop) {
-      return fmt::format("{} to {} is lost", what, message->to);
-    }
-    if (action.verb == Verb::kDuplicate) {
-      return fmt::format("the {} from node {} to {} is there twice now",
-                         Phrase(*message, frames_), message->from, message->to);
+    const bool delivers = action.verb == Verb::kDeliver;
+    const std::string what =
+        fmt::format("node {}'s {}{}{}", message->from,
+                    delivers && IsLate(*message) ? "stale " : "",
+                    delivers && message->copy_of ? "duplicated " : "",
+                    Phrase(*message, frames_));
+    if (!delivers) {
+      return fmt::format("{} to node {} is {}", what, message->to,
+                         action.verb == Verb::kDrop ? "dropped" : "duplicated");
     }
     if (message->fate != Fate::kDelivered) {
-      return fmt::format("{} comes to node {}, which is down: it is lost", what,
-                         message->to);
+      return fmt::format("node {} is down and misses {}", message->to, what);
     }
-    return fmt::format("{} reaches node {}{}", what, message->to,
-                       IsLate(*message) ? " late" : "");
+    return fmt::format("node {} receives {}", message->to, what);
   }
 
   // True if the term in which it was sent is over for the receiver.
@@ -288,19 +292,18 @@ class Teller {
           return other.client == action.client && other.called_at <= number_;
         });
     const std::string what =
-        call == frames_.calls.rend() ? "its call" : "“" + call->text + "”";
+        call == frames_.calls.rend() ? "its request" : "“" + call->text + "”";
     if (action.verb == Verb::kAbandon) {
-      return fmt::format("client {} waits no longer for {}", action.client,
-                         what);
+      return fmt::format("client {} stops waiting for {}", action.client, what);
     }
-    return fmt::format("client {} asks {}{} of node {}", action.client,
-                       action.verb == Verb::kRetry ? "again " : "", what,
+    return fmt::format("client {} {} {} to node {}", action.client,
+                       action.verb == Verb::kRetry ? "resends" : "sends", what,
                        action.node);
   }
 
   std::string Change() const {
     const Action& action = step_.action;
-    if (action.peer == raft::kNone) return "make a change that names nobody";
+    if (action.peer == raft::kNone) return "make an empty membership change";
     switch (static_cast<harness::Change>(action.option)) {
       case harness::Change::kAddVoter:
         return fmt::format("make node {} a voter", action.peer);
@@ -318,14 +321,14 @@ class Teller {
     if (before.loses_below != 0 && step_.action.option >= kInOrder) {
       const uint64_t kept = step_.action.option - kInOrder;
       if (kept >= before.unsure) return "";
-      return fmt::format(" and loses {} of {} sectors and names that were not "
-                         "synced",
-                         before.unsure - kept, before.unsure);
+      return fmt::format(
+          " and loses {} of {} unsynced sectors and directory entries",
+          before.unsure - kept, before.unsure);
     }
     if (before.loses_below != 0) {
-      return step_.action.option == 0 ? " and loses what was not synced"
+      return step_.action.option == 0 ? " and loses all unsynced data"
              : step_.action.option < before.loses_below
-                 ? " and loses a part of what was not synced"
+                 ? " and loses some unsynced data"
                  : "";
     }
     const size_t kept = std::min<size_t>(before.unsynced, step_.action.option);
@@ -346,16 +349,7 @@ class Teller {
 
 std::string Beginning(const Frames& frames) {
   if (!frames.beginning.empty()) return Sentence(frames.beginning);
-  std::vector<raft::NodeId> members;
-  for (raft::NodeId id = 1; id <= frames.members; ++id) members.push_back(id);
-  const bool alone = members.size() == 1;
-  std::string text = fmt::format(
-      "{} begin{} as {} in term {}", Nodes(members), alone ? "s" : "",
-      alone ? "a follower" : "followers", frames.At(0, 1).view.term);
-  if (frames.nodes > frames.members) {
-    text += fmt::format("; {} more may join", frames.nodes - frames.members);
-  }
-  return Sentence(std::move(text));
+  return InitialRoles(frames);
 }
 
 }  // namespace
@@ -373,11 +367,11 @@ std::string FallOf(const Frames& frames) {
   const ShownViolation& fall = *frames.violation;
   if (fall.stored) {
     return fmt::format(
-        "The trace is of a fall of {}, which did not happen this time; its "
-        "evidence was: {}",
+        "The trace records a violation of {} that did not occur in this "
+        "replay: {}",
         fall.what.invariant, fall.what.evidence);
   }
-  return fmt::format("Here {} fell: {}", fall.what.invariant,
+  return fmt::format("Violation of {}: {}", fall.what.invariant,
                      fall.what.evidence);
 }
 
@@ -388,7 +382,9 @@ std::string StoryText(const Frames& frames) {
     text += fmt::format("{}. {}\n", NumberOf(frames.steps[step]), story[step]);
   }
   const std::string fall = FallOf(frames);
-  return fall.empty() ? text : text + fall + "\n";
+  if (!fall.empty()) text += fall + "\n";
+  const std::string& note = frames.fault_model_note;
+  return note.empty() ? text : text + note + "\n";
 }
 
 }  // namespace harness

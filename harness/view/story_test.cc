@@ -24,17 +24,17 @@ std::vector<std::string> Told(
 TEST(Story, TellsAnElection) {
   const auto story = Told({}, {"timeout node=1", kVote, kVoteResp});
   ASSERT_EQ(story.size(), 4u);
-  EXPECT_EQ(story[0], "Nodes 1, 2 and 3 begin as followers in term 1.");
+  EXPECT_EQ(story[0], "Nodes 1, 2 and 3 start as followers in term 1.");
   EXPECT_EQ(story[1],
-            "Node 1 times out, campaigns in term 2 and asks nodes 2 and 3 for "
-            "a vote.");
+            "Node 1 times out, campaigns in term 2 and sends a vote request to "
+            "nodes 2 and 3.");
   EXPECT_EQ(story[2],
-            "The request for a vote in term 2 from node 1 reaches node 2, "
-            "which hears of term 2 and votes for node 1 in term 2.");
+            "Node 2 receives node 1's vote request for term 2, advances to "
+            "term 2 and votes for node 1 in term 2.");
   EXPECT_EQ(story[3],
-            "The vote in term 2 from node 2 reaches node 1, which has the "
-            "votes and leads term 2, appends entry 2 of term 2 (empty) and "
-            "sends entry 2 of term 2 to nodes 2 and 3.");
+            "Node 1 receives node 2's vote in term 2, becomes leader of term "
+            "2, appends entry 2 of term 2 (empty) and sends entry 2 of term 2 "
+            "to nodes 2 and 3.");
 }
 
 TEST(Story, TellsOfEntriesThatGiveWay) {
@@ -43,8 +43,8 @@ TEST(Story, TellsOfEntriesThatGiveWay) {
   const auto story = StoryOf(FramesOf(*trace, ""));
   // Another hunt may have stored another trace of the same bug.
   EXPECT_TRUE(std::ranges::any_of(story, [](const std::string& line) {
-    return line.starts_with("The append of entr") &&
-           line.contains("removes its own entr") && line.contains("stores");
+    return line.contains("'s append of entr") &&
+           line.contains("truncates its entr") && line.contains("appends");
   }));
 }
 
@@ -52,23 +52,21 @@ TEST(Story, TellsOfLossAndCrashes) {
   const auto story = Told(
       {"drive=1"}, {"cut node=1 peer=3", "timeout node=1", "ready node=1",
                     "sync node=1", kVote, "crash node=2", "restart node=2"});
-  EXPECT_EQ(story[1], "The link from 1 to 3 is cut.");
+  EXPECT_EQ(story[1], "The link from node 1 to node 3 is cut.");
   EXPECT_EQ(story[3],
-            "Node 1 takes up its work and has 1 write that is not durable "
-            "yet.");
+            "Node 1 processes pending work and has 1 unsynced write.");
   EXPECT_EQ(story[4],
-            "Node 1 makes a write durable and asks nodes 2 and 3 for a vote "
+            "Node 1 fsyncs a write and sends a vote request to nodes 2 and 3 "
             "(lost on the way to node 3).");
   EXPECT_EQ(story[6], "Node 2 crashes.");
   EXPECT_EQ(story[7],
-            "Node 2 restarts and finds term 1 and a log up to entry 1 on its "
-            "disk.");
+            "Node 2 restarts and recovers term 1 with a log up to entry 1.");
 }
 
 TEST(Story, TellsOfDisksThatFailWhileANodeStarts) {
   const auto story =
       Told({"drive=4"}, {"kill node=1", "restart node=1 option=1"});
-  EXPECT_TRUE(story[2].starts_with("Node 1 restarts while its disk fails"))
+  EXPECT_TRUE(story[2].starts_with("Node 1 restarts with a failing disk"))
       << story[2];
 }
 
@@ -81,24 +79,49 @@ TEST(Story, ShowsLongValuesByTheirBeginnings) {
 TEST(Story, TellsWhoIsCutOff) {
   const auto story =
       Told({}, {"partition option=1", "mend", "partition option=5"});
-  EXPECT_EQ(story[1], "Node 1 is cut off from the others.");
-  EXPECT_EQ(story[3], "Nodes 1, 3 are cut off from the others.");
+  EXPECT_EQ(story[1], "Node 1 is partitioned from the others.");
+  EXPECT_EQ(story[3], "Nodes 1, 3 are partitioned from the others.");
+}
+
+TEST(Story, DistinguishesVotersLearnersAndSpares) {
+  EXPECT_EQ(Told({"nodes=2", "learners=1", "spares=2"}, {})[0],
+            "Nodes 1 and 2 start as followers in term 1. Node 3 starts as a "
+            "learner. Nodes 4 and 5 start empty and may join later.");
+}
+
+TEST(Story, ExplainsAWipedDiskAndTheFaultModel) {
+  const std::string story = StoryText(
+      FramesOf(TraceOf({"reuse_ids=on"}, {"crash node=2", "wipe node=2"}), ""));
+  EXPECT_TRUE(
+      story.contains("\n2. The disk of node 2 is wiped. Node 2 restarts "
+                     "without its term, vote and log.\nThis run is outside the "
+                     "fault model. With reuse_ids=on, "))
+      << story;
+}
+
+TEST(Story, SpellsOutAMembershipChange) {
+  const auto story = Told({"nodes=1", "spares=1"},
+                          {"timeout node=1", "change node=1 peer=2 option=2"});
+  EXPECT_TRUE(story[2].starts_with(
+      "Node 1 receives a request to make node 2 a learner, appends entry 3 of "
+      "term 2 (add learner 2)"))
+      << story[2];
 }
 
 TEST(Story, TellsWhatMakesNoSense) {
   const auto story = Told({}, {"restart node=1"});
-  EXPECT_EQ(story[1], "Nothing happens: “restart node=1” makes no sense now.");
+  EXPECT_EQ(story[1], "“restart node=1” is not applicable and has no effect.");
 }
 
 TEST(Story, TellsOfClients) {
   const auto story = Told({"nodes=1", "clients=1", "keys=1"},
                           {"timeout node=1", "propose node=1 client=1"});
-  EXPECT_EQ(story[0], "Node 1 begins as a follower in term 1.");
+  EXPECT_EQ(story[0], "Node 1 starts as a follower in term 1.");
   EXPECT_EQ(story[2],
-            "Client 1 asks “put k0=v1.1” of node 1, which appends entry 3 of "
-            "term 2 (put k0=v1.1, call 1 of client 1), commits up to entry 3 "
-            "and applies entry 3. Client 1 is answered “put k0=v1.1”: done, it "
-            "was nothing.");
+            "Client 1 sends “put k0=v1.1” to node 1. Node 1 appends entry 3 of "
+            "term 2 (put k0=v1.1, request 1 of client 1), commits up to entry "
+            "3 and applies entry 3. Client 1 gets the response to “put "
+            "k0=v1.1”: ok, the value was absent.");
 }
 
 TEST(Story, TellsOfAnActionThatHasNoWordsYet) {
@@ -106,8 +129,8 @@ TEST(Story, TellsOfAnActionThatHasNoWordsYet) {
   frames.steps[1].action.verb = static_cast<Verb>(250);
   frames.steps[1].text = "campaign node=1";
   EXPECT_EQ(StoryOf(frames)[1],
-            "“campaign node=1”: node 1 campaigns in term 2 and asks nodes 2 "
-            "and 3 for a vote.");
+            "“campaign node=1”: node 1 campaigns in term 2 and sends a vote "
+            "request to nodes 2 and 3.");
 }
 
 TEST(Story, TellsOfAnActionThatTouchesManyNodes) {
@@ -124,9 +147,9 @@ TEST(Story, TellsOfAnActionThatTouchesManyNodes) {
   frames.steps.resize(3);
   const auto story = StoryOf(frames);
   EXPECT_EQ(story[2],
-            "“settle”. 2 messages that were in flight are delivered. Node 2 "
-            "hears of term 2 and votes for node 1 in term 2. Node 3 hears of "
-            "term 2 and votes for node 1 in term 2.");
+            "“settle”. 2 in-flight messages are delivered. Node 2 advances to "
+            "term 2 and votes for node 1 in term 2. Node 3 advances to term 2 "
+            "and votes for node 1 in term 2.");
 }
 
 TEST(Story, TellsWhatLastsInASettlePhase) {
@@ -138,32 +161,34 @@ TEST(Story, TellsWhatLastsInASettlePhase) {
                        {fmt::format("settle option={}", option)}),
                "");
   EXPECT_TRUE(StoryOf(frames)[1].starts_with(
-      "All links heal, nodes restart, and time passes without a fault but "
-      "those that last, as long as every membership has a quorum without "
-      "these nodes: node 1 is deaf, but heard and node 2 is down."))
+      "The liveness phase starts: faults end, except that node 1 is unable to "
+      "receive and node 2 is down (as long as every configuration has a quorum "
+      "without them)."))
       << StoryOf(frames)[1];
 }
 
 TEST(Story, TellsWhyNobodyLeads) {
   const Frames frames = FramesOf(TraceInWhichNobodyLeads(), "");
   const std::string story = StoryText(frames);
-  EXPECT_TRUE(story.contains(
-      "\n18. All links heal, nodes restart, and time passes without a fault. "
-      "The first "));
-  EXPECT_TRUE(story.contains(" rounds, terms 2 to ")) << story;
-  EXPECT_TRUE(story.contains(", are left out.")) << story;
+  EXPECT_TRUE(
+      story.contains("\n"
+                     "18. The liveness phase starts: links heal, nodes restart "
+                     "and no new faults occur. The first "));
+  EXPECT_TRUE(story.contains(" rounds (terms 2 to ")) << story;
+  EXPECT_TRUE(story.contains(") are omitted.")) << story;
   EXPECT_TRUE(story.contains("\n18.1. Round 7")) << story;
-  EXPECT_TRUE(story.contains(
-      "Round 800: A tick passes on node 2, which campaigns in term 82 and asks "
-      "node 1 for a vote.\n"))
+  EXPECT_TRUE(
+      story.contains("Round 800: Node 2 ticks, campaigns in term 82 and sends "
+                     "a vote request to node 1.\n"))
       << story;
-  EXPECT_TRUE(story.contains(". Nothing but heartbeats shows until round "))
+  EXPECT_TRUE(story.contains(". Only heartbeats are exchanged until round "))
       << story;
-  EXPECT_TRUE(story.contains("which hears of term 82 and steps down.\n"))
+  EXPECT_TRUE(story.contains(", advances to term 82 and steps down.\n"))
       << story;
   EXPECT_TRUE(story.ends_with(
-      "\nHere progress fell: after 800 rounds of the liveness phase, there "
-      "is no leader\n"))
+      "\nViolation of progress: after 800 rounds of the liveness phase, there "
+      "is no leader\n" +
+      frames.fault_model_note + "\n"))
       << story;
 }
 
@@ -171,13 +196,14 @@ TEST(Story, EndsWithWhatFell) {
   Frames frames = FramesOf(TraceOf({}, {"timeout node=1"}), "");
   EXPECT_EQ(FallOf(frames), "");
   frames.violation = {{"log_matching", "entry 3 differs"}, 1, false};
-  EXPECT_EQ(FallOf(frames), "Here log_matching fell: entry 3 differs");
+  EXPECT_EQ(FallOf(frames), "Violation of log_matching: entry 3 differs");
   EXPECT_TRUE(StoryText(frames).ends_with(
-      "a vote.\nHere log_matching fell: entry 3 differs\n"));
+      "nodes 2 and 3.\n"
+      "Violation of log_matching: entry 3 differs\n"));
   frames.violation->stored = true;
   EXPECT_EQ(FallOf(frames),
-            "The trace is of a fall of log_matching, which did not happen this "
-            "time; its evidence was: entry 3 differs");
+            "The trace records a violation of log_matching that did not occur "
+            "in this replay: entry 3 differs");
 }
 
 TEST(Story, HasASentenceForEveryStepOfALongRun) {

@@ -81,8 +81,12 @@ class Drawer {
     if (!fall.empty()) text += "\n" + fall + "\n";
     if (frames_.differs_at != 0) {
       text += fmt::format(
-          "\nFrom step {} on the state differs from the stored one.\n",
+          "\n"
+          "The state differs from the recorded one from step {} on.\n",
           frames_.differs_at);
+    }
+    if (!frames_.fault_model_note.empty()) {
+      text += "\n" + frames_.fault_model_note + "\n";
     }
     return text;
   }
@@ -173,7 +177,7 @@ class Drawer {
     for (const size_t position : step.sent) {
       const ShownMessage& message = frames_.messages[position];
       std::string label = Label(message, frames_);
-      if (message.copy_of) label += " twice";
+      if (message.copy_of) label += " (copy)";
       auto part =
           std::find_if(parts.begin(), parts.end(), [&](const Part& other) {
             return other.sender == message.from && other.label == label;

@@ -43,8 +43,8 @@ TEST(Text, KeepsItsColumnsWithManyNodes) {
 
 TEST(Text, ShowsHowASettlePhaseFails) {
   const std::string text = TextOf(FramesOf(TraceInWhichNobodyLeads(), ""));
-  EXPECT_NE(text.find(" rounds, terms 2 to "), std::string::npos) << text;
-  EXPECT_NE(text.find("(nothing but heartbeats shows until round "),
+  EXPECT_NE(text.find(" rounds (terms 2 to "), std::string::npos) << text;
+  EXPECT_NE(text.find("(only heartbeats are exchanged until round "),
             std::string::npos)
       << text;
   const std::string end = text.substr(text.find("(round 800)"));
@@ -57,11 +57,20 @@ TEST(Text, ShowsHowASettlePhaseFails) {
   EXPECT_NE(end.find("✗"), std::string::npos) << end;
 }
 
+TEST(Text, ShowsAWipedDiskAndTheFaultModel) {
+  const std::string text = TextOf(FramesOf(
+      TraceOf({"drive=2", "reuse_ids=1"}, {"crash node=2", "wipe node=2"}),
+      ""));
+  EXPECT_TRUE(text.contains("\ndrive=async reuse_ids=on\n")) << text;
+  EXPECT_TRUE(text.contains("├ wipe  disk wiped")) << text;
+  EXPECT_TRUE(text.contains("\nThis run is outside the fault model.")) << text;
+}
+
 TEST(Text, EndsWithWhatFell) {
   Frames frames = FramesOf(TraceOf({}, {"timeout node=1"}), "");
   frames.violation = {{"log_matching", "entry 3 differs"}, 1, false};
-  EXPECT_TRUE(
-      TextOf(frames).ends_with("\nHere log_matching fell: entry 3 differs\n"));
+  EXPECT_TRUE(TextOf(frames).ends_with(
+      "\nViolation of log_matching: entry 3 differs\n"));
 }
 
 TEST(Text, NumbersEveryStepOfALongRun) {

@@ -78,9 +78,10 @@ raft::Result<Frames> FramesOfRecordings(const Options& options,
     for (const raft::Moment& moment : *recording) {
       const raft::NodeId id = std::max(moment.node, moment.message.from);
       if (moment.node != raft::kNone && id <= kIdsMax) continue;
-      return raft::Fail(raft::ErrorCode::kBadBytes,
-                        fmt::format("{}: node {}: ids from 1 to {} are shown",
-                                    path, id, kIdsMax));
+      return raft::Fail(
+          raft::ErrorCode::kBadBytes,
+          fmt::format("{}: cannot show node {}: ids must be from 1 to {}", path,
+                      id, kIdsMax));
     }
     recordings.push_back(*std::move(recording));
     names.push_back(NameOf(path));
@@ -93,7 +94,7 @@ int View(const Options& options) {
   for (const std::string& path : options.paths) {
     std::error_code missing;  // Then they are two.
     if (std::filesystem::equivalent(path, options.html, missing)) {
-      return Refuse(options.html + ": the page would replace the trace");
+      return Refuse(options.html + ": the page would overwrite the trace");
     }
   }
   const std::string& first = options.paths.front();
@@ -101,8 +102,8 @@ int View(const Options& options) {
   if (!text) return Refuse(text.error().Text());
   const bool recorded = text->starts_with(raft::kRecordingHead);
   if (!recorded && options.paths.size() > 1) {
-    return Refuse(first +
-                  " is no recording, and only those are shown together");
+    return Refuse(
+        first + " is not a recording; only recordings can be viewed together");
   }
   const auto made =
       recorded ? FramesOfRecordings(options, *text) : FramesOfTrace(*text, first);
@@ -129,21 +130,26 @@ int View(const Options& options) {
 
 void AddViewCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
-  CLI::App* view = app.add_subcommand("view", "show a stored trace");
+  CLI::App* view = app.add_subcommand("view",
+                                      "show a trace or a cluster's recordings "
+                                      "as text, a diagram or a web page");
+  view->footer("Exit codes: 0 success, 2 bad usage or input.");
   view->add_option("trace", options->paths,
-                   "a file that run or a fuzzer has written, or the recordings "
+                   "a trace file, a schedule fuzzer's input, or the recordings "
                    "of a cluster's nodes (kv_server --record)")
       ->required();
   view->add_option("--last", options->last,
-                   "of recordings, so many steps are shown")
+                   "show only this many final steps of recordings")
       ->capture_default_str()
       ->transform(Count());
-  view->add_option("--html", options->html, "write a page to this file");
+  view->add_option("--html", options->html,
+                   "write an interactive page to this file");
   view->add_flag("--text", options->text,
-                 "a column per node, on the terminal; if nothing else");
+                 "print a column per node (the default)");
   view->add_flag("--mermaid", options->mermaid,
-                 "a mermaid sequence diagram, for issues");
-  view->add_flag("--story", options->story, "in plain words");
+                 "print a Mermaid sequence diagram");
+  view->add_flag("--story", options->story,
+                 "print an explanation of each step");
   view->callback([options, &exit_code] { exit_code = View(*options); });
 }
 

@@ -25,6 +25,15 @@ actions { verb: TIMEOUT node: 1 }
 actions { verb: CRASH node: 17 }
 """
 
+WIPED = """format: 1
+setup { name: "nodes" value: 1 }
+setup { name: "learners" value: 1 }
+setup { name: "spares" value: 1 }
+setup { name: "reuse_ids" value: 1 }
+actions { verb: CRASH node: 2 }
+actions { verb: WIPE node: 2 }
+"""
+
 
 class ViewTest(page_case.PageCase):
 
@@ -34,7 +43,7 @@ class ViewTest(page_case.PageCase):
         self.assertEqual(self.chosen(), 0)
         self.press("j", "j", Keys.ARROW_DOWN)
         self.assertEqual(self.chosen(), 3)
-        self.assertIn("leads term 2", self.one("#story").text)
+        self.assertIn("leader of term 2", self.one("#story").text)
         self.press("k", Keys.ARROW_UP)
         self.assertEqual(self.chosen(), 1)
         self.press(Keys.END, "j")
@@ -43,10 +52,12 @@ class ViewTest(page_case.PageCase):
         self.assertEqual(self.chosen(), 0)
 
     def test_a_click_chooses(self):
-        self.open(self.short)
+        self.open(self.short, "#14")
+        self.assertEqual(self.chosen(), 14)
         self.one('.row[data-step="15"]').click()
         self.assertEqual(self.chosen(), 15)
-        self.assertIn("removes its own entry 3 of term 2", self.one("#story").text)
+        self.assertIn("truncates its entry 3 of term 2",
+                      self.one("#story").text)
         self.assertIn("deliver node=2 peer=1", self.one("#panel .action").text)
         self.assertEqual(self.one(".cell.fresh").text, "7")
         # The way to the step in which the message was sent.
@@ -62,14 +73,14 @@ class ViewTest(page_case.PageCase):
         self.assertEqual(self.count("#evidence"), 0)
         self.one("#fall").click()
         self.assertEqual(self.chosen(), 18)
-        self.assertIn("did not fall this time", self.one("#evidence").text)
+        self.assertIn("recorded, but not reproduced", self.one("#evidence").text)
         self.assertEqual(self.count(".row.bad"), 0)
 
     def test_the_evidence_is_shown_where_it_fell(self):
         self.open(self.long)
         self.assertEqual(self.chosen(), STEPS)
         evidence = self.one("#evidence").text
-        self.assertIn("leader_completeness fell", evidence)
+        self.assertIn("leader_completeness violated", evidence)
         self.assertIn("</script><script>document.title='broken'", evidence)
         self.assertEqual(self.count(".row.bad"), 1)
         self.assertEqual(self.browser.title, "sample <b>&amp; – Raftproof")
@@ -88,8 +99,8 @@ class ViewTest(page_case.PageCase):
         trace, = folder.glob("*.min.textproto")
         invariant = trace.name.rsplit("-", 1)[0]
         told = view(trace, "--story").stdout.splitlines()
-        *steps, fall = told
-        self.assertTrue(fall.startswith(f"Here {invariant} fell: "), fall)
+        *steps, fall, note = told
+        self.assertTrue(fall.startswith(f"Violation of {invariant}: "), fall)
         self.open(self.written(trace))
         self.assertEqual(self.chosen(), len(steps) - 1)
         self.assertEqual(self.count(".row.bad"), 1)
@@ -97,9 +108,28 @@ class ViewTest(page_case.PageCase):
         self.assertEqual(row.get_attribute("data-step"), str(len(steps) - 1))
         self.assertIn(invariant, row.text)
         evidence = self.one("#evidence").text
-        self.assertEqual(evidence.splitlines()[0], f"{invariant} fell")
-        self.assertIn(fall.split(" fell: ")[1], evidence)
+        self.assertEqual(evidence.splitlines()[0], f"{invariant} violated")
+        self.assertIn(fall.split(": ", 1)[1], evidence)
         self.assertIn(f"step {len(steps) - 1}", self.one("#fall").text)
+        self.assertIn("outside the fault model. With reuse_ids=on", note)
+        self.assertEqual(self.one("#outside").text, note)
+
+    def test_a_run_inside_the_fault_model_has_no_banner(self):
+        self.open(self.short)
+        self.assertFalse(self.one("#outside").is_displayed())
+
+    def test_learners_spares_and_wiped_disks_are_shown(self):
+        trace = pathlib.Path(self.scratch, "wiped.textproto")
+        trace.write_text(WIPED)
+        self.open(self.written(trace), "#0")
+        roles = ("return [...document.querySelectorAll('.role')].map("
+                 "role => role.textContent)")
+        self.assertEqual(self.ask(roles), ["follower", "learner", "empty"])
+        self.press("j", "j")
+        self.assertEqual(self.chosen(), 2)
+        self.assertEqual(self.ask(roles), ["follower", "empty", "empty"])
+        self.assertEqual(self.count("#drawing .wiped"), 1)
+        self.assertIn("disk wiped", self.one("#drawing").text)
 
     def test_a_failing_settle_phase_is_shown_part_by_part(self):
         self.open(self.settle)
@@ -116,7 +146,7 @@ class ViewTest(page_case.PageCase):
         self.press("k")
         self.assertEqual(self.one("#panel h2").text.split()[1], "18")
         self.assertRegex(self.one("#story").text,
-                         r"The first 7\d\d rounds, terms 2 to \d+, are left out")
+                         r"The first 7\d\d rounds \(terms 2 to \d+\) are omitted")
 
     def test_many_nodes_leave_room_for_the_story(self):
         trace = pathlib.Path(self.scratch, "many.textproto")
@@ -165,7 +195,7 @@ class ViewTest(page_case.PageCase):
         self.assertFalse(legend.is_displayed())
         self.press("?")
         self.assertTrue(legend.is_displayed())
-        for word in ("leads", "candidate", "hatched", "shaded", "dot", "ring",
+        for word in ("leader", "candidate", "hatched", "shaded", "dot", "ring",
                      "cross", "thick", "colour"):
             self.assertIn(word, legend.text)
         self.assertGreater(self.count("#legend svg > *"), 15)

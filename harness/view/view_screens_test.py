@@ -58,6 +58,7 @@ class ScreensTest(page_case.PageCase):
                         self.show(page, size, fragment)
                         self.assertEqual(self.check("tooWide()"), [])
                         self.assertEqual(self.check("hidden()"), [])
+                        self.assertEqual(self.check("clippedTexts()"), [])
 
     def test_fingers_find_what_they_press(self):
         for size in (PHONE, TABLET):
@@ -115,9 +116,9 @@ class ScreensTest(page_case.PageCase):
                     self.show(page, size, fragment)
                     self.chosen_is_drawn()
                     missing = self.ask("""
-                        const first = Math.ceil(scroll.scrollTop / ROW);
-                        const end = Math.min(last, first - 2 +
-                            Math.floor(layout.height / ROW));
+                        const first = stepAt(scroll.scrollTop - 1) +
+                            (scroll.scrollTop > 0);
+                        const end = stepAt(scroll.scrollTop + layout.height - ROW * 1.5);
                         const labels =
                             [...document.querySelectorAll('.label text')];
                         const missing = [];

@@ -70,12 +70,12 @@ std::string LeftOutIn(const ShownStep& step) {
   if (!step.left_out) return "";
   const LeftOut& out = *step.left_out;
   if (out.rounds == 0) {
-    return out.more ? "the beginning of the first round is left out" : "";
+    return out.more ? "the start of the first round is omitted" : "";
   }
   const bool one = out.rounds == 1;
-  return fmt::format("the first {}{}, {}, {} left out",
+  return fmt::format("the first {}{} ({}) {} omitted",
                      one ? "round" : fmt::format("{} rounds", out.rounds),
-                     out.more ? " and a part of the next" : "",
+                     out.more ? " and part of the next" : "",
                      out.low == out.high
                          ? fmt::format("term {}", out.low)
                          : fmt::format("terms {} to {}", out.low, out.high),
@@ -93,7 +93,40 @@ std::string_view RoleWord(raft::Role role) {
     case raft::Role::kPreCandidate:
       return "pre-candidate";
   }
-  return "nothing";
+  return "unknown";
+}
+
+std::string_view RoleWord(const ShownNode& node) {
+  if (node.view.role == raft::Role::kFollower) {
+    if (node.kind == MemberKind::kLearner) return "learner";
+    if (node.kind == MemberKind::kNonMember) return "non-member";
+    if (node.kind == MemberKind::kEmpty) return "empty";
+  }
+  return RoleWord(node.view.role);
+}
+
+std::string InitialRoles(const Frames& frames) {
+  std::string text;
+  const auto add = [&](MemberKind kind, std::string_view one,
+                       std::string_view many) {
+    std::vector<raft::NodeId> ids;
+    for (raft::NodeId id = 1; id <= frames.nodes; ++id) {
+      const bool is_spare = id > frames.members;
+      if ((is_spare ? MemberKind::kEmpty : frames.At(0, id).kind) == kind) {
+        ids.push_back(id);
+      }
+    }
+    if (ids.empty()) return;
+    text += fmt::format("{}N{} {}.", text.empty() ? "" : " ",
+                        Nodes(ids).substr(1), ids.size() == 1 ? one : many);
+  };
+  const raft::Term term = frames.At(0, 1).view.term;
+  add(MemberKind::kVoter, fmt::format("starts as a follower in term {}", term),
+      fmt::format("start as followers in term {}", term));
+  add(MemberKind::kLearner, "starts as a learner", "start as learners");
+  add(MemberKind::kEmpty, "starts empty and may join later",
+      "start empty and may join later");
+  return text;
 }
 
 std::string Phrase(const ShownMessage& message, const Frames& frames) {
@@ -106,32 +139,31 @@ std::string Phrase(const ShownMessage& message, const Frames& frames) {
                               message.index)
                 : fmt::format("acknowledgement up to entry {}", message.index);
     case MessageType::kVote:
-      return fmt::format("request for a vote in term {}", message.term);
+      return fmt::format("vote request for term {}", message.term);
     case MessageType::kVoteResp:
-      return fmt::format("{} in term {}", no ? "refusal of a vote" : "vote",
+      return fmt::format("{} in term {}", no ? "vote rejection" : "vote",
                          message.term);
     case MessageType::kPreVote:
       return fmt::format("pre-vote request for term {}", message.term);
     case MessageType::kPreVoteResp:
       return fmt::format("{} for term {}",
-                         no ? "refusal of a pre-vote" : "pre-vote",
-                         message.term);
+                         no ? "pre-vote rejection" : "pre-vote", message.term);
     case MessageType::kSnap:
       return fmt::format("snapshot up to entry {}", message.snapshot);
     case MessageType::kHeartbeat:
       return fmt::format("heartbeat of term {}", message.term);
     case MessageType::kHeartbeatResp:
-      return "answer to a heartbeat";
+      return "heartbeat response";
     case MessageType::kProp:
       return "forwarded proposal";
     case MessageType::kReadIndex:
-      return "forwarded read";
+      return "ReadIndex request";
     case MessageType::kReadIndexResp:
-      return fmt::format("leave to read from entry {} on", message.index);
+      return fmt::format("ReadIndex response with index {}", message.index);
     case MessageType::kTransferLeader:
-      return "request to hand over the leadership";
+      return "leadership transfer request";
     case MessageType::kTimeoutNow:
-      return "call to campaign at once";
+      return "TimeoutNow request";
     default:
       return std::string(raft::Name(message.type));
   }

@@ -30,6 +30,12 @@ std::string NumberOf(const ShownStep& step);
 std::string LeftOutIn(const ShownStep& step);
 
 std::string_view RoleWord(raft::Role role);
+// As above, but a follower that is not a voter is `learner`, `non-member` or
+// `empty`.
+std::string_view RoleWord(const ShownNode& node);
+
+// Sentences that give the role of each node at step 0 of a simulated run.
+std::string InitialRoles(const Frames& frames);
 
 // What a message is, without an article: `append of entries 4..5`.
 std::string Phrase(const ShownMessage& message, const Frames& frames);

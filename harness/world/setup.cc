@@ -13,45 +13,66 @@ namespace {
 constexpr uint64_t kAny = std::numeric_limits<uint64_t>::max();
 constexpr uint64_t kMask = (1 << 9) - 1;  // The most of masks alone.
 
+// In the order of Drive.
+constexpr std::array<std::string_view, 5> kDriveNames = {
+    "atomic", "sync", "async", "late", "disk"};
+
 constexpr auto kFields = std::to_array<SetupField>({
-    {"nodes", &Setup::nodes, 1, 9, "voters at the start"},
-    {"learners", &Setup::learners, 0, 4, "learners at the start"},
-    {"spares", &Setup::spares, 0, 4, "nodes that may join later"},
-    {"drive", &Setup::drive, 0, 4, "0 atomic, 1 sync, 2 async, 3 late, 4 disk"},
-    {"clients", &Setup::clients, 1, 16, "clients with one open call each"},
-    {"keys", &Setup::keys, 1, 16, "keys that they use"},
-    {"jitter_seed", &Setup::jitter_seed, 0, kAny, "seed of the timeouts"},
-    {"jitter", &Setup::jitter, 0, 1, "0: election timeouts do not vary"},
-    {"election_tick", &Setup::election_tick, 2, 1000, "ticks"},
-    {"heartbeat_tick", &Setup::heartbeat_tick, 1, 999, "ticks"},
-    {"max_skew", &Setup::max_skew, 0, 1000000, "ticks; 0: no bound"},
-    {"link_capacity", &Setup::link_capacity, 1, 1024, "messages per link"},
-    {"pre_vote", &Setup::pre_vote, 0, kMask, "mask of nodes"},
-    {"check_quorum", &Setup::check_quorum, 0, kMask, "mask of nodes"},
-    {"lease_reads", &Setup::lease_reads, 0, 1, "1: leaders read by lease"},
-    {"lease_margin", &Setup::lease_margin, 0, 1000, "ticks"},
+    {"nodes", &Setup::nodes, 1, 9, "initial voters"},
+    {"learners", &Setup::learners, 0, 4, "initial learners"},
+    {"spares", &Setup::spares, 0, 4, "empty nodes that may join later"},
+    {"drive", &Setup::drive, 0, 4, "I/O mode"},
+    {"clients", &Setup::clients, 1, 16, "clients, with one request at a time"},
+    {"keys", &Setup::keys, 1, 16, "keys that the clients use"},
+    {"jitter_seed", &Setup::jitter_seed, 0, kAny,
+     "seed of the election timeouts"},
+    {"jitter", &Setup::jitter, 0, 1, "randomize election timeouts"},
+    {"election_tick", &Setup::election_tick, 2, 1000,
+     "election timeout in ticks"},
+    {"heartbeat_tick", &Setup::heartbeat_tick, 1, 999,
+     "heartbeat interval in ticks"},
+    {"max_skew", &Setup::max_skew, 0, 1000000,
+     "maximum clock skew in ticks; 0 is unlimited"},
+    {"link_capacity", &Setup::link_capacity, 1, 1024,
+     "messages in flight per link; further messages are dropped"},
+    {"pre_vote", &Setup::pre_vote, 0, kMask, "nodes that use pre-vote"},
+    {"check_quorum", &Setup::check_quorum, 0, kMask,
+     "nodes that step down as leader when they lose contact with a quorum"},
+    {"lease_reads", &Setup::lease_reads, 0, 1,
+     "serve reads from the leader's lease"},
+    {"lease_margin", &Setup::lease_margin, 0, 1000,
+     "ticks by which a lease is shorter than the election timeout"},
     {"step_down_on_removal", &Setup::step_down_on_removal, 0, kMask,
-     "mask of nodes"},
+     "nodes that step down as leader when they are removed"},
     {"no_proposal_forwarding", &Setup::no_proposal_forwarding, 0, kMask,
-     "mask of nodes"},
-    {"batch_appends", &Setup::batch_appends, 0, kMask, "mask of nodes"},
+     "nodes that do not forward proposals to the leader"},
+    {"batch_appends", &Setup::batch_appends, 0, kMask,
+     "nodes that batch proposals into one append"},
     {"merge_acknowledgements", &Setup::merge_acknowledgements, 0, kMask,
-     "mask of nodes"},
-    {"v1_changes", &Setup::v1_changes, 0, kMask, "mask of nodes"},
+     "nodes that merge consecutive append responses"},
+    {"v1_changes", &Setup::v1_changes, 0, kMask,
+     "nodes that propose simple membership changes in the V1 format"},
     {"disable_conf_change_validation", &Setup::disable_conf_change_validation,
-     0, kMask, "mask of nodes"},
+     0, kMask, "nodes that accept membership changes without validation"},
     {"overlapping_changes", &Setup::overlapping_changes, 0, 1,
-     "1: they are asked for changes that overlap"},
+     "propose overlapping membership changes even if validation is disabled"},
     {"reuse_ids", &Setup::reuse_ids, 0, 1,
-     "1: ids come back, disks may be lost"},
-    {"max_size_per_message", &Setup::max_size_per_message, 0, kAny, "bytes"},
-    {"max_committed_size", &Setup::max_committed_size, 0, kAny, "bytes"},
-    {"max_uncommitted_size", &Setup::max_uncommitted_size, 0, kAny, "bytes"},
-    {"max_inflight", &Setup::max_inflight, 1, 1 << 20, "messages"},
-    {"max_inflight_bytes", &Setup::max_inflight_bytes, 0, kAny, "bytes"},
-    {"unlimited", &Setup::unlimited, 0, kMask, "mask of nodes"},
+     "let nodes lose their disks and removed nodes rejoin under the same id"},
+    {"max_size_per_message", &Setup::max_size_per_message, 0, kAny,
+     "bytes of entries per append; 0 is one entry"},
+    {"max_committed_size", &Setup::max_committed_size, 0, kAny,
+     "bytes of entries being applied at a time; 0 is max_size_per_message"},
+    {"max_uncommitted_size", &Setup::max_uncommitted_size, 0, kAny,
+     "bytes of proposals that a leader has not applied yet; 0 is unlimited"},
+    {"max_inflight", &Setup::max_inflight, 1, 1 << 20,
+     "unacknowledged appends per follower"},
+    {"max_inflight_bytes", &Setup::max_inflight_bytes, 0, kAny,
+     "unacknowledged bytes per follower; 0 is unlimited"},
+    {"unlimited", &Setup::unlimited, 0, kMask,
+     "nodes that keep the defaults of the five size and in-flight limits"},
     {"threads", &Setup::threads, 0, 1,
-     "1: nodes work as if they had threads (drive 2 and more)"},
+     "simulate the library's threaded node in the I/O modes async, late and "
+     "disk"},
 });
 
 std::unexpected<raft::Error> Refuse(std::string why) {
@@ -138,6 +159,13 @@ Setup Setup::Of(uint64_t node) const {
 
 std::span<const SetupField> SetupFields() { return kFields; }
 
+ValueNames NamesOf(const SetupField& field) {
+  if (field.member == &Setup::drive) return {.choices = kDriveNames};
+  if (field.most == kMask) return {.is_node_set = true, .all_nodes = kMask};
+  if (field.most == 1) return {.choices = kOffOn};
+  return {};
+}
+
 raft::Result<void> Set(Setup& setup, std::string_view assignment) {
   const size_t equals = assignment.find('=');
   if (equals == std::string_view::npos) {
@@ -147,15 +175,18 @@ raft::Result<void> Set(Setup& setup, std::string_view assignment) {
   const std::string_view text = assignment.substr(equals + 1);
   for (const SetupField& field : kFields) {
     if (field.name != name) continue;
-    const std::optional<uint64_t> value = NumberIn(text);
+    const ValueNames names = NamesOf(field);
+    std::optional<uint64_t> value = NumberIn(text);
+    if (!value) value = ParseValueName(names, text);
     if (!value || *value < field.least || *value > field.most) {
-      return Refuse(fmt::format("{} must be a number from {} to {}, not '{}'",
-                                name, field.least, field.most, text));
+      return Refuse(fmt::format("{} must be {}, not '{}'", name,
+                                AllowedValues(names, field.least, field.most),
+                                text));
     }
     setup.*field.member = *value;
     return {};
   }
-  return Refuse(fmt::format("there is no setup field '{}'", name));
+  return Refuse(fmt::format("unknown setting '{}'", name));
 }
 
 raft::Result<void> Validate(const Setup& setup) {
@@ -167,7 +198,7 @@ raft::Result<void> Validate(const Setup& setup) {
     return Refuse("lease_reads needs check_quorum on all nodes");
   }
   if (setup.lease_reads != 0 && setup.max_skew == 0) {
-    return Refuse("lease_reads needs a bound of max_skew");
+    return Refuse("lease_reads needs max_skew above 0");
   }
   if (setup.max_inflight_bytes != 0 &&
       setup.max_inflight_bytes < setup.max_size_per_message) {
@@ -177,10 +208,46 @@ raft::Result<void> Validate(const Setup& setup) {
 }
 
 bool InsideAtlas(const Setup& setup) {
-  return setup.reuse_ids == 0 && (setup.jitter != 0 || setup.total() == 1) &&
-         (setup.lease_reads == 0 || setup.lease_margin >= 2 * setup.max_skew) &&
-         (setup.overlapping_changes == 0 ||
-          setup.disable_conf_change_validation == 0);
+  return OutsideFaultModel(setup).empty();
+}
+
+std::vector<std::string_view> OutsideFaultModel(const Setup& setup) {
+  std::vector<std::string_view> reasons;
+  if (setup.reuse_ids != 0) {
+    reasons.emplace_back(
+        "With reuse_ids=on, a node can lose its disk or rejoin under an old "
+        "id. It then forgets its votes and acknowledgements. Raft does not "
+        "tolerate that, so a violation need not be a bug in the library.");
+  }
+  if (setup.jitter == 0 && setup.total() != 1) {
+    reasons.emplace_back(
+        "With jitter=off, all election timeouts are equal and split votes can "
+        "repeat forever. Raft does not guarantee liveness then, but safety "
+        "must still hold.");
+  }
+  if (setup.lease_reads != 0 && setup.lease_margin < 2 * setup.max_skew) {
+    reasons.emplace_back(
+        "With lease_margin below twice max_skew, a lease can outlast the "
+        "election of the next leader. A stale lease read is then not a bug in "
+        "the library.");
+  }
+  if (setup.overlapping_changes != 0 &&
+      setup.disable_conf_change_validation != 0) {
+    reasons.emplace_back(
+        "With overlapping_changes=on and validation disabled, two membership "
+        "changes can be pending at once. Raft does not tolerate that, so a "
+        "violation need not be a bug in the library.");
+  }
+  return reasons;
+}
+
+std::string FaultModelNote(const Setup& setup) {
+  std::string note;
+  for (const std::string_view reason : OutsideFaultModel(setup)) {
+    if (note.empty()) note = "This run is outside the fault model.";
+    note += fmt::format(" {}", reason);
+  }
+  return note;
 }
 
 std::vector<Setup> Plainer(const Setup& setup, const SetupField& field) {
@@ -204,6 +271,28 @@ std::string Describe(const Setup& setup) {
     text += fmt::format("{}={}", field.name, setup.*field.member);
   }
   return text;
+}
+
+std::string DescribeWithNames(const Setup& setup) {
+  const Setup standard;
+  std::string text;
+  for (const SetupField& field : kFields) {
+    if (setup.*field.member == standard.*field.member) continue;
+    text += fmt::format("{}{}={}", text.empty() ? "" : " ", field.name,
+                        FormatValue(NamesOf(field), setup.*field.member));
+  }
+  return text;
+}
+
+std::string WithValueName(std::string_view assignment) {
+  const std::string_view name = assignment.substr(0, assignment.find('='));
+  Setup setup;
+  for (const SetupField& field : kFields) {
+    if (field.name != name || !Set(setup, assignment)) continue;
+    return fmt::format("{}={}", name,
+                       FormatValue(NamesOf(field), setup.*field.member));
+  }
+  return std::string(assignment);
 }
 
 }  // namespace harness

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/world/named_values.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -94,6 +95,9 @@ struct SetupField {
 // All fields, in the order of the struct.
 std::span<const SetupField> SetupFields();
 
+// The names that `field` accepts besides numbers.
+ValueNames NamesOf(const SetupField& field);
+
 // Sets a field from `name=value`. kBadConfig, naming the field and its range,
 // if it cannot be.
 raft::Result<void> Set(Setup& setup, std::string_view assignment);
@@ -105,6 +109,13 @@ raft::Result<void> Validate(const Setup& setup);
 // is then a bug (see docs/limits.md).
 bool InsideAtlas(const Setup& setup);
 
+// Why `setup` is outside the fault model: a short paragraph for each reason.
+// Empty if InsideAtlas(setup).
+std::vector<std::string_view> OutsideFaultModel(const Setup& setup);
+
+// The same as one paragraph for a report. Empty if InsideAtlas(setup).
+std::string FaultModelNote(const Setup& setup);
+
 // The setups that differ from `setup` in `field` alone and are plainer there,
 // the plainest first: the default or a small number; of a mask, no node, every
 // node or one node less, and never a node that does not exist. All are valid,
@@ -114,5 +125,12 @@ std::vector<Setup> Plainer(const Setup& setup, const SetupField& field);
 
 // The fields that differ from the default, as `name=value`, space between.
 std::string Describe(const Setup& setup);
+
+// As Describe, with the names of values: `drive=async` for `drive=2`.
+std::string DescribeWithNames(const Setup& setup);
+
+// Returns `name=value` with the name of the value. Returns `assignment`
+// unchanged if Set would reject it.
+std::string WithValueName(std::string_view assignment);
 
 }  // namespace harness

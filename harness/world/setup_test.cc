@@ -67,8 +67,8 @@ TEST(Setup, SetTakesBothEndsOfTheRangeAndRefusesWhatLiesBeyond) {
       EXPECT_EQ(setup.*field.member, value) << field.name;
     }
     const std::string range =
-        fmt::format("{} must be a number from {} to {}, not ", field.name,
-                    field.least, field.most);
+        fmt::format("{} must be {}, not ", field.name,
+                    AllowedValues(NamesOf(field), field.least, field.most));
     if (field.least > 0) {
       const uint64_t below = field.least - 1;
       EXPECT_EQ(Refusal(fmt::format("{}={}", field.name, below)),
@@ -105,10 +105,10 @@ TEST(Setup, SetTakesLargeNumbersInShort) {
 }
 
 TEST(Setup, SetRefusesNamesThatItDoesNotKnow) {
-  EXPECT_EQ(Refusal("node=3"), "there is no setup field 'node'");
-  EXPECT_EQ(Refusal("Nodes=3"), "there is no setup field 'Nodes'");
-  EXPECT_EQ(Refusal(" nodes=3"), "there is no setup field ' nodes'");
-  EXPECT_EQ(Refusal("=3"), "there is no setup field ''");
+  EXPECT_EQ(Refusal("node=3"), "unknown setting 'node'");
+  EXPECT_EQ(Refusal("Nodes=3"), "unknown setting 'Nodes'");
+  EXPECT_EQ(Refusal(" nodes=3"), "unknown setting ' nodes'");
+  EXPECT_EQ(Refusal("=3"), "unknown setting ''");
 }
 
 TEST(Setup, SetRefusesWhatIsNoAssignment) {
@@ -149,6 +149,25 @@ TEST(Setup, TheAtlasWantsChanceInTimeouts) {
   EXPECT_TRUE(InsideAtlas(setup)) << "alone there is no vote to split";
 }
 
+TEST(Setup, EachReasonForLeavingTheFaultModelNamesItsSetting) {
+  EXPECT_EQ(FaultModelNote(harness::Setup()), "");
+  EXPECT_TRUE(
+      InsideAtlas({.max_skew = 2, .lease_reads = 1, .lease_margin = 4}));
+  EXPECT_TRUE(InsideAtlas({.overlapping_changes = 1}));
+  const std::pair<harness::Setup, std::string> cases[] = {
+      {{.reuse_ids = 1}, "reuse_ids"},
+      {{.jitter = 0}, "jitter"},
+      {{.max_skew = 2, .lease_reads = 1, .lease_margin = 3}, "lease_margin"},
+      {{.disable_conf_change_validation = 1, .overlapping_changes = 1},
+       "overlapping_changes"}};
+  for (const auto& [setup, setting] : cases) {
+    EXPECT_EQ(OutsideFaultModel(setup).size(), 1u) << setting;
+    EXPECT_TRUE(FaultModelNote(setup).starts_with(
+        "This run is outside the fault model. With " + setting));
+  }
+  EXPECT_EQ(OutsideFaultModel({.jitter = 0, .reuse_ids = 1}).size(), 2u);
+}
+
 struct Rule {
   std::string_view assignments;
   std::string_view refusal;  // Empty: valid.
@@ -165,7 +184,7 @@ constexpr Rule kRules[] = {
     {"check_quorum=7 spares=1 lease_reads=1 max_skew=3",
      "lease_reads needs check_quorum on all nodes"},
     {"lease_reads=1 max_skew=3", "lease_reads needs check_quorum on all nodes"},
-    {"check_quorum=7 lease_reads=1", "lease_reads needs a bound of max_skew"},
+    {"check_quorum=7 lease_reads=1", "lease_reads needs max_skew above 0"},
     {"check_quorum=7", ""},
     {"max_inflight_bytes=1048576", ""},
     {"max_inflight_bytes=1048575",

@@ -6,8 +6,8 @@ function addRow(step, chosen, found) {
   const falls = fall && fall.step === step;
   const row = element(texts, 'div', 'row');
   row.dataset.step = step;
-  row.style.top = `${rowY(step) - ROW / 2}px`;
-  row.style.height = `${ROW}px`;
+  row.style.top = `${rowTop(step) - scroll.scrollTop}px`;
+  row.style.height = `${rowHeight(step)}px`;
   row.title = here.text ? `${here.text}\n${here.story}` : here.story;
   row.classList.toggle('chosen', step === chosen);
   row.classList.toggle('found', found.has(step));
@@ -16,14 +16,14 @@ function addRow(step, chosen, found) {
   element(row, 'span', 'number', numberOf(step));
   const told = element(row, 'span', 'told');
   told.style.left = `${layout.told}px`;
-  if (falls) element(told, 'b', '', `✗ ${fall.invariant}  `);
+  if (falls) element(told, 'b', '', violationPrefix());
   told.append(here.story);
 }
 
 // `found` is the set of steps that a search found.
 function draw(chosen, found) {
-  const first = Math.max(0, Math.floor(scroll.scrollTop / ROW) - 1);
-  const end = Math.min(last, first + Math.ceil(layout.height / ROW) + 2);
+  const first = Math.max(0, stepAt(scroll.scrollTop) - 1);
+  const end = Math.min(last, stepAt(scroll.scrollTop + layout.height) + 1);
   texts.replaceChildren();
   for (let step = first; step <= end; ++step) addRow(step, chosen, found);
   drawing.replaceChildren();

@@ -39,6 +39,7 @@ function drawEvents(parent, labels, step) {
     shape(parent, 'circle', {
       cx: laneX(id), cy: rowY(step), r: 4.5, stroke: 'var(--ground)',
       fill: node.up ? hueOf(node.term) : 'var(--bad)', 'stroke-width': 1.5});
+    if (here.wiped === id) wipedDisk(parent, laneX(id), rowY(step));
     labels.avoid(laneX(id), rowY(step), 12, 12);
     if (hasBadges()) drawBadges(labels, step, id, here.badges[order]);
   });
@@ -73,5 +74,5 @@ function drawCuts(parent, labels, step) {
     labels.addOnLine(sign, {x1, y1: y, x2, y2: y}, [0.5, 0.4, 0.6], colour);
   };
   cuts.forEach(link => draw(link, 'var(--bad)', 'cut'));
-  mends.forEach(link => draw(link, 'var(--ask)', 'mended'));
+  mends.forEach(link => draw(link, 'var(--ask)', 'healed'));
 }

@@ -2,7 +2,8 @@
 
 // As many steps as are in sight.
 function page() {
-  return Math.max(1, Math.floor(layout.height / ROW) - 2);
+  const top = scroll.scrollTop;
+  return Math.max(1, stepAt(top + layout.height) - stepAt(top) - 2);
 }
 
 const forth = () => choose(state.chosen + 1);

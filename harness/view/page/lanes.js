@@ -21,8 +21,13 @@ function drawLane(parent, id, first, end) {
     const share = cutShare(from, id);
     if (!share) return;
     shape(parent, 'rect', {
-      x: x - half, width: half * 2, y: rowY(from), height: (to - from) * ROW,
-      fill: 'var(--cut)', opacity: 0.35 + 0.65 * share});
+      x: x - half,
+      width: half * 2,
+      y: rowY(from),
+      height: rowY(to) - rowY(from),
+      fill: 'var(--cut)',
+      opacity: 0.35 + 0.65 * share
+    });
   });
   const looks = step => {
     const node = nodeAt(step, id);
@@ -31,7 +36,8 @@ function drawLane(parent, id, first, end) {
   runs(first, end, looks, (from, to) => {
     const node = nodeAt(from, id);
     const y = rowY(from);
-    const height = (Math.min(to, last + 0.5) - from) * ROW;
+    const height =
+        (to > last ? rowY(last) + rowHeight(last) / 2 : rowY(to)) - y;
     if (!node.up) {
       shape(parent, 'rect', {x: x - half, width: half * 2, y, height,
                              fill: 'url(#hatch)'});
@@ -75,8 +81,10 @@ function drawHeader(chosen) {
     lane.style.left = `${laneX(id)}px`;
     element(lane, 'b', '', layout.lane < 80 ? id : `node ${id}`);
     const term = layout.lane < 26 ? node.term : `T${node.term}`;
-    const role = element(lane, 'span', '', !node.up ? 'down' :
-        layout.lane < 80 ? term : `${node.role} ${term}`);
+    const full = `${node.role} ${term}`;
+    const fits = layout.lane >= Math.max(80, Labels.widthOf(full));
+    const title = fits ? full : term;
+    const role = element(lane, 'span', '', node.up ? title : 'down');
     role.style.color = node.up ? hueOf(node.term) : 'var(--bad)';
     if (node.role === 'leader') role.style.fontWeight = 700;
   }

@@ -23,12 +23,13 @@ function measure() {
       laneX(frames.nodes) + (hasBadges() ? BADGES : layout.lane / 2 + 8);
   // A column of single words is no story. The panel has it too, so that the
   // lanes get all the room.
-  const told = layout.width - layout.told >= 220;
+  const told = layout.width - layout.told >= 300;
   texts.classList.toggle('untold', !told);
   if (!told) widenLanes();
+  measureRows(told ? layout.width - layout.told : 0);
   view.style.height = `${layout.height}px`;
   document.getElementById('spacer').style.height =
-      `${(last + 1) * ROW + ROW}px`;
+      `${rowTop(last + 1) + ROW}px`;
   drawing.setAttribute('viewBox', `0 0 ${layout.width} ${layout.height}`);
 }
 
@@ -51,5 +52,5 @@ function hasBadges() {
 }
 
 function rowY(step) {
-  return step * ROW + ROW / 2 - scroll.scrollTop;
+  return rowTop(step) + rowHeight(step) / 2 - scroll.scrollTop;
 }

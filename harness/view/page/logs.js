@@ -96,8 +96,8 @@ function showCell(place, node, before, index) {
 function showLogs(step) {
   const indexes = shownIndexes(step);
   if (!indexes.length) return;
-  const wide = element(part('logs', 'Logs: the terms of their entries'), 'div',
-                       'wide');
+  const wide =
+      element(part('logs', 'Logs: term by node and index'), 'div', 'wide');
   const table = element(wide, 'table', 'logs');
   const titles = element(table, 'tr');
   element(titles, 'th', 'who');

@@ -14,22 +14,27 @@ function showHead(step) {
   const here = frames.steps[step];
   const title = element(panel, 'h2', '', `Step ${numberOf(step)} `);
   element(title, 'small', '', `of ${numberOf(last)}`);
-  element(panel, 'p', 'action', here.text || 'the beginning');
+  element(panel, 'p', 'action', here.text || 'initial state');
   element(panel, 'p', 'story', here.story).id = 'story';
   const fall = frames.violation;
   if (fall && fall.step === step) {
     const box = element(panel, 'div',
                         fall.stored ? 'evidence stored' : 'evidence');
     box.id = 'evidence';
-    element(box, 'b', '', fall.stored ?
-        `${fall.invariant} (stored; it did not fall this time)` :
-        `${fall.invariant} fell`);
+    element(
+        box, 'b', '',
+        fall.stored ? `${fall.invariant} (recorded, but not reproduced)` :
+                      `${fall.invariant} violated`);
     element(box, 'span', '', fall.evidence);
   }
   if (frames.differsAt && step >= frames.differsAt) {
-    element(panel, 'p', 'note',
-            `From step ${frames.differsAt} on the state differs from the one ` +
-                'that was stored: the library or the simulation has changed.');
+    element(
+        panel, 'p', 'note',
+        `From step ${frames.differsAt} on, the state differs from the ` +
+            'recorded one. The library or the simulator has changed.');
+  }
+  if (frames.faultModelNote && (step === 0 || step === (fall?.step ?? last))) {
+    element(panel, 'p', 'note narrow-only', frames.faultModelNote);
   }
 }
 
@@ -63,8 +68,9 @@ function showNodes(step) {
     show('lead', node.lead || '–');
     show('commit', node.commit);
     show('applied', node.applied);
-    show('last', node.last < node.first ? `(${node.first - 1})` :
-                                          range(node.first, node.last));
+    const compacted = node.last ? `…${node.last}` : '–';
+    const isEmpty = node.last < node.first;
+    show('last', isEmpty ? compacted : range(node.first, node.last));
   }
 }
 
@@ -79,8 +85,12 @@ function showConfigurations(step) {
   if (!by.size) return;
   const shown = part('configuration', 'Configuration');
   for (const [configuration, ids] of by) {
-    const who = by.size === 1 ? 'all' : `node ${ids.join(', ')}`;
-    element(shown, 'p', 'configuration', `${who}: ${configuration}`);
+    const who = by.size === 1 ?
+        'all' :
+        `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`;
+    element(
+        shown, 'p', 'configuration',
+        `${who}: ${configuration === 'voters=()' ? 'none' : configuration}`);
   }
 }
 
@@ -114,6 +124,10 @@ function showPanel(step) {
   showMessages(step);
   showClients(step);
   showCuts(step);
+  const run = part('run', 'Run');
+  run.className = 'narrow-only';
+  element(
+      run, 'p', 'configuration', document.getElementById('setup').textContent);
   panel.scrollTop = 0;
   // What fell is said at the top.
   if (!panel.querySelector('#evidence')) returnTo(place);

@@ -34,6 +34,20 @@ function head(parent, x, y, fromX, fromY, colour, open = false) {
     transform: `translate(${x} ${y}) rotate(${angle})`});
 }
 
+// A disk, crossed out.
+function wipedDisk(parent, x, y) {
+  const group = shape(parent, 'g', {
+    class: 'wiped',
+    stroke: 'var(--bad)',
+    'stroke-width': 1.5,
+    fill: 'var(--ground)',
+    transform: `translate(${x} ${y})`
+  });
+  shape(group, 'path', {d: 'M-7 -6v12a7 2.5 0 0 0 14 0v-12'});
+  shape(group, 'ellipse', {cx: 0, cy: -6, rx: 7, ry: 2.5});
+  shape(group, 'path', {d: 'M-3 -1l6 6m0 -6l-6 6'});
+}
+
 function ring(parent, x, y, r, colour) {
   shape(parent, 'circle', {cx: x, cy: y, r, fill: 'var(--ground)',
                            stroke: colour, 'stroke-width': 1.5});

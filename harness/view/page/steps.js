@@ -15,12 +15,14 @@ function redraw() {
 
 function choose(step) {
   state.chosen = Math.max(0, Math.min(last, step));
-  const top = state.chosen * ROW;
-  const margin = Math.min(ROW * 3, layout.height / 3);
+  const top = rowTop(state.chosen);
+  const bottom = rowTop(state.chosen + 1);
+  const spare = Math.max(0, layout.height - (bottom - top));
+  const margin = Math.min(ROW * 3, layout.height / 3, spare / 2);
   if (top < scroll.scrollTop + margin) {
     scroll.scrollTop = top - margin;
-  } else if (top + ROW > scroll.scrollTop + layout.height - margin) {
-    scroll.scrollTop = top + ROW - layout.height + margin;
+  } else if (bottom > scroll.scrollTop + layout.height - margin) {
+    scroll.scrollTop = bottom - layout.height + margin;
   }
   drawHeader(state.chosen);
   showPanel(state.chosen);

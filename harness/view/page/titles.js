@@ -6,6 +6,8 @@ function showTitles() {
   document.getElementById('setup').textContent =
       [frames.origin, frames.setup].filter(Boolean).join('  ·  ');
   document.getElementById('setup').title = frames.setup;
+  showFaultModelNote();
+  document.getElementById('replay').hidden = !frames.replay;
   document.getElementById('command').textContent = frames.replay;
   document.getElementById('copy').addEventListener('click', copyCommand);
   const fall = frames.violation;
@@ -13,10 +15,21 @@ function showTitles() {
   const button = document.getElementById('fall');
   button.hidden = false;
   button.textContent = `✗ ${fall.invariant}` +
-      (fall.stored ? ' (stored)' : `, step ${numberOf(fall.step)}`);
+      (fall.stored ? ' (not reproduced)' : `, step ${numberOf(fall.step)}`);
   button.classList.toggle('stored', fall.stored);
   button.title = fall.evidence;
   button.addEventListener('click', () => choose(fall.step));
+}
+
+// The first sentence is the headline; a phone shows the rest in the panel.
+function showFaultModelNote() {
+  const note = frames.faultModelNote;
+  if (!note) return;
+  const banner = document.getElementById('outside');
+  const headlineEnd = note.indexOf('.') + 1;
+  banner.hidden = false;
+  element(banner, 'b', '', note.slice(0, headlineEnd));
+  element(banner, 'span', '', note.slice(headlineEnd));
 }
 
 // Where the browser lets no page write to the clipboard, the command is left

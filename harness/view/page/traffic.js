@@ -10,7 +10,7 @@ function showMessage(list, message, step) {
   if (message.logTerm) parts.push(`log term ${message.logTerm}`);
   if (message.commit) parts.push(`commit ${message.commit}`);
   if (message.reject) parts.push('reject');
-  if (message.copyOf !== undefined) parts.push('a copy');
+  if (message.copyOf !== undefined) parts.push('duplicate');
   const small = element(item, 'small', '', `${parts.join(', ')}; `);
   if (message.sent !== step) {
     small.append('sent in ');
@@ -26,13 +26,17 @@ function showMessage(list, message, step) {
 
 function showMessages(step) {
   const here = frames.steps[step];
-  const lists = [['Arrived', here.ended.filter(
-                                 m => frames.messages[m].sent !== step)],
-                 ['Sent', here.sent]];
+  const lists = [
+    [
+      'Arrived or lost',
+      here.ended.filter(m => frames.messages[m].sent !== step)
+    ],
+    ['Sent', here.sent]
+  ];
   for (const [title, positions] of lists) {
     if (!positions.length) continue;
-    const shown =
-        part(title.toLowerCase(), `${title} (${positions.length})`);
+    const shown = part(
+        title.split(' ')[0].toLowerCase(), `${title} (${positions.length})`);
     const list = element(shown, 'ul', 'messages');
     for (const position of positions.slice(0, 100)) {
       showMessage(list, frames.messages[position], step);
@@ -40,7 +44,7 @@ function showMessages(step) {
   }
   const known = here.sent.filter(m => frames.messages[m].ended === step).length;
   if ((here.lost || 0) > known) {
-    element(panel, 'p', 'note', `${here.lost} messages were lost on the way out.`);
+    element(panel, 'p', 'note', `${here.lost} messages were lost when sent.`);
   }
   const flying = inFlight(step);
   if (!flying.length) return;
@@ -59,8 +63,12 @@ function showClients(step) {
     const done = call.answered && call.answered <= step;
     const gone = call.left && call.left <= step;
     if (done && call.answered !== step || gone && call.left !== step) continue;
-    rows.push([call, done ? `answered: ${call.answer}` :
-                     gone ? 'given up' : `asked in `]);
+    rows.push([
+      call,
+      done ? `response: ${call.answer}` :
+          gone ? 'abandoned' :
+                 `sent in `
+    ]);
   }
   if (!rows.length) return;
   const list = element(part('clients', 'Clients'), 'ul', 'messages');
@@ -69,6 +77,6 @@ function showClients(step) {
     element(item, 'span', 'link', `client ${call.client}`);
     item.append(`${call.text} `);
     const small = element(item, 'small', '', what);
-    if (what === 'asked in ') linkTo(small, call.called);
+    if (what === 'sent in ') linkTo(small, call.called);
   }
 }
