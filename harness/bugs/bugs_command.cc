@@ -8,13 +8,16 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "harness/flags/plural.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
+#include "harness/world/setup.h"
 
 namespace harness {
 namespace {
@@ -69,7 +72,7 @@ size_t WidestName(const PlantedBugs& planted) {
 
 // Who was fastest, and his effort.
 std::string Fastest(const PlantedBug& bug) {
-  if (bug.rows.empty()) return "not hunted";
+  if (bug.rows.empty()) return "not tested";
   const HuntRow* best = bug.Best();
   if (best == nullptr) return "not found";
   return fmt::format("{:<9} {}", best->engine, Effort(*best));
@@ -104,27 +107,71 @@ std::string Lines(const PlantedBug& bug, bool by_engine) {
   return bug.name + "\n" + Paragraph(text, 2);
 }
 
-// How many bugs that count were found within so many seconds.
-std::string Found(const PlantedBugs& planted) {
-  size_t counted = 0;
-  size_t hunted = 0;
-  size_t in_60 = 0;
-  size_t in_10 = 0;
-  size_t pinned = 0;
+// The mutation score. All but the last two fields count scored mutants.
+struct Score {
+  size_t scored = 0;
+  size_t tested = 0;
+  size_t need_options = 0;
+  size_t within_60_s = 0;
+  size_t within_10_s = 0;
+  size_t equivalent = 0;
+  size_t unreachable = 0;
+};
+
+Score ScoreOf(const PlantedBugs& planted) {
+  Score score;
   for (const PlantedBug& bug : planted.bugs) {
-    if (!bug.equivalent.empty()) continue;
-    ++counted;
-    hunted += bug.rows.empty() ? 0 : 1;
-    pinned += bug.run.empty() ? 0 : 1;
+    if (!bug.scored()) {
+      ++(bug.unreachable.empty() ? score.equivalent : score.unreachable);
+      continue;
+    }
+    ++score.scored;
+    score.tested += bug.rows.empty() ? 0 : 1;
+    score.need_options += bug.run.empty() ? 0 : 1;
     const HuntRow* best = bug.Best();
     if (best == nullptr) continue;
-    in_60 += *best->seconds <= 60 ? 1 : 0;
-    in_10 += *best->seconds <= 10 ? 1 : 0;
+    score.within_60_s += *best->seconds <= 60 ? 1 : 0;
+    score.within_10_s += *best->seconds <= 10 ? 1 : 0;
   }
+  return score;
+}
+
+// How many bugs that count were found within so many seconds.
+std::string Found(const PlantedBugs& planted) {
+  const Score score = ScoreOf(planted);
   return Paragraph(fmt::format(
-      "{} bugs, {} more are equivalent; {} hunted, {} of them with options that "
-      "their patches name; {} found within 60 s, {} within 10 s",
-      counted, planted.bugs.size() - counted, hunted, pinned, in_60, in_10));
+      "Scored: {}, {} tested, {} found within 60 s, {} within 10 s.\n"
+      "Scored mutants that need special options: {} (see `raftproof bugs "
+      "NAME`).\n"
+      "Not scored: {} equivalent, {} out of the simulator's reach.",
+      Plural(score.scored, "mutant"), score.tested, score.within_60_s,
+      score.within_10_s, score.need_options, score.equivalent,
+      score.unreachable));
+}
+
+nlohmann::json JsonOf(const Score& score) {
+  return {{"scored", score.scored},
+          {"tested", score.tested},
+          {"need_options", score.need_options},
+          {"within_60_s", score.within_60_s},
+          {"within_10_s", score.within_10_s},
+          {"equivalent", score.equivalent},
+          {"unreachable", score.unreachable}};
+}
+
+// Why the mutant is not scored; empty if it is.
+const std::string& WhyUnscored(const PlantedBug& bug) {
+  return bug.unreachable.empty() ? bug.equivalent : bug.unreachable;
+}
+
+// Options of `raftproof run`, with the names of values.
+std::string NamedOptions(const std::string& options) {
+  std::istringstream words(options);
+  std::string named;
+  for (std::string word; words >> word;) {
+    named += (named.empty() ? "" : " ") + WithValueName(word);
+  }
+  return named;
 }
 
 nlohmann::json JsonOf(const HuntRow& row) {
@@ -150,8 +197,12 @@ nlohmann::json JsonOf(const PlantedBug& bug) {
   nlohmann::json json = {
       {"name", bug.name},     {"effect", bug.effect},
       {"source", bug.source}, {"invariant", bug.invariant},
-      {"run", bug.run},       {"equivalent", bug.equivalent},
+      {"run", bug.run},       {"equivalent", WhyUnscored(bug)},
       {"test", bug.test}};
+  // Programs read a non-empty "equivalent" as "not scored", so it covers both.
+  json["category"] = bug.scored()              ? "scored"
+                     : bug.unreachable.empty() ? "equivalent"
+                                               : "unreachable";
   json["engines"] = nlohmann::json::object();
   for (const HuntRow& row : bug.rows) json["engines"][row.engine] = JsonOf(row);
   return json;
@@ -192,10 +243,11 @@ int Show(const Options& options) {
   auto planted = ReadPlantedBugs(folder);
   if (!planted) return Refuse(planted.error().Text());
   if (const std::string name = Choose(options.names, *planted); !name.empty()) {
-    return Refuse("there is no planted bug " + name);
+    return Refuse("unknown mutant '" + name + "'");
   }
   if (options.json) {
     nlohmann::json report = {{"seconds", planted->seconds}};
+    report["score"] = JsonOf(ScoreOf(*planted));
     report["bugs"] = nlohmann::json::array();
     for (const PlantedBug& bug : planted->bugs) {
       report["bugs"].push_back(JsonOf(bug));
@@ -222,63 +274,81 @@ std::string Table(const PlantedBugs& planted, bool by_engine) {
   constexpr size_t kIndent = 2;
   std::set<std::string> engines;
   if (by_engine) engines = EnginesOf(planted);
-  const size_t width = WidestName(planted);
+  constexpr std::string_view kTitle = "mutant";
+  const size_t width = std::max(WidestName(planted), kTitle.size());
   std::string text =
-      fmt::format("{:<{}}  {}", "bug", width,
-                  by_engine ? fmt::format("{:<24}", "expected")
+      fmt::format("{:<{}}  {}", kTitle, width,
+                  by_engine ? fmt::format("{:<24}", "expected invariant")
                             : "fastest   seconds/actions");
   for (const std::string& engine : engines) {
     text += fmt::format(" {:>15}", engine);
   }
   const bool fits = text.size() <= TerminalWidth();
-  text = fits ? text + "\n" : "bugs, with the seconds/actions of engines\n";
+  text = fits ? text + "\n"
+              : "mutants, with the seconds/actions that engines took\n";
   std::string equivalent;
+  std::string unreachable;
   for (const PlantedBug& bug : planted.bugs) {
     const std::string line =
         fits ? Line(bug, engines, width) + "\n" : Lines(bug, by_engine);
-    if (bug.equivalent.empty()) {
+    if (bug.scored()) {
       text += line;
-    } else {
-      equivalent += line + Paragraph(bug.equivalent, kIndent);
-      if (!bug.test.empty()) equivalent += "  shown by " + bug.test + "\n";
+      continue;
     }
+    std::string& section = bug.unreachable.empty() ? equivalent : unreachable;
+    section += line + Paragraph(WhyUnscored(bug), kIndent);
+    if (!bug.test.empty()) section += "  test: " + bug.test + "\n";
   }
   if (!equivalent.empty()) {
-    text += "\nequivalent to the library, so not counted:\n" + equivalent;
+    text += "\nEquivalent (no effect on safety or liveness), not scored:\n" +
+            equivalent;
   }
-  if (!planted.unplanted.empty()) text += "\nno patches, and why:\n";
+  if (!unreachable.empty()) {
+    text +=
+        "\nReal bugs out of the simulator's reach, not scored:\n" + unreachable;
+  }
+  if (!planted.unplanted.empty()) text += "\nKnown bugs without a mutant:\n";
   for (const UnplantedBug& bug : planted.unplanted) {
-    text += Paragraph(fmt::format("{}  {}", bug.id, bug.effect)) +
-            Paragraph(bug.reason, kIndent) + "  shown by " + bug.test + "\n";
+    text += Paragraph(bug.effect) + Paragraph(bug.reason, kIndent) +
+            "  test: " + bug.test + "\n";
   }
   return text + "\n" + Found(planted);
 }
 
 std::string Details(const PlantedBug& bug) {
-  std::string text =
-      fmt::format("{}\n  effect: {}\n  source: {}\n  expected: {}\n", bug.name,
-                  bug.effect, bug.source, bug.invariant);
-  if (!bug.run.empty()) text += fmt::format("  run: {}\n", bug.run);
+  std::string text = fmt::format(
+      "{}\n"
+      "  effect: {}\n"
+      "  source: {}\n"
+      "  expected invariant: {}\n",
+      bug.name, bug.effect, bug.source, bug.invariant);
+  if (!bug.run.empty()) {
+    text += fmt::format("  options for run: {}\n", NamedOptions(bug.run));
+  }
+  if (!bug.unreachable.empty()) {
+    text +=
+        fmt::format("  out of the simulator's reach: {}\n", bug.unreachable);
+  }
   if (!bug.equivalent.empty()) {
     text += fmt::format("  equivalent: {}\n", bug.equivalent);
   }
-  if (!bug.test.empty()) text += fmt::format("  shown by: {}\n", bug.test);
+  if (!bug.test.empty()) text += fmt::format("  test: {}\n", bug.test);
   for (const HuntRow& row : bug.rows) {
-    text +=
-        fmt::format("  {}: {} of {} hunts", row.engine, row.found, row.hunts);
+    text += fmt::format("  {}: found in {} of {} trials", row.engine, row.found,
+                        row.hunts);
     if (!row.invariant.empty()) text += ", by " + row.invariant;
     if (row.seconds && row.runs && row.actions) {
       text += fmt::format(", {} runs, {} actions, {:.2f} s", *row.runs,
                           *row.actions, *row.seconds);
     }
     if (row.missed_runs && row.missed_actions && row.missed_seconds) {
-      text += fmt::format(", {} after {} runs, {} actions, {:.2f} s",
-                          row.found == 0 ? "nothing" : "the shortest miss",
-                          *row.missed_runs, *row.missed_actions,
-                          *row.missed_seconds);
+      text += fmt::format(
+          ", {} after {} runs, {} actions, {:.2f} s",
+          row.found == 0 ? "not found" : "the shortest failed trial ended",
+          *row.missed_runs, *row.missed_actions, *row.missed_seconds);
     }
     if (row.trace && row.minimized) {
-      text += fmt::format(", a trace of {} actions, {} minimized", *row.trace,
+      text += fmt::format(", trace minimized from {} to {} actions", *row.trace,
                           *row.minimized);
     }
     text += "\n";
@@ -288,18 +358,22 @@ std::string Details(const PlantedBug& bug) {
 
 void AddBugsCommand(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<Options>();
-  CLI::App* bugs = app.add_subcommand(
-      "bugs",
-      "list the planted bugs, which engine finds them first, after how many "
-      "seconds and actions, and the known bugs that are no patch, with the "
-      "reason");
+  CLI::App* bugs =
+      app.add_subcommand("bugs",
+                         "show the mutation score: the mutants (injected bugs) "
+                         "and how fast each was found");
+  bugs->footer(
+      "In the table, 1.50/900k is the median of seconds and actions until a "
+      "mutant was found. >3 means not found within 3 s.\n\nExit codes: 0 "
+      "success, 2 bad usage or input.");
   bugs->add_option("name", options->names,
-                   "bugs to tell more about; all in a table, if none is named");
+                   "mutants to show in detail; default a table of all");
   bugs->add_option("--folder", options->folder,
-                   "with the patches; corpus/bugs here or above, if not given");
+                   "directory of the patches; default corpus/bugs in this "
+                   "directory or above");
   bugs->add_flag("--by-engine", options->by_engine,
-                 "a column for each engine, in very long lines");
-  bugs->add_flag("--json", options->json, "all of it as one JSON object");
+                 "print a column for each engine (very wide)");
+  bugs->add_flag("--json", options->json, "print all data as one JSON object");
   bugs->callback([options, &exit_code] { exit_code = Show(*options); });
 }
 

@@ -87,30 +87,31 @@ TEST_F(Bugs, StandInATableWithAColumnForEachEngine) {
   const auto planted = ReadPlantedBugs(folder_.string());
   ASSERT_TRUE(planted.has_value()) << planted.error().Text();
   EXPECT_EQ(Table(*planted, /*by_engine=*/true),
-            "bug   expected                             pct          random    "
-            "       swarm\n"
-            "bad   log_matching                     >12/20M              >3    "
-            "    1.50/900\n"
-            "\n"
-            "equivalent to the library, so not counted:\n"
-            "slow  progress                                                    "
-            "            \n"
+            "mutant  expected invariant                   pct          random  "
+            "         swarm\n"
+            "bad     log_matching                     >12/20M              >3  "
+            "      1.50/900\n\n"
+            "Equivalent (no effect on safety or liveness), not scored:\n"
+            "slow    progress                                                  "
+            "              \n"
             "  only later\n"
-            "  shown by //x:y\n"
-            "\n"
-            "1 bugs, 1 more are equivalent; 1 hunted, 1 of them with options "
-            "that their\npatches name; 1 found within 60 s, 1 within 10 s\n");
+            "  test: //x:y\n\n"
+            "Scored: 1 mutant, 1 tested, 1 found within 60 s, 1 within 10 s.\n"
+            "Scored mutants that need special options: 1 (see `raftproof bugs "
+            "NAME`).\n"
+            "Not scored: 1 equivalent, 0 out of the simulator's reach.\n");
   EXPECT_TRUE(Table(*planted, /*by_engine=*/false)
-                  .starts_with("bug   fastest   seconds/actions\n"
-                               "bad   swarm     1.50/900\n"));
+                  .starts_with("mutant  fastest   seconds/actions\n"
+                               "bad     swarm     1.50/900\n"));
   EXPECT_NE(Details(planted->bugs[0])
-                .find("pct: 0 of 3 hunts, nothing after 10000 runs, 20001234 "
-                      "actions, 12.30 s"),
+                .find("pct: found in 0 of 3 trials, not found after 10000 "
+                      "runs, 20001234 actions, 12.30 s"),
             std::string::npos);
-  EXPECT_NE(Details(planted->bugs[0])
-                .find("swarm: 2 of 3 hunts, by log_matching, 7 runs, 900 "
-                      "actions, 1.50 s, a trace of 80 actions, 9 minimized"),
-            std::string::npos);
+  EXPECT_NE(
+      Details(planted->bugs[0])
+          .find("swarm: found in 2 of 3 trials, by log_matching, 7 runs, 900 "
+                "actions, 1.50 s, trace minimized from 80 to 9 actions"),
+      std::string::npos);
 }
 
 TEST_F(Bugs, StandAboveTheirScoresWhereColumnsWouldNotFit) {
@@ -132,15 +133,36 @@ TEST_F(Bugs, ThatAreNoPatchesSayWhyAndWhatShowsThem) {
   const auto planted = ReadPlantedBugs(folder_.string());
   ASSERT_TRUE(planted.has_value()) << planted.error().Text();
   ASSERT_EQ(planted->unplanted.size(), 1u);
-  EXPECT_NE(Table(*planted, false).find("no patches, and why:\n"
-                                 "X2  Worse.\n"
-                                 "  It is refused.\n"
-                                 "  shown by x_test.cc: X.IsRefused\n"),
+  EXPECT_NE(Table(*planted, false)
+                .find("Known bugs without a mutant:\n"
+                      "Worse.\n"
+                      "  It is refused.\n"
+                      "  test: x_test.cc: X.IsRefused\n"),
             std::string::npos);
   Write("catalogue.json", R"([{"id": "X2", "effect": "Worse."}])");
   EXPECT_EQ(ErrorOf(), (folder_ / "catalogue.json").string() +
-                           ": not a list of bugs, each with its patch or with "
+                           ": not a list of bugs, each with a patch or with "
                            "effect, reason and test");
+}
+
+TEST_F(Bugs, OutOfTheSimulatorsReachAreNotCountedAsEquivalent) {
+  WriteTwo();
+  Write("far.patch",
+        "# effect: Far.\n# source: x\n# invariant: progress\n# run: --set "
+        "drive=4\n# unreachable: no threads\n--- a/x.cc\n");
+  const auto planted = ReadPlantedBugs(folder_.string());
+  ASSERT_TRUE(planted.has_value()) << planted.error().Text();
+  const std::string table = Table(*planted, /*by_engine=*/false);
+  EXPECT_TRUE(table.contains(
+      "simulator's reach, not scored:\nfar     not tested\n  no threads\n"))
+      << table;
+  EXPECT_TRUE(table.contains("\nScored: 1 mutant, ")) << table;
+  EXPECT_TRUE(
+      table.ends_with("1 equivalent, 1 out of the simulator's reach.\n"))
+      << table;
+  EXPECT_TRUE(Details(planted->bugs[1])
+                  .contains("--set drive=disk\n  out of the simulator's reach: "
+                            "no threads\n"));
 }
 
 TEST_F(Bugs, WithoutAScoreboardWereNotHunted) {
@@ -152,10 +174,10 @@ TEST_F(Bugs, WithoutAScoreboardWereNotHunted) {
 }
 
 TEST_F(Bugs, ThatCannotBeReadAreNamedInOneLine) {
-  EXPECT_EQ(ErrorOf(), folder_.string() + ": no patches in it");
+  EXPECT_EQ(ErrorOf(), folder_.string() + ": no *.patch files");
   Write("bad.patch", "# effect: Bad.\n--- a/x.cc\n");
   EXPECT_EQ(ErrorOf(), (folder_ / "bad.patch").string() +
-                           ": its header lacks effect, source or invariant");
+                           ": the header needs effect, source and invariant");
   WriteTwo();
   for (const char* text : {"", "[]", "{\"seconds\": 1}", "{\"seconds\": []}"}) {
     Write("scoreboard.json", text);

@@ -28,6 +28,7 @@ std::string* FieldOf(PlantedBug& bug, std::string_view key) {
   if (key == "invariant") return &bug.invariant;
   if (key == "run") return &bug.run;
   if (key == "equivalent") return &bug.equivalent;
+  if (key == "unreachable") return &bug.unreachable;
   if (key == "test") return &bug.test;
   return nullptr;
 }
@@ -45,9 +46,9 @@ raft::Result<PlantedBug> ReadPatch(const fs::path& path) {
         FieldOf(bug, std::string_view(line).substr(2, colon - 2));
     if (field != nullptr) *field = line.substr(colon + 2);
   }
-  if (!file) return Unread(path, "not a patch that can be read");
+  if (!file) return Unread(path, "not a readable patch");
   if (bug.effect.empty() || bug.source.empty() || bug.invariant.empty()) {
-    return Unread(path, "its header lacks effect, source or invariant");
+    return Unread(path, "the header needs effect, source and invariant");
   }
   return bug;
 }
@@ -140,7 +141,7 @@ raft::Result<PlantedBugs> ReadPlantedBugs(const std::string& folder) {
     planted.bugs.push_back(std::move(*bug));
   }
   if (failed) return Unread(folder, failed.message());
-  if (planted.bugs.empty()) return Unread(folder, "no patches in it");
+  if (planted.bugs.empty()) return Unread(folder, "no *.patch files");
   std::ranges::sort(planted.bugs, {}, &PlantedBug::name);
   const auto scores =
       ReadJson(fs::path(folder) / "scoreboard.json", "a scoreboard of ci/hunt",
@@ -148,7 +149,7 @@ raft::Result<PlantedBugs> ReadPlantedBugs(const std::string& folder) {
   if (!scores) return std::unexpected(scores.error());
   const auto others = ReadJson(
       fs::path(folder) / "catalogue.json",
-      "a list of bugs, each with its patch or with effect, reason and test",
+      "a list of bugs, each with a patch or with effect, reason and test",
       [&](const Json& json) { AddUnplanted(json, planted); });
   if (!others) return std::unexpected(others.error());
   return planted;
@@ -163,7 +164,9 @@ raft::Result<std::string> FindBugsFolder(const std::string& start) {
     if (place == place.parent_path()) break;
     place = place.parent_path();
   }
-  return Unread(start, "no corpus/bugs here or above");
+  return Unread(start,
+                "no corpus/bugs in this directory or above; run in a checkout, "
+                "or use --folder");
 }
 
 }  // namespace harness

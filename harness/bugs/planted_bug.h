@@ -42,11 +42,15 @@ struct PlantedBug {
   std::string run;         // Options of `raftproof run` that it needs.
   std::string equivalent;  // Why no run can tell the difference; or empty.
   std::string test;        // Label of the one that can then; or empty.
+  // Why the simulator cannot trigger this real bug; empty if it can.
+  std::string unreachable;
   std::optional<double> build_seconds;
   std::vector<HuntRow> rows;  // By name of the engine; empty: not hunted yet.
 
   // The fastest row, or null if nothing found it.
   const HuntRow* Best() const;
+  // Whether the mutant counts towards the mutation score.
+  bool scored() const { return equivalent.empty() && unreachable.empty(); }
 };
 
 // A bug that others had and that is no patch.
