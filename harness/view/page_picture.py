@@ -13,24 +13,28 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path("harness/view").resolve()))
 from browser import require_browser, start_browser  # noqa: E402
 
-TRACE = "corpus/failures/state_machine_safety.textproto"
+# The README's example.
+RUN = ["run", "--set", "reuse_ids=1", "--until-violation"]
 PICTURE = "harness/view/page.png"
-BYTES_MAX = 150_000
-SIZE = {"width": 1110, "height": 540, "deviceScaleFactor": 1, "mobile": False}
+BYTES_MAX = 220_000
+SIZE = {"width": 1280, "height": 750, "deviceScaleFactor": 1, "mobile": False}
 
 
 def main():
     raftproof = os.path.abspath(sys.argv[1])
     root = pathlib.Path(os.environ.get("BUILD_WORKSPACE_DIRECTORY", ""))
-    if not (root / TRACE).is_file():
-        sys.exit(f"{root / TRACE} is missing: start this by bazel run")
+    if not (root / PICTURE).is_file():
+        sys.exit(f"{root / PICTURE} is missing: start this with bazel run")
     require_browser()
     with tempfile.TemporaryDirectory() as scratch:
         os.environ["HOME"] = scratch
         page = pathlib.Path(scratch, "page.html")
+        subprocess.run([raftproof, *RUN], cwd=scratch, stdout=subprocess.DEVNULL)
+        found, = pathlib.Path(scratch).glob("out/*.min.textproto")
+        trace = found.relative_to(scratch)
         # The page names the program as it was called.
-        subprocess.run(["ci/raftproof", "view", TRACE, "--html", page],
-                       executable=raftproof, cwd=root, check=True,
+        subprocess.run(["ci/raftproof", "view", trace, "--html", page],
+                       executable=raftproof, cwd=scratch, check=True,
                        stdout=subprocess.DEVNULL)
         browser = start_browser(scratch)
         try:
@@ -40,8 +44,8 @@ def main():
         finally:
             browser.quit()
     if len(picture) > BYTES_MAX:
-        sys.exit(f"the picture has {len(picture)} bytes, and {BYTES_MAX} are "
-                 "the most: make SIZE smaller")
+        sys.exit(f"the picture has {len(picture)} bytes; the limit is "
+                 f"{BYTES_MAX}: make SIZE smaller")
     (root / PICTURE).write_bytes(picture)
     print(f"{PICTURE}: {len(picture)} bytes")
 
