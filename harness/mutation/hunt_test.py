@@ -27,6 +27,10 @@ if words[0] == "replay":
     print(json.dumps(
         {{"violation": {{"invariant": "log_matching"}} if fails else None}}))
     sys.exit(0)
+if words == ["explain", "--json"]:
+    print(json.dumps(
+        {{"strategies": [{{"name": "swarm"}}, {{"name": "pct"}}]}}))
+    sys.exit(0)
 if words[0] == "minimize":
     short = words[words.index("--out") + 1]
     open(short, "w").write("real\nactions 1\n")
@@ -198,6 +202,12 @@ def test_the_score_separates_equivalent_from_unreachable_mutants():
         hunt.show_unscored(bugs)
     assert printed.getvalue() == (
         "Not scored: 1 equivalent, 2 out of the simulator's reach.\n")
+
+
+@with_fake
+def test_the_engines_include_the_programs_strategies(fake):
+    assert engines.engines_of(fake.hunt.plain.program) == [
+        "mixed", "swarm", "pct", "libfuzzer", "libfuzzer_plain"]
 
 
 def test_a_budget_is_of_both_seconds_and_actions():
