@@ -49,7 +49,7 @@ USUAL = (MIXED, "bytes")  # Where the scoreboard names fewer than two.
 SECONDS = 60
 SECONDS_WITH_ACTIONS = 3600  # A minute on a busy machine is not a minute.
 SEEDS_OF_ALL = 3
-ROW = "{:<52} {:<15} {:>5} {:<86} {:>8} {:>11} {:>8} {:>10}"
+ROW = "{:<52} {:<15} {:>5} {:<30} {:>8} {:>11} {:>8} {:>10}"
 
 
 def refuse(why):
