@@ -212,7 +212,7 @@ class PackageTest(unittest.TestCase):
                 self.assertRegex(
                     done.stderr,
                     rf"\Araftproof {words.split()[0]}.*needs a checkout.*\n\Z")
-        self.assertIn("no corpus/bugs",
+        self.assertIn("run in a checkout",
                       self.expect(2, "raftproof", "bugs").stderr)
 
     def test_help_lists_and_names_the_commands(self):
