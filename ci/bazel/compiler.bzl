@@ -6,11 +6,13 @@ toolchain, so Bazel precompiles only what a build uses. A toolchain does not lis
 the installed headers, so installing a package rebuilds nothing.
 """
 
+load("//ci/bazel:libraries.bzl", "BOOST_DEFINES")
 load("//ci/bazel:tools.bzl", "TOOLS_VARIABLE", "find_tool", "output_of")
 
 _SOURCES = [
     "fmt/format.h",
     "fmt/ranges.h",
+    "nlohmann/json.hpp",
     "algorithm",
     "array",
     "atomic",
@@ -51,7 +53,8 @@ _HEADERS = {
     "tests": ["gtest/gtest.h", "rapidcheck/gtest.h", "gmock/gmock.h"] + _SOURCES,
 }
 
-_COMPILE_FLAGS = [
+# A precompiled header fits only the same macros, so all files get Boost's.
+_COMPILE_FLAGS = ["-D" + name for name in BOOST_DEFINES] + [
     "-U_FORTIFY_SOURCE",
     "-fstack-protector",
     "-fno-omit-frame-pointer",
@@ -70,7 +73,7 @@ _LANGUAGE_FLAGS = ["-std=c++23", "-D_GLIBCXX_ASSERTIONS"]
 # output is then the same wherever this repository is, and caches hold.
 _PRECOMPILE = """
 mkdir -p {header}.gch
-(cd / && {command} -x c++-header - -o "$OLDPWD/{header}.gch/{number}" \
+(cd / && {command} -c -x c++-header - -o "$OLDPWD/{header}.gch/{number}" \
   < "$OLDPWD/{header}" || echo failed) &
 """
 

@@ -19,11 +19,13 @@ def _library(header, package, targets, static = {}):
     """
     return struct(header = header, package = package, targets = targets, static = static)
 
+# Asio is compiled once, in raft/cluster/http/net/asio.cc.
+BOOST_DEFINES = ["BOOST_ASIO_NO_DEPRECATED", "BOOST_ASIO_SEPARATE_COMPILATION"]
+
 _LIBRARIES = {
-    # boost/url.hpp came with 1.81, the oldest version that works. Asio is
-    # compiled once, in raft/cluster/http/net/asio.cc.
+    # boost/url.hpp came with 1.81, the oldest version that works.
     "boost": _library("boost/url.hpp", "libboost1.81-dev", {"boost": {
-        "defines": ["BOOST_ASIO_NO_DEPRECATED", "BOOST_ASIO_SEPARATE_COMPILATION"],
+        "defines": BOOST_DEFINES,
         "linkopts": ["-lssl", "-lcrypto", "-lpthread"],
     }}),
     "cli11": _library("CLI/CLI.hpp", "libcli11-dev", {"cli11": {}}),

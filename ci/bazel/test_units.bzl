@@ -88,7 +88,7 @@ def declare_test_unit(rules, normalize):
     if not tests:
         return
     deps = {normalize(dep): True for test in tests for dep in test["test_deps"]}
-    deps.pop(_GTEST_MAIN)
+    deps.pop(normalize(_GTEST_MAIN))
     native.genrule(
         name = _UNIT + "_source",
         testonly = True,

@@ -105,6 +105,10 @@ def cc_library(name, srcs = [], hdrs = [], deps = [], visibility = None, **kwarg
 
 def _normalize(label):
     """Returns one spelling per label: a bare name for this package's targets."""
+    if hasattr(native, "package_relative_label"):  # Bazel 7 renames repositories.
+        target = native.package_relative_label(label)
+        is_local = target == native.package_relative_label(":" + target.name)
+        return target.name if is_local else str(target)
     if label.startswith("//") and ":" not in label:
         label += ":" + label.rpartition("/")[2]
     package, _, name = label.rpartition(":")
