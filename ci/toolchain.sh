@@ -50,11 +50,15 @@ create_environment() {
   CONDA_ALWAYS_YES=true MAMBA_ALWAYS_YES=true "$program" env create --quiet \
     --prefix "$prefix" --file "$root/ci/environment.yml" >&2 ||
     fail "cannot install ci/environment.yml"
-  # conda-forge's own launcher splits arguments at spaces. Bazel's tools find
-  # their libraries only below the environment.
+  # conda-forge's own launcher splits arguments at spaces, and needs an activated
+  # environment. Bazel's tools find their libraries only below the environment.
   rm -f "$prefix/bin/bazel"
-  printf '#!/usr/bin/env bash\nexec %q --output_user_root=%q "$@"\n' \
-    "$prefix/bin/bazel-real" "$prefix/share/bazel" >"$prefix/bin/bazel"
+  cat >"$prefix/bin/bazel" <<'END'
+#!/usr/bin/env bash
+prefix=$(dirname "$(dirname "$(readlink -f "$0")")")
+[[ ${1-} == --version ]] || set -- "--output_user_root=$prefix/share/bazel" "$@"
+JAVA_HOME=$prefix/lib/jvm exec "$prefix/bin/bazel-real" "$@"
+END
   chmod +x "$prefix/bin/bazel"
   touch "$prefix/complete"
 }

@@ -1,0 +1,84 @@
+"""Scratch copies of the checkout and embedding workspaces, for build tests."""
+
+import os
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+from collections.abc import Sequence
+
+from harness.support.paths import ROOT
+
+
+def write(folder: pathlib.Path, files: dict[str, str]) -> None:
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
+
+
+def copy_checkout(to: pathlib.Path) -> None:
+    """Copies the tracked files, with their uncommitted changes."""
+    listed = subprocess.run(("git", "ls-files", "-z"), cwd=ROOT, check=True,
+                            stdout=subprocess.PIPE).stdout
+    for name in os.fsdecode(listed).split("\0")[:-1]:
+        if (ROOT / name).exists():
+            (to / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(ROOT / name, to / name)
+
+
+def example(name: str, **values: object) -> str:
+    """A file that docs/toolchains.md shows, with its placeholders filled in."""
+    text = (ROOT / f"ci/checks/toolchains/embedder/{name}.example").read_text()
+    for placeholder, value in values.items():
+        text = text.replace(f'"{placeholder}"', f'"{value}"')
+    return text
+
+
+def write_embedder(folder: pathlib.Path, files: dict[str, str]) -> None:
+    """Writes a workspace that builds three_nodes against @raftproof."""
+    source = (ROOT / "raft/example/three_nodes.cc").read_text()
+    write(folder, {"BUILD.bazel": example("BUILD"), "three_nodes.cc": source, **files})
+
+
+def call(folder: pathlib.Path, *command: str | pathlib.Path,
+         succeeds: bool = True) -> str:
+    """Runs a command and returns its output. Asserts how it ends."""
+    done = subprocess.run(command, cwd=folder, check=False, text=True,
+                          errors="replace", stdin=subprocess.DEVNULL,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    if (done.returncode == 0) != succeeds:
+        raise AssertionError(f"{' '.join(map(str, command))} ended with "
+                             f"{done.returncode}:\n{done.stdout[-6000:]}")
+    return done.stdout
+
+
+class ScratchTest(unittest.TestCase):
+    """Gives the tests of a class one copy of the checkout."""
+
+    scratch: pathlib.Path
+    checkout: pathlib.Path
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        folder = cls.enterClassContext(tempfile.TemporaryDirectory())
+        cls.scratch = pathlib.Path(folder).resolve()
+        cls.checkout = cls.scratch / "checkout"
+        copy_checkout(cls.checkout)
+
+    @classmethod
+    def expunge_afterwards(cls, folder: pathlib.Path,
+                           bazel: Sequence[str | pathlib.Path]) -> None:
+        """Removes a workspace's outputs and server when the class ends."""
+        cls.addClassCleanup(subprocess.run, (*bazel, "clean", "--expunge"),
+                            cwd=folder, check=False, capture_output=True)
+
+
+def main() -> None:
+    """Runs the tests of __main__. The last line is `N passed, N failed`."""
+    result = unittest.main(exit=False, verbosity=2).result
+    problems = result.failures + result.errors
+    for test, _ in problems:
+        print(f"failed: {test.id()}")
+    print(f"{max(result.testsRun - len(problems), 0)} passed, {len(problems)} failed")
+    raise SystemExit(1 if problems else 0)
