@@ -153,11 +153,17 @@ jobs:
         with:
           name: merged-store
           path: out/campaign
+      - uses: mamba-org/setup-micromamba@v3
+        if: always()
+        with:
+          micromamba-binary-path: out/bin/micromamba
+          init-shell: none
+          post-cleanup: none
       - name: Run the nightly checks
         if: always()
         run: |
           apt-get install -y --no-install-recommends afl++
-          ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade,slurm,package --out report
+          PATH="$PWD/out/bin:$PATH" ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade,slurm,package,models,reference,toolchains,conda --out report
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -32,6 +32,8 @@ jobs:
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Run the tests
         run: ci/test --keep_going
+      - name: Run them with each file compiled alone, and the mutant tests
+        run: ci/test --keep_going --config=strict --config=werror
 
   lint:
     runs-on: ubuntu-latest

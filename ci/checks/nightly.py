@@ -61,6 +61,15 @@ def counted(*command):
     return (0, 1) if code else (1, 0)
 
 
+def each(*commands):
+    counts = [counted(*command) for command in commands]
+    return sum(one[0] for one in counts), sum(one[1] for one in counts)
+
+
+def toolchain_test(name):
+    return "ci/run_module.sh", f"ci.checks.toolchains.{name}_test"
+
+
 def test(config, *labels, options=()):
     """Runs tests under a configuration, and counts them."""
     subprocess.run([ROOT / "ci/setup"], check=True)
@@ -197,6 +206,21 @@ PARTS = {
                                     "ci.slurm.campaign_slurm_cluster_test"), 2,
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
+    "strict": Part(lambda _: test("strict", "//..."), 20,
+                   "all tests with each file compiled alone; ignores --for"),
+    "models": Part(lambda _: counted("ci/explore", "--bugs"), 10,
+                   "model checking finds each mutant that has a model; ignores "
+                   "--for"),
+    "reference": Part(
+        lambda _: each(("ci/reference",), ("ci/reference", "--tests")), 10,
+        "the library with its differences from etcd/raft reverted; ignores "
+        "--for"),
+    "toolchains": Part(
+        lambda _: each(toolchain_test("build_rules"), toolchain_test("embedder")),
+        10, "the build rules, and an embedder's workspace; ignores --for"),
+    "conda": Part(lambda _: counted(*toolchain_test("conda")), 25,
+                  "a campaign and the tests with conda-forge's toolchain, Bazel "
+                  "modules and libc++; needs micromamba; ignores --for"),
     "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
                  "chaos tests on mutants; ignores --for"),
 }
@@ -243,6 +267,7 @@ def report(lines, passed, failed, folder):
 
 def main():
     options = parse()
+    subprocess.run([ROOT / "ci/setup", "--werror"], check=True)
     passed = failed = 0
     lines = []
     for name in options.only:

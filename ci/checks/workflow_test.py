@@ -276,7 +276,7 @@ def check_pull_requests(host):
         assert not any("if" in part for part in (job, *job["steps"])), name
         host.job(name)
     called = (host.folder / "home/checks").read_text().split()
-    assert called == ["ci/test", "ci/lint", "ci/lint_test.py"], called
+    assert called == ["ci/test", "ci/test", "ci/lint", "ci/lint_test.py"], called
 
 
 def check_release(host):
