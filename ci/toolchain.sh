@@ -88,7 +88,10 @@ test --test_tag_filters=-debian$(has_browser || echo ,-browser)
 END
 }
 
-report_missing_browser() {
+report_tests_left_out() {
+  [[ -L $root/out/conda ]] || return 0
+  echo "ci/setup: the tests tagged 'debian' will not run, because they need" \
+    "Debian's static libraries or packaging tools" >&2
   has_browser || echo "ci/setup: the tests tagged 'browser' will not run," \
     "because chromium or chromedriver is not on PATH" >&2
 }

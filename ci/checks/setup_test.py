@@ -12,7 +12,7 @@ from harness.support.paths import ROOT
 
 COPIED = ("ci/setup", "ci/env.sh", "ci/toolchain.sh", "ci/environment.yml")
 UTILITIES = ("bash", "cat", "chmod", "dirname", "env", "flock", "grep", "ln", "mkdir",
-             "rm", "sed", "sha256sum", "touch", "uname")
+             "readlink", "rm", "sed", "sha256sum", "touch", "uname")
 CONDA = """\
 echo "$@" >> "$LOG"
 [ -z "$CONDA_FAILS" ] || { mkdir -p "$5/bin"; exit 1; }
@@ -89,7 +89,7 @@ class SetupTest(unittest.TestCase):
         self.system("fedora", "43")
         self.fake("mamba", CONDA)
         self.setup("--campaign")
-        self.assertIn("'browser' will not run", self.setup())
+        self.assertRegex(self.setup(), "(?s)'debian' will not run.*'browser' will not run")
         self.assertRegex(self.log.read_text(), r"\Aenv create .*ci/environment.yml\n\Z")
         self.assertTrue((self.root / "out/conda/bin/bazel").exists())
         self.assertIn("RAFTPROOF_TOOLS=", self.options())

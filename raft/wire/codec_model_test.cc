@@ -86,7 +86,9 @@ void Dress(google::protobuf::Message& model, uint64_t number) {
   unknown.AddVarint(15, number);
   unknown.AddFixed32(16, static_cast<uint32_t>(number));
   unknown.AddFixed64(2047, number);
-  unknown.AddLengthDelimited(2048, std::string(number % 200, '\x0a'));
+  // clang and gcc mangle protobuf 6's overload for temporaries differently.
+  const std::string bytes(number % 200, '\x0a');
+  unknown.AddLengthDelimited(2048, bytes);
 }
 
 // Bytes near `bytes`: some changed, taken away, put in or repeated.
