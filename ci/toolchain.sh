@@ -72,7 +72,9 @@ has_browser() {
 use_conda() {
   local hash prefix options
   hash=$(sha256sum <"$root/ci/environment.yml")
-  prefix=${XDG_CACHE_HOME:-$HOME/.cache}/raftproof/conda-${hash:0:12}
+  prefix=$(readlink "$root/out/conda" || true)
+  [[ $prefix == */conda-${hash:0:12} ]] ||
+    prefix=${XDG_CACHE_HOME:-~/.cache}/raftproof/conda-${hash:0:12}
   mkdir -p "${prefix%/*}" "$root/out"
   (
     flock 9

@@ -3,8 +3,8 @@
     ci/build_time                     the current commit
     ci/build_time --against 1a9e680   also another commit, and the ratios
 
-The jobs are `campaign` (the build of the first ci/campaign) and `test` (ci/test,
-with its tests). The time includes Bazel itself and all that it starts.
+The job `campaign` is the build of the first ci/campaign. The job `test` is all
+of ci/test. The time includes Bazel itself and every process that it starts.
 
 Exit codes: 0 measured, 1 a job failed, 2 bad usage.
 """
