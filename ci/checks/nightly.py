@@ -221,6 +221,10 @@ PARTS = {
     "conda": Part(lambda _: counted(*toolchain_test("conda")), 25,
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
                   "modules and libc++; needs micromamba; ignores --for"),
+    "docs": Part(
+        lambda _: counted("ci/run_module.sh", "ci.checks.manual.slow_commands"),
+        90, "the manual's commands that build or run for long, in a fresh copy "
+        "of the checkout; ignores --for"),
     "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
                  "chaos tests on mutants; ignores --for"),
 }
