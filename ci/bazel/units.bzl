@@ -109,6 +109,9 @@ def _normalize(label):
         target = native.package_relative_label(label)
         is_local = target == native.package_relative_label(":" + target.name)
         return target.name if is_local else str(target)
+    own = native.repository_name() + "//"
+    if label.startswith(own):
+        label = label[len(own) - 2:]
     if label.startswith("//") and ":" not in label:
         label += ":" + label.rpartition("/")[2]
     package, _, name = label.rpartition(":")
