@@ -2,8 +2,8 @@
 
 Parsing the headers of the standard library, fmt, CLI11, GoogleTest and
 RapidCheck takes most of a file's compile time. Each configuration has its own
-toolchain, so Bazel precompiles only what a build uses. A toolchain does not list
-the installed headers, so installing a package rebuilds nothing.
+toolchain, so Bazel precompiles only what a build uses. Installing a package does
+not make a toolchain again, so it rebuilds nothing.
 """
 
 load("//ci/bazel:libraries.bzl", "BOOST_DEFINES")
@@ -77,6 +77,17 @@ mkdir -p {header}.gch
   < "$OLDPWD/{header}" || echo failed) &
 """
 
+# Each listed header costs every compilation time, so the list has only the
+# folders that the project includes from. Add a folder here if layering_check
+# rejects an installed header.
+_LIST_HEADERS = """
+cd "$1" && find -L "$PWD" "$PWD"/{CLI,arpa,fmt,fuzzer,gmock,gtest,isa-l,linux} \\
+  "$PWD"/{net,netinet,nlohmann,openssl,rapidcheck,sanitizer,sys} \\
+  "$PWD"/google/protobuf{,/io,/util} "$PWD"/boost{,/system} \\
+  "$PWD"/boost/asio{,/impl,/ip,/local,/posix,/ssl,/ssl/impl} \\
+  "$PWD"/boost/beast{,/core,/http} -maxdepth 1 -type f
+"""
+
 _BUILD = """
 load("@bazel_tools//tools/cpp:unix_cc_toolchain_config.bzl", "cc_toolchain_config")
 
@@ -94,6 +105,7 @@ cc_toolchain(
     compiler_files = ":compiler_files",
     dwp_files = ":empty",
     linker_files = "tools/compiler.sh",
+    module_map = "tools/module.modulemap",
     objcopy_files = ":empty",
     strip_files = ":empty",
     supports_param_files = 1,
@@ -164,11 +176,25 @@ def _include_directories(ctx, compiler):
     directories += [path.realpath for path in directories]
     return {str(path): True for path in directories}.keys()
 
+def _module_map(ctx, directories):
+    """Lists the installed headers that layering_check lets a file include."""
+    headers = []
+    if ctx.attr.checks_layering:
+        for directory in {ctx.path(path).realpath: True for path in directories}:
+            found = ctx.execute(["bash", "-c", _LIST_HEADERS, "-", directory])
+            headers += sorted(found.stdout.splitlines())
+    return 'module "crosstool" [system] {\n%s}\n' % "".join([
+        '  textual header "%s"\n' % header
+        for header in headers
+    ])
+
 def _compiler_impl(ctx):
     compiler = find_tool(ctx, ctx.attr.programs)
     is_clang = "clang" in compiler.basename
     _precompile(ctx, compiler, is_clang)
     ctx.template("tools/compiler.sh", ctx.attr._wrapper, {"%{compiler}": _quote(compiler)})
+    include_directories = _include_directories(ctx, compiler)
+    ctx.file("tools/module.modulemap", _module_map(ctx, include_directories))
 
     # Bazel requires a path for each of these tools, but no target runs them.
     tool_paths = {
@@ -184,7 +210,7 @@ def _compiler_impl(ctx):
         compile_flags = _COMPILE_FLAGS + (_CLANG_FLAGS if is_clang else []) + ctx.attr.flags,
         compiler = repr("clang" if is_clang else "gcc"),
         cpu = repr("k8" if machine == "x86_64" else machine),
-        include_directories = _include_directories(ctx, compiler),
+        include_directories = include_directories,
         link_flags = ["-fuse-ld=lld", "-B%s" % linker.dirname, "-Wl,-z,relro,-z,now"] +
                      ctx.attr.flags,
         reproducible_flags = _REPRODUCIBLE_FLAGS,
@@ -194,6 +220,7 @@ def _compiler_impl(ctx):
 compiler = repository_rule(
     implementation = _compiler_impl,
     attrs = {
+        "checks_layering": attr.bool(),
         "flags": attr.string_list(doc = "options for compiling and linking"),
         "precompiled": attr.string_list_dict(
             doc = "for each key of _HEADERS, the options of each variant",

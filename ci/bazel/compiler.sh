@@ -16,9 +16,6 @@ for word in "$@"; do
     -DRAFTPROOF_USES_CLI11) uses_cli11=1 && continue ;;
     -O*) optimization=$word ;;
     -E) only_preprocesses=1 ;;
-    # The strict form needs a list of all installed headers. Both forms reject a
-    # header of the project that no direct dependency provides.
-    -fmodules-strict-decluse) word=-fmodules-decluse ;;
   esac
   words+=("$word")
 done

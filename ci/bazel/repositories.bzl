@@ -29,7 +29,7 @@ _CLANG_TOOLCHAINS = {
         "commands": [_OPTIMIZED + " -O0 -U_FORTIFY_SOURCE"],
         "sources": [_OPTIMIZED],
     },
-    "clang_strict": _for_tests("-fmodules-decluse"),
+    "clang_strict": _for_tests("-fmodules-strict-decluse"),
     "clang_tsan": _for_tests("-fsanitize=thread"),
 }
 
@@ -38,7 +38,12 @@ def debian_repositories():
     rule_sets()
     system_libraries(proto_toolchain = True)
     for name, precompiled in _CLANG_TOOLCHAINS.items():
-        compiler(name = name, precompiled = precompiled, programs = CLANG)
+        compiler(
+            name = name,
+            checks_layering = name == "clang_strict",
+            precompiled = precompiled,
+            programs = CLANG,
+        )
     compiler(name = "clang_libcxx", flags = ["-stdlib=libc++"], programs = CLANG)
 
     # Without precompiled headers, so a missing #include fails here.

@@ -33,7 +33,7 @@ FILES = {
     "BUILD.bazel": BUILD,
     "low.h": "",
     "middle.h": '#include "sample/low.h"\n',
-    "proper.cc": '#include "sample/middle.h"\n',
+    "proper.cc": '#include <xxhash.h>\n#include "sample/middle.h"\n',
     "skips.cc": '#include "sample/low.h"\n',
     "warns.cc": "void Warns() { int unused; }\n",
     "good_test.cc": TEST.format(name="Good", value=1),
@@ -67,7 +67,8 @@ class BuildRulesTest(scratch.ScratchTest):
         self.assertEqual([os.stat(path).st_mtime_ns for path in outputs], written)
 
     def test_strict_rejects_a_header_of_an_indirect_dependency(self):
-        self.bazel("build", "--config=strict", "//sample:proper")
+        output = self.bazel("build", "--config=strict", "//sample:proper")
+        self.assertNotIn("without precompiled headers", output)
         output = self.bazel("build", "--config=strict", "//sample:skips",
                             succeeds=False)
         self.assertIn("does not depend on a module exporting 'sample/low.h'", output)
@@ -79,7 +80,7 @@ class BuildRulesTest(scratch.ScratchTest):
     def test_each_test_of_a_shared_program_runs_its_own_cases(self):
         output = self.bazel("test", "--test_output=all", "//sample:good_test")
         self.assertIn("OK ] Sample.Good", output)
-        self.assertNotIn("Sample.Bad", output)
+        self.assertNotIn("] Sample.Bad", output)
         output = self.bazel("test", "//sample:bad_test", succeeds=False)
         self.assertIn("FAILED  ] Sample.Bad", output)
         self.assertIn("sample/bad_test.cc:4", output)
