@@ -192,7 +192,7 @@ class CrashTest(unittest.TestCase):
                 1,
                 engines.Budget(100),
             )
-        self.assertIn("ended by SIGABRT", hunted.death)
+        self.assertIn("killed by SIGABRT", hunted.death)
         self.assertIn(command, hunted.death)
 
 
