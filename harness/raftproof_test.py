@@ -51,7 +51,8 @@ def falling():
 def replays_and_minimizes_what_fuzzers_leave():
     inputs = [name for name in FILES if not name.endswith(".textproto")]
     assert inputs, "no inputs of a fuzzer"
-    for name in inputs:
+    # The fuzz target's own test replays the whole corpus.
+    for name in sorted(inputs)[::len(inputs) // 60 + 1]:
         crash = TEMPORARY / "crash-1"
         shutil.copyfile(name, crash)
         expect(raftproof("replay", crash), 0, "actions, no violation")

@@ -16,7 +16,8 @@ Facts = dict[str, set[str]]
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean",
               int: "number", float: "number"}
 # An option of CLI11 or argparse: its spellings, and its value if it has one.
-OPTION = re.compile(r"^  (-[\w-]+(?:, ?-[\w-]+)*)( [A-Z{])?", re.MULTILINE)
+OPTION = re.compile(r"^(?:  | {10})(-[\w-]+(?:, *-[\w-]+)*)( [A-Z{])?",
+                    re.MULTILINE)
 # A line of the examples with which a shell script documents itself.
 EXAMPLE = re.compile(r"^  ci/\w+ (.*?)(?:  |$)", re.MULTILINE)
 # Names that an option takes: of `--set`, and of `ci/nightly --only`.
@@ -53,11 +54,13 @@ def of_help(done: Result, command: str) -> set[str]:
     text = done.stdout
     facts = {f"exit {done.returncode}"}
     # CLI11 answers `kv unknown --help` with the help of `kv` and exit code 0.
-    if re.search(rf"^usage: {re.escape(command)}\b", text, re.I | re.M):
+    # Its later versions print the usage line without a label.
+    name = re.escape(command)
+    if re.search(rf"^usage: {name}\b|^{name} \[OPTIONS]", text, re.I | re.M):
         facts.add("has its own usage line")
     for spellings, value in OPTION.findall(text):
         facts |= {f"flag {flag}{' VALUE' * bool(value)}"
-                  for flag in re.split(", ?", spellings)}
+                  for flag in re.split(", *", spellings)}
     if "usage:" not in text.lower() or command == "ci/chaos":
         for example in EXAMPLE.findall(text):
             facts |= {f"word {word}" for word in

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/flags/help_item.h"
@@ -110,6 +111,13 @@ std::string Help::make_subcommand(const CLI::App* command) const {
 
 std::string Help::make_description(const CLI::App* app) const {
   return Wrapped(CLI::Formatter::make_description(app), TerminalWidth());
+}
+
+// Later versions of CLI11 leave the label out and add empty lines.
+std::string Help::make_usage(const CLI::App* app, std::string name) const {
+  const std::string usage = CLI::detail::trim_copy(
+      CLI::Formatter::make_usage(app, std::move(name)));
+  return (usage.starts_with("Usage:") ? "" : "Usage: ") + usage + "\n";
 }
 
 std::string Help::make_footer(const CLI::App* app) const {

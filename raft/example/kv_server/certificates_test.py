@@ -32,6 +32,7 @@ class Authority:
         self.certificate = self.directory / "authority.pem"
         self.key = self.directory / "authority.key"
         self.make("req", "-x509", "-days", "1", "-nodes", "-subj", "/CN=a",
+                  "-addext", "keyUsage=keyCertSign",  # Python 3.13 requires it.
                   "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
                   "-keyout", self.key, "-out", self.certificate)
 
