@@ -59,6 +59,7 @@ class FallbackFunction<R(Args...)> {
                          std::nullptr_t) noexcept {
     return !function;
   }
+  // NOLINTNEXTLINE(readability-identifier-naming): the standard's name.
   void swap(FallbackFunction& other) noexcept { target_.swap(other.target_); }
 
  private:
