@@ -192,7 +192,11 @@ def _compiler_impl(ctx):
     compiler = find_tool(ctx, ctx.attr.programs)
     is_clang = "clang" in compiler.basename
     _precompile(ctx, compiler, is_clang)
-    ctx.template("tools/compiler.sh", ctx.attr._wrapper, {"%{compiler}": _quote(compiler)})
+    ctx.template("tools/compiler.sh", ctx.attr._wrapper, {
+        "%{compiler}": _quote(compiler),
+        "%{nm}": _quote(find_tool(ctx, ["nm", "x86_64-conda-linux-gnu-nm"])),
+        "%{objcopy}": _quote(find_tool(ctx, ["objcopy", "x86_64-conda-linux-gnu-objcopy"])),
+    })
     include_directories = _include_directories(ctx, compiler)
     ctx.file("tools/module.modulemap", _module_map(ctx, include_directories))
 

@@ -1,34 +1,58 @@
 #!/usr/bin/env bash
 # Runs the compiler with the precompiled header that fits the file (compiler.bzl).
-set -u
+set -uo pipefail
 
 compiler=%{compiler}
+nm=%{nm}
+objcopy=%{objcopy}
+
 headers=
-optimization=
-uses_cli11=
+keeps_templates_local=
 only_preprocesses=
+optimization=
+output=
+uses_cli11=
 words=()
 for word in "$@"; do
+  [[ ${words[*]: -1} == -o ]] && output=$word
   case $word in
     *_test.cc) headers=tests ;;
     *.cc) headers=sources ;;
-    # A marker from .bazelrc. A precompiled header fits only the same macros.
-    -DRAFTPROOF_USES_CLI11) uses_cli11=1 && continue ;;
-    -O*) optimization=$word ;;
     -E) only_preprocesses=1 ;;
+    -O*) optimization=$word ;;
+    # Markers from .bazelrc. A precompiled header fits only the same macros.
+    -DRAFTPROOF_KEEP_TEMPLATES_LOCAL) keeps_templates_local=1 && continue ;;
+    -DRAFTPROOF_USES_CLI11) uses_cli11=1 && continue ;;
   esac
   words+=("$word")
 done
 [[ $uses_cli11 && $optimization == -O0 ]] && headers=commands
-header=${0%/*}/$headers.h
-[[ -e $header && ! $only_preprocesses ]] || exec "$compiler" "${words[@]}"
 
-messages=$("$compiler" -include "$header" "${words[@]}" 2>&1)
-status=$?
-# Options that the user adds, such as --copt=-O3, may fit no variant.
-if ((status)) && [[ $messages =~ precompiled\ (header|file)|(PCH|AST)\ file ]]; then
-  echo "note: compiling without precompiled headers; none fits these options" >&2
-  exec "$compiler" "${words[@]}"
+compile() {
+  local header=${0%/*}/$headers.h messages status
+  if [[ -e $header && ! $only_preprocesses ]]; then
+    messages=$("$compiler" -include "$header" "${words[@]}" 2>&1)
+    status=$?
+    if ((status == 0)) || [[ ! $messages =~ precompiled\ (header|file)|(PCH|AST)\ file ]]; then
+      [[ -z $messages ]] || printf '%s\n' "$messages" >&2
+      return "$status"
+    fi
+    echo "note: compiling without precompiled headers; none fits these options" >&2
+  fi
+  "$compiler" "${words[@]}"
+}
+
+# The linker keeps the first copy of each template and inline function. Making
+# an unoptimized file's copies local keeps them out of the optimized code. Data
+# stays shared, so static variables and type information remain unique.
+make_templates_local() {
+  "$nm" --portability "$output" | sed -n 's/ W .*//p' >"$output.weak" &&
+    echo main.none >>"$output.weak" && # objcopy refuses an empty list.
+    "$objcopy" --remove-section=.group --localize-symbols="$output.weak" "$output" &&
+    rm "$output.weak"
+}
+
+compile || exit
+if [[ $keeps_templates_local && $optimization == -O0 ]]; then
+  make_templates_local
 fi
-[[ -z $messages ]] || printf '%s\n' "$messages" >&2
-exit "$status"

@@ -72,7 +72,6 @@ ROOMS = {
     "harness/trace": _ACTION,
     "harness/flags": [],
     "harness/launcher": [],
-    "harness/optimized_string": [],
     "harness/lin": _TRACE + ["harness/flags"],
     "harness/strategy": _TRACE,
     "harness/view": _CHOSEN + ["harness/flags", "raft/cluster/recording"],
@@ -136,7 +135,6 @@ _FILE_ROOMS = {
     "raft/example/start_counter": "raft/example",
     "raft/example/durable_nodes": "raft/example",
     "harness/raftproof": "harness",
-    "harness/optimized_string": "harness",
 }
 
 def seen_from_above(room):

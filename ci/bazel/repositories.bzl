@@ -27,7 +27,7 @@ _CLANG_TOOLCHAINS = {
     "clang_install": {"sources": ["-O2 -fPIC -D_FORTIFY_SOURCE=1 -DNDEBUG -U_GLIBCXX_ASSERTIONS"]},
     "clang_opt": {
         "commands": [_OPTIMIZED + " -O0 -U_FORTIFY_SOURCE"],
-        "sources": [_OPTIMIZED],
+        "sources": [_OPTIMIZED, _OPTIMIZED + " -O0 -U_FORTIFY_SOURCE"],
     },
     "clang_strict": _for_tests("-fmodules-strict-decluse"),
     "clang_tsan": _for_tests("-fsanitize=thread"),
