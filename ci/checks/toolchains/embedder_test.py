@@ -37,9 +37,9 @@ class EmbedderTest(scratch.ScratchTest):
 
     def test_raftproof_builds_and_finds_a_violation(self):
         output = call(self.embedder, *self.bazel, "run", "--define=units=1",
-                      "@raftproof//harness:raftproof", "--", "run", "--json", "--seed=1",
+                      "@raftproof//harness:raftproof", "--", "run", "--seed=1",
                       "--set", "reuse_ids=1", "--until-violation", succeeds=False)
-        self.assertIn('"invariant"', output)
+        self.assertIn("outside the fault model", output)
 
 
 if __name__ == "__main__":
