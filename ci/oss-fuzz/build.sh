@@ -109,7 +109,7 @@ all_sources() {
 }
 
 for target in "${targets[@]}"; do
-  [[ -n $(main_of "$target") ]] || fail "there is no fuzz target $target"
+  [[ -n $(main_of "$target") ]] || fail "unknown fuzz target $target"
 done
 running=0
 while read -ra words; do

@@ -127,7 +127,7 @@ def check_limit(server: str) -> None:
         cluster.start(2, "--join")
         await_that("a snapshot arrives", lambda: cluster.status(2).get("applied"))
         value = cluster.retry("GET", "/00009000", members=[2])[2]
-        require(len(value) == value_bytes, "the learner lacks a key")
+        require(len(value) == value_bytes, "a key is missing on the learner")
 
         def expect(status: int, method: str, target: str, body: bytes = b"") -> None:
             answer = cluster.retry(method, target, body, members=[2])

@@ -2,7 +2,7 @@
 
     writes  bytes written per byte put, over 3 snapshots: at 1,000,000 keys
             at most 1.5 times as many as at 100,000
-    limit   a store at its size limit answers 507, restarts, and brings a new
+    limit   a store at its size limit returns 507, restarts, and brings a new
             member up to date; needs 15 GB in $TMPDIR
 
 The last line is `N passed, N failed`. The exit code is 1 if a check failed,

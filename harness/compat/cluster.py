@@ -87,7 +87,7 @@ class Cluster(processes.Cluster):
                 reply.begin()
                 response = Response(reply.status, reply.headers, reply.read())
             return None if response.status in (503, 504) else response
-        return await_that(f"member {member} answers {method} {target!r}",
+        return await_that(f"member {member} responds to {method} {target!r}",
                           attempt)
 
     def change(self, method: str, target: str, body: str = "") -> None:
