@@ -432,7 +432,7 @@ def explores_and_says_with_what_result():
     expect(raftproof("explore", *bounds, "--set", "states=1", *out), 1,
            "the model has 109 states, not 1")
     expect(raftproof("explore", "--set", "timeouts=9", "--states", "99", *out),
-           3, "undecided: the budget of states is used up")
+           3, "undecided: the state limit was reached")
     model = TEMPORARY / "bad.model"
     model.write_text("nodes=3\nfoo=2\n")
     expect(raftproof("explore", model, *out), 2,

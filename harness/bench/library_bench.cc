@@ -35,8 +35,8 @@ constexpr Workload kRows[] = {
 };
 
 constexpr char kPeers[] = R"(
-Instructions of others for the first row, as they were counted once; not by this
-run. ci/compare_peers measures those that Debian has.
+Instruction counts of other libraries for the first row, from an earlier
+measurement. ci/compare_peers measures the libraries that Debian packages.
   etcd's raft 3.6.0   44648
   raft-rs             22621
   cowsql's core       10724

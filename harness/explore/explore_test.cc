@@ -90,15 +90,15 @@ TEST(Explore, BudgetsEndUndecided) {
   const Exploration states =
       Explored("timeouts=2\nproposals=2\n", {.states = 1000});
   EXPECT_EQ(states.end, Exploration::End::kUndecided);
-  EXPECT_EQ(states.reason, "the budget of states is used up");
+  EXPECT_EQ(states.reason, "the state limit was reached");
   EXPECT_GT(states.counts.waiting, 0u);
   const std::atomic<bool> interrupted = true;
   const Exploration stopped =
       Explored("timeouts=2\nproposals=2\n", {.interrupted = &interrupted});
-  EXPECT_EQ(stopped.reason, "it was interrupted");
+  EXPECT_EQ(stopped.reason, "the search was interrupted");
   const Exploration memory =
       Explored("timeouts=2\nproposals=2\n", {.memory = 1});
-  EXPECT_EQ(memory.reason, "the budget of memory is used up");
+  EXPECT_EQ(memory.reason, "the memory limit was reached");
 }
 
 TEST(Explore, RefusesADepthFirstSearchWithoutADepth) {

@@ -30,21 +30,21 @@ uint64_t Limits::Resident() {
 
 const char* Limits::Reached(uint64_t states, bool is_first) {
   if (options_.interrupted != nullptr && *options_.interrupted) {
-    return "it was interrupted";
+    return "the search was interrupted";
   }
   if (options_.states != 0 && states >= options_.states) {
-    return "the budget of states is used up";
+    return "the state limit was reached";
   }
   if (!is_first) return nullptr;
   const Clock::time_point now = Clock::now();
   if (options_.time.count() != 0 && now - begin_ >= options_.time) {
-    return "the budget of time is used up";
+    return "the time limit was reached";
   }
   if (now - weighed_ < kWeighEvery) return nullptr;
   weighed_ = now;
   const uint64_t bytes = Resident();  // Also without a budget: for BytesMost.
   if (options_.memory != 0 && bytes > options_.memory) {
-    return "the budget of memory is used up";
+    return "the memory limit was reached";
   }
   return nullptr;
 }

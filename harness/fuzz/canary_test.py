@@ -26,7 +26,8 @@ TEMPORARY = pathlib.Path(os.environ["TEST_TMPDIR"])
 # for leaks would run inputs twice, with sanitizers only.
 OPTIONS = ("-seed=2", f"-runs={RUNS}", "-max_len=1624", "-entropic=0",
            "-detect_leaks=0", f"-artifact_prefix={TEMPORARY}/", "--report")
-REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, .*, (\d+) shapes in .*$",
+REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, .*, "
+                    r"(\d+) abstract states in .*$",
                     re.MULTILINE)
 FELL = re.compile(r"^schedule_fuzz: (\w+) violated at action .*$", re.MULTILINE)
 

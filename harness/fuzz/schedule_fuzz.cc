@@ -99,8 +99,8 @@ Tally tally;
 
 void Report() {
   fmt::print(stderr,
-             "schedule_fuzz: {} runs, {} actions, {} features, {} shapes in "
-             "{:.2f} s\n",
+             "schedule_fuzz: {} runs, {} actions, {} features, {} abstract "
+             "states in {:.2f} s\n",
              tally.runs, tally.actions, tally.features.size() - tally.shapes,
              tally.shapes,
              std::chrono::duration<double>(std::chrono::steady_clock::now() -

@@ -24,7 +24,7 @@ LIBFUZZER = {"libfuzzer": [], "libfuzzer_plain": ["--no-shapes"]}
 FUZZ_ACTIONS = 200
 FUZZ_SIZE = 24 + 8 * FUZZ_ACTIONS  # A header and its actions.
 REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, (\d+) actions, "
-                    r"(\d+) features, (\d+) shapes in ([\d.]+) s$",
+                    r"(\d+) features, (\d+) abstract states in ([\d.]+) s$",
                     re.MULTILINE)
 FELL = re.compile(r"^schedule_fuzz: (\w+) (?:violated|fell) at action (\d+):",
                   re.MULTILINE)

@@ -223,7 +223,7 @@ class Teller {
                 ? ""
                 : fmt::format(" and learners {}", NumbersIn(action.key)),
             action.nth == static_cast<uint64_t>(Transition::kExplicit)
-                ? " (joint until told to leave)"
+                ? " (joint until left explicitly)"
                 : ""));
       case Verb::kBatch:
         return Request(BatchWords(action) + " in one batch");

@@ -385,7 +385,7 @@ def test_a_model_that_fills_the_memory_is_done(folder, store, program):
     explorer = Explorer(store, program, [folder / "large.model"])
     explorer.command(Budget(1, [1, 2]), folder)
     (folder / "said").write_text(json.dumps(
-        {"verdict": "undecided", "reason": "the budget of memory is used up",
+        {"verdict": "undecided", "reason": "the memory limit was reached",
          "states": 9, "transitions": 20}))
     explorer.outcome(Budget(1, [1, 2]), folder, 3)
     assert explorer.is_done()
