@@ -145,7 +145,7 @@ def seen_from_above(room):
         package(default_visibility = seen_from_above("raft/quorum"))
     """
     if room not in ROOMS:
-        fail("ci/bazel/floors.bzl has no row for the room " + room)
+        fail("ci/bazel/floors.bzl has no row for the module " + room)
     packages = {}
     for user, used in ROOMS.items():
         if user == room or room in used:
