@@ -36,7 +36,7 @@
 
 // harness/explore/stepper.cc
 {"stepper-1", "node {} does not start: {}"},
-{"stepper-2", "there is no room for a message alone"},
+{"stepper-2", "the empty network has no capacity for one message"},
 {"stepper-3", "a link holds more messages than it can"},
 
 // harness/fuzz/fuzz_flags.cc
@@ -46,10 +46,10 @@
 {"mutate-1", "{} bytes are too few for a header"},
 
 // harness/lin/history_fuzz.cc
-{"history_fuzz-1", "no words"},
-{"history_fuzz-2", "{} on a {}: {}"},
-{"history_fuzz-3", "no place: {}"},
-{"history_fuzz-4", "it is read back as another:\n{}{}"},
+{"history_fuzz-1", "a non-linearizable history has no explanation"},
+{"history_fuzz-2", "wrong result from {} for model {}: {}"},
+{"history_fuzz-3", "the parse error does not name the file: {}"},
+{"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
@@ -63,14 +63,14 @@
 
 // harness/wal/wal_directory_fuzz.cc
 {"wal_directory_fuzz-1", "{} cannot be written"},
-{"wal_directory_fuzz-2", "no directory"},
-{"wal_directory_fuzz-3", "no text"},
-{"wal_directory_fuzz-4", "no JSON"},
-{"wal_directory_fuzz-5", "a report writes"},
-{"wal_directory_fuzz-6", "a log that is refused is written to"},
-{"wal_directory_fuzz-7", "opened, though there is no log: {}"},
-{"wal_directory_fuzz-8", "{}, and a node says: {}"},
-{"wal_directory_fuzz-9", "a node has entries up to {}: {}"},
+{"wal_directory_fuzz-2", "the log directory cannot be created"},
+{"wal_directory_fuzz-3", "the text report of the WAL failed or is empty"},
+{"wal_directory_fuzz-4", "the JSON report of the WAL failed or is empty"},
+{"wal_directory_fuzz-5", "inspecting the WAL modified its files"},
+{"wal_directory_fuzz-6", "a failed open modified the WAL"},
+{"wal_directory_fuzz-7", "the WAL opens although inspecting it failed: {}"},
+{"wal_directory_fuzz-8", "the WAL report ({}) disagrees with recovery: {}"},
+{"wal_directory_fuzz-9", "the recovered last index {} differs from the WAL report: {}"},
 
 // harness/world/clients.cc
 {"clients-1", "client {} already has an open call"},
@@ -135,13 +135,13 @@
 {"sim_file_system_crash-2", "file {} does not exist"},
 
 // invariants/linearizability/conflict_fuzz.cc
-{"conflict_fuzz-1", "of a {} {:b} {} in conflict:\n{}"},
+{"conflict_fuzz-1", "model {}: by brute force, operations {:b} {} in conflict:\n{}"},
 {"conflict_fuzz-2", "are not"},
-{"conflict_fuzz-3", "the conflict of a {} is no small one:\n{}"},
-{"conflict_fuzz-4", "of a {} {}:\n{}"},
+{"conflict_fuzz-3", "the conflict for model {} is neither self-contained nor marked as possibly non-minimal:\n{}"},
+{"conflict_fuzz-4", "the minimized conflict for model {} is wrong: {}:\n{}"},
 
 // invariants/linearizability/lin_fuzz.cc
-{"history_fuzz-2/2", "{} on a {}: {}"},
+{"history_fuzz-2/2", "wrong result from {} for model {}: {}"},
 {"lin_fuzz-1", "a small budget"},
 
 // invariants/linearizability/registers/sweep.cc
@@ -194,11 +194,11 @@
 {"cluster-7", "node {} was not elected"},
 
 // raft/behaviour/impossible_fuzz.cc
-{"impossible_fuzz-1", "it cannot be, and is taken"},
-{"impossible_fuzz-2", "refused, it changed the core"},
+{"impossible_fuzz-1", "the core did not reject an impossible message"},
+{"impossible_fuzz-2", "a rejected message changed the core's state"},
 {"impossible_fuzz-3", "the short cut leads elsewhere"},
-{"impossible_fuzz-4", "it cannot be, and the node took it"},
-{"impossible_fuzz-5", "refused, it changed the node"},
+{"impossible_fuzz-4", "RawNode accepted an impossible message"},
+{"impossible_fuzz-5", "a rejected message changed RawNode's state"},
 
 // raft/cluster/http/append_stream.cc
 {"append_stream-1", "cannot send message type {} on an append stream"},
@@ -209,12 +209,12 @@
 {"incoming_bytes-1", "consumed {} bytes of a buffer of {}"},
 
 // raft/cluster/http/streams_fuzz.cc
-{"streams_fuzz-1", "it depends on how it is cut"},
-{"streams_fuzz-2", "messages are read back as others"},
-{"streams_fuzz-3", "appends are read back as others"},
+{"streams_fuzz-1", "the parse result depends on how the input is split into chunks"},
+{"streams_fuzz-2", "messages changed in a stream round trip"},
+{"streams_fuzz-3", "append messages changed in a stream round trip"},
 
 // raft/cluster/http/web/http_fuzz.cc
-{"streams_fuzz-1/2", "it depends on how it is cut"},
+{"streams_fuzz-1/2", "the parse result depends on how the input is split into chunks"},
 
 // raft/cluster/http/web/parser.cc
 {"parser-1", "the header limit of {} bytes is too large"},
@@ -252,19 +252,19 @@
 {"changer-22", "no voters remain after leaving {}"},
 
 // raft/confchange/changer_fuzz.cc
-{"changer_fuzz-1", "a list is not sorted or names somebody twice"},
-{"changer_fuzz-2", "the progress says otherwise who is a learner"},
-{"changer_fuzz-3", "not the members have a progress"},
-{"changer_fuzz-4", "it is not sound"},
-{"changer_fuzz-5", "its ConfState is refused"},
-{"changer_fuzz-6", "its ConfState leads elsewhere"},
-{"changer_fuzz-7", "its ConfState is not its own equal"},
-{"changer_fuzz-8", "a change was made in place"},
-{"changer_fuzz-9", "refused for another reason"},
-{"changer_fuzz-10", "leaving a joint configuration is refused"},
-{"changer_fuzz-11", "a joint configuration follows a joint one"},
-{"changer_fuzz-12", "nobody votes any more"},
-{"changer_fuzz-13", "another change was made"},
+{"changer_fuzz-1", "a member list is unsorted or has a duplicate ID"},
+{"changer_fuzz-2", "Progress::is_learner disagrees with the configuration"},
+{"changer_fuzz-3", "the progress map does not hold exactly the members"},
+{"changer_fuzz-4", "the new configuration fails CheckMembership"},
+{"changer_fuzz-5", "Restore rejected the ConfState of a valid configuration"},
+{"changer_fuzz-6", "the configuration changed in a ConfState round trip"},
+{"changer_fuzz-7", "the restored ConfState is not equivalent to the original"},
+{"changer_fuzz-8", "the changer modified its input configuration"},
+{"changer_fuzz-9", "a rejected change has an error code other than kBadConfChange"},
+{"changer_fuzz-10", "a request to leave a joint configuration was rejected"},
+{"changer_fuzz-11", "a change to a joint configuration did not leave joint consensus"},
+{"changer_fuzz-12", "an accepted change removed all voters"},
+{"changer_fuzz-13", "the new configuration differs from the model's"},
 
 // raft/confchange/restore.cc
 {"restore-1", "the ConfState describes no valid membership"},
@@ -396,12 +396,12 @@
 {"driver-9", "a self-addressed response failed: {}"},
 
 // raft/driver_fuzz.cc
-{"driver_fuzz-1", "no first snapshot"},
-{"driver_fuzz-2", "the term went back"},
-{"driver_fuzz-3", "commit went back"},
-{"driver_fuzz-4", "application has a gap"},
-{"driver_fuzz-5", "no change, and it failed"},
-{"driver_fuzz-6", "a change failed out of order"},
+{"driver_fuzz-1", "the storage rejected the initial snapshot"},
+{"driver_fuzz-2", "the term decreased"},
+{"driver_fuzz-3", "the commit index decreased"},
+{"driver_fuzz-4", "entries were not applied in consecutive order"},
+{"driver_fuzz-5", "a normal entry was reported as a failed configuration change"},
+{"driver_fuzz-6", "a failed configuration change was reported out of log order"},
 {"driver_fuzz-7", "the node does not start"},
 {"driver_fuzz-8", "an impossible message changed the node"},
 
@@ -472,9 +472,9 @@
 {"snapshot_file-4", "its index {} and term {} do not match its file name"},
 
 // raft/durable/snapshots/snapshot_file_fuzz.cc
-{"trace_fuzz-1/2", "refused without a reason"},
-{"snapshot_file_fuzz-1", "another snapshot than its name says"},
-{"snapshot_file_fuzz-2", "another snapshot is read after it was written again"},
+{"trace_fuzz-1/2", "a snapshot file was rejected with an empty error message"},
+{"snapshot_file_fuzz-1", "the snapshot's index or term differs from its file name"},
+{"snapshot_file_fuzz-2", "the snapshot changed in a round trip"},
 
 // raft/durable/wal/contents.cc
 {"contents-1", "metadata differs from that of earlier segments"},
@@ -598,17 +598,17 @@
 {"torn_tail-6", "an interrupted write cannot produce these bytes"},
 
 // raft/durable/wal/wal_record_fuzz.cc
-{"wal_record_fuzz-4", "another value is read back"},
-{"wal_record_fuzz-1", "other bytes are written for what was read"},
-{"wal_record_fuzz-5", "nothing was omitted, and other bytes are written"},
-{"wal_record_fuzz-2", "another record is written for the one that was read"},
-{"wal_record_fuzz-3", "another frame is written for the one that was read"},
+{"wal_record_fuzz-4", "a record's payload changed in a round trip"},
+{"wal_record_fuzz-1", "a re-encoded payload differs by more than omitted fields"},
+{"wal_record_fuzz-5", "a re-encoded payload has the same size but different bytes"},
+{"wal_record_fuzz-2", "a re-encoded record has different bytes or the wrong size"},
+{"wal_record_fuzz-3", "a re-encoded frame differs from the input"},
 
 // raft/durable/wal/wal_segment_fuzz.cc
-{"wal_segment_fuzz-1", "another frame is written for the one at {}"},
-{"wal_segment_fuzz-2", "it stops at {} instead of {}"},
-{"wal_segment_fuzz-3", "something is behind the end"},
-{"wal_segment_fuzz-4", "damage without a reason"},
+{"wal_segment_fuzz-1", "the frame at offset {} has wrong bounds or re-encodes differently"},
+{"wal_segment_fuzz-2", "the segment reader stopped at offset {} instead of {}"},
+{"wal_segment_fuzz-3", "non-zero bytes follow a clean end of the segment"},
+{"wal_segment_fuzz-4", "corruption was reported with an empty reason"},
 
 // raft/example/kv/command.cc
 {"command-1", "a command is truncated, has trailing bytes or holds a malformed number"},
@@ -625,15 +625,15 @@
 
 // raft/example/kv/gob_fuzz.cc
 {"gob_fuzz-1", "gob: "},
-{"gob_fuzz-2", "no reason"},
-{"gob_fuzz-3", "read back as another"},
+{"gob_fuzz-2", "the decoding error lacks the gob prefix"},
+{"gob_fuzz-3", "the put changed in a gob round trip"},
 
 // raft/example/kv/kv_fuzz.cc
-{"kv_fuzz-1", "bytes were refused without a reason"},
-{"kv_fuzz-2", "a command has two encodings"},
-{"kv_fuzz-3", "a repetition has another outcome"},
-{"kv_fuzz-4", "a store has two snapshots"},
-{"kv_fuzz-5", "a snapshot restores another store"},
+{"kv_fuzz-1", "a decoding error has the wrong code or an empty message"},
+{"kv_fuzz-2", "a re-encoded command differs from the input"},
+{"kv_fuzz-3", "a retried command returned a different result"},
+{"kv_fuzz-4", "a restored store's snapshot differs from the input"},
+{"kv_fuzz-5", "the store changed in a snapshot round trip"},
 {"kv_fuzz-6", "equal stores have different fingerprints"},
 
 // raft/example/kv/store.cc
@@ -641,28 +641,28 @@
 {"store-2", "the store snapshot has unsorted keys or clients, an outcome with unknown flags, an invalid session, or trailing bytes"},
 
 // raft/example/kv_server/call_fuzz.cc
-{"call_fuzz-1", "a request was refused without a reason"},
-{"call_fuzz-2", "it is read as another"},
-{"call_fuzz-3", "a tag is read as another"},
-{"call_fuzz-4", "raftexample's members do not know that"},
+{"call_fuzz-1", "a rejected request lacks a 4xx status or an error message"},
+{"call_fuzz-2", "the command changed in a round trip"},
+{"call_fuzz-3", "the expected value changed in a percent-encoding round trip"},
+{"call_fuzz-4", "raftexample mode accepted a command other than a put"},
 
 // raft/log/log_fuzz.cc
-{"log_fuzz-1", "another index is committed"},
-{"log_fuzz-2", "applied is beyond applying"},
-{"log_fuzz-3", "applying is beyond committed"},
-{"log_fuzz-4", "the log begins elsewhere"},
-{"log_fuzz-5", "the log ends elsewhere"},
+{"log_fuzz-1", "the commit index differs from the model's"},
+{"log_fuzz-2", "the applied index exceeds the applying index"},
+{"log_fuzz-3", "the applying index exceeds the commit index"},
+{"log_fuzz-4", "the log's first index differs from the model's"},
+{"log_fuzz-5", "the log's last index or term differs from the model's"},
 {"log_fuzz-6", "an entry has another term"},
-{"log_fuzz-7", "there is an entry too many"},
+{"log_fuzz-7", "the log has an entry past its last index"},
 {"log_fuzz-8", "the log cannot be read"},
-{"log_fuzz-9", "other entries are read"},
-{"log_fuzz-10", "another answer to an append"},
-{"log_fuzz-11", "a snapshot is handed out too late"},
-{"log_fuzz-12", "another entry is applied"},
-{"log_fuzz-13", "what is applied is not durable"},
-{"log_fuzz-14", "the storage refuses to compact"},
-{"log_fuzz-15", "what is stable is not durable"},
-{"log_fuzz-16", "something else than what is stable is durable"},
+{"log_fuzz-9", "the log's entries differ from the model's"},
+{"log_fuzz-10", "the result of an append differs from the model's"},
+{"log_fuzz-11", "the storage rejected a pending snapshot as out of date"},
+{"log_fuzz-12", "an applied entry differs from the model's"},
+{"log_fuzz-13", "an applied entry is not in stable storage"},
+{"log_fuzz-14", "the storage failed to compact applied entries"},
+{"log_fuzz-15", "an entry marked stable is missing from storage"},
+{"log_fuzz-16", "an entry marked stable has a different term in storage"},
 
 // raft/log/raft_log.cc
 {"raft_log-1", "storage reports the invalid index range [{}, {}]"},
@@ -698,10 +698,10 @@
 {"joint-1", "voters are not sorted: {:x} follows {:x}"},
 
 // raft/quorum/quorum_fuzz.cc
-{"log_fuzz-1/2", "another index is committed"},
-{"quorum_fuzz-1", "the votes decide otherwise"},
-{"quorum_fuzz-2", "Contains is wrong"},
-{"quorum_fuzz-3", "All is wrong"},
+{"log_fuzz-1/2", "the commit index differs from the model's"},
+{"quorum_fuzz-1", "the vote result differs from the model's"},
+{"quorum_fuzz-2", "JointVoters::Contains disagrees with the voter lists"},
+{"quorum_fuzz-3", "JointVoters::All is not the union of the voter lists"},
 
 // raft/raw_node.cc
 {"raw_node-1", "a local message failed: {}"},
@@ -776,10 +776,10 @@
 {"reader-11", "too many bytes"},
 
 // raft/wire/wire_fuzz.cc
-{"kv_fuzz-1/2", "bytes were refused without a reason"},
-{"wire_fuzz-1", "protobuf refuses what was accepted"},
-{"wire_fuzz-2", "protobuf reads something else: {}"},
-{"wire_fuzz-3", "{} bytes were encoded in {}"},
-{"wire_fuzz-4", "protobuf writes other bytes: {}"},
-{"wire_fuzz-5", "not what was encoded: {}"},
-{"wire_fuzz-6", "bytes that are given away are read as something else"},
+{"kv_fuzz-1/2", "a decoding error has the wrong code or an empty message"},
+{"wire_fuzz-1", "protobuf rejects bytes that the codec accepted"},
+{"wire_fuzz-2", "protobuf and the codec decode different values: {}"},
+{"wire_fuzz-3", "EncodedSize returned {}, but the encoding has {} bytes"},
+{"wire_fuzz-4", "protobuf and the codec encode different bytes: {}"},
+{"wire_fuzz-5", "the value changed in a codec round trip: {}"},
+{"wire_fuzz-6", "TakeMessage and DecodeMessage return different results"},

@@ -52,7 +52,8 @@ class Machine : public Effects {
     snapshot->term = 1;
     snapshot->conf_state.voters = {1, 2, 3};
     if (source.Flag()) snapshot->conf_state.learners = {4};
-    Require(storage_.ApplySnapshot(snapshot).has_value(), "no first snapshot");
+    Require(storage_.ApplySnapshot(snapshot).has_value(),
+            "the storage rejected the initial snapshot");
     storage_.SetHardState({.term = 1, .vote = kNone, .commit = 1});
     config_.id = 1;
     config_.election_tick = 4;
@@ -109,8 +110,9 @@ class Machine : public Effects {
       default:
         Deliver(AnyMessage());
     }
-    Require(core().term() >= before.term, "the term went back");
-    Require(core().log().committed() >= before.commit, "commit went back");
+    Require(core().term() >= before.term, "the term decreased");
+    Require(core().log().committed() >= before.commit,
+            "the commit index decreased");
   }
 
   Result<void> Write(const SnapshotPtr& snapshot,
@@ -123,13 +125,16 @@ class Machine : public Effects {
   }
   void Send(Message&& /*message*/) override {}
   void Apply(const Entry& entry) override {
-    Require(entry.index == applied_ + 1, "application has a gap");
+    Require(entry.index == applied_ + 1,
+            "entries were not applied in consecutive order");
     applied_ = entry.index;
   }
   bool Accepts(const Entry&, const ConfChangeV2&) override { return true; }
   void ChangeFailed(const Entry& entry, const Error&) override {
-    Require(entry.type != EntryType::kNormal, "no change, and it failed");
-    Require(entry.index == applied_ + 1, "a change failed out of order");
+    Require(entry.type != EntryType::kNormal,
+            "a normal entry was reported as a failed configuration change");
+    Require(entry.index == applied_ + 1,
+            "a failed configuration change was reported out of log order");
   }
   void Install(const Snapshot& snapshot) override { applied_ = snapshot.index; }
   void Read(const Payload&) override {}

@@ -152,7 +152,7 @@ std::optional<Effect> Stepper::Make(const State& state, const Move& move,
     const MessagePart& part = parts_.messages[move.message];
     raft::Message copy = part.message;
     RAFT_CHECK(world_.network.Send(part.sender, std::move(copy)),
-               "there is no room for a message alone");
+               "the empty network has no capacity for one message");
   }
   const uint64_t no_ops = world_.record.no_ops;
   violation_ = applier_.Apply(world_, ActionOf(parts_, move));

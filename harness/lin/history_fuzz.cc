@@ -24,7 +24,7 @@ void CheckIt(Loaded loaded) {
        lin::Check(loaded.history, model, budget).parts) {
     if (part.finding.verdict == lin::Verdict::kNot) {
       RAFT_CHECK(!lin::Explain(loaded.history, model, part).empty(),
-                 "no words");
+                 "a non-linearizable history has no explanation");
     }
     if (part.part.size() > kShort) continue;
     lin::History alone = loaded.history;
@@ -35,14 +35,16 @@ void CheckIt(Loaded loaded) {
     const std::string wrong = lin::WrongWithFinding(
         alone, model, part.finding,
         [&](lin::History& h) { return lin::IsLinearizable(h, model); });
-    RAFT_CHECK(wrong.empty(), "{} on a {}: {}", part.engine, model.name, wrong);
+    RAFT_CHECK(wrong.empty(), "wrong result from {} for model {}: {}",
+               part.engine, model.name, wrong);
   }
 }
 
 void ReadAndCheck(std::string_view text) {
   auto read = ParseHistory("file", text);
   if (!read) {
-    RAFT_CHECK(read.error().Text().starts_with("file:"), "no place: {}",
+    RAFT_CHECK(read.error().Text().starts_with("file:"),
+               "the parse error does not name the file: {}",
                read.error().Text());
     return;
   }
@@ -55,7 +57,8 @@ void ReadAndCheck(std::string_view text) {
   const auto again = ParseHistory("file", written);
   RAFT_CHECK(again.has_value(), "{}\n{}", again.error().Text(), written);
   RAFT_CHECK(WriteLinOps(*again) == written,
-             "it is read back as another:\n{}{}", written, WriteLinOps(*again));
+             "the history changed in a round trip:\n{}{}", written,
+             WriteLinOps(*again));
   CheckIt(*std::move(read));
 }
 

@@ -56,7 +56,7 @@ bool AddFile(SimFileSystem& files, const std::string& name,
 
 SimFileSystem FilesIn(std::string_view bytes) {
   SimFileSystem files;
-  RAFT_CHECK(files.MakeDirectory(kLog), "no directory");
+  RAFT_CHECK(files.MakeDirectory(kLog), "the log directory cannot be created");
   while (bytes.size() >= kHeadBytes) {
     const auto at = [&bytes](size_t i) {
       return static_cast<uint8_t>(bytes[i]);
@@ -74,36 +74,39 @@ SimFileSystem FilesIn(std::string_view bytes) {
 void CheckThatItIsShown(SimFileSystem files, const LogReport& report) {
   uint64_t bytes = 0;
   const Printer count = [&](std::string_view text) { bytes += text.size(); };
-  RAFT_CHECK(ShowLog(files, report, count) && bytes > 0, "no text");
+  RAFT_CHECK(ShowLog(files, report, count) && bytes > 0,
+             "the text report of the WAL failed or is empty");
   bytes = 0;
-  RAFT_CHECK(ShowLogAsJson(files, report, count) && bytes > 0, "no JSON");
+  RAFT_CHECK(ShowLogAsJson(files, report, count) && bytes > 0,
+             "the JSON report of the WAL failed or is empty");
 }
 
 void Check(const SimFileSystem& given) {
   SimFileSystem files = given;
   const auto report = ReportOn(files, kLog, "");
-  RAFT_CHECK(files == given, "a report writes");
+  RAFT_CHECK(files == given, "inspecting the WAL modified its files");
   const raft::wal::LogOptions options = {
       .segment_bytes = 4096, .preallocate = false, .number = 5};
   // The report takes it for granted that there is the snapshot that the log
   // begins behind.
   const auto oldest = OldestSnapshot(files, kLog, "");
   auto opened = raft::wal::Log::Open(files, kLog, options, oldest.value_or(0));
-  RAFT_CHECK(opened || files == given, "a log that is refused is written to");
+  RAFT_CHECK(opened || files == given, "a failed open modified the WAL");
   if (!report) {
-    RAFT_CHECK(!opened, "opened, though there is no log: {}",
+    RAFT_CHECK(!opened, "the WAL opens although inspecting it failed: {}",
                report.error().detail);
     return;
   }
   CheckThatItIsShown(given, *report);
   if (report->first != 1) return;
   const bool sound = report->verdict != LogVerdict::kDamaged;
-  RAFT_CHECK(opened.has_value() == sound, "{}, and a node says: {}",
+  RAFT_CHECK(opened.has_value() == sound,
+             "the WAL report ({}) disagrees with recovery: {}",
              Conclusion(*report), opened ? "fine" : opened.error().detail);
   if (!opened) return;
   RAFT_CHECK(opened->contents.last_index() == report->last,
-             "a node has entries up to {}: {}", opened->contents.last_index(),
-             Conclusion(*report));
+             "the recovered last index {} differs from the WAL report: {}",
+             opened->contents.last_index(), Conclusion(*report));
   opened->log.Abandon();
 }
 

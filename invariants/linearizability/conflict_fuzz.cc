@@ -34,8 +34,9 @@ void CheckAQuestion(History& history, const Model& model, const Draw& draw) {
   const bool is_conflict = clash.Is(some);
   if (clash.gave_up()) return;
   RAFT_CHECK(is_conflict == IsConflict(history, model, members),
-             "of a {} {:b} {} in conflict:\n{}", model.name, members,
-             is_conflict ? "are not" : "are", Describe(history));
+             "model {}: by brute force, operations {:b} {} in conflict:\n{}",
+             model.name, members, is_conflict ? "are not" : "are",
+             Describe(history));
 }
 
 void CheckAll(std::span<const uint8_t> bytes) {
@@ -52,13 +53,15 @@ void CheckAll(std::span<const uint8_t> bytes) {
   if (!finding.stands_alone) {
     // That takes too long, even of a few transactions.
     RAFT_CHECK(finding.fewer_may_do,
-               "the conflict of a {} is no small one:\n{}", model.name,
-               Describe(history));
+               "the conflict for model {} is neither self-contained nor marked "
+               "as possibly non-minimal:\n{}",
+               model.name, Describe(history));
     return;
   }
   const std::string wrong = WrongWithConflict(history, model, finding);
-  RAFT_CHECK(wrong.empty(), "of a {} {}:\n{}", model.name, wrong,
-             Describe(history));
+  RAFT_CHECK(wrong.empty(),
+             "the minimized conflict for model {} is wrong: {}:\n{}",
+             model.name, wrong, Describe(history));
 }
 
 }  // namespace

@@ -21,7 +21,8 @@ void Hold(const History& history, const Model& model, const Finding& finding,
           std::string_view engine) {
   const auto decide = [&](History& h) { return IsLinearizable(h, model); };
   const std::string wrong = WrongWithFinding(history, model, finding, decide);
-  RAFT_CHECK(wrong.empty(), "{} on a {}: {}", engine, model.name, wrong);
+  RAFT_CHECK(wrong.empty(), "wrong result from {} for model {}: {}", engine,
+             model.name, wrong);
 }
 
 void CheckAll(std::span<const uint8_t> bytes) {

@@ -100,8 +100,10 @@ void Check(const Message& message, Node& node) {
   const auto stepped = core.Step(Message(message));
   const bool refused =
       !stepped && stepped.error().code == ErrorCode::kImpossible;
-  Require(refused || !impossible, message, "it cannot be, and is taken");
-  Require(!refused || core == before, message, "refused, it changed the core");
+  Require(refused || !impossible, message,
+          "the core did not reject an impossible message");
+  Require(!refused || core == before, message,
+          "a rejected message changed the core's state");
 
   Raft quick(before, node.storage);
   Require(
@@ -110,10 +112,11 @@ void Check(const Message& message, Node& node) {
 
   RawNode copy(node.raw(), node.storage);
   const auto taken = copy.Step(Message(message));
-  Require(!taken || !impossible, message, "it cannot be, and the node took it");
+  Require(!taken || !impossible, message,
+          "RawNode accepted an impossible message");
   if (!taken && taken.error().code != ErrorCode::kProposalDropped) {
     Require(copy.GetFingerprint() == node.raw().GetFingerprint(), message,
-            "refused, it changed the node");
+            "a rejected message changed RawNode's state");
   }
 }
 

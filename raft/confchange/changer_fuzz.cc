@@ -74,27 +74,30 @@ void CheckLists(const Membership& membership) {
   Ids members;
   for (const IdList* ids : {&now.voters.incoming, &now.voters.outgoing,
                             &now.learners, &now.learners_next}) {
-    Require(IsSorted(*ids), "a list is not sorted or names somebody twice");
+    Require(IsSorted(*ids), "a member list is unsorted or has a duplicate ID");
     members.insert(ids->begin(), ids->end());
   }
   Ids known;
   for (const auto& [id, progress] : membership.progress) {
     known.insert(id);
     Require(progress.is_learner == Contains(now.learners, id),
-            "the progress says otherwise who is a learner");
+            "Progress::is_learner disagrees with the configuration");
   }
-  Require(known == members, "not the members have a progress");
-  Require(CheckMembership(membership).has_value(), "it is not sound");
+  Require(known == members,
+          "the progress map does not hold exactly the members");
+  Require(CheckMembership(membership).has_value(),
+          "the new configuration fails CheckMembership");
 }
 
 void CheckRestore(const Membership& membership) {
   const ConfState state = ToConfState(membership.configuration);
   const Result<Membership> restored = Restore(state, 9, kLimits);
-  Require(restored.has_value(), "its ConfState is refused");
+  Require(restored.has_value(),
+          "Restore rejected the ConfState of a valid configuration");
   Require(restored->configuration == membership.configuration,
-          "its ConfState leads elsewhere");
+          "the configuration changed in a ConfState round trip");
   Require(Equivalent(state, ToConfState(restored->configuration)),
-          "its ConfState is not its own equal");
+          "the restored ConfState is not equivalent to the original");
 }
 
 class Source {
@@ -134,24 +137,28 @@ void Run(Source& source) {
     const bool was_joint = before.configuration.voters.joint();
     const Result<Membership> next =
         Changer(membership, 1 + i, kLimits).Apply(change);
-    Require(membership == before, "a change was made in place");
+    Require(membership == before,
+            "the changer modified its input configuration");
     if (!next) {
       Require(next.error().code == ErrorCode::kBadConfChange,
-              "refused for another reason");
+              "a rejected change has an error code other than kBadConfChange");
       Require(!was_joint || !change.LeavesJoint(),
-              "leaving a joint configuration is refused");
+              "a request to leave a joint configuration was rejected");
       continue;
     }
     const bool is_joint = next->configuration.voters.joint();
     if (was_joint) {
-      Require(!is_joint, "a joint configuration follows a joint one");
+      Require(
+          !is_joint,
+          "a change to a joint configuration did not leave joint consensus");
       model.Leave();
     } else {
       if (is_joint) model.outgoing = model.voters;
       for (const ConfChangeSingle& single : change.changes) model.Make(single);
     }
-    Require(!model.voters.empty(), "nobody votes any more");
-    Require(model.IsOf(next->configuration), "another change was made");
+    Require(!model.voters.empty(), "an accepted change removed all voters");
+    Require(model.IsOf(next->configuration),
+            "the new configuration differs from the model's");
     membership = *next;
     CheckLists(membership);
     CheckRestore(membership);

@@ -69,17 +69,22 @@ class Follower {
   }
 
   void Check() {
-    Require(log_.committed() == committed_, "another index is committed");
-    Require(log_.applied() <= log_.applying(), "applied is beyond applying");
-    Require(log_.applying() <= committed_, "applying is beyond committed");
-    Require(log_.FirstIndex() == First(), "the log begins elsewhere");
+    Require(log_.committed() == committed_,
+            "the commit index differs from the model's");
+    Require(log_.applied() <= log_.applying(),
+            "the applied index exceeds the applying index");
+    Require(log_.applying() <= committed_,
+            "the applying index exceeds the commit index");
+    Require(log_.FirstIndex() == First(),
+            "the log's first index differs from the model's");
     Require(log_.LastEntryId() == (EntryId{TermAt(last()), last()}),
-            "the log ends elsewhere");
+            "the log's last index or term differs from the model's");
     for (Index index = First() - 1; index <= last(); ++index) {
       const auto term = log_.TermAt(index);
       Require(term && *term == TermAt(index), "an entry has another term");
     }
-    Require(!log_.TermAt(last() + 1), "there is an entry too many");
+    Require(!log_.TermAt(last() + 1),
+            "the log has an entry past its last index");
     EntryList all;
     if (First() <= last()) {
       Require(log_.Slice(First(), last() + 1, kUnlimited, all).has_value(),
@@ -88,7 +93,7 @@ class Follower {
     Require(std::equal(all.begin(), all.end(),
                        entries_.begin() + static_cast<ptrdiff_t>(First() - 1),
                        entries_.end()),
-            "other entries are read");
+            "the log's entries differ from the model's");
     CheckDisk();
   }
 
@@ -159,7 +164,7 @@ class Follower {
       expected = until;
     }
     Require(log_.MaybeAppend(previous, sent, commit) == expected,
-            "another answer to an append");
+            "the result of an append differs from the model's");
   }
 
   void InstallSnapshot() {
@@ -193,7 +198,7 @@ class Follower {
     Writing& writing = to_write_.front();
     if (writing.snapshot != nullptr) {
       Require(storage_.ApplySnapshot(writing.snapshot).has_value(),
-              "a snapshot is handed out too late");
+              "the storage rejected a pending snapshot as out of date");
     }
     storage_.Append(writing.entries);
     written_.push_back(std::move(writing));
@@ -218,9 +223,9 @@ class Follower {
     for (const Entry& entry : next) {
       const auto place = static_cast<size_t>(&entry - next.data());
       Require(entry == entries_[log_.applying() + place],
-              "another entry is applied");
+              "an applied entry differs from the model's");
       Require(storage_.TermAt(entry.index) == entry.term,
-              "what is applied is not durable");
+              "an applied entry is not in stable storage");
     }
     if (next.empty()) return;
     log_.AcceptApplying(next.back().index, next.size(), false);
@@ -233,16 +238,17 @@ class Follower {
     if (end < storage_.FirstIndex()) return;
     Require(storage_.Compact(source_.Between(storage_.FirstIndex(), end))
                 .has_value(),
-            "the storage refuses to compact");
+            "the storage failed to compact applied entries");
   }
 
   void CheckDisk() const {
     if (log_.HasPendingSnapshot()) return;
     const Index until = log_.unstable().offset() - 1;
-    Require(storage_.LastIndex() >= until, "what is stable is not durable");
+    Require(storage_.LastIndex() >= until,
+            "an entry marked stable is missing from storage");
     for (Index i = storage_.FirstIndex() - 1; i <= until; ++i) {
       Require(storage_.TermAt(i) == TermAt(i),
-              "something else than what is stable is durable");
+              "an entry marked stable has a different term in storage");
     }
   }
 

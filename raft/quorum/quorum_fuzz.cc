@@ -97,16 +97,17 @@ void Check(const JointVoters& voters, const Case& now) {
   const auto acked = [&](NodeId id) { return now.acked[id]; };
   const auto vote = [&](NodeId id) { return now.votes[id]; };
   Require(CommittedIndex(voters, acked) == NaiveCommitted(voters, now),
-          "another index is committed");
+          "the commit index differs from the model's");
   Require(ResultOfVotes(voters, vote) == NaiveResult(voters, now),
-          "the votes decide otherwise");
+          "the vote result differs from the model's");
   for (NodeId id = 0; id <= kIds + 1; ++id) {
     const auto in = [id](const IdList& ids) {
       return Count(ids, [id](NodeId other) { return other == id; }) != 0;
     };
     Require(voters.Contains(id) == (in(voters.incoming) || in(voters.outgoing)),
-            "Contains is wrong");
-    Require(in(voters.All()) == voters.Contains(id), "All is wrong");
+            "JointVoters::Contains disagrees with the voter lists");
+    Require(in(voters.All()) == voters.Contains(id),
+            "JointVoters::All is not the union of the voter lists");
   }
 }
 

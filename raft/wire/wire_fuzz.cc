@@ -23,21 +23,24 @@ void Check(std::string_view bytes, Result<T> (*decode)(std::string_view)) {
   if (!value) {
     RAFT_CHECK(value.error().code == ErrorCode::kBadBytes &&
                    !value.error().detail.empty(),
-               "bytes were refused without a reason");
+               "a decoding error has the wrong code or an empty message");
     return;
   }
   decltype(ToModel(*value)) model;
   RAFT_CHECK(model.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())),
-             "protobuf refuses what was accepted");
-  RAFT_CHECK(FromModel(model) == *value, "protobuf reads something else: {}",
+             "protobuf rejects bytes that the codec accepted");
+  RAFT_CHECK(FromModel(model) == *value,
+             "protobuf and the codec decode different values: {}",
              model.ShortDebugString());
   const std::string encoded = Encode(*value);
   RAFT_CHECK(encoded.size() == EncodedSize(*value),
-             "{} bytes were encoded in {}", EncodedSize(*value),
-             encoded.size());
+             "EncodedSize returned {}, but the encoding has {} bytes",
+             EncodedSize(*value), encoded.size());
   RAFT_CHECK(encoded == ToModel(*value).SerializeAsString(),
-             "protobuf writes other bytes: {}", model.ShortDebugString());
-  RAFT_CHECK(decode(encoded) == value, "not what was encoded: {}",
+             "protobuf and the codec encode different bytes: {}",
+             model.ShortDebugString());
+  RAFT_CHECK(decode(encoded) == value,
+             "the value changed in a codec round trip: {}",
              model.ShortDebugString());
 }
 
@@ -49,7 +52,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   raft::wire::Check(bytes, raft::wire::DecodeMessage);
   RAFT_CHECK(raft::wire::TakeMessage(raft::ByteString(bytes)) ==
                  raft::wire::DecodeMessage(bytes),
-             "bytes that are given away are read as something else");
+             "TakeMessage and DecodeMessage return different results");
   raft::wire::Check(bytes, raft::wire::DecodeSnapshot);
   raft::wire::Check(bytes, raft::wire::DecodeConfChange);
   raft::wire::Check(bytes, raft::wire::DecodeConfChangeV2);

@@ -41,7 +41,7 @@ std::vector<Message> Check(const Reader& fresh, std::string_view bytes,
                            size_t piece) {
   Read whole = ReadAll(fresh, bytes, bytes.size() + 1);
   RAFT_CHECK(ReadAll(fresh, bytes, piece) == whole,
-             "it depends on how it is cut");
+             "the parse result depends on how the input is split into chunks");
   return std::move(whole.messages);
 }
 
@@ -70,7 +70,7 @@ void Run(std::string_view bytes) {
   const std::vector<Message> sent = Check(messages, bytes, piece);
   for (const Message& message : sent) AppendMessageFrame(message, written);
   RAFT_CHECK(ReadAll(messages, written, piece) == (Read{sent, {}}),
-             "messages are read back as others");
+             "messages changed in a stream round trip");
 
   const AppendStreamReader appends(kPeer, kOwn, kFrameBytesMax);
   std::vector<Message> appended;
@@ -81,7 +81,7 @@ void Run(std::string_view bytes) {
   written.clear();
   for (const Message& message : appended) writer.Write(message, written);
   RAFT_CHECK(ReadAll(appends, written, piece) == (Read{appended, {}}),
-             "appends are read back as others");
+             "append messages changed in a stream round trip");
 }
 
 }  // namespace

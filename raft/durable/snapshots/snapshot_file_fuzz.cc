@@ -21,14 +21,15 @@ namespace {
 void Check(std::string_view bytes, EntryId end) {
   const Result<Snapshot> snapshot = DecodeSnapshotFile(ByteString(bytes), end);
   if (!snapshot) {
-    RAFT_CHECK(!snapshot.error().detail.empty(), "refused without a reason");
+    RAFT_CHECK(!snapshot.error().detail.empty(),
+               "a snapshot file was rejected with an empty error message");
     return;
   }
   RAFT_CHECK(snapshot->index == end.index && snapshot->term == end.term,
-             "another snapshot than its name says");
+             "the snapshot's index or term differs from its file name");
   ByteString written(EncodeSnapshotFile(*snapshot));
   RAFT_CHECK(DecodeSnapshotFile(std::move(written), end) == snapshot,
-             "another snapshot is read after it was written again");
+             "the snapshot changed in a round trip");
 }
 
 // The file that holds `data`, with the right checksum.

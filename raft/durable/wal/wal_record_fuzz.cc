@@ -33,12 +33,13 @@ void CheckData(std::string_view bytes, std::string_view exception, bool flat,
   if (!value) return;
   std::string again;
   append(*value, again);
-  RAFT_CHECK(parse(again) == value, "another value is read back");
+  RAFT_CHECK(parse(again) == value,
+             "a record's payload changed in a round trip");
   again += exception;
   RAFT_CHECK(flat ? IsSubsequence(bytes, again) : bytes.size() <= again.size(),
-             "other bytes are written for what was read");
+             "a re-encoded payload differs by more than omitted fields");
   RAFT_CHECK(bytes.size() != again.size() || bytes == again,
-             "nothing was omitted, and other bytes are written");
+             "a re-encoded payload has the same size but different bytes");
 }
 
 void CheckRecord(std::string_view bytes) {
@@ -52,7 +53,7 @@ void CheckRecord(std::string_view bytes) {
   std::string again;
   AppendRecord(*record, again);
   RAFT_CHECK(again == bytes && again.size() == RecordSize(*record),
-             "another record is written for the one that was read");
+             "a re-encoded record has different bytes or the wrong size");
   if (record->data) CheckRecord(*record->data);
 }
 
@@ -62,7 +63,7 @@ void CheckFrame(std::string_view bytes) {
   std::string again;
   AppendFrame(frame.record, again);
   RAFT_CHECK(again == bytes.substr(0, frame.length.total()),
-             "another frame is written for the one that was read");
+             "a re-encoded frame differs from the input");
   CheckRecord(frame.record);
 }
 

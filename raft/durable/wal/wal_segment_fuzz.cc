@@ -73,17 +73,21 @@ void Check(const Choice& choice, std::string_view file) {
     std::string frame;
     AppendRecord(record->record, bytes);
     AppendFrame(bytes, frame);
-    RAFT_CHECK(record->begin == end && record->end <= file.size() &&
-                   frame == file.substr(end, record->end - end),
-               "another frame is written for the one at {}", end);
+    RAFT_CHECK(
+        record->begin == end && record->end <= file.size() &&
+            frame == file.substr(end, record->end - end),
+        "the frame at offset {} has wrong bounds or re-encodes differently",
+        end);
     end = record->end;
     if (!contents.Add(*record).empty()) return;
   }
-  RAFT_CHECK(reader.position() == end, "it stops at {} instead of {}",
+  RAFT_CHECK(reader.position() == end,
+             "the segment reader stopped at offset {} instead of {}",
              reader.position(), end);
   (void)contents.Judge();
   if (reader.why().empty()) {
-    RAFT_CHECK(AllZeros(file.substr(end)), "something is behind the end");
+    RAFT_CHECK(AllZeros(file.substr(end)),
+               "non-zero bytes follow a clean end of the segment");
     return;
   }
   const auto why_not =
@@ -92,7 +96,8 @@ void Check(const Choice& choice, std::string_view file) {
                   .sequence = choice.sequence,
                   .number = reader.number(),
                   .after_a_mark = reader.last_mark().has_value()});
-  RAFT_CHECK(!why_not || !why_not->empty(), "damage without a reason");
+  RAFT_CHECK(!why_not || !why_not->empty(),
+             "corruption was reported with an empty reason");
 }
 
 }  // namespace

@@ -11,10 +11,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto put =
       kv::DecodeGob({reinterpret_cast<const char*>(data), size});
   if (!put) {
-    RAFT_CHECK(put.error().Text().starts_with("gob: "), "no reason");
+    RAFT_CHECK(put.error().Text().starts_with("gob: "),
+               "the decoding error lacks the gob prefix");
     return 0;
   }
   const auto again = kv::DecodeGob(kv::EncodeGob(*put));
-  RAFT_CHECK(again.has_value() && *again == *put, "read back as another");
+  RAFT_CHECK(again.has_value() && *again == *put,
+             "the put changed in a gob round trip");
   return 0;
 }

@@ -16,7 +16,7 @@ namespace {
 
 void CheckRefusal(const raft::Error& error) {
   RAFT_CHECK(error.code == raft::ErrorCode::kBadBytes && !error.detail.empty(),
-             "bytes were refused without a reason");
+             "a decoding error has the wrong code or an empty message");
 }
 
 uint64_t FingerprintOf(const Store& store) {
@@ -28,17 +28,19 @@ uint64_t FingerprintOf(const Store& store) {
 void CheckCommand(std::string_view bytes) {
   const raft::Result<Command> command = Decode(bytes);
   if (!command) return CheckRefusal(command.error());
-  RAFT_CHECK(Encode(*command) == bytes, "a command has two encodings");
+  RAFT_CHECK(Encode(*command) == bytes,
+             "a re-encoded command differs from the input");
   Store store;
   const Outcome first = store.Apply(*command);
   RAFT_CHECK(command->sequence == 0 || store.Apply(*command) == first,
-             "a repetition has another outcome");
+             "a retried command returned a different result");
 }
 
 void CheckStore(std::string_view bytes) {
   raft::Result<Store> store = Store::Restore(bytes);
   if (!store) return CheckRefusal(store.error());
-  RAFT_CHECK(store->Snapshot().view() == bytes, "a store has two snapshots");
+  RAFT_CHECK(store->Snapshot().view() == bytes,
+             "a restored store's snapshot differs from the input");
   Command put;
   put.client = 1;
   put.sequence = UINT64_MAX;
@@ -48,7 +50,7 @@ void CheckStore(std::string_view bytes) {
   const raft::Payload image = store->Snapshot();
   const raft::Result<Store> again = Store::Restore(image.view());
   RAFT_CHECK(again.has_value() && *again == *store,
-             "a snapshot restores another store");
+             "the store changed in a snapshot round trip");
   RAFT_CHECK(FingerprintOf(*again) == FingerprintOf(*store),
              "equal stores have different fingerprints");
 }

@@ -44,15 +44,16 @@ void Check(const raft::http::Request& request, bool compatible) {
   if (call) call = WithBody(*std::move(call), request.body, compatible);
   if (!call) {
     RAFT_CHECK(call.error().status / 100 == 4 && call.error().body.size() > 1,
-               "a request was refused without a reason");
+               "a rejected request lacks a 4xx status or an error message");
     return;
   }
   const Command& command = call->command;
-  RAFT_CHECK(Decode(Encode(command)) == command, "it is read as another");
+  RAFT_CHECK(Decode(Encode(command)) == command,
+             "the command changed in a round trip");
   RAFT_CHECK(PercentDecode(PercentEncode(command.expected)) == command.expected,
-             "a tag is read as another");
+             "the expected value changed in a percent-encoding round trip");
   RAFT_CHECK(!compatible || command.kind == Command::Kind::kPut,
-             "raftexample's members do not know that");
+             "raftexample mode accepted a command other than a put");
 }
 
 }  // namespace

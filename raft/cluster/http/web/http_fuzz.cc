@@ -61,6 +61,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1,
                                size - 1);
   RAFT_CHECK(ReadAll(of, bytes, piece) == ReadAll(of, bytes, size),
-             "it depends on how it is cut");
+             "the parse result depends on how the input is split into chunks");
   return 0;
 }
