@@ -17,7 +17,8 @@ TERMINAL_SECONDS = 0.5
 def totals(campaign):
     """Of all engines, in a line."""
     done, elapsed = campaign.done, max(campaign.elapsed(), 0.1)
-    return (f"{done['runs']} runs  {short(done['actions'])} actions  "
+    return (f"{wording.count(done['runs'], 'run')}  "
+            f"{short(done['actions'])} actions  "
             f"{short(done['actions'] / elapsed)}/s  "
             f"{len(campaign.known)} features  "
             f"{wording.count(len(campaign.fallen), 'violation')}"
@@ -41,7 +42,7 @@ def table(campaign):
     yield totals(campaign)
     for name, share, rate, row in engines(campaign):
         found = row and (f"{rate:>9} {row['new']:>7} new features "
-                         f"{row['falls']:>3} violations")
+                         f"{wording.count(row['falls'], 'violation'):>14}")
         yield f"  {name:<26} {share:>4}{found or ''}"
 
 

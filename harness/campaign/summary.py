@@ -22,8 +22,9 @@ def work(run):
            f"({actions / seconds:,.0f} actions/s)")
     for name, row in sorted(run["engines"].items()):
         rate = short(row["actions"] / max(row["seconds"], 0.1))
-        yield (f"  {name:<26} {row['runs']:>9} runs {short(row['actions']):>8} "
-               f"actions {rate:>7}/s {row['new']:>6} new features")
+        yield (f"  {name:<26} {wording.count(row['runs'], 'run'):>16} "
+               f"{short(row['actions']):>8} actions {rate:>7}/s "
+               f"{row['new']:>6} new features")
     if run["how"] == runs.INTERRUPTED:
         yield f"{colours.bad('INTERRUPTED')}: the campaign stopped early"
 
