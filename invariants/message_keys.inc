@@ -196,7 +196,7 @@
 // raft/behaviour/impossible_fuzz.cc
 {"impossible_fuzz-1", "the core did not reject an impossible message"},
 {"impossible_fuzz-2", "a rejected message changed the core's state"},
-{"impossible_fuzz-3", "the short cut leads elsewhere"},
+{"impossible_fuzz-3", "StepFrequent disagrees with Step"},
 {"impossible_fuzz-4", "RawNode accepted an impossible message"},
 {"impossible_fuzz-5", "a rejected message changed RawNode's state"},
 

@@ -108,7 +108,7 @@ void Check(const Message& message, Node& node) {
   Raft quick(before, node.storage);
   Require(
       quick.StepFrequent(message) ? stepped && quick == core : quick == before,
-      message, "the short cut leads elsewhere");
+      message, "StepFrequent disagrees with Step");
 
   RawNode copy(node.raw(), node.storage);
   const auto taken = copy.Step(Message(message));
