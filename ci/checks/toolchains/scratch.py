@@ -71,7 +71,7 @@ class ScratchTest(unittest.TestCase):
                            bazel: Sequence[str | pathlib.Path]) -> None:
         """Removes a workspace's outputs and server when the class ends."""
         cls.addClassCleanup(subprocess.run, (*bazel, "clean", "--expunge"),
-                            cwd=folder, check=False, capture_output=True)
+                            cwd=folder, check=False, capture_output=True, text=True)
 
 
 def main() -> None:
