@@ -11,7 +11,7 @@
 #include <vector>
 
 // The paths of the program's test files, each followed by a space.
-extern const char kUnitTestFiles[];
+extern const char kUnitTestFiles[];  // NOLINT(readability-identifier-naming)
 
 namespace {
 
