@@ -5,4 +5,8 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export PYTHONPATH=$root${PYTHONPATH:+:$PYTHONPATH}
 # ci/setup creates this link if the checkout uses conda-forge, possibly later.
-[[ $PATH == "$root/out/conda/bin:"* ]] || export PATH=$root/out/conda/bin:$PATH
+# Tests already have its target on PATH, and may put fakes before it.
+if [[ :$PATH: != *":$root/out/conda/bin:"* &&
+  :$PATH: != *":$(readlink "$root/out/conda" 2>/dev/null || echo none)/bin:"* ]]; then
+  export PATH=$root/out/conda/bin:$PATH
+fi
