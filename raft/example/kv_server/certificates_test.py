@@ -50,9 +50,15 @@ class Authority:
         self.make("req", "-nodes", "-subj", f"/CN={name}", "-newkey", "ec",
                   "-pkeyopt", "ec_paramgen_curve:P-256", "-keyout", key,
                   "-addext", "subjectAltName=IP:127.0.0.1", "-out", wish)
+        validity = ["-days", str(days)]
+        # Later versions of OpenSSL refuse negative days, and take dates.
+        if days < 0 and b"-not_after" in subprocess.check_output(
+                ["openssl", "x509", "-help"], stderr=subprocess.STDOUT):
+            validity = ["-not_before", "20200101000000Z",
+                        "-not_after", "20200102000000Z"]
         self.make("x509", "-req", "-in", wish, "-copy_extensions", "copy",
-                  "-CA", self.certificate, "-CAkey", self.key, "-days",
-                  str(days), "-out", certificate)
+                  "-CA", self.certificate, "-CAkey", self.key, *validity,
+                  "-out", certificate)
         return certificate, key
 
 
