@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <boost/beast/http/status.hpp>
+#include <ostream>  // Boost 1.91 needs it with libc++.
 
 #include "raft/base/check.h"
 
