@@ -16,6 +16,7 @@ import unittest
 from ci.linting import tools
 
 COPIED = ("ci/lint", "ci/setup", "ci/env.sh", "ci/run_module.sh",
+          "ci/toolchain.sh",
           "ci/__init__.py", "ci/linting/__init__.py", "ci/linting/command.py",
           "ci/linting/linters.py", "ci/linting/sources.py",
           "ci/linting/tools.py", "harness/support/children.py",
