@@ -12,7 +12,7 @@ class EmbedderTest(scratch.ScratchTest):
         super().setUpClass()
         call(ROOT, "ci/setup", "--build")
         git = ("git", "-c", "user.name=test", "-c", "user.email=test@localhost")
-        for words in (("init",), ("add", "--all", "--force"), ("commit", "-m", "Test")):
+        for words in (("add", "--all"), ("commit", "--allow-empty", "-m", "Test")):
             call(cls.checkout, *git, *words)
         commit = call(cls.checkout, "git", "rev-parse", "HEAD").strip()
         cls.embedder = cls.scratch / "embedder"

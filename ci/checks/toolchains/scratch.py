@@ -1,13 +1,12 @@
 """Scratch copies of the checkout and embedding workspaces, for build tests."""
 
-import os
 import pathlib
-import shutil
 import subprocess
 import tempfile
 import unittest
 from collections.abc import Sequence
 
+from ci.checks.manual.session import copy_checkout
 from harness.support.paths import ROOT
 
 
@@ -15,16 +14,6 @@ def write(folder: pathlib.Path, files: dict[str, str]) -> None:
     for name, text in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_text(text)
-
-
-def copy_checkout(to: pathlib.Path) -> None:
-    """Copies the tracked files, with their uncommitted changes."""
-    listed = subprocess.run(("git", "ls-files", "-z"), cwd=ROOT, check=True,
-                            stdout=subprocess.PIPE).stdout
-    for name in os.fsdecode(listed).split("\0")[:-1]:
-        if (ROOT / name).exists():
-            (to / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(ROOT / name, to / name)
 
 
 def example(name: str, **values: object) -> str:
@@ -64,7 +53,7 @@ class ScratchTest(unittest.TestCase):
         folder = cls.enterClassContext(tempfile.TemporaryDirectory())
         cls.scratch = pathlib.Path(folder).resolve()
         cls.checkout = cls.scratch / "checkout"
-        copy_checkout(cls.checkout)
+        copy_checkout(ROOT, cls.checkout)
 
     @classmethod
     def expunge_afterwards(cls, folder: pathlib.Path,
