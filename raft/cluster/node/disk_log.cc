@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <optional>
-#include <random>
 #include <utility>
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/identity_file.h"
-#include "raft/cluster/node/name_thread.h"
 #include "raft/confchange/founding.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/reserve/reserve_file_system.h"
@@ -40,10 +38,14 @@ durable::DiskBirth BirthOf(std::span<const Peer> founders) {
 Result<std::unique_ptr<DiskLog>> DiskLog::Open(
     durable::DiskOptions options, const MakeFiles& make_files,
     std::span<const Peer> founders) {
-  if (options.log.number == 0) {
-    std::random_device random;
-    options.log.number = uint64_t{random()} << 32 | random();
-  }
+  return Open(std::move(options), make_files, founders, ThreadExecutor());
+}
+
+Result<std::unique_ptr<DiskLog>> DiskLog::Open(durable::DiskOptions options,
+                                               const MakeFiles& make_files,
+                                               std::span<const Peer> founders,
+                                               Executor& executor) {
+  if (options.log.number == 0) options.log.number = executor.Random();
   const auto reserve =
       std::make_shared<durable::DiskReserve>(make_files(), options);
   const auto with_reserve = [&] {
@@ -67,13 +69,14 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(
   }
   return std::unique_ptr<DiskLog>(new DiskLog(
       std::move(files), options.snapshot_directory, std::move(halves),
-      std::move(disk->warnings), *std::move(identity)));
+      std::move(disk->warnings), *std::move(identity), executor));
 }
 
 DiskLog::DiskLog(Files files, std::string snapshot_directory,
                  durable::DiskHalves halves, std::vector<std::string> warnings,
-                 std::optional<std::string> identity)
-    : files_(std::move(files)),
+                 std::optional<std::string> identity, Executor& executor)
+    : executor_(executor),
+      files_(std::move(files)),
       snapshot_directory_(std::move(snapshot_directory)),
       warnings_(std::move(warnings)),
       identity_(std::move(identity)),
@@ -81,6 +84,7 @@ DiskLog::DiskLog(Files files, std::string snapshot_directory,
       appender_(std::move(halves.writer)),
       low_on_space_(files_.reserve->Refill()),
       append_(
+          executor, kAppendWorker,
           [this] {
             if (append_failure_) return;
             if (!appender_.empty()) Answer(appender_.Finish());
@@ -90,7 +94,9 @@ DiskLog::DiskLog(Files files, std::string snapshot_directory,
             append_failure_ = error;
             ReportFailure(error);
           }),
-      reader_([] {}, [this](const Error& error) { ReportFailure(error); }) {}
+      reader_(
+          executor, kReadWorker, [] {},
+          [this](const Error& error) { ReportFailure(error); }) {}
 
 DiskLog::~DiskLog() {
   reader_.Close();
@@ -104,8 +110,6 @@ void DiskLog::Start(Worker& loop, Written written) {
              snapshot_directory_);
   loop_ = &loop;
   written_ = std::move(written);
-  append_.Post([] { NameThread("raft-append"); });
-  reader_.Post([] { NameThread("raft-read"); });
 }
 
 Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
@@ -196,7 +200,7 @@ void DiskLog::Turn(Index applied, bool outdated) {
   applied_ = applied;
   view_.SetApplied(applied);
   view_.Rest();
-  const auto now = std::chrono::steady_clock::now();
+  const auto now = executor_.Now();
   if (now >= next_space_check_ && !space_check_posted_.exchange(true)) {
     next_space_check_ = now + kSpaceCheckInterval;
     append_.Post([this] {

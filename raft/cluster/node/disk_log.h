@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/executor.h"
 #include "raft/cluster/node/lean_view.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/worker.h"
@@ -45,6 +46,11 @@ class DiskLog : public LogStore {
   static Result<std::unique_ptr<DiskLog>> Open(
       durable::DiskOptions options, const MakeFiles& make_files,
       std::span<const Peer> founders = {});
+  // The same, with the workers, time and randomness of `executor`.
+  static Result<std::unique_ptr<DiskLog>> Open(durable::DiskOptions options,
+                                               const MakeFiles& make_files,
+                                               std::span<const Peer> founders,
+                                               Executor& executor);
   // Waits for the disk.
   ~DiskLog() override;
 
@@ -80,7 +86,7 @@ class DiskLog : public LogStore {
 
   DiskLog(Files files, std::string snapshot_directory,
           durable::DiskHalves halves, std::vector<std::string> warnings,
-          std::optional<std::string> identity);
+          std::optional<std::string> identity, Executor& executor);
   void ReadSnapshot(EntryId end);
   // In the append thread.
   void Answer(durable::DiskAnswer answer);
@@ -92,6 +98,7 @@ class DiskLog : public LogStore {
   // In the append or the reader thread: stops the node.
   void ReportFailure(const Error& error);
 
+  Executor& executor_;
   const Files files_;
   const std::string snapshot_directory_;
   const std::vector<std::string> warnings_;
@@ -104,8 +111,8 @@ class DiskLog : public LogStore {
   Written written_;
   std::atomic<bool> low_on_space_ = false;
   std::atomic<bool> space_check_posted_ = false;
-  std::chrono::steady_clock::time_point next_space_check_;  // The loop's.
-  Index applied_ = 0;                                       // The loop's.
+  std::chrono::nanoseconds next_space_check_{0};  // The loop's.
+  Index applied_ = 0;                             // The loop's.
   // The append thread's: DropKeptLog would forget entries.
   bool may_drop_kept_log_ = false;
   Worker append_;

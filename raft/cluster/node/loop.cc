@@ -1,10 +1,10 @@
 #include "raft/cluster/node/loop.h"
 
 #include <algorithm>
-#include <random>
 #include <string>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/executor.h"
 #include "raft/wire/conf_change_codec.h"
 
 namespace raft {
@@ -21,8 +21,7 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
       applier_(machine),
       no_identity_(options.config.id, {}, 1),
       identity_(identity != nullptr ? *identity : no_identity_) {
-  std::random_device random;
-  life_ = uint64_t{random()} << 32 | random();
+  life_ = options.executor->Random();
 }
 
 void Loop::Begin() {

@@ -2,12 +2,10 @@
 
 #include <algorithm>
 #include <condition_variable>
-#include <random>
 #include <utility>
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/immediate_answers.h"
-#include "raft/cluster/node/name_thread.h"
 
 namespace raft {
 namespace {
@@ -66,8 +64,7 @@ void FitToTransport(NodeOptions& options, const TransportLimits& limits) {
 
 // A new directory id is durable before any peer sees it.
 Result<IdentityRecord> LoadIdentity(const NodeOptions& options, LogStore& log) {
-  std::random_device random;
-  const uint64_t directory = uint64_t{random()} << 32 | random() | 1;
+  const uint64_t directory = options.executor->Random() | 1;
   const std::optional<std::string> stored = log.identity();
   Result<IdentityRecord> record =
       InitialIdentity(options, stored, log.view().LastIndex() == 0,
@@ -100,6 +97,12 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
                                           PeerTransport& transport,
                                           StateMachine& machine) {
   RAFT_CHECK(log != nullptr, "node {:x} has no log", options.config.id);
+  if (options.executor == nullptr) {
+    return raft::Fail(ErrorCode::kBadConfig, "the executor is null");
+  }
+  if (options.clock == nullptr) {
+    options.clock = [executor = options.executor] { return executor->Now(); };
+  }
   FitToTransport(options, transport.limits());
   if (options.old_changes) options.identity = IdentityMode::kOff;
   if (options.watcher != nullptr) {
@@ -138,14 +141,17 @@ Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
       identity_(options_.config.id, std::move(identity),
                 RefusalTicks(options_)),
       log_(std::move(log)),
-      pictures_([] {}, stop_on_exception_),
-      apply_([] {},
-             [this](const Error& error) {
-               loop_->MachineThrew(error);
-               stop_on_exception_(error);
-             }),
-      loop_thread_([this] { loop_->Work(); },
-                   [this](const Error& error) { loop_->Abort(error); }) {
+      pictures_(
+          *options_.executor, kSnapshotWorker, [] {}, stop_on_exception_),
+      apply_(
+          *options_.executor, kApplyWorker, [] {},
+          [this](const Error& error) {
+            loop_->MachineThrew(error);
+            stop_on_exception_(error);
+          }),
+      loop_thread_(
+          *options_.executor, kLoopWorker, [this] { loop_->Work(); },
+          [this](const Error& error) { loop_->Abort(error); }) {
   loop_ = std::make_unique<Loop>(
       options_, std::move(driver), *log_, transport_, machine,
       Workers{loop_thread_, apply_, pictures_}, &identity_);
@@ -155,16 +161,12 @@ Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
 
 // The state machine may tell the transport of members from now on.
 void Node::Run() {
-  loop_thread_.Post([] { NameThread("raft-loop"); });
-  apply_.Post([] { NameThread("raft-apply"); });
-  pictures_.Post([] { NameThread("raft-snapshot"); });
   loop_thread_.Post([this] { loop_->Begin(); });
   if (options_.tick.count() == 0) return;
   loop_thread_.Post(
       [this] { stopwatch_.emplace(options_.tick, options_.clock); });
-  pulse_.emplace(options_.tick, [this] {
-    loop_thread_.Post([this] { LetTimePass(); });
-  });
+  pulse_ = options_.executor->NewTimer(
+      options_.tick, [this] { loop_thread_.Post([this] { LetTimePass(); }); });
 }
 
 void Node::LetTimePass() {

@@ -25,6 +25,7 @@
 #include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/clock.h"
 #include "raft/cluster/node/exceptions.h"
+#include "raft/cluster/node/executor.h"
 #include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/loop.h"
@@ -125,7 +126,7 @@ class Node : private Receiver {
   Worker apply_;
   Worker loop_thread_;
   std::optional<Stopwatch> stopwatch_;  // The loop's.
-  std::optional<Pulse> pulse_;
+  std::unique_ptr<PeriodicTimer> pulse_;
   std::once_flag stopped_;
 };
 

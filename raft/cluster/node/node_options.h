@@ -10,6 +10,7 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/clock.h"
+#include "raft/cluster/node/executor.h"
 #include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/watcher.h"
 #include "raft/core/config.h"
@@ -112,8 +113,11 @@ struct NodeOptions {
   std::function<Result<void>(std::string_view command, const LogLoad& load)>
       admit = nullptr;
 
-  // The clock that ticks are counted on.
-  TimeSource clock = TimeSinceBoot;
+  // The clock that ticks are counted on. Null: the executor's.
+  TimeSource clock = nullptr;
+  // Supplies the node's workers, timer, time and randomness. Never null. Pass
+  // the same one to DiskLog::Open.
+  Executor* executor = &ThreadExecutor();
 };
 
 }  // namespace raft

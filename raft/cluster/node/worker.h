@@ -4,12 +4,14 @@
 #include <chrono>
 #include <condition_variable>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <thread>
 #include <vector>
 
 #include "raft/base/move_only_function.h"
 #include "raft/cluster/node/exceptions.h"
+#include "raft/cluster/node/executor.h"
 
 namespace raft {
 
@@ -26,6 +28,9 @@ class Worker {
   explicit Worker(
       std::function<void()> after_round = [] {},
       OnException on_exception = nullptr);
+  // The same on `executor`. `name` is a literal of at most 15 characters.
+  Worker(Executor& executor, const char* name,
+         std::function<void()> after_round, OnException on_exception);
   // Closes it, and waits for its end.
   ~Worker();
   Worker(const Worker&) = delete;
@@ -41,21 +46,10 @@ class Worker {
   // Waits for the end, for as long as it takes. REQUIRES: another thread.
   void Join();
   // True if the caller is one of its tasks.
-  bool IsThisThread() const {
-    return std::this_thread::get_id() == thread_.get_id();
-  }
+  bool IsThisThread() const { return queue_->IsThisThread(); }
 
  private:
-  void Run();
-
-  const std::function<void()> after_round_;
-  const OnException on_exception_;
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<Task> tasks_;  // Under mutex_, as the next two.
-  bool closed_ = false;
-  bool ended_ = false;
-  std::thread thread_;
+  const std::unique_ptr<TaskQueue> queue_;
 };
 
 }  // namespace raft
