@@ -19,6 +19,7 @@ COPIED = ("ci/lint", "ci/setup", "ci/env.sh", "ci/run_module.sh",
           "ci/toolchain.sh",
           "ci/__init__.py", "ci/linting/__init__.py", "ci/linting/command.py",
           "ci/linting/linters.py", "ci/linting/sources.py",
+          "ci/linting/tidy.py",
           "ci/linting/tools.py", "harness/support/children.py",
           ".clang-format", ".clang-tidy", ".gitignore", "ruff.toml")
 GO = 'package main\n\nimport "fmt"\n\nfunc main() { fmt.Printf("%d", 1) }\n'
@@ -91,6 +92,22 @@ class LintTest(unittest.TestCase):
             [f"{linter} {path}" for path, (linter, _) in BAD.items()],
             done.stdout)
         self.expect(done, 1, "9 passed, 12 failed")
+
+    def test_findings_in_a_batch_are_those_of_the_files_alone(self):
+        def local(name):
+            return (f"namespace {{\nint One() {{ return 1; }}\n}}  // namespace\n"
+                    f"int {name}() {{ return One(); }}\n")
+
+        bad = {"a/null.cc": "int* Null() { return 0; }\n",
+               "a/name.h": "#pragma once\n\nint bad_name();\n",
+               "a/using_test.cc": "namespace n {\nclass C;\n}\nusing n::C;\n"}
+        good = {"a/first.cc": local("First"), "a/second.cc": local("Second"),
+                "a/good.h": "#pragma once\n\nint Good();\n"}
+        self.write(bad | good)
+        done = self.lint()
+        self.assertCountEqual(
+            re.findall(r"^failed: (.*)$", done.stdout, re.MULTILINE),
+            [f"clang-tidy {path}" for path in bad], done.stdout)
 
     def test_an_exempt_header_is_silent_even_when_included(self):
         self.write({"old/listed.h": "int  bad_name();\n",

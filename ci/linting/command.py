@@ -20,7 +20,7 @@ import os
 import pathlib
 import sys
 
-from ci.linting import linters, sources, tools
+from ci.linting import linters, sources, tidy, tools
 from harness.support import children
 
 
@@ -44,6 +44,13 @@ def run(checks: list[linters.Check], jobs: int) -> int:
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
         try:
+            batches = tidy.batches([check.path for check in checks
+                                    if check.linter == "clang-tidy"])
+            cleared = {("clang-tidy", path)
+                       for paths in pool.map(tidy.cleared, batches)
+                       for path in paths}
+            checks = [check for check in checks
+                      if (check.linter, check.path) not in cleared]
             for check, findings in zip(checks,
                                        pool.map(linters.Check.run, checks)):
                 if findings is not None:

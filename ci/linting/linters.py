@@ -1,54 +1,21 @@
 """The linters. Each takes a path and returns its findings, or None."""
 
 import dataclasses
-import hashlib
-import os
-import pathlib
 import re
 import threading
 from collections.abc import Callable
 
-from ci.linting import sources, tools
-from ci.linting.tools import ROOT, WORK, LintError, run
+from ci.linting import sources, tidy, tools
+from ci.linting.tidy import GENERATED
+from ci.linting.tools import ROOT, WORK, LintError, findings, run
 
-GENERATED = WORK / "generated"
-TIDY_PASSED = WORK / "clang-tidy-passed"
-# The static analyzer is off because it takes four times as long as the rest.
-# A header is checked as a file of its own, so exempt headers stay silent.
-TIDY = ("clang-tidy-19", "--quiet", "--checks=-clang-analyzer-*",
-        "--warnings-as-errors=*", "--header-filter=^$")
 GO_MAIN = re.compile(r"^func main\(", re.MULTILINE)
 
 _mypy_cache_lock = threading.Lock()
 
 
-def findings(*command: str | pathlib.Path, **env: str) -> str | None:
-    done = run(*command, env={**os.environ, **env})
-    return done.stdout.rstrip() if done.returncode != 0 else None
-
-
 def clang_format(path: str) -> str | None:
     return findings("clang-format-19", "--dry-run", "--Werror", path)
-
-
-def clang_tidy(path: str) -> str | None:
-    """Skips a file that passed with the same text, includes and rules."""
-    flags = ("-xc++-header" if path.endswith(".h") else "-xc++", "-std=c++23",
-             "-iquote", ".", "-iquote", str(GENERATED))
-    expanded = run("clang++-19", "-E", "-dD", *flags, path)
-    if expanded.returncode != 0:
-        return findings("clang++-19", "-fsyntax-only", *flags,
-                        path) or "the preprocessor failed"
-    inputs = (TIDY, run(TIDY[0], "--version").stdout, expanded.stdout,
-              (ROOT / ".clang-tidy").read_bytes(), (ROOT / path).read_bytes())
-    marker = TIDY_PASSED / hashlib.sha256(repr(inputs).encode()).hexdigest()
-    if marker.exists():
-        return None
-    found = findings(*TIDY, path, "--", *flags)
-    if found is None:
-        TIDY_PASSED.mkdir(exist_ok=True)
-        marker.touch()
-    return found
 
 
 def ruff(path: str) -> str | None:
@@ -86,7 +53,7 @@ def go_vet(path: str) -> str | None:
 
 
 LINTERS: dict[str, dict[str, Callable[[str], str | None]]] = {
-    "c++": {"clang-format": clang_format, "clang-tidy": clang_tidy},
+    "c++": {"clang-format": clang_format, "clang-tidy": tidy.check},
     "python": {"ruff": ruff, "mypy": mypy},
     "shell": {"shellcheck": shellcheck},
     "go": {"gofmt": gofmt, "go vet": go_vet},

@@ -1,5 +1,6 @@
 """Finds and installs the programs that ci/lint runs."""
 
+import os
 import pathlib
 import shutil
 import subprocess
@@ -22,6 +23,12 @@ def run(*command: str | pathlib.Path, env: dict[str, str] | None = None
     return children.run(command, cwd=ROOT, env=env, text=True,
                         errors="replace", stdin=subprocess.DEVNULL,
                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+
+def findings(*command: str | pathlib.Path, **env: str) -> str | None:
+    """Returns the output of a command if it fails."""
+    done = run(*command, env={**os.environ, **env})
+    return done.stdout.rstrip() if done.returncode != 0 else None
 
 
 def ruff() -> str | None:
