@@ -72,6 +72,8 @@ ROOMS = {
     "harness/trace": _ACTION,
     "harness/flags": [],
     "harness/launcher": [],
+    "harness/subject/kits/c": [],
+    "harness/subject/adapters/raftproof": _DRIVEN + ["harness/subject/kits/c"],
     "harness/lin": _TRACE + ["harness/flags"],
     "harness/strategy": _TRACE,
     "harness/view": _CHOSEN + ["harness/flags", "raft/cluster/recording"],
@@ -100,6 +102,7 @@ SEALED = {
         "harness/world/replica.",
         "harness/script/",
         "harness/bench/library_workload.",
+        "harness/subject/adapters/raftproof/",
     ],
     "raft/core/raft.h": ["raft/", "harness/world/replica.", "harness/script/"],
 }
