@@ -123,7 +123,6 @@ LONG_FILES = {
     "raft/example/kv/shared_map.h": 220,
     "invariants/all.cc": 450,
     "harness/script/interaction_commands.cc": 500,
-    "harness/world/replica.h": 220,
 }
 
 # The rooms that are a pair of files: their folder is their Bazel package.

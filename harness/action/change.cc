@@ -63,7 +63,7 @@ std::optional<raft::ConfChangeV2> Reconfiguration(const World& world,
   raft::ConfChangeV2 change;
   change.transition = static_cast<raft::ConfChangeTransition>(action.nth);
   const raft::Configuration& members =
-      world.replica(action.node).configuration();
+      world.member(action.node).configuration();
   for (raft::NodeId id = 1; id <= total; ++id) {
     const ConfChangeType now = PartOf(id, members);
     const ConfChangeType then = PartOf(id, voters, learners);
@@ -86,7 +86,7 @@ bool SomebodyAppendsAll(const Setup& setup) {
 bool MayBeAsked(const World& world, raft::NodeId node) {
   const Setup& setup = world.setup();
   if (!SomebodyAppendsAll(setup) || setup.overlapping_changes != 0) return true;
-  const Replica& replica = world.replica(node);
+  const Member& replica = world.member(node);
   if (!replica.leads()) return false;
   return !MustNotOverlap(world, node) || replica.UnappliedChanges() == 0;
 }
@@ -115,7 +115,7 @@ std::optional<raft::ConfChangeV2> ChangeOf(const World& world,
       return Reconfiguration(world, action);
     case Verb::kLeave:
       // Who appends all that it is asked for appends that, too.
-      if (!world.replica(action.node).configuration().voters.joint() &&
+      if (!world.member(action.node).configuration().voters.joint() &&
           !SomebodyAppendsAll(world.setup())) {
         return std::nullopt;
       }

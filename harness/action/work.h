@@ -12,16 +12,16 @@ namespace harness {
 
 struct Work {
   Verb verb;
-  bool (Replica::*can)() const;  // Whether a node has such work.
+  bool (Member::*can)() const;  // Whether a node has such work.
   void (Replica::*does)(Output& output);
 };
 
 // In the order in which it arises.
 inline constexpr auto kWork = std::to_array<Work>({
-    {Verb::kReady, &Replica::CanTake, &Replica::Take},
-    {Verb::kSync, &Replica::CanSync, &Replica::Sync},
-    {Verb::kHear, &Replica::CanHear, &Replica::Hear},
-    {Verb::kApply, &Replica::CanApply, &Replica::Apply},
+    {Verb::kReady, &Member::CanTake, &Replica::Take},
+    {Verb::kSync, &Member::CanSync, &Replica::Sync},
+    {Verb::kHear, &Member::CanHear, &Replica::Hear},
+    {Verb::kApply, &Member::CanApply, &Replica::Apply},
 });
 
 // Null if the verb is none of them.
@@ -35,7 +35,7 @@ constexpr const Work* FindWork(Verb verb) {
 constexpr bool IsWork(Verb verb) { return FindWork(verb) != nullptr; }
 
 // Of the work that a node has, what arose first; nothing if it has none.
-inline std::optional<Verb> OldestWork(const Replica& replica) {
+inline std::optional<Verb> OldestWork(const Member& replica) {
   const auto found = std::find_if(
       kWork.rbegin(), kWork.rend(),
       [&replica](const Work& work) { return (replica.*work.can)(); });

@@ -140,7 +140,7 @@ std::optional<Effect> Stepper::Make(const State& state, const Move& move,
   ++applied_;
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
     const auto& replica = parts_.replicas[state.replica(id)].replica;
-    if (world_.Share(id) != replica) world_.Put(replica);
+    if (&world_.replica(id) != replica.get()) world_.Put(replica);
   }
   const RestPart& rest = parts_.rests[state.rest()];
   world_.ghost = parts_.ghosts[state.ghost()];

@@ -53,7 +53,7 @@ class Changes {
     const uint64_t nodes = world.setup().total();
     shown_.resize(nodes);
     for (uint64_t i = 0; i < nodes; ++i) {
-      std::string now = world.replica(i + 1).Describe();
+      std::string now = world.member(i + 1).Describe();
       if (now == shown_[i]) continue;
       fmt::print("{}\n", now);
       shown_[i] = std::move(now);

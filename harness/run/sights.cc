@@ -90,7 +90,7 @@ std::string MilestoneOf(uint64_t number) {
 void AddMeeting(const World& world, const Action& action,
                 std::vector<Feature>& features) {
   if (action.verb != Verb::kDeliver || !world.Knows(action.peer)) return;
-  const Replica& replica = world.replica(action.peer);
+  const Member& replica = world.member(action.peer);
   if (!replica.up()) return;
   features.push_back(
       Of(Sight::kMeeting, static_cast<uint64_t>(action.type) << 16 |

@@ -43,7 +43,7 @@ class Reader {
     Action action = ReadFields(verb);
     if (!RandomWalk::NeedsBusy(verb)) return action;
     const auto busy =
-        FirstFrom(action.node, world_, [&](const Replica& replica) {
+        FirstFrom(action.node, world_, [&](const Member& replica) {
           return RandomWalk::IsBusy(world_, replica, verb);
         });
     if (!busy) return Message(Verb::kDeliver);
@@ -62,21 +62,21 @@ class Reader {
   uint64_t wide() const { return record_[4] | uint64_t{record_[5]} << 8; }
   uint64_t second() const { return record_[6] | uint64_t{record_[7]} << 8; }
   uint64_t all() const { return (uint64_t{1} << total_) - 1; }
-  bool on_files() const { return world_.replica(1).disk().on_files(); }
+  bool on_files() const { return world_.member(1).on_files(); }
 
   template <typename Fits>
   raft::NodeId Seek(const Fits& fits) const {
     return seeks() ? FirstFrom(node(), world_, fits).value_or(node()) : node();
   }
   raft::NodeId Leader() const {
-    return Seek([](const Replica& replica) { return replica.leads(); });
+    return Seek([](const Member& replica) { return replica.leads(); });
   }
 
   // What brings messages about when there are none: the work of a node, or
   // time.
   Action Work() const {
     for (const harness::Work& work : kWork) {
-      const auto busy = FirstFrom(node(), world_, [&](const Replica& replica) {
+      const auto busy = FirstFrom(node(), world_, [&](const Member& replica) {
         return (replica.*work.can)();
       });
       if (busy) return {.verb = work.verb, .node = *busy};
@@ -87,12 +87,12 @@ class Reader {
   // Where the clocks hold a node up, a tick of one that is behind.
   Action Ticks(Verb verb, raft::NodeId id) const {
     if (!seeks()) return {.verb = verb, .node = id};
-    const Replica& replica = world_.replica(id);
+    const Member& replica = world_.member(id);
     const uint64_t ticks = verb == Verb::kTimeout ? replica.TicksToTimeout()
                            : verb == Verb::kBeat  ? replica.TicksToBeat()
                                                   : 1;
     if (world_.MayTick(id, ticks)) return {.verb = verb, .node = id};
-    const auto behind = FirstFrom(id, world_, [&](const Replica& other) {
+    const auto behind = FirstFrom(id, world_, [&](const Member& other) {
       return other.up() && world_.MayTick(other.id(), 1);
     });
     return {.verb = Verb::kTick, .node = behind.value_or(id)};
@@ -138,7 +138,7 @@ class Reader {
                   .key = second() & all()};
     if (action.key != 0) action.nth = record_[2] % kChangesOfABatch;
     action.option = wide() & ((uint64_t{1} << world_.clients.count()) - 1);
-    const bool fits = seeks() && world_.replica(action.node).up();
+    const bool fits = seeks() && world_.member(action.node).up();
     return fits ? Fitting(world_, action) : action;
   }
 
@@ -157,7 +157,7 @@ class Reader {
     if (!seeks()) return;
     for (uint64_t i = 0; i < total_; ++i) {
       const raft::NodeId id = 1 + (action.peer - 1 + i) % total_;
-      if (!world_.replica(action.node).AwaitsSnapshot(id)) continue;
+      if (!world_.member(action.node).AwaitsSnapshot(id)) continue;
       action.peer = id;
       return;
     }
@@ -205,19 +205,18 @@ class Reader {
       case Verb::kCompact:
         // Mostly nothing is kept: then others need the snapshot.
         return {.verb = verb,
-                .node = Seek([](const Replica& replica) {
-                  return replica.CanCompact();
-                }),
+                .node = Seek(
+                    [](const Member& replica) { return replica.CanCompact(); }),
                 .option = record_[7] < kKeepMost ? record_[7] : uint64_t{0}};
       case Verb::kCrash:
       case Verb::kFail: {
         // Who has something to lose, also where the process has ended.
-        const raft::NodeId id = Seek([](const Replica& replica) {
-          return replica.unsynced() != 0 || replica.disk().unsure() != 0;
+        const raft::NodeId id = Seek([](const Member& replica) {
+          return replica.unsynced() != 0 || replica.unsure() != 0;
         });
-        const Disk& disk = world_.replica(id).disk();
-        const uint64_t ways =
-            verb == Verb::kFail ? disk.failures() : disk.ends();
+        const Member& member = world_.member(id);
+        const uint64_t ways = verb == Verb::kFail ? member.fail_options()
+                                                  : member.crash_options();
         return {.verb = verb, .node = id, .option = wide() % ways};
       }
       case Verb::kRestart:
@@ -233,7 +232,7 @@ class Reader {
       case Verb::kBeat: {
         // Without a leader somebody wants to become one.
         const raft::NodeId leader = Leader();
-        const bool none = seeks() && !world_.replica(leader).leads();
+        const bool none = seeks() && !world_.member(leader).leads();
         return Ticks(none ? Verb::kTimeout : verb, leader);
       }
       case Verb::kFill:
@@ -248,7 +247,7 @@ class Reader {
   }
 
   raft::NodeId Up() const {
-    return Seek([](const Replica& replica) { return replica.up(); });
+    return Seek([](const Member& replica) { return replica.up(); });
   }
 
   const RecordBytes& record_;

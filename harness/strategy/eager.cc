@@ -19,7 +19,7 @@ uint64_t BitOf(raft::NodeId id) { return uint64_t{1} << (id - 1); }
 uint64_t LeadersOf(const World& world) {
   uint64_t leaders = 0;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    if (world.replica(id).leads()) leaders |= BitOf(id);
+    if (world.member(id).leads()) leaders |= BitOf(id);
   }
   return leaders;
 }
@@ -29,7 +29,7 @@ raft::NodeId NewestOf(const World& world, uint64_t leaders) {
   raft::Term term = 0;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
     if ((leaders & BitOf(id)) == 0) continue;
-    const raft::Term its = world.replica(id).View().term;
+    const raft::Term its = world.member(id).View().term;
     if (its >= term) {
       term = its;
       newest = id;
@@ -127,10 +127,10 @@ void Eager::Write(const World& world, raft::NodeId node) {
 // To few voters: the leader alone, with another one, all but the leader, or any
 // of the members. The others stay as learners: removed ids never come back.
 void Eager::Change(const World& world, raft::NodeId node) {
-  const uint64_t members = MembersOf(world.replica(node).configuration());
+  const uint64_t members = MembersOf(world.member(node).configuration());
   const uint64_t other = BitOf(1 + random_.Below(world.setup().total()));
   const uint64_t some = random_.Next();
-  const raft::JointVoters& now = world.replica(node).configuration().voters;
+  const raft::JointVoters& now = world.member(node).configuration().voters;
   // Who votes alone is replaced often: then the halves have nobody in common.
   const bool alone = now.incoming.size() == 1 && !now.joint();
   uint64_t voters = 0;
@@ -184,7 +184,7 @@ raft::NodeId Eager::DrawLeader(const World& world) {
 
 void Eager::ChangeHalfDone(const World& world) {
   const raft::NodeId node = DrawLeader(world);
-  if (!world.replica(node).configuration().voters.joint()) {
+  if (!world.member(node).configuration().voters.joint()) {
     Change(world, node);
   } else if (random_.Below(2) == 0) {
     due_.push_back({.verb = Verb::kLeave, .node = node});
@@ -196,7 +196,7 @@ void Eager::ChangeHalfDone(const World& world) {
 void Eager::SendAgain(const World& world) {
   const uint64_t total = world.setup().total();
   const raft::NodeId node = 1 + random_.Below(total);
-  const Replica& replica = world.replica(node);
+  const Member& replica = world.member(node);
   if (replica.leads()) {
     const raft::NodeId first = random_.Below(total);
     for (raft::NodeId i = 0; i < total; ++i) {

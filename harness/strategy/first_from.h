@@ -16,7 +16,7 @@ std::optional<raft::NodeId> FirstFrom(raft::NodeId start, const World& world,
   const uint64_t total = world.setup().total();
   raft::NodeId id = start;
   do {
-    if (fits(world.replica(id))) return id;
+    if (fits(world.member(id))) return id;
     id = id == total ? 1 : id + 1;
   } while (id != start);
   return std::nullopt;

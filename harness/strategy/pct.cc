@@ -49,7 +49,7 @@ bool Pct::CanAct(const World& world, const Agent& agent) {
   if (agent.from != agent.to) {
     return !world.network.On(agent.from, agent.to).empty();
   }
-  return world.replica(agent.from).HasWork();
+  return world.member(agent.from).HasWork();
 }
 
 Action Pct::Act(const World& world, const Agent& agent) {
@@ -57,7 +57,7 @@ Action Pct::Act(const World& world, const Agent& agent) {
     return Action::About(Verb::kDeliver,
                          world.network.NameOn(agent.from, agent.to, 0));
   }
-  return {.verb = *OldestWork(world.replica(agent.from)), .node = agent.from};
+  return {.verb = *OldestWork(world.member(agent.from)), .node = agent.from};
 }
 
 Action Pct::Next(const World& world) {

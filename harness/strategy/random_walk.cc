@@ -132,7 +132,7 @@ raft::NodeId RandomWalk::DrawNode(const World& world) {
 raft::NodeId RandomWalk::DrawLeader(const World& world) {
   const raft::NodeId node = DrawNode(world);
   if (random_.Below(4) == 0) return node;
-  const auto leads = [](const Replica& replica) { return replica.leads(); };
+  const auto leads = [](const Member& replica) { return replica.leads(); };
   return FirstFrom(node, world, leads).value_or(node);
 }
 
@@ -167,7 +167,7 @@ Action RandomWalk::DrawChange(const World& world) {
   action.node = DrawChanger(world);
   // Now and then it names nobody.
   action.peer = random_.Below(kNobodyOneIn) == 0 ? 0 : DrawNode(world);
-  const Replica& replica = world.replica(action.node);
+  const Member& replica = world.member(action.node);
   if (!replica.up()) return action;
   const raft::Configuration& members = replica.configuration();
   const bool voter = members.voters.Contains(action.peer);
@@ -186,7 +186,7 @@ Action RandomWalk::DrawChange(const World& world) {
 // Every node stays what it is, or becomes something else now and then.
 Action RandomWalk::DrawReconfiguration(const World& world) {
   Action action{.verb = Verb::kReconfigure, .node = DrawChanger(world)};
-  const Replica& replica = world.replica(action.node);
+  const Member& replica = world.member(action.node);
   if (!replica.up()) return action;
   const raft::Configuration& members = replica.configuration();
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
@@ -213,7 +213,7 @@ Action RandomWalk::DrawReconfiguration(const World& world) {
 // Several calls, and every other time also changes of one kind.
 Action RandomWalk::DrawBatch(const World& world) {
   Action action{.verb = Verb::kBatch, .node = DrawLeader(world)};
-  if (!world.replica(action.node).up()) return action;
+  if (!world.member(action.node).up()) return action;
   action.option = random_.Below(uint64_t{1} << world.clients.count());
   if (random_.Below(2) == 0) {
     const uint64_t nodes = uint64_t{1} << world.setup().total();
@@ -229,7 +229,7 @@ Action RandomWalk::DrawBatch(const World& world) {
   return Fitting(world, action);
 }
 
-bool RandomWalk::IsBusy(const World& world, const Replica& replica, Verb verb) {
+bool RandomWalk::IsBusy(const World& world, const Member& replica, Verb verb) {
   if (const Work* work = FindWork(verb)) return (replica.*work->can)();
   switch (verb) {
     case Verb::kRestart:
@@ -256,7 +256,7 @@ bool RandomWalk::NeedsBusy(Verb verb) {
 // A node to which the verb can happen; none if there is no such node.
 raft::NodeId RandomWalk::DrawBusy(const World& world, Verb verb) {
   const bool is_work = IsWork(verb);
-  const auto fits = [&](const Replica& replica) {
+  const auto fits = [&](const Member& replica) {
     return (!is_work || replica.HasWork()) && IsBusy(world, replica, verb);
   };
   return FirstFrom(DrawNode(world), world, fits).value_or(raft::kNone);
@@ -266,9 +266,7 @@ raft::NodeId RandomWalk::DrawBusy(const World& world, Verb verb) {
 // such node. Nothing is drawn where there are no files.
 raft::NodeId RandomWalk::DrawUnsure(const World& world) {
   if (!OnFiles(world)) return raft::kNone;
-  const auto fits = [](const Replica& replica) {
-    return replica.disk().unsure() != 0;
-  };
+  const auto fits = [](const Member& replica) { return replica.unsure() != 0; };
   return FirstFrom(DrawNode(world), world, fits).value_or(raft::kNone);
 }
 
@@ -279,7 +277,7 @@ Action RandomWalk::DrawReport(const World& world, raft::NodeId node) {
   const uint64_t start = random_.Below(total);
   for (raft::NodeId i = 0; i < total; ++i) {
     action.peer = 1 + (start + i) % total;
-    if (world.replica(node).AwaitsSnapshot(action.peer)) break;
+    if (world.member(node).AwaitsSnapshot(action.peer)) break;
   }
   action.option = random_.Below(2);
   return action;
@@ -355,9 +353,9 @@ Action RandomWalk::Draw(const World& world, Verb verb) {
       const raft::NodeId unsure =
           verb == Verb::kCrash ? DrawUnsure(world) : raft::kNone;
       if (unsure != raft::kNone && random_.Below(2) == 0) action.node = unsure;
-      const Disk& disk = world.replica(action.node).disk();
-      action.option = random_.Below(verb == Verb::kFail ? disk.failures()
-                                                        : disk.ends());
+      const Member& member = world.member(action.node);
+      action.option = random_.Below(
+          verb == Verb::kFail ? member.fail_options() : member.crash_options());
       return action;
     }
     case Verb::kFill: {

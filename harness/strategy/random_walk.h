@@ -36,7 +36,7 @@ class RandomWalk : public Strategy {
   // True if the verb does nothing at a node that has no work for it.
   static bool NeedsBusy(Verb verb);
   // True if such a verb has something to do at this node.
-  static bool IsBusy(const World& world, const Replica& replica, Verb verb);
+  static bool IsBusy(const World& world, const Member& replica, Verb verb);
 
  private:
   Verb DrawVerb();

@@ -59,7 +59,7 @@ struct Node {
 
 using Nodes = raft::InlineVector<Node, kNodesInline>;
 
-Node NodeOf(const Replica& replica) {
+Node NodeOf(const Member& replica) {
   if (!replica.up()) return {replica.id(), {}, {}};
   return {replica.id(), replica.View(), replica.LastEntry(),
           MembershipOf(replica)};
@@ -68,7 +68,7 @@ Node NodeOf(const Replica& replica) {
 Nodes NodesOf(const World& world) {
   Nodes nodes;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    nodes.push_back(NodeOf(world.replica(id)));
+    nodes.push_back(NodeOf(world.member(id)));
   }
   return nodes;
 }
@@ -97,7 +97,7 @@ uint64_t WhoIs(raft::NodeId id, raft::NodeId self, raft::NodeId leader) {
 
 // How a leader's peers are: how many of them it probes, and how many wait for
 // a snapshot.
-uint64_t PeersOf(const Replica& replica,
+uint64_t PeersOf(const Member& replica,
                  std::vector<invariants::PeerView>& peers) {
   if (!replica.leads()) return 0;
   replica.Peers(peers);
@@ -130,8 +130,7 @@ uint64_t CoarseOf(const Node& node, const Highest& highest) {
                  .Get();
 }
 
-uint64_t FineOf(const Node& node, const Replica& replica,
-                const Highest& highest,
+uint64_t FineOf(const Node& node, const Member& replica, const Highest& highest,
                 std::vector<invariants::PeerView>& peers) {
   const invariants::NodeView& view = node.view;
   if (!view.up) return Packer().Add(replica.unsynced(), 2).Get();
@@ -290,7 +289,7 @@ class MilestoneWatch {
 
 }  // namespace
 
-uint64_t MembershipOf(const Replica& replica) {
+uint64_t MembershipOf(const Member& replica) {
   const raft::Configuration& members = replica.configuration();
   const uint64_t part = members.voters.Contains(replica.id())            ? 0
                         : raft::Contains(members.learners, replica.id()) ? 1
@@ -321,7 +320,7 @@ void FeatureWatch::AddAfter(const Action& action, const World& world,
   } else if (world.Knows(touched)) {
     Node& node = nodes[touched - 1];
     const uint64_t coarse = CoarseOf(node, highest);
-    node = NodeOf(world.replica(touched));
+    node = NodeOf(world.member(touched));
     reshaped = CoarseOf(node, highest) != coarse;
   }
   const Highest before = std::exchange(highest, HighestOf(nodes));
@@ -330,7 +329,7 @@ void FeatureWatch::AddAfter(const Action& action, const World& world,
   for (const Node& node : nodes) {
     if (!all && node.id != touched) continue;
     raft::Fingerprint part;
-    part.Add(FineOf(node, world.replica(node.id), highest, peers));
+    part.Add(FineOf(node, world.member(node.id), highest, peers));
     features.push_back(MakeFeature(Domain::kNode, part.Get()));
   }
   const MessageClasses messages(world, nodes);

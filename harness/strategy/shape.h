@@ -52,6 +52,6 @@ Feature ShapeOf(const World& world);
 
 // 0 voter, 1 learner, 2 neither; 3 more in a joint configuration.
 // REQUIRES: it is up.
-uint64_t MembershipOf(const Replica& replica);
+uint64_t MembershipOf(const Member& replica);
 
 }  // namespace harness

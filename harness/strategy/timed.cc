@@ -76,7 +76,7 @@ void Timed::Watch(const World& world) {
 // What a node does as soon as it can, but for the disk, which takes its time.
 std::optional<Action> Timed::Work(const World& world) {
   for (raft::NodeId id = 1; id <= total_; ++id) {
-    const Replica& replica = world.replica(id);
+    const Member& replica = world.member(id);
     Node& node = nodes_[id - 1];
     if (!replica.CanSync()) {
       node.sync_at = 0;

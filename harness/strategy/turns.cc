@@ -24,7 +24,7 @@ constexpr uint64_t kOthersWorkOneIn = 4;
 bool In(uint64_t mask, raft::NodeId id) { return (mask >> (id - 1) & 1) != 0; }
 
 // True of a leader whose membership is joint.
-bool IsInJoint(const Replica& replica) {
+bool IsInJoint(const Member& replica) {
   return replica.leads() && replica.configuration().voters.joint();
 }
 
@@ -71,8 +71,8 @@ uint64_t Turns::DrawApplies(const World& world) {
   const uint64_t others = ~(uint64_t{1} << (now_.first - 1));
   if (draw == 0) return others;
   if (draw == 1) return some;
-  return draw == 2 && IsInJoint(world.replica(now_.first)) ? others
-                                                           : ~uint64_t{0};
+  return draw == 2 && IsInJoint(world.member(now_.first)) ? others
+                                                          : ~uint64_t{0};
 }
 
 // Where a leader is in a joint membership, one half of it is alone, in most
@@ -82,15 +82,15 @@ uint64_t Turns::DrawApplies(const World& world) {
 void Turns::DrawAlongJoint(const World& world) {
   const uint64_t total = world.setup().total();
   raft::NodeId leader = 1 + random_.Below(total);
-  for (uint64_t i = 0; i < total && !IsInJoint(world.replica(leader)); ++i) {
+  for (uint64_t i = 0; i < total && !IsInJoint(world.member(leader)); ++i) {
     leader = 1 + leader % total;
   }
-  const Replica& replica = world.replica(leader);
+  const Member& replica = world.member(leader);
   if (!IsInJoint(replica)) return;
   const raft::JointVoters& voters = replica.configuration().voters;
   uint64_t left = 0;
   for (const raft::NodeId id : voters.incoming) {
-    const Replica& other = world.replica(id);
+    const Member& other = world.member(id);
     if (other.up() && other.applied() > replica.applied() &&
         !other.configuration().voters.joint()) {
       left |= uint64_t{1} << (id - 1);
@@ -130,7 +130,7 @@ void Turns::Begin(const World& world) {
     if (all_want && id != now_.first) {
       opening_.push_back({.verb = Verb::kTimeout, .node = id});
     }
-    if (!world.replica(id).up() && random_.Below(4) != 0) {
+    if (!world.member(id).up() && random_.Below(4) != 0) {
       opening_.push_back({.verb = Verb::kRestart, .node = id});
     }
   }
@@ -143,7 +143,7 @@ void Turns::Begin(const World& world) {
 }
 
 void Turns::FindWorkOf(const World& world, raft::NodeId node) {
-  const Replica& replica = world.replica(node);
+  const Member& replica = world.member(node);
   // Unrolled, what is asked is known and costs no call.
 #pragma GCC unroll 4
   for (const Work& work : kWork) {
@@ -173,7 +173,7 @@ void Turns::FindFlow(const World& world) {
   const uint64_t total = world.setup().total();
   for (raft::NodeId node = 1; node <= total; ++node) {
     const bool plays = In(now_.group, node);
-    if ((plays || others_work_) && world.replica(node).HasWork()) {
+    if ((plays || others_work_) && world.member(node).HasWork()) {
       FindWorkOf(world, node);
     }
     if (plays) FindMessagesFor(world, node);
@@ -183,12 +183,12 @@ void Turns::FindFlow(const World& world) {
 // True once, when a joint membership begins or ends for who wants to lead and
 // not yet for another one of the group, or the other way round.
 bool Turns::Parts(const World& world) {
-  const Replica& leader = world.replica(now_.first);
+  const Member& leader = world.member(now_.first);
   if (!leader.leads()) return parted_ = false;
   const bool joint = leader.configuration().voters.joint();
   bool parted = false;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    const Replica& other = world.replica(id);
+    const Member& other = world.member(id);
     if (!In(now_.group, id) || !other.up()) continue;
     parted |= other.configuration().voters.joint() != joint;
   }
@@ -208,7 +208,7 @@ Action Turns::Next(const World& world) {
   FindFlow(world);
   if (flow_.empty()) {
     // Whoever refused it a vote told it the term that it has to beat.
-    if (!world.replica(now_.first).leads()) {
+    if (!world.member(now_.first).leads()) {
       opening_.push_back({.verb = Verb::kTimeout, .node = now_.first});
     }
     left_ /= 4;  // There is little left to wait for.

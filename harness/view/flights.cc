@@ -45,7 +45,7 @@ Network Widened(const Network& network) {
 
 bool LooksTheSame(const World& a, const World& b) {
   for (raft::NodeId id = 1; id <= a.setup().total(); ++id) {
-    if (a.replica(id).View() != b.replica(id).View()) return false;
+    if (a.member(id).View() != b.member(id).View()) return false;
   }
   return true;
 }
@@ -154,7 +154,7 @@ Fate Flights::FateAt(raft::NodeId to, const World& after) const {
   if (std::find(touched.begin(), touched.end(), to) != touched.end()) {
     return Fate::kDelivered;
   }
-  return after.replica(to).up() ? Fate::kLost : Fate::kDown;
+  return after.member(to).up() ? Fate::kLost : Fate::kDown;
 }
 
 }  // namespace harness

@@ -146,7 +146,7 @@ class Filmer {
     step.nodes = frames_.steps.back().nodes;
     // Copies share replicas until one is touched: that is how one sees which.
     for (raft::NodeId id = 1; id <= step.nodes.size(); ++id) {
-      if (&before.replica(id) == &world_.replica(id)) continue;
+      if (&before.member(id) == &world_.member(id)) continue;
       step.touched.push_back(id);
       step.nodes[id - 1] = AddNode(id);
     }
@@ -233,7 +233,7 @@ class Filmer {
   raft::Term LatestTerm() const {
     raft::Term term = 0;
     for (raft::NodeId id = 1; id <= trace_.setup.total(); ++id) {
-      term = std::max(term, world_.replica(id).View().term);
+      term = std::max(term, world_.member(id).View().term);
     }
     return term;
   }
@@ -246,12 +246,12 @@ class Filmer {
   }
 
   size_t AddNode(raft::NodeId id) {
-    const Replica& replica = world_.replica(id);
+    const Member& replica = world_.member(id);
     ShownNode node;
     node.view = replica.View();
     node.unsynced = replica.unsynced();
-    if (replica.disk().on_files()) node.loses_below = replica.disk().ends() - 1;
-    node.unsure = replica.disk().unsure();
+    if (replica.on_files()) node.loses_below = replica.crash_options() - 1;
+    node.unsure = replica.unsure();
     if (replica.up()) {
       node.configuration = DescribeMembers(replica.configuration());
       node.kind = KindOf(id, replica.configuration());

@@ -73,7 +73,7 @@ size_t SettleNotes::FirstShown() const {
 }
 
 SettleNotes::Look SettleNotes::LookAt(const World& world, raft::NodeId node) {
-  const invariants::NodeView view = world.replica(node).View();
+  const invariants::NodeView view = world.member(node).View();
   return {.up = view.up,
           .role = view.role,
           .term = view.term,
@@ -83,7 +83,7 @@ SettleNotes::Look SettleNotes::LookAt(const World& world, raft::NodeId node) {
           .last = view.last_index,
           .commit = view.commit,
           .applied = view.applied,
-          .unsynced = world.replica(node).unsynced()};
+          .unsynced = world.member(node).unsynced()};
 }
 
 SettleNotes::Traffic SettleNotes::TrafficOf(const World& world) {

@@ -16,8 +16,8 @@
 namespace harness {
 
 Replica::Replica(const Setup& setup, raft::NodeId id, bool empty)
-    : setup_(setup.Of(id)),
-      id_(id),
+    : Member(id),
+      setup_(setup.Of(id)),
       disk_(setup, id, empty ? raft::MemoryStorage() : FirstDisk(setup, id)) {
   Output output;
   Start(output);
@@ -25,21 +25,19 @@ Replica::Replica(const Setup& setup, raft::NodeId id, bool empty)
 
 Replica::Replica(const Setup& setup, raft::NodeId id,
                  const std::string& why_broken)
-    : setup_(setup.Of(id)),
-      id_(id),
+    : Member(id),
+      setup_(setup.Of(id)),
       disk_(Setup(), id, raft::MemoryStorage()) {
   Break(why_broken);
 }
 
 Replica::Replica(const Replica& other)
-    : setup_(other.setup_),
-      id_(other.id_),
+    : Member(other),
+      setup_(other.setup_),
       disk_(other.disk_),
       store_(other.store_),
       last_change_(other.last_change_),
-      broken_(other.broken_),
       handed_out_(other.handed_out_),
-      work_(other.work_),
       memory_(other.memory_),
       shown_membership_(other.shown_membership_) {
   if (other.driver_) driver_.emplace(*other.driver_, disk_.storage());
@@ -106,6 +104,7 @@ void Replica::Guarded(Output& output, Function function) {
 // What was in its memory is gone.
 void Replica::End() {
   driver_.reset();
+  up_ = false;
   handed_out_ = {};
   work_ = 0;
 }
@@ -158,6 +157,7 @@ void Replica::Start(Output& output, std::optional<uint64_t> fails) {
     RAFT_CHECK(node.has_value(), "cannot start node {}: {}", id_,
                node.error().Text());
     driver_.emplace(std::move(*node));
+    up_ = true;
     Settle(output);
     shown_membership_ = std::make_shared<raft::ConfState>(membership());
   });

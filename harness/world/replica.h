@@ -11,6 +11,7 @@
 
 #include "harness/world/disk.h"
 #include "harness/world/handed_out.h"
+#include "harness/world/member.h"
 #include "harness/world/output.h"
 #include "harness/world/proposal.h"
 #include "harness/world/setup.h"
@@ -27,7 +28,7 @@
 namespace harness {
 
 // A value; copies share what they can. After a panic it is down for good.
-class Replica {
+class Replica final : public Member {
  public:
   // A node with an empty disk, or, for a member that is not `empty`, one that
   // holds the snapshot with which the cluster begins.
@@ -37,13 +38,7 @@ class Replica {
   Replica(const Setup& setup, raft::NodeId id, const std::string& why_broken);
   Replica(const Replica& other);
 
-  bool up() const { return driver_.has_value(); }
-  // True if it cannot be restarted: it has panicked.
-  bool broken() const { return broken_ != nullptr; }
-  // What it said then. REQUIRES: broken().
-  const std::string& why_broken() const { return *broken_; }
-  raft::NodeId id() const { return id_; }
-  invariants::NodeView View() const;
+  invariants::NodeView View() const override;
   // What the invariants remember of this node: no part of it.
   const invariants::NodeMemory& memory() const { return memory_; }
   // membership() as they saw it last, so that no step has to copy it first.
@@ -57,12 +52,11 @@ class Replica {
   const raft::HardState& DurableHardState() const {
     return disk_.durable().hard_state();
   }
-  const invariants::Limits& Limits() const { return limits_; }
+  const invariants::Limits& Limits() const override { return limits_; }
   // What a leader believes of its peers, written over `peers`, in which how
   // they are stays as it was; none if it does not lead.
-  void Peers(std::vector<invariants::PeerView>& peers) const;
-  // True on a leader that waits to hear how a snapshot for `peer` fared.
-  bool AwaitsSnapshot(raft::NodeId peer) const;
+  void Peers(std::vector<invariants::PeerView>& peers) const override;
+  bool AwaitsSnapshot(raft::NodeId peer) const override;
   bool checks_quorum() const { return IsIn(setup_.check_quorum); }
   // True on a leader whose lease lets it answer reads alone.
   bool HoldsLease() const;
@@ -78,14 +72,14 @@ class Replica {
   // The membership at the state machine's place in the log, and the one that
   // the node goes by; nothing while it waits for a snapshot to be installed.
   // REQUIRES: up().
-  const raft::ConfState& membership() const { return driver_->conf_state(); }
+  const raft::ConfState& membership() const override {
+    return driver_->conf_state();
+  }
   std::optional<raft::ConfState> NodeMembership() const;
   // The one in the snapshot from which the node would restart.
   raft::ConfState SnapshotMembership() const;
-  // How many entries that are not applied change the membership. REQUIRES:
-  // up().
-  uint64_t UnappliedChanges() const;
-  // How many entries of [low, high) change it.
+  uint64_t UnappliedChanges() const override;
+  // How many entries of [low, high) change the membership.
   uint64_t ChangesIn(raft::Index low, raft::Index high) const;
   // See invariants::Step. REQUIRES: up().
   uint64_t ApplyingBytes() const;
@@ -93,13 +87,12 @@ class Replica {
   std::optional<raft::Term> DurableTermAt(raft::Index index) const;
   uint64_t StateHash() const;
   // Where the log ends, and the term there. REQUIRES: up().
-  raft::EntryId LastEntry() const;
+  raft::EntryId LastEntry() const override;
   // The same, also of a node that is down: what its disk surely holds.
   raft::EntryId LogEnd() const;
-  std::optional<raft::Term> TermAt(raft::Index index) const;
-  // Appends the entries of [low, high) that are there.
+  std::optional<raft::Term> TermAt(raft::Index index) const override;
   void Entries(raft::Index low, raft::Index high,
-               raft::EntryList& entries) const;
+               raft::EntryList& entries) const override;
   // The first entry that is not durable yet.
   raft::Index UnstableFrom() const;
   // True if a snapshot waits to be written.
@@ -113,9 +106,8 @@ class Replica {
   void Deliver(raft::Message&& message, Output& output);
   // Up to `count` ticks, until a campaign or a heartbeat has happened.
   void Tick(uint64_t count, Output& output);
-  // Ticks left to the election timeout; on a leader, to the heartbeat.
-  uint64_t TicksToTimeout() const;
-  uint64_t TicksToBeat() const;
+  uint64_t TicksToTimeout() const override;
+  uint64_t TicksToBeat() const override;
   void Propose(const kv::Command& command, Output& output);
   // All in one message.
   void Propose(std::span<const Proposal> proposals, Output& output);
@@ -144,38 +136,34 @@ class Replica {
   void Restart(Output& output, uint64_t fails = 0);
 
   const kv::Store& store() const { return store_; }
-  raft::Index applied() const { return driver_ ? driver_->applied() : 0; }
+  raft::Index applied() const override {
+    return driver_ ? driver_->applied() : 0;
+  }
   const Disk& disk() const { return disk_; }
-  size_t unsynced() const { return disk_.unsynced(); }
-  bool CanTake() const { return (work_ & kTake) != 0; }
-  bool CanSync() const { return (work_ & kSync) != 0; }
-  bool CanHear() const { return (work_ & kHear) != 0; }
-  bool CanApply() const { return (work_ & kApply) != 0; }
-  bool HasWork() const { return work_ != 0; }
-  // True if there is something to make a snapshot of.
-  bool CanCompact() const {
+  size_t unsynced() const override { return disk_.unsynced(); }
+  uint64_t crash_options() const override { return disk_.ends(); }
+  uint64_t fail_options() const override { return disk_.failures(); }
+  bool on_files() const override { return disk_.on_files(); }
+  size_t unsure() const override { return disk_.unsure(); }
+  bool CanCompact() const override {
     return up() && driver_->applied() > (*disk_.storage().Snapshot())->index;
   }
   bool CanFail() const {
     return up() && !disk_.failing() && (CanSync() || disk_.CanFailLater());
   }
-  bool leads() const;
-  // The configuration in force here. REQUIRES: up().
-  const raft::Configuration& configuration() const;
+  bool leads() const override;
+  const raft::Configuration& configuration() const override;
 
-  void AddTo(raft::Fingerprint& fingerprint) const;
+  void AddTo(raft::Fingerprint& fingerprint) const override;
   // The same with everything that can make a difference later.
   void AddAllTo(raft::Fingerprint& fingerprint) const {
     AddTo(fingerprint);
     disk_.AddOperations(fingerprint);
   }
-  // One line, as the scripts' `raft-state` and more: role, term, log,
-  // membership.
-  std::string Describe() const;
+  std::string Describe() const override;
 
  private:
   class Effecter;
-  static constexpr int kTake = 1, kSync = 2, kHear = 4, kApply = 8;
 
   raft::Config ConfigOf(raft::Index applied) const;
   void Start(Output& output, std::optional<uint64_t> fails = std::nullopt);
@@ -202,15 +190,11 @@ class Replica {
 
   Setup setup_;  // As this node has it.
   invariants::Limits limits_ = FindLimits();
-  raft::NodeId id_;
   Disk disk_;
   kv::Store store_;
   uint64_t last_change_ = 0;  // Of the membership changes made so far.
-  // Text of what escaped: it cannot be used again. Null if nothing did.
-  std::shared_ptr<const std::string> broken_;
   std::optional<raft::Driver> driver_;  // Absent while down.
   HandedOut handed_out_;                // With threads; else empty.
-  int work_ = 0;  // Found once a turn: strategies ask all nodes all the time.
   invariants::NodeMemory memory_;
   std::shared_ptr<const raft::ConfState> shown_membership_;
 };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/world/clients.h"
+#include "harness/world/member.h"
 #include "harness/world/network.h"
 #include "harness/world/replica.h"
 #include "harness/world/setup.h"
@@ -42,11 +43,15 @@ class World {
 
   const Setup& setup() const { return setup_; }
   // REQUIRES: id in [1, setup().total()].
-  const Replica& replica(raft::NodeId id) const { return *replicas_[id - 1]; }
+  const Member& member(raft::NodeId id) const { return *replicas_[id - 1]; }
+  // REQUIRES: the same, and the members are replicas.
+  const Replica& replica(raft::NodeId id) const {
+    return static_cast<const Replica&>(member(id));
+  }
   // The same for changing it, made private to this world first.
   Replica& Touch(raft::NodeId id) {
     if (replicas_[id - 1].use_count() > 1) Unshare(id);
-    return *replicas_[id - 1];
+    return static_cast<Replica&>(*replicas_[id - 1]);
   }
   bool Knows(raft::NodeId id) const {
     return id >= 1 && id <= replicas_.size();
@@ -72,8 +77,8 @@ class World {
 
   // For searches that keep the parts of worlds and put worlds together of them.
   // What is shared is copied when it is touched.
-  const std::shared_ptr<Replica>& Share(raft::NodeId id) const {
-    return replicas_[id - 1];
+  std::shared_ptr<Replica> Share(raft::NodeId id) const {
+    return std::static_pointer_cast<Replica>(replicas_[id - 1]);
   }
   void Put(const std::shared_ptr<Replica>& replica) {
     replicas_[replica->id() - 1] = replica;
@@ -108,7 +113,7 @@ class World {
   uint64_t SlowestClock() const;
 
   Setup setup_;
-  std::vector<std::shared_ptr<Replica>> replicas_;
+  std::vector<std::shared_ptr<Member>> replicas_;
   Counts counts_;
 };
 
