@@ -1,72 +1,8 @@
 #include "invariants/all.h"
 
-#include <fmt/format.h>
-
 #include <array>
-#include <bit>
-#include <cstddef>
-#include <exception>
-#include <string>
 
-#include "invariants/acknowledged_writes_survive.h"
-#include "invariants/acknowledges_its_commit.h"
-#include "invariants/applied_contiguous.h"
-#include "invariants/applied_never_retreats.h"
-#include "invariants/campaigns_by_its_membership.h"
-#include "invariants/campaigns_have_a_cause.h"
-#include "invariants/changes_are_made.h"
-#include "invariants/changes_are_taken.h"
-#include "invariants/claims_are_heard.h"
-#include "invariants/commit_never_retreats.h"
-#include "invariants/commits_own_term.h"
-#include "invariants/commits_what_it_may.h"
-#include "invariants/commits_what_it_was_told.h"
-#include "invariants/committed_never_differs.h"
-#include "invariants/elected_by_its_log.h"
-#include "invariants/election_safety.h"
-#include "invariants/hard_states_never_retreat.h"
-#include "invariants/leader_append_only.h"
-#include "invariants/leader_completeness.h"
-#include "invariants/leaders_are_answered.h"
-#include "invariants/leaders_are_heard.h"
-#include "invariants/leases_are_exclusive.h"
-#include "invariants/leases_are_honoured.h"
-#include "invariants/leases_rest_on_promises.h"
-#include "invariants/limits_are_kept.h"
-#include "invariants/linearizable.h"
-#include "invariants/log_matching.h"
-#include "invariants/logs_grow_in_a_term.h"
-#include "invariants/longer_logs_get_time.h"
-#include "invariants/match_is_acknowledged.h"
-#include "invariants/match_is_durable.h"
-#include "invariants/match_never_retreats.h"
-#include "invariants/membership_agrees.h"
-#include "invariants/message_key.h"
-#include "invariants/no_impossible.h"
-#include "invariants/no_panic.h"
-#include "invariants/older_terms_change_nothing.h"
-#include "invariants/older_writes_count_for_nothing.h"
-#include "invariants/one_change_at_a_time.h"
-#include "invariants/one_vote_per_term.h"
-#include "invariants/only_voters_are_elected.h"
-#include "invariants/persists_before_sending.h"
-#include "invariants/progress.h"
-#include "invariants/progress_is_consistent.h"
-#include "invariants/quorum_is_checked.h"
-#include "invariants/reads_are_fresh.h"
-#include "invariants/removed_leaders_step_down.h"
-#include "invariants/roles_are_clear.h"
-#include "invariants/snapshots_cover_entries.h"
-#include "invariants/snapshots_go_to_active_peers.h"
-#include "invariants/stable_is_durable.h"
-#include "invariants/state_machine_safety.h"
-#include "invariants/state_machines_agree.h"
-#include "invariants/stragglers_are_told.h"
-#include "invariants/term_never_retreats.h"
-#include "invariants/transfers_are_asked_for.h"
-#include "invariants/transfers_end.h"
-#include "invariants/votes_are_for_the_log.h"
-#include "raft/base/inlining.h"
+#include "invariants/checks.h"
 
 namespace invariants {
 namespace {
@@ -75,7 +11,7 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"no_panic",
      "The library never fails one of its own assertions or throws an "
      "exception.",
-     NoPanic, on::kVerdict, Topic::kGeneral},
+     NoPanic, on::kVerdict, Topic::kGeneral, Level::kBlackBox},
     {"no_impossible",
      "No node receives a message that it rejects as impossible, which means "
      "that no correct node could have sent it.",
@@ -87,12 +23,12 @@ constexpr auto kAll = std::to_array<Invariant>({
      "A leadership transfer must then succeed. If some faults last, the "
      "requirements apply only to the healthy nodes, and may be reduced to one "
      "new commit.",
-     Progress, on::kVerdict, Topic::kGeneral},
+     Progress, on::kVerdict, Topic::kGeneral, Level::kBlackBox},
     {"linearizability",
      "The history of client operations is linearizable: one copy of the store "
      "that runs one operation at a time could have produced it (Raft paper "
      "§8).",
-     Linearizable, on::kVerdict, Topic::kClients},
+     Linearizable, on::kVerdict, Topic::kClients, Level::kBlackBox},
     {"persists_before_sending",
      "A node makes its term, its vote and its entries durable before it sends "
      "a response that depends on them. It makes its own vote durable before "
@@ -102,7 +38,7 @@ constexpr auto kAll = std::to_array<Invariant>({
      Topic::kDurability},
     {"election_safety",
      "At most one leader is elected in a term (Raft paper, figure 3).",
-     ElectionSafety, on::kStanding, Topic::kElections},
+     ElectionSafety, on::kStanding, Topic::kElections, Level::kProtocol},
     {"votes_are_for_the_log",
      "A vote names the last entry of the log that it was granted for, and a "
      "candidate counts only votes for its current log. A crash may have "
@@ -112,27 +48,27 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"elected_by_its_log",
      "A node is elected only if its log is at least as up-to-date as the logs "
      "of a quorum of its voters (Raft paper §5.4.1).",
-     ElectedByItsLog, on::kStanding, Topic::kElections},
+     ElectedByItsLog, on::kStanding, Topic::kElections, Level::kProtocol},
     {"leader_append_only",
      "A leader never removes or overwrites entries in its own log (Raft "
      "paper, figure 3).",
-     LeaderAppendOnly, on::kLog, Topic::kReplication},
+     LeaderAppendOnly, on::kLog, Topic::kReplication, Level::kProtocol},
     {"logs_grow_in_a_term",
      "While a node stays in a term, it keeps all its entries of that term "
      "(Raft paper §5.3).",
-     LogsGrowInATerm, on::kLog, Topic::kReplication},
+     LogsGrowInATerm, on::kLog, Topic::kReplication, Level::kProtocol},
     {"log_matching",
      "If two logs have an entry with the same index and term, that entry and "
      "all earlier entries are identical (Raft paper, figure 3).",
-     LogMatching, on::kLog, Topic::kReplication},
+     LogMatching, on::kLog, Topic::kReplication, Level::kProtocol},
     {"commits_own_term",
      "A leader commits by counting replicas only for entries of its own term "
      "(Raft paper §5.4.2).",
-     CommitsOwnTerm, on::kCommit, Topic::kCommitment},
+     CommitsOwnTerm, on::kCommit, Topic::kCommitment, Level::kProtocol},
     {"only_voters_are_elected",
      "A node is elected only if it is a voter in its own membership (Raft "
      "paper §6).",
-     OnlyVotersAreElected, on::kStanding, Topic::kMembership},
+     OnlyVotersAreElected, on::kStanding, Topic::kMembership, Level::kOptional},
     {"removed_leaders_step_down",
      "With step-down on removal enabled, a leader steps down when it is "
      "removed or demoted (Raft paper §6).",
@@ -144,7 +80,8 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"roles_are_clear",
      "A leader records itself as the current leader, and a candidate records "
      "no leader (Raft paper §5.2).",
-     RolesAreClear, on::kLeading | on::kCampaigning, Topic::kElections},
+     RolesAreClear, on::kLeading | on::kCampaigning, Topic::kElections,
+     Level::kOptional},
     {"leases_are_honoured",
      "With check-quorum, a node grants no vote or pre-vote for an election "
      "timeout after a message from its leader, except during a leadership "
@@ -165,12 +102,12 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"match_never_retreats",
      "Within a term, a leader never lowers a follower's match index (Raft "
      "paper, figure 2).",
-     MatchNeverRetreats, on::kPeers, Topic::kReplication},
+     MatchNeverRetreats, on::kPeers, Topic::kReplication, Level::kProtocol},
     {"progress_is_consistent",
      "For every follower, the leader has match index < next index <= last "
      "index + 1, and appends are in flight only in the replicate state (Raft "
      "thesis §10.2.1).",
-     ProgressIsConsistent, on::kLeading, Topic::kReplication},
+     ProgressIsConsistent, on::kLeading, Topic::kReplication, Level::kOptional},
     {"limits_are_kept",
      "Message sizes, appends in flight, batches of applied entries and "
      "uncommitted entries stay within their configured limits.",
@@ -184,30 +121,32 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"leader_completeness",
      "An entry that is committed in a term is in the log of every leader of a "
      "later term (Raft paper, figure 3).",
-     LeaderCompleteness, on::kStanding, Topic::kCommitment},
+     LeaderCompleteness, on::kStanding, Topic::kCommitment, Level::kProtocol},
     {"state_machine_safety",
      "No two nodes apply different entries at the same index (Raft paper, "
      "figure 3).",
-     StateMachineSafety, on::kApplying, Topic::kApplying},
+     StateMachineSafety, on::kApplying, Topic::kApplying, Level::kBlackBox},
     {"committed_never_differs",
      "All nodes commit the same entry at an index, and a committed entry is "
      "never replaced (Raft paper §5.4.3).",
-     CommittedNeverDiffers, on::kCommit | on::kLog, Topic::kCommitment},
+     CommittedNeverDiffers, on::kCommit | on::kLog, Topic::kCommitment,
+     Level::kProtocol},
     {"one_vote_per_term",
      "A node votes for at most one candidate in a term, even across crashes "
      "(Raft paper §5.2).",
      OneVotePerTerm, on::kHardState | on::kSentVoteAnswer | on::kStanding,
-     Topic::kElections},
+     Topic::kElections, Level::kProtocol},
     {"term_never_retreats",
      "A node's term is monotonic. After a crash it is at least the term of "
      "the node's last vote or acknowledgement (Raft paper, figure 2).",
      TermNeverRetreats,
      on::kStanding | on::kSentAppendAnswer | on::kSentVoteAnswer,
-     Topic::kElections},
+     Topic::kElections, Level::kProtocol},
     {"commit_never_retreats",
      "While a node is up, its commit index is monotonic, and applied index <= "
      "commit index <= last index (Raft paper, figure 2).",
-     CommitNeverRetreats, on::kCommit | on::kOutOfOrder, Topic::kCommitment},
+     CommitNeverRetreats, on::kCommit | on::kOutOfOrder, Topic::kCommitment,
+     Level::kProtocol},
     {"hard_states_never_retreat",
      "The term and the commit index on disk are monotonic, and the log on "
      "disk reaches that commit index (Raft paper, figure 2).",
@@ -298,7 +237,7 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"reads_are_fresh",
      "A read reflects every operation that completed before the read started "
      "(Raft thesis §6.4).",
-     ReadsAreFresh, on::kCallAnswered, Topic::kClients},
+     ReadsAreFresh, on::kCallAnswered, Topic::kClients, Level::kBlackBox},
     {"older_terms_change_nothing",
      "A message from an earlier term does not change a node's term, vote or "
      "role. The only exception is that a candidate may abandon its election "
@@ -335,83 +274,8 @@ constexpr auto kAll = std::to_array<Invariant>({
      AppliedNeverRetreats, on::kOutOfOrder, Topic::kApplying},
 });
 
-// The rows that wait for an occasion, a bit each, by the byte of the set in
-// which it is and the value of that byte.
-constexpr auto kRowsByByte = [] {
-  static_assert(kAll.size() <= 64);
-  std::array<std::array<uint64_t, 256>, sizeof(Occasions)> rows = {};
-  for (size_t byte = 0; byte < rows.size(); ++byte) {
-    for (size_t value = 0; value < 256; ++value) {
-      uint64_t bit = 1;
-      for (const Invariant& invariant : kAll) {
-        if ((invariant.occasions >> 8 * byte & value) != 0)
-          rows[byte][value] |= bit;
-        bit <<= 1;
-      }
-    }
-  }
-  return rows;
-}();
-
-uint64_t RowsFor(Occasions occasions) {
-  uint64_t rows = 0;
-  for (const auto& by_value : kRowsByByte) {
-    rows |= by_value[occasions & 0xff];
-    occasions >>= 8;
-  }
-  return rows;
-}
-
-Violation Overlooked(const Invariant& invariant, std::string_view evidence,
-                     std::string_view key) {
-  return {std::string(kOverlooked),
-          fmt::format("{} is violated in a step that its row in the invariant "
-                      "table does not select: {}",
-                      invariant.name, evidence),
-          fmt::format("{}.{}", invariant.name, key)};
-}
-
 }  // namespace
 
 std::span<const Invariant> All() { return kAll; }
-
-RAFT_INLINE std::optional<Violation> CheckAll(const Step& step, Ghost& ghost) {
-  uint64_t rows = 0;  // That are left; the first is being asked.
-  try {
-    // Of a new node under an old id there is nothing to compare.
-    if (!step.wiped) rows = RowsFor(OccasionsOf(step));
-    for (; rows != 0; rows &= rows - 1) {
-      const Invariant& invariant = kAll[std::countr_zero(rows)];
-      if (auto violation = invariant.check(step, ghost)) return violation;
-    }
-    Remember(step, ghost);
-  } catch (const std::exception& thrown) {
-    // The views of a step ask the node itself.
-    const std::string_view asks = rows == 0 ? "the ghost state update"
-                                            : kAll[std::countr_zero(rows)].name;
-    return Violation{"no_panic",
-                     fmt::format("node {}: {} (exception in {})", step.node,
-                                 thrown.what(), asks),
-                     KeyOfMessage(thrown.what())};
-  }
-  return std::nullopt;
-}
-
-std::optional<Violation> Audit(const Step& step, const Ghost& ghost,
-                               std::span<const Invariant> table) {
-  if (step.wiped) return std::nullopt;
-  const Occasions occasions = OccasionsOf(step);
-  for (const Invariant& invariant : table) {
-    if ((invariant.occasions & occasions) != 0) continue;
-    try {
-      if (const auto violation = invariant.check(step, ghost)) {
-        return Overlooked(invariant, violation->evidence, violation->key);
-      }
-    } catch (const std::exception& thrown) {
-      return Overlooked(invariant, thrown.what(), KeyOfMessage(thrown.what()));
-    }
-  }
-  return std::nullopt;
-}
 
 }  // namespace invariants

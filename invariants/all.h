@@ -1,11 +1,13 @@
-// The table of invariants. To add one: write it in its own file, and add a row
-// in all.cc.
+// The table of invariants. To add one: write it in its own file, include that
+// in checks.h, and add a row in all.cc.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "invariants/ghost.h"
 #include "invariants/occasions.h"
@@ -27,6 +29,14 @@ enum class Topic : uint8_t {
   kClients,
 };
 
+// Which implementations an invariant holds for (docs/subject-protocol.md).
+enum class Level : uint8_t {
+  kBlackBox,  // Any replicated state machine; judged by its events alone.
+  kProtocol,  // Any Raft implementation that reports its log.
+  kOptional,  // Most of those; a subject is checked only on request.
+  kLibrary,   // This library only, or it needs facts that subjects lack.
+};
+
 struct Invariant {
   std::string_view name;
   std::string_view claim;
@@ -35,6 +45,7 @@ struct Invariant {
   // the library did. In doubt: on::kEveryStep.
   Occasions occasions;
   Topic topic = Topic::kGeneral;
+  Level level = Level::kLibrary;
 };
 
 std::span<const Invariant> All();
@@ -43,6 +54,23 @@ std::span<const Invariant> All();
 // remembers the step. Costs the size of the change, not of the log. What is
 // thrown meanwhile is a fall of no_panic.
 std::optional<Violation> CheckAll(const Step& step, Ghost& ghost);
+
+// Does the same as CheckAll for any table, which must outlive it.
+class Checker {
+ public:
+  explicit Checker(std::span<const Invariant> table);
+  std::optional<Violation> Check(const Step& step, Ghost& ghost) const;
+
+ private:
+  // Up to 64 consecutive rows.
+  struct Block {
+    const Invariant* first = nullptr;
+    // For each byte of a set of occasions and each value of that byte, a bit
+    // for every row that waits for one of those occasions.
+    std::array<std::array<uint64_t, 256>, sizeof(Occasions)> rows_by_byte = {};
+  };
+  std::vector<Block> blocks_;
+};
 
 // What Audit falls as: a bug of the table, beside that of the library.
 inline constexpr std::string_view kOverlooked = "overlooked";

@@ -6,6 +6,7 @@
 #include <set>
 #include <stdexcept>
 #include <string_view>
+#include <vector>
 
 #include "invariants/ghost.h"
 #include "invariants/occasions.h"
@@ -56,6 +57,22 @@ TEST(All, AnAuditFindsWhatFallsWithoutItsOccasion) {
   row.occasions = on::kCommit;
   EXPECT_TRUE(Falls(Audit(scene.View(), Ghost(), {&row, 1}), kOverlooked,
                     "no_panic is violated in a step that its row"));
+}
+
+TEST(Checker, ChecksEveryRowOfATableWithMoreThan64) {
+  Scene scene = Quiet(1, 2);
+  scene.step.panic = "it is broken";
+  Invariant unselected = All().front();
+  unselected.occasions = on::kCommit;
+  for (const size_t row : {0, 63, 64, 127, 128, 199}) {
+    std::vector<Invariant> table(200, unselected);
+    Ghost ghost;
+    EXPECT_TRUE(Holds(Checker(table).Check(scene.View(), ghost)));
+    table[row] = All().front();
+    EXPECT_TRUE(Falls(Checker(table).Check(scene.View(), ghost), "no_panic",
+                      "it is broken"))
+        << row;
+  }
 }
 
 // The log of a node that cannot be asked.

@@ -91,6 +91,8 @@ size_t EndOfNumber(std::string_view text, size_t begin) {
   return whole && digits ? word : end;
 }
 
+}  // namespace
+
 std::string WithoutNumbers(std::string_view text) {
   std::string masked;
   for (size_t i = 0; i < text.size();) {
@@ -100,8 +102,6 @@ std::string WithoutNumbers(std::string_view text) {
   }
   return masked;
 }
-
-}  // namespace
 
 std::span<const KeyedMessage> KeyedMessages() { return kKeyedMessages; }
 

@@ -27,4 +27,7 @@ std::span<const KeyedMessage> KeyedMessages();
 // harness/campaign/message_keys.py implements the same rule for stored text.
 std::string KeyOfMessage(std::string_view text);
 
+// Returns `text` with numbers and hashes replaced by '#'.
+std::string WithoutNumbers(std::string_view text);
+
 }  // namespace invariants

@@ -121,7 +121,6 @@ LONG_FILES = {
     "raft/raw_node.h": 210,
     "raft/types.h": 350,
     "raft/example/kv/shared_map.h": 220,
-    "invariants/all.cc": 450,
     "harness/script/interaction_commands.cc": 500,
 }
 
