@@ -9,6 +9,7 @@
 #include "harness/action/batch.h"
 #include "harness/action/change.h"
 #include "harness/action/delivered.h"
+#include "harness/action/host.h"
 #include "harness/action/lasting.h"
 #include "harness/action/look_at.h"
 #include "harness/action/progress.h"
@@ -41,6 +42,9 @@ bool NamesPeer(Verb verb) {
 std::optional<invariants::Violation> Applier::Apply(World& world,
                                                     const Action& action) {
   NoteProgress();
+  if (world.host != nullptr) [[unlikely]] {
+    return ApplyToSubject(world, action);
+  }
   if (world.record.actions == 0) {
     if (auto violation = NotStarted(world)) return violation;
   }
@@ -55,6 +59,12 @@ std::optional<invariants::Violation> Applier::Apply(World& world,
     BreakWhatThrows(world);  // Somebody will show the world.
     return violation;
   }
+}
+
+[[gnu::noinline]] std::optional<invariants::Violation> Applier::ApplyToSubject(
+    World& world, const Action& action) const {
+  return TouchHost(world).Apply(
+      world, action, {.each = watch_settle, .interrupted = interrupted});
 }
 
 // Nodes that could not be started are a fall of the first action, so that it

@@ -40,6 +40,8 @@ class Applier final : public Doer {
                                                 const Action& action);
   std::optional<invariants::Violation> ApplySettle(World& world,
                                                    const Action& action);
+  std::optional<invariants::Violation> ApplyToSubject(
+      World& world, const Action& action) const;
   std::optional<invariants::Violation> NotStarted(World& world) const;
   invariants::Violation Caught(std::string_view text) const;
   bool Do(World& world, const Action& action);

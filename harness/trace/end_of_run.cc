@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "harness/action/host.h"
 #include "harness/action/look_at.h"
 #include "invariants/all.h"
 #include "invariants/linearizability/check.h"
@@ -177,6 +178,10 @@ std::optional<invariants::Violation> CheckHistory(World& world,
 std::optional<invariants::Violation> CheckEndOfRun(World& world,
                                                    const lin::Budget& budget) {
   if (auto violation = LookAtAll(world)) return violation;
+  if (world.host != nullptr) {
+    if (auto violation = TouchHost(world).Finish(world)) return violation;
+    if (!world.host->Checks("linearizability")) return std::nullopt;
+  }
   try {
     return CheckHistory(world, budget);
   } catch (const std::exception& thrown) {

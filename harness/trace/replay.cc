@@ -8,6 +8,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/trace/end_of_run.h"
+#include "raft/base/check.h"
 
 namespace harness {
 namespace {
@@ -16,7 +17,7 @@ namespace {
 ReplayResult Run(const Trace& trace,
                  const std::function<bool(uint64_t, const World&)>& after,
                  const Watcher& watch = nullptr) {
-  World world(trace.setup);
+  World world = InitialWorld(trace);
   Applier applier;
   applier.audits = true;
   ReplayResult result;
@@ -61,6 +62,12 @@ std::vector<std::pair<std::string, uint64_t>> Reached(
     }
   }
   return reached;
+}
+
+World InitialWorld(const Trace& trace) {
+  if (!trace.subject) return World(trace.setup);
+  RAFT_CHECK(trace.factory != nullptr, "the trace needs its subject");
+  return trace.factory->Make(trace.setup, *trace.subject);
 }
 
 bool ComparesFingerprints(const Trace& trace) {

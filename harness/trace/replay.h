@@ -29,6 +29,9 @@ struct ReplayResult {
 using Watcher =
     std::function<void(uint64_t number, const Action&, const World&)>;
 
+// The world before the first action. REQUIRES: a subject's trace has a factory.
+World InitialWorld(const Trace& trace);
+
 // True if the trace has fingerprints that mean something here.
 bool ComparesFingerprints(const Trace& trace);
 

@@ -105,6 +105,34 @@ raft::Result<Setup> SetupFrom(const raftproof::Trace& proto) {
   return setup;
 }
 
+void ToProto(const SubjectSettings& settings, raftproof::Subject& proto) {
+  proto.set_name(settings.name);
+  for (const auto& [name, value] : settings.options) {
+    raftproof::SubjectOption* option = proto.add_options();
+    option->set_name(name);
+    option->set_value(value);
+  }
+  for (const std::string& name : settings.without) proto.add_without(name);
+  for (const std::string& name : settings.ignore) proto.add_ignore(name);
+  for (const std::string& name : settings.with) proto.add_with(name);
+  proto.set_black_box(settings.black_box);
+  for (const std::string& input : settings.inputs) proto.add_inputs(input);
+}
+
+SubjectSettings FromProto(const raftproof::Subject& proto) {
+  SubjectSettings settings;
+  settings.name = proto.name();
+  for (const raftproof::SubjectOption& option : proto.options()) {
+    settings.options.emplace_back(option.name(), option.value());
+  }
+  settings.without.assign(proto.without().begin(), proto.without().end());
+  settings.ignore.assign(proto.ignore().begin(), proto.ignore().end());
+  settings.with.assign(proto.with().begin(), proto.with().end());
+  settings.black_box = proto.black_box();
+  settings.inputs.assign(proto.inputs().begin(), proto.inputs().end());
+  return settings;
+}
+
 }  // namespace
 
 std::string ToText(const Trace& trace) {
@@ -134,6 +162,7 @@ std::string ToText(const Trace& trace) {
     milestone->set_count(count);
   }
   proto.set_no_ops(trace.no_ops);
+  if (trace.subject) ToProto(*trace.subject, *proto.mutable_subject());
   std::string text;
   google::protobuf::TextFormat::Printer printer;
   printer.SetUseShortRepeatedPrimitives(true);
@@ -205,6 +234,7 @@ raft::Result<Trace> ParseTrace(std::string_view text) {
     trace.milestones.emplace_back(milestone.name(), milestone.count());
   }
   trace.no_ops = proto.no_ops();
+  if (proto.has_subject()) trace.subject = FromProto(proto.subject());
   return trace;
 }
 

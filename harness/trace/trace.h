@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/trace/subject_settings.h"
 #include "harness/world/setup.h"
 #include "invariants/view.h"
 #include "raft/base/error.h"
@@ -29,6 +31,9 @@ struct Trace {
   std::optional<invariants::Violation> violation;
   std::vector<std::pair<std::string, uint64_t>> milestones;
   uint64_t no_ops = 0;
+  std::optional<SubjectSettings> subject;  // Absent in a run of this library.
+  // Not stored. A subject's trace needs it in order to be replayed.
+  std::shared_ptr<WorldFactory> factory;
   friend bool operator==(const Trace&, const Trace&) = default;
 };
 

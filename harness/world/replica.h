@@ -53,8 +53,7 @@ class Replica final : public Member {
     return disk_.durable().hard_state();
   }
   const invariants::Limits& Limits() const override { return limits_; }
-  // What a leader believes of its peers, written over `peers`, in which how
-  // they are stays as it was; none if it does not lead.
+  // Keeps the fields of `peers` that describe the peers themselves.
   void Peers(std::vector<invariants::PeerView>& peers) const override;
   bool AwaitsSnapshot(raft::NodeId peer) const override;
   bool checks_quorum() const { return IsIn(setup_.check_quorum); }
@@ -86,9 +85,8 @@ class Replica final : public Member {
   // The term that the disk surely holds at an index.
   std::optional<raft::Term> DurableTermAt(raft::Index index) const;
   uint64_t StateHash() const;
-  // Where the log ends, and the term there. REQUIRES: up().
   raft::EntryId LastEntry() const override;
-  // The same, also of a node that is down: what its disk surely holds.
+  // LastEntry, also of a node that is down: what its disk surely holds.
   raft::EntryId LogEnd() const;
   std::optional<raft::Term> TermAt(raft::Index index) const override;
   void Entries(raft::Index low, raft::Index high,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace harness {
 
@@ -13,11 +14,15 @@ HistoryEvent* Record::Find(uint64_t client, uint64_t sequence) {
   return nullptr;
 }
 
-World::World(const Setup& setup)
+World::World(const Setup& setup, std::vector<std::shared_ptr<Member>> members)
     : network(setup.total(), setup.link_capacity),
       clients(setup.clients, setup.keys),
-      setup_(setup) {
+      setup_(setup),
+      replicas_(std::move(members)) {
   counts_.ticks.resize(setup.total());
+}
+
+World::World(const Setup& setup) : World(setup, {}) {
   for (raft::NodeId id = 1; id <= setup.total(); ++id) {
     replicas_.push_back(std::make_shared<Replica>(setup, id));
   }

@@ -17,6 +17,8 @@
 
 namespace harness {
 
+class Host;  // harness/action/host.h
+
 // What happened, for reports: no part of the state, so it is not in the
 // fingerprint and decides nothing.
 struct Record {
@@ -40,6 +42,8 @@ class World {
  public:
   // REQUIRES: `setup` is valid.
   explicit World(const Setup& setup);
+  // A world of a subject. REQUIRES: one member for each id, in order.
+  World(const Setup& setup, std::vector<std::shared_ptr<Member>> members);
 
   const Setup& setup() const { return setup_; }
   // REQUIRES: id in [1, setup().total()].
@@ -52,6 +56,15 @@ class World {
   Replica& Touch(raft::NodeId id) {
     if (replicas_[id - 1].use_count() > 1) Unshare(id);
     return static_cast<Replica&>(*replicas_[id - 1]);
+  }
+  // As Touch, for members of another class. REQUIRES: the member is a `Kind`.
+  template <typename Kind>
+  Kind& TouchAs(raft::NodeId id) {
+    std::shared_ptr<Member>& shared = replicas_[id - 1];
+    if (shared.use_count() > 1) {
+      shared = std::make_shared<Kind>(static_cast<const Kind&>(*shared));
+    }
+    return static_cast<Kind&>(*shared);
   }
   bool Knows(raft::NodeId id) const {
     return id >= 1 && id <= replicas_.size();
@@ -102,6 +115,7 @@ class World {
   Clients clients;
   invariants::Ghost ghost;
   Record record;
+  std::shared_ptr<Host> host;  // Null if the members are replicas.
 
   // Of the state, record excluded.
   uint64_t GetFingerprint() const;
