@@ -63,6 +63,19 @@ END
   touch "$prefix/complete"
 }
 
+# Installs the Go that harness/subject/adapters/hashicorp is built with.
+install_recent_go() {
+  local prefix=$root/out/go-1.26 program
+  [[ ! -e $prefix/complete ]] || return 0
+  program=$(conda_program) ||
+    fail "Go 1.26 comes from conda-forge: put micromamba, mamba or conda on PATH"
+  echo "ci/setup: installing Go 1.26 into $prefix"
+  rm -rf "$prefix"
+  "$program" create --yes --quiet --prefix "$prefix" --override-channels \
+    --channel conda-forge go-nocgo=1.26 >&2 || fail "cannot install Go 1.26"
+  touch "$prefix/complete"
+}
+
 has_browser() {
   command -v chromium >/dev/null && command -v chromedriver >/dev/null
 }

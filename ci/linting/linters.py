@@ -1,6 +1,8 @@
 """The linters. Each takes a path and returns its findings, or None."""
 
+import contextlib
 import dataclasses
+import os
 import re
 import threading
 from collections.abc import Callable
@@ -9,6 +11,7 @@ from ci.linting import sources, tidy, tools
 from ci.linting.tidy import GENERATED
 from ci.linting.tools import ROOT, WORK, LintError, findings, run
 
+GO_KIT = "harness/subject/kits/go"
 GO_MAIN = re.compile(r"^func main\(", re.MULTILINE)
 
 _mypy_cache_lock = threading.Lock()
@@ -47,8 +50,13 @@ def go_vet(path: str) -> str | None:
     package = sorted((ROOT / path).parent.glob("*.go"))
     if sum(bool(GO_MAIN.search(file.read_text())) for file in package) > 1:
         package = [ROOT / path]
+    # Adapters import the Go kit by its module path.
+    kit = WORK / "gopath/src/raftproof/subject"
+    kit.parent.mkdir(parents=True, exist_ok=True)
+    with contextlib.suppress(FileExistsError):
+        kit.symlink_to(os.path.relpath(ROOT / GO_KIT, kit.parent))
     return findings("go", "vet", *package, GO111MODULE="off",
-                    GOPATH="/usr/share/gocode",
+                    GOPATH=f"{WORK / 'gopath'}:/usr/share/gocode",
                     GOCACHE=str(ROOT / "out/go_cache"))
 
 

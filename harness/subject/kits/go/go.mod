@@ -1,0 +1,3 @@
+module raftproof/subject
+
+go 1.19
