@@ -1,6 +1,7 @@
 #include "raft/cluster/node/executor.h"
 
 #include <condition_variable>
+#include <memory>
 #include <mutex>
 #include <random>
 #include <thread>
@@ -33,17 +34,24 @@ class ThreadQueue final : public TaskQueue {
   }
 
   bool Post(Task task) override {
-    const std::lock_guard lock(mutex_);
+    std::unique_lock lock(mutex_);
     if (closed_) return false;
     tasks_.push_back(std::move(task));
-    if (tasks_.size() == 1) changed_.notify_all();
+    if (tasks_.size() == 1) UnlockAndWake(lock);
     return true;
+  }
+
+  void SetAlarm(std::chrono::microseconds delay, Task task) override {
+    std::unique_lock lock(mutex_);
+    std::swap(alarm_, task);
+    alarm_time_ = std::chrono::steady_clock::now() + delay;
+    UnlockAndWake(lock);
   }
 
   void Close() override {
     const std::lock_guard lock(mutex_);
     closed_ = true;
-    changed_.notify_all();
+    changed_->notify_all();
   }
 
   bool IsClosed() override {
@@ -53,7 +61,7 @@ class ThreadQueue final : public TaskQueue {
 
   bool EndsBefore(std::chrono::steady_clock::time_point deadline) override {
     std::unique_lock lock(mutex_);
-    return changed_.wait_until(lock, deadline, [this] { return ended_; });
+    return changed_->wait_until(lock, deadline, [this] { return ended_; });
   }
 
   void Join() override {
@@ -65,12 +73,36 @@ class ThreadQueue final : public TaskQueue {
   }
 
  private:
+  // A thread that is woken under the lock blocks on it at once.
+  void UnlockAndWake(std::unique_lock<std::mutex>& lock) {
+    // Without the lock, a task may run and its owner may destroy this queue.
+    const std::shared_ptr<std::condition_variable> changed = changed_;
+    lock.unlock();
+    changed->notify_all();
+  }
+
+  void AwaitTasks(std::unique_lock<std::mutex>& lock) {
+    while (!closed_) {
+      if (alarm_ != nullptr &&
+          alarm_time_ <= std::chrono::steady_clock::now()) {
+        tasks_.push_back(std::exchange(alarm_, nullptr));
+      }
+      if (!tasks_.empty()) return;
+      if (alarm_ == nullptr) {
+        changed_->wait(lock);
+      } else {
+        changed_->wait_until(
+            lock, std::chrono::steady_clock::time_point(alarm_time_));
+      }
+    }
+  }
+
   void Run() {
     std::vector<Task> round;
     for (;;) {
       {
         std::unique_lock lock(mutex_);
-        changed_.wait(lock, [this] { return closed_ || !tasks_.empty(); });
+        AwaitTasks(lock);
         if (tasks_.empty()) break;
         std::swap(round, tasks_);
       }
@@ -80,14 +112,17 @@ class ThreadQueue final : public TaskQueue {
     }
     const std::lock_guard lock(mutex_);
     ended_ = true;
-    changed_.notify_all();
+    changed_->notify_all();
   }
 
   const std::function<void()> after_round_;
   const OnException on_exception_;
   std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<Task> tasks_;  // Guarded by mutex_, as are the next two.
+  const std::shared_ptr<std::condition_variable> changed_ =
+      std::make_shared<std::condition_variable>();
+  std::vector<Task> tasks_;  // Guarded by mutex_, as are the next four.
+  Task alarm_;
+  std::chrono::steady_clock::time_point alarm_time_;
   bool closed_ = false;
   bool ended_ = false;
   std::thread thread_;

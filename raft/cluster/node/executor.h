@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <utility>
 
 #include "raft/base/move_only_function.h"
 #include "raft/cluster/node/exceptions.h"
@@ -26,6 +27,11 @@ class TaskQueue {
  public:
   virtual ~TaskQueue() = default;
   virtual bool Post(MoveOnlyFunction<void()> task) = 0;
+  // The default rings at once, which Worker::SetAlarm allows.
+  virtual void SetAlarm(std::chrono::microseconds /*delay*/,
+                        MoveOnlyFunction<void()> task) {
+    Post(std::move(task));
+  }
   virtual void Close() = 0;
   virtual bool IsClosed() = 0;
   virtual bool EndsBefore(std::chrono::steady_clock::time_point deadline) = 0;

@@ -20,7 +20,12 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
       workers_(workers),
       applier_(machine),
       no_identity_(options.config.id, {}, 1),
-      identity_(identity != nullptr ? *identity : no_identity_) {
+      identity_(identity != nullptr ? *identity : no_identity_),
+      // Forwarded proposals count as queued messages while they wait, and must
+      // leave room for the acknowledgements.
+      batcher_(options.messages_max / 2,
+               std::min(options.config.max_size_per_message,
+                        options.message_bytes_max / 2)) {
   life_ = options.executor->Random();
 }
 
@@ -45,6 +50,7 @@ void Loop::End(const std::string& why) {
   answerable_.clear();
   transfers_.clear();
   calls_.FailAll(Reason::kStopped, why);
+  batcher_.Close();
   Publish();
 }
 
@@ -59,6 +65,7 @@ void Loop::Abort(const Error& error) {
   const bool stopped_in_order = ended_ && complaint_.empty();
   if (!std::exchange(ended_, true)) complaint_ = error.Text();
   calls_.FailAll(Reason::kStopped, complaint_);
+  batcher_.Close();
   {
     const std::lock_guard lock(glance_mutex_);
     glance_.stopped = true;
@@ -76,6 +83,7 @@ void Loop::Work() {
   // Ids that came with a message are stored before the entries that did.
   SaveIdentity();
   if (ended_) return;
+  RunBatch(/*early=*/false);
   PublishIds();
   AskForReads();
   do {
@@ -100,6 +108,7 @@ void Loop::Work() {
 
 void Loop::Tick(uint64_t missed) {
   if (ended_) return;
+  RunBatch(/*early=*/true);  // Deadlines count from this tick.
   ++now_;
   // Leases end in real time, whoever was paused. Nobody else is told of the
   // past all at once, or he would campaign against a leader who is there.

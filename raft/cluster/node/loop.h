@@ -19,9 +19,11 @@
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
+#include "raft/cluster/node/proposal_batcher.h"
 #include "raft/cluster/node/reply.h"
 #include "raft/cluster/node/save_picture.h"
 #include "raft/cluster/node/worker.h"
+#include "raft/cluster/node/workers.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/driver.h"
 #include "raft/raw_node.h"
@@ -30,16 +32,9 @@
 
 namespace raft {
 
-// The threads of a node, and who uses them: `loop` runs this object, `apply`
-// the state machine, `pictures` makes snapshots. The log has its own.
-struct Workers {
-  Worker& loop;
-  Worker& apply;
-  Worker& pictures;
-};
-
-// Everything here is called in the loop thread, except GetGlance. After the end
-// (Stop, or a failure) every call is refused and nothing else happens.
+// Everything here is called in the loop thread, except GetGlance and batcher.
+// After the end (Stop, or a failure) every call is refused and nothing else
+// happens.
 class Loop : private Effects {
  public:
   // Without `identity`, which outlives it, the loop exchanges no ids.
@@ -75,6 +70,9 @@ class Loop : private Effects {
   Result<Status> GetStatus() const;
 
   Glance GetGlance() const;
+  ProposalBatcher& batcher() { return batcher_; }
+  // Proposes the waiting batch if it is due, or `early`.
+  void RunBatch(bool early);
 
  private:
   using Question = std::pair<CallId, std::string>;
@@ -144,6 +142,7 @@ class Loop : private Effects {
   bool failure_reported_ = false;
   uint64_t now_ = 0;  // In ticks.
   OpenCalls calls_;
+  ProposalBatcher batcher_;
 
   std::vector<Question> new_reads_;     // Not asked for yet.
   std::map<std::string, Reads> reads_;  // By their context.

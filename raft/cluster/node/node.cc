@@ -6,6 +6,7 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/immediate_answers.h"
+#include "raft/cluster/node/proposal_batcher.h"
 
 namespace raft {
 namespace {
@@ -215,7 +216,22 @@ Glance Node::GetGlance() const {
   return glance;
 }
 
-void Node::Begin(Done done, MoveOnlyFunction<void(Reply)> call) {
+bool Node::PostToLoop(Worker::Task task, std::optional<uint64_t> log_bytes) {
+  if (options_.batch_delay_max.count() > 0 && log_bytes) {
+    const auto added = loop_->batcher().Add(task, *log_bytes);
+    // The loop looks at the batch after each round of tasks.
+    if (added == ProposalBatcher::Added::kDue) loop_thread_.Post([] {});
+    if (added == ProposalBatcher::Added::kFirst) {
+      loop_thread_.SetAlarm(options_.batch_delay_max,
+                            [this] { loop_->RunBatch(/*early=*/true); });
+    }
+    if (added != ProposalBatcher::Added::kClosed) return true;
+  }
+  return loop_thread_.Post(std::move(task));
+}
+
+void Node::Begin(Done done, MoveOnlyFunction<void(Reply)> call,
+                 std::optional<uint64_t> log_bytes) {
   if (loop_thread_.IsClosed()) {
     return AnswerImmediately(std::move(done),
                              Refused(Reason::kStopped, "the node has stopped"));
@@ -225,10 +241,9 @@ void Node::Begin(Done done, MoveOnlyFunction<void(Reply)> call) {
     return RefuseAsBusy(reply.Release());
   }
   // A task that is not taken any more drops the reply, which says so.
-  loop_thread_.Post(
-      [call = std::move(call), reply = std::move(reply)]() mutable {
-        call(std::move(reply));
-      });
+  PostToLoop([call = std::move(call),
+              reply = std::move(reply)]() mutable { call(std::move(reply)); },
+             log_bytes);
 }
 
 // A retry from inside a refusal is refused by the loop, which ends other calls
@@ -256,10 +271,13 @@ Answer Node::Wait(const std::function<void(Done)>& begin) {
 }
 
 void Node::Propose(Payload command, uint64_t ticks, Done done) {
-  Begin(std::move(done),
-        [this, command = std::move(command), ticks](Reply reply) {
-          loop_->Propose(command, ticks, std::move(reply));
-        });
+  const uint64_t bytes = command.size();
+  Begin(
+      std::move(done),
+      [this, command = std::move(command), ticks](Reply reply) {
+        loop_->Propose(command, ticks, std::move(reply));
+      },
+      bytes);
 }
 
 Answer Node::Propose(Payload command, uint64_t ticks) {
@@ -267,10 +285,12 @@ Answer Node::Propose(Payload command, uint64_t ticks) {
 }
 
 void Node::Change(ConfChangeV2 change, uint64_t ticks, Done done) {
-  Begin(std::move(done),
-        [this, change = std::move(change), ticks](Reply reply) {
-          loop_->Change(change, ticks, std::move(reply));
-        });
+  Begin(
+      std::move(done),
+      [this, change = std::move(change), ticks](Reply reply) {
+        loop_->Change(change, ticks, std::move(reply));
+      },
+      kUnlimited);
 }
 
 Answer Node::Change(ConfChangeV2 change, uint64_t ticks) {
@@ -303,9 +323,12 @@ Answer Node::ReadLocally(std::string question, uint64_t ticks) {
 }
 
 void Node::Transfer(NodeId to, uint64_t ticks, Done done) {
-  Begin(std::move(done), [this, to, ticks](Reply reply) {
-    loop_->Transfer(to, ticks, std::move(reply));
-  });
+  Begin(
+      std::move(done),
+      [this, to, ticks](Reply reply) {
+        loop_->Transfer(to, ticks, std::move(reply));
+      },
+      kUnlimited);
 }
 
 Answer Node::Transfer(NodeId to, uint64_t ticks) {
@@ -333,14 +356,18 @@ Result<void> Node::Deliver(Message&& message) {
   }
   const uint64_t bytes = PayloadBytes(message);
   message_bytes_ += bytes;
-  const bool posted =
-      loop_thread_.Post([this, bytes, message = std::move(message)]() mutable {
+  const bool batched = options_.batch_delay_max.count() > 0 &&
+                       message.type == MessageType::kProp;
+  const bool posted = PostToLoop(
+      [this, bytes, batched, message = std::move(message)]() mutable {
         messages_.fetch_sub(1);
         message_bytes_ -= bytes;
         // A follower's read must not meet a lease that ended during a pause.
-        LetTimePass();
+        // In a batch, a tick would run later proposals before this one.
+        if (!batched) LetTimePass();
         loop_->Deliver(std::move(message));
-      });
+      },
+      batched ? std::optional(bytes) : std::nullopt);
   if (!posted) return raft::Fail(ErrorCode::kStopped);
   return {};
 }

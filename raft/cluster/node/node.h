@@ -105,8 +105,13 @@ class Node : private Receiver {
   void Run();
   // In the loop: tells it of the time that has passed.
   void LetTimePass();
-  // Hands `call` to the loop, unless there are too many.
-  void Begin(Done done, MoveOnlyFunction<void(Reply)> call);
+  // Hands `call` to the loop, unless there are too many. `log_bytes` is as in
+  // PostToLoop.
+  void Begin(Done done, MoveOnlyFunction<void(Reply)> call,
+             std::optional<uint64_t> log_bytes = std::nullopt);
+  // A task with `log_bytes` keeps its order among such tasks, and may wait for
+  // a batch. kUnlimited ends the batch. False if the node has stopped.
+  bool PostToLoop(Worker::Task task, std::optional<uint64_t> log_bytes);
   void RefuseAsBusy(Done done);
   // Waits for the answer of a call that `begin` begins.
   Answer Wait(const std::function<void(Done)>& begin);

@@ -118,6 +118,12 @@ struct NodeOptions {
   // Supplies the node's workers, timer, time and randomness. Never null. Pass
   // the same one to DiskLog::Open.
   Executor* executor = &ThreadExecutor();
+
+  // A leader with many concurrent proposals holds them for at most this long,
+  // to replicate them together (proposal_batcher.h). That saves CPU time and
+  // fsyncs. Reads, heartbeats and catch-up never wait, and GetStatus does not
+  // show proposals that do. 0: off. Use it with config.batch_appends.
+  std::chrono::microseconds batch_delay_max{0};
 };
 
 }  // namespace raft

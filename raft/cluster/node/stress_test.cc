@@ -48,6 +48,7 @@ TEST(Stress, OneLeaderPerTermAndHonestAnswersThroughTransfersAndStops) {
   TestCluster cluster(3, [](NodeOptions& options) {
     options.snapshot_every = 20;
     options.log_kept = 5;
+    options.batch_delay_max = std::chrono::milliseconds(options.config.id % 2);
   });
   cluster.network().WatchSends(
       [&](const Message& message) { leaders.See(message); });

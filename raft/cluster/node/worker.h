@@ -7,6 +7,7 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "raft/base/move_only_function.h"
@@ -38,6 +39,11 @@ class Worker {
 
   // False if it is closed: then the task is dropped.
   bool Post(Task task);
+  // Posts `task` after at most `delay`. A later alarm may replace it, and Close
+  // may drop it.
+  void SetAlarm(std::chrono::microseconds delay, Task task) {
+    queue_->SetAlarm(delay, std::move(task));
+  }
   // Takes no more tasks. Those that it has are run, then the thread ends.
   void Close();
   bool IsClosed();

@@ -180,6 +180,10 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   app.add_option("--election-ticks", flags.election_ticks,
                  "election timeout, in ticks (2 to 1000)")
       ->check(Between(2, 1'000));
+  app.add_option("--batch-delay", flags.batch_delay_ms,
+                 "longest wait of a write for its batch under load, in "
+                 "milliseconds (0 to 100)")
+      ->check(Between(0, 100));
   app.add_option("--timeout", flags.patience_ms,
                  "request timeout, in milliseconds (1 to 3600000)")
       ->check(Between(1, 3'600'000));

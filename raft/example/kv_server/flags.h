@@ -30,6 +30,7 @@ struct Flags {
   uint64_t snapshot_every = raft::kSnapshotAutomatically;
   uint64_t tick_ms = 100;
   uint64_t election_ticks = 10;
+  uint64_t batch_delay_ms = 5;
   uint64_t patience_ms = 5'000;
   bool compatible = false;  // With members of raftexample's.
   bool lease_reads = false;

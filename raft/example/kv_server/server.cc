@@ -44,6 +44,7 @@ raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
   config.check_quorum = true;
   config.pre_vote = true;
   config.batch_appends = true;
+  config.merge_acknowledgements = true;
   config.step_down_on_removal = true;
   config.jitter_seed = std::random_device()();
   config.logger = &logger;
@@ -51,6 +52,7 @@ raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
     config.read_only_option = raft::ReadOnlyOption::kLeaseBased;
     config.lease_margin = flags.election_ticks / 4 + 1;
   }
+  options.batch_delay_max = std::chrono::milliseconds(flags.batch_delay_ms);
   options.old_changes = flags.compatible;
   options.identity = flags.explicit_cluster_id
                          ? raft::IdentityMode::kExplicitClusterId
