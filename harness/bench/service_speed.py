@@ -138,7 +138,8 @@ def aims(clients, ours, etcds, bare):
     late = ours.late / etcds.late
     yield "at most half of etcd's p99 latency", late <= 0.5, late
     cpu = ours.cpu / etcds.cpu
-    yield "at most a fifth of etcd's CPU time", cpu <= 0.2, cpu
+    share = 8 if clients >= 64 else 4
+    yield f"at most 1/{share} of etcd's CPU time", cpu <= 1 / share, cpu
 
 
 def row(what, ours, etcds, rest=""):

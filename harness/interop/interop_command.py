@@ -25,7 +25,7 @@ import subprocess
 import sys
 import tempfile
 
-from harness.bench import log_speed, service_speed
+from harness.bench import log_speed, service_baseline, service_speed
 from harness.interop import cluster_stories, interop_logs, raftexample
 from harness.support import children, units
 from harness.support.building import Failed, build, build_go
@@ -97,6 +97,8 @@ def working_folder(options):
 
 
 def bench(options):
+    if options.baseline and not os.access(options.baseline, os.X_OK):
+        refuse(f"--baseline {options.baseline} is not a program")
     if options.alone:
         wal, = build("//harness/bench:wal_bench", config=("--config=opt",))
         with working_folder(options) as folder:
@@ -106,6 +108,11 @@ def bench(options):
         "//harness/bench:wal_bench", "//harness/bench:kv_load",
         "//raft/example/kv_server:kv_server", config=("--config=opt",))
     with working_folder(options) as folder:
+        if options.baseline:
+            service_baseline.compare(server, options.baseline, load,
+                                     pathlib.Path(folder), options.rounds,
+                                     options.seconds)
+            return
         if options.only != "service":
             etcds = build_go(OUT / "go_bench", "harness/interop/bench.go")
             log_speed.compare(wal, etcds, folder, options.rounds,
@@ -137,6 +144,10 @@ def parse_options():
     measured.add_argument("--only", choices=("log", "service"),
                           help="measure only the log, or only the key-value "
                                "server")
+    measured.add_argument("--baseline", metavar="PROGRAM",
+                          type=lambda path: pathlib.Path(path).resolve(),
+                          help="compare puts with this build of kv_server "
+                               "instead of etcd")
     measured.add_argument("--folder", type=pathlib.Path, default=OUT,
                           help="working directory, on the disk to measure "
                                "(default: out/interop)")
