@@ -50,6 +50,10 @@ bool IsAnError(const Datum& datum, const lin::Values& values);
 // Nothing, or an empty text, which says neither yes nor no.
 bool IsBlank(const Datum& datum);
 
+// The simulator has a Record too (harness/world/world.h), and `raftproof` links
+// both. The inline namespace keeps their symbols apart.
+inline namespace parsed {
+
 struct Field {
   std::string_view name;
   Datum datum;
@@ -68,6 +72,8 @@ struct Record {
     return nullptr;
   }
 };
+
+}  // namespace parsed
 
 class Records {
  public:
