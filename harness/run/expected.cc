@@ -33,8 +33,10 @@ uint64_t ActionsFor(Milestone milestone) {
 bool Allows(const Setup& setup, std::string_view strategy,
             Milestone milestone) {
   const uint64_t all = (uint64_t{1} << setup.total()) - 1;
+  // These strategies rarely use most kinds of action.
+  const bool aimed = strategy == "episodes" || strategy == "novelty";
   // Alone, a node has nobody to disagree with.
-  if (setup.nodes < 3 || !Usual(setup)) {
+  if (setup.nodes < 3 || !Usual(setup) || aimed) {
     return milestone == Milestone::kLeaderElected ||
            milestone == Milestone::kWriteAcknowledged ||
            milestone == Milestone::kReadAnswered ||

@@ -24,6 +24,8 @@ constexpr uint64_t kSeeds = 6;
 std::vector<GoldenRun> GoldenRuns() {
   std::vector<GoldenRun> runs;
   for (const StrategyRow& row : Strategies()) {
+    // The file pins the strategies that this library's runs draw.
+    if (row.share == 0) continue;
     for (uint64_t drive = 0; drive < kDrives; ++drive) {
       for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
         runs.push_back(

@@ -6,6 +6,8 @@
 
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/eager.h"
+#include "harness/strategy/episodes.h"
+#include "harness/strategy/novelty.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/phases.h"
 #include "harness/strategy/random_walk.h"
@@ -102,6 +104,12 @@ std::unique_ptr<Strategy> MakeTurns(const Setup& setup, uint64_t /*steps*/,
                   of_slow);
 }
 
+template <typename Kind>
+std::unique_ptr<Strategy> MakeScenario(const Setup& setup, uint64_t /*steps*/,
+                                       Random random) {
+  return std::make_unique<Kind>(setup, random);
+}
+
 constexpr auto kStrategies = std::to_array<StrategyRow>({
     {"random", "picks each action at random, with fixed weights", MakeRandom,
      3},
@@ -124,7 +132,28 @@ constexpr auto kStrategies = std::to_array<StrategyRow>({
      "small groups of nodes take turns to run in isolation, and one node of "
      "each group campaigns; some nodes are slow",
      MakeTurns, 5},
+    // A share would change the run that each seed gives in this library.
+    {"episodes",
+     "sends a few requests, crashes or isolates a node at a change of its "
+     "state, partitions the cluster and uses both sides; by default only for "
+     "subjects",
+     MakeScenario<Episodes>, 0, nullptr, 14},
+    {"novelty",
+     "crashes or isolates nodes in the abstract states that the run has seen "
+     "least; by default only for subjects",
+     MakeScenario<Novelty>, 0, nullptr, 4},
 });
+
+const StrategyRow& DrawByShare(uint32_t StrategyRow::* share, Random& random) {
+  uint32_t total = 0;
+  for (const StrategyRow& row : kStrategies) total += row.*share;
+  uint64_t place = random.Below(total);
+  size_t drawn = 0;
+  while (place >= kStrategies[drawn].*share) {
+    place -= kStrategies[drawn++].*share;
+  }
+  return kStrategies[drawn];
+}
 
 }  // namespace
 
@@ -138,12 +167,11 @@ const StrategyRow* FindStrategy(std::string_view name) {
 }
 
 const StrategyRow& DrawStrategy(Random& random) {
-  uint32_t total = 0;
-  for (const StrategyRow& row : kStrategies) total += row.share;
-  uint64_t place = random.Below(total);
-  size_t drawn = 0;
-  while (place >= kStrategies[drawn].share) place -= kStrategies[drawn++].share;
-  return kStrategies[drawn];
+  return DrawByShare(&StrategyRow::share, random);
+}
+
+const StrategyRow& DrawSubjectStrategy(Random& random) {
+  return DrawByShare(&StrategyRow::subject_share, random);
 }
 
 }  // namespace harness

@@ -24,6 +24,8 @@ struct StrategyRow {
   std::unique_ptr<Strategy> (*make_with_depth)(const Setup& setup,
                                                uint64_t steps, uint64_t depth,
                                                Random random) = nullptr;
+  // The share among the runs of a subject, if it differs from `share`.
+  uint32_t subject_share = share;
 };
 
 std::span<const StrategyRow> Strategies();
@@ -33,5 +35,8 @@ const StrategyRow* FindStrategy(std::string_view name);
 
 // One of them, drawn by their shares.
 const StrategyRow& DrawStrategy(Random& random);
+
+// The same by their `subject_share`.
+const StrategyRow& DrawSubjectStrategy(Random& random);
 
 }  // namespace harness
