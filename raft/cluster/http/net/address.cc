@@ -1,6 +1,9 @@
 #include "raft/cluster/http/net/address.h"
 
+#include <arpa/inet.h>
 #include <fmt/format.h>
+#include <netinet/in.h>
+#include <strings.h>
 
 #include <charconv>
 #include <optional>
@@ -49,6 +52,16 @@ std::optional<Address> Parse(std::string_view text) {
   return address;
 }
 
+// An IPv4 address is returned in its IPv4-mapped form.
+std::optional<in6_addr> IpAddressIn(const std::string& host) {
+  in6_addr ip{};
+  if (inet_pton(AF_INET6, host.c_str(), &ip) == 1 ||
+      inet_pton(AF_INET6, ("::ffff:" + host).c_str(), &ip) == 1) {
+    return ip;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 Result<Address> ParseAddress(std::string_view text) {
@@ -63,6 +76,22 @@ std::string HostAndPort(const Address& address) {
   const bool v6 = address.host.find(':') != std::string::npos;
   return v6 ? fmt::format("[{}]:{}", address.host, address.port)
             : fmt::format("{}:{}", address.host, address.port);
+}
+
+std::string UrlOf(const Address& address) {
+  return (address.tls ? "https://" : "http://") + HostAndPort(address);
+}
+
+bool IsLoopback(const std::string& host) {
+  const std::optional<in6_addr> ip = IpAddressIn(host);
+  if (!ip) return strcasecmp(host.c_str(), "localhost") == 0;
+  return IN6_IS_ADDR_LOOPBACK(&*ip) ||
+         (IN6_IS_ADDR_V4MAPPED(&*ip) && ip->s6_addr[12] == IN_LOOPBACKNET);
+}
+
+bool IsWildcard(const std::string& host) {
+  const std::optional<in6_addr> ip = IpAddressIn(host);
+  return host == "0.0.0.0" || (ip && IN6_IS_ADDR_UNSPECIFIED(&*ip));
 }
 
 }  // namespace raft::http

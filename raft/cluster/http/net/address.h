@@ -24,4 +24,12 @@ Result<Address> ParseAddress(std::string_view text);
 // HOST:PORT, as a Host header and a log line have it.
 std::string HostAndPort(const Address& address);
 
+// The reverse of ParseAddress.
+std::string UrlOf(const Address& address);
+
+// Returns true for `localhost` and loopback IP addresses. Resolves nothing.
+bool IsLoopback(const std::string& host);
+// Returns true for the IP addresses that stand for all interfaces.
+bool IsWildcard(const std::string& host);
+
 }  // namespace raft::http

@@ -33,5 +33,20 @@ TEST(Address, RefusesAllElse) {
             "https://HOST:PORT");
 }
 
+TEST(Address, RecognizesLoopbackAndWildcardHosts) {
+  for (const char* host :
+       {"localhost", "LocalHost", "127.0.0.1", "127.9.9.9", "::1", "0::1"}) {
+    EXPECT_TRUE(IsLoopback(host)) << host;
+    EXPECT_FALSE(IsWildcard(host)) << host;
+  }
+  for (const char* host : {"0.0.0.0", "::", "0::0"}) {
+    EXPECT_FALSE(IsLoopback(host)) << host;
+    EXPECT_TRUE(IsWildcard(host)) << host;
+  }
+  for (const char* host : {"", "1", "127.example", "10.0.0.127", "fe80::1"}) {
+    EXPECT_FALSE(IsLoopback(host) || IsWildcard(host)) << host;
+  }
+}
+
 }  // namespace
 }  // namespace raft::http

@@ -7,6 +7,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
+#include <deque>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -25,15 +26,18 @@ using boost::system::error_code;
 using Clock = std::chrono::steady_clock;
 using Endpoints = std::vector<tcp::endpoint>;
 
+// How long an address is tried alone (RFC 8305 §5).
+constexpr Milliseconds kAttemptDelay{250};
+
 // One attempt to connect. Lives as long as something of it is under way.
 class Connecting : public std::enable_shared_from_this<Connecting> {
  public:
   Connecting(Loop& loop, Address address, std::shared_ptr<Tls> tls,
              Milliseconds limit, OnConnected done)
       : loop_(loop),
-        socket_(loop.context()),
         looking_up_(loop.context()),
         timer_(loop),
+        stagger_(loop),
         address_(std::move(address)),
         tls_(std::move(tls)),
         limit_(limit),
@@ -55,6 +59,17 @@ class Connecting : public std::enable_shared_from_this<Connecting> {
   }
 
  private:
+  // The connection to one address.
+  struct Attempt {
+    explicit Attempt(asio::io_context& context) : plain(context) {}
+    void StopConnecting() {
+      error_code ignored;
+      if (socket == nullptr) plain.close(ignored);
+    }
+    tcp::socket plain;  // Until it is connected.
+    SocketPtr socket;   // From then on.
+  };
+
   void Later(Error error) {
     loop_.Post([self = shared_from_this(), error = std::move(error)]() mutable {
       self->done_(std::unexpected(std::move(error)));
@@ -92,55 +107,89 @@ class Connecting : public std::enable_shared_from_this<Connecting> {
   }
 
   void Open(const Endpoints& endpoints) {
-    end_ = Clock::now() + limit_;
-    timer_.Set(limit_, [this] {
-      error_code ignored;
-      socket_.close(ignored);
-    });
     endpoints_ = endpoints;
-    TryEndpoint(0, asio::error::not_found);
-  }
-
-  // Tries the endpoints from `index` on; `error` is the last failure so far.
-  // asio::async_connect would open its sockets without close-on-exec.
-  void TryEndpoint(size_t index, error_code error) {
-    for (; index < endpoints_.size(); ++index) {
-      socket_.close(error);
-      error = OpenSocket(socket_, endpoints_[index].protocol());
-      if (!error) break;
-    }
-    if (error) return HasConnected(error);
-    socket_.async_connect(endpoints_[index], [self = shared_from_this(),
-                                              index](const error_code& result) {
-      if (!self->socket_.is_open()) {  // The timer closed it.
-        return self->HasConnected(asio::error::operation_aborted);
-      }
-      if (result) return self->TryEndpoint(index + 1, result);
-      self->HasConnected(result);
+    if (endpoints_.empty()) return Failed(ErrorOf(asio::error::not_found));
+    end_ = Clock::now() + limit_;
+    // Handshakes have their own limit.
+    timer_.Set(limit_, [this] {
+      endpoints_.resize(attempts_.size());
+      for (Attempt& attempt : attempts_) attempt.StopConnecting();
     });
+    TryNext();
   }
 
-  void HasConnected(const error_code& error) {
-    timer_.Cancel();
-    if (error) {
-      const auto text = fmt::format("connecting to {}", HostAndPort(address_));
-      return done_(std::unexpected(NetworkError(text, error)));
-    }
-    const SocketPtr socket = MakeSocket(
-        std::move(socket_), address_.tls ? tls_ : nullptr, address_.host);
+  // asio::async_connect would open its sockets without close-on-exec.
+  void TryNext() {
+    if (attempts_.size() == endpoints_.size()) return;
+    const tcp::endpoint& endpoint = endpoints_[attempts_.size()];
+    Attempt& attempt = attempts_.emplace_back(loop_.context());
+    ++pending_;
+    const error_code error = OpenSocket(attempt.plain, endpoint.protocol());
+    if (error) return HasEnded(attempt, std::unexpected(ErrorOf(error)));
+    attempt.plain.async_connect(endpoint, [self = shared_from_this(),
+                                           &attempt](const error_code& result) {
+      self->HasConnected(attempt, result);
+    });
+    if (attempts_.size() == endpoints_.size()) return;
+    const auto count = static_cast<Milliseconds::rep>(endpoints_.size());
+    stagger_.Set(std::min(kAttemptDelay, limit_ / count),
+                 [this] { TryNext(); });
+  }
+
+  void HasConnected(Attempt& attempt, error_code error) {
+    if (!attempt.plain.is_open()) error = asio::error::timed_out;
+    if (error) return HasEnded(attempt, std::unexpected(ErrorOf(error)));
+    attempt.socket = MakeSocket(std::move(attempt.plain),
+                                address_.tls ? tls_ : nullptr, address_.host);
     const auto left =
         std::chrono::duration_cast<Milliseconds>(end_ - Clock::now());
-    socket->Open(std::max(left, Milliseconds(1)),
-                 [self = shared_from_this(), socket](Result<void> opened) {
-                   if (opened) return self->done_(socket);
-                   self->done_(std::unexpected(std::move(opened.error())));
-                 });
+    attempt.socket->Open(
+        std::max(left, Milliseconds(1)),
+        [self = shared_from_this(), &attempt](const Result<void>& opened) {
+          self->HasEnded(attempt, opened);
+        });
+  }
+
+  void HasEnded(Attempt& attempt, const Result<void>& opened) {
+    --pending_;
+    if (done_ == nullptr) return;  // Another attempt has won.
+    if (opened) return Finish(std::exchange(attempt.socket, nullptr));
+    // A failed handshake explains more than an address that refuses.
+    if (attempt.socket != nullptr || !handshake_failed_) {
+      failure_ = opened.error();
+    }
+    handshake_failed_ |= attempt.socket != nullptr;
+    if (pending_ == 0 && attempts_.size() == endpoints_.size()) {
+      return Failed(failure_);
+    }
+    TryNext();
+  }
+
+  void Failed(Error error) { Finish(std::unexpected(std::move(error))); }
+
+  void Finish(Result<SocketPtr> socket) {
+    timer_.Cancel();
+    stagger_.Cancel();
+    for (Attempt& attempt : attempts_) {
+      attempt.StopConnecting();
+      if (attempt.socket != nullptr) attempt.socket->Close();
+    }
+    std::exchange(done_, nullptr)(std::move(socket));
+  }
+
+  Error ErrorOf(const error_code& error) const {
+    return NetworkError(fmt::format("connecting to {}", HostAndPort(address_)),
+                        error);
   }
 
   Loop& loop_;
-  tcp::socket socket_;
   asio::steady_timer looking_up_;
   Timer timer_;
+  Timer stagger_;                 // Until the next address is tried.
+  std::deque<Attempt> attempts_;  // For a prefix of `endpoints_`.
+  size_t pending_ = 0;            // Attempts that have not ended.
+  Error failure_;
+  bool handshake_failed_ = false;
   Address address_;
   Endpoints endpoints_;
   std::shared_ptr<Tls> tls_;

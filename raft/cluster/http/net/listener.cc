@@ -1,10 +1,13 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/net/make_socket.h"
@@ -22,6 +25,28 @@ namespace {
 // How long to wait when the process has no file left for a connection.
 constexpr Milliseconds kPauseWithoutFiles{100};
 
+Result<std::set<asio::ip::address>> AddressesOf(const std::string& host) {
+  error_code error;
+  const auto ip = asio::ip::make_address(host, error);
+  if (!error) return std::set{ip};
+  if (!ParseAddress("http://" + host + ":1")) {
+    return Fail(ErrorCode::kIo, "expected an IP address or a host name");
+  }
+  asio::io_context own;
+  std::set<asio::ip::address> addresses;
+  for (const auto& entry : tcp::resolver(own).resolve(
+           host, "0", tcp::resolver::numeric_service, error)) {
+    addresses.insert(entry.endpoint().address());
+  }
+  if (error) return std::unexpected(NetworkError("cannot resolve it", error));
+  return addresses;
+}
+
+bool IsOfAnotherMachine(const error_code& error) {
+  return error == boost::system::errc::address_not_available ||
+         error == asio::error::address_family_not_supported;
+}
+
 }  // namespace
 
 struct Listener::State : std::enable_shared_from_this<State> {
@@ -31,25 +56,16 @@ struct Listener::State : std::enable_shared_from_this<State> {
         tls(std::move(tls)),
         on_accepted(std::move(on_accepted)) {}
 
-  Result<void> Open(const std::string& host, uint16_t port) {
-    const auto text = fmt::format("listening on {}",
-                                  HostAndPort({.host = host, .port = port}));
-    error_code error;
-    const auto ip = asio::ip::make_address(host, error);
-    if (error) {
-      return Fail(ErrorCode::kIo,
-                  text + ": expected an IP address of this machine");
-    }
-    const tcp::endpoint endpoint(ip, port);
+  error_code Open(const tcp::endpoint& endpoint) {
     protocol = endpoint.protocol();
-    error = OpenSocket(acceptor, protocol);
+    is_loopback = endpoint.address().is_loopback();
+    error_code error = OpenSocket(acceptor, protocol);
     // What a node that ended has left of its connections keeps no successor
     // from its address.
     if (!error) acceptor.set_option(tcp::acceptor::reuse_address(true), error);
     if (!error) acceptor.bind(endpoint, error);
     if (!error) acceptor.listen(tcp::acceptor::max_listen_connections, error);
-    if (error) return std::unexpected(NetworkError(text, error));
-    return {};
+    return error;
   }
 
   void Accept() {
@@ -86,6 +102,7 @@ struct Listener::State : std::enable_shared_from_this<State> {
   }
 
   tcp protocol = tcp::v4();
+  bool is_loopback = false;
   tcp::acceptor acceptor;
   Timer pause;
   std::shared_ptr<Tls> tls;
@@ -97,27 +114,53 @@ Result<std::unique_ptr<Listener>> Listener::Open(Loop& loop,
                                                  uint16_t port,
                                                  std::shared_ptr<Tls> tls,
                                                  OnAccepted on_accepted) {
-  auto state =
-      std::make_shared<State>(loop, std::move(tls), std::move(on_accepted));
-  auto opened = state->Open(host, port);
-  if (!opened) return std::unexpected(std::move(opened.error()));
-  loop.Post([state] { state->Accept(); });
-  return std::unique_ptr<Listener>(new Listener(state));
+  const auto text =
+      fmt::format("listening on {}", HostAndPort({.host = host, .port = port}));
+  const auto addresses = AddressesOf(host);
+  if (!addresses) {
+    return Fail(ErrorCode::kIo,
+                fmt::format("{}: {}", text, addresses.error().Text()));
+  }
+  // Shared, because the callback may have state.
+  const auto callback = std::make_shared<OnAccepted>(std::move(on_accepted));
+  std::vector<std::shared_ptr<State>> states;
+  error_code error = asio::error::host_not_found;
+  for (const asio::ip::address& ip : *addresses) {
+    auto state = std::make_shared<State>(
+        loop, tls,
+        [callback](SocketPtr socket) { (*callback)(std::move(socket)); });
+    error = state->Open({ip, port});
+    if (IsOfAnotherMachine(error)) continue;
+    if (error) return std::unexpected(NetworkError(text, error));
+    port = state->acceptor.local_endpoint().port();
+    states.push_back(std::move(state));
+  }
+  if (states.empty()) return std::unexpected(NetworkError(text, error));
+  std::unique_ptr<Listener> listener(new Listener(states));
+  for (const auto& state : states) loop.Post([state] { state->Accept(); });
+  return listener;
 }
 
-Listener::Listener(std::shared_ptr<State> state)
-    : state_(std::move(state)),
-      port_(state_->acceptor.local_endpoint().port()) {}
+Listener::Listener(std::vector<std::shared_ptr<State>> states)
+    : states_(std::move(states)),
+      port_(states_.front()->acceptor.local_endpoint().port()) {}
 
 Listener::~Listener() { Close(); }
+
+bool Listener::IsLoopbackOnly() const {
+  return std::ranges::all_of(
+      states_, [](const auto& state) { return state->is_loopback; });
+}
 
 void Listener::Close() {
   // Closed on the loop's thread, it may be destroyed on another one.
   if (std::exchange(closed_, true)) return;
-  error_code ignored;
-  state_->pause.Cancel();
-  state_->acceptor.close(ignored);
-  state_->on_accepted = nullptr;
+  for (const auto& state : states_) {
+    error_code ignored;
+    state->pause.Cancel();
+    state->acceptor.close(ignored);
+    state->on_accepted = nullptr;
+  }
 }
 
 }  // namespace raft::http

@@ -3,7 +3,9 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
+#include <array>
 #include <boost/asio/ssl/error.hpp>
+#include <functional>
 #include <memory>
 
 namespace raft::http {
@@ -25,8 +27,16 @@ Owned<BIO> Open(const std::string& path) {
   return Owned<BIO>(BIO_new_file(path.c_str(), "re"));
 }
 
+// Replaces OpenSSL's prompt at the terminal. `asked` is null or a bool.
+int RefusePassword(char* /*buffer*/, int /*size*/, int /*writing*/,
+                   void* asked) {
+  if (asked != nullptr) *static_cast<bool*>(asked) = true;
+  return -1;
+}
+
 Owned<X509> NextCertificate(BIO* file) {
-  return Owned<X509>(PEM_read_bio_X509_AUX(file, nullptr, nullptr, nullptr));
+  return Owned<X509>(
+      PEM_read_bio_X509_AUX(file, nullptr, RefusePassword, nullptr));
 }
 
 // Returns the oldest error in OpenSSL's queue, and empties the queue.
@@ -66,11 +76,12 @@ error_code UseCertificateChain(SSL_CTX* context, const std::string& path) {
   return TakeErrorUnlessAtEnd();
 }
 
-error_code UsePrivateKey(SSL_CTX* context, const std::string& path) {
+error_code UsePrivateKey(SSL_CTX* context, const std::string& path,
+                         bool& encrypted) {
   const Owned<BIO> file = Open(path);
   if (!file) return TakeError();
   const Owned<EVP_PKEY> key(
-      PEM_read_bio_PrivateKey(file.get(), nullptr, nullptr, nullptr));
+      PEM_read_bio_PrivateKey(file.get(), nullptr, RefusePassword, &encrypted));
   if (!key || SSL_CTX_use_PrivateKey(context, key.get()) != 1) {
     return TakeError();
   }
@@ -87,6 +98,20 @@ error_code TrustAuthorities(SSL_CTX* context, const std::string& path) {
     if (X509_STORE_add_cert(store, authority.get()) != 1) return TakeError();
   }
   return TakeErrorUnlessAtEnd();
+}
+
+size_t HashOfFile(const std::string& path) {
+  constexpr size_t kBytesMax = 16 << 20;  // The path may name a device.
+  const Owned<BIO> file = Open(path);
+  std::string bytes;
+  std::array<char, 4096> buffer{};
+  size_t size = 0;
+  while (file && bytes.size() < kBytesMax &&
+         BIO_read_ex(file.get(), buffer.data(), buffer.size(), &size) == 1) {
+    bytes.append(buffer.data(), size);
+  }
+  ERR_clear_error();
+  return std::hash<std::string>()(bytes);
 }
 
 }  // namespace raft::http

@@ -6,6 +6,7 @@
 #include <openssl/ssl.h>
 
 #include <boost/system/error_code.hpp>
+#include <cstddef>
 #include <string>
 
 namespace raft::http {
@@ -14,12 +15,17 @@ namespace raft::http {
 boost::system::error_code UseCertificateChain(SSL_CTX* context,
                                               const std::string& path);
 
-// Like SSL_CTX_use_PrivateKey_file.
+// Like SSL_CTX_use_PrivateKey_file. Sets `encrypted` and fails if the key needs
+// a password.
 boost::system::error_code UsePrivateKey(SSL_CTX* context,
-                                        const std::string& path);
+                                        const std::string& path,
+                                        bool& encrypted);
 
 // Like SSL_CTX_load_verify_file. A file without a certificate is an error.
 boost::system::error_code TrustAuthorities(SSL_CTX* context,
                                            const std::string& path);
+
+// Returns a hash of the content. An unreadable file counts as empty.
+size_t HashOfFile(const std::string& path);
 
 }  // namespace raft::http

@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <openssl/ssl.h>
 #include <sys/ioctl.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
@@ -14,10 +15,14 @@
 #include <boost/asio/ssl/host_name_verification.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/write.hpp>
 #include <chrono>
+#include <type_traits>
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/http/net/certificate_stack.h"
+#include "raft/cluster/http/net/close_notify.h"
 #include "raft/cluster/http/net/make_socket.h"
 
 namespace raft::http {
@@ -133,7 +138,8 @@ template <typename Stream>
 class SocketOf : public Socket,
                  public std::enable_shared_from_this<SocketOf<Stream>> {
  public:
-  SocketOf(Stream stream, std::shared_ptr<Tls> tls, bool accepted)
+  SocketOf(Stream stream, std::shared_ptr<asio::ssl::context> tls,
+           bool accepted)
       : tls_(std::move(tls)),
         stream_(std::move(stream)),
         accepted_(accepted),
@@ -196,8 +202,15 @@ class SocketOf : public Socket,
   }
 
   void EndWriting() override {
-    error_code ignored;  // It may be lost already.
-    stream_.lowest_layer().shutdown(tcp::socket::shutdown_send, ignored);
+    if constexpr (kSecure) {
+      // The send buffer may still be full.
+      const auto alert = std::make_shared<const std::string>(CloseNotify());
+      asio::async_write(stream_.next_layer(), asio::buffer(*alert),
+                        [self = this->shared_from_this(), alert](
+                            const error_code&, size_t) { self->ShutDown(); });
+    } else {
+      ShutDown();
+    }
   }
 
   void Close() override {
@@ -205,7 +218,44 @@ class SocketOf : public Socket,
     CloseStream();
   }
 
+  std::shared_ptr<const Certificate> PeerCertificate() override {
+    if constexpr (kSecure) {
+      const SSL* const connection = stream_.native_handle();
+      if (X509* const leaf = SSL_get0_peer_certificate(connection)) {
+        return std::make_shared<const Certificate>(
+            leaf, CertificatesIn(SSL_get_peer_cert_chain(connection)));
+      }
+    }
+    return nullptr;
+  }
+
+  Address LocalAddress() override {
+    error_code error;
+    const tcp::endpoint local = stream_.lowest_layer().local_endpoint(error);
+    if (error) return {};
+    asio::ip::address ip = local.address();
+    if (ip.is_v6() && ip.to_v6().is_v4_mapped()) {
+      ip = asio::ip::make_address_v4(asio::ip::v4_mapped, ip.to_v6());
+    }
+    return {kSecure, ip.to_string(), local.port()};
+  }
+
  private:
+  // An alert in the middle of a write would corrupt its record.
+  std::string CloseNotify() {
+    if constexpr (kSecure) {
+      if (on_written_ == nullptr && stream_.lowest_layer().is_open()) {
+        return TakeCloseNotify(stream_.native_handle());
+      }
+    }
+    return {};
+  }
+
+  void ShutDown() {
+    error_code ignored;  // It may be lost already.
+    stream_.lowest_layer().shutdown(tcp::socket::shutdown_send, ignored);
+  }
+
   // Written bytes that the other end has not got yet.
   int Queued() {
     int bytes = 0;
@@ -217,6 +267,10 @@ class SocketOf : public Socket,
   }
 
   void CloseStream() {
+    if (const std::string alert = CloseNotify(); !alert.empty()) {
+      (void)::send(stream_.lowest_layer().native_handle(), alert.data(),
+                   alert.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    }
     error_code ignored;
     stream_.lowest_layer().close(ignored);
   }
@@ -280,7 +334,9 @@ class SocketOf : public Socket,
     done({});
   }
 
-  std::shared_ptr<Tls> tls_;  // What the stream refers to.
+  static constexpr bool kSecure = !std::is_same_v<Stream, tcp::socket>;
+
+  std::shared_ptr<asio::ssl::context> tls_;  // What the stream refers to.
   Stream stream_;
   bool accepted_;
   Patience patience_;
@@ -306,14 +362,17 @@ SocketPtr MakeSocket(tcp::socket socket, std::shared_ptr<Tls> tls,
   if (tls == nullptr) {
     return std::make_shared<PlainSocket>(std::move(socket), nullptr, accepted);
   }
-  asio::ssl::stream<tcp::socket> stream(
-      std::move(socket), accepted ? tls->accepting() : tls->connecting());
+  std::shared_ptr<asio::ssl::context> context = tls->ContextFor(accepted);
+  asio::ssl::stream<tcp::socket> stream(std::move(socket), *context);
   if (!accepted) {
     stream.set_verify_callback(asio::ssl::host_name_verification(host));
-    // Servers of several names choose their certificate by it.
-    SSL_set_tlsext_host_name(stream.native_handle(), host.c_str());
+    // Servers of several names choose their certificate by it. RFC 6066 §3
+    // forbids IP addresses there.
+    error_code is_name;
+    (void)asio::ip::make_address(host, is_name);
+    if (is_name) SSL_set_tlsext_host_name(stream.native_handle(), host.c_str());
   }
-  return std::make_shared<TlsSocket>(std::move(stream), std::move(tls),
+  return std::make_shared<TlsSocket>(std::move(stream), std::move(context),
                                      accepted);
 }
 

@@ -12,6 +12,7 @@
 #include "raft/base/move_only_function.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/http/net/address.h"
+#include "raft/cluster/http/net/certificate.h"
 #include "raft/cluster/http/net/loop.h"
 #include "raft/cluster/http/net/tls.h"
 
@@ -53,6 +54,11 @@ class Socket {
   // Says that nothing more is written; the other end may still be read.
   virtual void EndWriting() = 0;
   virtual void Close() = 0;
+
+  // The other end's certificate, once Open has succeeded. Null without TLS.
+  virtual std::shared_ptr<const Certificate> PeerCertificate() { return {}; }
+  // The IP address and port of this end. The host is empty if it is unknown.
+  virtual Address LocalAddress() { return {}; }
 };
 
 using SocketPtr = std::shared_ptr<Socket>;
@@ -60,7 +66,8 @@ using OnConnected = MoveOnlyFunction<void(Result<SocketPtr>)>;
 
 // Connects to `address`, within `limit`; looking up its name has the resolver's
 // own patience, in a thread of its own, so that a slow one delays nobody.
-// Without `tls`, an https address is kBadConfig.
+// A name's addresses are tried in parallel, each a little later than the last
+// (RFC 8305 §5). Without `tls`, an https address is kBadConfig.
 void Connect(Loop& loop, const Address& address, std::shared_ptr<Tls> tls,
              Milliseconds limit, OnConnected done);
 
@@ -70,8 +77,10 @@ class Listener {
  public:
   using OnAccepted = std::function<void(SocketPtr)>;
 
-  // `host`: an IP address of this machine. `port` 0: a free one. `tls` null:
-  // plain connections. kIo, naming the address, if that cannot be had.
+  // `host`: an IP address of this machine, or a name, which stands for all its
+  // addresses on this machine; Open waits for the resolver. `port` 0: a free
+  // one. `tls` null: plain connections. kIo, naming the address, if that cannot
+  // be had.
   static Result<std::unique_ptr<Listener>> Open(Loop& loop,
                                                 const std::string& host,
                                                 uint16_t port,
@@ -79,12 +88,14 @@ class Listener {
                                                 OnAccepted on_accepted);
   ~Listener();
   uint16_t port() const { return port_; }
+  // Returns true if no other machine can connect.
+  bool IsLoopbackOnly() const;
   void Close();
 
  private:
   struct State;
-  explicit Listener(std::shared_ptr<State> state);
-  std::shared_ptr<State> state_;
+  explicit Listener(std::vector<std::shared_ptr<State>> states);
+  std::vector<std::shared_ptr<State>> states_;  // One for each address.
   uint16_t port_;
   bool closed_ = false;
 };

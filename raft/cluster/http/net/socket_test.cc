@@ -173,7 +173,7 @@ TEST_F(SocketTest, SaysWhyItCannotListen) {
             "listening on 127.0.0.1:" + std::to_string(listener_->port()) +
                 ": Address already in use");
   EXPECT_FALSE(
-      Listener::Open(loop_, "nowhere", 0, nullptr, [](const SocketPtr&) {
+      Listener::Open(loop_, "no host", 0, nullptr, [](const SocketPtr&) {
       }).has_value());
 }
 

@@ -17,7 +17,7 @@ namespace {
 constexpr long kDaySeconds = 24 * 60 * 60;
 
 using Key = std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)>;
-using Certificate = std::unique_ptr<X509, decltype(&X509_free)>;
+using OwnedX509 = std::unique_ptr<X509, decltype(&X509_free)>;
 
 Key NewKey() { return {EVP_EC_gen("P-256"), EVP_PKEY_free}; }
 
@@ -43,9 +43,9 @@ void AddExtension(X509* certificate, int id, const std::string& value) {
   X509_EXTENSION_free(extension);
 }
 
-Certificate Unsigned(const std::string& name, EVP_PKEY* key, int days) {
+OwnedX509 Unsigned(const std::string& name, EVP_PKEY* key, int days) {
   static int serial = 0;
-  Certificate certificate(X509_new(), X509_free);
+  OwnedX509 certificate(X509_new(), X509_free);
   X509_set_version(certificate.get(), 2);
   ASN1_INTEGER_set(X509_get_serialNumber(certificate.get()), ++serial);
   X509_gmtime_adj(X509_getm_notBefore(certificate.get()), -9 * kDaySeconds);
@@ -61,7 +61,7 @@ Certificate Unsigned(const std::string& name, EVP_PKEY* key, int days) {
 
 struct TestAuthority::Keys {
   Key key = NewKey();
-  Certificate certificate{nullptr, X509_free};
+  OwnedX509 certificate{nullptr, X509_free};
 };
 
 TestAuthority::TestAuthority(std::string name)
@@ -78,8 +78,11 @@ TestAuthority::~TestAuthority() = default;
 
 TlsFiles TestAuthority::Sign(const CertificateWish& wish) {
   const Key key = NewKey();
-  const Certificate certificate = Unsigned(wish.name, key.get(), wish.days);
+  const OwnedX509 certificate = Unsigned(wish.name, key.get(), wish.days);
   AddExtension(certificate.get(), NID_subject_alt_name, "IP:" + wish.host);
+  if (!wish.usage.empty()) {
+    AddExtension(certificate.get(), NID_ext_key_usage, wish.usage);
+  }
   X509_set_issuer_name(certificate.get(),
                        X509_get_subject_name(keys_->certificate.get()));
   X509_sign(certificate.get(), keys_->key.get(), EVP_sha256());

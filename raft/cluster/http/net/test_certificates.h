@@ -12,6 +12,7 @@ struct CertificateWish {
   std::string name;                // Of its files.
   std::string host = "127.0.0.1";  // An IP address that it is for.
   int days = 1;                    // How long it is good; negative: it was.
+  std::string usage = {};          // Its extendedKeyUsage; empty: none.
 };
 
 // Signs certificates. Its own is in the file `authority` of what it makes.

@@ -5,6 +5,7 @@
 #include <openssl/bio.h>
 #include <openssl/ssl.h>
 
+#include <chrono>
 #include <fstream>
 #include <memory>
 #include <optional>
@@ -167,6 +168,37 @@ TEST_F(TlsTest, NeedsCertificatesForAnHttpsAddress) {
       loop_, {true, "127.0.0.1", 1}, nullptr, kLimit,
       [&](const Result<SocketPtr>& socket) { code.Put(socket.error().code); });
   EXPECT_EQ(code.Take(), ErrorCode::kBadConfig);
+}
+
+TEST_F(TlsTest, VerifiesThePurposeHostAndNameOfACertificate) {
+  const auto tls = Loaded(authority_.Sign({.name = "a"}));
+  const Certificate client =
+      Loaded(authority_.Sign({.name = "app", .usage = "clientAuth"}))->Own();
+  EXPECT_TRUE(tls->Verify(client, Purpose::kClient));
+  EXPECT_FALSE(tls->Verify(client, Purpose::kServer));
+  EXPECT_TRUE(tls->Verify(tls->Own(), Purpose::kServer));
+  EXPECT_FALSE(
+      tls->Verify(Loaded(stranger_.Sign({.name = "a"}))->Own(), Purpose::kAny));
+  EXPECT_TRUE(client.MatchesHost("127.0.0.1"));
+  EXPECT_FALSE(client.MatchesHost("127.0.0.2"));
+  EXPECT_TRUE(client.HasName("app"));
+  EXPECT_FALSE(client.HasName("ap"));
+  EXPECT_EQ(client.Subject(), "CN=app");
+}
+
+TEST_F(TlsTest, AReloadThatIsRefusedChangesNothing) {
+  const auto tls = Loaded(authority_.Sign({.name = "a"}));
+  const auto verify = [](const Tls& fresh) { return fresh.VerifyOwn(); };
+  const auto expiry = tls->Own().Expiry();
+  EXPECT_FALSE(tls->FilesChanged());
+  authority_.Sign({.name = "a", .days = -1});
+  EXPECT_FALSE(tls->Reload(verify));
+  EXPECT_TRUE(tls->FilesChanged());
+  EXPECT_EQ(tls->Own().Expiry(), expiry);
+  authority_.Sign({.name = "a", .days = 3});
+  EXPECT_TRUE(tls->Reload(verify));
+  EXPECT_FALSE(tls->FilesChanged());
+  EXPECT_GE(tls->Own().Expiry(), expiry + std::chrono::days(2));
 }
 
 std::string ErrorWith(const TlsFiles& files) {
