@@ -10,6 +10,7 @@ import os
 import pathlib
 import re
 import resource
+import select
 import shutil
 import socket
 import sys
@@ -106,12 +107,15 @@ class UnfriendlyClientsTest(unittest.TestCase):
     def test_bodies_that_never_end_share_one_bound(self):
         put = HEAD.replace(b"GET", b"PUT") + b"Content-Length: 8000000\r\n\r\n"
         clients = []
-        with self.assertRaises(ConnectionError):
-            for _ in range(40):
-                clients.append(self.connect())
-                clients[-1].sendall(put + b"x" * 7_000_000)
-                for client in clients:
-                    client.sendall(b"x")
+        refused = []
+        while not refused:
+            self.assertLess(len(clients), 40)
+            clients.append(self.connect())
+            clients[-1].sendall(put + b"x" * 7_000_000)
+            for client in clients:
+                client.sendall(b"x")
+            refused = select.select(clients, [], [], 0)[0]
+        self.assert_hears(refused[0], 503)
         self.assertGreater(len(clients), 10)
         self.assert_others_are_served()
 
@@ -126,7 +130,7 @@ class UnfriendlyClientsTest(unittest.TestCase):
         client = self.connect()
         with contextlib.suppress(ConnectionError):
             client.sendall(HEAD + b"X: " + b"x" * 50_000_000)
-        self.assert_hears(client, 400)
+        self.assert_hears(client, 431)
         put = HEAD.replace(b"GET", b"PUT")
         for length in (b"Content-Length: 100000000000\r\n\r\n",
                        b"Transfer-Encoding: chunked\r\n\r\n10000000\r\n"):

@@ -6,13 +6,10 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/http/web/request_checks.h"
 
 namespace raft::http {
 namespace {
-
-// What a client that was refused may still send before it is cut off. Cut off
-// at once it might not read why.
-constexpr uint64_t kDrainedBytesMax = 1 << 20;
 
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
@@ -22,15 +19,29 @@ Response TooLong(uint64_t bytes_max) {
       fmt::format("the request body exceeds the limit of {} bytes", bytes_max));
 }
 
+Response Overloaded() {
+  Response response = Refusal(503, "the server is overloaded");
+  response.headers.Add("Retry-After", "1");
+  return response;
+}
+
+Response Malformed(unsigned status, size_t head_bytes_max) {
+  if (status == 400) return Refusal(400, "malformed HTTP/1.1 request");
+  return Refusal(status,
+                 fmt::format("the request {} exceeds the limit of {} bytes",
+                             status == 414 ? "line" : "head", head_bytes_max));
+}
+
 }  // namespace
 
 Connection::Connection(SocketPtr socket, std::shared_ptr<LoopDoor> door,
-                       Handler& handler, const ServerLimits& limits)
+                       Handler& handler, const ServerOptions& options)
     : socket_(std::move(socket)),
       door_(std::move(door)),
       handler_(handler),
-      limits_(limits),
-      parser_(Parser::Of::kRequests, limits.head_bytes_max) {}
+      limits_(options.limits),
+      origin_policy_(options.origin_policy),
+      parser_(Parser::Of::kRequests, limits_.head_bytes_max) {}
 
 void Connection::Begin(Connections& waiting, Connections& busy,
                        Holders& holders) {
@@ -42,8 +53,10 @@ void Connection::Begin(Connections& waiting, Connections& busy,
   place_ = waiting.insert(waiting.end(), shared_from_this());
   end_ = Clock::now() + limits_.head;
   socket_->Open(limits_.head, [self = shared_from_this()](Result<void> opened) {
-    if (!opened) return self->Close();
-    self->Read();
+    if (!opened || self->waiting_ == nullptr) return self->Close();
+    self->certificate_ = self->socket_->PeerCertificate();
+    self->phase_ = Phase::kReading;
+    self->GoOn();
   });
 }
 
@@ -57,14 +70,30 @@ void Connection::Close() {
   if (lost_) std::exchange(lost_, nullptr)();
 }
 
+void Connection::TurnAway(Connections& turned_away) {
+  if (phase_ == Phase::kReading && answered_ && !parser_.begun()) {
+    return Close();
+  }
+  MoveTo(turned_away);
+  turned_away_ = true;
+  if (!lingers()) Shed();
+}
+
+void Connection::Dismiss() {
+  // So few bytes are sent within the call.
+  if (phase_ == Phase::kReading) RefuseAndClose(Overloaded());
+  Close();
+}
+
 void Connection::MoveTo(Connections& connections) {
   RAFT_CHECK(waiting_ != nullptr, "connection used after it was closed");
+  if (turned_away_) return;
   connections.splice(connections.end(), *in_, place_);
   in_ = &connections;
 }
 
 // So many bytes of a body or an answer are in memory now. As many as a head may
-// have are what any connection costs. May close this one.
+// have are what any connection costs.
 void Connection::Hold(size_t bytes) {
   if (bytes <= limits_.head_bytes_max) bytes = 0;
   auto& all = holders_->connections;
@@ -74,9 +103,30 @@ void Connection::Hold(size_t bytes) {
   }
   if (held_ != 0 && bytes == 0) all.erase(std::ranges::find(all, this));
   holders_->bytes += bytes - std::exchange(held_, bytes);
-  while (bytes != 0 && holders_->bytes > limits_.bytes_max && all.size() > 1) {
-    const bool dawdles = Clock::now() > all.front()->held_since_ + limits_.head;
-    (dawdles ? all.front() : all.back())->Close();
+}
+
+// Sends away slow clients while too many bytes are held. Returns false if the
+// bytes of this connection are `optional` and still too many.
+bool Connection::MakeRoom(bool optional) {
+  const auto& all = holders_->connections;
+  while (held_ != 0 && holders_->bytes > limits_.bytes_max && all.size() > 1) {
+    Connection* const oldest = all.front();
+    if (oldest == this || Clock::now() <= oldest->held_since_ + limits_.head) {
+      return !optional;
+    }
+    oldest->Shed();
+  }
+  return true;
+}
+
+// Frees what the connection holds, and responds with 503 if it still can.
+void Connection::Shed() {
+  if (phase_ == Phase::kAnswering) return Close();
+  shed_ = true;
+  Hold(0);
+  // Go's client discards a response that precedes its request.
+  if (phase_ == Phase::kReading && parser_.has_head()) {
+    RefuseAndClose(Overloaded());
   }
 }
 
@@ -88,23 +138,29 @@ Milliseconds Connection::LeftUntilEnd() const {
 
 // How long the client may take until its next bytes.
 Milliseconds Connection::Patience() const {
+  if (lingers()) return std::min(LeftUntilEnd(), limits_.progress);
   if (parser_.has_head()) return limits_.progress;
   return parser_.begun() ? LeftUntilEnd() : limits_.idle;
 }
 
 void Connection::Read() {
+  if (std::exchange(reading_, true)) return;
   socket_->Read(Patience(),
                 [self = shared_from_this()](Result<std::string_view> bytes) {
+                  self->reading_ = false;
                   if (self->waiting_ != nullptr) self->HasRead(bytes);
                 });
 }
 
 void Connection::HasRead(const Result<std::string_view>& bytes) {
+  // The request was shed during this read; the response is being written.
+  if (phase_ == Phase::kAnswering) return;
   if (!bytes || bytes->empty()) return Close();
+  if (lingers()) return Clock::now() < end_ ? Read() : Close();
   if (!parser_.begun()) end_ = Clock::now() + limits_.head;
   if (!parser_.Put(*bytes)) {
-    return Refuse(
-        Refusal(400, "malformed HTTP/1.1 request, or headers too long"));
+    return RefuseAndClose(
+        Malformed(parser_.error_status(), limits_.head_bytes_max));
   }
   MoveTo(*waiting_);
   GoOn();
@@ -112,12 +168,14 @@ void Connection::HasRead(const Result<std::string_view>& bytes) {
 
 // Does what can be done with what has come.
 void Connection::GoOn() {
+  if (shed_ && parser_.has_head()) return RefuseAndClose(Overloaded());
   if (parser_.has_head() && !head_taken_ && !TakeHead()) return;
   if (head_taken_ && !BodyFits()) return Refuse(TooLong(body_bytes_max_));
   Hold(head_taken_ && !parser_.done() ? parser_.body().size() : 0);
-  if (waiting_ == nullptr) return;
+  if (!MakeRoom(true)) return Shed();
   if (!parser_.done()) return Read();
   MoveTo(*busy_);
+  phase_ = Phase::kAnswering;
   handler_.Handle(std::move(parser_.message()),
                   Answer(door_, weak_from_this()));
 }
@@ -125,24 +183,38 @@ void Connection::GoOn() {
 // False if the request was refused, or goes on when it was told to.
 bool Connection::TakeHead() {
   head_taken_ = true;
-  const Request& request = parser_.message();
+  Request& request = parser_.message();
+  request.certificate = certificate_;
   head_only_ = request.method == "HEAD";
-  if (auto refusal = handler_.Refuse(request)) {
+  repeatable_ = request.method == "GET";
+  if (auto refusal = NormalizeHead(request, parser_.is_http10())) {
+    RefuseAndClose(*std::move(refusal));
+    return false;
+  }
+  auto refusal = RefuseForeign(origin_policy_, request,
+                               [this] { return socket_->LocalAddress(); });
+  if (!refusal) refusal = handler_.Refuse(request);
+  if (refusal) {
     Refuse(*std::move(refusal));
     return false;
   }
   body_bytes_max_ = handler_.BodyBytesMax(request);
-  if (parser_.done() ||
-      !SameWord(request.headers.Get("Expect"), "100-continue")) {
-    return true;
-  }
-  if (parser_.body_size() > body_bytes_max_) {
+  if (parser_.done()) return true;
+  // HTTP/1.0 has no interim responses (RFC 9110 §10.1.1).
+  const bool expects = !parser_.is_http10() &&
+                       SameWord(request.headers.Get("Expect"), "100-continue");
+  const std::optional<uint64_t> length = parser_.body_size();
+  if (length > body_bytes_max_ &&
+      (expects || length > handler_.ContentLengthMax(request))) {
     Refuse(TooLong(body_bytes_max_));
     return false;
   }
+  if (!expects) return true;
+  phase_ = Phase::kContinuing;
   socket_->Write({{std::string(kContinue), {}}}, limits_.progress,
                  [self = shared_from_this()](Result<void> written) {
                    if (!written) return self->Close();
+                   self->phase_ = Phase::kReading;
                    if (self->waiting_ != nullptr) self->GoOn();
                  });
   return false;
@@ -155,8 +227,15 @@ bool Connection::BodyFits() {
 }
 
 void Connection::Refuse(Response response) {
+  if (!parser_.done()) return RefuseAndClose(std::move(response));
   MoveTo(*busy_);
-  Write(std::move(response), parser_.done() && parser_.keep_alive());
+  Write(std::move(response), parser_.keep_alive());
+}
+
+void Connection::RefuseAndClose(Response response) {
+  ByteString().swap(parser_.body());
+  MoveTo(*busy_);
+  Write(std::move(response), false);
 }
 
 void Connection::Respond(Response response) {
@@ -165,29 +244,38 @@ void Connection::Respond(Response response) {
 }
 
 void Connection::Write(Response response, bool keep_alive) {
-  if (response.status == 204) response.body.clear();  // By definition.
-  Hold(held_ + response.body.size());  // What was refused is still here.
-  if (waiting_ == nullptr) return;
+  phase_ = Phase::kAnswering;
+  if (response.status == 204 || response.status == 304) {
+    response.body.clear();  // By definition.
+  }
+  Hold(head_only_ ? 0 : response.body.size());
+  if (!MakeRoom(repeatable_)) {
+    Hold(0);
+    response = Overloaded();
+  }
+  keep_alive &= !SameWord(response.headers.Get("Connection"), "close");
   std::vector<Piece> pieces(2);
-  pieces[0].text = HeadOf(response, response.body.size(), keep_alive);
+  pieces[0].text = DatedHeadOf(response, response.body.size(), keep_alive,
+                               parser_.is_http10());
   if (!head_only_) pieces[1].text = std::move(response.body);
   socket_->Write(std::move(pieces), limits_.progress,
                  [self = shared_from_this(), keep_alive](Result<void> written) {
                    if (!written || self->waiting_ == nullptr)
                      return self->Close();
                    if (keep_alive) return self->NextRequest();
-                   self->socket_->EndWriting();
-                   self->end_ = Clock::now() + self->limits_.progress;
-                   self->MoveTo(*self->waiting_);
-                   self->Drain();
+                   self->Linger();
                  });
 }
 
 void Connection::NextRequest() {
+  phase_ = Phase::kReading;
+  answered_ = true;
   head_taken_ = false;
+  head_only_ = false;
   end_ = Clock::now() + limits_.head;
   if (!parser_.Next()) {
-    return Refuse(Refusal(400, "malformed HTTP/1.1 request"));
+    return RefuseAndClose(
+        Malformed(parser_.error_status(), limits_.head_bytes_max));
   }
   MoveTo(*waiting_);
   GoOn();
@@ -195,25 +283,35 @@ void Connection::NextRequest() {
 
 // Lets the client read the last answer: to close while it still sends would
 // take that away from it.
-void Connection::Drain() {
-  socket_->Read(LeftUntilEnd(),
-                [self = shared_from_this()](Result<std::string_view> bytes) {
-                  if (!bytes || bytes->empty()) return self->Close();
-                  self->drained_ += bytes->size();
-                  if (self->drained_ > kDrainedBytesMax) return self->Close();
-                  self->Drain();
-                });
+void Connection::Linger() {
+  phase_ = Phase::kLingering;
+  Hold(0);
+  socket_->EndWriting();
+  end_ = Clock::now() + limits_.linger;
+  MoveTo(*waiting_);
+  Read();
 }
 
 bool Connection::BeginOpen(const Response& head) {
   if (waiting_ == nullptr) return false;
-  WriteOpen({{HeadOf(head, kEndless, true), {}}}, nullptr);
+  const bool http10 = parser_.is_http10();
+  std::string text =
+      DatedHeadOf(head, kEndless, !http10 && !head_only_, http10);
+  if (head_only_) {
+    WriteOpen({{std::move(text), {}}},
+              [self = shared_from_this()](const Result<void>& written) {
+                if (written && self->waiting_ != nullptr) self->Linger();
+              });
+    return false;
+  }
+  WriteOpen({{std::move(text), {}}}, nullptr);
   WatchForLoss();
   return true;
 }
 
 // Who hears an open answer says nothing more; only that it has gone.
 void Connection::WatchForLoss() {
+  reading_ = true;
   socket_->Read(kNoLimit,
                 [self = shared_from_this()](const Result<std::string_view>&) {
                   self->Close();
@@ -229,10 +327,22 @@ void Connection::WriteChunk(std::string bytes, Socket::OnWritten done) {
     next_written_ = std::move(done);
     return;
   }
+  if (bytes.empty()) {
+    done = [self = shared_from_this(),
+            done = std::move(done)](Result<void> written) mutable {
+      if (written && self->waiting_ != nullptr) {
+        self->lost_ = nullptr;
+        self->Linger();
+      }
+      done(std::move(written));
+    };
+  }
   std::vector<Piece> pieces(3);
-  pieces[0].text = fmt::format("{:x}\r\n", bytes.size());
+  if (!parser_.is_http10()) {
+    pieces[0].text = fmt::format("{:x}\r\n", bytes.size());
+    pieces[2].text = "\r\n";
+  }
   pieces[1].text = std::move(bytes);
-  pieces[2].text = "\r\n";
   WriteOpen(std::move(pieces), std::move(done));
 }
 

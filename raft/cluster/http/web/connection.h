@@ -30,33 +30,51 @@ struct Holders {
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
   Connection(SocketPtr socket, std::shared_ptr<LoopDoor> door, Handler& handler,
-             const ServerLimits& limits);
+             const ServerOptions& options);
 
   // Joins its server's connections, which it leaves by itself, and begins.
   void Begin(Connections& waiting, Connections& busy, Holders& holders);
   void Close();
+  // Makes room for another connection. Closes if it is between two requests;
+  // otherwise moves to `turned_away` for good, and responds with 503.
+  void TurnAway(Connections& turned_away);
+  // Closes a connection that was turned away, without waiting for its client.
+  void Dismiss();
+  // True once the last response is written.
+  bool lingers() const { return phase_ == Phase::kLingering; }
 
   void Respond(Response response);
 
   // For OpenAnswer. False if the client has gone.
   bool BeginOpen(const Response& head);
+  // Empty `bytes` end the response.
   void WriteChunk(std::string bytes, Socket::OnWritten done);
   void OnLost(Task lost) { lost_ = std::move(lost); }
 
  private:
   using Clock = std::chrono::steady_clock;
+  enum class Phase : uint8_t {
+    kOpening,     // The TLS handshake.
+    kReading,     // Of a request.
+    kContinuing,  // 100 Continue is being written.
+    kAnswering,   // The handler has the request, or a response is written.
+    kLingering,   // What the client still sends is discarded.
+  };
 
   void MoveTo(Connections& connections);
   void Hold(size_t bytes);
+  bool MakeRoom(bool optional);
+  void Shed();
   void Read();
   void HasRead(const Result<std::string_view>& bytes);
   void GoOn();
   bool TakeHead();
   bool BodyFits();
   void Refuse(Response response);
+  void RefuseAndClose(Response response);
   void Write(Response response, bool keep_alive);
   void NextRequest();
-  void Drain();
+  void Linger();
   void WatchForLoss();
   void WriteOpen(std::vector<Piece> pieces, Socket::OnWritten done);
   Milliseconds Patience() const;
@@ -66,6 +84,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::shared_ptr<LoopDoor> door_;
   Handler& handler_;  // Not called once closed.
   ServerLimits limits_;
+  const OriginPolicy& origin_policy_;  // Not used once closed.
+  std::shared_ptr<const Certificate> certificate_;
+  Phase phase_ = Phase::kOpening;
+  bool reading_ = false;            // The socket has a read in progress.
+  bool answered_ = false;           // An earlier request has had its response.
+  bool shed_ = false;               // The request is to get 503.
+  bool turned_away_ = false;        // It stays in the list that it is in.
   Connections* waiting_ = nullptr;  // The lists of its server, null if closed,
   Connections* busy_ = nullptr;
   Connections* in_ = nullptr;    // the one it is in,
@@ -79,7 +104,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool head_taken_ = false;  // The handler has seen it.
   uint64_t body_bytes_max_ = 0;
   bool head_only_ = false;  // HEAD: the answer has no body.
-  uint64_t drained_ = 0;    // Bytes that came after a refusal.
+  bool repeatable_ = false;  // GET: 503 may replace the response.
   // Of an open answer: pieces are being written, the next and what follows it,
   // and who hears that the client has gone.
   bool writing_ = false;

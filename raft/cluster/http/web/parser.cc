@@ -31,6 +31,10 @@ class AnyParser {
 
   Request message;
   unsigned status = 0;
+  bool has_request_line = false;
+  bool is_http10 = false;
+  unsigned error_status = 400;
+  int empty_lines = 0;  // Before the request line.
 };
 
 namespace {
@@ -66,7 +70,9 @@ class ParserOf final : public AnyParser,
 
  private:
   void on_request_impl(beast::http::verb, string_view method,
-                       string_view target, int, error_code&) override {
+                       string_view target, int version, error_code&) override {
+    has_request_line = true;
+    is_http10 = version == 10;
     message.method.assign(method.data(), method.size());
     message.target.assign(target.data(), target.size());
   }
@@ -152,18 +158,40 @@ Result<void> Parser::Put(std::string_view bytes) {
   return PutSome(all);
 }
 
+// Some clients end a body with an extra line (RFC 9112 §2.2). Returns false if
+// the bytes end inside what may be such a line.
+bool Parser::SkipEmptyLines(std::string_view& bytes) {
+  constexpr int kEmptyLinesMax = 4;
+  if (of_ != Of::kRequests || parser_->begun()) return true;
+  for (; parser_->empty_lines < kEmptyLinesMax; ++parser_->empty_lines) {
+    if (!bytes.starts_with("\r\n")) return bytes != "\r";
+    bytes.remove_prefix(2);
+  }
+  return true;
+}
+
+void Parser::NoteTooLong(std::string_view unread) {
+  if (parser_->has_head()) return;
+  const bool line_ended =
+      parser_->has_request_line || unread.find('\n') < head_bytes_max_;
+  parser_->error_status = line_ended ? 431 : 414;
+}
+
 Result<void> Parser::PutSome(std::string_view bytes) {
-  while (!bytes.empty() && !parser_->done()) {
+  const bool readable = SkipEmptyLines(bytes);
+  while (readable && !bytes.empty() && !parser_->done()) {
     error_code error;
     const size_t read = parser_->Put(bytes, error);
     RAFT_CHECK(read <= bytes.size(), "read {} bytes from an input of {}", read,
                bytes.size());
     bytes.remove_prefix(read);
     if (error == beast::http::error::need_more) break;
+    if (error == beast::http::error::header_limit) NoteTooLong(bytes);
     if (error) return NoHttp(error.message());
   }
   waiting_ = bytes;
   if (!parser_->done() && waiting_.size() > head_bytes_max_) {
+    NoteTooLong(waiting_);
     return NoHttp("line too long");
   }
   return {};
@@ -189,6 +217,8 @@ bool Parser::has_head() const { return parser_->has_head(); }
 bool Parser::done() const { return parser_->done(); }
 Request& Parser::message() { return parser_->message; }
 unsigned Parser::status() const { return parser_->status; }
+bool Parser::is_http10() const { return parser_->is_http10; }
+unsigned Parser::error_status() const { return parser_->error_status; }
 bool Parser::keep_alive() const {
   RAFT_CHECK(has_head(), "keep_alive called before the end of the headers");
   return parser_->keep_alive();

@@ -48,6 +48,11 @@ class Parser {
   unsigned status() const;
   // False if the connection ends with this message.
   bool keep_alive() const;
+  // True for a request of HTTP/1.0.
+  bool is_http10() const;
+  // After an error in a request, the status to respond with: 414 or 431 if the
+  // request line or the head is too long, otherwise 400.
+  unsigned error_status() const;
   // What the head says of the body; nothing if only its end will tell.
   std::optional<uint64_t> body_size() const;
   // What has come of the body. Its user may take it away at any time.
@@ -55,6 +60,8 @@ class Parser {
 
  private:
   Result<void> PutSome(std::string_view bytes);
+  bool SkipEmptyLines(std::string_view& bytes);
+  void NoteTooLong(std::string_view unread);
   std::unique_ptr<AnyParser> parser_;  // Of the message.
   Of of_;
   size_t head_bytes_max_;

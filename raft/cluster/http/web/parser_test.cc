@@ -51,6 +51,35 @@ TEST(Parser, ReadsRequestsOneBehindTheOtherHoweverTheyAreCut) {
   }
 }
 
+TEST(Parser, SkipsAFewEmptyLinesBeforeARequestHoweverTheyAreCut) {
+  const std::string bytes = "\r\n\r\n" + std::string(kPut);
+  for (size_t piece = 1; piece <= bytes.size(); ++piece) {
+    Parser parser = Requests();
+    for (size_t at = 0; at < bytes.size(); at += piece) {
+      ASSERT_TRUE(parser.Put(std::string_view(bytes).substr(at, piece)));
+    }
+    EXPECT_EQ(parser.body(), "abc") << "in pieces of " << piece;
+  }
+  EXPECT_FALSE(Requests().Put("\r\n\r\n\r\n" + bytes));
+}
+
+TEST(Parser, TellsALongRequestLineFromALongHeadHoweverTheyAreCut) {
+  const std::string filler(3 * kHeadBytesMax, 'x');
+  for (const auto& [bytes, status] :
+       {std::pair("GET /" + filler + " HTTP/1.1\r\n\r\n", 414U),
+        std::pair("GET / HTTP/1.1\r\nA: " + filler + "\r\n\r\n", 431U)}) {
+    for (const size_t piece :
+         {size_t{1}, size_t{7}, size_t{99}, bytes.size()}) {
+      Parser parser = Requests();
+      size_t at = 0;
+      while (at < bytes.size() && parser.Put(bytes.substr(at, piece))) {
+        at += piece;
+      }
+      EXPECT_EQ(parser.error_status(), status) << "in pieces of " << piece;
+    }
+  }
+}
+
 TEST(Parser, ReadsAnEmptyChunkedBodyHoweverItIsCut) {
   const std::string bytes =
       "POST /c HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n";

@@ -32,12 +32,13 @@ std::string_view Routes::PathFor(const Request& request) const {
 
 Handler* Routes::HandlerFor(const Request& request) const {
   const std::string_view path = PathFor(request);
+  Handler* of_get = nullptr;
   for (const Route& route : routes_) {
-    if (route.path == path && route.method == request.method) {
-      return route.handler;
-    }
+    if (route.path != path) continue;
+    if (route.method == request.method) return route.handler;
+    if (route.method == "GET") of_get = route.handler;
   }
-  return nullptr;
+  return request.method == "HEAD" ? of_get : nullptr;
 }
 
 std::optional<Response> Routes::Refuse(const Request& request) {
@@ -50,6 +51,7 @@ std::optional<Response> Routes::Refuse(const Request& request) {
     if (!allowed.empty()) allowed += ", ";
     allowed += route.method;
   }
+  if (allowed.contains("GET") && !allowed.contains("HEAD")) allowed += ", HEAD";
   Response refusal = Refusal(405, "method not allowed");
   refusal.headers.Add("Allow", allowed);
   return refusal;
@@ -60,6 +62,11 @@ uint64_t Routes::BodyBytesMax(const Request& request) {
   RAFT_CHECK(handler != nullptr, "accepted {} {}, which has no handler",
              request.method, request.target);
   return handler->BodyBytesMax(request);
+}
+
+uint64_t Routes::ContentLengthMax(const Request& request) {
+  Handler* const handler = HandlerFor(request);
+  return handler == nullptr ? 0 : handler->ContentLengthMax(request);
 }
 
 void Routes::Handle(Request&& request, Answer answer) {

@@ -13,7 +13,8 @@
 namespace raft::http {
 
 // Says 404 where there is no route, and 405 with the methods that there are
-// where there is one of another method.
+// where there is one of another method. HEAD goes to the route of GET, unless
+// it has its own.
 class Routes : public Handler {
  public:
   // Requests of `method` for `path` go to `handler`, which outlives this; if
@@ -24,6 +25,7 @@ class Routes : public Handler {
   std::optional<Response> Refuse(const Request& request) override;
   uint64_t BodyBytesMax(const Request& request) override;
   void Handle(Request&& request, Answer answer) override;
+  uint64_t ContentLengthMax(const Request& request) override;
 
  private:
   struct Route {

@@ -20,6 +20,11 @@ size_t ConnectionsMax() {
   return files.rlim_cur - files.rlim_cur / 4;
 }
 
+// How many of `connections` may be added for clients that are reading a 503.
+size_t TurnedAwayMax(size_t connections) {
+  return std::min<size_t>(connections / 8 + 1, 64);
+}
+
 }  // namespace
 
 struct Server::State {
@@ -28,19 +33,23 @@ struct Server::State {
 
   void Accept(SocketPtr socket) {
     RAFT_CHECK(loop.IsCurrent(), "connection accepted outside the loop thread");
-    if (waiting.size() + busy.size() >= options.limits.connections_max) {
-      if (waiting.empty()) return socket->Close();
-      const std::shared_ptr<Connection> quietest = waiting.front();
-      quietest->Close();
+    const size_t most = options.limits.connections_max;
+    const bool full = waiting.size() + busy.size() >= most;
+    const auto fresh = std::make_shared<Connection>(
+        std::move(socket), loop.door(), handler, options);
+    fresh->Begin(waiting, busy, holders);
+    if (!full) return;
+    const std::shared_ptr<Connection> quietest = waiting.front();
+    quietest->TurnAway(turned_away);
+    if (turned_away.size() > TurnedAwayMax(most)) {
+      const std::shared_ptr<Connection> oldest = turned_away.front();
+      oldest->Dismiss();
     }
-    std::make_shared<Connection>(std::move(socket), loop.door(), handler,
-                                 options.limits)
-        ->Begin(waiting, busy, holders);
   }
 
   void Close() {
     if (listener != nullptr) listener->Close();
-    for (Connections* connections : {&waiting, &busy}) {
+    for (Connections* connections : {&waiting, &busy, &turned_away}) {
       while (!connections->empty()) {
         const std::shared_ptr<Connection> first = connections->front();
         first->Close();
@@ -54,13 +63,15 @@ struct Server::State {
   std::unique_ptr<Listener> listener;
   Connections waiting;
   Connections busy;
+  Connections turned_away;
   Holders holders;
 };
 
 Result<std::unique_ptr<Server>> Server::Open(Loop& loop, Handler& handler,
                                              ServerOptions options) {
+  const size_t files = ConnectionsMax();
   options.limits.connections_max =
-      std::min(options.limits.connections_max, ConnectionsMax());
+      std::min(options.limits.connections_max, files - TurnedAwayMax(files));
   RAFT_CHECK(options.limits.connections_max > 0,
              "connections_max must be positive (port {})", options.port);
   auto state = std::make_shared<State>(loop, handler, std::move(options));
@@ -127,11 +138,15 @@ void OpenAnswer::Write(std::string bytes, Socket::OnWritten done) {
   connection_->WriteChunk(std::move(bytes), std::move(done));
 }
 
+void OpenAnswer::End(Socket::OnWritten done) {
+  connection_->WriteChunk({}, std::move(done));
+}
+
 void OpenAnswer::OnLost(Task lost) { connection_->OnLost(std::move(lost)); }
 
 void OpenAnswer::Close() {
   connection_->OnLost(nullptr);
-  connection_->Close();
+  if (!connection_->lingers()) connection_->Close();
 }
 
 }  // namespace raft::http

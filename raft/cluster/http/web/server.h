@@ -13,6 +13,7 @@
 #include "raft/base/error.h"
 #include "raft/cluster/http/net/loop.h"
 #include "raft/cluster/http/net/socket.h"
+#include "raft/cluster/http/web/origin_policy.h"
 #include "raft/cluster/http/web/request.h"
 
 namespace raft::http {
@@ -24,15 +25,21 @@ class Connection;
 struct ServerLimits {
   size_t head_bytes_max = 16 << 10;  // Of a request, all headers included.
   // At one more, that client is sent away of whom nothing was heard for
-  // longest. Never more than three quarters of the files that the process may
-  // have open (ulimit -n).
+  // longest; if all wait for a response, the new one. A request that is cut
+  // off gets 503. Up to 64 more connections stay open for reading that. In all
+  // never more than three quarters of the files that the process may have open
+  // (ulimit -n).
   size_t connections_max = 16384;
   // Of long bodies and answers that are on their way, together. Beyond it a
   // client is sent away: who has taken longer than `head`, or else the latest.
+  // That client gets 503, unless its response has begun.
   size_t bytes_max = SIZE_MAX;
   Milliseconds head{10'000};    // For all of a request's head, and for TLS.
   Milliseconds progress{5000};  // For some bytes of a body or an answer.
   Milliseconds idle{120'000};   // Between requests.
+  // How long the rest of a refused request is read and discarded. Many clients
+  // read no response until they have sent everything.
+  Milliseconds linger{30'000};
 };
 
 // An answer whose end is open: bytes go out as they are written. Belongs to the
@@ -46,10 +53,14 @@ class OpenAnswer {
   // Writes `bytes`, then calls `done`, later than this call; with kIo if the
   // connection is lost. REQUIRES: the last Write is done; bytes are not empty.
   void Write(std::string bytes, Socket::OnWritten done);
+  // Ends the response as complete, and then calls `done` as Write does. The
+  // connection closes once the client has read everything. REQUIRES: the last
+  // Write is done, and none follows.
+  void End(Socket::OnWritten done);
   // Called once when the connection is lost, whether or not something is being
   // written; not after Close.
   void OnLost(Task lost);
-  // What is written is cut off.
+  // What is written is cut off, unless End is done.
   void Close();
 
  private:
@@ -66,9 +77,10 @@ class Answer {
   Answer& operator=(Answer&&) = delete;
   ~Answer();
 
+  // A response with `Connection: close` ends the connection.
   void Send(Response response);
   // Sends the head of an answer without end. REQUIRES: the loop's thread. Null
-  // if the client has gone.
+  // if the client has gone, or has asked for the head only.
   std::unique_ptr<OpenAnswer> Begin(const Response& head);
 
  private:
@@ -88,13 +100,20 @@ class Handler {
   // is longer than the last answer: what has come of it may earn it more.
   virtual uint64_t BodyBytesMax(const Request& request) = 0;
   virtual void Handle(Request&& request, Answer answer) = 0;
+  // A request whose Content-Length is above this gets 413 before its body is
+  // read. Asked only if the length is above BodyBytesMax. The default leaves
+  // the decision to BodyBytesMax, as the body arrives.
+  virtual uint64_t ContentLengthMax(const Request& /*request*/) {
+    return UINT64_MAX;
+  }
 };
 
 struct ServerOptions {
-  std::string host = "127.0.0.1";      // An IP address of this machine.
+  std::string host = "127.0.0.1";      // See Listener::Open.
   uint16_t port = 0;                   // 0: a free one.
   std::shared_ptr<Tls> tls = nullptr;  // Null: plain HTTP.
   ServerLimits limits = {};
+  OriginPolicy origin_policy = {};
 };
 
 class Server {
@@ -107,7 +126,8 @@ class Server {
   ~Server();
 
   uint16_t port() const;
-  // How many connections there are. Waits for the loop.
+  // How many connections there are, without those that were turned away. Waits
+  // for the loop.
   size_t connections();
   // Closes all connections, and returns when the handler will not be called any
   // more. Waits for nothing but the loop.

@@ -32,6 +32,16 @@ namespace {
 
 constexpr Milliseconds kLong{20'000};
 
+std::string WithoutDates(std::string text) {
+  constexpr std::string_view kExample =
+      "\r\nDate: Sun, 06 Nov 1994 08:49:37 GMT";
+  for (size_t at = text.find("\r\nDate: "); at != std::string::npos;
+       at = text.find("\r\nDate: ")) {
+    text.erase(at, kExample.size());
+  }
+  return text;
+}
+
 // Says back what it is sent; holds what is sent to /later until the test
 // answers it; leaves /never unanswered; takes long bodies that begin with
 // "long".
@@ -106,7 +116,9 @@ class ServerTest : public ::testing::Test {
       });
       const std::string some = bytes.Take();
       all += some;
-      if (some.empty() || (!end.empty() && all.ends_with(end))) return all;
+      if (some.empty() || (!end.empty() && all.ends_with(end))) {
+        return WithoutDates(all);
+      }
     }
   }
 
@@ -125,12 +137,12 @@ class ServerTest : public ::testing::Test {
 
 TEST_F(ServerTest, AnswersRequestsOneBehindTheOther) {
   EXPECT_EQ(Exchange("PUT /a HTTP/1.1\r\nContent-Length: 3\r\n\r\nabc"
-                     "HEAD /a HTTP/1.1\r\n\r\n"
+                     "HEAD /only HTTP/1.1\r\n\r\n"
                      "PUT /a HTTP/1.1\r\nContent-Length: 1\r\n"
                      "Connection: close\r\n\r\nd"),
             "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabc"
             "HTTP/1.1 405 Method Not Allowed\r\n"
-            "Content-Type: text/plain; charset=utf-8\r\nAllow: GET, PUT\r\n"
+            "Content-Type: text/plain; charset=utf-8\r\nAllow: PUT\r\n"
             "Content-Length: 19\r\n\r\n"
             "HTTP/1.1 200 OK\r\nConnection: close\r\n"
             "Content-Length: 1\r\n\r\nd");
@@ -174,7 +186,9 @@ TEST_F(ServerTest, TakesNoLongerBodyThanTheHandlerAllows) {
 TEST_F(ServerTest, SaysWhatIsNoHttp) {
   EXPECT_EQ(Exchange("what?\r\n\r\n").find("HTTP/1.1 400 "), 0u);
   EXPECT_EQ(Exchange("GET / HTTP/1.1\r\nX: " + std::string(20'000, 'x'))
-                .find("HTTP/1.1 400 "),
+                .find("HTTP/1.1 431 "),
+            0u);
+  EXPECT_EQ(Exchange("GET /" + std::string(20'000, 'x')).find("HTTP/1.1 414 "),
             0u);
 }
 
@@ -232,7 +246,8 @@ TEST_F(ServerTest, MakesRoomForOthersWhenItIsFullOfTheIdle) {
   EXPECT_EQ(Exchange("GET / HTTP/1.1\r\nConnection: close\r\n\r\n")
                 .find("HTTP/1.1 200 "),
             0u);
-  EXPECT_EQ(ReadTo(first, ""), "") << "it was quiet for longest";
+  EXPECT_EQ(ReadTo(first, "").find("HTTP/1.1 503 "), 0u)
+      << "it was quiet for longest";
   EXPECT_LE(server_->connections(), 10u);
 }
 
@@ -256,6 +271,36 @@ TEST_F(ServerTest, WritesAnOpenAnswerAsItComes) {
     socket->Close();
   });
   EXPECT_TRUE(lost.Take());
+}
+
+TEST_F(ServerTest, EndsAnOpenAnswerInTheClientsVersion) {
+  for (const auto& [version, expected] :
+       {std::pair("1.1",
+                  "Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n0\r\n\r\n"),
+        std::pair("1.0", "Connection: close\r\n\r\nab")}) {
+    const SocketPtr socket = Connected();
+    Write(socket, std::string("GET /open HTTP/") + version + "\r\n\r\n");
+    const std::shared_ptr<OpenAnswer> open = echo_.open.Take();
+    Arrivals<bool> ended;
+    loop_.Post([&] {
+      open->Write("ab", [&](const Result<void>&) {
+        open->End([&](const Result<void>& done) {
+          open->Close();
+          ended.Put(done.has_value());
+        });
+      });
+    });
+    EXPECT_TRUE(ended.Take());
+    EXPECT_EQ(ReadTo(socket, ""),
+              std::string("HTTP/1.1 200 OK\r\n") + expected);
+  }
+}
+
+TEST_F(ServerTest, SendsOnlyTheHeadOfAnOpenAnswerForHead) {
+  EXPECT_EQ(Exchange("HEAD /open HTTP/1.1\r\n\r\n"),
+            "HTTP/1.1 200 OK\r\nConnection: close\r\n"
+            "Transfer-Encoding: chunked\r\n\r\n");
+  EXPECT_EQ(echo_.open.Take(), nullptr);
 }
 
 TEST_F(ServerTest, CallsNobodyOnceItHasClosed) {

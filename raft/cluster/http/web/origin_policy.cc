@@ -1,0 +1,76 @@
+#include "raft/cluster/http/web/origin_policy.h"
+
+#include <algorithm>
+
+#include "raft/cluster/http/web/request_checks.h"
+
+namespace raft::http {
+namespace {
+
+bool ListsHost(const std::vector<std::string>& hosts, std::string_view host) {
+  return std::ranges::any_of(hosts, [host](const std::string& listed) {
+    return SameWord(listed, host);
+  });
+}
+
+bool IsLocalHost(const Address& local, std::string_view host) {
+  return !host.empty() &&
+         (SameWord(host, local.host) ||
+          (SameWord(host, "localhost") && IsLoopback(local.host)));
+}
+
+bool AllowsHost(const OriginPolicy& policy, std::string_view host,
+                const std::function<Address()>& local) {
+  return ListsHost(policy.allowed_hosts, host) ||
+         ListsHost(policy.own_hosts, host) ||
+         std::ranges::any_of(policy.origins,
+                             [host](const Address& origin) {
+                               return SameWord(origin.host, host);
+                             }) ||
+         IsLocalHost(local(), host);
+}
+
+bool AllowsOrigin(const OriginPolicy& policy, const Address& origin,
+                  const Address& local) {
+  const auto same_scheme_and_port = [&](const Address& other) {
+    return origin.tls == other.tls && origin.port == other.port;
+  };
+  if (same_scheme_and_port(local) &&
+      (IsLocalHost(local, origin.host) ||
+       ListsHost(policy.own_hosts, origin.host))) {
+    return true;
+  }
+  return std::ranges::any_of(policy.origins, [&](const Address& allowed) {
+    return same_scheme_and_port(allowed) && SameWord(allowed.host, origin.host);
+  });
+}
+
+}  // namespace
+
+std::optional<Address> ParseOrigin(std::string_view text) {
+  if (text.ends_with('/')) text.remove_suffix(1);
+  Result<Address> address = ParseAddress(text);
+  if (!address) {
+    address = ParseAddress(std::string(text) +
+                           (text.starts_with("https:") ? ":443" : ":80"));
+  }
+  if (!address) return std::nullopt;
+  return *address;
+}
+
+std::optional<Response> RefuseForeign(const OriginPolicy& policy,
+                                      const Request& request,
+                                      const std::function<Address()>& local) {
+  if (!policy.allowed_hosts.empty() &&
+      !AllowsHost(policy, HostIn(request.headers.Get("Host")), local)) {
+    return Refusal(421, "the Host header names no host of this server");
+  }
+  if (!policy.check_origin || request.IsRead()) return std::nullopt;
+  const std::optional<std::string> field = request.headers.Joined("Origin");
+  if (!field) return std::nullopt;
+  const std::optional<Address> origin = ParseOrigin(*field);
+  if (origin && AllowsOrigin(policy, *origin, local())) return std::nullopt;
+  return Refusal(403, "pages of this Origin may not change anything here");
+}
+
+}  // namespace raft::http

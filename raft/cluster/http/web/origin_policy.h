@@ -1,0 +1,42 @@
+// OriginPolicy: protects a server from the web pages that its users visit.
+//
+// A browser sends a page's POST to any address, and names the page in Origin.
+// With DNS rebinding a page also chooses Host, so Host never vouches for
+// Origin.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "raft/cluster/http/net/address.h"
+#include "raft/cluster/http/web/request.h"
+
+namespace raft::http {
+
+// The server's own hosts are `own_hosts`, the IP address that the client has
+// connected to, and `localhost` if that is a loopback address. Its own origins
+// are those hosts with the connection's scheme and port.
+struct OriginPolicy {
+  // Refuse with 403 a request other than GET and HEAD that has an Origin,
+  // unless it is one of the server's own or in `origins`.
+  bool check_origin = false;
+  std::vector<std::string> own_hosts = {};
+  std::vector<Address> origins = {};
+  // Unless this is empty, refuse with 421 a request whose Host is neither
+  // listed here, nor one of the server's own, nor that of one of `origins`.
+  std::vector<std::string> allowed_hosts = {};
+};
+
+// Reads SCHEME://HOST or SCHEME://HOST:PORT; nothing if it is neither.
+std::optional<Address> ParseOrigin(std::string_view text);
+
+// Returns the refusal that `policy` requires, if any. `local` returns the
+// server's end of the connection, and is called only if that is needed.
+std::optional<Response> RefuseForeign(const OriginPolicy& policy,
+                                      const Request& request,
+                                      const std::function<Address()>& local);
+
+}  // namespace raft::http

@@ -1,0 +1,64 @@
+#include "raft/cluster/http/web/origin_policy.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <utility>
+
+namespace raft::http {
+namespace {
+
+unsigned StatusAt(const std::string& local_ip, const OriginPolicy& policy,
+                  std::string method, Headers headers) {
+  const Request request{std::move(method), "/", std::move(headers), {}};
+  const auto refusal = RefuseForeign(
+      policy, request, [&] { return Address{false, local_ip, 2379}; });
+  return refusal ? refusal->status : 200;
+}
+
+OriginPolicy Checking() {
+  return {.check_origin = true,
+          .own_hosts = {"node1"},
+          .origins = {{true, "proxy.test", 443}}};
+}
+
+TEST(OriginPolicy, AcceptsOwnAndConfiguredOrigins) {
+  for (const char* origin : {"http://127.0.0.1:2379", "http://localhost:2379",
+                             "http://NODE1:2379", "https://proxy.test"}) {
+    EXPECT_EQ(StatusAt("127.0.0.1", Checking(), "POST", {{"Origin", origin}}),
+              200U)
+        << origin;
+  }
+  EXPECT_EQ(
+      StatusAt("::1", Checking(), "PUT", {{"Origin", "http://[::1]:2379"}}),
+      200U);
+  EXPECT_EQ(StatusAt("10.0.0.1", Checking(), "PUT", {}), 200U);
+}
+
+TEST(OriginPolicy, RefusesChangesFromOtherOriginsWhateverTheHost) {
+  for (const char* origin :
+       {"", "null", "http://other.test:2379", "http://10.0.0.1:80",
+        "https://10.0.0.1:2379", "http://localhost:2379", "http://proxy.test",
+        "https://proxy.test.other.test"}) {
+    const Headers headers{{"Origin", origin}, {"Host", "other.test:2379"}};
+    EXPECT_EQ(StatusAt("10.0.0.1", Checking(), "POST", headers), 403U)
+        << origin;
+    EXPECT_EQ(StatusAt("10.0.0.1", Checking(), "GET", headers), 200U) << origin;
+    EXPECT_EQ(StatusAt("10.0.0.1", {}, "POST", headers), 200U) << origin;
+  }
+}
+
+TEST(OriginPolicy, AnAllowListRefusesOtherHostsForReadsToo) {
+  OriginPolicy policy = Checking();
+  policy.allowed_hosts = {"kv.test"};
+  for (const char* host :
+       {"kv.test", "KV.test:1", "node1:2379", "proxy.test", "[::1]:2379"}) {
+    EXPECT_EQ(StatusAt("::1", policy, "GET", {{"Host", host}}), 200U) << host;
+  }
+  for (const char* host : {"", "other.test", "kv.test.other.test", "[::2]"}) {
+    EXPECT_EQ(StatusAt("::1", policy, "GET", {{"Host", host}}), 421U) << host;
+  }
+}
+
+}  // namespace
+}  // namespace raft::http
