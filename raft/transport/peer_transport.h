@@ -42,6 +42,9 @@ class Receiver {
 struct TransportLimits {
   uint64_t message_bytes_max = kUnlimited;
   uint64_t snapshot_bytes_max = kUnlimited;  // Of a message with a snapshot.
+  // True if the transport never duplicates a message. Only then can a leader
+  // tell a follower that a forwarded proposal will never be applied.
+  bool delivers_at_most_once = false;
 };
 
 // All calls from any thread. Send, SetMember and RemoveMember never wait.

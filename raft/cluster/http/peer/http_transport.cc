@@ -4,13 +4,15 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/peer/members.h"
 #include "raft/cluster/http/peer/peer_requests.h"
-#include "raft/cluster/http/web/routes.h"
+#include "raft/cluster/http/peer/peer_routes.h"
+#include "raft/cluster/http/web/client.h"
 
 namespace raft::http {
 
@@ -21,7 +23,9 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
       : loop_(loop),
         options_(std::move(options)),
         server_options_(std::move(server)),
-        members_(options_.outbox) {}
+        members_(options_.outbox) {
+    server_options_.origin_policy.check_origin = true;
+  }
 
   Result<void> Start(Receiver& receiver) {
     RAFT_CHECK(running_ == nullptr, "transport started twice");
@@ -52,6 +56,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   Result<void> SetMember(NodeId id, std::string_view text) {
     // What is posted has the order of what the members say.
     const std::lock_guard lock(changing_);
+    introduced_.erase(id);
     return SetLocked(id, text);
   }
 
@@ -60,10 +65,37 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   void Introduce(NodeId id, std::string_view address) {
     constexpr size_t kPeersMax = 64;  // Whatever is posted.
     const std::lock_guard lock(changing_);
-    if (members_.StandingOf(id) == Members::Standing::kUnknown &&
-        peers_.size() < kPeersMax) {
-      (void)SetLocked(id, address);
+    if (members_.StandingOf(id) != Members::Standing::kUnknown ||
+        id == options_.own.node || peers_.size() >= kPeersMax ||
+        !SetLocked(id, address)) {
+      return;
     }
+    introduced_[id] = kUnlimited;
+    if (introduced_.size() == 1) ForgetSilentLater();
+  }
+
+  void ForgetSilentLater() {
+    if (!expiry_) expiry_.emplace(loop_);
+    expiry_->Set(options_.times.introduced, [this] { ForgetSilent(); });
+  }
+
+  // Nothing else would end the dialling of a peer that never becomes a member.
+  void ForgetSilent() {
+    const std::lock_guard lock(changing_);
+    for (auto it = introduced_.begin(); it != introduced_.end();) {
+      const NodeId id = it->first;
+      const auto peer = peers_.find(id);
+      const uint64_t received =
+          peer == peers_.end() ? 0 : peer->second->Status().received_bytes;
+      if (std::exchange(it->second, received) != received) {
+        ++it;
+        continue;
+      }
+      it = introduced_.erase(it);
+      members_.Erase(id);
+      loop_.Post([self = shared_from_this(), id] { self->Forget(id); });
+    }
+    if (!introduced_.empty()) ForgetSilentLater();
   }
 
   Result<void> SetLocked(NodeId id, std::string_view text) {
@@ -84,6 +116,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
 
   void RemoveMember(NodeId id) {
     const std::lock_guard lock(changing_);
+    introduced_.erase(id);
     members_.Remove(id);
     loop_.Post([self = shared_from_this(), id] { self->Forget(id); });
   }
@@ -96,14 +129,50 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     if (running_ != nullptr) running_->decoding.Stop();
     loop_.RunAndWait([this] {
       ended_ = true;
+      expiry_.reset();
+      calls_.clear();
       peers_.clear();
       if (server_ != nullptr) server_->Close();
     });
   }
 
   TransportLimits limits() const {
-    return {options_.frame_bytes_max, options_.snapshot_bytes_max};
+    return {.message_bytes_max = options_.frame_bytes_max,
+            .snapshot_bytes_max = options_.snapshot_bytes_max,
+            .delivers_at_most_once = true};
   }
+
+  void ServeMembers(ApplicationHandler handler) {
+    RAFT_CHECK(running_ != nullptr, "ServeMembers called before Start");
+    loop_.RunAndWait([&] { running_->calls.SetHandler(std::move(handler)); });
+  }
+
+  // REQUIRES: the loop's thread.
+  void CallMember(NodeId id, std::string_view body, Milliseconds patience,
+                  Client::OnAnswer done) {
+    const Result<Address> address = ParseAddress(members_.AddressOf(id));
+    if (ended_ || !address) {
+      return done(Fail(ErrorCode::kUnavailable, "the member is out of reach"));
+    }
+    const auto client = std::make_shared<Client>(
+        loop_, *address,
+        ClientOptions{.tls = options_.tls,
+                      .progress = options_.times.progress,
+                      .answer_bytes_max = kApplicationBytesMax});
+    calls_.insert(client);
+    client->Call(ApplicationRequest(options_, id, body), {}, patience,
+                 [this, weak = std::weak_ptr(client),
+                  done = std::move(done)](Result<Response> response) mutable {
+                   const std::shared_ptr<Client> used = weak.lock();
+                   calls_.erase(used);
+                   if (!response && !used->has_sent()) {
+                     response.error().code = ErrorCode::kUnavailable;
+                   }
+                   done(std::move(response));
+                 });
+  }
+
+  Loop& loop() { return loop_; }
 
   uint16_t port() const {
     RAFT_CHECK(server_ != nullptr,
@@ -135,7 +204,11 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
               state.options_, state.members_,
               [&state](StreamWish wish, std::unique_ptr<OpenAnswer> answer) {
                 state.Attach(wish, std::move(answer));
-              }) {
+              }),
+          calls(state.options_, state.members_),
+          routes(state.server_options_.tls, state.members_,
+                 state.options_.logger) {
+      routes.Add("POST", std::string(kApplicationPath), calls);
       routes.Add("POST", std::string(kPostPath), posts);
       routes.Add("GET", std::string(kStreamPath), streams);
       routes.Add("GET", std::string(kProbingPath), probes);
@@ -146,7 +219,8 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     PostedMessages posts;
     WantedStreams streams;
     Probes probes;
-    Routes routes;
+    ApplicationCalls calls;
+    PeerRoutes routes;
   };
 
   void Meet(NodeId id, const Address& address, std::shared_ptr<Outbox> outbox) {
@@ -183,14 +257,19 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
 
   Loop& loop_;
   PeerOptions options_;  // Does not change after Start.
-  const ServerOptions server_options_;
+  ServerOptions server_options_;
   Members members_;
   std::mutex changing_;
   bool stopped_ = false;              // Under `changing_`.
+  // Peers that only their own posts have named, with the bytes received from
+  // them at the last look. Under `changing_`.
+  std::map<NodeId, uint64_t> introduced_;
   std::unique_ptr<Running> running_;  // Set by Start, before all else.
   std::unique_ptr<Server> server_;
   // The loop's.
   bool ended_ = false;
+  std::optional<Timer> expiry_;  // Of `introduced_`.
+  std::set<std::shared_ptr<Client>> calls_;
   std::map<NodeId, std::unique_ptr<Peer>> peers_;
 };
 
@@ -218,5 +297,16 @@ std::optional<uint64_t> HttpTransport::CarryIdentity(IdentityGate& gate) {
 TransportLimits HttpTransport::limits() const { return state_->limits(); }
 uint16_t HttpTransport::port() const { return state_->port(); }
 std::vector<PeerStatus> HttpTransport::Status() { return state_->Status(); }
+void HttpTransport::ServeMembers(ApplicationHandler handler) {
+  state_->ServeMembers(std::move(handler));
+}
+void HttpTransport::CallMember(NodeId id, std::string body,
+                               Milliseconds patience,
+                               MoveOnlyFunction<void(Result<Response>)> done) {
+  state_->loop().Post([state = state_, id, body = std::move(body), patience,
+                       done = std::move(done)]() mutable {
+    state->CallMember(id, body, patience, std::move(done));
+  });
+}
 
 }  // namespace raft::http

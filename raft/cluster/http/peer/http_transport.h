@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/base/move_only_function.h"
 #include "raft/cluster/http/net/loop.h"
+#include "raft/cluster/http/peer/application_calls.h"
 #include "raft/cluster/http/peer/peer.h"
 #include "raft/cluster/http/peer/peer_options.h"
 #include "raft/cluster/http/web/server.h"
@@ -29,6 +31,8 @@ class HttpTransport : public PeerTransport {
  public:
   // `loop` outlives it. The server's options say where to listen, and with
   // which certificate; members with an https address are called with the same.
+  // peer_routes.h describes which certificates count as a peer's. The Origin of
+  // web pages is always checked.
   HttpTransport(Loop& loop, PeerOptions options, ServerOptions server);
   // Stops.
   ~HttpTransport() override;
@@ -46,6 +50,16 @@ class HttpTransport : public PeerTransport {
   uint16_t port() const;
   // How it stands with each member but this one. Waits for the loop.
   std::vector<PeerStatus> Status();
+
+  // From now on `handler` responds to other members' CallMember; null: nobody
+  // does. Waits for the loop. REQUIRES: it has started.
+  void ServeMembers(ApplicationHandler handler);
+  // Sends `body` once to the application on member `id`. `done` runs on the
+  // loop, with kUnavailable if nothing was sent. Status 412 is the other
+  // transport's refusal, and a member of 0.3.0 responds with 404. Stop drops
+  // `done` without calling it.
+  void CallMember(NodeId id, std::string body, Milliseconds patience,
+                  MoveOnlyFunction<void(Result<Response>)> done);
 
  private:
   class State;

@@ -17,6 +17,17 @@ void Members::Remove(NodeId id) {
   members_[id] = {};
 }
 
+void Members::Erase(NodeId id) {
+  const std::lock_guard lock(mutex_);
+  members_.erase(id);
+}
+
+std::string Members::AddressOf(NodeId id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = members_.find(id);
+  return found == members_.end() ? "" : found->second.address;
+}
+
 Members::Standing Members::StandingOf(NodeId id) const {
   const std::lock_guard lock(mutex_);
   const auto found = members_.find(id);

@@ -21,7 +21,11 @@ class Members {
   // is there already.
   std::shared_ptr<Outbox> Set(NodeId id, const std::string& address);
   void Remove(NodeId id);
+  // Makes `id` unknown again.
+  void Erase(NodeId id);
 
+  // Empty unless `id` is a member.
+  std::string AddressOf(NodeId id) const;
   Standing StandingOf(NodeId id) const;
   // Puts a message into the outbox of the one it is for, and returns what that
   // does. Drops it if that is no member: true if it was a snapshot, of whose

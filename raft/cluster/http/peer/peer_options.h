@@ -23,6 +23,9 @@ struct PeerTimes {
   // For the answer to a snapshot that was sent as a whole: the other end may
   // still be reading it, and what then counted as failed would come again.
   Milliseconds snapshot_answer{60'000};
+  // A peer that is known only from its own X-PeerURLs is forgotten when it has
+  // sent nothing for this long, or at most twice as long.
+  Milliseconds introduced{5000};
 };
 
 struct PeerOptions {

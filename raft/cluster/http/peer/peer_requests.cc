@@ -78,26 +78,28 @@ uint64_t PostedMessages::BodyBytesMax(const Request& request) {
 }
 
 void PostedMessages::Handle(Request&& request, Answer answer) {
-  if (const auto from = SenderOf(request)) named_(from->first, from->second);
+  const Named named = SenderOf(request);
   const size_t bytes = request.body.size();
   const PeerIdentity sender = SenderOrNobody(options_, request);
   if (bytes < kLongBytes) {
-    return Take(sender, wire::TakeMessage(std::move(request.body)), bytes,
-                std::move(answer));
+    return Take(sender, named, wire::TakeMessage(std::move(request.body)),
+                bytes, std::move(answer));
   }
-  decoding_.Post([this, sender, bytes, body = std::move(request.body),
+  decoding_.Post([this, sender, named, bytes, body = std::move(request.body),
                   answer = std::move(answer)]() mutable {
     auto message = wire::TakeMessage(std::move(body));
-    loop_.Post([this, sender, bytes, message = std::move(message),
+    loop_.Post([this, sender, named, bytes, message = std::move(message),
                 answer = std::move(answer)]() mutable {
-      Take(sender, std::move(message), bytes, std::move(answer));
+      Take(sender, named, std::move(message), bytes, std::move(answer));
     });
   });
 }
 
-void PostedMessages::Take(const PeerIdentity& sender, Result<Message> message,
-                          size_t bytes, Answer answer) {
+void PostedMessages::Take(const PeerIdentity& sender, const Named& named,
+                          Result<Message> message, size_t bytes,
+                          Answer answer) {
   Response response = Judge(sender, std::move(message), bytes);
+  if (named && response.status == 204) named_(named->first, named->second);
   AddOwnIdentity(options_, sender, response.headers);
   answer.Send(std::move(response));
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -27,7 +28,7 @@ class PostedMessages : public Handler {
  public:
   // `taken` hears who has sent how many bytes.
   using OnTaken = std::function<void(NodeId, size_t)>;
-  // `named` hears where a sender says that it is.
+  // `named` hears where the sender of an accepted message says that it is.
   using OnNamed = std::function<void(NodeId, std::string_view)>;
   // All outlive it. Once `decoding` has stopped, what was decoded is with
   // `loop`, and nothing else will be.
@@ -48,8 +49,11 @@ class PostedMessages : public Handler {
   void Handle(Request&& request, Answer answer) override;
 
  private:
-  void Take(const PeerIdentity& sender, Result<Message> message, size_t bytes,
-            Answer answer);
+  // The id and address that a sender has named, if any.
+  using Named = std::optional<std::pair<NodeId, std::string>>;
+
+  void Take(const PeerIdentity& sender, const Named& named,
+            Result<Message> message, size_t bytes, Answer answer);
   Response Judge(const PeerIdentity& sender, Result<Message> message,
                  size_t bytes);
 

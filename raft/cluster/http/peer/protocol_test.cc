@@ -70,6 +70,9 @@ class ProtocolTest : public ::testing::Test {
       const std::string some = bytes.Take();
       all += some;
       if (some.empty() || (!end.empty() && all.find(end) != all.npos)) {
+        // The date varies.
+        const size_t date = all.find("Date: ");
+        if (date != all.npos) all.erase(date, all.find('\n', date) + 1 - date);
         return all;
       }
     }
@@ -131,6 +134,14 @@ TEST_F(ProtocolTest, TakesPostedMessagesOfTheUnknownButNotOfTheRemoved) {
   EXPECT_EQ(node_.messages.size(), 0u);
 }
 
+TEST_F(ProtocolTest, RefusesPostsOfWebPages) {
+  EXPECT_EQ(StatusOf("POST /raft",
+                     std::string(kMember) + "Origin: http://other.test\r\n",
+                     wire::Encode(MessageTo(1, MessageType::kVote, 7, 2))),
+            "403");
+  EXPECT_EQ(node_.messages.size(), 0u);
+}
+
 TEST_F(ProtocolTest, RefusesStrangers) {
   const std::string body = wire::Encode(MessageTo(1, MessageType::kVote, 7, 2));
   for (const std::string& headers :
@@ -171,7 +182,7 @@ TEST_F(ProtocolTest, SaysWhichMethodsThereAre) {
   EXPECT_NE(get.find("\r\nAllow: POST\r\n"), get.npos);
   const std::string post = Exchange("POST /raft/stream/message/2", kMember);
   EXPECT_EQ(post.find("HTTP/1.1 405 "), 0u);
-  EXPECT_NE(post.find("\r\nAllow: GET\r\n"), post.npos);
+  EXPECT_NE(post.find("\r\nAllow: GET, HEAD\r\n"), post.npos);
 }
 
 TEST_F(ProtocolTest, AnswersProbesOfAnybody) {
