@@ -224,8 +224,8 @@
 {"parser-5", "body_size called before the end of the headers"},
 
 // raft/cluster/http/web/request.cc
-{"request-1", "invalid request '{} {}' to {}"},
 {"request-2", "invalid response status {}"},
+{"request-1", "invalid request '{} {}' to {}"},
 
 // raft/confchange/changer.cc
 {"changer-1", "{:x} is reserved for a storage thread"},
