@@ -23,7 +23,7 @@ enum class Reason : uint8_t {
   kBusy,       // Too much is under way: later it may be taken.
   kRejected,   // The membership does not let it be made.
   kDeadline,   // Its time was up.
-  kOvertaken,  // Another entry, or a snapshot, came in its place.
+  kOvertaken,  // Another entry, a snapshot or a new leader came in its place.
   kStopped,    // The node has stopped.
   kNoSpace,    // NodeOptions::admit has refused it.
 };

@@ -120,6 +120,7 @@ void Loop::Tick(uint64_t missed) {
   }
   driver_.node().Tick();
   calls_.Expire(now_);
+  EndSupersededCalls();
   identity_.Tick();
   AskAgain();
 }
@@ -131,7 +132,10 @@ void Loop::Deliver(Message&& message) {
       IsLocalMessage(message.type) || IsLocalTarget(message.from)) {
     return;
   }
-  if (message.type == MessageType::kProp && !MayPropose(message)) return;
+  if (message.type == MessageType::kProp ||
+      (message.type == MessageType::kReadIndexResp && message.reject)) {
+    return TakeForwarded(message);
+  }
   if (core().tracker().progress().Find(message.from) != nullptr) {
     contacts_[message.from].awaited_until =
         now_ + 2 * options_.config.election_tick;
@@ -143,17 +147,6 @@ void Loop::Deliver(Message&& message) {
   if (ShowsLostData(message)) return SaveIdentity();
   // An error means that the node has no use for it.
   (void)driver_.node().Step(std::move(message));
-}
-
-// An entry that cannot be written or applied ends the node. Strangers are heard
-// for the sake of new leaders, who propose nothing to others.
-bool Loop::MayPropose(const Message& proposal) {
-  return core().tracker().progress().Find(proposal.from) != nullptr &&
-         std::ranges::all_of(proposal.entries, [this](const Entry& entry) {
-           return entry.data.size() <= options_.command_bytes_max &&
-                  (entry.type != EntryType::kNormal ||
-                   (!IsLibraryEntry(entry.data.view()) && Admit(entry.data)));
-         });
 }
 
 LogLoad Loop::Load() const {
@@ -208,7 +201,7 @@ void Loop::Await(const Payload& data, uint64_t ticks, Reply reply) {
                core().term(), place.index, place.term);
     calls_.AwaitAt(place, call);
   } else {
-    calls_.AwaitCopy(data, call);
+    calls_.AwaitCopy(data, call, core().term());
   }
 }
 

@@ -99,10 +99,13 @@ class Loop : private Effects {
   CallId Open(uint64_t ticks, Reply reply);
   void Await(const Payload& data, uint64_t ticks, Reply reply);
   void Refuse(Reply reply, const Error& error) const;
-  bool MayPropose(const Message& proposal);
   Result<void> Admit(const Payload& command);
   LogLoad Load() const;
   void ReportUnnamed();
+  // loop_forwarding.cc
+  void MarkForwarded(Message& proposal);
+  void TakeForwarded(const Message& message);
+  void EndSupersededCalls();
   // loop_identity.cc
   bool ShowsLostData(const Message& message);
   void SaveIdentity();

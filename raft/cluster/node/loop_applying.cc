@@ -158,6 +158,7 @@ void Loop::Send(Message&& message) {
   if (message.type == MessageType::kSnap) {
     message.context = Payload(identity_.SnapshotContext());
   }
+  if (message.type == MessageType::kProp) MarkForwarded(message);
   transport_.Send(std::move(message));
 }
 

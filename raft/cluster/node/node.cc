@@ -58,6 +58,7 @@ void FitToTransport(NodeOptions& options, const TransportLimits& limits) {
   options.snapshot_bytes_max =
       std::min(options.snapshot_bytes_max,
                less(limits.snapshot_bytes_max, kSnapshotOverheadBytes));
+  options.delivers_at_most_once |= limits.delivers_at_most_once;
   // The framing of very small entries can be as large as the entries.
   options.config.max_size_per_message = std::min(
       options.config.max_size_per_message, limits.message_bytes_max / 4);
@@ -282,6 +283,15 @@ void Node::Propose(Payload command, uint64_t ticks, Done done) {
 
 Answer Node::Propose(Payload command, uint64_t ticks) {
   return Wait([&](Done done) { Propose(command, ticks, std::move(done)); });
+}
+
+void Node::ProposeIdempotent(Payload command, uint64_t ticks, Done done) {
+  const uint64_t bytes = command.size();
+  auto call = [this, command = std::move(command), ticks](Reply reply) {
+    reply.SetIdempotent();
+    loop_->Propose(command, ticks, std::move(reply));
+  };
+  Begin(std::move(done), std::move(call), bytes);
 }
 
 void Node::Change(ConfChangeV2 change, uint64_t ticks, Done done) {

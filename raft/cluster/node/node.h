@@ -67,6 +67,11 @@ class Node : private Receiver {
   // Has a command applied to the state machine, and brings its answer.
   void Propose(Payload command, uint64_t ticks, Done done);
   Answer Propose(Payload command, uint64_t ticks);
+  // The same for a command that takes effect once however often it is applied,
+  // such as one with a client session. If the leader changes after a follower
+  // has forwarded a command, Propose soon ends with kUnknown, whereas this
+  // sends the command again.
+  void ProposeIdempotent(Payload command, uint64_t ticks, Done done);
   // Changes the membership; applied when this node has made the change.
   void Change(ConfChangeV2 change, uint64_t ticks, Done done);
   Answer Change(ConfChangeV2 change, uint64_t ticks);

@@ -109,9 +109,15 @@ struct NodeOptions {
 
   // Decides whether a command may enter the log; null admits all. The loop
   // calls it before it proposes a command, and on the leader for a forwarded
-  // one. An error refuses the first with Reason::kNoSpace and drops the second.
+  // one. An error refuses it with Reason::kNoSpace; a forwarded one is dropped
+  // instead, unless `delivers_at_most_once`.
   std::function<Result<void>(std::string_view command, const LogLoad& load)>
       admit = nullptr;
+
+  // No message is ever duplicated, so a follower can be told that the leader
+  // has refused its proposal. Node::Start sets this if the transport promises
+  // it.
+  bool delivers_at_most_once = false;
 
   // The clock that ticks are counted on. Null: the executor's.
   TimeSource clock = nullptr;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -34,7 +35,22 @@ class OpenCalls {
   // `call` has passed `data` on to another node, which gives it a place. It is
   // known again by its bytes; so these must be unique, by a client's id and a
   // number in them, say: equal bytes are the same request, sent again.
-  void AwaitCopy(const Payload& data, CallId call);
+  // `term` is the one in which it was passed on.
+  void AwaitCopy(const Payload& data, CallId call, Term term = kUnlimited);
+  bool has_copies() const { return !copies_.empty(); }
+  // Called when copies leave the node. Returns the newest call so far.
+  CallId MarkCopiesSent() { return sent_through_ = last_; }
+  // Ends the copy with this hash that was sent when `newest` was the newest
+  // call: its receiver has refused it, and no duplicate exists.
+  void RefuseCopy(uint64_t hash, CallId newest, Reason reason,
+                  const std::string& detail);
+  // Called at each tick with the term of the last applied entry. A copy of an
+  // earlier term was not committed in that term. If it is idempotent, `resend`
+  // sends it again and returns the current term, or 0 to be asked again.
+  // Otherwise it ends at the second such tick, because the old leader may just
+  // have passed it on.
+  void EndSupersededCopies(Term applied_term,
+                           const std::function<Term(const Payload&)>& resend);
   // An entry has been applied: ends all that waited for it or for its place.
   void Meet(const Entry& entry, const Answer& answer);
   // A snapshot has replaced all up to `index`.
@@ -48,6 +64,9 @@ class OpenCalls {
   struct Copy {
     Payload data;
     CallId call = 0;
+    Term term = 0;
+    bool repeated = false;    // The same bytes were sent more than once.
+    bool superseded = false;  // At the last tick already.
   };
   struct Call {
     Reply reply;
@@ -56,6 +75,7 @@ class OpenCalls {
 
   std::map<CallId, Call> calls_;
   CallId last_ = 0;
+  CallId sent_through_ = 0;
   std::multimap<Index, Place> places_;
   std::multimap<uint64_t, Copy> copies_;  // By the hash of their data.
 };

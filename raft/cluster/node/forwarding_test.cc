@@ -1,0 +1,139 @@
+// Proposals that a follower forwards to a leader that refuses them or fails.
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <string>
+#include <string_view>
+
+#include "raft/cluster/node/answer.h"
+#include "raft/cluster/node/open_calls.h"
+#include "raft/cluster/node/reply.h"
+#include "raft/cluster/node/testing/cluster.h"
+#include "raft/types.h"
+
+namespace raft {
+namespace {
+
+constexpr uint64_t kNoDeadline = 1'000'000;
+
+class Forwarding : public ::testing::Test {
+ protected:
+  Forwarding() {
+    EXPECT_TRUE(cluster_.Until(
+        [this] { return follower().GetGlance().soft_state.lead == leader_; }));
+  }
+
+  void Adapt(NodeOptions& options) {
+    options.config.disable_proposal_forwarding = false;
+    options.delivers_at_most_once = true;
+    options.admit = [this, id = options.config.id](
+                        std::string_view, const LogLoad&) -> Result<void> {
+      if (id != full_) return {};
+      return Fail(ErrorCode::kIo, "the disk is full");
+    };
+  }
+  Node& follower() { return cluster_.node(leader_ % 3 + 1); }
+  Answer Forward(std::string_view command) {
+    Ticket put;
+    follower().Propose(Payload(command), kNoDeadline, put.TakeDone());
+    return cluster_.Wait(put);
+  }
+
+  std::atomic<NodeId> full_ = kNone;
+  TestCluster cluster_{3, [this](NodeOptions& options) { Adapt(options); }};
+  const NodeId leader_ = cluster_.Leader();
+};
+
+TEST_F(Forwarding, ALostProposalEndsOnceANewLeaderCommitsAndIsNotSentAgain) {
+  cluster_.Stop(leader_);
+  const Answer answer = Forward("x");
+  EXPECT_EQ(answer.outcome, Outcome::kUnknown);
+  EXPECT_EQ(answer.reason, Reason::kOvertaken);
+  EXPECT_EQ(cluster_.Converge(), "");
+}
+
+TEST_F(Forwarding, ALostIdempotentProposalIsSentAgain) {
+  cluster_.Stop(leader_);
+  // One of the two becomes the leader.
+  Ticket first;
+  Ticket second;
+  follower().ProposeIdempotent(Payload("x"), kNoDeadline, first.TakeDone());
+  cluster_.node((leader_ + 1) % 3 + 1)
+      .ProposeIdempotent(Payload("y"), kNoDeadline, second.TakeDone());
+  EXPECT_EQ(cluster_.Wait(first).outcome, Outcome::kApplied);
+  EXPECT_EQ(cluster_.Wait(second).outcome, Outcome::kApplied);
+  const std::string state = cluster_.Converge();
+  EXPECT_TRUE(state.contains('x') && state.contains('y')) << state;
+}
+
+TEST_F(Forwarding, TheLeadersRefusalReachesTheCaller) {
+  full_ = leader_;
+  const Answer answer = Forward("x");
+  EXPECT_EQ(answer.outcome, Outcome::kRefused);
+  EXPECT_EQ(answer.reason, Reason::kNoSpace);
+  EXPECT_TRUE(answer.detail.ends_with("the disk is full")) << answer.detail;
+  full_ = kNone;
+  EXPECT_EQ(Forward("x").outcome, Outcome::kApplied);
+  EXPECT_EQ(cluster_.Converge(), "x\n");
+}
+
+TEST_F(Forwarding, AProposalDuringATransferIsRefusedAsBusy) {
+  const NodeId target = (leader_ + 1) % 3 + 1;
+  cluster_.network().Cut(target);
+  cluster_.node(leader_).Transfer(target, kElection, [](Answer&&) {});
+  ASSERT_TRUE(cluster_.node(leader_).GetStatus());
+  Ticket put;
+  follower().Propose(Payload("x"), kNoDeadline, put.TakeDone());
+  const Answer answer = cluster_.Wait(put);
+  EXPECT_EQ(answer.outcome, Outcome::kRefused);
+  EXPECT_EQ(answer.reason, Reason::kBusy);
+}
+
+// A refusal must not be taken for that of another attempt with the same bytes.
+class RefusedCopies : public ::testing::Test {
+ protected:
+  CallId Await(uint64_t deadline) {
+    const CallId call = calls_.Add(Reply([](Answer&&) {}, open_), deadline);
+    calls_.AwaitCopy(data_, call, 1);
+    return call;
+  }
+  void Refuse(CallId newest) {
+    calls_.RefuseCopy(data_.Hash(), newest, Reason::kBusy, "");
+  }
+
+  const Payload data_{"x"};
+  std::atomic<size_t> open_ = 0;
+  OpenCalls calls_;
+};
+
+TEST_F(RefusedCopies, ThatOfAnExpiredAttemptLeavesALaterOneOpen) {
+  Await(1);
+  const CallId first_send = calls_.MarkCopiesSent();
+  calls_.Expire(1);
+  const CallId later = Await(9);
+  const CallId second_send = calls_.MarkCopiesSent();
+  Refuse(first_send);
+  EXPECT_TRUE(calls_.Has(later));
+  Refuse(second_send);
+  EXPECT_FALSE(calls_.Has(later));
+}
+
+TEST_F(RefusedCopies, ThatOfAnExpiredAttemptLeavesAnEarlierOneOpen) {
+  const CallId earlier = Await(9);
+  Await(1);
+  const CallId send = calls_.MarkCopiesSent();
+  calls_.Expire(1);
+  Refuse(send);
+  EXPECT_TRUE(calls_.Has(earlier));
+}
+
+TEST_F(RefusedCopies, AnAttemptThatExpiredBeforeItWasSentStillCounts) {
+  Await(1);
+  calls_.Expire(1);
+  const CallId later = Await(9);
+  Refuse(calls_.MarkCopiesSent());
+  EXPECT_TRUE(calls_.Has(later));
+}
+
+}  // namespace
+}  // namespace raft
