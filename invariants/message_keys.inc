@@ -644,6 +644,7 @@
 {"call_fuzz-1", "a rejected request lacks a 4xx status or an error message"},
 {"call_fuzz-2", "the command changed in a round trip"},
 {"call_fuzz-3", "the expected value changed in a percent-encoding round trip"},
+{"call_fuzz-5", "the canonical spelling of a key names another key"},
 {"call_fuzz-4", "raftexample mode accepted a command other than a put"},
 
 // raft/log/log_fuzz.cc

@@ -12,7 +12,7 @@ import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from harness.compat import data_directories, namespace
+from harness.compat import data_directories, namespace, spellings
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,
@@ -164,6 +164,8 @@ def native(upgrade: Upgrade) -> Iterator[str]:
         cluster.transfer(member)
         upgrade.expect_no_identity()
         yield "/-/identity names the old members"
+    spellings.write_beside_old_members(cluster, upgraded=1, old=3)
+    yield "both versions agree on keys in other spellings"
     upgrade.join(6, new, leader=2)
     upgrade.join(7, old, leader=2)
     upgrade.remove(7)
@@ -176,6 +178,8 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.restart(4, new)
     before = upgrade.published_identities()
     yield "the ids are published after the last upgrade"
+    spellings.write_after_upgrade(cluster, 1)
+    yield "keys of 0.3.0 keep their spellings"
     upgrade.rotate_leader()
     upgrade.crash_all()
     after = upgrade.published_identities()

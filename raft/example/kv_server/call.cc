@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "raft/cluster/http/net/address.h"
+#include "raft/example/kv_server/key_spelling.h"
 #include "raft/example/kv_server/text.h"
 
 namespace kv {
@@ -27,7 +28,9 @@ std::unexpected<Response> Refuse(unsigned status, std::string_view text) {
 std::unexpected<Response> WrongMethod(std::string_view allowed) {
   Response refusal =
       Refusal(405, fmt::format("method not allowed: use {}", allowed));
-  refusal.headers.Add("Allow", allowed);
+  refusal.headers.Add(
+      "Allow",
+      fmt::format("{}{}", allowed, allowed.contains("GET") ? ", HEAD" : ""));
   return std::unexpected(std::move(refusal));
 }
 
@@ -68,42 +71,40 @@ std::optional<std::string_view> HeaderIn(const Request& request,
   return std::nullopt;
 }
 
-// The value that a client compares with, from `"VALUE"`.
-std::optional<std::string> ValueOfTag(std::string_view tag) {
-  if (tag.size() < 2 || tag.front() != '"' || tag.back() != '"') {
-    return std::nullopt;
+// A write with a malformed condition is refused. For a read it names no value.
+std::optional<Response> AddConditions(const Request& request, Call& call) {
+  for (const bool none : {false, true}) {
+    const std::string_view name = none ? "If-None-Match" : "If-Match";
+    const std::optional<std::string> field = request.headers.Joined(name);
+    if (!field) continue;
+    std::optional<TagList> tags = ParseTagList(*field, none);
+    if (!tags && !request.IsRead()) {
+      return Refusal(400,
+                     fmt::format("{} must be * or a list of ETags, such as "
+                                 "a percent-encoded value in double quotes",
+                                 name));
+    }
+    (none ? call.conditions.if_none_match : call.conditions.if_match) =
+        std::move(tags).value_or(TagList());
   }
-  return PercentDecode(tag.substr(1, tag.size() - 2));
+  return std::nullopt;
 }
 
-// Turns a put or a delete into one that compares.
-std::optional<Response> AddCondition(const Request& request, Command& command) {
-  const auto match = HeaderIn(request, "If-Match");
-  const auto none = HeaderIn(request, "If-None-Match");
+// Members of every version can apply the two conditions that a Command has.
+void MoveConditionsToCommand(Call& call) {
+  const auto& [match, none] = call.conditions;
+  Command& command = call.command;
   const bool puts = command.kind == Command::Kind::kPut;
-  if (none) {
-    if (none != "*" || !puts || match) {
-      return Refusal(400,
-                     "If-None-Match must be *, on a PUT without If-Match; it "
-                     "writes only if the key does not exist");
-    }
+  if (puts && !match && none && none->any) {
     command.kind = Command::Kind::kCreate;
+  } else if (match && !none && match->values.size() == 1 &&
+             match->digests.empty()) {
+    command.kind = puts ? Command::Kind::kReplace : Command::Kind::kDeleteEqual;
+    command.expected = match->values.front();
+  } else {
+    return;
   }
-  if (!match) return std::nullopt;
-  auto value = ValueOfTag(*match);
-  if (!value) {
-    return Refusal(400,
-                   "If-Match must be the expected value, percent-encoded and "
-                   "in double quotes");
-  }
-  if (value->size() > kTaggedBytesMax) {
-    return Refusal(400,
-                   fmt::format("values of over {} bytes cannot be compared",
-                               kTaggedBytesMax));
-  }
-  command.kind = puts ? Command::Kind::kReplace : Command::Kind::kDeleteEqual;
-  command.expected = std::move(*value);
-  return std::nullopt;
+  call.conditions = {};
 }
 
 std::optional<Response> AddSession(const Request& request, Command& command) {
@@ -163,8 +164,6 @@ CallOrRefusal ListCall(const Query& query) {
 
 // `call` has the key.
 CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
-  // Percent-encoded, it must fit into the head of a request for a list.
-  constexpr size_t kKeyBytesMax = 4096;
   if (call.command.key.size() > kKeyBytesMax) {
     return Refuse(414, fmt::format("the key exceeds the limit of {} bytes",
                                    kKeyBytesMax));
@@ -172,11 +171,12 @@ CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
   call.kind = Kind::kWrite;
   call.command.kind =
       request.method == "PUT" ? Command::Kind::kPut : Command::Kind::kDelete;
-  auto refusal = AddCondition(request, call.command);
+  auto refusal = AddConditions(request, call);
   if (!refusal) refusal = AddSession(request, call.command);
   if (refusal) return std::unexpected(*std::move(refusal));
-  const bool plain =
-      call.command.kind == Command::Kind::kPut && call.command.sequence == 0;
+  MoveConditionsToCommand(call);
+  const bool plain = call.command.kind == Command::Kind::kPut &&
+                     call.command.sequence == 0 && call.conditions.empty();
   if (compatible && !plain) {
     return Refuse(422,
                   "--compat=raftexample supports only plain puts: no deletes, "
@@ -185,10 +185,37 @@ CallOrRefusal WriteCall(const Request& request, Call call, bool compatible) {
   return call;
 }
 
+// No stored key is longer than the limit, in whatever spelling.
+Call CallForSpelling(std::string_view spelling) {
+  Call call;
+  call.command.key = spelling;
+  if (IsCanonicalSpelling(spelling)) return call;
+  std::string canonical = CanonicalSpelling(spelling);
+  if (canonical.size() > kKeyBytesMax) return call;
+  call.resolves = spelling.size() <= kKeyBytesMax;
+  if (!call.resolves) call.command.key = std::move(canonical);
+  return call;
+}
+
+CallOrRefusal CallForStoredKey(const Request& request,
+                               std::string_view encoded) {
+  std::optional<std::string> key = PercentDecode(encoded);
+  if (!key) return Refuse(400, "key must be a percent-encoded stored key");
+  const auto ends_target = [](unsigned char c) { return c <= ' ' || c == 127; };
+  if (request.method == "PUT" &&
+      (!key->starts_with('/') || std::ranges::any_of(*key, ends_target))) {
+    return Refuse(400,
+                  "a stored key starts with a slash, and has no spaces or "
+                  "control characters");
+  }
+  return Call{.command = {.key = *std::move(key)}};
+}
+
 CallOrRefusal KeyCall(const Request& request, std::string_view key,
                       bool compatible) {
-  const Query query = QueryOf(request);
-  if (request.method == "GET" && key == "/" && UnknownIn(query, {"level"})) {
+  Query query = QueryOf(request);
+  const auto exact = key == "/" ? query.extract("key") : Query::node_type();
+  if (request.IsRead() && key == "/" && !exact && UnknownIn(query, {"level"})) {
     return ListCall(query);
   }
   if (const auto unknown = UnknownIn(query, {"level"})) {
@@ -197,16 +224,19 @@ CallOrRefusal KeyCall(const Request& request, std::string_view key,
                  "unknown parameter {}; write a question mark in a key as %3F",
                  *unknown));
   }
-  Call call;
-  call.command.key = key;
-  if (request.method == "GET") {
-    if (auto refusal = AddLevel(query, call)) return std::unexpected(*refusal);
+  CallOrRefusal call =
+      exact ? CallForStoredKey(request, exact.mapped()) : CallForSpelling(key);
+  if (!call) return call;
+  if (request.IsRead()) {
+    auto refusal = AddLevel(query, *call);
+    if (!refusal) refusal = AddConditions(request, *call);
+    if (refusal) return std::unexpected(*refusal);
     return call;
   }
   if (request.method != "PUT" && request.method != "DELETE") {
     return WrongMethod("GET, PUT, DELETE");
   }
-  return WriteCall(request, std::move(call), compatible);
+  return WriteCall(request, *std::move(call), compatible);
 }
 
 CallOrRefusal MemberCall(const Request& request, std::string_view path,
@@ -218,7 +248,7 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
     return Refuse(400, fmt::format("unknown parameter {}", *unknown));
   }
   if (path.empty()) {
-    if (request.method != "GET") return WrongMethod("GET");
+    if (!request.IsRead()) return WrongMethod("GET");
     return Call{.kind = Kind::kMembers};
   }
   const std::string_view id = path.substr(0, path.find('/'));
@@ -289,7 +319,7 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
     }};
     for (const auto& [name, kind] : kPages) {
       if (path.substr(3) != name) continue;
-      if (request.method != "GET") return WrongMethod("GET");
+      if (!request.IsRead()) return WrongMethod("GET");
       return Call{.kind = kind};
     }
     return Refuse(
@@ -300,7 +330,10 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
   }
   Call call;
   call.command.key = request.target;
-  if (request.method == "GET") return call;
+  if (request.IsRead()) {
+    (void)AddConditions(request, call);
+    return call;
+  }
   if (request.method != "PUT") return WrongMethod("PUT, GET, POST, DELETE");
   return WriteCall(request, std::move(call), compatible);
 }

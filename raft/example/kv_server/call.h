@@ -4,15 +4,17 @@
 // target of the request:
 //   PUT /KEY, GET /KEY, POST /ID (adds a member), DELETE /ID (removes it)
 // and below /-/ what it lacks, where /-/kv/K is the key /K:
-//   GET PUT DELETE /-/kv/KEY     If-Match: "VALUE", If-None-Match: *,
+//   GET PUT DELETE /-/kv/KEY     If-Match, If-None-Match,
 //                                Client-Id and Client-Sequence: a session,
 //                                ?level=linearizable|lease|stale
+//   GET PUT DELETE /-/kv/?key=K  the same for the key stored exactly as K
 //   GET /-/kv/?prefix=K          ?limit=N; ends at about 1 MiB with "more": go
 //                                on with ?after=LAST_KEY, percent-encoded
 //   GET /-/members
 //   PUT /-/members/ID            its address as the body; ?learner
 //   DELETE /-/members/ID         POST /-/members/ID/promote, or .../lead
 //   GET /-/ /-/status /-/livez /-/readyz /-/metrics /-/identity
+// HEAD works wherever GET does.
 // PUT /KEY takes conditions and sessions, too. The sessions of the last 10,000
 // clients are kept: what an earlier one sends again takes effect again.
 #pragma once
@@ -24,12 +26,11 @@
 
 #include "raft/cluster/http/web/request.h"
 #include "raft/example/kv/command.h"
+#include "raft/example/kv_server/conditions.h"
 #include "raft/types.h"
 
 namespace kv {
 
-// Longer values have no ETag, and so cannot be compared.
-inline constexpr size_t kTaggedBytesMax = 1024;
 inline constexpr uint64_t kListedMax = 1000;  // Pairs in one answer.
 
 struct Call {
@@ -61,6 +62,10 @@ struct Call {
   bool old = false;          // Came through raftexample's interface.
   bool learner = false;      // kAdd.
   std::string address = {};  // kAdd.
+  // kGet and kWrite: the key is spelled in another than the canonical way.
+  bool resolves = false;
+  // kGet and kWrite: those that `command` cannot express.
+  Conditions conditions = {};
 };
 
 // Refused requests are an answer that says what is wrong with them.

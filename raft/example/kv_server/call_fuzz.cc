@@ -13,6 +13,7 @@
 #include "raft/base/check.h"
 #include "raft/example/kv/command.h"
 #include "raft/example/kv_server/call.h"
+#include "raft/example/kv_server/key_spelling.h"
 #include "raft/example/kv_server/text.h"
 
 namespace kv {
@@ -52,6 +53,10 @@ void Check(const raft::http::Request& request, bool compatible) {
              "the command changed in a round trip");
   RAFT_CHECK(PercentDecode(PercentEncode(command.expected)) == command.expected,
              "the expected value changed in a percent-encoding round trip");
+  const std::string canonical = CanonicalSpelling(command.key);
+  RAFT_CHECK(IsCanonicalSpelling(canonical) &&
+                 DecodeSpelling(canonical) == DecodeSpelling(command.key),
+             "the canonical spelling of a key names another key");
   RAFT_CHECK(!compatible || command.kind == Command::Kind::kPut,
              "raftexample mode accepted a command other than a put");
 }

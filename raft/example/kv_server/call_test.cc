@@ -55,7 +55,8 @@ TEST(Call, OtherMethodsHearWhichThereAre) {
   const auto refused = Read("PATCH", "/key");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().status, 405u);
-  EXPECT_EQ(refused.error().headers.Get("Allow"), "PUT, GET, POST, DELETE");
+  EXPECT_EQ(refused.error().headers.Get("Allow"),
+            "PUT, GET, POST, DELETE, HEAD");
   EXPECT_EQ(StatusOf(Read("POST", "/-/status")), 405u);
   EXPECT_EQ(StatusOf(Read("POST", "/-/kv/key")), 405u);
 }
@@ -78,25 +79,46 @@ TEST(Call, BelowTheDashKeysHaveLevelsConditionsAndSessions) {
 }
 
 TEST(Call, WhatCannotBeMeantIsRefused) {
-  const std::string long_tag =
-      '"' + std::string(kTaggedBytesMax + 1, 'x') + '"';
   for (const Headers& headers :
-       {Headers{{"If-Match", "old"}}, Headers{{"If-Match", "*"}},
+       {Headers{{"If-Match", "old"}}, Headers{{"If-Match", "*, \"a\""}},
         Headers{{"If-Match", ""}}, Headers{{"If-None-Match", ""}},
-        Headers{{"If-Match", "\"%2\""}}, Headers{{"If-Match", long_tag}},
-        Headers{{"If-None-Match", "\"old\""}}, Headers{{"Client-Id", "1"}},
+        Headers{{"If-Match", "\"%2\""}}, Headers{{"If-Match", "\"a\", b"}},
+        Headers{{"If-None-Match", "old"}}, Headers{{"Client-Id", "1"}},
         Headers{{"Client-Sequence", "1"}},
         Headers{{"Client-Id", "1"}, {"Client-Sequence", "0"}},
         Headers{{"Client-Id", "one"}, {"Client-Sequence", "1"}}}) {
     EXPECT_EQ(StatusOf(Read("PUT", "/-/kv/a", headers)), 400u);
   }
-  EXPECT_EQ(StatusOf(Read("DELETE", "/-/kv/a", {{"If-None-Match", "*"}})),
-            400u);
+  EXPECT_EQ(StatusOf(Read("PUT", "/-/kv/?key=a")), 400u);
+  EXPECT_EQ(StatusOf(Read("PUT", "/-/kv/?key=/a%20b")), 400u);
+  EXPECT_EQ(StatusOf(Read("GET", "/-/kv/?key=/a&prefix=b")), 400u);
+  EXPECT_EQ(StatusOf(Read("GET", "/-/kv/a?key=/a")), 400u);
   EXPECT_EQ(StatusOf(Read("GET", "/-/kv/a?level=quick")), 400u);
   EXPECT_EQ(StatusOf(Read("GET", "/-/kv/a?levle=stale")), 400u);
   EXPECT_EQ(StatusOf(Read("GET", "/-/kv/?limit=0")), 400u);
   EXPECT_EQ(StatusOf(Read("GET", "/-/statsu")), 404u);
   EXPECT_EQ(StatusOf(Read("OPTIONS", "*")), 400u);
+}
+
+TEST(Call, OnlyOtherSpellingsBelowTheDashAreResolved) {
+  EXPECT_FALSE(Read("PUT", "/-/kv/caf%C3%A9/a+b")->resolves);
+  EXPECT_TRUE(Read("PUT", "/-/kv/caf%c3%a9")->resolves);
+  EXPECT_TRUE(Read("HEAD", "/-/kv/a%2Fb")->resolves);
+  EXPECT_FALSE(Read("PUT", "/caf%c3%a9")->resolves);
+  const auto exact = Read("DELETE", "/-/kv/?key=/a%252f%3Fb");
+  EXPECT_FALSE(exact->resolves);
+  EXPECT_EQ(exact->command.key, "/a%2f?b");
+}
+
+TEST(Call, TheKeyLimitAppliesToTheSpellingThatIsStored) {
+  std::string escaped;
+  for (int i = 0; i < 4095; ++i) escaped += "%6b";
+  EXPECT_EQ(Read("PUT", "/-/kv/" + escaped)->command.key,
+            "/" + std::string(4095, 'k'));
+  EXPECT_EQ(StatusOf(Read("PUT", "/-/kv/k" + escaped)), 414u);
+  const auto raw = Read("PUT", "/-/kv/" + std::string(4095, '\xff'));
+  EXPECT_FALSE(raw->resolves);
+  EXPECT_EQ(raw->command.key.size(), 4096u);
 }
 
 TEST(Call, ListsHaveAPrefixAndALimit) {

@@ -66,6 +66,7 @@ std::string EncodeQuestion(const Question& question) {
   AppendNumber(bytes, question.limit);
   AppendString(bytes, question.text);
   AppendString(bytes, question.after);
+  AppendNumber(bytes, question.resolves ? 1 : 0);
   return bytes;
 }
 
@@ -76,6 +77,7 @@ Question DecodeQuestion(std::string_view bytes) {
   question.limit = reader.Number();
   question.text = reader.String();
   question.after = reader.String();
+  question.resolves = reader.Number() != 0;
   CheckRead(reader);
   return question;
 }

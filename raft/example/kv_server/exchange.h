@@ -37,17 +37,19 @@ std::string EncodeOutcome(const Outcome& outcome);
 Outcome DecodeOutcome(std::string_view bytes);
 
 struct Question {
-  enum class Kind : uint8_t { kValue, kPairs, kMembers };
+  enum class Kind : uint8_t { kValue, kPairs, kStoredKey, kMembers };
   Kind kind = Kind::kValue;
   std::string text = {};  // The key, or how those begin that are wanted.
   uint64_t limit = 0;     // kPairs: how many at most,
   std::string after = {};  // of the keys above this.
+  bool resolves = false;   // `text` is any spelling of the key.
   friend bool operator==(const Question&, const Question&) = default;
 };
 std::string EncodeQuestion(const Question& question);
 Question DecodeQuestion(std::string_view bytes);
 
-// The answers. Nothing if there is no such key.
+// The answers. Nothing if there is no such key. kStoredKey gets the key as it
+// is stored in place of the value.
 std::string EncodeValue(const std::optional<raft::Payload>& value);
 std::optional<std::string_view> DecodeValue(std::string_view bytes);
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "raft/example/kv_server/network_flags.h"
 #include "raft/example/kv_server/text.h"
 
 namespace kv {
@@ -152,7 +153,8 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
       "port to listen on for clients; 0 picks a free port and logs it");
   app.add_flag("--join", flags.join,
                "join a running cluster; add this member there with 'kv add'");
-  app.add_option("--listen", flags.host, "IP address to listen on for clients");
+  app.add_option("--listen", flags.host,
+                 "IP address or host name to listen on for clients");
   app.add_option("--data", flags.data, "data directory");
   app.add_option(
          "--cluster-id", flags.cluster_id,
@@ -204,6 +206,7 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                  "this member's private key (PEM file)");
   app.add_option("--tls-ca", flags.tls.authority,
                  "CA certificate that signs members and clients (PEM file)");
+  AddNetworkFlags(app, flags);
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {

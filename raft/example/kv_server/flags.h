@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "raft/base/error.h"
 #include "raft/cluster/http/net/address.h"
@@ -43,6 +44,11 @@ struct Flags {
   raft::http::TlsFiles tls;  // All empty: none.
   bool explicit_cluster_id = false;  // --cluster-id was given.
   uint64_t quota_bytes = kQuotaBytesMax;
+  std::optional<raft::http::Address> advertise;  // For clients.
+  raft::http::TlsFiles peer_tls;  // What is empty is that of `tls`.
+  std::vector<std::string> admin_names;
+  std::vector<raft::http::Address> allowed_origins;
+  std::vector<std::string> allowed_hosts;
 
   bool secure() const { return !tls.certificate.empty(); }
 };

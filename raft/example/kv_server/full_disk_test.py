@@ -112,6 +112,17 @@ class FullDiskTest(unittest.TestCase):
     def fill_all(self):
         return [fill(self.home(member)) for member in self.cluster.processes]
 
+    def test_a_follower_reports_that_the_leaders_disk_is_full(self):
+        cluster = self.start(2, 16, *SMALL_SEGMENTS, "--election-ticks", "100")
+        self.await_put(204)
+        leader = cluster.leader()
+        fill(self.home(leader))
+        await_that("507", lambda: cluster.ask(leader, "PUT", "/a", b"1")[0] == 507)
+        refused = cluster.ask(3 - leader, "PUT", "/forwarded", b"1")
+        self.assertEqual(refused[0], 507)
+        self.assertIn(b"member %d refused" % leader, refused[2])
+        self.assertEqual(cluster.retry("GET", "/forwarded")[0], 404)
+
     def test_overwrites_of_one_key_never_fill_the_disks(self):
         self.start(3, 100, "--segment-bytes", "4000000")
         for number in range(260):

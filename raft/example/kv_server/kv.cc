@@ -14,7 +14,10 @@
 #include <utility>
 
 #include "raft/cluster/http/web/request.h"
+#include "raft/example/kv_server/conditions.h"
+#include "raft/example/kv_server/default_servers.h"
 #include "raft/example/kv_server/kv_client.h"
+#include "raft/example/kv_server/kv_list.h"
 #include "raft/example/kv_server/text.h"
 
 namespace {
@@ -36,6 +39,8 @@ struct Arguments {
   std::string address;
   bool learner = false;
   bool stale = false;
+  bool exact = false;
+  bool json = false;
 };
 
 Request Ask(std::string method, std::string target,
@@ -45,8 +50,9 @@ Request Ask(std::string method, std::string target,
   return request;
 }
 
-std::string PathOf(const std::string& key) {
-  return "/-/kv/" + kv::PercentEncode(key);
+std::string PathOf(const Arguments& given) {
+  return given.exact ? "/-/kv/?key=" + kv::QueryEncode(given.key)
+                     : "/-/kv/" + kv::PercentEncode(given.key);
 }
 
 int Say(const std::string& line) {
@@ -77,52 +83,33 @@ int Show(const raft::Result<Response>& answer, bool prints = false) {
 }
 
 int Get(KvClient& client, const Arguments& given) {
-  const std::string level = given.stale ? "?level=stale" : "";
-  return Show(client.Call(Ask("GET", PathOf(given.key) + level)), true);
+  const std::string level = !given.stale  ? ""
+                            : given.exact ? "&level=stale"
+                                          : "?level=stale";
+  return Show(client.Call(Ask("GET", PathOf(given) + level)), true);
 }
 
 int Put(KvClient& client, const Arguments& given) {
-  return Show(client.Write(Ask("PUT", PathOf(given.key), given.value)));
+  return Show(client.Write(Ask("PUT", PathOf(given), given.value)));
 }
 
 // An empty value that is expected stands for no such key.
 int CompareAndSet(KvClient& client, const Arguments& given) {
-  Request request = Ask("PUT", PathOf(given.key), given.value);
+  Request request = Ask("PUT", PathOf(given), given.value);
   if (given.expected.empty()) {
     request.headers.Add("If-None-Match", "*");
   } else {
-    request.headers.Add(
-        "If-Match", fmt::format("\"{}\"", kv::PercentEncode(given.expected)));
+    request.headers.Add("If-Match", kv::EntityTagOf(given.expected));
   }
   return Show(client.Write(std::move(request)));
 }
 
 int Delete(KvClient& client, const Arguments& given) {
-  return Show(client.Write(Ask("DELETE", PathOf(given.key))));
+  return Show(client.Write(Ask("DELETE", PathOf(given))));
 }
 
-// A line for each pair: the key as `get` takes it, a tab, and the value. A long
-// list is asked for in pieces, between which others may write.
 int List(KvClient& client, const Arguments& given) {
-  for (std::string key;;) {
-    std::string target =
-        fmt::format("/-/kv/?prefix={}&after=", kv::PercentEncode(given.key));
-    for (const char c : kv::PercentEncode(key)) {
-      target += c == '&' ? "%26" : std::string(1, c);
-    }
-    const auto answer = client.Call(Ask("GET", target));
-    if (!answer || answer->status != 200) return Show(answer);
-    const auto list = nlohmann::json::parse(answer->body, nullptr, false);
-    if (!list.contains("pairs")) return Say("malformed list response");
-    for (const auto& pair : list["pairs"]) {
-      const auto raw = kv::PercentDecode(pair.value("key_percent_encoded", ""));
-      key = pair.value("key", raw.value_or(""));
-      fmt::print("{}\t{}\n",
-                 kv::PercentDecode(key).value_or(key).substr(!key.empty()),
-                 pair.value("value", pair.value("value_percent_encoded", "")));
-    }
-    if (!list.value("more", false)) return kDone;
-  }
+  return Show(kv::PrintList(client, given.key, given.json));
 }
 
 int Members(KvClient& client, const Arguments&) {
@@ -182,12 +169,13 @@ int main(int argc, char** argv) {
   app.get_formatter()->label("UINT", "NUMBER");
   app.footer(
       "Exit codes: 0 success, 1 failure, 2 bad usage, 3 outcome unknown.");
-  std::string servers =
-      "http://127.0.0.1:12380,http://127.0.0.1:22380,http://127.0.0.1:32380";
+  std::string servers;
   uint64_t patience_ms = 10'000;
   raft::http::TlsFiles tls;
-  app.add_option("--servers", servers,
-                 "client addresses of the servers: URL,URL...")
+  app.add_option(
+         "--servers", servers,
+         "client addresses of the servers: URL,URL...; by default ports "
+         "12380, 22380 and 32380 of this machine, or else 9121")
       ->envname("KV_SERVERS");
   app.add_option("--timeout", patience_ms,
                  "how long to retry, in milliseconds (1 to 3600000)")
@@ -207,6 +195,8 @@ int main(int argc, char** argv) {
   };
   const auto key = [&](CLI::App* sub) {
     sub->add_option("key", given.key)->required();
+    sub->add_flag("--exact", given.exact,
+                  "the key is a stored_key from 'kv list --json'");
     return sub;
   };
   const auto member = [&](CLI::App* sub) {
@@ -227,8 +217,12 @@ int main(int argc, char** argv) {
       ->required();
   cas->add_option("value", given.value)->required();
   key(add("delete", "delete a key", Delete));
-  add("list", "list keys with a prefix, and their values", List)
-      ->add_option("prefix", given.key);
+  CLI::App* const list =
+      add("list", "list keys with a prefix, and their values", List);
+  list->add_option("prefix", given.key);
+  list->add_flag("--json", given.json,
+                 "print JSON, which is unambiguous for any bytes");
+  list->footer("A long list is read in pages, which are not one snapshot.");
   add("members", "list the cluster's members", Members);
   CLI::App* const joins = member(add("add", "add a member", Add));
   joins->add_option("address", given.address, "the new member's peer URL")
@@ -256,6 +250,12 @@ int main(int argc, char** argv) {
     auto loaded = raft::http::Tls::Load(tls);
     if (!loaded) return Say(std::string(loaded.error().Text())), kBadInput;
     options.tls = *std::move(loaded);
+  }
+  if (app.count("--servers") == 0) {
+    const auto found =
+        kv::FindDefaultServers(options.tls != nullptr, options.patience);
+    if (!found) return Show(std::unexpected(found.error()));
+    options.servers = *found;
   }
   const auto client = KvClient::Make(std::move(options));
   if (!client) return Say(std::string(client.error().Text())), kBadInput;

@@ -24,6 +24,7 @@ using Clock = std::chrono::steady_clock;
 constexpr milliseconds kPause{100};
 constexpr milliseconds kOneServerMax{3'000};
 constexpr size_t kAnswerBytesMax = 1 << 30;
+constexpr size_t kRedirectsMax = 3;  // In a row.
 
 // True if another try may tell more.
 bool IsOpen(unsigned status) { return status == 503 || status == 504; }
@@ -74,18 +75,25 @@ raft::Result<Response> KvClient::Call(Request request) {
   std::string heard = "timed out before contacting a server";
   std::string leader;  // Where a redirection led to.
   auto failure = raft::ErrorCode::kUnavailable;
-  for (size_t tries = 0;; ++tries) {
+  for (size_t tries = 0, redirects = 0;;) {
     const auto left =
         std::chrono::duration_cast<milliseconds>(deadline - Clock::now());
     if (left.count() <= 0) return raft::Fail(failure, heard);
     const std::string server =
         leader.empty() ? options_.servers[server_] : std::exchange(leader, {});
-    const auto answer =
-        CallOnce(server, request, std::min(left, kOneServerMax));
+    auto answer = CallOnce(server, request, std::min(left, kOneServerMax));
     if (answer && answer->status == 307) {
       leader = ServerIn(answer->headers.Get("Location"));
-      if (raft::http::ParseAddress(leader)) continue;
-      leader.clear();
+      const auto next = raft::http::ParseAddress(leader);
+      // TLS is never given up.
+      if (next && (next->tls || !server.starts_with("https:")) &&
+          ++redirects <= kRedirectsMax) {
+        continue;
+      }
+      answer->body = fmt::format(
+          "not following {} to '{}': check the leader's --advertise",
+          redirects > kRedirectsMax ? "further redirects" : "the redirect",
+          std::exchange(leader, {}));
     } else if (answer && answer->status == 507 &&
                failure == raft::ErrorCode::kIo) {
       // The refusal is about this attempt only; an earlier one may take effect.
@@ -102,7 +110,8 @@ raft::Result<Response> KvClient::Call(Request request) {
                     answer ? answer->body : std::string(answer.error().Text()));
     while (heard.ends_with('\n')) heard.pop_back();
     server_ = (server_ + 1) % options_.servers.size();
-    if ((tries + 1) % options_.servers.size() == 0) {
+    redirects = 0;
+    if (++tries % options_.servers.size() == 0) {
       std::this_thread::sleep_for(std::min(left, kPause));
     }
   }

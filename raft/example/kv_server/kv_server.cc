@@ -28,6 +28,7 @@ sigset_t BlockSignals() {
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
+  sigaddset(&signals, SIGHUP);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   return signals;
 }
@@ -54,7 +55,10 @@ int main(int argc, char** argv) {
             flags->id, (*server)->address());
 
   bool removed = false;
-  while (!removed && sigtimedwait(&signals, nullptr, &kBetweenLooks) < 0) {
+  while (!removed) {
+    const int received = sigtimedwait(&signals, nullptr, &kBetweenLooks);
+    if (received == SIGTERM || received == SIGINT) break;
+    if (received == SIGHUP) (*server)->ReloadCertificates();
     if (const auto failure = (*server)->Look(removed)) {
       server->reset();  // It may have something to say, too.
       return Fail(1, *failure);

@@ -8,6 +8,8 @@
 #include "raft/example/kv/gob.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/json_snapshot.h"
+#include "raft/example/kv_server/key_lookup.h"
+#include "raft/example/kv_server/key_write.h"
 #include "raft/example/kv_server/quota.h"
 
 namespace kv {
@@ -17,8 +19,6 @@ using raft::ConfChangeType;
 
 // The first byte of a snapshot. A JSON object begins with a brace.
 constexpr char kFormat = 1;
-// A list ends with the pair that brings it to so many.
-constexpr size_t kListedBytes = 1 << 20;
 
 raft::Result<Command> CommandIn(std::string_view data) {
   if (static_cast<uint8_t>(data.front()) < kAnnouncementByte) {
@@ -47,6 +47,13 @@ Machine::Machine(MachineOptions options, Roster& roster)
 raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
   const std::string_view data = entry.data.view();
   if (data.empty()) return std::string();  // A new leader's.
+  if (IsKeyWrite(data)) {
+    raft::Result<KeyWrite> write = DecodeKeyWrite(data);
+    if (!write) return std::unexpected(std::move(write.error()));
+    raft::Entry plain = entry;
+    plain.data = raft::Payload(Encode(CommandFor(*std::move(write), store_)));
+    return Apply(plain);
+  }
   if (data.front() == kAnnouncementByte) {
     raft::Result<Announcement> said = DecodeAnnouncement(data);
     if (!said) return std::unexpected(std::move(said.error()));
@@ -122,29 +129,12 @@ void Machine::Remove(raft::NodeId id) {
 
 std::string Machine::Query(std::string_view bytes) {
   const Question question = DecodeQuestion(bytes);
-  if (question.kind == Question::Kind::kValue) {
-    return EncodeValue(store_.Get(question.text));
-  }
   if (question.kind == Question::Kind::kMembers) {
     std::string answer;
     AppendTo(answer, members_);
     return answer;
   }
-  Pairs found;
-  size_t listed_bytes = 0;
-  store_.ForEachWith(
-      question.text,
-      [&](const std::string& key, const raft::Payload& value) {
-        if (!question.after.empty() && key <= question.after) return true;
-        found.more = found.pairs.size() == question.limit ||
-                     listed_bytes >= kListedBytes;
-        if (found.more) return false;
-        found.pairs.emplace_back(key, value.view());
-        listed_bytes += key.size() + value.size();
-        return true;
-      },
-      question.after);
-  return EncodePairs(found);
+  return QueryKeys(store_, question);
 }
 
 raft::StateMachine::Picture Machine::TakePicture() {

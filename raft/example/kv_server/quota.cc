@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/key_write.h"
 
 namespace kv {
 namespace {
@@ -43,6 +44,7 @@ raft::Result<void> AdmitCommand(std::string_view command,
                                 const raft::LogLoad& load, uint64_t pair_bytes,
                                 bool compatible) {
   if (command.empty() || command.front() == kAnnouncementByte ||
+      command.front() == kKeyDeleteByte ||
       IsDelete(static_cast<Command::Kind>(command.front()))) {
     return {};
   }

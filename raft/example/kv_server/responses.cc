@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "raft/example/kv_server/conditions.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/text.h"
 
@@ -17,17 +18,25 @@ using raft::http::Refusal;
 using raft::http::Response;
 using Kind = Call::Kind;
 
-void AddTag(Response& response, std::string_view value) {
-  if (value.size() > kTaggedBytesMax) return;
-  response.headers.Add("ETag", fmt::format("\"{}\"", PercentEncode(value)));
-}
+// A session keeps no more of the value that a write has met.
+constexpr size_t kRememberedBytesMax = 2048;
 
-Response ToGet(const std::string& answer) {
+Response ToGet(const Call& call, const std::string& answer) {
   const auto value = DecodeValue(answer);
   if (!value) return Refusal(404, "key not found");
-  Response response{.status = 200, .body = std::string(*value)};
-  response.headers.Add("Content-Type", "application/octet-stream");
-  AddTag(response, *value);
+  const auto& [match, none_match] = call.conditions;
+  Response response;
+  if (match && !Matches(*match, *value)) {
+    response = Refusal(412, "the key does not have the expected value");
+  } else if (none_match && Matches(*none_match, *value)) {
+    response.status = 304;
+  } else {
+    response.body = *value;
+    response.headers.Add("Content-Type", "application/octet-stream");
+    // A page of another origin could otherwise run the value as a script.
+    response.headers.Add("X-Content-Type-Options", "nosniff");
+  }
+  response.headers.Add("ETag", EntityTagOf(*value));
   return response;
 }
 
@@ -82,7 +91,10 @@ Response ToWrite(const Call& call, const std::string& answer) {
   if (!outcome.ok) {
     Response response =
         Refusal(412, "the key does not have the expected value");
-    AddTag(response, outcome.value.view());
+    if (call.command.sequence == 0 ||
+        outcome.value.size() < kRememberedBytesMax) {
+      response.headers.Add("ETag", EntityTagOf(outcome.value.view()));
+    }
     return response;
   }
   if (call.command.kind == Command::Kind::kDelete && !outcome.found) {
@@ -111,7 +123,7 @@ Response FailureOf(const raft::Answer& answer) {
 
 Response ResponseTo(const Call& call, const raft::Answer& answer) {
   if (answer.outcome != raft::Outcome::kApplied) return FailureOf(answer);
-  Response response = call.kind == Kind::kGet       ? ToGet(answer.value)
+  Response response = call.kind == Kind::kGet       ? ToGet(call, answer.value)
                       : call.kind == Kind::kList    ? ToList(answer.value)
                       : call.kind == Kind::kMembers ? ToMembers(answer.value)
                       : call.kind == Kind::kWrite ? ToWrite(call, answer.value)

@@ -39,10 +39,11 @@ TEST(Responses, AGetHasTheValueItsTagAndItsPlace) {
   EXPECT_EQ(ResponseTo({}, Applied(empty)).status, 200u);
 }
 
-TEST(Responses, ALongValueHasNoTag) {
+TEST(Responses, ALongValueHasItsDigestAsTag) {
   const raft::Payload value(std::string(kTaggedBytesMax + 1, 'x'));
   EXPECT_EQ(ResponseTo({}, Applied(EncodeValue(value))).headers.Get("ETag"),
-            "");
+            "\"%sha256-c6d8e9905300876046729949cc95c238"
+            "5221270d389176f7234fe7ac00c4e430\"");
 }
 
 TEST(Responses, AWriteSaysWhetherItWasDone) {

@@ -13,6 +13,7 @@
 #include "raft/cluster/node/name_thread.h"
 #include "raft/example/kv_server/disk.h"
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/listeners.h"
 #include "raft/example/kv_server/other_store.h"
 #include "raft/example/kv_server/quota.h"
 
@@ -23,9 +24,6 @@ using raft::LogLevel;
 using raft::http::Tls;
 
 constexpr std::chrono::seconds kAnnounceEvery{1};
-// Each peer has six, and clients need the files.
-constexpr size_t kPeerConnectionsMax = 100;
-constexpr size_t kClientsBytesMax = 128 << 20;
 // The longest value, with room for its key, condition and session. Members of
 // release 0.3.0 drop a forwarded command of over 8 MiB, and store up to 10 MiB.
 constexpr size_t kCommandBytesMax = (8 << 20) + (16 << 10);
@@ -69,37 +67,27 @@ raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
   return options;
 }
 
-// A member is known by name to others, but listens at an address.
-std::string HostToListenAt(const std::string& host) {
-  return host == "localhost" ? "127.0.0.1" : host;
-}
-
 uint64_t TicksIn(uint64_t milliseconds, const Flags& flags) {
   return std::max<uint64_t>(milliseconds / flags.tick_ms, 1);
 }
 
-// Null if there is to be none.
-raft::Result<std::shared_ptr<Tls>> TlsOf(const Flags& flags) {
-  if (!flags.secure()) return nullptr;
-  auto tls = Tls::Load(flags.tls);
-  if (!tls) return tls;
-  const raft::Result<void> verified = (*tls)->VerifyOwn();
-  if (verified) return tls;
-  return raft::Fail(
-      raft::ErrorCode::kBadConfig,
-      fmt::format("--tls-cert {} fails verification against --tls-ca {}: {}",
-                  flags.tls.certificate, flags.tls.authority,
-                  verified.error().Text()));
-}
-
 // Listens at both addresses for a moment. REQUIRES: the loop's thread.
-raft::Result<void> TryAddresses(const Flags& flags, raft::http::Loop& loop) {
-  const auto open = [&](const std::string& host, uint16_t port) {
-    return raft::http::Listener::Open(loop, HostToListenAt(host), port, nullptr,
+raft::Result<void> TryAddresses(const Flags& flags, raft::http::Loop& loop,
+                                raft::Logger& logger) {
+  const auto open = [&](const raft::http::ServerOptions& at) {
+    return raft::http::Listener::Open(loop, at.host, at.port, nullptr,
                                       [](auto) {});
   };
-  const auto peers = open(flags.own.host, flags.own.port);
-  const auto clients = open(flags.host, flags.port);
+  const auto peers = open(PeerListener(flags, nullptr));
+  const auto clients = open(ClientListener(flags, nullptr));
+  // Debian maps a machine's own name to 127.0.1.1.
+  if (peers && (*peers)->IsLoopbackOnly() &&
+      !raft::http::IsLoopback(flags.own.host)) {
+    Log(&logger, LogLevel::kWarn,
+        "{} resolves to a loopback address here, so peers on other machines "
+        "cannot connect: choose another address with --listen-peers",
+        flags.own.host);
+  }
   if (peers && clients) return {};
   return raft::Fail(
       raft::ErrorCode::kIo,
@@ -114,7 +102,8 @@ Server::Server(const Flags& flags, raft::Logger& logger)
     : id_(flags.id),
       compatible_(flags.compatible),
       patience_ticks_(TicksIn(flags.patience_ms, flags)),
-      logger_(logger) {}
+      logger_(logger),
+      certificates_(logger) {}
 
 Server::~Server() { (void)Stop(); }
 
@@ -129,11 +118,10 @@ raft::Result<std::unique_ptr<Server>> Server::Start(const Flags& flags,
 raft::Result<void> Server::Begin(const Flags& flags) {
   peer_loop_.Post([] { raft::NameThread("http-peers"); });
   client_loop_.Post([] { raft::NameThread("http-clients"); });
-  const auto loaded = TlsOf(flags);
-  if (!loaded) return std::unexpected(loaded.error());
-  const std::shared_ptr<Tls>& tls = *loaded;
+  if (auto loaded = certificates_.Load(flags); !loaded) return loaded;
   raft::Result<void> tried;
-  peer_loop_.RunAndWait([&] { tried = TryAddresses(flags, peer_loop_); });
+  peer_loop_.RunAndWait(
+      [&] { tried = TryAddresses(flags, peer_loop_, logger_); });
   if (!tried) return tried;
   if (auto alone = CheckForOtherStore(flags); !alone) return alone;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
@@ -153,15 +141,10 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   peer_options.own = {.cluster = flags.cluster_id,
                       .node = id_,
                       .address = flags.cluster.at(id_)};
-  peer_options.tls = tls;
+  peer_options.tls = certificates_.peer();
   peer_options.logger = &logger_;
   transport_ = std::make_unique<raft::http::HttpTransport>(
-      peer_loop_, peer_options,
-      raft::http::ServerOptions{
-          .host = HostToListenAt(flags.own.host),
-          .port = flags.own.port,
-          .tls = tls,
-          .limits = {.connections_max = kPeerConnectionsMax}});
+      peer_loop_, peer_options, PeerListener(flags, certificates_.peer()));
   peers_ = std::make_unique<Peers>(*transport_, flags.cluster);
   machine_ =
       std::make_unique<Machine>(MachineOptions{.compatible = flags.compatible,
@@ -178,26 +161,42 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   if (!flags.join) WarnOfOtherMembers(flags);
 
   service_ = std::make_unique<Service>(
-      ServiceOptions{.id = id_,
-                     .compatible = flags.compatible,
-                     .lease_reads = flags.lease_reads,
-                     .patience_ticks = patience_ticks_,
-                     .tls = tls,
-                     .quota_bytes = flags.quota_bytes,
-                     .pair_bytes = [this] { return machine_->pair_bytes(); }},
+      ServiceOptions{
+          .id = id_,
+          .compatible = flags.compatible,
+          .lease_reads = flags.lease_reads,
+          .patience_ticks = patience_ticks_,
+          .tls = certificates_.client(),
+          .quota_bytes = flags.quota_bytes,
+          .pair_bytes = [this] { return machine_->pair_bytes(); },
+          .admin_names = flags.admin_names,
+          .more_metrics = [this] { return certificates_.Metrics(); }},
       *node_, *transport_, counters_, client_loop_);
-  auto clients =
-      raft::http::Server::Open(client_loop_, *service_,
-                               {.host = HostToListenAt(flags.host),
-                                .port = flags.port,
-                                .tls = tls,
-                                .limits = {.bytes_max = kClientsBytesMax}});
+  return ServeClients(flags);
+}
+
+raft::Result<void> Server::ServeClients(const Flags& flags) {
+  const std::shared_ptr<Tls>& tls = certificates_.client();
+  auto clients = raft::http::Server::Open(client_loop_, *service_,
+                                          ClientListener(flags, tls));
   if (!clients) return std::unexpected(std::move(clients.error()));
   clients_ = *std::move(clients);
-  address_ = fmt::format("{}://{}", tls == nullptr ? "http" : "https",
-                         raft::http::HostAndPort({.tls = tls != nullptr,
-                                                  .host = flags.host,
-                                                  .port = clients_->port()}));
+  address_ = raft::http::UrlOf({tls != nullptr, flags.host, clients_->port()});
+  const auto advertised = AdvertisedAddress(flags, clients_->port());
+  if (!advertised) {
+    Log(&logger_, LogLevel::kInfo,
+        "no client address is announced, because other machines cannot connect "
+        "to {}: see --listen and --advertise",
+        address_);
+    return {};
+  }
+  advertised_ = raft::http::UrlOf(*advertised);
+  if (tls != nullptr && !tls->Own().MatchesHost(advertised->host)) {
+    Log(&logger_, LogLevel::kWarn,
+        "--tls-cert is not for {}, to which clients are redirected: see "
+        "--advertise",
+        advertised->host);
+  }
   return {};
 }
 
@@ -256,7 +255,8 @@ std::optional<std::string> Server::Look(bool& removed) {
   }
   if (now >= announced_ + kAnnounceEvery) {
     announced_ = now;
-    service_->Announce(address_);
+    service_->Announce(advertised_);
+    certificates_.Refresh(false);
   }
   removed = peers_->EndFarewells(id_, now);
   // Where ids come back, a peer that lags may take this member for its

@@ -14,6 +14,7 @@
 #include "raft/cluster/http/web/server.h"
 #include "raft/cluster/node/node.h"
 #include "raft/cluster/recording/recorder.h"
+#include "raft/example/kv_server/certificates.h"
 #include "raft/example/kv_server/flags.h"
 #include "raft/example/kv_server/machine.h"
 #include "raft/example/kv_server/peers.h"
@@ -36,12 +37,15 @@ class Server {
   // To be called some times a second: says what has changed. Returns why the
   // server cannot go on, if so; `removed` tells that it need not.
   std::optional<std::string> Look(bool& removed);
+  // Loads the TLS files again.
+  void ReloadCertificates() { certificates_.Refresh(true); }
   // Hands the leadership over, ends what is under way, and closes.
   raft::Result<void> Stop();
 
  private:
   Server(const Flags& flags, raft::Logger& logger);
   raft::Result<void> Begin(const Flags& flags);
+  raft::Result<void> ServeClients(const Flags& flags);
   void AwaitWhatWasShown(raft::Index last);
   void WarnOfOtherMembers(const Flags& flags);
   void HandOver();
@@ -51,7 +55,9 @@ class Server {
   const uint64_t patience_ticks_;
   raft::Logger& logger_;
   Counters counters_;
+  Certificates certificates_;
   std::string address_;
+  std::string advertised_;             // Empty: other machines cannot connect.
   raft::NodeId leader_ = raft::kNone;  // The last that was seen.
   std::string complaint_;
   std::chrono::steady_clock::time_point announced_;

@@ -9,7 +9,8 @@
 #include <utility>
 
 #include "raft/cluster/http/net/address.h"
-#include "raft/cluster/http/web/client.h"
+#include "raft/cluster/http/web/request_checks.h"
+#include "raft/example/kv_server/access.h"
 #include "raft/example/kv_server/changes.h"
 #include "raft/example/kv_server/identity_page.h"
 #include "raft/example/kv_server/page.h"
@@ -24,7 +25,8 @@ using raft::http::Response;
 using Kind = Call::Kind;
 
 constexpr uint64_t kAddressBytesMax = 4096;
-constexpr raft::http::Milliseconds kLeaderPatience{10'000};
+// A longer result is turned into a response outside the node's loop.
+constexpr size_t kQuickResultBytes = 16 << 10;
 // Who has just been added or started, or has not answered since the last check
 // of the quorum, is reached a moment later: a change is not refused at once.
 constexpr int kLooksMax = 10;
@@ -86,9 +88,17 @@ Service::Service(ServiceOptions options, raft::Node& node,
       transport_(transport),
       counters_(counters),
       loop_(loop),
-      number_(Drawn()) {}
+      number_(Drawn()) {
+  transport_.ServeMembers([this](std::string bytes, raft::http::Answer answer) {
+    loop_.Post(
+        [this, bytes = std::move(bytes), answer = std::move(answer)]() mutable {
+          TakePassedOn(bytes, std::move(answer));
+        });
+  });
+}
 
 void Service::Stop() {
+  transport_.ServeMembers(nullptr);
   loop_.RunAndWait([this] {
     pause_.reset();
     WeighAgain();
@@ -102,13 +112,20 @@ std::optional<Response> Service::Refuse(const Request& request) {
     return Refusal(
         400, "lease reads are disabled: start all members with --lease-reads");
   }
-  return std::nullopt;
+  if (auto refusal =
+          RefuseUnlessAdmin(call->kind, request, options_.admin_names)) {
+    return refusal;
+  }
+  if (request.IsRead()) return std::nullopt;
+  return raft::http::RefusePartialOrEncoded(request);
 }
 
 uint64_t Service::BodyBytesMax(const Request& request) {
-  const auto call = CallFrom(request, options_.compatible);
-  return call && call->kind == Kind::kWrite ? options_.value_bytes_max
-                                            : kAddressBytesMax;
+  const bool writes_key =
+      request.target.starts_with("/-/kv/")
+          ? !request.IsRead()
+          : request.method == "PUT" && !request.target.starts_with("/-/");
+  return writes_key ? options_.value_bytes_max : kAddressBytesMax;
 }
 
 void Service::Handle(Request&& request, raft::http::Answer answer) {
@@ -164,8 +181,10 @@ raft::Done Service::Finish(Call call, AnswerPtr answer) {
     if (came.outcome != raft::Outcome::kApplied) {
       ++(proposes ? counters_.proposals_failed : counters_.reads_failed);
     }
-    if (call.kind != Kind::kList) return answer->Send(ResponseTo(call, came));
-    // No heartbeat is to wait for so much JSON.
+    if (call.kind != Kind::kList && came.value.size() <= kQuickResultBytes) {
+      return answer->Send(ResponseTo(call, came));
+    }
+    // No heartbeat is to wait for so much JSON, or for a digest.
     loop_.Post([call, answer, came = std::move(came)] {
       answer->Send(ResponseTo(call, came));
     });
@@ -175,7 +194,7 @@ raft::Done Service::Finish(Call call, AnswerPtr answer) {
 void Service::Ask(Call call, AnswerPtr answer) {
   const bool trusts_no_lease =
       options_.lease_reads && call.level == Call::Level::kLinearizable;
-  Question question{.after = call.after};
+  Question question{.after = call.after, .resolves = call.resolves};
   if (call.kind == Kind::kMembers) question.kind = Question::Kind::kMembers;
   if (call.kind == Kind::kList) question.kind = Question::Kind::kPairs;
   question.text = call.command.key;
@@ -197,35 +216,17 @@ void Service::Ask(Call call, AnswerPtr answer) {
 // do is then read behind an entry that changes nothing.
 void Service::ReadBehindAnEntry(std::string question, raft::Done done) {
   const raft::Payload nothing(EncodeAnnouncement({raft::kNone, "", number_++}));
-  node_.Propose(nothing, options_.patience_ticks,
-                [this, question = std::move(question),
-                 done = std::move(done)](raft::Answer&& came) mutable {
-                  if (came.outcome != raft::Outcome::kApplied) {
-                    came.outcome = raft::Outcome::kRefused;
-                    return done(std::move(came));
-                  }
-                  node_.ReadLocally(std::move(question),
-                                    options_.patience_ticks, std::move(done));
-                });
-}
-
-// Only the leader knows who can be reached. Our own clients are sent to it.
-// raftexample's follow no redirection, so theirs are passed on, once; where the
-// leader may be one of raftexample's, too, as a proposal of this node.
-void Service::Change(Call call, Request&& request, AnswerPtr answer) {
-  if (!options_.compatible &&
-      node_.GetGlance().soft_state.lead != options_.id) {
-    return WithLeader(answer, [this, call = std::move(call),
-                               target = std::move(request.target),
-                               answer](const std::string& leader) {
-      if (call.old) return PassOn(call, leader, answer);
-      Response response =
-          Refusal(307, "membership changes must be sent to the leader");
-      response.headers.Add("Location", leader + target);
-      answer->Send(std::move(response));
-    });
-  }
-  Weigh({std::move(call), std::move(answer)});
+  node_.ProposeIdempotent(
+      nothing, options_.patience_ticks,
+      [this, question = std::move(question),
+       done = std::move(done)](raft::Answer&& came) mutable {
+        if (came.outcome != raft::Outcome::kApplied) {
+          came.outcome = raft::Outcome::kRefused;
+          return done(std::move(came));
+        }
+        node_.ReadLocally(std::move(question), options_.patience_ticks,
+                          std::move(done));
+      });
 }
 
 // A new entry shows who has just fallen silent. Beside raftexample there is
@@ -269,52 +270,6 @@ void Service::WeighAgain() {
   for (Wish& wish : std::exchange(postponed_, {})) Weigh(std::move(wish));
 }
 
-void Service::WithLeader(
-    AnswerPtr answer, std::function<void(const std::string& address)> then) {
-  node_.ReadLocally(
-      MembersQuestion(), options_.patience_ticks,
-      [this, answer = std::move(answer),
-       then = std::move(then)](raft::Answer&& came) {
-        if (came.outcome != raft::Outcome::kApplied) {
-          return answer->Send(FailureOf(came));
-        }
-        const Members members = MembersIn(came);
-        const auto leader =
-            members.there.find(node_.GetGlance().soft_state.lead);
-        if (leader != members.there.end() && !leader->second.clients.empty()) {
-          return then(leader->second.clients);
-        }
-        answer->Send(Unavailable(
-            "membership changes need the leader, whose address is unknown"));
-      });
-}
-
-// In the newer interface, whose calls nobody passes on a second time.
-void Service::PassOn(const Call& call, const std::string& leader,
-                     AnswerPtr answer) {
-  Request request;
-  request.method = call.kind == Kind::kRemove ? "DELETE" : "PUT";
-  request.target = fmt::format("/-/members/{}", call.member);
-  request.body = call.address;
-  loop_.Post([this, leader, answer = std::move(answer),
-              request = std::move(request)]() mutable {
-    const auto address = raft::http::ParseAddress(leader);
-    if (!address) return answer->Send(Refusal(503, address.error().Text()));
-    const auto client = std::make_shared<raft::http::Client>(
-        loop_, *address, raft::http::ClientOptions{.tls = options_.tls});
-    client->Call(std::move(request), {}, kLeaderPatience,
-                 [client, answer](raft::Result<Response> came) {
-                   if (came && came->status == 307) {
-                     came = Unavailable("the leader has changed");
-                   } else if (!came && !client->has_sent()) {
-                     came = Unavailable(came.error().Text());
-                   }
-                   answer->Send(came ? *std::move(came)
-                                     : Refusal(504, came.error().Text()));
-                 });
-  });
-}
-
 raft::Result<Report> Service::GetReport() const {
   auto status = node_.GetStatus();
   if (!status) return std::unexpected(std::move(status.error()));
@@ -342,7 +297,8 @@ void Service::Show(Kind kind, AnswerPtr answer) {
                           kind == Kind::kStatus
                               ? Page("application/json", StatusJson(report))
                               : Page("text/plain; version=0.0.4",
-                                     MetricsText(report, counters_));
+                                     MetricsText(report, counters_) +
+                                         options_.more_metrics());
                       // The page of any member looks at all of them. There is
                       // no secret in it.
                       response.headers.Add("Access-Control-Allow-Origin", "*");

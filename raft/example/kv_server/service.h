@@ -33,6 +33,9 @@ struct ServiceOptions {
   uint64_t quota_bytes = kQuotaBytesMax;
   // Returns Machine::pair_bytes.
   std::function<uint64_t()> pair_bytes = [] { return uint64_t{0}; };
+  std::vector<std::string> admin_names = {};  // See access.h.
+  // Returns text to append to the metrics. Called from any thread.
+  std::function<std::string()> more_metrics = [] { return std::string(); };
 };
 
 // Called on the thread of `loop`, which is its server's. Each request is asked of the node
@@ -47,6 +50,9 @@ class Service : public raft::http::Handler {
   std::optional<raft::http::Response> Refuse(
       const raft::http::Request& request) override;
   uint64_t BodyBytesMax(const raft::http::Request& request) override;
+  uint64_t ContentLengthMax(const raft::http::Request& request) override {
+    return BodyBytesMax(request);
+  }
   void Handle(raft::http::Request&& request,
               raft::http::Answer answer) override;
 
@@ -73,18 +79,22 @@ class Service : public raft::http::Handler {
   // service_writes.cc
   bool FitsQuota(const Command& command, uint64_t replaced_bytes) const;
   void Write(Call call, AnswerPtr answer);
+  void WriteBesideOldMembers(Call call, AnswerPtr answer);
+  void WriteWithinQuota(Call call, AnswerPtr answer);
   void ProposeUnlessGrowing(Call call, AnswerPtr answer);
   void Propose(Call call, AnswerPtr answer);
 
+  // service_forward.cc
   void Change(Call call, raft::http::Request&& request, AnswerPtr answer);
+  void SendToLeader(const raft::http::Request& request, bool may_redirect,
+                    const Members& members, const AnswerPtr& answer);
+  void PassToClientPort(raft::http::Request request, const std::string& url,
+                        const AnswerPtr& answer);
+  void TakePassedOn(std::string_view bytes, raft::http::Answer answer);
+
   void Weigh(Wish wish);
   void Decide(Wish wish, Members members);
   void WeighAgain();
-  // Hands on where the leader listens for clients; or answers that it is not
-  // known.
-  void WithLeader(AnswerPtr answer,
-                  std::function<void(const std::string& address)> then);
-  void PassOn(const Call& call, const std::string& leader, AnswerPtr answer);
   void Show(Call::Kind kind, AnswerPtr answer);
   void Health(Call::Kind kind, AnswerPtr answer);
   // What a node is to call when it has an answer to `call`.

@@ -1,17 +1,36 @@
 // Writes of keys: the quota, and their proposal.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "raft/example/kv/command.h"
 #include "raft/example/kv/gob.h"
+#include "raft/example/kv_server/key_spelling.h"
+#include "raft/example/kv_server/key_write.h"
 #include "raft/example/kv_server/responses.h"
 #include "raft/example/kv_server/service.h"
 
 namespace kv {
+namespace {
+
+bool NeedsKeyWrite(const Call& call) {
+  return call.resolves || !call.conditions.empty();
+}
+
+raft::http::Response NeedsUpgrade(const std::vector<raft::NodeId>& old) {
+  return FailureOf(
+      {.outcome = raft::Outcome::kRefused,
+       .detail = fmt::format("this condition needs version 0.4.0 or later on "
+                             "every member; still waiting for member {}",
+                             fmt::join(old, ", member "))});
+}
+
+}  // namespace
 
 bool Service::FitsQuota(const Command& command, uint64_t replaced_bytes) const {
   // In this order, an entry that is applied in between counts twice.
@@ -22,7 +41,49 @@ bool Service::FitsQuota(const Command& command, uint64_t replaced_bytes) const {
          options_.quota_bytes + replaced_bytes;
 }
 
+// A cluster publishes its ids once it has no member of 0.3.0, and refuses such
+// members from then on.
 void Service::Write(Call call, AnswerPtr answer) {
+  if (NeedsKeyWrite(call) && node_.GetIdentity().registry.history == 0) {
+    return WriteBesideOldMembers(std::move(call), std::move(answer));
+  }
+  WriteWithinQuota(std::move(call), std::move(answer));
+}
+
+// Resolves the key here and proposes a Command, which all members apply alike.
+// The read also brings this member's knowledge of the others up to date.
+void Service::WriteBesideOldMembers(Call call, AnswerPtr answer) {
+  std::string question = EncodeQuestion({.kind = Question::Kind::kStoredKey,
+                                         .text = call.command.key,
+                                         .resolves = call.resolves});
+  node_.Read(std::move(question), options_.patience_ticks,
+             [this, call = std::move(call),
+              answer = std::move(answer)](raft::Answer&& came) mutable {
+               if (came.outcome != raft::Outcome::kApplied) {
+                 return answer->Send(FailureOf(came));
+               }
+               const raft::IdentityStatus identity = node_.GetIdentity();
+               if (identity.enabled && identity.unannounced.empty()) {
+                 return WriteWithinQuota(std::move(call), std::move(answer));
+               }
+               if (!call.conditions.empty()) {
+                 return answer->Send(NeedsUpgrade(identity.unannounced));
+               }
+               std::string& key = call.command.key;
+               // A new key keeps its spelling for members of 0.3.0, which know
+               // no other. With --compat there is no end of the upgrade to wait
+               // for.
+               if (const auto stored = DecodeValue(came.value)) {
+                 key = *stored;
+               } else if (options_.compatible) {
+                 key = CanonicalSpelling(key);
+               }
+               call.resolves = false;
+               WriteWithinQuota(std::move(call), std::move(answer));
+             });
+}
+
+void Service::WriteWithinQuota(Call call, AnswerPtr answer) {
   if (IsDelete(call.command.kind) || FitsQuota(call.command, 0)) {
     return Propose(std::move(call), std::move(answer));
   }
@@ -30,7 +91,8 @@ void Service::Write(Call call, AnswerPtr answer) {
 }
 
 void Service::ProposeUnlessGrowing(Call call, AnswerPtr answer) {
-  std::string question = EncodeQuestion({.text = call.command.key});
+  std::string question =
+      EncodeQuestion({.text = call.command.key, .resolves = call.resolves});
   node_.ReadLocally(
       std::move(question), options_.patience_ticks,
       [this, call = std::move(call),
@@ -60,10 +122,17 @@ void Service::Propose(Call call, AnswerPtr answer) {
   const raft::Payload data(
       options_.compatible
           ? EncodeGob({command.key, command.value, command.client, 0})
+      : NeedsKeyWrite(call)
+          ? EncodeKeyWrite({command, call.resolves, call.conditions})
           : Encode(command));
   command.value.clear();  // Who writes much need not hold it twice.
-  node_.Propose(data, options_.patience_ticks,
-                Finish(std::move(call), std::move(answer)));
+  const bool has_session = command.sequence != 0;
+  raft::Done done = Finish(std::move(call), std::move(answer));
+  if (has_session) {
+    node_.ProposeIdempotent(data, options_.patience_ticks, std::move(done));
+  } else {
+    node_.Propose(data, options_.patience_ticks, std::move(done));
+  }
 }
 
 }  // namespace kv

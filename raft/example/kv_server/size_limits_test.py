@@ -47,8 +47,8 @@ class SizeLimitsTest(unittest.TestCase):
         longer = {"Content-Length": str(VALUE_BYTES_MAX + 1), "Expect": "100-continue"}
         self.assertEqual(cluster.retry("PUT", "/k", None, longer)[0], 413)
         self.assertEqual(cluster.retry("PUT", "/" + "k" * KEY_BYTES_MAX, "v")[0], 414)
-        tag = {"If-Match": '"' + "o" * 1025 + '"'}
-        self.assertEqual(cluster.retry("PUT", "/k", "v", tag)[0], 400)
+        tag = {"If-Match": '"' + "o" * 16384 + '"'}
+        self.assertEqual(cluster.retry("PUT", "/k", "v", tag)[0], 431)
         for size, status in ((4096, 400), (4097, 413)):
             self.assertEqual(cluster.retry("PUT", "/-/members/2", "?" * size)[0], status)
         self.assertEqual(cluster.retry("GET", "/-/kv/?limit=1000")[0], 200)
