@@ -23,6 +23,7 @@
 #include "harness/run/replay_command.h"
 #include "harness/run/run_command.h"
 #include "harness/script/script_command.h"
+#include "harness/subject/check_command.h"
 #include "harness/view/view_command.h"
 #include "harness/wal/wal_command.h"
 #include "raft/base/version.h"
@@ -106,6 +107,7 @@ int main(int argc, char** argv) {
   harness::AddReplayCommand(app, exit_code);
   harness::AddMinimizeCommand(app, exit_code);
   harness::AddViewCommand(app, exit_code);
+  harness::AddCheckSubjectCommand(app, exit_code);
   harness::AddLinCommand(app, exit_code);
   harness::AddScriptCommand(app, exit_code);
   harness::AddBugsCommand(app, exit_code);

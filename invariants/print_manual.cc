@@ -7,6 +7,7 @@
 
 #include "invariants/all.h"
 #include "invariants/milestones.h"
+#include "invariants/subject_invariants.h"
 
 namespace invariants {
 namespace {
@@ -26,6 +27,16 @@ checked after each action that could violate them. A violation inside the
 [coverage goal](#coverage-goals). "Raft paper" is the extended version of *In
 Search of an Understandable Consensus Algorithm* by Ongaro and Ousterhout, and
 "Raft thesis" is Ongaro's *Consensus: Bridging Theory and Practice*.
+)";
+
+constexpr std::string_view kSubjects = R"(
+## Other implementations
+
+A [subject](subject-protocol.md#invariants) is checked against these invariants,
+and against those above whose level is listed here.
+
+| Invariant | Level | Property |
+|---|---|---|
 )";
 
 constexpr std::string_view kSignatures = R"(
@@ -99,12 +110,27 @@ void PrintTopic(Topic topic) {
   }
 }
 
+void PrintSubjects() {
+  fmt::print("{}", kSubjects);
+  for (const Invariant& row : SubjectInvariants()) {
+    fmt::print("| `{}` | {} | {} |\n", row.name, Name(row.level), row.claim);
+  }
+  for (const Level level :
+       {Level::kBlackBox, Level::kProtocol, Level::kOptional}) {
+    for (const Invariant& row : All()) {
+      if (row.level != level) continue;
+      fmt::print("| `{}` | {} | See above. |\n", row.name, Name(level));
+    }
+  }
+}
+
 void PrintManual() {
   fmt::print(kIntroduction, All().size());
   const Topic last = std::ranges::max(All(), {}, &Invariant::topic).topic;
   for (int topic = 0; topic <= static_cast<int>(last); ++topic) {
     PrintTopic(static_cast<Topic>(topic));
   }
+  PrintSubjects();
   fmt::print("{}", kSignatures);
   fmt::print(kGoals, kMilestones);
   for (size_t i = 0; i < kMilestones; ++i) {

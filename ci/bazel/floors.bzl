@@ -24,7 +24,8 @@ _WORLD = _CHECKED + ["harness/world"]
 _ACTION = _WORLD + ["harness/action"]
 _TRACE = _ACTION + ["harness/trace"]
 _CHOSEN = _TRACE + ["harness/strategy"]
-_RUN = _CHOSEN + ["harness/run"]
+_SUBJECT = _CHOSEN + ["harness/subject"]
+_RUN = _SUBJECT + ["harness/run"]
 _SEARCH = _RUN + ["harness/explore", "harness/script", "harness/flags"]
 _TESTED = _SEARCH + ["harness/property", "harness/fuzz", "harness/bench"]
 
@@ -76,9 +77,10 @@ ROOMS = {
     "harness/subject/adapters/raftproof": _DRIVEN + ["harness/subject/kits/c"],
     "harness/lin": _TRACE + ["harness/flags"],
     "harness/strategy": _TRACE,
-    "harness/view": _CHOSEN + ["harness/flags", "raft/cluster/recording"],
+    "harness/subject": _CHOSEN + ["harness/flags"],
+    "harness/view": _SUBJECT + ["harness/flags", "raft/cluster/recording"],
     "harness/explore": _TRACE + ["harness/flags"],
-    "harness/run": _CHOSEN + ["harness/flags", "harness/view", "harness/explore"],
+    "harness/run": _SUBJECT + ["harness/flags", "harness/view", "harness/explore"],
     "harness/script": _RUN,
     "harness/canary": _SEARCH,
     "harness/property": _SEARCH,

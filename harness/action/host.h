@@ -34,6 +34,10 @@ class Host {
   // Runs the subject's own checks at the end of a run. REQUIRES: the same.
   virtual std::optional<invariants::Violation> Finish(World& world) = 0;
 
+  // Adapts a strategy's choice to the subject. On a connection, for example,
+  // only the oldest message can be delivered.
+  virtual void Fit(const World& world, Action& action) const = 0;
+
   // False if the user has switched the invariant off.
   virtual bool Checks(std::string_view invariant) const = 0;
   // The commands that a node has applied, in order.

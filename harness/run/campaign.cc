@@ -1,5 +1,7 @@
 #include "harness/run/campaign.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <mutex>
 #include <thread>
@@ -29,6 +31,7 @@ class Campaign {
 
   void Work() {
     Runner runner;
+    SubjectRunner subject_runner(spec_.subject);
     std::optional<Watchdog> watchdog;
     if (spec_.watched) watchdog.emplace();
     while (const auto seed = NextSeed()) {
@@ -43,7 +46,9 @@ class Campaign {
             spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
       }
       const auto began = Clock::now();
-      raft::Result<RunResult> result = runner.Run(run, spec_.interrupted);
+      raft::Result<RunResult> result =
+          spec_.subject.open ? subject_runner.Run(run, spec_.interrupted)
+                             : runner.Run(run, spec_.interrupted);
       if (!result) return Fail(result.error());
       if (!spec_.inputs.empty()) {
         const auto stored = StoreAsInput(spec_.inputs, run, *result);
@@ -74,7 +79,7 @@ class Campaign {
     const std::scoped_lock lock(mutex_);
     const uint64_t started = next_seed_ - spec_.first.seed;
     const bool over =
-        error_.has_value() ||
+        error_.has_value() || result_.stopped_by_hangs ||
         (spec_.until_violation && result_.violations > 0) ||
         (spec_.runs != 0 && started >= spec_.runs) ||
         (spec_.actions != 0 && result_.actions >= spec_.actions) ||
@@ -89,8 +94,9 @@ class Campaign {
 
   void Add(const RunSpec& run, const RunResult& done, double seconds) {
     const std::scoped_lock lock(mutex_);
-    ++result_.runs;
     result_.interrupted |= done.cut_short;
+    if (done.strategy.empty()) return;  // Its subject did not reply in time.
+    ++result_.runs;
     result_.actions += done.record.actions;
     Spent& spent = result_.by_strategy[done.strategy];
     ++spent.runs;
@@ -106,7 +112,11 @@ class Campaign {
     const auto reasons = OutsideFaultModel(done.setup);
     if (!reasons.empty()) ++result_.runs_outside_fault_model;
     result_.outside_fault_model.insert(reasons.begin(), reasons.end());
-    result_.expected.Add(done.setup, done.strategy, done.record.actions);
+    if (spec_.subject.open) {
+      AddSubject(run, done.subject);
+    } else {
+      result_.expected.Add(done.setup, done.strategy, done.record.actions);
+    }
     if (run.looks) result_.discovery.Add(run.seed, done.features);
     result_.seconds = Since(started_);
     if (done.violation) AddViolation(run, done);
@@ -115,21 +125,47 @@ class Campaign {
     on_progress_(result_);
   }
 
+  void AddSubject(const RunSpec& run, const SubjectResult& done) {
+    hangs_ = done.hung ? hangs_ + 1 : 0;
+    result_.stopped_by_hangs |= hangs_ >= kHangsInARowMax;
+    if (result_.nondeterminism.empty() && !done.nondeterminism.empty()) {
+      result_.nondeterminism = fmt::format("in the run with seed {}, {}",
+                                           run.seed, done.nondeterminism);
+    }
+  }
+
+  // A reproducible trace is better than any other, and then a shorter one.
+  static void KeepBetter(const RunSpec& run, const RunResult& done,
+                         Fallen& fallen) {
+    const auto rank = [](const Trace& trace) {
+      return std::pair(!trace.violation, trace.actions.size());
+    };
+    const std::optional<Trace>& trace = done.subject.trace;
+    if (!trace || rank(*trace) >= rank(fallen.trace)) return;
+    fallen.seed = run.seed;
+    fallen.violation = *done.violation;
+    fallen.trace = *trace;
+    fallen.transcript = done.subject.transcript;
+  }
+
   void AddViolation(const RunSpec& run, const RunResult& done) {
     ++result_.violations;
     const std::string signature = SignatureOf(*done.violation);
     for (Fallen& fallen : result_.fallen) {
       if (fallen.signature != signature) continue;
       ++fallen.times;
+      KeepBetter(run, done, fallen);
       return;
     }
-    result_.fallen.push_back({.seed = run.seed,
-                              .signature = signature,
-                              .violation = *done.violation,
-                              .actions_to_find = result_.actions,
-                              .runs_to_find = result_.runs,
-                              .seconds_to_find = result_.seconds,
-                              .trace = TraceOf(run, done)});
+    result_.fallen.push_back(
+        {.seed = run.seed,
+         .signature = signature,
+         .violation = *done.violation,
+         .actions_to_find = result_.actions,
+         .runs_to_find = result_.runs,
+         .seconds_to_find = result_.seconds,
+         .trace = done.subject.trace ? *done.subject.trace : TraceOf(run, done),
+         .transcript = done.subject.transcript});
     on_fallen_(result_.fallen.back());
   }
 
@@ -142,6 +178,7 @@ class Campaign {
   uint64_t next_seed_;
   CampaignResult result_;
   double reported_ = 0;
+  uint64_t hangs_ = 0;  // In a row.
   std::optional<raft::Error> error_;
 };
 

@@ -15,6 +15,7 @@
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/run/run.h"
+#include "harness/run/subject_runner.h"
 
 namespace harness {
 
@@ -34,7 +35,11 @@ struct CampaignSpec {
   // If true, each thread has a Watchdog, which installs signal handlers.
   bool watched = false;
   std::optional<double> watchdog_seconds;  // Empty: the default limit.
+  SubjectSpec subject;
 };
+
+// A campaign stops after this many runs in a row in which its subject hung.
+inline constexpr uint64_t kHangsInARowMax = 3;
 
 struct Fallen {
   uint64_t seed = 0;
@@ -44,7 +49,9 @@ struct Fallen {
   uint64_t actions_to_find = 0;  // Of the whole campaign, about.
   uint64_t runs_to_find = 0;     // The same.
   double seconds_to_find = 0;
+  // Of a subject, this and the seed are those of the shortest run.
   Trace trace;
+  std::string transcript = {};  // Of a subject, if the violation did not recur.
 };
 
 // What the runs of one strategy took.
@@ -75,6 +82,8 @@ struct CampaignResult {
   bool interrupted = false;  // Less was done than was asked for.
   uint64_t runs_outside_fault_model = 0;
   std::set<std::string_view> outside_fault_model;  // The reasons of those runs.
+  std::string nondeterminism;  // The first that a subject showed.
+  bool stopped_by_hangs = false;
 };
 
 // Runs until a limit is reached. `on_fallen` and `on_progress` (at most twice a

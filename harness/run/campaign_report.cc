@@ -14,6 +14,7 @@
 #include "harness/run/expected.h"
 #include "harness/run/sights.h"
 #include "harness/strategy/pct.h"
+#include "invariants/subject_invariants.h"
 #include "raft/base/version.h"
 
 namespace harness {
@@ -72,6 +73,13 @@ constexpr std::string_view kWhatActionsAre =
     "An action is one simulated event, such as a message delivery, a clock "
     "tick, a client request or a crash.";
 
+constexpr std::string_view kStoppedByHangs = "three runs in a row hung";
+
+std::string_view LevelOf(const Fallen& fallen) {
+  return invariants::Name(
+      invariants::ReportedLevel(fallen.violation.invariant));
+}
+
 // Who ran what, and how fast.
 std::string Work(const CampaignReport& report) {
   const CampaignResult& result = report.result;
@@ -88,6 +96,14 @@ std::string Work(const CampaignReport& report) {
                         strategy, Plural(spent.runs, "run"), spent.actions,
                         Rate(spent.actions, spent.seconds));
   }
+  if (const auto& subject = report.subject) {
+    text +=
+        fmt::format("subject {}: {}, {} process{}\n", subject->name,
+                    Plural(subject->requests, "request"), subject->processes,
+                    subject->processes == 1 ? "" : "es");
+  }
+  if (result.stopped_by_hangs)
+    text += fmt::format("{}: {}\n", Bad("STOPPED"), kStoppedByHangs);
   if (result.interrupted) {
     text += Bad("INTERRUPTED") +
             ": stopped before the requested runs were finished\n";
@@ -132,7 +148,8 @@ std::string Summary(const CampaignReport& report) {
 std::string WhatFell(const Fallen& fallen) {
   constexpr size_t kIndent = 4;
   return fmt::format(
-      "  {} in {}{}\n{:{}}{}\n", fallen.violation.invariant,
+      "  {}{} in {}{}\n{:{}}{}\n", fallen.violation.invariant,
+      fallen.trace.subject ? fmt::format(" ({})", LevelOf(fallen)) : "",
       Plural(fallen.times, "run"),
       InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas, "", kIndent,
       Wrapped(
@@ -146,6 +163,13 @@ std::string Fell(const CampaignReport& report) {
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
     text += WhatFell(fallen);
+    if (!fallen.transcript.empty()) {
+      text += fmt::format("    not reproducible; transcript: {}\n",
+                          TranscriptPathOf(report.folder, fallen));
+    } else if (report.subject) {
+      text +=
+          fmt::format("    shortest run: {}\n", PathOf(report.folder, fallen));
+    }
     if (i >= report.shortened.size()) continue;
     const Shortened& shortened = report.shortened[i];
     if (shortened.kept.trace.empty()) continue;
@@ -178,6 +202,10 @@ std::string Verdict(const CampaignReport& report) {
                         Bad("COVERAGE GOAL NEVER REACHED"),
                         ActionsFor(milestone), invariants::Name(milestone));
   }
+  if (!report.result.nondeterminism.empty()) {
+    text += fmt::format("{}: {}\n", Bad("THE SUBJECT IS NOT DETERMINISTIC"),
+                        report.result.nondeterminism);
+  }
   if (report.result.violations != 0) return text + Fell(report);
   return text + Good("no violation") + "\n";
 }
@@ -209,7 +237,12 @@ nlohmann::json JsonOf(const Guarantee& guarantee) {
 nlohmann::json ViolationsOf(const CampaignReport& report) {
   auto violations = nlohmann::json::array();
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
-    violations.push_back(JsonOf(report.result.fallen[i], report.folder));
+    const Fallen& fallen = report.result.fallen[i];
+    violations.push_back(JsonOf(fallen, report.folder));
+    if (report.subject) violations.back()["level"] = LevelOf(fallen);
+    if (!fallen.transcript.empty()) {
+      violations.back()["transcript"] = TranscriptPathOf(report.folder, fallen);
+    }
     if (i >= report.shortened.size()) continue;
     const Shortened& shortened = report.shortened[i];
     if (shortened.kept.trace.empty()) continue;
@@ -232,7 +265,27 @@ nlohmann::json JsonOf(const Discovery& discovery) {
           {"settings", Settings()}};
 }
 
+void AddSubject(const SubjectStats& subject, const CampaignResult& result,
+                nlohmann::json& json) {
+  json["subject"] = subject.name;
+  json["subject_stats"] = {
+      {"requests", subject.requests},
+      {"processes", subject.processes},
+      {"harness_cpu_seconds", subject.harness_cpu_seconds},
+      {"subject_cpu_seconds", subject.subject_cpu_seconds}};
+  json["nondeterminism"] = nullptr;
+  if (!result.nondeterminism.empty())
+    json["nondeterminism"] = result.nondeterminism;
+  json["stopped"] = nullptr;
+  if (result.stopped_by_hangs) json["stopped"] = kStoppedByHangs;
+}
+
 }  // namespace
+
+std::string TranscriptPathOf(const std::string& folder, const Fallen& fallen) {
+  return fmt::format("{}/{}-{}.transcript.txt", folder,
+                     fallen.violation.invariant, fallen.seed);
+}
 
 std::string PathOf(const std::string& folder, const Fallen& fallen) {
   return fmt::format("{}/{}-{}.textproto", folder, fallen.violation.invariant,
@@ -289,6 +342,7 @@ std::string JsonOf(const CampaignReport& report) {
     json["guarantee"] = JsonOf(GuaranteeOf(report));
   }
   if (report.spec.first.looks) json["discovery"] = JsonOf(result.discovery);
+  if (report.subject) AddSubject(*report.subject, result, json);
   json["undecided_histories"] = result.undecided;
   json["never_reached"] = nlohmann::json::array();
   for (const Milestone milestone : result.missing) {

@@ -1,6 +1,7 @@
 // What a campaign says at its end, to people and to programs.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,15 @@ struct Shortened {
   Kept kept;
 };
 
+// What the search cost on a subject, without the minimization.
+struct SubjectStats {
+  std::string name;
+  uint64_t requests = 0;
+  uint64_t processes = 0;
+  double harness_cpu_seconds = 0;
+  double subject_cpu_seconds = 0;
+};
+
 struct CampaignReport {
   const CampaignSpec& spec;
   const CampaignResult& result;
@@ -24,6 +34,7 @@ struct CampaignReport {
   std::string options;    // Of the command line.
   std::string commit;     // Of the sources; empty if nobody knows.
   bool counters = false;  // With a line for each that is not 0.
+  std::optional<SubjectStats> subject = std::nullopt;
 };
 
 // Follows the evidence of what fell where nothing is promised.
@@ -31,6 +42,9 @@ inline constexpr std::string_view kBeyondAtlas = " (outside the fault model)";
 
 // Where the trace of what fell is stored.
 std::string PathOf(const std::string& folder, const Fallen& fallen);
+
+// Where the transcript of a violation that is not reproducible is stored.
+std::string TranscriptPathOf(const std::string& folder, const Fallen& fallen);
 
 std::string TextOf(const CampaignReport& report);
 

@@ -15,10 +15,14 @@
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 #include "harness/strategy/strategies.h"
+#include "harness/subject/flags.h"
+#include "harness/subject/names.h"
+#include "harness/subject/rules.h"
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/all.h"
 #include "invariants/milestones.h"
+#include "invariants/subject_invariants.h"
 
 namespace harness {
 namespace {
@@ -99,9 +103,13 @@ void AddValues(const ValueNames& names, uint64_t least, uint64_t most,
 
 std::vector<Term> Terms() {
   std::vector<Term> terms;
-  for (const invariants::Invariant& invariant : invariants::All()) {
-    terms.push_back(
-        {"invariant", invariant.name, std::string(invariant.claim)});
+  for (const auto table :
+       {invariants::All(), invariants::SubjectInvariants()}) {
+    for (const invariants::Invariant& invariant : table) {
+      terms.push_back(
+          {"invariant", invariant.name, std::string(invariant.claim)});
+      terms.back().range["level"] = invariants::Name(invariant.level);
+    }
   }
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
@@ -138,12 +146,13 @@ std::string TextOf(const Term& term) {
       Wrapped(term.meaning + term.values, TerminalWidth(), kIndent));
 }
 
-void PrintTerms(const std::vector<Term>& terms, bool json) {
+// With `json`, `report` has the fields besides the terms.
+void PrintTerms(const std::vector<Term>& terms, bool json,
+                nlohmann::json report = {}) {
   if (!json) {
     for (const Term& term : terms) fmt::print("{}", TextOf(term));
     return;
   }
-  nlohmann::json report;
   for (const auto& [kind, key] : kJsonKeys) {
     report[key] = nlohmann::json::array();
     for (const Term& term : terms) {
@@ -197,6 +206,53 @@ int Explain(const std::vector<std::string>& words, bool json) {
   return exit_code;
 }
 
+// Prints the subject's hello, and the invariants and settings that apply to it.
+int ExplainSubject(subject::Flags& flags, bool json) {
+  const auto fail = [](const raft::Error& error) {
+    fmt::print(stderr, "raftproof explain: {}\n", error.Text());
+    return 2;
+  };
+  const auto session = flags.Open();
+  if (!session) return fail(session.error());
+  const subject::Hello& hello = (*session)->hello();
+  subject::Cluster cluster;
+  flags.ApplyTo(cluster.settings);
+  if (auto valid = Normalize(hello, cluster); !valid)
+    return fail(valid.error());
+  const subject::Rules rules(hello, cluster.settings);
+  std::vector<std::string_view> can;
+  for (size_t i = 0; i < subject::kCapabilityNames.size(); ++i) {
+    if (rules.Can(static_cast<subject::Capability>(i)))
+      can.push_back(subject::kCapabilityNames[i]);
+  }
+  const std::string_view network =
+      subject::NameIn(subject::kNetworkNames, hello.network);
+  nlohmann::json report = {{"subject", hello.name},
+                           {"can", can},
+                           {"network", network},
+                           {"options", nlohmann::json::object()}};
+  std::string text =
+      fmt::format("subject: {}\ncapabilities and faults: {}\nnetwork: {}\n",
+                  hello.name, fmt::join(can, ", "), network);
+  for (const subject::Option& option : hello.options) {
+    std::vector<std::string> values;
+    for (const auto& value : option.values) values.push_back(value.text);
+    report["options"][option.name] = values;
+    text +=
+        fmt::format("option {}: {}\n", option.name, fmt::join(values, ", "));
+  }
+  std::vector<Term> terms = Terms();
+  std::erase_if(terms, [&](const Term& term) {
+    if (term.kind == "invariant") return !rules.Checks(term.name);
+    return term.kind != "strategy" &&
+           (term.kind != "setting" ||
+            std::ranges::count(subject::SettingNames(), term.name) == 0);
+  });
+  if (!json) fmt::print("{}\n", text);
+  PrintTerms(terms, json, report);
+  return 0;
+}
+
 }  // namespace
 
 void AddExplainCommand(CLI::App& app, int& exit_code) {
@@ -208,8 +264,12 @@ void AddExplainCommand(CLI::App& app, int& exit_code) {
   explain->add_option("name", *words, "names to describe; default all");
   auto json = std::make_shared<bool>(false);
   explain->add_flag("--json", *json, "print the entries as one JSON object");
-  explain->callback(
-      [words, json, &exit_code] { exit_code = Explain(*words, *json); });
+  auto flags = std::make_shared<subject::Flags>();
+  flags->AddTo(*explain)->excludes("name");
+  explain->callback([words, json, flags, &exit_code] {
+    exit_code =
+        flags->given() ? ExplainSubject(*flags, *json) : Explain(*words, *json);
+  });
 }
 
 }  // namespace harness

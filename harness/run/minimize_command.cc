@@ -21,9 +21,11 @@
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/minimized.h"
+#include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
 #include "harness/run/watchdog_option.h"
 #include "harness/run/watched_trace.h"
+#include "harness/subject/flags.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 
@@ -31,6 +33,11 @@ namespace harness {
 namespace {
 
 std::atomic<bool> interrupted = false;
+
+void CatchInterruptions() {
+  std::signal(SIGINT, [](int) { interrupted = true; });
+  std::signal(SIGTERM, [](int) { interrupted = true; });
+}
 
 struct Options {
   std::string path;
@@ -40,6 +47,8 @@ struct Options {
   double seconds = 60;  // For certifying.
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
+  subject::Flags subject;
+  double minimize_seconds = subject::kMinimizeSeconds;
 };
 
 // Looks for a shorter trace, and puts it into `trace` if there is one. Returns
@@ -88,12 +97,66 @@ std::string OutOf(const Options& options) {
   return is_file ? MinimizedPath(options.path) : "";
 }
 
-int Run(const Options& options) {
+int KeepAndReport(const Options& options, const Trace& trace,
+                  const Trace& minimized, const std::string& certified,
+                  bool minimal) {
+  const bool cut_short = interrupted;
+  const auto kept = Keep(minimized, OutOf(options));
+  if (!kept) {
+    fmt::print(stderr, "raftproof minimize: {}\n", kept.error().Text());
+    return 2;
+  }
+  if (options.json) {
+    nlohmann::json report = {{"actions_before", trace.actions.size()},
+                             {"actions", minimized.actions.size()},
+                             {"interrupted", cut_short},
+                             {"signature", SignatureOf(*minimized.violation)},
+                             {"setup", Describe(minimized.setup)},
+                             {"trace", kept->trace},
+                             {"story", kept->story}};
+    report["outside_fault_model"] = OutsideFaultModel(minimized.setup);
+    if (options.certify) report["certified"] = certified;
+    if (trace.subject) report["minimal"] = minimal;
+    fmt::print("{}\n", report.dump(-1, ' ', false,
+                                   nlohmann::json::error_handler_t::replace));
+    return cut_short ? 3 : 0;
+  }
+  fmt::print("minimized from {} to {} actions{}: {}\n  {}\n",
+             trace.actions.size(), minimized.actions.size(),
+             cut_short ? " (interrupted; may not be minimal)"
+             : minimal ? ""
+                       : " (out of time; may not be minimal)",
+             kept->trace, minimized.violation->evidence);
+  if (options.certify) fmt::print("{}\n", certified);
+  fmt::print("\n{}", kept->story_text);
+  if (!kept->story.empty()) {
+    fmt::print(
+        "\n"
+        "explanation: {}\n"
+        "view it: {} view {}{} --html trace.html\n",
+        kept->story, Called(), kept->trace, options.subject.AsArguments());
+  }
+  return cut_short ? 3 : 0;
+}
+
+int MinimizeSubject(const Options& options, subject::Session& session,
+                    const Trace& trace) {
+  const auto minimized = MinimizeSubjectAloud(
+      session, trace, options.minimize_seconds, interrupted);
+  if (!minimized) {
+    fmt::print(stderr, "raftproof minimize: {}: {}\n", options.path,
+               minimized.error().Text());
+    return minimized.error().code == raft::ErrorCode::kStopped ? 3 : 2;
+  }
+  return KeepAndReport(options, trace, minimized->trace, "",
+                       minimized->minimal);
+}
+
+int Run(Options& options) {
   const std::string out = OutOf(options);
   Watchdog watchdog;
-  const auto trace =
-      ReadWatchedTrace(options.path, watchdog, "the minimization",
-                       options.command, options.watchdog_seconds);
+  auto trace = ReadWatchedTrace(options.path, watchdog, "the minimization",
+                                options.command, options.watchdog_seconds);
   if (!trace) {
     fmt::print(stderr, "raftproof minimize: {}\n", trace.error().Text());
     return 2;
@@ -105,6 +168,15 @@ int Run(const Options& options) {
                options.path);
     return 2;
   }
+  const auto session = options.subject.Attach(*trace, &interrupted);
+  if (!session) {
+    fmt::print(stderr, "raftproof minimize: {}\n", session.error().Text());
+    return 2;
+  }
+  if (*session != nullptr) {
+    CatchInterruptions();
+    return MinimizeSubject(options, **session, *trace);
+  }
   Trace exact = *trace;
   exact.fingerprints.clear();
   if (!Replay(exact).violation) {
@@ -113,8 +185,7 @@ int Run(const Options& options) {
     return 2;
   }
   WarnOfAnotherOutcome(options, *trace);
-  std::signal(SIGINT, [](int) { interrupted = true; });
-  std::signal(SIGTERM, [](int) { interrupted = true; });
+  CatchInterruptions();
   Trace minimized = MinimizeAloud(exact, interrupted);
   if (options.certify) {
     // Exploration may grow its tables for a long time between two actions.
@@ -122,40 +193,7 @@ int Run(const Options& options) {
   }
   const std::string certified =
       options.certify ? CertifiedText(options, minimized) : "";
-  const bool cut_short = interrupted;
-  const auto kept = Keep(minimized, out);
-  if (!kept) {
-    fmt::print(stderr, "raftproof minimize: {}\n", kept.error().Text());
-    return 2;
-  }
-  if (options.json) {
-    nlohmann::json report = {{"actions_before", trace->actions.size()},
-                             {"actions", minimized.actions.size()},
-                             {"interrupted", cut_short},
-                             {"signature", SignatureOf(*minimized.violation)},
-                             {"setup", Describe(minimized.setup)},
-                             {"trace", kept->trace},
-                             {"story", kept->story}};
-    report["outside_fault_model"] = OutsideFaultModel(minimized.setup);
-    if (options.certify) report["certified"] = certified;
-    fmt::print("{}\n", report.dump(-1, ' ', false,
-                                   nlohmann::json::error_handler_t::replace));
-    return cut_short ? 3 : 0;
-  }
-  fmt::print("minimized from {} to {} actions{}: {}\n  {}\n",
-             trace->actions.size(), minimized.actions.size(),
-             cut_short ? " (interrupted; may not be minimal)" : "", kept->trace,
-             minimized.violation->evidence);
-  if (options.certify) fmt::print("{}\n", certified);
-  fmt::print("\n{}", kept->story_text);
-  if (!kept->story.empty()) {
-    fmt::print(
-        "\n"
-        "explanation: {}\n"
-        "view it: {} view {} --html trace.html\n",
-        kept->story, Called(), kept->trace);
-  }
-  return cut_short ? 3 : 0;
+  return KeepAndReport(options, *trace, minimized, certified, true);
 }
 
 }  // namespace
@@ -186,6 +224,9 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code) {
   minimize->add_flag("--json", options->json,
                      "print the result as one JSON object");
   AddWatchdogOption(*minimize, options->watchdog_seconds);
+  CLI::Option* subject = options->subject.AddForTrace(*minimize);
+  subject->excludes("--certify");
+  AddMinimizeTime(*minimize, subject, options->minimize_seconds);
   minimize->callback([options, minimize, &exit_code] {
     options->command = fmt::format("{} minimize {}", ShellWord(Called()),
                                    GivenOptions(*minimize));

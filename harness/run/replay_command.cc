@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -18,8 +19,10 @@
 #include "harness/run/watchdog.h"
 #include "harness/run/watchdog_option.h"
 #include "harness/run/watched_trace.h"
+#include "harness/subject/flags.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
+#include "invariants/subject_invariants.h"
 
 namespace harness {
 namespace {
@@ -37,6 +40,7 @@ struct Options {
   bool json = false;
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
+  subject::Flags subject;
 };
 
 // How many fingerprints were compared and found equal.
@@ -49,7 +53,9 @@ uint64_t Agreed(const Trace& trace, const ReplayResult& result) {
 class Changes {
  public:
   void Show(uint64_t number, const Action& action, const World& world) {
-    fmt::print("{} {}\n", number, Describe(action));
+    const bool no_op = world.host != nullptr && world.record.no_ops > no_ops_;
+    no_ops_ = world.record.no_ops;
+    fmt::print("{} {}{}\n", number, Describe(action), no_op ? " (no-op)" : "");
     const uint64_t nodes = world.setup().total();
     shown_.resize(nodes);
     for (uint64_t i = 0; i < nodes; ++i) {
@@ -58,9 +64,25 @@ class Changes {
       fmt::print("{}\n", now);
       shown_[i] = std::move(now);
     }
+    if (world.host != nullptr) ShowSent(world);
   }
 
  private:
+  // Prints the action that delivers each new message, for writing a script.
+  void ShowSent(const World& world) {
+    std::vector<MessageName> now;
+    for (size_t i = 0; i < world.network.in_flight(); ++i) {
+      now.push_back(world.network.NameOf(i));
+      if (std::ranges::find(in_flight_, now.back()) != in_flight_.end())
+        continue;
+      fmt::print("  possible: {}\n",
+                 Describe(Action::About(Verb::kDeliver, now.back())));
+    }
+    in_flight_ = std::move(now);
+  }
+
+  uint64_t no_ops_ = 0;
+  std::vector<MessageName> in_flight_;
   std::vector<std::string> shown_;  // As each node was shown last.
 };
 
@@ -84,6 +106,11 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
     report["violation"] = {{"invariant", result.violation->invariant},
                            {"evidence", result.violation->evidence},
                            {"signature", SignatureOf(*result.violation)}};
+  }
+  if (trace.subject) report["subject"] = trace.subject->name;
+  if (trace.subject && result.violation) {
+    report["violation"]["level"] = invariants::Name(
+        invariants::ReportedLevel(result.violation->invariant));
   }
   report["contradictions"] = contradictions;
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
@@ -137,11 +164,10 @@ int CodeOf(const Trace& trace, const ReplayResult& result,
   return result.violation ? kFalls : kSilent;
 }
 
-int Replay(const Options& options) {
+int Replay(Options& options) {
   Watchdog watchdog;
-  const auto trace =
-      ReadWatchedTrace(options.path, watchdog, "the replay", options.command,
-                       options.watchdog_seconds);
+  auto trace = ReadWatchedTrace(options.path, watchdog, "the replay",
+                                options.command, options.watchdog_seconds);
   if (!trace) {
     fmt::print(stderr, "raftproof replay: {}\n", trace.error().Text());
     return 2;
@@ -149,6 +175,11 @@ int Replay(const Options& options) {
   if (options.step > trace->actions.size()) {
     fmt::print(stderr, "raftproof replay: --step: {} has only {} actions\n",
                options.path, trace->actions.size());
+    return 2;
+  }
+  const auto session = options.subject.Attach(*trace);
+  if (!session) {
+    fmt::print(stderr, "raftproof replay: {}\n", session.error().Text());
     return 2;
   }
   Watcher watch;
@@ -170,6 +201,10 @@ int Replay(const Options& options) {
     };
   }
   const ReplayResult result = Replay(*trace, watch);
+  if (*session != nullptr && (*session)->error()) {
+    fmt::print(stderr, "raftproof replay: {}\n", (*session)->error()->Text());
+    return 2;
+  }
   const auto contradictions = Contradictions(*trace, result);
   if (options.json) {
     ShowJson(*trace, result, contradictions);
@@ -212,6 +247,7 @@ void AddReplayCommand(CLI::App& app, int& exit_code) {
       ->excludes(verbose)
       ->excludes(fingerprints);
   AddWatchdogOption(*replay, options->watchdog_seconds);
+  options->subject.AddForTrace(*replay);
   replay->callback([options, replay, &exit_code] {
     options->command =
         fmt::format("{} replay {}", ShellWord(Called()), GivenOptions(*replay));

@@ -4,6 +4,7 @@
 #include <exception>
 #include <utility>
 
+#include "harness/action/host.h"
 #include "harness/action/look_at.h"
 #include "harness/run/draw_settling.h"
 #include "harness/run/draw_setup.h"
@@ -17,10 +18,12 @@ namespace harness {
 namespace {
 
 // The one that is named, or one that is drawn.
-raft::Result<const StrategyRow*> Choose(const RunSpec& spec, Random& random) {
+raft::Result<const StrategyRow*> Choose(const RunSpec& spec, bool for_subject,
+                                        Random& random) {
   const bool named = !spec.strategy.empty();
-  const StrategyRow* row =
-      named ? FindStrategy(spec.strategy) : &DrawStrategy(random);
+  const StrategyRow* row = named         ? FindStrategy(spec.strategy)
+                           : for_subject ? &DrawSubjectStrategy(random)
+                                         : &DrawStrategy(random);
   if (row == nullptr) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "unknown strategy '" + spec.strategy + "'");
@@ -60,6 +63,7 @@ std::optional<invariants::Violation> Runner::Step(World& world,
   } catch (const std::exception& thrown) {
     return ThrownBetween(world, thrown.what(), "the strategy");
   }
+  if (world.host != nullptr) world.host->Fit(world, actions_.back());
   if (looks_) AddMeeting(world, actions_.back(), seen_);
   return applier_.Apply(world, actions_.back());
 }
@@ -69,16 +73,24 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
   Random random(spec.seed);
   const raft::Result<Setup> setup = DrawSetup(random, spec.pinned);
   if (!setup) return std::unexpected(setup.error());
-  const raft::Result<const StrategyRow*> chosen = Choose(spec, random);
+  World world(*setup);
+  return RunIn(world, spec, random, interrupted);
+}
+
+raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
+                                      Random random,
+                                      const std::atomic<bool>* interrupted) {
+  const Setup& setup = world.setup();
+  const raft::Result<const StrategyRow*> chosen =
+      Choose(spec, world.host != nullptr, random);
   if (!chosen) return std::unexpected(chosen.error());
   const StrategyRow& row = **chosen;
-  World world(*setup);
   const auto strategy =
-      spec.depth ? row.make_with_depth(*setup, spec.steps, *spec.depth, random)
-                 : row.make(*setup, spec.steps, random);
+      spec.depth ? row.make_with_depth(setup, spec.steps, *spec.depth, random)
+                 : row.make(setup, spec.steps, random);
   RunResult result;
   result.strategy = row.name;
-  result.setup = *setup;
+  result.setup = setup;
   actions_.clear();
   seen_.clear();
   FeatureWatch watch;
@@ -97,7 +109,7 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
     if (looks_) Look(world, watch);
   }
   if (looks_) {
-    AddPairs(*setup, seen_);
+    AddPairs(setup, seen_);
     AddPairs(world.record.milestones, seen_);
   }
   std::erase_if(seen_, [](Feature feature) { return !IsCounted(feature); });
@@ -106,7 +118,8 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
     actions_.push_back({.verb = Verb::kSettle,
-                        .option = DrawSettling(spec.seed, *setup, random)});
+                        .option = DrawSettling(spec.seed, setup, random)});
+    if (world.host != nullptr) world.host->Fit(world, actions_.back());
     applier_.interrupted = interrupted;
     result.violation = applier_.Apply(world, actions_.back());
     result.cut_short = !result.violation && interrupted != nullptr &&

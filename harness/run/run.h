@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/action/apply.h"
+#include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
 #include "harness/trace/trace.h"
@@ -34,6 +35,17 @@ struct RunSpec {
   bool audits = false;         // See Applier::audits.
 };
 
+// What a run of a subject adds to its result (subject_runner.h).
+struct SubjectResult {
+  bool hung = false;
+  // The first request with another reply in a new process, if there is one.
+  std::string nondeterminism;
+  // Set if the run is the shortest so far with its violation. If the violation
+  // did not recur, the trace lacks it, and there is a transcript.
+  std::optional<Trace> trace;
+  std::string transcript;
+};
+
 struct RunResult {
   Setup setup;
   std::string_view strategy;
@@ -47,6 +59,7 @@ struct RunResult {
   // one look in 64 only, and of whole worlds none: a list of all that campaigns
   // see must stay short.
   std::vector<Feature> features;
+  SubjectResult subject;
 };
 
 // Runs one schedule. The same spec gives the same result, unless `interrupted`
@@ -57,6 +70,10 @@ class Runner {
  public:
   raft::Result<RunResult> Run(const RunSpec& spec,
                               const std::atomic<bool>* interrupted = nullptr);
+  // The same in a given world, which ignores `spec.pinned`.
+  raft::Result<RunResult> RunIn(World& world, const RunSpec& spec,
+                                Random random,
+                                const std::atomic<bool>* interrupted);
 
  private:
   std::optional<invariants::Violation> Step(World& world, Strategy& strategy);

@@ -29,10 +29,12 @@
 #include "harness/run/campaign_report.h"
 #include "harness/run/minimized.h"
 #include "harness/run/reproduce.h"
+#include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
 #include "harness/run/watchdog_option.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
+#include "harness/subject/flags.h"
 #include "harness/world/named_values.h"
 #include "raft/base/error.h"
 
@@ -51,6 +53,8 @@ struct Options {
   bool counters = false;
   bool no_minimize = false;
   double progress_at = 0;  // When progress was shown last, in seconds.
+  subject::Flags subject;
+  double minimize_seconds = subject::kMinimizeSeconds;
 };
 
 std::string Rate(const CampaignResult& result) {
@@ -82,6 +86,11 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
                written.error().Text());
     return;
   }
+  if (!fallen.transcript.empty()) {
+    fmt::print(stderr,
+               "  not reproducible: it did not recur in a new process\n");
+    return;
+  }
   if (!fallen.trace.violation) {
     fmt::print(stderr,
                "  the trace does not reproduce the violation; use --seed {} "
@@ -89,7 +98,8 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
                fallen.seed);
     return;
   }
-  fmt::print(stderr, "  replay it: {} replay {}\n", Called(), path);
+  fmt::print(stderr, "  replay it: {} replay {}{}\n", Called(), path,
+             options.subject.AsArguments());
 }
 
 // Minimizes what fell, one of each kind. A minimized trace that cannot be
@@ -132,6 +142,11 @@ std::string WrongIn(const Options& options) {
   const RunSpec& first = options.spec.first;
   std::vector<std::string_view> fields;
   for (const SetupField& field : SetupFields()) fields.push_back(field.name);
+  if (options.subject.given()) {
+    // The names are checked when the subject has listed its options.
+    for (const std::string_view one : first.pinned)
+      fields.push_back(one.substr(0, one.find('=')));
+  }
   if (std::string wrong = WrongNames(first.pinned, fields); !wrong.empty()) {
     return "--set: " + wrong;
   }
@@ -142,6 +157,55 @@ std::string WrongIn(const Options& options) {
     return "--depth needs --strategy pct";
   }
   return {};
+}
+
+int Report(const Options& options, const CampaignResult& result,
+           const std::vector<Shortened>& shortened,
+           const std::optional<SubjectStats>& subject) {
+  const CampaignReport report{.spec = options.spec,
+                              .result = result,
+                              .shortened = shortened,
+                              .folder = options.folder,
+                              .options = options.given,
+                              .commit = Commit(),
+                              .counters = options.counters,
+                              .subject = subject};
+  fmt::print("{}", options.json ? JsonOf(report) + "\n" : TextOf(report));
+  // A campaign that did not test what it should is as bad as one that fell.
+  if (result.violations != 0 || !result.missing.empty()) return 1;
+  if (!result.nondeterminism.empty()) return 2;
+  return result.interrupted || result.stopped_by_hangs ? 3 : 0;
+}
+
+raft::Result<CampaignResult> RunAloud(Options& options) {
+  auto result = RunCampaign(
+      options.spec, [&](const Fallen& fallen) { ShowFallen(options, fallen); },
+      [&](const CampaignResult& so_far) {
+        ShowProgress(so_far, options.progress_at);
+      });
+  if (isatty(STDERR_FILENO) != 0) fmt::print(stderr, "\n");
+  return result;
+}
+
+int RunSubject(Options& options) {
+  const auto fail = [](const raft::Error& error) {
+    fmt::print(stderr, "raftproof run: {}\n", error.Text());
+    return error.code == raft::ErrorCode::kStopped ? 3 : 2;
+  };
+  const auto name = PrepareSubject(options.subject, options.spec);
+  if (!name) return fail(name.error());
+  auto result = RunAloud(options);
+  if (!result) return fail(result.error());
+  const SubjectStats stats = StatsOf(*name, options.subject);
+  if (auto stored = StoreSubjectViolations(options.folder, *result); !stored) {
+    return fail(stored.error());
+  }
+  std::vector<Shortened> shortened;
+  if (!options.no_minimize) {
+    shortened = MinimizeSubjectViolations(options.spec, *result, options.folder,
+                                          options.minimize_seconds);
+  }
+  return Report(options, *result, shortened, stats);
 }
 
 int Run(Options& options) {
@@ -169,16 +233,12 @@ int Run(Options& options) {
     return 2;
   }
   spec.interrupted = &interrupted;
-  spec.watched = true;
+  spec.watched = !options.subject.given();
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   std::signal(SIGHUP, [](int) { interrupted = true; });
-  const auto result = RunCampaign(
-      spec, [&](const Fallen& fallen) { ShowFallen(options, fallen); },
-      [&](const CampaignResult& so_far) {
-        ShowProgress(so_far, options.progress_at);
-      });
-  if (isatty(STDERR_FILENO) != 0) fmt::print(stderr, "\n");
+  if (options.subject.given()) return RunSubject(options);
+  const auto result = RunAloud(options);
   if (!result) {
     const bool io = result.error().code == raft::ErrorCode::kIo;
     fmt::print(stderr, "raftproof run: {}: {}\n", io ? "--inputs" : "--set",
@@ -187,17 +247,7 @@ int Run(Options& options) {
   }
   std::vector<Shortened> shortened;
   if (!options.no_minimize) shortened = MinimizeEach(options, *result);
-  const CampaignReport report{.spec = spec,
-                              .result = *result,
-                              .shortened = shortened,
-                              .folder = options.folder,
-                              .options = options.given,
-                              .commit = Commit(),
-                              .counters = options.counters};
-  fmt::print("{}", options.json ? JsonOf(report) + "\n" : TextOf(report));
-  // A campaign that did not test what it should is as bad as one that fell.
-  if (result->violations != 0 || !result->missing.empty()) return 1;
-  return result->interrupted ? 3 : 0;
+  return Report(options, *result, shortened, std::nullopt);
 }
 
 // CLI11 alone would take -1 for the largest number there is.
@@ -221,7 +271,8 @@ std::string SetupHelp() {
       "set the cluster configuration, as name=value. Each run picks the other "
       "settings from its seed. A set of nodes is all, none, a list like 1,3 or "
       "one node like node3. A plain number is a bit mask, so 3 means nodes 1 "
-      "and 2. Sets cover nodes 1 to 9. Settings:";
+      "and 2. Sets cover nodes 1 to 9. With --subject, `raftproof explain "
+      "--subject` lists the names. Settings:";
   for (const SetupField& field : SetupFields()) {
     const std::string choices = ListChoices(NamesOf(field));
     text += HelpItem(fmt::format("{} ({}{}{})", field.name, field.help,
@@ -252,8 +303,9 @@ void AddRunCommand(CLI::App& app, int& exit_code) {
   run->add_option("--for", options->seconds,
                   "start no new run after this time, like 90, 30s, 10m, 2h")
       ->transform(Time());
-  run->add_option("--steps", spec.first.steps,
-                  "actions per run, before the liveness phase")
+  run->add_option(
+         "--steps", spec.first.steps,
+         "actions per run, before the liveness phase; 500 with --subject")
       ->capture_default_str()
       ->transform(Count(100000000));
   run->add_option("--jobs", spec.jobs, "number of threads")
@@ -292,7 +344,13 @@ void AddRunCommand(CLI::App& app, int& exit_code) {
       "--discovery", spec.first.looks,
       "record the coverage features of one run in 16 in the JSON report");
   AddWatchdogOption(*run, spec.watchdog_seconds);
+  CLI::Option* subject = options->subject.AddTo(*run);
+  subject->excludes("--inputs");
+  AddMinimizeTime(*run, subject, options->minimize_seconds);
   run->callback([options, run, &exit_code] {
+    if (options->subject.given() && run->count("--steps") == 0) {
+      options->spec.first.steps = kSubjectSteps;
+    }
     options->given = GivenOptions(*run);
     exit_code = Run(*options);
   });

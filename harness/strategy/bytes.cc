@@ -357,6 +357,10 @@ Trace FromBytes(std::string_view bytes) {
 }
 
 raft::Result<std::string> ToBytes(const Trace& trace, Mix mix) {
+  if (trace.subject) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "the schedule fuzzers cannot run a subject");
+  }
   Header header{.setup = trace.setup, .mix = mix, .settling = {}};
   size_t count = trace.actions.size();
   std::optional<SettleOption> end;

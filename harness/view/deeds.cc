@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/view/badges.h"
+#include "harness/view/subject_words.h"
 #include "harness/view/words.h"
 #include "raft/describe/name.h"
 
@@ -49,6 +50,9 @@ class Deeds {
       TellLog();
     }
     if (was_.up) TellProgress();
+    if (std::string list = ListChange(before_, after_); !list.empty()) {
+      deeds_.push_back(std::move(list));
+    }
     if (with_messages) TellSent();
     return std::move(deeds_);
   }
@@ -61,7 +65,9 @@ class Deeds {
   }
 
   void TellStart() {
-    if (is_.last_index == 0) {
+    if (frames_.of_subject && is_.last_index == 0) {
+      Say("is in term {}", is_.term);
+    } else if (is_.last_index == 0) {
       Say("finds its disk empty");
     } else {
       Say("recovers term {} with a log up to entry {}", is_.term,
@@ -96,6 +102,7 @@ class Deeds {
     const bool cast = is_.vote != raft::kNone && is_.vote != id_ &&
                       (is_.vote != was_.vote || is_.term != was_.term);
     if (cast) Say("votes for node {} in term {}", is_.vote, is_.term);
+    if (frames_.of_subject) return;
     for (const ShownMessage* message : sent_) {
       if (message->type == MessageType::kVoteResp) {
         if (message->reject) {
@@ -114,7 +121,8 @@ class Deeds {
     const LogChange change = LogChangeOf(frames_, number_, id_);
     if (change.compacted != 0 && step_.action.verb == Verb::kCompact) {
       Say("compacts its log up to entry {}", change.compacted);
-    } else if (change.compacted != 0 && step_.action.verb == Verb::kSettle) {
+    } else if (change.compacted != 0 &&
+               (step_.action.verb == Verb::kSettle || frames_.of_subject)) {
       // The node may have taken the snapshot or received it.
       Say("replaces its log up to entry {} with a snapshot", change.compacted);
     } else if (change.compacted != 0) {
@@ -133,7 +141,10 @@ class Deeds {
 
   void TellProgress() {
     if (is_.commit > was_.commit) Say("commits up to entry {}", is_.commit);
-    if (is_.applied > was_.applied) {
+    if (is_.commit < was_.commit && frames_.of_subject) {
+      Say("lowers its commit index to {}", is_.commit);
+    }
+    if (is_.applied > was_.applied && !frames_.of_subject) {
       Say("applies {}", Entries(was_.applied + 1, is_.applied));
     }
     if (after_.unsynced > before_.unsynced) {
@@ -169,7 +180,8 @@ class Deeds {
       std::vector<raft::NodeId> lost;
       for (const ShownMessage* message : messages) {
         targets.push_back(message->to);
-        if (message->fate == Fate::kCut || message->fate == Fate::kFull) {
+        if (message->fate == Fate::kCut || message->fate == Fate::kFull ||
+            (frames_.of_subject && message->ended == number_)) {
           lost.push_back(message->to);
         }
       }
@@ -189,6 +201,11 @@ class Deeds {
 
   // With `@` for the receivers; empty for what was told before.
   std::string Deed(const ShownMessage& message) const {
+    if (frames_.of_subject) {
+      const std::string phrase = SubjectPhrase(message);
+      return fmt::format("sends {} {} to @", phrase[0] == 'a' ? "an" : "a",
+                         phrase);
+    }
     switch (message.type) {
       case MessageType::kVote:
         return "sends a vote request to @";

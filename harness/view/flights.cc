@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/action/apply.h"
+#include "harness/action/host.h"
 
 namespace harness {
 namespace {
@@ -43,6 +44,11 @@ Network Widened(const Network& network) {
   return wide;
 }
 
+bool IsOneAction(const ShownStep& step) {
+  return step.action.verb != Verb::kSettle &&
+         !(step.place && step.place->quiet);
+}
+
 bool LooksTheSame(const World& a, const World& b) {
   for (raft::NodeId id = 1; id <= a.setup().total(); ++id) {
     if (a.member(id).View() != b.member(id).View()) return false;
@@ -64,6 +70,17 @@ void Flights::Follow(const World& before, const World& after) {
   if (step.lost != 0) FollowLost(before, after);
 }
 
+void Flights::FollowStart(const World& start) {
+  const size_t nodes = start.network.nodes();
+  for (size_t link = 0; link < links_.size(); ++link) {
+    const raft::NodeId from = link / nodes + 1;
+    const raft::NodeId to = link % nodes + 1;
+    for (const raft::Message& message : start.network.On(from, to)) {
+      links_[link].push_back(Add(message, from, to));
+    }
+  }
+}
+
 void Flights::FollowLink(const World& before, const World& after,
                          raft::NodeId from, raft::NodeId to) {
   const ShownStep& step = frames_.steps.back();
@@ -82,8 +99,14 @@ void Flights::FollowLink(const World& before, const World& after,
     const bool taken = named == i && !copies;
     if (!taken && now.size() < is.size() && is[now.size()] == was[i]) {
       now.push_back(link[i]);
+    } else if (frames_.of_subject && named != i && IsOneAction(step)) {
+      End(link[i], Fate::kLost);  // Its connection broke.
     } else {
       End(link[i], drops ? Fate::kDropped : FateAt(to, after));
+      // The explanation takes the first one for the action's message.
+      std::vector<size_t>& ended = frames_.steps.back().ended;
+      if (frames_.of_subject && named == i)
+        std::swap(ended.front(), ended.back());
     }
   }
   while (now.size() < is.size()) {
@@ -98,6 +121,14 @@ void Flights::FollowLink(const World& before, const World& after,
 void Flights::FollowLost(const World& before, const World& after) {
   // A beginning of a settle phase cannot be made once more without its end.
   if (frames_.steps.back().left_out) return;
+  if (after.host != nullptr) {
+    for (const raft::Message& message : after.host->lost()) {
+      const bool cut = after.network.IsCut(message.from, message.to);
+      End(Add(message, message.from, message.to),
+          cut ? Fate::kCut : Fate::kLost);
+    }
+    return;
+  }
   World wide = before;
   wide.network = Widened(before.network);
   Applier().Apply(wide, frames_.steps.back().action);
@@ -136,6 +167,7 @@ size_t Flights::Add(const raft::Message& message, raft::NodeId from,
     shown.entries.push_back(entries_.PositionOf(entry));
   }
   if (message.snapshot != nullptr) shown.snapshot = message.snapshot->index;
+  if (frames_.of_subject) shown.last = message.reject_hint;
   shown.sent = frames_.steps.size() - 1;
   frames_.messages.push_back(std::move(shown));
   const size_t position = frames_.messages.size() - 1;

@@ -22,6 +22,8 @@ class Flights {
   // REQUIRES: its action led from `before` to `after`, and it says which nodes
   // that touched.
   void Follow(const World& before, const World& after);
+  // Adds the messages that a subject's nodes sent when they started.
+  void FollowStart(const World& start);
 
  private:
   // Positions in Frames::messages, oldest first.

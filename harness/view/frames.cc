@@ -7,12 +7,15 @@
 #include <exception>
 
 #include "harness/action/apply.h"
+#include "harness/action/host.h"
 #include "harness/action/look_at.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
 #include "harness/view/flights.h"
 #include "harness/view/settle_parts.h"
 #include "harness/view/shown_entries.h"
+#include "harness/view/stall.h"
+#include "harness/view/subject_words.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 #include "raft/tracker/tracker.h"
@@ -63,27 +66,32 @@ class Filmer {
   Filmer(const Trace& trace, Frames& frames)
       : trace_(trace),
         frames_(frames),
-        entries_(frames.entries),
-        world_(trace.setup),
+        entries_(frames.entries, frames.of_subject),
+        world_(InitialWorld(trace)),
         flights_(trace.setup.total(), frames, entries_) {
     ShownStep& start = frames_.steps.emplace_back();
     for (raft::NodeId id = 1; id <= trace.setup.total(); ++id) {
       start.nodes.push_back(AddNode(id));
     }
+    flights_.FollowStart(world_);
   }
 
   // Makes the next action happen. Returns what fell, if something did.
   std::optional<invariants::Violation> Take(const Action& action) {
     const World before = world_;
     SettleNotes notes(before);
+    StallNotes stall(before);
     applier_.watch_settle = [&](const World& now, const Action& part) {
       notes.Note(now, part);
+      if (frames_.of_subject) stall.Note(now, part);
     };
     auto violation = applier_.Apply(world_, action);
     ++number_;
     if (violation && action.verb == Verb::kSettle) {
       const bool fell_within = violation->invariant != "progress";
       if (fell_within) notes.ShowLast();
+      if (!fell_within && frames_.of_subject)
+        frames_.stall = stall.Explain(world_);
       world_ = before;
       TakeParts(action, notes);
     } else {
@@ -110,6 +118,10 @@ class Filmer {
       call.client = event.client;
       call.sequence = event.sequence;
       call.text = DescribeCommand(event.command);
+      if (frames_.of_subject) {
+        call.text +=
+            fmt::format(" [{}]", CommandNumber(event.client, event.sequence));
+      }
       call.called_at = StepOf(event.called_at);
       frames_.steps[call.called_at].began.push_back(position);
       if (event.answered_at == 0) continue;
@@ -155,6 +167,10 @@ class Filmer {
         if (from == to || !world_.network.IsCut(from, to)) continue;
         step.cut.emplace_back(from, to);
       }
+    }
+    if (world_.host != nullptr && !step.left_out) {
+      step.notes.assign(world_.host->notes().begin(),
+                        world_.host->notes().end());
     }
     frames_.steps.push_back(std::move(step));
     actions_.push_back(world_.record.actions);
@@ -252,6 +268,10 @@ class Filmer {
     node.unsynced = replica.unsynced();
     if (replica.on_files()) node.loses_below = replica.crash_options() - 1;
     node.unsure = replica.unsure();
+    if (world_.host != nullptr) {
+      const auto list = world_.host->ListOf(world_, id);
+      node.list.assign(list.begin(), list.end());
+    }
     if (replica.up()) {
       node.configuration = DescribeMembers(replica.configuration());
       node.kind = KindOf(id, replica.configuration());
@@ -310,7 +330,9 @@ std::string_view Name(Fate fate) {
 Frames FramesOf(const Trace& trace, std::string title) {
   Frames frames;
   frames.title = std::move(title);
-  frames.setup = DescribeWithNames(trace.setup);
+  frames.of_subject = trace.subject.has_value();
+  frames.setup = frames.of_subject ? DescribeSubjectRun(trace)
+                                   : DescribeWithNames(trace.setup);
   frames.fault_model_note = FaultModelNote(trace.setup);
   frames.origin = OriginOf(trace);
   frames.nodes = trace.setup.total();

@@ -44,6 +44,7 @@ struct ShownNode {
   uint64_t loses_below = 0;
   size_t unsure = 0;  // And how many sectors and names it may lose.
   std::vector<size_t> log;  // Positions in Frames::entries, oldest first.
+  std::vector<uint64_t> list;  // Of a subject: the applied commands.
   friend bool operator==(const ShownNode&, const ShownNode&) = default;
 };
 
@@ -71,6 +72,7 @@ struct ShownMessage {
   bool reject = false;
   std::vector<size_t> entries;  // Positions in Frames::entries.
   raft::Index snapshot = 0;     // Its last index; 0: none.
+  raft::Index last = 0;         // Of a subject: the label `last`.
   uint64_t sent = 0;            // The step; of a copy, where it was made.
   uint64_t ended = 0;           // The step; 0 while in flight.
   Fate fate = Fate::kInFlight;
@@ -122,6 +124,7 @@ struct ShownStep {
   uint64_t lost = 0;  // Messages that a cut or full link swallowed.
   // The links between nodes that are cut after it, as (from, to).
   std::vector<std::pair<raft::NodeId, raft::NodeId>> cut;
+  std::vector<std::string> notes;  // Sentences from a subject.
 };
 
 struct ShownViolation {
@@ -140,6 +143,9 @@ struct Frames {
   std::string replay;
   // What is said of step 0; empty: how all simulated clusters begin.
   std::string beginning;
+  bool of_subject = false;
+  // Lines that explain a subject's liveness violation (stall.h).
+  std::vector<std::string> stall;
   size_t nodes = 0;
   size_t members = 0;  // Those with ids above are spares.
   std::vector<ShownEntry> entries;

@@ -131,6 +131,7 @@ std::string JsonOf(const Frames& frames) {
   }
   if (frames.violation) {
     all["violation"] = ToJson(*frames.violation, FallOf(frames));
+    if (!frames.stall.empty()) all["violation"]["stall"] = frames.stall;
   }
   const std::string text =
       all.dump(-1, ' ', /*ensure_ascii=*/true, json::error_handler_t::replace);

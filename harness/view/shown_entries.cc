@@ -105,7 +105,11 @@ size_t ShownEntries::PositionOf(const raft::Entry& entry) {
   Key key(entry.index, entry.term, entry.type, entry.data.view());
   const auto [place, is_new] =
       positions_.try_emplace(std::move(key), pool_.size());
-  if (is_new) pool_.push_back({entry.index, entry.term, TextOf(entry)});
+  if (!is_new) return place->second;
+  pool_.push_back({entry.index, entry.term,
+                   as_text_ && !entry.data.empty()
+                       ? std::string(entry.data.view())
+                       : TextOf(entry)});
   return place->second;
 }
 

@@ -23,7 +23,9 @@ std::string DescribeOutcome(const kv::Command& command,
 class ShownEntries {
  public:
   // REQUIRES: the pool outlives this.
-  explicit ShownEntries(std::vector<ShownEntry>& pool) : pool_(pool) {}
+  // With `as_text`, an entry's data is its description.
+  explicit ShownEntries(std::vector<ShownEntry>& pool, bool as_text = false)
+      : pool_(pool), as_text_(as_text) {}
 
   // Returns the position of the entry in the pool; equal entries have one.
   size_t PositionOf(const raft::Entry& entry);
@@ -32,6 +34,7 @@ class ShownEntries {
   using Key = std::tuple<raft::Index, raft::Term, raft::EntryType, std::string>;
 
   std::vector<ShownEntry>& pool_;
+  bool as_text_;
   std::map<Key, size_t> positions_;
 };
 

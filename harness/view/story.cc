@@ -43,6 +43,7 @@ class Teller {
     }
     std::string text =
         step_.touched.size() > 1 || step_.left_out ? Many() : One();
+    for (const std::string& note : step_.notes) text += " " + note;
     for (const size_t position : step_.answered) {
       const ShownCall& call = frames_.calls[position];
       text += fmt::format(" Client {} gets the response to “{}”: {}.",
@@ -81,7 +82,8 @@ class Teller {
   std::string_view NothingSeen() const {
     switch (step_.action.verb) {
       case Verb::kDeliver:
-        return IsLate(frames_.messages[step_.ended.front()])
+        return !frames_.of_subject &&
+                       IsLate(frames_.messages[step_.ended.front()])
                    ? " and ignores it"
                    : ", with no visible effect";
       case Verb::kPropose:
@@ -127,6 +129,11 @@ class Teller {
       case Verb::kDuplicate:
         return {OpenMessage(), action.verb == Verb::kDeliver};
       case Verb::kTick:
+        if (frames_.of_subject && action.option > 1) {
+          return {
+              fmt::format("node {} ticks {} times", action.node, action.option),
+              true};
+        }
         return {fmt::format("node {} ticks", action.node), true};
       case Verb::kTimeout:
         return {
@@ -176,6 +183,7 @@ class Teller {
       case Verb::kChange:
         return Request("to " + Change());
       case Verb::kCompact:
+        if (frames_.of_subject) return Request("to take a snapshot");
         return {fmt::format("node {} takes a snapshot", action.node), true};
       case Verb::kTransfer:
         return Request(
@@ -383,6 +391,7 @@ std::string StoryText(const Frames& frames) {
   }
   const std::string fall = FallOf(frames);
   if (!fall.empty()) text += fall + "\n";
+  for (const std::string& line : frames.stall) text += line + "\n";
   const std::string& note = frames.fault_model_note;
   return note.empty() ? text : text + note + "\n";
 }

@@ -18,6 +18,7 @@
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
+#include "harness/subject/flags.h"
 #include "harness/trace/files.h"
 #include "harness/view/frames.h"
 #include "harness/view/html.h"
@@ -41,6 +42,7 @@ struct Options {
   bool text = false;
   bool mermaid = false;
   bool story = false;
+  subject::Flags subject;
 };
 
 int Refuse(std::string_view why) {
@@ -53,12 +55,18 @@ std::string NameOf(const std::string& path) {
 }
 
 raft::Result<Frames> FramesOfTrace(const std::string& text,
-                                   const std::string& path) {
-  const auto trace = ParseTraceOrBytes(text, path);
+                                   const std::string& path,
+                                   subject::Flags& flags) {
+  auto trace = ParseTraceOrBytes(text, path);
   if (!trace) return std::unexpected(trace.error());
+  const auto session = flags.Attach(*trace);
+  if (!session) return std::unexpected(session.error());
   Frames frames = FramesOf(*trace, NameOf(path));
-  frames.replay = fmt::format("{} replay {} --verbose",
-                              ShellWord(Called()), ShellWord(path));
+  if (*session != nullptr && (*session)->error()) {
+    return std::unexpected(*(*session)->error());
+  }
+  frames.replay = fmt::format("{} replay {}{} --verbose", ShellWord(Called()),
+                              ShellWord(path), flags.AsArguments());
   return frames;
 }
 
@@ -90,7 +98,7 @@ raft::Result<Frames> FramesOfRecordings(const Options& options,
                   fmt::format("{}", fmt::join(names, ", ")));
 }
 
-int View(const Options& options) {
+int View(Options& options) {
   for (const std::string& path : options.paths) {
     std::error_code missing;  // Then they are two.
     if (std::filesystem::equivalent(path, options.html, missing)) {
@@ -105,8 +113,11 @@ int View(const Options& options) {
     return Refuse(
         first + " is not a recording; only recordings can be viewed together");
   }
-  const auto made =
-      recorded ? FramesOfRecordings(options, *text) : FramesOfTrace(*text, first);
+  if (recorded && options.subject.given()) {
+    return Refuse("--subject needs a trace, not a recording");
+  }
+  const auto made = recorded ? FramesOfRecordings(options, *text)
+                             : FramesOfTrace(*text, first, options.subject);
   if (!made) return Refuse(made.error().Text());
   const Frames& frames = *made;
   const bool nothing_else =
@@ -150,6 +161,7 @@ void AddViewCommand(CLI::App& app, int& exit_code) {
                  "print a Mermaid sequence diagram");
   view->add_flag("--story", options->story,
                  "print an explanation of each step");
+  options->subject.AddForTrace(*view);
   view->callback([options, &exit_code] { exit_code = View(*options); });
 }
 

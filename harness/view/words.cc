@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/view/subject_words.h"
 #include "raft/describe/name.h"
 
 namespace harness {
@@ -121,7 +122,10 @@ std::string InitialRoles(const Frames& frames) {
                         Nodes(ids).substr(1), ids.size() == 1 ? one : many);
   };
   const raft::Term term = frames.At(0, 1).view.term;
-  add(MemberKind::kVoter, fmt::format("starts as a follower in term {}", term),
+  // A subject's sole voter may start as the leader.
+  add(MemberKind::kVoter,
+      fmt::format("starts as a {} in term {}",
+                  RoleWord(frames.At(0, 1).view.role), term),
       fmt::format("start as followers in term {}", term));
   add(MemberKind::kLearner, "starts as a learner", "start as learners");
   add(MemberKind::kEmpty, "starts empty and may join later",
@@ -130,6 +134,7 @@ std::string InitialRoles(const Frames& frames) {
 }
 
 std::string Phrase(const ShownMessage& message, const Frames& frames) {
+  if (frames.of_subject) return SubjectPhrase(message);
   const bool no = message.reject;
   switch (message.type) {
     case MessageType::kApp:
@@ -170,6 +175,7 @@ std::string Phrase(const ShownMessage& message, const Frames& frames) {
 }
 
 std::string Label(const ShownMessage& message, const Frames& frames) {
+  if (frames.of_subject) return SubjectLabel(message);
   std::string text(raft::Name(message.type));
   if (text.starts_with("Msg")) text.erase(0, 3);
   if (!message.entries.empty() && message.type == MessageType::kApp) {

@@ -26,6 +26,7 @@ function showHead(step) {
         fall.stored ? `${fall.invariant} (recorded, but not reproduced)` :
                       `${fall.invariant} violated`);
     element(box, 'span', '', fall.evidence);
+    for (const line of fall.stall || []) element(box, 'div', '', line);
   }
   if (frames.differsAt && step >= frames.differsAt) {
     element(

@@ -1,0 +1,46 @@
+// The parts of `raftproof run` and `raftproof minimize` that only subjects
+// need.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <atomic>
+#include <string>
+#include <vector>
+
+#include "harness/run/campaign.h"
+#include "harness/run/campaign_report.h"
+#include "harness/subject/flags.h"
+#include "harness/subject/minimize.h"
+#include "harness/subject/session.h"
+#include "raft/base/error.h"
+
+namespace harness {
+
+// Adds --minimize-for.
+void AddMinimizeTime(CLI::App& command, CLI::Option* subject, double& seconds);
+
+// As MinimizeAloud, within `seconds`.
+raft::Result<subject::Minimized> MinimizeSubjectAloud(
+    subject::Session& session, const Trace& trace, double seconds,
+    const std::atomic<bool>& interrupted);
+
+// Starts the subject, checks the options against it, and sets `spec.subject`.
+// Returns the subject's name. `flags` must outlive the campaign.
+raft::Result<std::string> PrepareSubject(subject::Flags& flags,
+                                         CampaignSpec& spec);
+
+// The requests and the CPU time so far. REQUIRES: no subject is running.
+SubjectStats StatsOf(std::string name, const subject::Flags& flags);
+
+// Sorts black-box violations first. Stores the shortest trace of each
+// violation, and the transcript of each that is not reproducible.
+raft::Result<void> StoreSubjectViolations(const std::string& folder,
+                                          CampaignResult& result);
+
+// Minimizes each reproducible violation for at most `seconds`.
+std::vector<Shortened> MinimizeSubjectViolations(const CampaignSpec& spec,
+                                                 const CampaignResult& result,
+                                                 const std::string& folder,
+                                                 double seconds);
+
+}  // namespace harness

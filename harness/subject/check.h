@@ -1,0 +1,28 @@
+// Checks an adapter against the protocol, in short scenarios with few faults.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "harness/subject/child_subject.h"
+#include "harness/trace/subject_settings.h"
+#include "raft/base/error.h"
+
+namespace harness::subject {
+
+struct CheckResult {
+  enum class Verdict : uint8_t { kPassed, kFailed, kSkipped };
+  std::string name;
+  Verdict verdict = Verdict::kPassed;
+  std::string detail;  // What was checked, what is wrong, or why it is skipped.
+};
+
+// Runs each scenario twice in one process, and once more in a new one. Calls
+// `report` with each result, and returns the subject's name. An error means
+// that the subject did not get through `hello`, or that `settings` are invalid.
+raft::Result<std::string> CheckSubject(
+    const ChildOptions& options, const SubjectSettings& settings,
+    const std::function<void(const CheckResult&)>& report);
+
+}  // namespace harness::subject

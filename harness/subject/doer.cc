@@ -1,0 +1,384 @@
+#include "harness/subject/doer.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/action/change.h"
+#include "harness/action/work.h"
+#include "harness/strategy/random.h"
+#include "harness/subject/liveness.h"
+#include "invariants/progress.h"
+
+namespace harness::subject {
+namespace {
+
+using invariants::Milestone;
+using Kind = Request::Kind;
+
+// The option of the kMend that also ends an in-process subject's own faults.
+constexpr uint64_t kHealSubject = 1;
+
+bool IsForInProcess(Verb verb) {
+  switch (verb) {
+    case Verb::kFail:
+    case Verb::kFill:
+    case Verb::kKill:
+    case Verb::kWipe:
+    case Verb::kCompact:
+    case Verb::kReconfigure:
+    case Verb::kLeave:
+    case Verb::kUnreachable:
+    case Verb::kReport:
+    case Verb::kForget:
+    case Verb::kCampaign:
+      return true;
+    default:
+      return IsWork(verb);
+  }
+}
+
+bool CutOrHeal(World& world, const Action& action) {
+  const bool cut = action.verb == Verb::kCut;
+  if (!world.Knows(action.node) || !world.Knows(action.peer) ||
+      action.node == action.peer ||
+      world.network.IsCut(action.node, action.peer) == cut) {
+    return false;
+  }
+  (world.network.*(cut ? &Network::Cut : &Network::Heal))(action.node,
+                                                          action.peer);
+  return true;
+}
+
+}  // namespace
+
+SubjectDoer::SubjectDoer(std::shared_ptr<Session> session,
+                         const Cluster& cluster)
+    : session_(std::move(session)),
+      rules_(std::make_shared<Rules>(session_->hello(), cluster.settings)),
+      holds_events_(cluster.setup.drive != 0 && rules_->Can(Capability::kDisk)),
+      connected_(cluster.setup.total() + 1),
+      overflowed_(cluster.setup.total() + 1) {}
+
+World SubjectDoer::Begin(std::shared_ptr<Session> session,
+                         const std::shared_ptr<const Cluster>& cluster,
+                         std::string& failure) {
+  const Setup& setup = cluster->setup;
+  std::vector<std::shared_ptr<Member>> guests;
+  for (raft::NodeId id = 1; id <= setup.total(); ++id) {
+    guests.push_back(std::make_shared<Guest>(setup, id));
+  }
+  World world(setup, std::move(guests));
+  const auto doer = std::make_shared<SubjectDoer>(std::move(session), *cluster);
+  world.host = doer;
+  doer->Send(world, {.kind = Kind::kBegin, .cluster = cluster});
+  for (raft::NodeId id = 1; id <= setup.total(); ++id) doer->Start(world, id);
+  if (!doer->rules_->in_process()) failure = doer->panic_;
+  doer->UpdateConnections(world);
+  return world;
+}
+
+std::optional<invariants::Violation> SubjectDoer::Apply(
+    World& world, const Action& action, const SettleWatch& watch) {
+  if (action.verb == Verb::kSettle && !stopped()) {
+    Settle(world, watch);
+  } else {
+    ApplyOne(world, action);
+  }
+  return violation_;
+}
+
+std::optional<invariants::Violation> SubjectDoer::Finish(World& world) {
+  AskAll(world, Kind::kEnd);
+  return violation_;
+}
+
+void SubjectDoer::Fit(const World& world, Action& action) const {
+  if (action.verb == Verb::kSettle) action.option = 0;
+  if (action.verb == Verb::kDeliver && rules_->has_connections() &&
+      world.Knows(action.node) && world.Knows(action.peer) &&
+      !world.network.On(action.node, action.peer).empty()) {
+    action = Action::About(Verb::kDeliver,
+                           world.network.NameOn(action.node, action.peer, 0));
+  }
+}
+
+void SubjectDoer::ApplyOne(World& world, const Action& action) {
+  ++world.record.actions;
+  action_ = action;
+  lost_.clear();
+  notes_.clear();
+  if (violation_) return;  // It happened while the nodes started.
+  if (!abandoned_ && Do(world, action)) {
+    UpdateConnections(world);
+  } else {
+    ++world.record.no_ops;
+  }
+}
+
+void SubjectDoer::Settle(World& world, const SettleWatch& watch) {
+  const uint64_t no_ops = world.record.no_ops;
+  bool interrupted = false;
+  FairScheduler scheduler(world, [&](const Action& action) {
+    ApplyOne(world, action);
+    if (watch.each) watch.each(world, action);
+    interrupted = watch.interrupted != nullptr && watch.interrupted->load();
+    return !stopped() && !interrupted;
+  });
+  scheduler.Do(
+      {.verb = Verb::kMend, .option = rules_->in_process() ? kHealSubject : 0});
+  const invariants::Settled settled =
+      RunLivenessPhase(scheduler, ledger_.list(), session_->liveness_rounds());
+  world.record.no_ops = no_ops;
+  if (stopped() || interrupted) return;
+  invariants::Step step;
+  step.settled = &settled;
+  Report(invariants::Progress(step, world.ghost));
+  if (!settled.missing.empty()) return;
+  world.record.milestones.Add(Milestone::kSettled);
+  AskAll(world, Kind::kSettled);
+}
+
+bool SubjectDoer::Do(World& world, const Action& action) {
+  switch (action.verb) {
+    case Verb::kDeliver:
+    case Verb::kDrop:
+      return DoMessage(world, action);
+    case Verb::kDuplicate:
+      return rules_->Can(Capability::kDuplicate) &&
+             world.network.Duplicate(action.message());
+    case Verb::kCut:
+    case Verb::kHeal:
+      return CutOrHeal(world, action);
+    case Verb::kIsolate:
+      return world.Knows(action.node) &&
+             world.network.Partition(uint64_t{1} << (action.node - 1));
+    case Verb::kPartition:
+      return action.option >> world.setup().total() == 0 &&
+             world.network.Partition(action.option);
+    case Verb::kMend: {
+      const bool heals = rules_->in_process() && action.option == kHealSubject;
+      const bool was_cut = world.network.HealAll();
+      if (heals) AskAll(world, Kind::kHeal);
+      return was_cut || heals;
+    }
+    case Verb::kAbandon:
+      if (world.clients.OpenCall(action.client) == nullptr) return false;
+      world.clients.Abandon(action.client);
+      return true;
+    default:
+      return world.Knows(action.node) && DoOnNode(world, action);
+  }
+}
+
+bool SubjectDoer::DoOnNode(World& world, const Action& action) {
+  const raft::NodeId id = action.node;
+  const bool up = world.member(id).up();
+  if (action.verb == Verb::kCrash && !rules_->Can(Capability::kCrash)) {
+    return false;
+  }
+  if (rules_->in_process() &&
+      (IsForInProcess(action.verb) || (action.verb == Verb::kCrash && !up))) {
+    return DoInProcess(world, action);
+  }
+  if (up == (action.verb == Verb::kRestart)) return false;
+  switch (action.verb) {
+    case Verb::kTick:
+    case Verb::kTimeout:
+    case Verb::kBeat:
+      return DoTicks(world, action);
+    case Verb::kSync:
+      return DoSync(world, id);
+    case Verb::kCrash:
+      Crash(world, id, action.option);
+      return true;
+    case Verb::kRestart:
+      Start(world, id);
+      world.record.milestones.Add(Milestone::kRestarted);
+      if (world.member(id).up()) world.CatchUp(id);
+      return true;
+    case Verb::kPropose:
+    case Verb::kRead:
+    case Verb::kRetry:
+      return DoCall(world, action);
+    case Verb::kChange:
+      return DoChange(world, action);
+    case Verb::kCompact:
+      return rules_->Can(Capability::kCompact) && action.option <= kIndexMax &&
+             Ask(world,
+                 {.kind = Kind::kCompact, .node = id, .keep = action.option});
+    case Verb::kTransfer:
+      return rules_->Can(Capability::kTransfer) && world.Knows(action.peer) &&
+             Ask(world,
+                 {.kind = Kind::kTransfer, .node = id, .peer = action.peer});
+    default:
+      return false;
+  }
+}
+
+bool SubjectDoer::DoMessage(World& world, const Action& action) {
+  Action oldest = action;
+  Fit(world, oldest);
+  if (oldest.message() != action.message()) return false;
+  std::optional<raft::Message> message = world.network.Take(action.message());
+  if (!message) return false;
+  if (action.verb == Verb::kDrop) {
+    SetConnection(world, action.node, action.peer, false);
+  } else if (world.member(action.peer).up()) {
+    Ask(world, {.kind = Kind::kDeliver,
+                .node = action.peer,
+                .peer = action.node,
+                .data = std::move(message->context)});
+  }
+  return true;
+}
+
+bool SubjectDoer::DoCall(World& world, const Action& action) {
+  Clients& clients = world.clients;
+  const Call* call = clients.OpenCall(action.client);
+  if (!clients.Knows(action.client) ||
+      (call != nullptr) != (action.verb == Verb::kRetry)) {
+    return false;
+  }
+  if (call == nullptr) {
+    const auto kind = static_cast<kv::Command::Kind>(action.option % 3);
+    call = action.verb == Verb::kRead
+               ? &clients.Read(action.client, action.key)
+               : &clients.Write(action.client, kind, action.key);
+    world.record.history.push_back({.client = action.client,
+                                    .sequence = call->command.sequence,
+                                    .is_read = call->is_read,
+                                    .command = call->command,
+                                    .called_at = world.record.actions,
+                                    .outcome = {}});
+  }
+  const bool reads = call->is_read && rules_->Can(Capability::kRead);
+  const uint64_t command = CommandNumber(action.client, call->command.sequence);
+  // Calls are counted per node, so that a node's requests do not depend on the
+  // calls to other nodes. That keeps the session's cache useful.
+  const uint64_t number =
+      world.TouchAs<Guest>(action.node).CountCall() * 100 + action.node;
+  ledger_.Called(number, command, reads);
+  return Ask(world, {.kind = reads ? Kind::kRead : Kind::kCall,
+                     .node = action.node,
+                     .call = number,
+                     .command = command});
+}
+
+// A tick with an option is that many ticks. The harness does not know a child
+// process's timers, so it ticks until the node reacts.
+bool SubjectDoer::DoTicks(World& world, const Action& action) {
+  const raft::NodeId id = action.node;
+  const Setup& setup = world.setup();
+  const bool leads = world.member(id).leads();
+  if (action.verb == Verb::kBeat && !leads) return false;
+  const uint64_t longest = 2 * setup.election_tick + 2;
+  uint64_t ticks = std::clamp<uint64_t>(action.option, 1, longest);
+  if (rules_->in_process()) {
+    if (action.verb == Verb::kBeat) ticks = world.member(id).TicksToBeat();
+    if (action.verb == Verb::kTimeout)
+      ticks = world.member(id).TicksToTimeout();
+    if (!world.MayTick(id, ticks)) return false;
+    world.Ticked(id, ticks);
+    return Ask(world, {.kind = Kind::kTick, .node = id, .ticks = ticks});
+  }
+  if (!world.MayTick(id, 1)) return false;
+  if (action.verb == Verb::kBeat) ticks = setup.heartbeat_tick + 1;
+  if (action.verb == Verb::kTimeout) {
+    ticks = leads ? setup.election_tick : longest;
+  }
+  // A leader's heartbeats do not end its election timeout.
+  const bool until_send = action.verb == (leads ? Verb::kBeat : Verb::kTimeout);
+  for (; ticks > 0 && world.MayTick(id, 1) && !stopped(); --ticks) {
+    Release(world, id, /*stop_at_sync=*/false);
+    const invariants::NodeView before = world.member(id).View();
+    sends_ = 0;
+    world.Ticked(id, 1);
+    Ask(world, {.kind = Kind::kTick, .node = id});
+    const Guest& guest = GuestOf(world, id);
+    const bool reacted =
+        guest.held() != nullptr || guest.View().role != before.role ||
+        guest.View().term != before.term || (until_send && sends_ != 0);
+    if (reacted && action.verb != Verb::kTick) break;
+  }
+  return true;
+}
+
+bool SubjectDoer::DoChange(World& world, const Action& action) {
+  if (!rules_->Can(Capability::kChange) || !world.Knows(action.peer)) {
+    return false;
+  }
+  std::optional<raft::ConfChangeV2> change = ChangeOf(world, action);
+  const auto how = static_cast<Change>(action.option);
+  if (!change ||
+      (how == Change::kAddLearner && !rules_->Can(Capability::kLearners))) {
+    return false;
+  }
+  Register(world, *change);
+  return Ask(world, {.kind = Kind::kChange,
+                     .node = action.node,
+                     .peer = action.peer,
+                     .how = how});
+}
+
+bool SubjectDoer::DoInProcess(World& world, const Action& action) {
+  const bool up = world.member(action.node).up();
+  const bool needs_down =
+      action.verb == Verb::kWipe || action.verb == Verb::kCrash;
+  const Work* work = FindWork(action.verb);
+  if (up == needs_down ||
+      (work != nullptr && !(world.member(action.node).*work->can)()) ||
+      (action.verb == Verb::kCompact && !rules_->Can(Capability::kCompact))) {
+    return false;
+  }
+  if (action.verb == Verb::kReconfigure || action.verb == Verb::kLeave) {
+    std::optional<raft::ConfChangeV2> change = ChangeOf(world, action);
+    if (!change || !rules_->Can(Capability::kChange)) return false;
+    Register(world, *change);
+  }
+  return Ask(world, {.kind = Kind::kAction, .node = action.node});
+}
+
+bool SubjectDoer::DoSync(World& world, raft::NodeId id) {
+  if (!world.member(id).CanSync()) return false;
+  Guest& guest = world.TouchAs<Guest>(id);
+  if (guest.held() != nullptr) {
+    guest.disk().Sync();
+    Release(world, id, /*stop_at_sync=*/true);
+    return true;
+  }
+  guest.disk().EndFlush();
+  return Ask(world, {.kind = Kind::kFlushed, .node = id});
+}
+
+void SubjectDoer::Start(World& world, raft::NodeId id) {
+  Guest& guest = world.TouchAs<Guest>(id);
+  Random random(world.setup().jitter_seed * 1'000'003 + id * 10'007 +
+                guest.CountStart());
+  // A positive 32-bit integer suits the generators of every language.
+  const uint64_t seed = 1 + random.Below((uint64_t{1} << 31) - 1);
+  Ask(world, {.kind = Kind::kStart,
+              .node = id,
+              .seed = seed,
+              .disk = guest.disk().records()});
+}
+
+void SubjectDoer::Crash(World& world, raft::NodeId id, uint64_t keep) {
+  Guest& guest = world.TouchAs<Guest>(id);
+  if (!rules_->Can(Capability::kDisk)) guest.disk().Sync();
+  world.record.milestones.Add(Milestone::kCrashed);
+  if (keep < guest.disk().unsynced()) {
+    world.record.milestones.Add(Milestone::kUnsyncedLost);
+  }
+  guest.disk().Crash(keep);
+  guest.GoDown(rules_->Can(Capability::kLog));
+  Ask(world, {.kind = Kind::kStop, .node = id});
+}
+
+void SubjectDoer::AskAll(World& world, Request::Kind kind) {
+  if (!rules_->in_process()) return;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    Ask(world, {.kind = kind, .node = id});
+  }
+}
+
+}  // namespace harness::subject

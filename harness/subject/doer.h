@@ -1,0 +1,123 @@
+// SubjectDoer: turns actions into requests, and replies into changes of the
+// world and checks of the invariants.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/action/host.h"
+#include "harness/subject/guest.h"
+#include "harness/subject/protocol.h"
+#include "harness/subject/rules.h"
+#include "harness/subject/session.h"
+#include "harness/world/world.h"
+#include "invariants/command_ledger.h"
+#include "invariants/view.h"
+#include "raft/example/kv/store.h"
+
+namespace harness::subject {
+
+// The host of one world of guests. Session::Make creates it.
+class SubjectDoer final : public Host {
+ public:
+  // Begins the cluster and starts all nodes. Sets `failure` if a child process
+  // dies, hangs or panics meanwhile.
+  static World Begin(std::shared_ptr<Session> session,
+                     const std::shared_ptr<const Cluster>& cluster,
+                     std::string& failure);
+
+  SubjectDoer(std::shared_ptr<Session> session, const Cluster& cluster);
+
+  std::shared_ptr<Host> Clone() const override {
+    return std::make_shared<SubjectDoer>(*this);
+  }
+  std::optional<invariants::Violation> Apply(World& world, const Action& action,
+                                             const SettleWatch& watch) override;
+  std::optional<invariants::Violation> Finish(World& world) override;
+  void Fit(const World& world, Action& action) const override;
+  bool Checks(std::string_view invariant) const override {
+    return rules_->Checks(invariant);
+  }
+  std::span<const uint64_t> ListOf(const World& world,
+                                   raft::NodeId id) const override {
+    return GuestOf(world, id).list();
+  }
+  std::span<const raft::Message> lost() const override { return lost_; }
+  std::span<const std::string> notes() const override { return notes_; }
+
+ private:
+  // After this, nothing is sent to the subject.
+  bool stopped() const { return violation_.has_value() || abandoned_; }
+
+  // doer.cc: actions. Each Do function returns false for a no-op.
+  void ApplyOne(World& world, const Action& action);
+  void Settle(World& world, const SettleWatch& watch);
+  bool Do(World& world, const Action& action);
+  bool DoMessage(World& world, const Action& action);
+  bool DoCall(World& world, const Action& action);
+  bool DoOnNode(World& world, const Action& action);
+  bool DoTicks(World& world, const Action& action);
+  bool DoChange(World& world, const Action& action);
+  bool DoInProcess(World& world, const Action& action);
+  bool DoSync(World& world, raft::NodeId id);
+  void Start(World& world, raft::NodeId id);
+  void Crash(World& world, raft::NodeId id, uint64_t keep);
+  void AskAll(World& world, Request::Kind kind);
+
+  // connections.cc
+  bool Connected(raft::NodeId a, raft::NodeId b) const;
+  void SetConnection(World& world, raft::NodeId a, raft::NodeId b, bool up);
+  void UpdateConnections(World& world);
+
+  // replies.cc
+  bool Ask(World& world, Request request);
+  bool AskOnce(World& world, Request request);
+  std::shared_ptr<const Reply> Send(const World& world, Request request);
+  void Release(World& world, raft::NodeId id, bool stop_at_sync);
+  void Play(World& world, Guest& guest, const Event& event);
+  void Transmit(World& world, raft::NodeId from, const Event& event);
+  void Append(World& world, Guest& guest, uint64_t command);
+  void Answer(World& world, raft::NodeId id, const Event& event);
+  void Report(std::optional<invariants::Violation> violation);
+
+  // observe.cc
+  void Observe(World& world, Guest& guest, const Reply* finished);
+  void ObserveLeader(const World& world, const Guest& guest,
+                     const raft::ConfState& before, invariants::Step& step);
+  void Check(World& world, const invariants::Step& step);
+
+  std::shared_ptr<Session> session_;
+  std::shared_ptr<const Rules> rules_;
+  Cursor cursor_;
+  bool holds_events_;  // Syncs and flushes wait for the action `sync`.
+  invariants::CommandLedger ledger_;
+  // By position in the ledger's list: the key-value store after the command,
+  // and the command's result.
+  std::vector<kv::Store> stores_ = {kv::Store()};
+  std::vector<kv::Outcome> outcomes_ = {kv::Outcome()};
+  // By node id, sets with bit n for node n: the open connections, and those
+  // that overflowed and must break.
+  std::vector<uint64_t> connected_;
+  std::vector<uint64_t> overflowed_;
+  std::optional<invariants::Violation> violation_;
+  // The run cannot continue, but the user ignores the invariant.
+  bool abandoned_ = false;
+  std::string panic_;  // The first panic or hang, even if it is ignored.
+
+  // Of the current action.
+  Action action_;
+  uint64_t sends_ = 0;
+  std::vector<raft::Message> lost_;
+  std::vector<std::string> notes_;
+  // Of the current step.
+  std::vector<raft::Message> labelled_;
+  std::vector<invariants::PeerView> peers_before_;
+  std::vector<invariants::PeerView> peers_;
+};
+
+}  // namespace harness::subject

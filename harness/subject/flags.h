@@ -1,0 +1,56 @@
+// The command-line options with which subcommands take a subject.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <atomic>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/subject/child_subject.h"
+#include "harness/subject/session.h"
+#include "harness/trace/subject_settings.h"
+#include "harness/trace/trace.h"
+#include "raft/base/error.h"
+
+namespace harness::subject {
+
+class Flags {
+ public:
+  // Adds --subject and the options that need it. This object must outlive the
+  // parsing. Returns --subject.
+  CLI::Option* AddTo(CLI::App& command, const std::string& names = "--subject");
+  // As AddTo, for a command that reads a trace: also adds --set.
+  CLI::Option* AddForTrace(CLI::App& command);
+
+  bool given() const { return subject_ != nullptr && subject_->count() != 0; }
+  bool has_transcript() const { return !transcript_path_.empty(); }
+  const Usage& usage() const { return *usage_; }
+  // ` --subject 'COMMAND'` for a printed command line, or nothing.
+  std::string AsArguments() const;
+
+  // Adds --without, --ignore, --with and --level to `settings`.
+  void ApplyTo(SubjectSettings& settings) const;
+  // Opens the transcript when it is first called.
+  raft::Result<ChildOptions> Options(const std::atomic<bool>* interrupted);
+  // Starts the subject. Threads may call it at once after the first call.
+  raft::Result<std::shared_ptr<Session>> Open(
+      const std::atomic<bool>* interrupted = nullptr);
+
+  // Starts the subject and makes it the trace's factory. Returns null for a
+  // trace of this library. Warns, and drops the fingerprints, if the subject or
+  // the options differ from the recorded ones.
+  raft::Result<std::shared_ptr<Session>> Attach(
+      Trace& trace, const std::atomic<bool>* interrupted = nullptr);
+
+ private:
+  CLI::Option* subject_ = nullptr;
+  ChildOptions child_;
+  std::shared_ptr<Usage> usage_ = std::make_shared<Usage>();
+  std::string transcript_path_;
+  SubjectSettings settings_;
+  std::string level_;
+  std::vector<std::string> assignments_;
+};
+
+}  // namespace harness::subject

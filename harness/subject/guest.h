@@ -1,0 +1,123 @@
+// Guest: the harness's mirror of one node of a subject.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/subject/protocol.h"
+#include "harness/subject/record_disk.h"
+#include "harness/world/member.h"
+#include "harness/world/setup.h"
+#include "harness/world/world.h"
+
+namespace harness::subject {
+
+// How a status changed a node's log. 0 means that nothing was truncated, or
+// appended.
+struct LogDelta {
+  raft::Index truncated_from = 0;
+  raft::Index appended_from = 0;
+};
+
+// A value. It holds the last status, the list, the disk, and the events of the
+// last reply that are still held back behind a sync.
+class Guest final : public Member {
+ public:
+  // A node that is down.
+  Guest(const Setup& setup, raft::NodeId id);
+  Guest(const Guest&) = default;
+
+  // Takes a reply, whose events are then held. REQUIRES: none are held.
+  void Receive(std::shared_ptr<const Reply> reply);
+  // The last reply until its status has been taken; otherwise null.
+  const std::shared_ptr<const Reply>& held() const { return held_; }
+  // The first event that is held, or null.
+  const Event* NextEvent() const;
+  void PopEvent() { ++next_event_; }
+  // Forgets the held reply.
+  void Release();
+
+  // Mirrors a status; the node is then up. `term_before` is the term at
+  // status.first - 1, if known. REQUIRES: the status is valid (validate.h).
+  LogDelta Update(const Status& status, bool with_log,
+                  std::optional<raft::Term> term_before);
+  // Takes the node down. It loses its list and its held events.
+  void GoDown(bool with_log);
+  // Returns the number of earlier starts, and of earlier calls.
+  uint64_t CountStart() { return starts_++; }
+  uint64_t CountCall() { return calls_++; }
+  void SetChoices(const Choices& choices) { choices_ = choices; }
+  // Must follow every change of the disk, the choices or the held events.
+  void FindWork();
+
+  RecordDisk& disk() { return disk_; }
+  const RecordDisk& disk() const { return disk_; }
+  std::vector<uint64_t>& list() { return list_; }
+  const std::vector<uint64_t>& list() const { return list_; }
+  // The log as last reported, also while the node is down.
+  raft::Index first_index() const { return first_; }
+  raft::Index last_index() const { return first_ + log_.size() - 1; }
+
+  bool leads() const override { return view_.role == raft::Role::kLeader; }
+  invariants::NodeView View() const override { return view_; }
+  raft::Index applied() const override { return view_.applied; }
+  uint64_t TicksToTimeout() const override;
+  uint64_t TicksToBeat() const override;
+  const invariants::Limits& Limits() const override { return limits_; }
+  void Peers(std::vector<invariants::PeerView>& peers) const override;
+  bool AwaitsSnapshot(raft::NodeId /*peer*/) const override { return false; }
+  bool CanCompact() const override { return !list_.empty(); }
+  raft::EntryId LastEntry() const override;
+  std::optional<raft::Term> TermAt(raft::Index index) const override;
+  void Entries(raft::Index low, raft::Index high,
+               raft::EntryList& entries) const override;
+  const raft::Configuration& configuration() const override { return config_; }
+  const raft::ConfState& membership() const override { return membership_; }
+  uint64_t UnappliedChanges() const override;
+  size_t unsynced() const override {
+    return disk_.unsynced() + choices_.unsynced;
+  }
+  uint64_t crash_options() const override;
+  uint64_t fail_options() const override;
+  bool on_files() const override { return on_files_; }
+  size_t unsure() const override { return choices_.unsure; }
+  void AddTo(raft::Fingerprint& fingerprint) const override;
+  std::string Describe() const override;
+
+ private:
+  LogDelta UpdateLog(const Status& status);
+  void UpdateMembership(const Status& status);
+  raft::Index EstimateApplied() const;
+
+  uint64_t election_tick_;
+  uint64_t heartbeat_tick_;
+  bool on_files_;
+  invariants::Limits limits_;
+  invariants::NodeView view_;
+  raft::Index first_ = 1;
+  std::vector<LogEntry> log_;
+  std::optional<raft::Term> term_before_ = 0;  // At first_ - 1.
+  raft::Configuration config_;
+  raft::ConfState membership_;
+  bool reports_voters_ = false;
+  std::vector<PeerProgress> peers_;
+  Choices choices_;
+  std::vector<uint64_t> list_;
+  RecordDisk disk_;
+  std::shared_ptr<const Reply> held_;
+  size_t next_event_ = 0;
+  uint64_t replies_hash_ = 0;
+  uint64_t starts_ = 0;
+  uint64_t calls_ = 0;
+};
+
+// REQUIRES: the world's members are guests.
+inline const Guest& GuestOf(const World& world, raft::NodeId id) {
+  return static_cast<const Guest&>(world.member(id));
+}
+
+}  // namespace harness::subject

@@ -1,0 +1,114 @@
+#include "harness/subject/scenario.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "harness/subject/codec.h"
+#include "harness/subject/guest.h"
+#include "harness/subject/printable.h"
+
+namespace harness::subject {
+namespace {
+
+constexpr uint64_t kAwaitedTimeouts = 40;
+
+}  // namespace
+
+Scenario::Scenario(Session& session, const Cluster& cluster)
+    : session_(session),
+      world_(session.Make(cluster.setup, cluster.settings)),
+      scheduler_(world_,
+                 [this](const Action& action) { return Apply(action); }) {
+  // The first action reports what went wrong at the start.
+  scheduler_.Do({.verb = Verb::kMend});
+}
+
+bool Scenario::Apply(const Action& action) {
+  if (!failure_.empty()) return false;
+  const std::optional<invariants::Violation> violation =
+      applier_.Apply(world_, action);
+  if (const auto& error = session_.error()) {
+    failure_ = error->Text();
+  } else if (violation) {
+    const Exchange& last = session_.history()->back();
+    failure_ = fmt::format("{} violated: {}\n  > {}", violation->invariant,
+                           violation->evidence,
+                           Printable(session_.Describe(last.request)));
+    if (!last.reply->gone) {
+      failure_ += "\n  < " + Printable(Encode(*last.reply), 600);
+    }
+  }
+  return failure_.empty();
+}
+
+bool Scenario::Saw(const std::function<bool(const Event&)>& matches) const {
+  return std::ranges::any_of(*session_.history(), [&](const Exchange& one) {
+    return std::ranges::any_of(one.reply->events, matches);
+  });
+}
+
+void Scenario::Do(const Action& action) {
+  scheduler_.Do(action);
+  scheduler_.Drain();
+}
+
+void Scenario::Require(bool holds, std::string_view otherwise) {
+  if (holds || !failure_.empty()) return;
+  failure_ = otherwise;
+  for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
+    failure_ += "\n  node " + world_.member(id).Describe();
+  }
+}
+
+void Scenario::Await(std::string_view otherwise,
+                     const std::function<bool()>& done,
+                     const std::function<void()>& nudge) {
+  const uint64_t timeout = world_.setup().election_tick;
+  for (uint64_t round = 0; failure_.empty(); ++round) {
+    if (scheduler_.Leader() != raft::kNone) leader_ = scheduler_.Leader();
+    if (done()) return;
+    Require(round < kAwaitedTimeouts * timeout,
+            fmt::format("{} within {} ticks", otherwise, round));
+    if (nudge && round % timeout == 0) nudge();
+    scheduler_.Round();
+    Require(scheduler_.storm() == 0,
+            "the nodes keep sending messages although no time passes");
+  }
+}
+
+void Scenario::Elect(raft::NodeId old) {
+  Await("no node reported the role `leader`", [&] {
+    return scheduler_.Leader() != raft::kNone && scheduler_.Leader() != old;
+  });
+}
+
+void Scenario::Operate(Verb verb) {
+  const uint64_t begun = world_.clients.BegunBy(1);
+  const auto waits = [&] { return world_.clients.OpenCall(1) != nullptr; };
+  Await(
+      fmt::format("the leader emitted no `answer` to a `{}`",
+                  verb == Verb::kRead ? "read" : "call"),
+      [&] { return world_.clients.BegunBy(1) > begun && !waits(); },
+      [&] {
+        Do({.verb = waits() ? Verb::kRetry : verb,
+            .node = leader_,
+            .client = 1});
+      });
+}
+
+void Scenario::CatchUp(raft::NodeId node) {
+  for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
+    if (node == raft::kNone ? id > world_.setup().nodes : id != node) continue;
+    Await(fmt::format("node {} did not report the leader's commands with "
+                      "`apply` or `restore`",
+                      id),
+          [&] {
+            return GuestOf(world_, id).list() ==
+                   GuestOf(world_, leader_).list();
+          });
+  }
+}
+
+}  // namespace harness::subject

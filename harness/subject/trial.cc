@@ -1,0 +1,107 @@
+#include "harness/subject/trial.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "harness/action/apply.h"
+#include "harness/action/host.h"
+#include "harness/trace/end_of_run.h"
+
+namespace harness::subject {
+namespace {
+
+class Trial {
+ public:
+  Trial(Session& session, const Cluster& cluster)
+      : world_(session.Make(cluster.setup, cluster.settings)) {}
+
+  TrialResult Run(const std::vector<Step>& steps, Renaming renaming,
+                  bool unroll) {
+    for (const Step& step : steps) {
+      Action action = step.action;
+      if (IsAboutAMessage(action)) {
+        result_.choice =
+            std::max(result_.choice, Rename(world_, renaming, action));
+        if (renaming != Renaming::kNone) DeliverEarlier(action);
+      }
+      if (result_.violation) break;
+      if (unroll && action.verb == Verb::kSettle) {
+        Unroll(action);
+      } else {
+        Apply(action);
+      }
+    }
+    if (!result_.violation) result_.violation = CheckEndOfRun(world_);
+    return std::move(result_);
+  }
+
+ private:
+  auto Observable(raft::NodeId node) const {
+    const bool known = world_.Knows(node);
+    return std::tuple(
+        known ? world_.member(node).View() : invariants::NodeView(),
+        known ? world_.member(node).unsynced() : 0, world_.network.in_flight(),
+        world_.record.lost);
+  }
+
+  void Apply(const Action& action) {
+    const raft::NodeId node = ReceiverOf(action);
+    const auto before = Observable(node);
+    const uint64_t no_ops = world_.record.no_ops;
+    result_.violation = applier_.Apply(world_, action);
+    if (world_.record.no_ops != no_ops) return;
+    result_.steps.push_back(
+        {.action = action,
+         .silent = !result_.violation && before == Observable(node),
+         .on_leader = std::get<0>(before).role == raft::Role::kLeader});
+  }
+
+  // A connection delivers in order, so the messages in front of the wanted one
+  // must go first.
+  void DeliverEarlier(Action& wanted) {
+    while (!result_.violation) {
+      Action oldest = wanted;
+      world_.host->Fit(world_, oldest);
+      Action existing = wanted;
+      if (oldest == wanted || Rename(world_, Renaming::kNone, existing) != 0 ||
+          std::ranges::none_of(world_.network.On(wanted.node, wanted.peer),
+                               [&](const raft::Message& message) {
+                                 return message.type == wanted.type;
+                               })) {
+        return;
+      }
+      Action same_name = oldest;
+      same_name.nth = wanted.nth;
+      if (same_name == wanted) --wanted.nth;
+      Apply(oldest);
+    }
+  }
+
+  void Unroll(const Action& settle) {
+    std::vector<Step> parts;
+    applier_.watch_settle = [&](const World&, const Action& part) {
+      parts.push_back({.action = part});
+    };
+    Apply(settle);
+    applier_.watch_settle = nullptr;
+    if (!result_.violation || result_.violation->invariant == "progress")
+      return;
+    result_.steps.pop_back();
+    result_.steps.insert(result_.steps.end(), parts.begin(), parts.end());
+  }
+
+  World world_;
+  Applier applier_;
+  TrialResult result_;
+};
+
+}  // namespace
+
+TrialResult RunTrial(Session& session, const Candidate& candidate,
+                     Renaming renaming, bool unroll) {
+  return Trial(session, candidate.cluster)
+      .Run(candidate.steps, renaming, unroll);
+}
+
+}  // namespace harness::subject

@@ -1,0 +1,21 @@
+// Words for a subject's runs. They use only what the subject has reported.
+#pragma once
+
+#include <string>
+
+#include "harness/trace/trace.h"
+#include "harness/view/frames.h"
+
+namespace harness {
+
+// The subject's name, the settings and the options. REQUIRES: trace.subject.
+std::string DescribeSubjectRun(const Trace& trace);
+
+// As Phrase and Label in words.h, from the labels of a subject's message.
+std::string SubjectPhrase(const ShownMessage& message);
+std::string SubjectLabel(const ShownMessage& message);
+
+// How a node's list changed, like `applies command 101`. Empty if it did not.
+std::string ListChange(const ShownNode& before, const ShownNode& after);
+
+}  // namespace harness

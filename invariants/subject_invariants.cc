@@ -1,0 +1,55 @@
+#include "invariants/subject_invariants.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+
+namespace invariants {
+namespace {
+
+constexpr auto kSubjectInvariants = std::to_array<Invariant>({
+    {"no_hang",
+     "A subject replies to every request within the reply timeout, and a node "
+     "without input eventually stops writing.",
+     nullptr, 0, Topic::kGeneral, Level::kBlackBox},
+    {"answers_are_true",
+     "The position in the response to a call holds that call's command. The "
+     "response to a read is a length that the list has reached.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"refused_calls_stay_out",
+     "A command is never applied if every call that proposed it was refused.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"only_calls_are_applied",
+     "Every applied command was proposed by a client.", nullptr, 0,
+     Topic::kApplying, Level::kBlackBox},
+    {"lists_never_shrink",
+     "While a node is up, no snapshot replaces its state machine with an older "
+     "state (Raft paper §7).",
+     nullptr, 0, Topic::kApplying, Level::kProtocol},
+});
+
+}  // namespace
+
+std::span<const Invariant> SubjectInvariants() { return kSubjectInvariants; }
+
+const Invariant* FindInvariant(std::string_view name) {
+  for (const std::span<const Invariant> table : {All(), SubjectInvariants()}) {
+    const auto row = std::ranges::find(table, name, &Invariant::name);
+    if (row != table.end()) return &*row;
+  }
+  return nullptr;
+}
+
+std::string_view Name(Level level) {
+  constexpr auto kLevelNames = std::to_array<std::string_view>(
+      {"black-box", "protocol", "optional", "library"});
+  return kLevelNames[static_cast<size_t>(level)];
+}
+
+Level ReportedLevel(std::string_view name) {
+  const Invariant* row = FindInvariant(name);
+  return row == nullptr || row->level == Level::kBlackBox ? Level::kBlackBox
+                                                          : Level::kProtocol;
+}
+
+}  // namespace invariants
