@@ -118,7 +118,7 @@ TEST_F(HugeLimits, TheLongestSnapshotIsSavedAndLoaded) {
   EXPECT_TRUE(**loaded == snapshot);
 }
 
-TEST_F(HugeLimits, ASnapshotOfOneByteMoreIsNeitherSavedNorLoaded) {
+TEST_F(HugeLimits, ASnapshotOfOneByteMoreIsNotSavedButLoaded) {
   const Snapshot snapshot = SnapshotOf(kProtobufBytesMax + 1);
   const Result<void> saved = durable::SaveSnapshot(files, directory, snapshot);
   ASSERT_FALSE(saved);
@@ -132,8 +132,8 @@ TEST_F(HugeLimits, ASnapshotOfOneByteMoreIsNeitherSavedNorLoaded) {
       << frame.before << snapshot.data.view() << frame.behind;
   const Result<SnapshotPtr> loaded =
       durable::LoadSnapshot(files, directory, {2, 5});
-  ASSERT_FALSE(loaded);
-  EXPECT_THAT(loaded.error().detail, HasSubstr("its 2147483648 bytes exceed"));
+  ASSERT_TRUE(loaded) << loaded.error().detail;
+  EXPECT_TRUE(**loaded == snapshot);
 }
 
 TEST_F(HugeLimits, AMessageIsEncodedAndDecodedUpToTheLimit) {

@@ -12,6 +12,7 @@
 #include "raft/durable/file_system/in_order.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
+#include "raft/durable/snapshots/snapshot_reader.h"
 #include "raft/durable/wal/contents.h"
 #include "raft/durable/wal/entry_places.h"
 #include "raft/durable/wal/log.h"
@@ -54,7 +55,8 @@ Result<std::vector<EntryId>> FindSnapshots(FileSystem& files,
         contents.Recorded(end) && end.index >= contents.base().index &&
         end.index <= after && contents.terms().At(end.index) == end.term;
     if (!reached) continue;
-    const auto snapshot = raft::durable::LoadSnapshot(files, directory, end);
+    const auto snapshot =
+        raft::durable::OpenVerifiedSnapshot(files, directory, end);
     if (snapshot) {
       found.insert(found.begin(), end);
     } else if (snapshot.error().code != raft::ErrorCode::kBadBytes) {
@@ -72,10 +74,12 @@ Result<void> CopySnapshots(FileSystem& files, const std::string& from,
   Result<void> copied = raft::durable::MakeSnapshotDirectory(files, to);
   for (const EntryId& end : ends) {
     if (!copied) return copied;
-    const auto snapshot = raft::durable::LoadSnapshot(files, from, end);
-    if (!snapshot) return std::unexpected(snapshot.error());
-    records.push_back(raft::wal::RecordOf(**snapshot));
-    copied = raft::durable::SaveSnapshot(files, to, **snapshot);
+    const auto file = raft::durable::OpenVerifiedSnapshot(files, from, end);
+    if (!file) return std::unexpected(file.error());
+    records.push_back(raft::wal::RecordOf((*file)->head()));
+    copied = raft::durable::SaveSnapshotOfAnySize(
+        files, to, (*file)->head(),
+        [&](const raft::durable::Put& put) { return (*file)->ReadAll(put); });
   }
   return copied;
 }

@@ -11,6 +11,7 @@
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/snapshots/snapshot_reader.h"
 #include "raft/durable/wal/contents.h"
 #include "raft/durable/wal/directory.h"
 #include "raft/durable/wal/read_log.h"
@@ -56,7 +57,8 @@ raft::Result<std::vector<SnapshotFile>> ReadSnapshots(
   std::vector<SnapshotFile> found;
   for (const raft::EntryId& end : names->snapshots) {
     SnapshotFile snapshot = {raft::durable::SnapshotFileName(end), end, ""};
-    const auto loaded = raft::durable::LoadSnapshot(files, directory, end);
+    const auto loaded =
+        raft::durable::OpenVerifiedSnapshot(files, directory, end);
     if (!loaded && loaded.error().code != raft::ErrorCode::kBadBytes) {
       return std::unexpected(loaded.error());
     }

@@ -2,11 +2,15 @@
 // Node (raft/cluster/node/node.h) runs it.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <limits>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <variant>
 
+#include "raft/base/byte_string.h"
 #include "raft/base/error.h"
 #include "raft/types.h"
 
@@ -18,6 +22,16 @@ struct MembershipChange {
   bool made = false;         // False: it was not accepted, or cannot be made.
   ConfState members = {};    // In force from this entry on.
   std::string refusal = {};  // Why it was not made.
+};
+
+// The data of a snapshot, which is read once from beginning to end.
+class SnapshotSource {
+ public:
+  virtual ~SnapshotSource() = default;
+  // Of all the data, in bytes.
+  virtual uint64_t size() const = 0;
+  // Returns the next piece, valid until the next call; empty at the end.
+  virtual Result<std::string_view> Next() = 0;
 };
 
 // Equal entries in equal order must give equal states and equal answers, on
@@ -65,6 +79,29 @@ class StateMachine {
   virtual Picture TakePicture() = 0;
   // Replaces the state by that of a snapshot. An error stops the node.
   virtual Result<void> Restore(const Snapshot& snapshot) = 0;
+
+  // As Restore, for a snapshot that is read from its file. `head` is all of it
+  // but the data. The default loads the data, up to 4 GiB, and calls Restore.
+  virtual Result<void> RestoreFrom(const Snapshot& head, SnapshotSource& data) {
+    if (data.size() > std::numeric_limits<uint32_t>::max()) {
+      return Fail(ErrorCode::kBadState,
+                  "a snapshot of 4 GiB or more needs a state machine that "
+                  "implements RestoreFrom");
+    }
+    ByteString bytes;
+    bytes.reserve(data.size());
+    while (bytes.size() < data.size()) {
+      const Result<std::string_view> piece = data.Next();
+      if (!piece) return std::unexpected(piece.error());
+      bytes += *piece;
+    }
+    Snapshot whole = head;
+    whole.data = PayloadOf(std::move(bytes));
+    return Restore(whole);
+  }
+  // Return true if RestoreFrom is implemented. The node may then make snapshots
+  // of over 2 GiB. Called from any thread, and the same on all members.
+  virtual bool RestoresInPieces() const { return false; }
 };
 
 }  // namespace raft

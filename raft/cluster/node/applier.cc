@@ -6,6 +6,22 @@
 #include "raft/cluster/node/identity_record.h"
 
 namespace raft {
+namespace {
+
+// A source verifies its checksum with the last piece, which the state machine
+// need not have read.
+Result<void> RestoreChecked(StateMachine& machine, const Snapshot& head,
+                            SnapshotSource& data) {
+  Result<void> restored = machine.RestoreFrom(head, data);
+  while (restored) {
+    const Result<std::string_view> piece = data.Next();
+    if (!piece) return std::unexpected(piece.error());
+    if (piece->empty()) break;
+  }
+  return restored;
+}
+
+}  // namespace
 
 Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
   if (failure_) return std::unexpected(*failure_);
@@ -38,10 +54,12 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
   return answers;
 }
 
-Result<void> Applier::Install(const Snapshot& snapshot) {
+Result<void> Applier::Install(const Snapshot& snapshot, SnapshotSource* data) {
   if (failure_) return std::unexpected(*failure_);
   if (snapshot.index <= place_.index) return {};
-  Result<void> restored = machine_->Restore(snapshot);
+  Result<void> restored = data == nullptr
+                              ? machine_->Restore(snapshot)
+                              : RestoreChecked(*machine_, snapshot, *data);
   if (!restored) {
     failure_ = restored.error();
     return restored;

@@ -36,7 +36,9 @@ class Applier {
   // there is no state that anything could follow on: each call says it again.
   Result<std::vector<std::string>> Apply(const Batch& batch);
   // Restores a snapshot that is newer than the state.
-  Result<void> Install(const Snapshot& snapshot);
+  // `data`, if any, stands in for the snapshot's own.
+  Result<void> Install(const Snapshot& snapshot,
+                       SnapshotSource* data = nullptr);
   std::string Query(std::string_view question) {
     return machine_->Query(question);
   }

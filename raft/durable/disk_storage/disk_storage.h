@@ -44,6 +44,11 @@ struct DiskOptions {
   // for the next snapshot (docs/kv-server.md). Absent: two segments, within bounds.
   // 0: no space is reserved or monitored.
   std::optional<uint64_t> reserve_bytes = {};
+  // Open verifies a snapshot with more data than this, and shows it without its
+  // data, which a SnapshotReader reads. A Node sends such a snapshot in chunks
+  // of this size. At least 1. Absent: 4 MiB for a DiskLog, and otherwise no
+  // limit.
+  std::optional<uint64_t> snapshot_chunk_bytes = {};
 };
 
 // What a storage is born with: a first boot's entries and state.

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/snapshots/snapshot_reader.h"
 #include "raft/durable/wal/contents.h"
 #include "raft/durable/wal/directory.h"
 
@@ -26,6 +29,20 @@ bool Reaches(const Contents& contents, EntryId end) {
   if (end.index < base.index || end.index > contents.last_index()) return false;
   if (end.index == base.index) return base.term == 0 || base.term == end.term;
   return contents.terms().At(end.index) == end.term;
+}
+
+// A large snapshot is only verified.
+Result<SnapshotPtr> LoadUnlessLarge(FileSystem& files,
+                                    const DiskOptions& options, EntryId end) {
+  const std::string& directory = options.snapshot_directory;
+  if (const std::optional<uint64_t> chunk = options.snapshot_chunk_bytes) {
+    const auto reader = OpenVerifiedSnapshot(files, directory, end, *chunk);
+    if (!reader) return std::unexpected(reader.error());
+    if ((*reader)->data_bytes() > *chunk) {
+      return std::make_shared<const Snapshot>((*reader)->head());
+    }
+  }
+  return LoadSnapshot(files, directory, end);
 }
 
 // Chooses the snapshot to begin with, while a log is being opened.
@@ -77,8 +94,7 @@ Result<void> Beginning::Accept(const Contents& contents) {
                "the snapshots at {} and {} are out of order", end.index,
                recorded_.front().index);
     if (snapshot_ == nullptr && Reaches(contents, end)) {
-      Result<SnapshotPtr> loaded =
-          LoadSnapshot(files_, options_.snapshot_directory, end);
+      Result<SnapshotPtr> loaded = LoadUnlessLarge(files_, options_, end);
       if (!loaded && loaded.error().code != ErrorCode::kBadBytes) {
         return std::unexpected(loaded.error());
       }

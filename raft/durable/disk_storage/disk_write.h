@@ -29,6 +29,8 @@ struct DiskWrite {
   uint64_t cuts = 0;
   // Why it cannot be written, if `covered` could not be read back.
   std::optional<Error> failure = {};
+  // The snapshot's file is durable already, and `snapshot` may lack the data.
+  bool snapshot_saved = false;
 };
 
 // What a DiskAppender says of what was written, for DiskView::Hear.

@@ -50,6 +50,7 @@ Result<void> DiskWriter::Install(const DiskWrite& write) {
   const EntryId end = {.term = snapshot.term, .index = snapshot.index};
   const Result<void> recorded = InOrder(
       [&] {
+        if (write.snapshot_saved) return Result<void>{};
         return SaveSnapshot(*files_, options_.snapshot_directory, snapshot);
       },
       [&] { return log_.AppendSnapshot(wal::RecordOf(snapshot)); },

@@ -145,8 +145,12 @@ void DiskReserve::Logged(std::span<const Entry> entries) {
 }
 
 void DiskReserve::Installed(const Snapshot& snapshot) {
+  Installed(snapshot.index, snapshot.data.size());
+}
+
+void DiskReserve::Installed(Index index, uint64_t bytes) {
   const std::lock_guard lock(mutex_);
-  estimate_.Reset(snapshot.index, snapshot.data.size());
+  estimate_.Reset(index, bytes);
 }
 
 void DiskReserve::Recorded(Index index) {
@@ -201,7 +205,8 @@ Result<void> DiskReserve::Save(FileSystem& files, const Snapshot& head,
     if (!std::exchange(measured, true)) return measure(put);
     return data([&](std::string_view piece) { write(put, piece); });
   };
-  Result<void> saved = SaveSnapshot(files, snapshot_directory_, head, metered);
+  Result<void> saved =
+      SaveSnapshotOfAnySize(files, snapshot_directory_, head, metered);
   const std::lock_guard lock(mutex_);
   if (!saved) estimate_.Failed();
   return saved;

@@ -48,8 +48,10 @@ class DiskReserve {
   void Logged(std::span<const Entry> entries);
   // The newest snapshot is one that was loaded or received.
   void Installed(const Snapshot& snapshot);
-  // As SaveSnapshot. kIo, before anything is written, if the file would not
-  // leave room for the log. `files` belongs to the calling thread.
+  // The same for one whose `bytes` of data stay in its file.
+  void Installed(Index index, uint64_t bytes);
+  // As SaveSnapshotOfAnySize. kIo, before anything is written, if the file
+  // would not leave room for the log. `files` belongs to the calling thread.
   Result<void> Save(FileSystem& files, const Snapshot& head,
                     const Pieces& data);
   // The log has recorded the snapshot that Save has written.

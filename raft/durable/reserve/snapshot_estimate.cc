@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "raft/durable/snapshots/snapshot_file.h"
-
 namespace raft::durable {
 namespace {
 
@@ -49,7 +47,6 @@ void SnapshotEstimate::Reset(Index index, uint64_t bytes) {
 uint64_t SnapshotEstimate::Needed() const {
   uint64_t bytes = snapshot_bytes_ + log_bytes_;
   if (pending_) bytes = std::max(bytes, pending_->bytes);
-  bytes = std::min(bytes, kSnapshotBytesMax);
   return bytes - std::min(bytes, Written());
 }
 

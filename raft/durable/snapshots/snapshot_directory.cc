@@ -19,10 +19,12 @@ namespace raft::durable {
 namespace {
 
 constexpr std::string_view kTemporary = ".tmp";
+constexpr std::string_view kReceived = ".received";
 
 bool IsLeftOver(std::string_view name) {
   if (!name.ends_with(kTemporary)) return false;
   name.remove_suffix(kTemporary.size());
+  if (name.ends_with(kReceived)) name.remove_suffix(kReceived.size());
   return name == kIdentityFile || ParseSnapshotFileName(name).has_value();
 }
 
@@ -30,7 +32,60 @@ bool IsIgnored(std::string_view name) {
   return name == kIdentityFile || name == kReserveFile || name == kLostAndFound;
 }
 
+Result<DataSum> SumOf(const Pieces& data) {
+  DataSum sum;
+  const Result<void> summed =
+      data([&](std::string_view piece) { sum.Add(piece); });
+  if (!summed) return std::unexpected(summed.error());
+  return sum;
+}
+
+// `name` stands for the file in an error.
+Pieces Framed(const Snapshot& head, const Pieces& data, const DataSum& sum,
+              std::string name) {
+  return [frame = FrameOf(head, sum), &data, sum,
+          name = std::move(name)](const Put& put) -> Result<void> {
+    DataSum written;
+    put(frame.before);
+    const Result<void> done = data([&](std::string_view piece) {
+      written.Add(piece);
+      put(piece);
+    });
+    put(frame.behind);
+    if (!done || written == sum) return done;
+    return Fail(
+        ErrorCode::kBadBytes,
+        fmt::format("cannot save {}: its data changed while it was written",
+                    name));
+  };
+}
+
+Result<void> SaveWithin(FileSystem& files, std::string_view directory,
+                        const Snapshot& head, const Pieces& data,
+                        uint64_t write_bytes, uint64_t bytes_max) {
+  RAFT_CHECK(head.index != 0, "cannot write a snapshot file for index 0");
+  const std::string path = Join(
+      directory, SnapshotFileName({.term = head.term, .index = head.index}));
+  const Result<DataSum> sum = SumOf(data);
+  if (!sum) return std::unexpected(sum.error());
+  RAFT_CHECK(head.data.empty() || head.data.size() == sum->size,
+             "the snapshot at index {} has {} bytes, but its pieces have {}",
+             head.index, head.data.size(), sum->size);
+  const uint64_t bytes = EncodedSnapshotBytes(head, sum->size);
+  if (bytes > bytes_max) {
+    return Fail(
+        ErrorCode::kBadBytes,
+        fmt::format("cannot save {}: its {} bytes exceed the limit of {}", path,
+                    bytes, bytes_max));
+  }
+  return ReplaceFile(files, path, Framed(head, data, *sum, path), write_bytes);
+}
+
 }  // namespace
+
+std::string ReceivedFileName(EntryId end) {
+  return fmt::format("{}{}{}", SnapshotFileName(end), kReceived, kTemporary);
+}
 
 Result<SnapshotNames> ListSnapshots(FileSystem& files,
                                     std::string_view directory) {
@@ -64,38 +119,20 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
                           const Snapshot& head, const Pieces& data,
                           uint64_t write_bytes) {
-  RAFT_CHECK(head.index != 0, "cannot write a snapshot file for index 0");
-  const std::string path = Join(
-      directory, SnapshotFileName({.term = head.term, .index = head.index}));
-  DataSum sum;
-  const Result<void> summed =
-      data([&](std::string_view piece) { sum.Add(piece); });
-  if (!summed) return summed;
-  RAFT_CHECK(head.data.empty() || head.data.size() == sum.size,
-             "the snapshot at index {} has {} bytes, but its pieces have {}",
-             head.index, head.data.size(), sum.size);
-  const uint64_t bytes = EncodedSnapshotBytes(head, sum.size);
-  if (bytes > kSnapshotBytesMax) {
-    return Fail(ErrorCode::kBadBytes,
-                fmt::format("cannot save {}: its {} bytes exceed the limit of {}",
-                            path, bytes, kSnapshotBytesMax));
-  }
-  const SnapshotFrame frame = FrameOf(head, sum);
-  const Pieces framed = [&](const Put& put) -> Result<void> {
-    DataSum written;
-    put(frame.before);
-    const Result<void> done = data([&](std::string_view piece) {
-      written.Add(piece);
-      put(piece);
-    });
-    put(frame.behind);
-    if (!done || written == sum) return done;
-    return Fail(
-        ErrorCode::kBadBytes,
-        fmt::format("cannot save {}: its data changed while it was written",
-                    path));
-  };
-  return ReplaceFile(files, path, framed, write_bytes);
+  return SaveWithin(files, directory, head, data, write_bytes,
+                    kSnapshotBytesMax);
+}
+
+Result<void> SaveSnapshotOfAnySize(FileSystem& files,
+                                   std::string_view directory,
+                                   const Snapshot& head, const Pieces& data) {
+  return SaveWithin(files, directory, head, data, kUsualWriteBytes, kUnlimited);
+}
+
+Result<Pieces> SnapshotFileOf(const Snapshot& head, const Pieces& data) {
+  const Result<DataSum> sum = SumOf(data);
+  if (!sum) return std::unexpected(sum.error());
+  return Framed(head, data, *sum, "the snapshot");
 }
 
 Result<SnapshotPtr> LoadSnapshot(FileSystem& files, std::string_view directory,
@@ -106,6 +143,10 @@ Result<SnapshotPtr> LoadSnapshot(FileSystem& files, std::string_view directory,
   Result<Snapshot> snapshot = DecodeSnapshotFile(*std::move(bytes), end);
   if (snapshot) {
     return std::make_shared<const Snapshot>(std::move(*snapshot));
+  }
+  if (snapshot.error().code == ErrorCode::kIo) {
+    return Fail(ErrorCode::kIo, fmt::format("cannot load {}: {}", path,
+                                            snapshot.error().Text()));
   }
   return Fail(ErrorCode::kBadBytes, fmt::format("{} is damaged: {}", path,
                                                 snapshot.error().Text()));

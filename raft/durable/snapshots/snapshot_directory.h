@@ -17,6 +17,14 @@ namespace raft::durable {
 // The file in which a member stores its identity, beside its snapshots.
 inline constexpr std::string_view kIdentityFile = "identity";
 
+// While one of these files exists, the directory is being replaced by a restore
+// or converted to a new cluster, and no member may start on it.
+inline constexpr std::string_view kRestoreMarker = "restore-in-progress";
+inline constexpr std::string_view kForceMarker = "force-in-progress";
+
+// The name under which a snapshot is received from a peer. It is a left-over.
+std::string ReceivedFileName(EntryId end);
+
 // What is in it, without kIdentityFile, kReserveFile and kLostAndFound.
 struct SnapshotNames {
   std::vector<EntryId> snapshots;        // By index, the newest first.
@@ -40,6 +48,13 @@ Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
 Result<void> SaveSnapshot(FileSystem& files, std::string_view directory,
                           const Snapshot& head, const Pieces& data,
                           uint64_t write_bytes = kUsualWriteBytes);
+// The same without a limit. Only a SnapshotReader reads every such file.
+Result<void> SaveSnapshotOfAnySize(FileSystem& files,
+                                   std::string_view directory,
+                                   const Snapshot& head, const Pieces& data);
+// Reads `data` once, and returns the bytes of its snapshot file, which read it
+// again. `data` outlives them. They fail with kBadBytes if it has changed.
+Result<Pieces> SnapshotFileOf(const Snapshot& head, const Pieces& data);
 
 // Reads the snapshot that ends at `end`. kIo, or kBadBytes if it is damaged;
 // both name the file.

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -45,6 +46,25 @@ std::string EncodeMetadata(const Snapshot& snapshot) {
   AppendNumber(2, snapshot.index, metadata);
   AppendNumber(3, snapshot.term, metadata);
   return metadata;
+}
+
+// As wire::TakeSnapshot, past protobuf's limit.
+Result<Snapshot> TakeLargeSnapshot(ByteString&& memory,
+                                   std::string_view bytes) {
+  wal::CanonicalReader reader(bytes);
+  if (!reader.NextIs(wire::BytesTag(1))) {
+    return Fail(ErrorCode::kBadBytes, "not a snapshot file");
+  }
+  const std::string_view data = reader.Bytes();
+  if (data.size() > std::numeric_limits<uint32_t>::max()) {
+    return Fail(ErrorCode::kIo,
+                fmt::format("its {} bytes of data can only be read in pieces",
+                            data.size()));
+  }
+  Result<Snapshot> snapshot =
+      wire::DecodeSnapshot(bytes.substr(wire::BytesFieldSize(data.size())));
+  if (snapshot) snapshot->data = PayloadOf(std::move(memory), data);
+  return snapshot;
 }
 
 }  // namespace
@@ -110,15 +130,12 @@ Result<Snapshot> DecodeSnapshotFile(ByteString&& bytes, EntryId end) {
   if (!reader.Finished() || data.empty()) {
     return Fail(ErrorCode::kBadBytes, "not a snapshot file");
   }
-  if (data.size() > kSnapshotBytesMax) {
-    return Fail(ErrorCode::kBadBytes,
-                fmt::format("its {} bytes exceed the limit of {}", data.size(),
-                            kSnapshotBytesMax));
-  }
   if (ExtendCrc32c(0, data) != crc) {
     return Fail(ErrorCode::kBadBytes, "snapshot checksum mismatch");
   }
-  Result<Snapshot> snapshot = wire::TakeSnapshot(std::move(bytes), data);
+  Result<Snapshot> snapshot = data.size() > kSnapshotBytesMax
+                                  ? TakeLargeSnapshot(std::move(bytes), data)
+                                  : wire::TakeSnapshot(std::move(bytes), data);
   if (snapshot && (snapshot->index != end.index || snapshot->term != end.term)) {
     return Fail(
         ErrorCode::kBadBytes,

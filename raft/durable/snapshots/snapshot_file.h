@@ -12,8 +12,8 @@
 
 namespace raft::durable {
 
-// The longest encoded snapshot (data, membership, index and term) that is saved
-// or loaded, in bytes. This is protobuf's limit.
+// The longest encoded snapshot (data, membership, index and term) that etcd and
+// release 0.3.0 can load, in bytes. This is protobuf's limit.
 inline constexpr uint64_t kSnapshotBytesMax = (uint64_t{1} << 31) - 1;
 
 // The size that kSnapshotBytesMax limits, for `head` with `data_bytes` of data.
@@ -45,7 +45,8 @@ struct SnapshotFrame {
 SnapshotFrame FrameOf(const Snapshot& head, const DataSum& data);
 // The snapshot in `bytes`. kBadBytes, with a phrase that says why, unless the
 // checksum is that of the rest and the snapshot is one that ends at `end`. Its
-// data stay in the memory of `bytes`, of which nothing is said afterwards.
+// data stay in the memory of `bytes`, of which nothing is said afterwards. kIo
+// if the snapshot is intact, but its data does not fit in a Payload.
 Result<Snapshot> DecodeSnapshotFile(ByteString&& bytes, EntryId end);
 
 }  // namespace raft::durable

@@ -24,7 +24,7 @@ void AppendString(std::string& bytes, std::string_view text) {
 }
 
 uint64_t Reader::Byte() {
-  if (failed_ || rest_.empty()) {
+  if (failed_ || !Has(1)) {
     failed_ = true;
     return 0;
   }
@@ -45,7 +45,7 @@ uint64_t Reader::Number() {
 
 std::string_view Reader::String() {
   const uint64_t size = Number();
-  if (failed_ || size > rest_.size()) {
+  if (failed_ || !Has(size)) {
     failed_ = true;
     return {};
   }

@@ -32,6 +32,11 @@ class SharedMap {
   const T* Find(const Key& key) const;
   // In place of the one with its key, if there is one.
   void Put(T element);
+  // REQUIRES: `more` follows these; both are empty or have over 32 elements.
+  void Append(const SharedMap& more) {
+    blocks_.insert(blocks_.end(), more.blocks_.begin(), more.blocks_.end());
+    size_ += more.size_;
+  }
   template <typename Key>
   void Erase(const Key& key);
 

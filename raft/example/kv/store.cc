@@ -101,12 +101,23 @@ void Store::WriteTo(const Sink& put) const {
 raft::Result<Store> Store::Restore(std::string_view snapshot,
                                    size_t clients_kept) {
   Reader reader(snapshot);
+  return Restore(reader, clients_kept);
+}
+
+raft::Result<Store> Store::Restore(Reader& reader, size_t clients_kept) {
+  // A list of all pairs would need as much memory again as the map.
+  constexpr size_t kBatch = 1024;
+  using Pairs = SharedMap<Pair, &Pair::key>;
+  Pairs earlier;
   std::vector<Pair> pairs;
   bool makes_sense = true;
   // Each round reads at least a byte or fails, so a large count ends early.
   for (uint64_t left = reader.Number(); left > 0 && !reader.failed(); --left) {
     std::string key(reader.String());
     makes_sense &= pairs.empty() || pairs.back().key < key;
+    if (pairs.size() >= kBatch && left >= kBatch) {
+      earlier.Append(Pairs(std::exchange(pairs, {})));
+    }
     pairs.push_back({std::move(key), raft::Payload(reader.String())});
   }
   Store store(clients_kept);
@@ -122,7 +133,10 @@ raft::Result<Store> Store::Restore(std::string_view snapshot,
         "the store snapshot has unsorted keys or clients, an outcome with "
         "unknown flags, an invalid session, or trailing bytes");
   }
-  store.pairs_ = SharedMap<Pair, &Pair::key>(std::move(pairs));
+  store.pairs_ = Pairs(std::move(pairs));
+  if (earlier.empty()) return store;
+  earlier.Append(store.pairs_);
+  store.pairs_ = std::move(earlier);
   return store;
 }
 

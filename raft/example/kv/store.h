@@ -59,6 +59,8 @@ class Store {
   // is wrong, for anything else.
   static raft::Result<Store> Restore(std::string_view snapshot,
                                      size_t clients_kept = Sessions::kUnbounded);
+  // The same for all that `reader` has left.
+  static raft::Result<Store> Restore(Reader& reader, size_t clients_kept);
 
   // Adds all of it, sessions included.
   void AddTo(raft::Fingerprint& fingerprint) const;

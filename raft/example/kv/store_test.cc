@@ -264,5 +264,43 @@ TEST(Store, SessionsDoNotKeepTheLongValuesThatTheyHaveMet) {
   EXPECT_LT(store.Snapshot().size(), 2 * put.value.size());
 }
 
+// Adds as few bytes as it may.
+class SlowSource : public Source {
+ public:
+  explicit SlowSource(std::string_view bytes) : left_(bytes) {}
+  std::string_view Extend(std::string_view rest, uint64_t bytes) override {
+    const std::string_view more = left_.substr(0, bytes - rest.size());
+    left_.remove_prefix(more.size());
+    return buffer_ = std::string(rest) + std::string(more);
+  }
+  bool AtEnd() const override { return left_.empty(); }
+
+ private:
+  std::string_view left_;
+  std::string buffer_;
+};
+
+TEST(Store, IsRestoredFromASourceAtAnySize) {
+  const auto restore = [](std::string_view bytes) {
+    SlowSource source(bytes);
+    Reader reader(source);
+    return Store::Restore(reader, 2);
+  };
+  Store store(2);
+  for (const uint64_t size : {0, 1, 33, 2047, 2048, 2049, 3100}) {
+    for (uint64_t i = store.size(); i < size; ++i) {
+      store.Apply(Client(i).Put(std::to_string(i), std::string(i % 300, 'v')));
+    }
+    const std::string bytes(store.Snapshot().view());
+    const Store restored = restore(bytes).value();
+    EXPECT_TRUE(restored == store) << size;
+    for (uint64_t i = 0; i < size; ++i) {
+      ASSERT_EQ(restored.Get(std::to_string(i)).value().size(), i % 300);
+    }
+    EXPECT_FALSE(restore(bytes + '\0')) << size;
+    EXPECT_FALSE(restore(bytes.substr(0, bytes.size() - 1))) << size;
+  }
+}
+
 }  // namespace
 }  // namespace kv
