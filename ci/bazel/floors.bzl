@@ -68,7 +68,7 @@ ROOMS = {
     "invariants": _WORDS,
     "invariants/linearizability": ["raft/base"],
     "harness/world": _CHECKED,
-    "harness/durable": _WORLD,
+    "harness/durable": _WORLD + ["raft/cluster/state_machine", "raft/cluster/node"],
     "harness/action": _WORLD,
     "harness/trace": _ACTION,
     "harness/flags": [],

@@ -25,6 +25,22 @@ Result<bool> HasLog(durable::FileSystem& files, const std::string& directory) {
       *names, [](const std::string& name) { return name.ends_with(".wal"); });
 }
 
+Result<void> CheckForMarkers(durable::FileSystem& files,
+                             const std::string& directory) {
+  for (const std::string_view marker :
+       {durable::kRestoreMarker, durable::kForceMarker}) {
+    const std::string path = durable::Join(directory, marker);
+    const Result<PathKind> kind = files.Kind(path);
+    if (!kind) return std::unexpected(kind.error());
+    if (*kind == PathKind::kNothing) continue;
+    return Fail(ErrorCode::kBadState,
+                fmt::format("{} shows that the creation of a new cluster was "
+                            "interrupted: repeat that command",
+                            path));
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string IdentityPath(std::string_view snapshot_directory) {
@@ -42,6 +58,9 @@ Result<std::optional<std::string>> OpenIdentityFile(
         durable::MakeSnapshotDirectory(files, options.snapshot_directory);
     if (!made) return std::unexpected(made.error());
   }
+  const Result<void> finished =
+      CheckForMarkers(files, options.snapshot_directory);
+  if (!finished) return std::unexpected(finished.error());
   const Result<PathKind> kind = files.Kind(path);
   if (!kind) return std::unexpected(kind.error());
   if (*kind == PathKind::kNothing) {

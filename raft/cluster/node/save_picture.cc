@@ -13,7 +13,6 @@
 #include "raft/cluster/state_machine.h"
 
 namespace raft {
-namespace {
 
 StateMachine::Pieces PiecesOf(const StateMachine::Picture& picture) {
   const auto* const bytes = std::get_if<StateMachine::Bytes>(&picture);
@@ -27,15 +26,16 @@ StateMachine::Pieces PiecesOf(const StateMachine::Picture& picture) {
   };
 }
 
-}  // namespace
+Snapshot HeadOf(const PictureAt& taken) {
+  return {.conf_state = taken.members,
+          .index = taken.place.index,
+          .term = taken.place.term};
+}
 
 Result<SavedSnapshot> SavePicture(LogStore& log, const PictureAt& taken,
                                   uint64_t bytes_max) {
   RAFT_CHECK(taken.place.index != 0, "cannot save a snapshot at index 0");
-  Snapshot head;
-  head.index = taken.place.index;
-  head.term = taken.place.term;
-  head.conf_state = taken.members;
+  Snapshot head = HeadOf(taken);
   const StateMachine::Pieces pieces = PiecesOf(taken.picture);
   uint64_t bytes = 0;
   std::exception_ptr thrown;

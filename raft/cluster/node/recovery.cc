@@ -1,0 +1,289 @@
+#include "raft/cluster/node/recovery.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "raft/base/check.h"
+#include "raft/base/payload.h"
+#include "raft/cluster/node/identity_file.h"
+#include "raft/cluster/node/identity_record.h"
+#include "raft/cluster/node/save_picture.h"
+#include "raft/durable/disk_storage/disk_write.h"
+#include "raft/durable/disk_storage/start_disk.h"
+#include "raft/durable/file_system/in_order.h"
+#include "raft/durable/file_system/paths.h"
+#include "raft/durable/snapshots/snapshot_directory.h"
+
+namespace raft {
+namespace {
+
+using durable::DiskOptions;
+using durable::DiskStorage;
+using durable::FileSystem;
+using durable::InOrder;
+using durable::PathKind;
+
+// A member whose log ends in term 1 counts as unused, and stops when a member
+// of the old cluster knows its address by another directory.
+constexpr Term kRestoredTermMin = 2;
+
+// The same in every release: members of one cluster may restore separately.
+uint64_t DerivedId(std::string_view purpose, uint64_t from) {
+  return Payload(fmt::format("{} {:x}", purpose, from)).Hash();
+}
+
+Result<bool> IsMarked(FileSystem& files, const DiskOptions& disk,
+                      std::string_view marker) {
+  const auto kind = files.Kind(durable::Join(disk.snapshot_directory, marker));
+  if (!kind) return std::unexpected(kind.error());
+  return *kind != PathKind::kNothing;
+}
+
+// Runs `work` while the file `marker` exists durably and is locked. Removing
+// the marker commits the work.
+template <typename Work>
+Result<void> Marked(FileSystem& files, const DiskOptions& disk,
+                    std::string_view marker, const Work& work) {
+  const std::string& directory = disk.snapshot_directory;
+  const std::string path = durable::Join(directory, marker);
+  const Result<bool> exists = IsMarked(files, disk, marker);
+  if (!exists) return std::unexpected(exists.error());
+  const Result<durable::FileHandle> file = files.Open(
+      path, *exists ? durable::OpenMode::kWrite : durable::OpenMode::kCreate);
+  if (!file) return std::unexpected(file.error());
+  const auto sync = [&] { return files.SyncDirectory(directory); };
+  Result<void> done = InOrder([&] { return files.Lock(*file); }, sync, work,
+                              [&] { return files.Remove(path); }, sync);
+  files.Close(*file);
+  return done;
+}
+
+// A directory that does not exist has no names.
+Result<std::vector<std::string>> NamesIn(FileSystem& files,
+                                         const std::string& directory) {
+  const Result<PathKind> kind = files.Kind(directory);
+  if (!kind) return std::unexpected(kind.error());
+  if (*kind == PathKind::kNothing) return std::vector<std::string>();
+  return files.List(directory);
+}
+
+Result<bool> HasLogFiles(FileSystem& files, DiskOptions disk) {
+  disk.create_in_empty_directory = true;
+  const Result<bool> is_new = durable::IsNewDisk(files, disk);
+  if (!is_new) return is_new;
+  return !*is_new;
+}
+
+Result<void> CheckHoldsNoData(FileSystem& files, const DiskOptions& disk) {
+  const Result<bool> unfinished =
+      IsMarked(files, disk, durable::kRestoreMarker);
+  if (!unfinished) return std::unexpected(unfinished.error());
+  if (*unfinished) return {};
+  const Result<bool> has_log = HasLogFiles(files, disk);
+  if (!has_log) return std::unexpected(has_log.error());
+  const auto names = NamesIn(files, disk.snapshot_directory);
+  if (!names) return std::unexpected(names.error());
+  // An identity shows that there is a log, perhaps on an unmounted volume.
+  const bool used = std::ranges::any_of(*names, [](const std::string& name) {
+    return name.ends_with(".snap") || name == durable::kIdentityFile;
+  });
+  if (!*has_log && !used) return {};
+  return Fail(
+      ErrorCode::kBadState,
+      fmt::format("{} holds data, which a restore never overwrites",
+                  *has_log ? disk.log_directory : disk.snapshot_directory));
+}
+
+Result<void> RemoveUnfinishedRestore(FileSystem& files,
+                                     const DiskOptions& disk) {
+  for (const std::string* const directory :
+       {&disk.log_directory, &disk.snapshot_directory}) {
+    const auto names = NamesIn(files, *directory);
+    if (!names) return std::unexpected(names.error());
+    for (const std::string& name : *names) {
+      const bool is_own = directory == &disk.log_directory
+                              ? name != durable::kLostAndFound
+                              : name.ends_with(".snap");
+      if (!is_own) continue;
+      Result<void> removed = files.Remove(durable::Join(*directory, name));
+      if (!removed) return removed;
+    }
+  }
+  return {};
+}
+
+// `origin` is equal on all members of the new cluster, and on no others.
+Result<void> SaveNewIdentity(FileSystem& files, const NewCluster& cluster,
+                             uint64_t origin) {
+  IdentityRecord record{.directory = DerivedId("directory", cluster.random)};
+  if (cluster.identity != IdentityMode::kOff) {
+    const uint64_t founders = HashOfFounders(
+        cluster.members, cluster.identity != IdentityMode::kExplicitClusterId);
+    record.founders = DerivedId("cluster", founders ^ origin);
+  }
+  if (cluster.identity == IdentityMode::kDerivedClusterId) {
+    record.cluster = record.founders;
+  }
+  return durable::ReplaceFile(files,
+                              IdentityPath(cluster.disk.snapshot_directory),
+                              EncodeIdentityRecord(record));
+}
+
+Snapshot FirstSnapshot(const NewCluster& cluster, EntryId end) {
+  Snapshot head{.index = end.index, .term = end.term};
+  for (const Peer& member : cluster.members) {
+    head.conf_state.voters.push_back(member.id);
+  }
+  std::ranges::sort(head.conf_state.voters);
+  return head;
+}
+
+Result<void> SaveState(FileSystem& files, const NewCluster& cluster,
+                       const Snapshot& head, StateMachine& machine) {
+  cluster.reset_members();
+  const StateMachine::Picture picture = machine.TakePicture();
+  return durable::SaveSnapshotOfAnySize(files, cluster.disk.snapshot_directory,
+                                        head, PiecesOf(picture));
+}
+
+// Makes the log continue after `head`, whose file is saved, and closes it.
+Result<void> RecordAndClose(durable::DiskHalves& log, const Snapshot& head) {
+  const HardState state = {.term = head.term, .commit = head.index};
+  durable::DiskWrite write = log.view.Prepare(
+      std::make_shared<const Snapshot>(head), {}, &state, /*waits=*/true);
+  write.snapshot_saved = true;
+  return InOrder([&] { return log.writer.Write(write); },
+                 [&] { return log.writer.Sync(); },
+                 [&] { return log.writer.Close(); });
+}
+
+DiskOptions WithLogNumber(DiskOptions disk, uint64_t random) {
+  if (disk.log.number == 0) disk.log.number = DerivedId("log", random);
+  return disk;
+}
+
+Result<void> CreateMember(FileSystem& files, const NewCluster& cluster,
+                          EntryId end, uint64_t origin, StateMachine& machine) {
+  const DiskOptions disk = WithLogNumber(cluster.disk, cluster.random);
+  end.term = std::max(end.term, kRestoredTermMin);
+  const Snapshot head = FirstSnapshot(cluster, end);
+  const auto write = [&]() -> Result<void> {
+    if (auto gone = RemoveUnfinishedRestore(files, disk); !gone) return gone;
+    Result<DiskStorage> storage = DiskStorage::Create(files, disk, {});
+    if (!storage) return std::unexpected(storage.error());
+    durable::DiskHalves log = std::move(*storage).Split(files);
+    Result<void> done =
+        InOrder([&] { return SaveState(files, cluster, head, machine); },
+                [&] { return SaveNewIdentity(files, cluster, origin); },
+                [&] { return RecordAndClose(log, head); });
+    if (!done) log.writer.Abandon();
+    return done;
+  };
+  return InOrder(
+      [&] { return CheckHoldsNoData(files, disk); },
+      [&] {
+        return durable::MakeSnapshotDirectory(files, disk.snapshot_directory);
+      },
+      [&] { return Marked(files, disk, durable::kRestoreMarker, write); });
+}
+
+struct Survivor {
+  DiskStorage storage;  // Open, and so locked.
+  LoadedState state;
+};
+
+Result<Survivor> LoadSurvivor(FileSystem& files, DiskOptions disk,
+                              const NewCluster& cluster,
+                              StateMachine& machine) {
+  RAFT_CHECK(cluster.members.size() == 1,
+             "a forced cluster has 1 member, not {}", cluster.members.size());
+  const Result<bool> has_log = HasMemberLog(files, disk);
+  if (!has_log) return std::unexpected(has_log.error());
+  const auto no_data =
+      Fail(ErrorCode::kBadState,
+           fmt::format("{} has no data for a new cluster", disk.log_directory));
+  if (!*has_log) return no_data;
+  disk.snapshot_chunk_bytes = durable::kUsualWriteBytes;
+  auto opened = durable::StartDisk(files, WithLogNumber(disk, cluster.random));
+  if (!opened) return std::unexpected(opened.error());
+  Result<LoadedState> state =
+      ReplayLog(files, opened->storage, disk.snapshot_directory,
+                cluster.members.front().id, machine);
+  if (state && state->last.index == 0) state = no_data;
+  if (state) return Survivor{std::move(opened->storage), *std::move(state)};
+  opened->storage.Abandon();
+  return std::unexpected(state.error());
+}
+
+}  // namespace
+
+Result<bool> HasMemberLog(FileSystem& files, const DiskOptions& disk) {
+  const Result<bool> unfinished =
+      IsMarked(files, disk, durable::kRestoreMarker);
+  if (!unfinished) return unfinished;
+  if (*unfinished) return false;
+  return HasLogFiles(files, disk);
+}
+
+Result<LoadedState> RestoreBackup(FileSystem& files, std::string_view backup,
+                                  const NewCluster& cluster,
+                                  StateMachine& machine) {
+  RAFT_CHECK(!cluster.members.empty(), "cannot restore {} without members",
+             backup);
+  Result<void> done = CheckHoldsNoData(files, cluster.disk);
+  if (!done) return std::unexpected(done.error());
+  Result<LoadedState> state = LoadSnapshotFile(files, backup, machine);
+  if (!state) return state;
+  const uint64_t origin = DerivedId(
+      fmt::format("backup {:x} {:x}", state->last.term, state->last.index),
+      state->checksum);
+  done = CreateMember(files, cluster, state->last, origin, machine);
+  if (!done) return std::unexpected(done.error());
+  return state;
+}
+
+// The new membership comes with a snapshot that follows the last entry, as if a
+// leader had sent it. No entry is rewritten.
+Result<LoadedState> ForceNewCluster(FileSystem& files,
+                                    const NewCluster& cluster,
+                                    StateMachine& machine) {
+  auto survivor = LoadSurvivor(files, cluster.disk, cluster, machine);
+  if (!survivor) return std::unexpected(survivor.error());
+  const Snapshot head =
+      FirstSnapshot(cluster, {.term = survivor->storage.hard_state().term + 1,
+                              .index = survivor->state.last.index + 1});
+  durable::DiskHalves log = std::move(survivor->storage).Split(files);
+  const auto commit = [&] {
+    return InOrder(
+        [&] { return SaveNewIdentity(files, cluster, cluster.random); },
+        [&] { return RecordAndClose(log, head); });
+  };
+  // A disk without room for the snapshot stays unmarked.
+  const Result<void> done = InOrder(
+      [&] { return SaveState(files, cluster, head, machine); },
+      [&] {
+        return Marked(files, cluster.disk, durable::kForceMarker, commit);
+      });
+  if (done) return survivor->state;
+  log.writer.Abandon();
+  return std::unexpected(done.error());
+}
+
+Result<LoadedState> ForceNewClusterFrom(FileSystem& files,
+                                        const DiskOptions& source,
+                                        const NewCluster& cluster,
+                                        StateMachine& machine) {
+  auto survivor = LoadSurvivor(files, source, cluster, machine);
+  if (!survivor) return std::unexpected(survivor.error());
+  const Result<void> done = CreateMember(files, cluster, survivor->state.last,
+                                         cluster.random, machine);
+  survivor->storage.Abandon();
+  if (!done) return std::unexpected(done.error());
+  return survivor->state;
+}
+
+}  // namespace raft

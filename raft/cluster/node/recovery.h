@@ -1,0 +1,65 @@
+// Creates a new cluster from a backup or from one surviving member
+// (docs/operations.md).
+//
+// These functions prepare a member's directories while no node runs on them.
+// DiskLog::Open and Node::Start then start the member as usual. After a crash,
+// the directories are unchanged, or finished, or marked: DiskLog refuses a
+// marked directory, and the same call finishes the work.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/cluster/node/replay.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/durable/disk_storage/disk_storage.h"
+#include "raft/durable/file_system/file_system.h"
+#include "raft/raw_node.h"
+
+namespace raft {
+
+// One member of the new cluster. The cluster has new ids, so its members and
+// those of the old cluster refuse each other.
+struct NewCluster {
+  durable::DiskOptions disk;
+  // The voters, as in NodeOptions::founders. At least one.
+  std::vector<Peer> members;
+  IdentityMode identity = IdentityMode::kChecked;  // As in NodeOptions.
+  // A fresh random number, from which the member's ids are derived.
+  uint64_t random = 0;
+  // Called after the state machine was loaded and before it is saved. A state
+  // machine that stores its members replaces them here.
+  std::function<void()> reset_members = [] {};
+};
+
+// Creates a member from the snapshot file `backup`, by way of `machine`, which
+// is new. Every member needs the same backup and `members`; others are refused
+// as peers. kBadState if the directories hold data, and kBadBytes if the backup
+// is damaged. Nothing is changed in either case.
+Result<LoadedState> RestoreBackup(durable::FileSystem& files,
+                                  std::string_view backup,
+                                  const NewCluster& cluster,
+                                  StateMachine& machine);
+
+// Makes the member in `cluster.disk` the only member of a new cluster. It keeps
+// every entry of its log, committed or not. Entries that only other members
+// have are lost. kBadState if there is no log. REQUIRES: one member.
+Result<LoadedState> ForceNewCluster(durable::FileSystem& files,
+                                    const NewCluster& cluster,
+                                    StateMachine& machine);
+// The same for the log in `source`, which stays usable. The new member is
+// created in `cluster.disk`, as by RestoreBackup.
+Result<LoadedState> ForceNewClusterFrom(durable::FileSystem& files,
+                                        const durable::DiskOptions& source,
+                                        const NewCluster& cluster,
+                                        StateMachine& machine);
+
+// True if `disk` has a log that is not part of an unfinished restore.
+Result<bool> HasMemberLog(durable::FileSystem& files,
+                          const durable::DiskOptions& disk);
+
+}  // namespace raft
