@@ -11,6 +11,7 @@
 #include "raft/durable/reserve/reserve_file_system.h"
 #include "raft/durable/reserve/start_with_reserve.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
+#include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/read_entries.h"
 
 namespace raft {
@@ -19,6 +20,9 @@ namespace {
 
 // How often an idle log looks at its disk, which other programs may fill.
 constexpr std::chrono::milliseconds kSpaceCheckInterval{100};
+
+constexpr uint64_t kSnapshotChunkBytes = 4 << 20;
+constexpr uint64_t kSnapshotChunkBytesMax = 64 << 20;
 
 // As RawNode::Bootstrap has it.
 durable::DiskBirth BirthOf(std::span<const Peer> founders) {
@@ -46,6 +50,13 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(durable::DiskOptions options,
                                                std::span<const Peer> founders,
                                                Executor& executor) {
   if (options.log.number == 0) options.log.number = executor.Random();
+  const uint64_t chunk_bytes =
+      options.snapshot_chunk_bytes.value_or(kSnapshotChunkBytes);
+  if (chunk_bytes == 0 || chunk_bytes > kSnapshotChunkBytesMax) {
+    return Fail(ErrorCode::kBadConfig,
+                "snapshot_chunk_bytes must be from 1 byte to 64 MiB");
+  }
+  options.snapshot_chunk_bytes = chunk_bytes;
   const auto reserve =
       std::make_shared<durable::DiskReserve>(make_files(), options);
   const auto with_reserve = [&] {
@@ -67,9 +78,33 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(durable::DiskOptions options,
     const Result<void> dropped = halves.writer.DropOlderSnapshots();
     if (!dropped) return std::unexpected(dropped.error());
   }
-  return std::unique_ptr<DiskLog>(new DiskLog(
+  std::unique_ptr<DiskLog> log(new DiskLog(
       std::move(files), options.snapshot_directory, std::move(halves),
       std::move(disk->warnings), *std::move(identity), executor));
+  const Result<void> opened = log->OpenStore(with_reserve(), chunk_bytes);
+  if (!opened) return std::unexpected(opened.error());
+  return log;
+}
+
+Result<void> DiskLog::OpenStore(std::unique_ptr<durable::FileSystem> files,
+                                uint64_t chunk_bytes) {
+  store_ = std::make_unique<SnapshotStore>(
+      std::move(files), snapshot_directory_, chunk_bytes, reader_);
+  const SnapshotPtr first = *view_.Snapshot();
+  if (first->index == 0 || !first->data.empty()) return {};
+  const EntryId end = {.term = first->term, .index = first->index};
+  const Result<SnapshotFilePtr> file = store_->Open(end);
+  if (!file) return std::unexpected(file.error());
+  files_.reserve->Installed(end.index, (*file)->size());
+  low_on_space_ = files_.reserve->Refill();
+  view_.LoadFirstBy([this, end] { return store_->Load(end); });
+  return {};
+}
+
+SnapshotStore* DiskLog::StreamSnapshots() {
+  streams_ = true;
+  view_.LoadFirstBy(nullptr);
+  return store_.get();
 }
 
 DiskLog::DiskLog(Files files, std::string snapshot_directory,
@@ -121,15 +156,34 @@ Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
       view_.Prepare(snapshot, entries, hard_state, waits);
   view_.Show(write);
   if (write.snapshot != nullptr) view_.Borrow(write.snapshot);
-  append_.Post([this, write = std::move(write)]() mutable {
+  const std::optional<uint64_t> received_bytes =
+      write.snapshot == nullptr ? std::nullopt
+                                : store_->AcceptedBytes(*write.snapshot);
+  append_.Post([this, received_bytes, write = std::move(write)]() mutable {
     if (write.snapshot != nullptr) {
-      files_.reserve->Installed(*write.snapshot);
+      if (received_bytes) AdoptReceived(write);
+      files_.reserve->Installed(
+          write.snapshot->index,
+          received_bytes.value_or(write.snapshot->data.size()));
       CheckSpace();
     }
     files_.reserve->Logged(write.entries);
     appender_.Add(std::move(write));
   });
   return {};
+}
+
+// A start removes the file unless the log has recorded it by then.
+void DiskLog::AdoptReceived(durable::DiskWrite& write) {
+  write.snapshot_saved = true;
+  if (append_failure_ || appender_.writer().failure()) return;
+  const EntryId end = {.term = write.snapshot->term,
+                       .index = write.snapshot->index};
+  Result<void> renamed = files_.writer->Rename(
+      durable::Join(snapshot_directory_, durable::ReceivedFileName(end)),
+      durable::Join(snapshot_directory_, durable::SnapshotFileName(end)));
+  if (renamed) renamed = files_.writer->SyncDirectory(snapshot_directory_);
+  if (!renamed) write.failure = renamed.error();
 }
 
 void DiskLog::Answer(durable::DiskAnswer answer) {
@@ -182,10 +236,28 @@ Result<void> DiskLog::SaveIdentity(std::string bytes) {
   return {};
 }
 
+// A snapshot of more than one chunk comes without its data.
+Result<SnapshotPtr> DiskLog::LoadToSend(EntryId end) {
+  if (!streams_) {
+    return durable::LoadSnapshot(*files_.reader, snapshot_directory_, end);
+  }
+  const Result<SnapshotFilePtr> file = store_->Open(end);
+  if (!file) return std::unexpected(file.error());
+  raft::Snapshot snapshot = (*file)->head();
+  if (snapshot.index != end.index || snapshot.term != end.term) {
+    return store_->Load(end);  // Which reports the damage.
+  }
+  if ((*file)->size() <= store_->chunk_bytes()) {
+    const Result<std::string_view> data = (*file)->Next();
+    if (!data) return std::unexpected(data.error());
+    snapshot.data = Payload(*data);
+  }
+  return std::make_shared<const Snapshot>(std::move(snapshot));
+}
+
 void DiskLog::ReadSnapshot(EntryId end) {
   reader_.Post([this, end] {
-    auto snapshot =
-        durable::LoadSnapshot(*files_.reader, snapshot_directory_, end);
+    auto snapshot = LoadToSend(end);
     loop_->Post([this, end, snapshot = std::move(snapshot)] {
       const Result<void> taken = view_.TakeSnapshot(end, snapshot);
       if (!taken) written_(std::unexpected(taken.error()));

@@ -16,6 +16,7 @@
 #include "raft/cluster/node/executor.h"
 #include "raft/cluster/node/lean_view.h"
 #include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/snapshot_store.h"
 #include "raft/cluster/node/worker.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/durable/disk_storage/disk_appender.h"
@@ -66,6 +67,7 @@ class DiskLog : public LogStore {
   Result<SnapshotPtr> Save(Snapshot head,
                            const StateMachine::Pieces& data) override;
   void Compact(const SnapshotPtr& snapshot, uint64_t keep) override;
+  SnapshotStore* StreamSnapshots() override;
   bool low_on_space() const override { return low_on_space_; }
   bool keeps_identity() const override { return true; }
   std::optional<std::string> identity() const override { return identity_; }
@@ -87,7 +89,13 @@ class DiskLog : public LogStore {
   DiskLog(Files files, std::string snapshot_directory,
           durable::DiskHalves halves, std::vector<std::string> warnings,
           std::optional<std::string> identity, Executor& executor);
+  Result<void> OpenStore(std::unique_ptr<durable::FileSystem> files,
+                         uint64_t chunk_bytes);
   void ReadSnapshot(EntryId end);
+  // In the reader thread.
+  Result<SnapshotPtr> LoadToSend(EntryId end);
+  // In the append thread: gives a received file its name.
+  void AdoptReceived(durable::DiskWrite& write);
   // In the append thread.
   void Answer(durable::DiskAnswer answer);
   // In the append thread: refills the reserve and sets `low_on_space_`.
@@ -115,6 +123,8 @@ class DiskLog : public LogStore {
   Index applied_ = 0;                             // The loop's.
   // The append thread's: DropKeptLog would forget entries.
   bool may_drop_kept_log_ = false;
+  std::unique_ptr<SnapshotStore> store_;
+  bool streams_ = false;  // StreamSnapshots was called.
   Worker append_;
   Worker reader_;
 };

@@ -13,6 +13,16 @@ struct LogLoad {
   // About the size of the entries that are in the log but not applied yet.
   uint64_t unapplied_bytes = 0;
   bool low_on_space = false;  // See LogStore::low_on_space.
+  // True if NodeOptions::snapshot_bytes_max does not apply.
+  bool large_snapshots = false;
+};
+
+// Since the node started.
+struct SnapshotCounts {
+  uint64_t saved = 0;
+  uint64_t failed = 0;    // Could not be saved.
+  uint64_t sent = 0;      // Attempts, successful or not.
+  uint64_t received = 0;  // Installed from a leader.
 };
 
 // What anybody may know of a node at any time; a little behind.
@@ -31,6 +41,10 @@ struct Glance {
   // refused; else empty.
   std::string complaint;
   LogLoad load = {};
+  Index last = 0;               // The last entry in the log.
+  uint64_t log_bytes = 0;       // About the size of the entries in the log.
+  uint64_t snapshot_bytes = 0;  // Of the newest snapshot's data.
+  SnapshotCounts snapshot_counts = {};
 };
 
 }  // namespace raft

@@ -78,6 +78,10 @@ class IdentityKeeper : public IdentityGate {
   // The recent refusals, as one line; empty if there are none.
   std::string Refusals() const;
   IdentityStatus Status() const;
+  // True if ids are exchanged, and member `id`, or every member, is known to
+  // have at least kPeerVersion.
+  bool HasAnnounced(NodeId id) const;
+  bool AllAnnounced() const;
 
  private:
   // What a peer has sent last.

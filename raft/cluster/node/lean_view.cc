@@ -18,6 +18,12 @@ EntryId LeanView::end() const {
 Result<SnapshotPtr> LeanView::Snapshot() const {
   const SnapshotPtr shown = *DiskView::Snapshot();
   if (shown->index == 0) return shown;
+  if (load_first_ && kept_ != nullptr && kept_->index == shown->index) {
+    Result<SnapshotPtr> loaded = load_first_();
+    if (!loaded) return loaded;
+    lent_ = kept_ = *std::move(loaded);
+  }
+  load_first_ = nullptr;
   const SnapshotPtr whole = lent_.lock();
   if (whole != nullptr && whole->index == shown->index) {
     given_ = true;

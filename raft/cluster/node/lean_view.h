@@ -1,6 +1,7 @@
 // LeanView: what a node reads of its disk, without the data of its snapshot.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -29,6 +30,12 @@ class LeanView : public durable::DiskView {
   // is wanted.
   Result<SnapshotPtr> Snapshot() const override;
 
+  // The snapshot that the view began with has no data: the first call of
+  // Snapshot gets it from `load`. Null: it is shown as it is.
+  void LoadFirstBy(std::function<Result<SnapshotPtr>()> load) {
+    load_first_ = std::move(load);
+  }
+
   // The snapshot that is shown is `whole`, which is in memory as long as
   // somebody else holds it: the appender does until its file is there. Before
   // that nothing is to be read there, whoever wanted the one before it.
@@ -48,8 +55,9 @@ class LeanView : public durable::DiskView {
  private:
   EntryId end() const;
 
-  SnapshotPtr kept_;                         // For who will ask.
-  std::weak_ptr<const raft::Snapshot> lent_;  // Whoever has it.
+  mutable std::function<Result<SnapshotPtr>()> load_first_;
+  mutable SnapshotPtr kept_;                          // For who will ask.
+  mutable std::weak_ptr<const raft::Snapshot> lent_;  // Whoever has it.
   mutable bool given_ = false;               // Somebody has asked for kept_.
   mutable bool wanted_ = false;
   bool being_read_ = false;

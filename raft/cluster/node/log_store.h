@@ -18,6 +18,8 @@
 
 namespace raft {
 
+class SnapshotStore;
+
 // Called from the node's loop, except where it says otherwise, and never waits
 // there for a disk.
 class LogStore {
@@ -52,6 +54,12 @@ class LogStore {
   // Shows what Save has returned, and forgets the log up to its end but for the
   // last `keep` entries. Does nothing if there is a newer one.
   virtual void Compact(const SnapshotPtr& snapshot, uint64_t keep) = 0;
+
+  // Called before Start, perhaps repeatedly. A store that keeps snapshots in
+  // files may return access to them. From then on view() shows a large snapshot
+  // without its data, and Write gets a received one without. A wrapper forwards
+  // this call.
+  virtual SnapshotStore* StreamSnapshots() { return nullptr; }
 
   // True while the disk is nearly full. The node then compacts as early and as
   // far as it can, and NodeOptions::admit should refuse what can wait.

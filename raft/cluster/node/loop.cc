@@ -36,7 +36,7 @@ void Loop::Begin() {
   if (!snapshot) {
     Halt(snapshot.error());
   } else if ((*snapshot)->index > 0) {
-    Restore(*snapshot);
+    RestoreAtStart(*snapshot);
   }
 }
 
@@ -122,10 +122,15 @@ void Loop::Tick(uint64_t missed) {
   calls_.Expire(now_);
   EndSupersededCalls();
   identity_.Tick();
+  sender_.Tick();
+  receiver_.Tick();
   AskAgain();
 }
 
 void Loop::Deliver(Message&& message) {
+  if (!ended_ && message.to == core().id() && TakeTransferMessage(message)) {
+    return;
+  }
   // What a node says only to itself nobody else has to say: an acknowledgement
   // of its own stands for a write that is durable.
   if (ended_ || message.to != core().id() || message.from == core().id() ||
@@ -152,7 +157,8 @@ void Loop::Deliver(Message&& message) {
 LogLoad Loop::Load() const {
   return {.unapplied_bytes =
               unapplied_sizes_.BytesAfter(driver_.applied()) + proposed_bytes_,
-          .low_on_space = log_.low_on_space()};
+          .low_on_space = log_.low_on_space(),
+          .large_snapshots = AllowsLargeSnapshots()};
 }
 
 Result<void> Loop::Admit(const Payload& command) {
@@ -167,7 +173,7 @@ void Loop::Unreachable(NodeId id) {
 }
 
 void Loop::SnapshotEnded(NodeId id, bool arrived) {
-  if (ended_) return;
+  if (ended_ || sender_.OnSent(id, arrived)) return;
   driver_.node().ReportSnapshot(
       id, arrived ? SnapshotStatus::kFinished : SnapshotStatus::kFailed);
 }
@@ -302,7 +308,7 @@ void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
 }
 
 void Loop::EndTransfers() {
-  std::erase_if(transfers_, [this](const Handover& transfer) {
+  std::erase_if(transfers_, [this](const loop_state::Handover& transfer) {
     if (core().lead() == transfer.to) {
       calls_.Give(transfer.call,
                   {.outcome = Outcome::kApplied, .place = {core().term(), 0}});
@@ -344,10 +350,16 @@ void Loop::Publish() {
   glance.snapshot = snapshot_;
   glance.first = log_.view().FirstIndex();
   glance.stopped = ended_;
-  glance.complaint = complaint_;
+  glance.last = log_.view().LastIndex();
+  glance.log_bytes = applied_sizes_.BytesAfter(glance.first - 1) +
+                     unapplied_sizes_.BytesAfter(glance.applied);
+  glance.snapshot_bytes = snapshot_bytes_;
+  glance.snapshot_counts = snapshot_counts_;
+  glance.complaint =
+      complaint_.empty() && !ended_ ? sender_.error() : complaint_;
   if (const std::string refusals = identity_.Refusals();
       !refusals.empty() && !ended_) {
-    glance.complaint += (complaint_.empty() ? "" : "; ") + refusals;
+    glance.complaint += (glance.complaint.empty() ? "" : "; ") + refusals;
   }
   if (!ended_) glance.load = Load();
   RAFT_CHECK(glance.applied <= glance.commit,

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <span>
@@ -17,12 +18,14 @@
 #include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/log_sizes.h"
 #include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
 #include "raft/cluster/node/proposal_batcher.h"
 #include "raft/cluster/node/reply.h"
 #include "raft/cluster/node/save_picture.h"
-#include "raft/cluster/node/worker.h"
+#include "raft/cluster/node/snapshot_receiver.h"
+#include "raft/cluster/node/snapshot_sender.h"
 #include "raft/cluster/node/workers.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/driver.h"
@@ -67,6 +70,7 @@ class Loop : private Effects {
   void Read(std::string question, uint64_t ticks, Reply reply);
   void ReadLocally(std::string question, uint64_t ticks, Reply reply);
   void Transfer(NodeId to, uint64_t ticks, Reply reply);
+  void Capture(std::shared_ptr<PictureAt> state, uint64_t ticks, Reply reply);
   Result<Status> GetStatus() const;
 
   Glance GetGlance() const;
@@ -75,12 +79,8 @@ class Loop : private Effects {
   void RunBatch(bool early);
 
  private:
-  using Question = std::pair<CallId, std::string>;
-  // Reads that were asked for together, and wait for one confirmation.
-  struct Reads {
-    std::vector<Question> questions;
-    uint64_t asked = 0;  // When, in ticks.
-  };
+  using Question = loop_state::Question;
+  using Reads = loop_state::Reads;
 
   Result<void> Write(const SnapshotPtr& snapshot,
                      std::span<const Entry> entries,
@@ -120,11 +120,16 @@ class Loop : private Effects {
   bool ChangeMustWait() const;
   void HandOut();
   void Applied(const Batch& batch, Result<std::vector<std::string>> answers);
-  void Restore(const SnapshotPtr& snapshot);
+  void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
   bool IsSnapshotDue() const;
   void MakeSnapshot();
   void Saved(const Result<SavedSnapshot>& saved);
   uint64_t LogToKeep(Index end) const;
+  // loop_snapshots.cc
+  TransferContext MakeTransferContext();
+  bool TakeTransferMessage(const Message& message);
+  bool AllowsLargeSnapshots() const;
+  void RestoreAtStart(const SnapshotPtr& snapshot);
 
   void EndTransfers();
   void Publish();
@@ -156,19 +161,8 @@ class Loop : private Effects {
   NodeId asked_of_ = kNone;  // The leader then.
   size_t asked_while_behind_ = 0;  // Since the state machine last advanced.
 
-  struct Handover {
-    NodeId to = kNone;
-    CallId call = 0;
-  };
-  std::vector<Handover> transfers_;
-
-  // What the core forgets of a peer, at each check of the quorum and when a
-  // snapshot has arrived, though the peer is still catching up.
-  struct Contact {
-    uint64_t awaited_until = 0;  // In ticks: it was heard from lately.
-    Index snapshot = 0;          // The end of the last one that it was sent.
-  };
-  std::map<NodeId, Contact> contacts_;
+  std::vector<loop_state::Handover> transfers_;
+  std::map<NodeId, loop_state::Contact> contacts_;
 
   size_t batches_out_ = 0;                  // What the apply thread has, and
   size_t restoring_ = 0;                    // snapshots among it.
@@ -188,6 +182,11 @@ class Loop : private Effects {
   Index tried_ = 0;               // Where the last one was begun.
   uint64_t tried_tick_ = 0;       // When it was begun.
   uint64_t snapshot_bytes_ = 0;   // Of the newest one's data.
+  SnapshotCounts snapshot_counts_;
+  SnapshotStore* const store_ = log_.StreamSnapshots();  // May be null.
+  SnapshotSender sender_{MakeTransferContext(), options_.snapshot_bytes_max};
+  SnapshotReceiver receiver_{MakeTransferContext()};
+  std::map<CallId, std::shared_ptr<PictureAt>> captures_;  // In `answerable_`.
   std::string complaint_;
   std::optional<Error> write_failure_;
 

@@ -118,21 +118,24 @@ void Loop::Applied(const Batch& batch,
 }
 
 void Loop::Install(const Snapshot& snapshot) {
-  Restore(std::make_shared<const Snapshot>(snapshot));
+  ++snapshot_counts_.received;
+  Restore(std::make_shared<const Snapshot>(snapshot),
+          store_ == nullptr ? nullptr : store_->TakeAccepted(snapshot.index));
 }
 
-void Loop::Restore(const SnapshotPtr& snapshot) {
+// `file`, unless it is null, has the data.
+void Loop::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
   RAFT_CHECK(snapshot->index > snapshot_,
              "the snapshot at index {} is not newer than the one at {}",
              snapshot->index, snapshot_);
   snapshot_ = snapshot->index;
-  snapshot_bytes_ = snapshot->data.size();
+  snapshot_bytes_ = file == nullptr ? snapshot->data.size() : file->size();
   applied_sizes_.DropThrough(snapshot_);
   identity_.SetMembers(snapshot->conf_state, snapshot_);
   ++restoring_;
   calls_.SkipTo(snapshot->index);
-  workers_.apply.Post([this, snapshot] {
-    auto restored = applier_.Install(*snapshot);
+  workers_.apply.Post([this, snapshot, file = std::move(file)] {
+    auto restored = applier_.Install(*snapshot, file.get());
     workers_.loop.Post([this, restored = std::move(restored)] {
       RAFT_CHECK(restoring_ > 0, "restore completed with no snapshot pending");
       --restoring_;
@@ -157,6 +160,11 @@ void Loop::Send(Message&& message) {
   if (options_.watcher != nullptr) options_.watcher->Said(message);
   if (message.type == MessageType::kSnap) {
     message.context = Payload(identity_.SnapshotContext());
+    ++snapshot_counts_.sent;
+    if (store_ != nullptr && message.snapshot->data.empty()) {
+      const bool chunked = identity_.HasAnnounced(message.to);
+      return sender_.Send(std::move(message), chunked);
+    }
   }
   if (message.type == MessageType::kProp) MarkForwarded(message);
   transport_.Send(std::move(message));
@@ -199,12 +207,14 @@ void Loop::MakeSnapshot() {
   making_wanted_ = std::exchange(snapshot_wanted_, false);
   tried_ = applied;
   tried_tick_ = now_;
-  workers_.apply.Post([this] {
+  const uint64_t bytes_max =
+      AllowsLargeSnapshots() ? kUnlimited : options_.snapshot_bytes_max;
+  workers_.apply.Post([this, bytes_max] {
     if (applier_.failed()) return;
     PictureAt taken = applier_.TakePicture();
     workers_.loop.Post([this] { taking_picture_ = false; });
-    workers_.pictures.Post([this, taken = std::move(taken)] {
-      auto saved = SavePicture(log_, taken, options_.snapshot_bytes_max);
+    workers_.pictures.Post([this, bytes_max, taken = std::move(taken)] {
+      auto saved = SavePicture(log_, taken, bytes_max);
       workers_.loop.Post([this, saved = std::move(saved)] { Saved(saved); });
     });
   });
@@ -218,6 +228,7 @@ void Loop::Saved(const Result<SavedSnapshot>& saved) {
   if (!ended_) SaveIdentity();
   if (ended_) return;
   complaint_ = saved ? "" : saved.error().Text();
+  ++(saved ? snapshot_counts_.saved : snapshot_counts_.failed);
   // The leader's snapshot has overtaken this one. The log removes its file.
   if (saved && saved->snapshot->index < snapshot_) {
     log_.Compact(saved->snapshot, kUnlimited);

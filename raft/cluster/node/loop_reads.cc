@@ -37,6 +37,8 @@ void Loop::AskForReads() {
 // is lost. To ask again, in the same name, is safe: whichever answer comes was
 // made after the reads began.
 void Loop::AskAgain() {
+  std::erase_if(captures_,
+                [this](const auto& one) { return !calls_.Has(one.first); });
   const bool other = core().lead() != asked_of_;
   asked_of_ = core().lead();
   const auto expired = [this](const Question& question) {
@@ -73,13 +75,18 @@ void Loop::Read(const Payload& context) {
 void Loop::Query() {
   if (querying_ || answerable_.empty()) return;
   querying_ = true;
-  workers_.apply.Post([this, questions = std::exchange(answerable_, {})] {
+  workers_.apply.Post([this, questions = std::exchange(answerable_, {}),
+                       captures = std::exchange(captures_, {})] {
     if (applier_.failed()) return;
     std::vector<std::pair<CallId, Answer>> answers;
     for (const auto& [call, question] : questions) {
-      answers.emplace_back(call, Answer{.outcome = Outcome::kApplied,
-                                        .place = applier_.place(),
-                                        .value = applier_.Query(question)});
+      Answer answer = {.outcome = Outcome::kApplied, .place = applier_.place()};
+      if (const auto capture = captures.find(call); capture != captures.end()) {
+        *capture->second = applier_.TakePicture();
+      } else {
+        answer.value = applier_.Query(question);
+      }
+      answers.emplace_back(call, std::move(answer));
     }
     workers_.loop.Post([this, answers = std::move(answers)]() mutable {
       querying_ = false;

@@ -107,6 +107,7 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
   }
   FitToTransport(options, transport.limits());
   if (options.old_changes) options.identity = IdentityMode::kOff;
+  log->StreamSnapshots();  // Before anything asks for the snapshot.
   if (options.watcher != nullptr) {
     options.watcher->Began(log->view());
   }

@@ -23,6 +23,7 @@
 #include "raft/base/error.h"
 #include "raft/base/move_only_function.h"
 #include "raft/cluster/node/answer.h"
+#include "raft/cluster/node/applier.h"
 #include "raft/cluster/node/clock.h"
 #include "raft/cluster/node/exceptions.h"
 #include "raft/cluster/node/executor.h"
@@ -85,6 +86,10 @@ class Node : private Receiver {
   // Hands the leadership over; applied when this node sees `to` lead.
   void Transfer(NodeId to, uint64_t ticks, Done done);
   Answer Transfer(NodeId to, uint64_t ticks);
+  // Captures this node's state as it is, for a backup (recovery.h). After a
+  // Read, it includes all that the read has seen. `done` is called as a Done
+  // is, with kUnavailable if the call fails or nothing is applied yet.
+  void Capture(uint64_t ticks, std::function<void(Result<PictureAt>)> done);
 
   // All that the node knows, after all that was handed to it before. Waits for
   // the loop only. kStopped.

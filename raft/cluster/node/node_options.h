@@ -97,7 +97,8 @@ struct NodeOptions {
   // one is as large as that snapshot, and has at least this many bytes.
   uint64_t snapshot_log_bytes_min = 16 << 20;
   // A larger snapshot is not made: the log stays, and Glance::complaint reports
-  // it.
+  // it. There is no limit if the state machine restores in pieces, the log is a
+  // DiskLog, and every member has announced version 0.4.0 or later.
   uint64_t snapshot_bytes_max = kSnapshotDataBytesMax;
   // The bounds in bytes that go with `log_kept` and `log_kept_max`. The second
   // grows to twice the snapshot's size, so that a peer can receive a snapshot

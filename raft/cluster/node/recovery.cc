@@ -221,6 +221,14 @@ Result<Survivor> LoadSurvivor(FileSystem& files, DiskOptions disk,
 
 }  // namespace
 
+Result<void> WriteBackup(const PictureAt& state, const StateMachine::Put& put) {
+  const durable::Pieces data = PiecesOf(state.picture);
+  const Result<durable::Pieces> file =
+      durable::SnapshotFileOf(HeadOf(state), data);
+  if (!file) return std::unexpected(file.error());
+  return (*file)(put);
+}
+
 Result<bool> HasMemberLog(FileSystem& files, const DiskOptions& disk) {
   const Result<bool> unfinished =
       IsMarked(files, disk, durable::kRestoreMarker);

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/applier.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/replay.h"
 #include "raft/cluster/state_machine.h"
@@ -21,6 +22,11 @@
 #include "raft/raw_node.h"
 
 namespace raft {
+
+// Hands `put` a backup of `state`, which Node::Capture has returned. A backup
+// is a snapshot file. The state is read once for its checksum before the first
+// call, so this takes long: do not call it in the node's loop.
+Result<void> WriteBackup(const PictureAt& state, const StateMachine::Put& put);
 
 // One member of the new cluster. The cluster has new ids, so its members and
 // those of the old cluster refuse each other.

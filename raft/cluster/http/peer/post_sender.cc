@@ -31,8 +31,8 @@ void PostSender::Send(const Message& message) {
   sending_ = true;
   const PeerTimes& times = context_.options.times;
   const bool snapshot = message.type == MessageType::kSnap;
-  // A snapshot is too dear to find an old connection closed.
-  if (client_ == nullptr || snapshot) {
+  // A snapshot is too dear to find an old connection closed. A chunk is not.
+  if (client_ == nullptr || message.snapshot != nullptr) {
     client_ = std::make_unique<Client>(
         context_.loop, address_,
         ClientOptions{.tls = context_.options.tls, .progress = times.progress});

@@ -1,0 +1,48 @@
+// SnapshotReceiver: assembles a snapshot file from a leader's chunks.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "raft/base/error.h"
+#include "raft/base/payload.h"
+#include "raft/cluster/node/snapshot_chunk.h"
+#include "raft/cluster/node/snapshot_store.h"
+
+namespace raft {
+
+// Belongs to the node's loop. It receives one file at a time. Once that file is
+// synced and verified, the core gets the snapshot, without its data.
+class SnapshotReceiver {
+ public:
+  explicit SnapshotReceiver(TransferContext context)
+      : context_(std::move(context)) {}
+
+  // `message_context` is the context of the chunk's message.
+  void OnChunk(const SnapshotChunk& chunk, const Payload& message_context);
+  void Tick();
+
+ private:
+  struct Transfer {
+    SnapshotTransferId id;
+    Payload message_context;
+    uint64_t written_bytes = 0;
+    uint64_t reply_offset = 0;  // Of the last chunk that came.
+    bool writing = false;       // The reply follows when that ends.
+    uint64_t idle_ticks = 0;
+  };
+
+  void Write(Transfer& transfer, const SnapshotChunk& chunk);
+  // `file` is null unless the last chunk was written.
+  void Written(Result<SnapshotFilePtr> file);
+  bool Deliver(const Transfer& transfer, const Snapshot& head) const;
+  void Reply(const SnapshotTransferId& id, uint64_t offset,
+             ChunkReply::Kind kind, uint64_t next_offset = 0) const;
+  void Discard();
+
+  const TransferContext context_;
+  std::optional<Transfer> transfer_;
+};
+
+}  // namespace raft
