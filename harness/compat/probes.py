@@ -172,6 +172,13 @@ def of_response(response: Response) -> set[str]:
             *facts.of_text(text)}
 
 
+def start_learner(cluster: Cluster, member: int) -> None:
+    """Only a learner that has caught up is promoted."""
+    cluster.add_ports(member)
+    cluster.launch(member)
+    cluster.catch_up(member)
+
+
 def service(programs: Programs, folder: pathlib.Path) -> Facts:
     found = {}
     # A pause of a busy machine must not move the leader between two requests.
@@ -188,10 +195,14 @@ def service(programs: Programs, folder: pathlib.Path) -> Facts:
         found["DELETE /-/members/3 at a follower"] = of_response(
             cluster.request(2, "DELETE", b"/-/members/3"))
         for method, target, body, *headers in REQUESTS:
+            if target.endswith("/promote"):
+                start_learner(cluster, 5)
             found[" ".join((method, target[:40], *headers))] = of_response(
                 cluster.request(1, method, target.encode("latin-1"),
                                 body.encode("latin-1"), headers))
         for number, call in enumerate(KV_CALLS, 1):
+            if call.startswith("promote"):
+                start_learner(cluster, 7)
             found[f"kv {call} (call {number})"] = facts.of_result(programs.run(
                 "kv", "--servers", f"http://127.0.0.1:{cluster.ports[1]}",
                 *call.split()))

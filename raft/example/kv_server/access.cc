@@ -20,6 +20,7 @@ bool IsOpenToAll(Call::Kind kind) {
     case Call::Kind::kMetrics:
     case Call::Kind::kPage:
     case Call::Kind::kIdentity:
+    case Call::Kind::kHash:
       return true;
     default:
       return false;

@@ -243,8 +243,11 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
                          bool compatible) {
   const Query query = QueryOf(request);
   const bool puts = request.method == "PUT";
-  if (const auto unknown =
-          puts ? UnknownIn(query, {"learner"}) : UnknownIn(query, {})) {
+  const bool may_force =
+      path.ends_with("/promote") || path.ends_with("/address");
+  if (const auto unknown = may_force ? UnknownIn(query, {"force"})
+                           : puts    ? UnknownIn(query, {"learner"})
+                                     : UnknownIn(query, {})) {
     return Refuse(400, fmt::format("unknown parameter {}", *unknown));
   }
   if (path.empty()) {
@@ -271,11 +274,40 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
     call.kind = Kind::kTransfer;
   } else if (verb == "promote") {
     call.kind = Kind::kPromote;
+  } else if (verb == "address") {
+    call.kind = Kind::kUpdate;
   } else {
-    return Refuse(404, "unknown member action: expected promote or lead");
+    return Refuse(404,
+                  "unknown member action: expected promote, lead or address");
+  }
+  if (const auto force = query.find("force"); force != query.end()) {
+    call.force = force->second.empty() || force->second == "true";
+    if (!call.force && force->second != "false") {
+      return Refuse(400, "force must be true, false or without a value");
+    }
+  }
+  if (compatible && call.kind == Kind::kUpdate) {
+    return Refuse(422, "--compat=raftexample does not support address updates");
   }
   if (compatible && (call.learner || call.kind == Kind::kPromote)) {
     return Refuse(422, "--compat=raftexample does not support learners");
+  }
+  return call;
+}
+
+// `kind` is kBackup or kHash.
+CallOrRefusal StateCall(const Request& request, Kind kind) {
+  if (!request.IsRead()) return WrongMethod("GET, HEAD");
+  const Query query = QueryOf(request);
+  if (const auto unknown =
+          UnknownIn(query, {kind == Kind::kBackup ? "level" : "index"})) {
+    return Refuse(400, fmt::format("unknown parameter {}", *unknown));
+  }
+  Call call{.kind = kind};
+  if (auto refusal = AddLevel(query, call)) return std::unexpected(*refusal);
+  if (const auto index = query.find("index"); index != query.end()) {
+    call.index = NumberFrom(index->second);
+    if (!call.index) return Refuse(400, "index must be a number");
   }
   return call;
 }
@@ -308,6 +340,8 @@ CallOrRefusal CallFrom(const Request& request, bool compatible) {
   if (path.starts_with("/-/members/")) {
     return MemberCall(request, path.substr(11), compatible);
   }
+  if (path == "/-/backup") return StateCall(request, Kind::kBackup);
+  if (path == "/-/hash") return StateCall(request, Kind::kHash);
   if (path.starts_with("/-/")) {
     constexpr std::array<std::pair<std::string_view, Kind>, 6> kPages = {{
         {"", Kind::kPage},
@@ -349,7 +383,7 @@ CallOrRefusal WithBody(Call call, std::string_view body, bool compatible) {
     }
     return call;
   }
-  if (call.kind != Kind::kAdd) return call;
+  if (call.kind != Kind::kAdd && call.kind != Kind::kUpdate) return call;
   const auto address = raft::http::ParseAddress(body);
   if (!address) return Refuse(400, address.error().Text());
   call.address = body;

@@ -13,6 +13,8 @@
 //   GET /-/members
 //   PUT /-/members/ID            its address as the body; ?learner
 //   DELETE /-/members/ID         POST /-/members/ID/promote, or .../lead
+//   POST /-/members/ID/address   its new address as the body
+//   GET /-/backup /-/hash        see docs/operations.md
 //   GET /-/ /-/status /-/livez /-/readyz /-/metrics /-/identity
 // HEAD works wherever GET does.
 // PUT /KEY takes conditions and sessions, too. The sessions of the last 10,000
@@ -21,6 +23,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -49,6 +52,9 @@ struct Call {
     kMetrics,
     kPage,
     kIdentity,
+    kUpdate,
+    kBackup,
+    kHash,
   };
   enum class Level : uint8_t { kLinearizable, kLease, kStale };
 
@@ -61,11 +67,13 @@ struct Call {
   raft::NodeId member = raft::kNone;
   bool old = false;          // Came through raftexample's interface.
   bool learner = false;      // kAdd.
-  std::string address = {};  // kAdd.
+  std::string address = {};  // kAdd, kUpdate.
   // kGet and kWrite: the key is spelled in another than the canonical way.
   bool resolves = false;
   // kGet and kWrite: those that `command` cannot express.
   Conditions conditions = {};
+  bool force = false;                     // kPromote, kUpdate.
+  std::optional<raft::Index> index = {};  // kHash; nothing: the last applied.
 };
 
 // Refused requests are an answer that says what is wrong with them.

@@ -19,8 +19,10 @@ std::string ClashOfAdding(const Call& call, const Report& report) {
   for (const auto& [id, member] : report.members.there) {
     if (member.peers.empty()) continue;
     if ((id == call.member) != (member.peers == call.address)) {
-      return fmt::format("member {} already has the address {}", id,
-                         member.peers);
+      return fmt::format(
+          "member {0} already has the address {1}; 'kv update {0} URL' changes "
+          "it",
+          id, member.peers);
     }
   }
   const bool votes = report.status.configuration.voters.Contains(call.member);
@@ -44,6 +46,41 @@ std::string QuorumLostBy(const Call& call, const Report& report) {
       quorum, voters, reached);
 }
 
+std::string WhyNotPromoted(const Call& call, const Report& report) {
+  const bool is_learner =
+      report.members.there.contains(call.member) &&
+      !report.status.configuration.voters.Contains(call.member);
+  if (!is_learner || call.force || Reaches(report, call.member)) return {};
+  const raft::Progress* const progress =
+      report.status.progress.Find(call.member);
+  return fmt::format(
+      "learner {} has not caught up: it has {} of {} entries; wait, or use "
+      "'kv promote --force'",
+      call.member, progress == nullptr ? 0 : progress->match,
+      report.status.hard_state.commit);
+}
+
+// The new address may be wrong, so the other voters must be a quorum.
+std::string WhyNotUpdated(const Call& call, const Report& report) {
+  if (call.force) return {};
+  for (const auto& [id, member] : report.members.there) {
+    if (member.peers != call.address) continue;
+    if (id == call.member) return {};
+    return fmt::format("member {} already has the address {}", id,
+                       member.peers);
+  }
+  const raft::IdList voters = report.status.configuration.voters.All();
+  size_t reached = 0;
+  for (const raft::NodeId id : voters) {
+    if (id != call.member && Reaches(report, id)) ++reached;
+  }
+  if (reached > voters.size() / 2 || voters.size() == 1) return {};
+  return fmt::format(
+      "the cluster has no quorum until member {} is reachable at the new "
+      "address; use 'kv update --force' to accept that",
+      call.member);
+}
+
 }  // namespace
 
 std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
@@ -59,7 +96,14 @@ std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
     return Refusal(404, "member not found");
   }
   std::string why = call.kind == Kind::kAdd ? ClashOfAdding(call, report) : "";
-  if (why.empty() && !call.learner) why = QuorumLostBy(call, report);
+  if (call.kind == Kind::kUpdate) {
+    why = WhyNotUpdated(call, report);
+  } else if (why.empty() && !call.learner) {
+    why = QuorumLostBy(call, report);
+    if (why.empty() && call.kind != Kind::kRemove && !compatible) {
+      why = WhyNotPromoted(call, report);
+    }
+  }
   if (why.empty()) return std::nullopt;
   return Refusal(409, why);
 }

@@ -33,6 +33,13 @@ Call Promote(NodeId id) { return {.kind = Kind::kPromote, .member = id}; }
 Call Add(NodeId id, const char* at, bool learner = false) {
   return {.kind = Kind::kAdd, .member = id, .learner = learner, .address = at};
 }
+Call Update(NodeId id, const char* at) {
+  return {.kind = Kind::kUpdate, .member = id, .address = at};
+}
+Call Forced(Call call) {
+  call.force = true;
+  return call;
+}
 
 TEST(Changes, TheQuorumIsNotTakenAway) {
   EXPECT_EQ(StatusOf(Remove(2)), kProposed);
@@ -46,8 +53,27 @@ TEST(Changes, TheQuorumIsNotTakenAway) {
   EXPECT_EQ(StatusOf(Add(7, "7"), 3, 2), 409u);
   EXPECT_EQ(StatusOf(Add(7, "7", true), 3, 2), kProposed);
   EXPECT_EQ(StatusOf(Add(7, "7"), 4, 3), kProposed);
-  EXPECT_EQ(StatusOf(Promote(8)), kProposed);
-  EXPECT_EQ(StatusOf(Promote(8), 1), 409u);
+  EXPECT_EQ(StatusOf(Forced(Promote(8))), kProposed);
+  EXPECT_EQ(StatusOf(Forced(Promote(8)), 1), 409u);
+}
+
+TEST(Changes, ALearnerThatIsBehindGetsNoVoteByEitherRoute) {
+  EXPECT_EQ(StatusOf(Promote(8)), 409u);
+  EXPECT_EQ(StatusOf(Add(8, "8")), 409u);
+  EXPECT_EQ(StatusOf(Add(8, "8", true)), kProposed);
+}
+
+TEST(Changes, AnUpdateRisksNeitherTheQuorumNorAnotherMembersAddress) {
+  EXPECT_EQ(StatusOf(Update(2, "7")), kProposed);
+  EXPECT_EQ(StatusOf(Update(1, "7"), 1), kProposed);
+  EXPECT_EQ(StatusOf(Update(3, "7"), 3, 2), kProposed);
+  EXPECT_EQ(StatusOf(Update(8, "7"), 3, 2), kProposed);
+  EXPECT_EQ(StatusOf(Update(2, "2"), 3, 2), kProposed);
+  EXPECT_EQ(StatusOf(Update(2, "7"), 3, 2), 409u);
+  EXPECT_EQ(StatusOf(Update(2, "3")), 409u);
+  EXPECT_EQ(StatusOf(Forced(Update(2, "3"))), kProposed);
+  EXPECT_EQ(StatusOf(Forced(Update(7, "7"))), 404u);
+  EXPECT_EQ(StatusOf(Update(9, "9")), 404u);
 }
 
 TEST(Changes, AddingTakesNobodysVoteOrAddress) {

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "raft/base/version.h"
 #include "raft/example/kv_server/network_flags.h"
 #include "raft/example/kv_server/text.h"
 
@@ -98,12 +99,38 @@ raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
   if (flags.compatible && flags.cluster_id != Flags().cluster_id) {
     return Bad("--cluster-id must be 0x1000 with --compat raftexample");
   }
+  if (flags.force_new_cluster) flags.cluster = {*self};
   return flags;
 }
 
 // The help has the bounds in its words, not in CLI11's.
 CLI::Validator Between(int least, int most) {
   return CLI::Range(least, most).description("");
+}
+
+// REQUIRES: `app` has --join and --compat.
+void AddOperationFlags(CLI::App& app, Flags& flags) {
+  app.set_version_flag("--version", std::string(raft::kVersion),
+                       "print the version and exit");
+  CLI::Option* const restore =
+      app.add_option("--restore", flags.restore,
+                     "create a new cluster with the members of --cluster from "
+                     "a file of 'kv backup'; for the first start only")
+          ->check(CLI::ExistingFile.description(""))
+          ->excludes("--join", "--compat");
+  app.add_flag("--force-new-cluster", flags.force_new_cluster,
+               "make this member the only one of a new cluster, with the data "
+               "it has; writes that only other members have are lost")
+      ->excludes("--join", "--compat")
+      ->excludes(restore);
+  app.add_option("--snapshot-chunk-bytes", flags.snapshot_chunk_bytes,
+                 "send and load larger snapshots in chunks of this size (1024 "
+                 "to 67108864)")
+      ->check(Between(1024, 64 << 20));
+  app.add_flag_callback(
+      "--no-raftexample-member-routes",
+      [&flags] { flags.raftexample_member_routes = false; },
+      "reject POST /ID and DELETE /ID, which change the membership");
 }
 
 raft::Result<uint64_t> SnapshotEveryIn(const std::string& text) {
@@ -173,8 +200,9 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                  "log is as large as the last snapshot, and at least 16 MiB");
   app.add_option("--quota-bytes", flags.quota_bytes,
                  "reject with status 507 any write that grows keys and values "
-                 "past this size; the default is also the maximum")
-      ->check(Between(1, kQuotaBytesMax));
+                 "past this size; by default there is no quota")
+      ->default_str("")
+      ->check(CLI::Range(uint64_t{1}, kNoQuota).description(""));
   app.add_option(
          "--tick", flags.tick_ms,
          "tick length and heartbeat interval, in milliseconds (1 to 10000)")
@@ -207,10 +235,14 @@ raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
   app.add_option("--tls-ca", flags.tls.authority,
                  "CA certificate that signs members and clients (PEM file)");
   AddNetworkFlags(app, flags);
+  AddOperationFlags(app, flags);
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
     help = app.help();
+    return flags;
+  } catch (const CLI::CallForVersion&) {
+    help = fmt::format("kv_server {}\n", raft::kVersion);
     return flags;
   } catch (const CLI::ParseError& error) {
     return Bad(fmt::format("{}; see --help", error.what()));

@@ -43,7 +43,11 @@ struct Flags {
   bool log_debug = false;
   raft::http::TlsFiles tls;  // All empty: none.
   bool explicit_cluster_id = false;  // --cluster-id was given.
-  uint64_t quota_bytes = kQuotaBytesMax;
+  uint64_t quota_bytes = kNoQuota;
+  std::string restore;  // The backup to create a cluster from; empty: none.
+  bool force_new_cluster = false;
+  uint64_t snapshot_chunk_bytes = 4 << 20;
+  bool raftexample_member_routes = true;         // POST /ID and DELETE /ID.
   std::optional<raft::http::Address> advertise;  // For clients.
   raft::http::TlsFiles peer_tls;  // What is empty is that of `tls`.
   std::vector<std::string> admin_names;
@@ -57,7 +61,8 @@ struct Flags {
 std::string LogDirectory(const Flags& flags, bool compatible);
 
 // What the command line says. kBadConfig, with a line that names the flag and
-// what was expected. For --help, which is no error, `help` has the text.
+// what was expected. For --help or --version, which are no errors, `help` has
+// the text.
 raft::Result<Flags> ParseFlags(int argc, const char* const* argv,
                                std::string& help);
 

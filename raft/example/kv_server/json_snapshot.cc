@@ -1,13 +1,16 @@
 #include "raft/example/kv_server/json_snapshot.h"
 
 #include <cstdint>
+#include <istream>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <streambuf>
 #include <string>
 #include <utility>
 
 #include "raft/base/payload.h"
 #include "raft/describe/quote.h"
+#include "raft/example/kv_server/snapshot_input.h"
 #include "raft/example/kv_server/text.h"
 
 namespace kv {
@@ -81,6 +84,24 @@ class PairReader : public nlohmann::json_sax<Json> {
   std::optional<std::string> bad_key_;
 };
 
+class SourceBuffer : public std::streambuf {
+ public:
+  explicit SourceBuffer(Source& source) : source_(source) {}
+
+ protected:
+  int_type underflow() override {
+    const std::string_view piece = source_.Extend({}, 1);
+    if (piece.empty()) return traits_type::eof();
+    // A stream buffer never writes to its input area.
+    char* const begin = const_cast<char*>(piece.data());
+    setg(begin, begin, begin + piece.size());
+    return traits_type::to_int_type(*begin);
+  }
+
+ private:
+  Source& source_;
+};
+
 }  // namespace
 
 raft::Result<void> WriteJson(const Store& store, const Sink& put) {
@@ -109,9 +130,16 @@ raft::Result<void> WriteJson(const Store& store, const Sink& put) {
 }
 
 raft::Result<Store> ReadJson(std::string_view text, size_t clients_kept) {
+  SnapshotInput input(text);
+  return ReadJson(input, clients_kept);
+}
+
+raft::Result<Store> ReadJson(Source& text, size_t clients_kept) {
+  SourceBuffer buffer(text);
+  std::istream stream(&buffer);
   Store store(clients_kept);
   PairReader reader(store);
-  if (!Json::sax_parse(text, &reader) || !reader.found_object()) {
+  if (!Json::sax_parse(stream, &reader) || !reader.found_object()) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
                       "unrecognized snapshot format: expected a kv_server "
                       "snapshot or a JSON object");

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/example/kv/bytes.h"
 #include "raft/example/kv/store.h"
 
 namespace kv {
@@ -16,5 +17,6 @@ raft::Result<void> WriteJson(const Store& store, const Sink& put);
 // The store in such a snapshot. kBadBytes, saying what is wrong, if `text` is
 // no JSON object, or holds something else than texts.
 raft::Result<Store> ReadJson(std::string_view text, size_t clients_kept);
+raft::Result<Store> ReadJson(Source& text, size_t clients_kept);
 
 }  // namespace kv

@@ -13,11 +13,13 @@
 #include <thread>
 #include <utility>
 
+#include "raft/base/version.h"
 #include "raft/cluster/http/web/request.h"
 #include "raft/example/kv_server/conditions.h"
 #include "raft/example/kv_server/default_servers.h"
 #include "raft/example/kv_server/kv_client.h"
 #include "raft/example/kv_server/kv_list.h"
+#include "raft/example/kv_server/kv_operations.h"
 #include "raft/example/kv_server/text.h"
 
 namespace {
@@ -41,6 +43,8 @@ struct Arguments {
   bool stale = false;
   bool exact = false;
   bool json = false;
+  bool force = false;
+  std::string file;
 };
 
 Request Ask(std::string method, std::string target,
@@ -123,7 +127,23 @@ int Add(KvClient& client, const Arguments& given) {
 }
 
 int Promote(KvClient& client, const Arguments& given) {
-  return Show(client.Call(Ask("POST", "/-/members/" + given.id + "/promote")));
+  const std::string action = given.force ? "/promote?force" : "/promote";
+  return Show(client.Call(Ask("POST", "/-/members/" + given.id + action)));
+}
+
+int Update(KvClient& client, const Arguments& given) {
+  const std::string action = given.force ? "/address?force" : "/address";
+  return Show(client.Call(
+      Ask("POST", "/-/members/" + given.id + action, given.address)));
+}
+
+int Backup(KvClient& client, const Arguments& given) {
+  return kv::BackupCommand(client.options(), given.file, given.stale,
+                           given.json);
+}
+
+int Check(KvClient& client, const Arguments& given) {
+  return kv::CheckCommand(client.options(), given.json);
 }
 
 int Remove(KvClient& client, const Arguments& given) {
@@ -229,7 +249,22 @@ int main(int argc, char** argv) {
       ->required();
   joins->add_flag("--learner", given.learner,
                   "add it as a learner (non-voting)");
-  member(add("promote", "promote a learner to voter", Promote));
+  member(add("promote", "promote a learner to voter", Promote))
+      ->add_flag("--force", given.force, "even if it has not caught up");
+  CLI::App* const update =
+      member(add("update", "change a member's peer URL", Update));
+  update->add_option("address", given.address, "the new peer URL")->required();
+  update->add_flag("--force", given.force,
+                   "skip the quorum and duplicate checks");
+  CLI::App* const backup = add("backup", "save a backup of the store", Backup);
+  backup->add_option("file", given.file, "the file to write")->required();
+  backup->add_flag("--stale", given.stale,
+                   "save one server's state; needs no quorum");
+  backup->add_flag("--json", given.json, "print the result as JSON");
+  add("check", "check that all members have the same data", Check)
+      ->add_flag("--json", given.json, "print the result as JSON");
+  app.set_version_flag("--version", fmt::format("kv {}", raft::kVersion),
+                       "print the version and exit");
   member(add("remove", "remove a member permanently", Remove));
   member(add("transfer", "transfer leadership to a member", Transfer));
   add("status", "print one server's status", Status);

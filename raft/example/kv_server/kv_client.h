@@ -39,6 +39,8 @@ class KvClient {
   // Where raftexample takes part there are none, and it may be done twice.
   raft::Result<raft::http::Response> Write(raft::http::Request request);
 
+  const KvClientOptions& options() const { return options_; }
+
  private:
   explicit KvClient(KvClientOptions options);
   raft::Result<raft::http::Response> CallOnce(

@@ -10,7 +10,6 @@
 #include "raft/example/kv_server/json_snapshot.h"
 #include "raft/example/kv_server/key_lookup.h"
 #include "raft/example/kv_server/key_write.h"
-#include "raft/example/kv_server/quota.h"
 
 namespace kv {
 namespace {
@@ -60,30 +59,16 @@ raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
     const auto member = members_.there.find(said->id);
     if (member != members_.there.end()) {
       member->second.clients = std::move(said->clients);
+      summary_.SetMembers(members_);
     }
     return std::string();
   }
   const raft::Result<Command> command = CommandIn(data);
   if (!command) return std::unexpected(command.error());
-  const uint64_t others = pair_bytes_ - BytesUnder(command->key);
+  const std::optional<raft::Payload> before = store_.Get(command->key);
   const Outcome outcome = store_.Apply(*command);
-  pair_bytes_ = others + BytesUnder(command->key);
+  summary_.Changed(entry.index, command->key, before, store_.Get(command->key));
   return EncodeOutcome(outcome);
-}
-
-uint64_t Machine::BytesUnder(std::string_view key) const {
-  const std::optional<raft::Payload> value = store_.Get(key);
-  return value ? PairBytes(key, value->view(), options_.compatible) : 0;
-}
-
-void Machine::CountPairBytes() {
-  uint64_t bytes = 0;
-  store_.ForEachWith(
-      "", [&](const std::string& key, const raft::Payload& value) {
-        bytes += PairBytes(key, value.view(), options_.compatible);
-        return true;
-      });
-  pair_bytes_ = bytes;
 }
 
 bool Machine::Accepts(const raft::Entry& /*entry*/,
@@ -107,6 +92,7 @@ raft::Result<std::string> Machine::Changed(const raft::Entry& /*entry*/,
       Add(single.node_id, made.change.context.view());
     }
   }
+  summary_.SetMembers(members_);
   return std::string();
 }
 
@@ -152,14 +138,31 @@ raft::StateMachine::Picture Machine::TakePicture() {
 }
 
 raft::Result<void> Machine::Restore(const raft::Snapshot& snapshot) {
-  const std::string_view data = snapshot.data.view();
+  SnapshotInput input(snapshot.data.view());
+  return Load(snapshot, input);
+}
+
+raft::Result<void> Machine::RestoreFrom(const raft::Snapshot& head,
+                                        raft::SnapshotSource& data) {
+  SnapshotInput input(data);
+  return Load(head, input);
+}
+
+void Machine::ResetMembers() {
+  members_ = {};
+  for (const auto& [id, address] : options_.addresses) Add(id, address);
+  summary_.SetMembers(members_);
+}
+
+raft::Result<void> Machine::Load(const raft::Snapshot& snapshot,
+                                 SnapshotInput& data) {
   const Members before = std::exchange(members_, {});
   store_ = Store(options_.clients_kept);  // Or both were in memory.
   raft::Result<Store> store = Store(options_.clients_kept);
-  if (data.starts_with(kFormat)) {
-    Reader reader(data.substr(1));
+  if (data.Skip(kFormat)) {
+    Reader reader(data);
     members_ = ReadMembers(reader);
-    store = Store::Restore(reader.Rest(), options_.clients_kept);
+    store = Store::Restore(reader, options_.clients_kept);
   } else {
     store = ReadJson(data, options_.clients_kept);
     members_ = before;
@@ -170,6 +173,7 @@ raft::Result<void> Machine::Restore(const raft::Snapshot& snapshot) {
       return !Names(snapshot.conf_state, member.first);
     });
   }
+  if (const auto& error = data.error()) return std::unexpected(*error);
   if (!store) return std::unexpected(std::move(store.error()));
   store_ = *std::move(store);
   for (const auto& [id, member] : before.there) {
@@ -179,7 +183,8 @@ raft::Result<void> Machine::Restore(const raft::Snapshot& snapshot) {
   for (const auto& [id, member] : members_.there) {
     if (!member.peers.empty()) roster_.Joined(id, member.peers);
   }
-  CountPairBytes();
+  summary_.Restored(snapshot.index, store_);
+  summary_.SetMembers(members_);
   return {};
 }
 

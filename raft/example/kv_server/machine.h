@@ -2,7 +2,6 @@
 // the cluster's members.
 #pragma once
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -14,6 +13,8 @@
 #include "raft/cluster/state_machine.h"
 #include "raft/example/kv/store.h"
 #include "raft/example/kv_server/members.h"
+#include "raft/example/kv_server/snapshot_input.h"
+#include "raft/example/kv_server/state_summary.h"
 #include "raft/types.h"
 
 namespace kv {
@@ -59,13 +60,20 @@ class Machine : public raft::StateMachine {
   std::string Query(std::string_view question) override;
   Picture TakePicture() override;
   raft::Result<void> Restore(const raft::Snapshot& snapshot) override;
+  raft::Result<void> RestoreFrom(const raft::Snapshot& head,
+                                 raft::SnapshotSource& data) override;
+  bool RestoresInPieces() const override { return true; }
+
+  // For a new cluster: the members are those of MachineOptions::addresses, and
+  // no id counts as removed.
+  void ResetMembers();
 
   // An upper bound of what the pairs take in a snapshot. From any thread.
-  uint64_t pair_bytes() const { return pair_bytes_; }
+  uint64_t pair_bytes() const { return summary_.Newest().bytes; }
+  const StateSummary& summary() const { return summary_; }
 
  private:
-  uint64_t BytesUnder(std::string_view key) const;
-  void CountPairBytes();
+  raft::Result<void> Load(const raft::Snapshot& snapshot, SnapshotInput& data);
   void Add(raft::NodeId id, std::string_view address);
   void Remove(raft::NodeId id);
 
@@ -73,7 +81,7 @@ class Machine : public raft::StateMachine {
   Roster& roster_;
   Store store_;
   Members members_;
-  std::atomic<uint64_t> pair_bytes_ = 0;
+  StateSummary summary_{options_.compatible};
 };
 
 }  // namespace kv

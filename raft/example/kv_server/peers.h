@@ -7,6 +7,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -29,7 +30,9 @@ class Peers : public raft::PeerTransport, public Roster {
   // `addresses` are those with which the server begins.
   Peers(raft::PeerTransport& transport,
         std::map<raft::NodeId, std::string> addresses)
-      : transport_(transport), addresses_(std::move(addresses)) {}
+      : transport_(transport),
+        configured_(addresses),
+        addresses_(std::move(addresses)) {}
 
   raft::Result<void> Start(raft::Receiver& receiver) override;
   void Send(raft::Message&& message) override;
@@ -48,12 +51,28 @@ class Peers : public raft::PeerTransport, public Roster {
   // Ends the farewells that are over. True if one of them was that of `self`.
   bool EndFarewells(raft::NodeId self, Clock::time_point now);
 
+  // Where the log and --cluster disagree on the address of a member that is not
+  // `connected`, dials the two in turn. Returns the members that have connected
+  // at the address of --cluster since the last call, with that address.
+  std::map<raft::NodeId, std::string> TryOtherAddresses(
+      const std::set<raft::NodeId>& connected, Clock::time_point now);
+
  private:
+  struct Disagreement {
+    std::string logged;
+    bool dials_configured = false;
+    bool reported = false;
+    Clock::time_point since;        // Of the last connection or switch.
+    std::chrono::seconds patience;  // Until the next switch.
+  };
+
   raft::PeerTransport& transport_;
+  const std::map<raft::NodeId, std::string> configured_;
   std::mutex mutex_;
   bool started_ = false;                           // Under mutex_, as the next.
   std::map<raft::NodeId, std::string> addresses_;  // Of who was not set yet.
   std::map<raft::NodeId, Clock::time_point> leaving_;  // And since when.
+  std::map<raft::NodeId, Disagreement> disagreements_;
 };
 
 }  // namespace kv

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/key_write.h"
 
@@ -29,6 +31,11 @@ uint64_t PairBytes(std::string_view key, std::string_view value,
                                           : key.size() + value.size());
 }
 
+uint64_t EffectiveQuota(uint64_t quota_bytes, const raft::LogLoad& load) {
+  return load.large_snapshots ? quota_bytes
+                              : std::min(quota_bytes, kQuotaBytesMax);
+}
+
 bool IsDelete(Command::Kind kind) {
   return kind == Command::Kind::kDelete || kind == Command::Kind::kDeleteEqual;
 }
@@ -53,8 +60,8 @@ raft::Result<void> AdmitCommand(std::string_view command,
                       "the disk of this member is nearly full: delete keys or "
                       "free disk space");
   }
-  if (PairBytesAfter(pair_bytes, load, command.size(), compatible) >
-      kPairBytesMax) {
+  if (!load.large_snapshots && PairBytesAfter(pair_bytes, load, command.size(),
+                                              compatible) > kPairBytesMax) {
     return raft::Fail(
         raft::ErrorCode::kIo,
         fmt::format("the store holds {} bytes, and a snapshot of more than {} "

@@ -14,13 +14,19 @@
 
 namespace kv {
 
-// The leader lets the pairs grow to this size. The rest of a snapshot is for
-// members and client sessions, which need 42 MB at most.
+// Without LogLoad::large_snapshots, the leader lets the pairs grow to this
+// size. The rest of a snapshot is for members and client sessions, which need
+// 42 MB at most.
 inline constexpr uint64_t kPairBytesMax =
     raft::kSnapshotDataBytesMax - (64 << 20);
-// The default and the largest --quota-bytes. A member that receives a write
-// checks the quota against its own state, which may lag behind the leader's.
+// The largest quota in that case. A member that receives a write checks the
+// quota against its own state, which may lag behind the leader's.
 inline constexpr uint64_t kQuotaBytesMax = kPairBytesMax - (64 << 20);
+// The default and the largest --quota-bytes.
+inline constexpr uint64_t kNoQuota = uint64_t{1} << 60;
+
+// Returns the quota that is in force with --quota-bytes `quota_bytes`.
+uint64_t EffectiveQuota(uint64_t quota_bytes, const raft::LogLoad& load);
 
 // Returns an upper bound of the bytes that a pair takes in a snapshot.
 // `compatible`: in raftexample's JSON.
@@ -36,7 +42,7 @@ uint64_t PairBytesAfter(uint64_t pair_bytes, const raft::LogLoad& load,
 
 // The server's NodeOptions::admit. It admits deletes and announcements always,
 // and other commands unless the disk is nearly full or they could take the
-// pairs past kPairBytesMax.
+// pairs past what a snapshot can hold.
 raft::Result<void> AdmitCommand(std::string_view command,
                                 const raft::LogLoad& load, uint64_t pair_bytes,
                                 bool compatible);

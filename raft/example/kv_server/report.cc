@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "raft/base/version.h"
 #include "raft/describe/name.h"
 #include "raft/tracker/tracker.h"
 
@@ -61,7 +62,10 @@ std::string StatusJson(const Report& report) {
                      {"first", report.first},
                      {"snapshot", report.snapshot},
                      {"complaint", report.complaint},
-                     {"members", MembersJson(report)}};
+                     {"members", MembersJson(report)},
+                     {"version", raft::kVersion},
+                     {"keys", report.keys},
+                     {"bytes", report.pair_bytes}};
   return json.dump() + "\n";
 }
 
@@ -125,11 +129,11 @@ std::string MetricsText(const Report& report, const Counters& counters) {
                                fmt::format("To=\"{:x}\"", peer.id));
   }
   constexpr std::string_view kSyncs = "etcd_disk_wal_fsync_duration_seconds";
-  begin(kSyncs, "histogram", "Duration of fsync calls.");
+  begin(kSyncs, "histogram", "Duration of fsync calls on the log.");
   counters.syncs.AppendTo(text, kSyncs, "");
   add("process_resident_memory_bytes", "gauge",
       "Resident memory of this process, in bytes.", report.memory_bytes);
-  return text;
+  return text + StorageMetricsText(report, counters);
 }
 
 bool Reaches(const Report& report, raft::NodeId id) {

@@ -11,6 +11,7 @@
 
 #include "raft/base/histogram.h"
 #include "raft/cluster/http/peer/peer.h"
+#include "raft/cluster/node/glance.h"
 #include "raft/example/kv_server/members.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"
@@ -25,6 +26,7 @@ struct Counters {
   std::atomic<uint64_t> reads_failed = 0;
   // Of the log's files; with etcd's buckets, up to 8 s.
   raft::Histogram syncs{std::chrono::milliseconds(1), 14};
+  raft::Histogram snapshot_syncs{std::chrono::milliseconds(1), 14};
 };
 
 struct Report {
@@ -35,10 +37,16 @@ struct Report {
   Members members;
   std::vector<raft::http::PeerStatus> peers;
   uint64_t memory_bytes = 0;  // Of this process.
+  raft::Glance node = {};
+  uint64_t keys = 0;
+  uint64_t pair_bytes = 0;
+  uint64_t quota_bytes = 0;  // 0: none.
 };
 
 std::string StatusJson(const Report& report);
 std::string MetricsText(const Report& report, const Counters& counters);
+// The part of MetricsText about the store, the log and snapshots.
+std::string StorageMetricsText(const Report& report, const Counters& counters);
 
 // Whether `id` is this server, or connected to it; a leader also wants to have
 // had an answer lately.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <random>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "raft/example/kv_server/disk.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/listeners.h"
+#include "raft/example/kv_server/new_cluster.h"
 #include "raft/example/kv_server/other_store.h"
 #include "raft/example/kv_server/quota.h"
 
@@ -123,8 +125,11 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   peer_loop_.RunAndWait(
       [&] { tried = TryAddresses(flags, peer_loop_, logger_); });
   if (!tried) return tried;
-  if (auto alone = CheckForOtherStore(flags); !alone) return alone;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
+  if (auto ready = PrepareNewCluster(flags, options, logger_); !ready) {
+    return ready;
+  }
+  if (auto alone = CheckForOtherStore(flags); !alone) return alone;
   if (!flags.record.empty()) {
     if (auto made = MakeDirectories(flags.data); !made) return made;
     auto recorder = raft::Recorder::Open(flags.record, id_, &logger_);
@@ -133,7 +138,7 @@ raft::Result<void> Server::Begin(const Flags& flags) {
     options.watcher = recorder_.get();
   }
   // Only now: a new log founds the cluster as these flags have it, for good.
-  auto log = OpenLog(flags, options.founders, counters_.syncs, logger_);
+  auto log = OpenLog(flags, options.founders, counters_, logger_);
   if (!log) return std::unexpected(std::move(log.error()));
   const raft::Index last = (*log)->view().LastIndex();
 
@@ -170,7 +175,9 @@ raft::Result<void> Server::Begin(const Flags& flags) {
           .quota_bytes = flags.quota_bytes,
           .pair_bytes = [this] { return machine_->pair_bytes(); },
           .admin_names = flags.admin_names,
-          .more_metrics = [this] { return certificates_.Metrics(); }},
+          .more_metrics = [this] { return certificates_.Metrics(); },
+          .summary = &machine_->summary(),
+          .raftexample_member_routes = flags.raftexample_member_routes},
       *node_, *transport_, counters_, client_loop_);
   return ServeClients(flags);
 }
@@ -232,6 +239,21 @@ void Server::WarnOfOtherMembers(const Flags& flags) {
   }
 }
 
+void Server::WatchConnections(const Report& report,
+                              std::chrono::steady_clock::time_point now) {
+  service_->quorum().Observe(report, now);
+  std::set<raft::NodeId> connected;
+  for (const raft::http::PeerStatus& peer : report.peers) {
+    if (peer.heard) connected.insert(peer.id);
+  }
+  for (const auto& [id, address] : peers_->TryOtherAddresses(connected, now)) {
+    Log(&logger_, LogLevel::kWarn,
+        "member {0} answers at its address in --cluster, and not at the one in "
+        "the log; 'kv update {0} {1}' records the new address",
+        id, address);
+  }
+}
+
 std::optional<std::string> Server::Look(bool& removed) {
   const auto now = std::chrono::steady_clock::now();
   const raft::Glance glance = node_->GetGlance();
@@ -247,8 +269,10 @@ std::optional<std::string> Server::Look(bool& removed) {
           glance.term);
     }
   }
-  if (glance.complaint != complaint_) {
-    complaint_ = glance.complaint;
+  const auto report = service_->GetReport();
+  if (report) WatchConnections(*report, now);
+  if (report && report->complaint != complaint_) {
+    complaint_ = report->complaint;
     if (!complaint_.empty()) {
       Log(&logger_, LogLevel::kError, "{}", complaint_);
     }

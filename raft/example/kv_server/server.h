@@ -48,6 +48,8 @@ class Server {
   raft::Result<void> ServeClients(const Flags& flags);
   void AwaitWhatWasShown(raft::Index last);
   void WarnOfOtherMembers(const Flags& flags);
+  void WatchConnections(const Report& report,
+                        std::chrono::steady_clock::time_point now);
   void HandOver();
 
   const raft::NodeId id_;

@@ -59,9 +59,10 @@ Members MembersIn(const raft::Answer& answer) {
 raft::ConfChangeV2 ChangeFor(const Call& call) {
   using Type = raft::ConfChangeType;
   raft::ConfChangeV2 change;
-  const Type type = call.kind == Kind::kRemove ? Type::kRemoveNode
-                    : call.learner             ? Type::kAddLearnerNode
-                                               : Type::kAddNode;
+  const Type type = call.kind == Kind::kRemove   ? Type::kRemoveNode
+                    : call.kind == Kind::kUpdate ? Type::kUpdateNode
+                    : call.learner               ? Type::kAddLearnerNode
+                                                 : Type::kAddNode;
   change.changes.push_back({type, call.member});
   change.context = raft::Payload(call.address);
   return change;
@@ -99,6 +100,7 @@ Service::Service(ServiceOptions options, raft::Node& node,
 
 void Service::Stop() {
   transport_.ServeMembers(nullptr);
+  backups_.Stop();
   loop_.RunAndWait([this] {
     pause_.reset();
     WeighAgain();
@@ -134,8 +136,11 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
     call = WithBody(*std::move(call), request.body, options_.compatible);
   }
   if (!call) return answer.Send(std::move(call.error()));
-  if (call->kind == Kind::kAdd &&
-      raft::http::ParseAddress(call->address)->tls != (options_.tls != nullptr)) {
+  if (auto refusal = RefuseToOperate(*call)) {
+    return answer.Send(*std::move(refusal));
+  }
+  if (!call->address.empty() && raft::http::ParseAddress(call->address)->tls !=
+                                    (options_.tls != nullptr)) {
     return answer.Send(Refusal(
         400, fmt::format("member addresses in this cluster must start with {}",
                          options_.tls == nullptr ? "http://" : "https://")));
@@ -150,6 +155,7 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
       return Write(*std::move(call), shared);
     case Kind::kAdd:
     case Kind::kPromote:
+    case Kind::kUpdate:
     case Kind::kRemove:
       return Change(*std::move(call), std::move(request), shared);
     case Kind::kTransfer: {
@@ -163,6 +169,10 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
     case Kind::kLive:
     case Kind::kReady:
       return Health(call->kind, shared);
+    case Kind::kBackup:
+      return Backup(*call, shared);
+    case Kind::kHash:
+      return Hash(*call, shared);
     case Kind::kIdentity:
       return shared->Send(IdentityResponse(node_.GetIdentity()));
     case Kind::kPage:
@@ -180,6 +190,9 @@ raft::Done Service::Finish(Call call, AnswerPtr answer) {
     if (proposes) --counters_.pending;
     if (came.outcome != raft::Outcome::kApplied) {
       ++(proposes ? counters_.proposals_failed : counters_.reads_failed);
+    }
+    if (call.kind == Kind::kMembers) {
+      return answer->Send(MemberList(call, came));
     }
     if (call.kind != Kind::kList && came.value.size() <= kQuickResultBytes) {
       return answer->Send(ResponseTo(call, came));
@@ -274,36 +287,29 @@ raft::Result<Report> Service::GetReport() const {
   auto status = node_.GetStatus();
   if (!status) return std::unexpected(std::move(status.error()));
   const raft::Glance glance = node_.GetGlance();
-  return Report{.status = *std::move(status),
+  Report report{.status = *std::move(status),
                 .snapshot = glance.snapshot,
                 .first = glance.first,
                 .complaint = glance.complaint,
                 .members = {},
                 .peers = transport_.Status(),
-                .memory_bytes = ResidentBytes()};
+                .memory_bytes = ResidentBytes(),
+                .node = glance};
+  AddStorageTo(report);
+  return report;
 }
 
 void Service::Show(Kind kind, AnswerPtr answer) {
   auto report = GetReport();
   if (!report) return answer->Send(Unavailable(report.error().Text()));
-  node_.ReadLocally(MembersQuestion(), options_.patience_ticks,
-                    [this, kind, answer = std::move(answer),
-                     report = *std::move(report)](raft::Answer&& came) mutable {
-                      if (came.outcome != raft::Outcome::kApplied) {
-                        return answer->Send(FailureOf(came));
-                      }
-                      report.members = MembersIn(came);
-                      Response response =
-                          kind == Kind::kStatus
-                              ? Page("application/json", StatusJson(report))
-                              : Page("text/plain; version=0.0.4",
-                                     MetricsText(report, counters_) +
-                                         options_.more_metrics());
-                      // The page of any member looks at all of them. There is
-                      // no secret in it.
-                      response.headers.Add("Access-Control-Allow-Origin", "*");
-                      answer->Send(std::move(response));
-                    });
+  Response response =
+      kind == Kind::kStatus
+          ? Page("application/json", StatusJson(*report))
+          : Page("text/plain; version=0.0.4",
+                 MetricsText(*report, counters_) + options_.more_metrics());
+  // The page of any member looks at all of them. There is no secret in it.
+  response.headers.Add("Access-Control-Allow-Origin", "*");
+  answer->Send(std::move(response));
 }
 
 // Live: the node works. Ready: it can be read from, too.

@@ -16,10 +16,13 @@
 #include "raft/cluster/http/web/request.h"
 #include "raft/cluster/http/web/server.h"
 #include "raft/cluster/node/node.h"
+#include "raft/example/kv_server/backup_sender.h"
 #include "raft/example/kv_server/call.h"
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/quorum_watch.h"
 #include "raft/example/kv_server/quota.h"
 #include "raft/example/kv_server/report.h"
+#include "raft/example/kv_server/state_summary.h"
 
 namespace kv {
 
@@ -30,12 +33,14 @@ struct ServiceOptions {
   uint64_t patience_ticks = 50;
   uint64_t value_bytes_max = 8 << 20;
   std::shared_ptr<raft::http::Tls> tls = nullptr;  // Null: no https.
-  uint64_t quota_bytes = kQuotaBytesMax;
+  uint64_t quota_bytes = kNoQuota;
   // Returns Machine::pair_bytes.
   std::function<uint64_t()> pair_bytes = [] { return uint64_t{0}; };
   std::vector<std::string> admin_names = {};  // See access.h.
   // Returns text to append to the metrics. Called from any thread.
   std::function<std::string()> more_metrics = [] { return std::string(); };
+  const StateSummary* summary = nullptr;  // Machine::summary. Required.
+  bool raftexample_member_routes = true;
 };
 
 // Called on the thread of `loop`, which is its server's. Each request is asked of the node
@@ -59,8 +64,9 @@ class Service : public raft::http::Handler {
   // Tells the cluster where clients reach this service, unless it knows. To be
   // called now and then, from any thread.
   void Announce(const std::string& address);
-  // All but the members. From any thread but the node's own.
+  // It never waits for the state machine. From any thread but the node's own.
   raft::Result<Report> GetReport() const;
+  QuorumWatch& quorum() { return quorum_; }
   // To be called when the node has stopped: answers who was put off.
   void Stop();
 
@@ -76,6 +82,14 @@ class Service : public raft::http::Handler {
 
   void Ask(Call call, AnswerPtr answer);
   void ReadBehindAnEntry(std::string question, raft::Done done);
+  // service_operations.cc
+  std::optional<raft::http::Response> RefuseToOperate(const Call& call) const;
+  std::string QuorumAdvice() const;
+  void Backup(const Call& call, const AnswerPtr& answer);
+  void Hash(const Call& call, const AnswerPtr& answer);
+  raft::http::Response MemberList(const Call& call,
+                                  const raft::Answer& came) const;
+  void AddStorageTo(Report& report) const;
   // service_writes.cc
   bool FitsQuota(const Command& command, uint64_t replaced_bytes) const;
   void Write(Call call, AnswerPtr answer);
@@ -108,6 +122,8 @@ class Service : public raft::http::Handler {
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
+  QuorumWatch quorum_;
+  BackupSender backups_{loop_};
 };
 
 }  // namespace kv

@@ -38,7 +38,7 @@ bool Service::FitsQuota(const Command& command, uint64_t replaced_bytes) const {
   return PairBytesAfter(options_.pair_bytes(), load,
                         command.key.size() + command.value.size(),
                         options_.compatible) <=
-         options_.quota_bytes + replaced_bytes;
+         EffectiveQuota(options_.quota_bytes, load) + replaced_bytes;
 }
 
 // A cluster publishes its ids once it has no member of 0.3.0, and refuses such
@@ -112,7 +112,9 @@ void Service::ProposeUnlessGrowing(Call call, AnswerPtr answer) {
         answer->Send(raft::http::Refusal(
             507, fmt::format("the store holds {} bytes, and this write could "
                              "take it past its quota of {}: delete keys",
-                             options_.pair_bytes(), options_.quota_bytes)));
+                             options_.pair_bytes(),
+                             EffectiveQuota(options_.quota_bytes,
+                                            node_.GetGlance().load))));
       });
 }
 

@@ -1,0 +1,17 @@
+// --restore and --force-new-cluster (docs/operations.md).
+#pragma once
+
+#include "raft/base/error.h"
+#include "raft/base/logger.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/example/kv_server/flags.h"
+
+namespace kv {
+
+// Prepares the member's directory if `flags` ask for a new cluster, and logs
+// what that cluster starts with. `node` has the members and the identity mode.
+raft::Result<void> PrepareNewCluster(const Flags& flags,
+                                     const raft::NodeOptions& node,
+                                     raft::Logger& logger);
+
+}  // namespace kv

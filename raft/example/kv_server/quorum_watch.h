@@ -1,0 +1,32 @@
+// QuorumWatch: notices that a member cannot reach a quorum, and says what an
+// operator can do about it.
+#pragma once
+
+#include <chrono>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include "raft/example/kv_server/report.h"
+
+namespace kv {
+
+// Thread-safe.
+class QuorumWatch {
+ public:
+  using Clock = std::chrono::steady_clock;
+  // Members that start together connect sooner than this.
+  static constexpr std::chrono::seconds kGracePeriod{2};
+
+  // To be called several times a second.
+  void Observe(const Report& report, Clock::time_point now);
+  // Empty unless too few voters were connected for the grace period.
+  std::string advice() const;
+
+ private:
+  mutable std::mutex mutex_;  // Guards everything below.
+  std::optional<Clock::time_point> lost_since_;
+  std::string advice_;
+};
+
+}  // namespace kv
