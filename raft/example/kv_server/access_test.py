@@ -202,6 +202,8 @@ class AdministratorsTest(TlsCase):
                     ("DELETE", "/-/members/2"),
                     ("POST", "/-/members/2/promote"),
                     ("POST", "/-/members/2/lead"),
+                    ("POST", "/-/members/2/address", url),
+                    ("GET", "/-/backup"),
                 ):
                     self.assertEqual(cluster.ask(member, *request)[0], 403, request)
         self.assertEqual(len(json.loads(cluster.retry("GET", "/-/members")[2])), 2)
