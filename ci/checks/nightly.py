@@ -200,8 +200,8 @@ PARTS = {
                     "them without the checkout; ignores --for"),
     "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
                                         "12 GiB of memory; ignores --for"),
-    "store-size": Part(lambda _: counted("ci/store_size"), 10, "stores of a "
-                       "million keys and of 2 GB; ignores --for"),
+    "store-size": Part(lambda _: counted("ci/store_size"), 20, "stores of a "
+                       "million keys and of up to 5 GiB; ignores --for"),
     "slurm": Part(lambda _: counted("ci/run_module.sh",
                                     "ci.slurm.campaign_slurm_cluster_test"), 2,
                   "campaigns on a private Slurm, with cancelled, requeued and "

@@ -1,17 +1,11 @@
-"""Checks kv_server at sizes that are too large for a unit test.
+"""Checks kv_server at sizes that are too large for a unit test."""
 
-ci/store_size runs this module: python3 -m harness.bench.store_size SERVER CHECK...
-"""
-
-import collections
 import contextlib
 import pathlib
-import socket
-import sys
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 
-from raft.example.kv_server import processes
+from harness.bench.store_writer import Writer, require
 from raft.example.kv_server.processes import Cluster, await_that
 
 VALUE_BYTES = 100
@@ -19,49 +13,10 @@ SNAPSHOTS_MEASURED = 3
 RATIO_MAX = 1.5
 
 
-class Writer:
-    """Puts the keys 0 to `keys` - 1 in a cycle, one on each connection at a time."""
-
-    def __init__(self, port: int, keys: int, value_bytes: int, connections: int):
-        self.keys = keys
-        self.puts = 0
-        self.statuses: collections.Counter[int] = collections.Counter()
-        self.tail = b" HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s" % (
-            value_bytes,
-            b"v" * value_bytes,
-        )
-        self.sockets = [
-            socket.create_connection(("127.0.0.1", port), timeout=120)
-            for _ in range(connections)
-        ]
-
-    def round(self) -> None:
-        for connection in self.sockets:
-            connection.sendall(b"PUT /%08d%s" % (self.puts % self.keys, self.tail))
-            self.puts += 1
-        for connection in self.sockets:
-            response = connection.recv(4096)
-            # A 204 ends with its head, and a refusal with its one line of text.
-            while not response.endswith(b"\n"):
-                more = connection.recv(4096)
-                require(bool(more), "the server closed a connection")
-                response += more
-            self.statuses[int(response[9:12])] += 1
-
-    def close(self) -> None:
-        for connection in self.sockets:
-            connection.close()
-
-
-def require(holds: bool, failure: str) -> None:
-    if not holds:
-        raise AssertionError(failure)
-
-
 @contextlib.contextmanager
-def one_member(server: str) -> Iterator[Cluster]:
+def one_member(server: str, *flags: str) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory() as scratch:
-        with Cluster(server, scratch, 1, ("--timeout", "60000")) as cluster:
+        with Cluster(server, scratch, 1, ("--timeout", "60000", *flags)) as cluster:
             cluster.leader()
             yield cluster
 
@@ -101,9 +56,9 @@ def check_writes(server: str) -> None:
 
 
 def check_limit(server: str) -> None:
-    """Fills the store to its limit, then restarts it and adds a member."""
+    """Fills the store to its quota, then restarts it and adds a member."""
     keys, value_bytes, connections = 10_000, 220_000, 8
-    with one_member(server) as cluster:
+    with one_member(server, "--quota-bytes", "2000000000") as cluster:
         writer = Writer(cluster.ports[1], keys, value_bytes, connections)
         while writer.puts < keys:
             writer.round()
@@ -138,28 +93,3 @@ def check_limit(server: str) -> None:
         for key in range(connections + 1):
             expect(204, "DELETE", f"/-/kv/{key:08}")
         expect(204, "PUT", "/new", value)
-
-
-CHECKS: dict[str, Callable[[str], None]] = {
-    "writes": check_writes,
-    "limit": check_limit,
-}
-
-
-def main() -> None:
-    server, *names = sys.argv[1:]
-    # Saving, sending and restoring 2 GB can take minutes on a busy machine.
-    processes.AWAIT_SECONDS = 600
-    failed = 0
-    for name in names:
-        try:
-            CHECKS[name](server)
-        except (AssertionError, OSError) as error:
-            print(f"failed: {name}: {error}")
-            failed += 1
-    print(f"{len(names) - failed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
-
-
-if __name__ == "__main__":
-    main()

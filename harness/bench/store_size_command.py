@@ -1,49 +1,105 @@
-"""Checks kv_server with large stores. Takes minutes and 10 GB of memory.
+"""Checks kv_server with large stores. Takes minutes, 10 GB of memory, and 25 GB
+in $TMPDIR.
 
-    writes  bytes written per byte put, over 3 snapshots: at 1,000,000 keys
-            at most 1.5 times as many as at 100,000
-    limit   a store at its size limit returns 507, restarts, and brings a new
-            member up to date; needs 15 GB in $TMPDIR
+    writes     bytes written per byte put, over 3 snapshots: at 1,000,000 keys
+               at most 1.5 times as many as at 100,000
+    limit      a store at its quota of 2 GB returns 507, restarts, and brings a
+               new member up to date
+    stream     a store of 3 GiB restarts and brings a new member up to date;
+               peak memory is at most 1.3 times the steady state
+    release    the same for a store of 2.1 GiB that release 0.3.0 has written
+    synthetic  a generated state of 5 GiB is saved, restored and transferred
 
 The last line is `N passed, N failed`. The exit code is 1 if a check failed,
-and 2 if kv_server is not available.
+and 2 if a program is not available.
 """
 
 import argparse
+import functools
 import os
 import pathlib
 import subprocess
 import sys
+from collections.abc import Callable
 
+from harness.bench import large_store, store_size
+from harness.compat import upgrade_command
 from harness.support import building, children
+from raft.example.kv_server import processes
 
-CHECKS = ("writes", "limit")
+CHECKS = ("writes", "limit", "stream", "release", "synthetic")
+DEFAULT_MIB = {"stream": 3072, "release": 2150, "synthetic": 5120}
+PACKAGE = "//raft/example/kv_server"
 
 
-def build_server() -> pathlib.Path:
+@functools.cache
+def build(name: str, *config: str) -> str:
     subprocess.run([building.ROOT / "ci/setup", "--build"], check=True)
-    label = "//raft/example/kv_server:kv_server"
-    return building.build(label, config=("--config=opt",))[0]
+    return str(building.build(f"{PACKAGE}:{name}", config=config)[0])
 
 
-def main() -> None:
+def program(path: str) -> str:
+    if not (os.path.isfile(path) and os.access(path, os.X_OK)):
+        raise argparse.ArgumentTypeError(f"{path} is not a program")
+    return str(pathlib.Path(path).absolute())
+
+
+def prepare(name: str, options: argparse.Namespace) -> Callable[[], None]:
+    """Builds what the check needs, and returns the check."""
+    size = (options.mib or DEFAULT_MIB.get(name, 0)) << 20
+    if name == "synthetic":
+        test = options.state_test or build("large_state_test")
+        return lambda: large_store.check_synthetic(test, size)
+    server = options.server or build("kv_server", "--config=opt")
+    if name == "writes":
+        return lambda: store_size.check_writes(server)
+    if name == "limit":
+        return lambda: store_size.check_limit(server)
+    writer = server
+    if name == "release":
+        writer = options.old or str(upgrade_command.build_release())
+    return lambda: large_store.check_store(writer, server, size)
+
+
+def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="ci/store_size", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", choices=CHECKS, help="run only this check")
-    parser.add_argument("--server", type=pathlib.Path, metavar="FILE",
+    parser.add_argument("--only", choices=CHECKS, metavar="CHECK",
+                        help="run only this check")
+    parser.add_argument("--mib", type=int, metavar="N",
+                        help="the size for stream, release and synthetic, in MiB")
+    parser.add_argument("--server", type=program, metavar="FILE",
                         help="use this kv_server instead of building one")
+    parser.add_argument("--old", type=program, metavar="FILE",
+                        help="the same for the kv_server of release 0.3.0")
+    parser.add_argument("--state-test", type=program, metavar="FILE",
+                        help="the same for large_state_test")
     options = parser.parse_args()
-    if options.server and not os.access(options.server, os.X_OK):
-        parser.error(f"{options.server} is not a program")
+    if options.mib is not None and options.mib < 256:
+        parser.error("--mib must be at least 256")
+    return options
+
+
+def main() -> None:
+    options = parse()
+    names = [options.only] if options.only else CHECKS
     try:
-        server = (options.server or build_server()).absolute()
+        checks = {name: prepare(name, options) for name in names}
     except (building.Failed, subprocess.CalledProcessError) as error:
         print(f"ci/store_size: {error}", file=sys.stderr)
         sys.exit(2)
-    os.chdir(building.ROOT)
-    os.execv(sys.executable, (sys.executable, "-m", "harness.bench.store_size",
-                              server, *([options.only] if options.only else CHECKS)))
+    # Saving, sending and restoring gigabytes takes minutes on a busy machine.
+    processes.AWAIT_SECONDS = 600
+    failed = 0
+    for name, check in checks.items():
+        try:
+            check()
+        except (AssertionError, OSError) as error:
+            print(f"failed: {name}: {error}")
+            failed += 1
+    print(f"{len(checks) - failed} passed, {failed} failed")
+    sys.exit(1 if failed else 0)
 
 
 if __name__ == "__main__":
