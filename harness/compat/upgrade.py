@@ -204,6 +204,33 @@ def raftexample(upgrade: Upgrade) -> Iterator[str]:
     yield "an old member can still join"
 
 
+def operations(upgrade: Upgrade) -> Iterator[str]:
+    """Large snapshots and address updates, with members of both versions."""
+    cluster = upgrade.cluster
+    upgrade.restart(1, upgrade.new)
+    data_directories.put(cluster, b"/large", b"x" * (5 << 20), cluster.leader())
+    upgrade.catch_up_by_snapshot(3, leader=1)
+    upgrade.catch_up_by_snapshot(1, leader=3)
+    for member in (1, 3):
+        value = cluster.request(member, "GET", b"/-/kv/large").body
+        require(len(value) == 5 << 20, f"member {member} lacks the large value")
+    yield "a snapshot of several chunks passes between the versions"
+    metrics = cluster.request(1, "GET", b"/-/metrics").body
+    require(b"\netcd_server_quota_backend_bytes 2012217343\n" in metrics,
+            "the size limit is lifted although old members are present")
+    yield "the size limit stays while old members are present"
+    cluster.transfer(1)
+    cluster.kill(3)
+    cluster.peers[3] = "http://127.0.0.1:9033"
+    cluster.change("POST", "/-/members/3/address", cluster.peers[3])
+    cluster.launch(3)
+    cluster.transfer(2)
+    cluster.kill(1)
+    upgrade.committed()
+    cluster.launch(1)
+    yield "old members follow an address update"
+
+
 def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
         old: pathlib.Path, new: pathlib.Path,
         folder: pathlib.Path) -> tuple[int, int]:
@@ -234,6 +261,7 @@ def main() -> None:
     old, new, folder = map(pathlib.Path, sys.argv[1:])
     namespace.enter()
     results = (run(native, (), old, new, folder),
+               run(operations, (), old, new, folder),
                run(raftexample, RAFTEXAMPLE, old, new, folder))
     passed, failed = (sum(counts) for counts in zip(*results))
     print(f"{passed} passed, {failed} failed")
