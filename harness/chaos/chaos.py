@@ -127,6 +127,9 @@ def parse(arguments=None):
     known = SUBJECT_FAULTS.get(options.subject, FAULTS)
     options.unsupported = [name for name in options.faults if name not in known]
     options.faults = [name for name in options.faults if name in known]
+    if "renew" in options.faults and not shutil.which("openssl"):
+        parser.error("the fault renew needs openssl on PATH: install it, or "
+                     "pass --faults=-renew")
     if not options.faults:
         parser.error("--faults selects none of the faults that "
                      f"{options.subject} supports: "

@@ -1,5 +1,6 @@
 """What must be true of a cluster when all faults are over."""
 
+import functools
 import itertools
 
 from harness.chaos import messages
@@ -16,6 +17,15 @@ def write_all(cluster, store):
     would pass every other check."""
     for member in cluster.serving():
         store.write(member, f"through/{member}")
+
+
+def renewed(cluster):
+    """With TLS, each member presents its newest certificate on both ports."""
+    for member in cluster.all() if cluster.authority else ():
+        for port in (cluster.ports[member], cluster.listens[member]):
+            await_that(
+                f"member {member} presents its renewed certificate",
+                functools.partial(cluster.authority.is_newest_at, member, port))
 
 
 def remembered(store, sleeper):

@@ -9,7 +9,7 @@ import random
 import signal
 import typing
 
-from harness.chaos import aimed, lease
+from harness.chaos import aimed, lease, operations
 
 
 def some(draw, members, most=None):
@@ -216,4 +216,12 @@ FAULTS = {
                                             "cluster"),
     "lease": Fault(lease.stale_read, 6, 0,
                    "send a lease read as a deposed leader resumes"),
+    "backup": Fault(operations.backup, 1, 0,
+                    "take a backup, and restore it with a kill"),
+    "wipe": Fault(operations.wipe, 1, 0,
+                  "restart a member on an empty directory, then replace it"),
+    "renew": Fault(operations.renew, 4, 0, "renew a member's TLS certificate"),
 }
+# These need to read or forge what members send, which TLS prevents.
+PLAINTEXT_FAULTS = {"cut", "oneway", "delay", "slow", "close", "vote",
+                    "snapshot", "stranger", "lease"}

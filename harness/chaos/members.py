@@ -2,10 +2,12 @@
 another through proxies, and their disks may forget and fail."""
 
 import collections
+import http.client
 import json
 import signal
 import threading
 
+from harness.chaos.certificates import Authority
 from harness.chaos.leftovers import Leftovers
 from harness.chaos.ports import Ports
 from harness.chaos.proxies import Proxies
@@ -36,6 +38,9 @@ class Members(Cluster):
         self.listens = {}
         self.hidden = set()  # Clients send no new request to these.
         self.lease_client = None  # A Client, if the members use leases.
+        self.clients = []      # Those that run during the faults.
+        self.authority = None  # An Authority, if the members use TLS.
+        self.scheme = "http"
         for member in range(1, size + 1):
             self.add_ports(member)
         self.founders = dict(self.peers)
@@ -69,6 +74,21 @@ class Members(Cluster):
         self.flags.append("--lease-reads")
         self.lease_client = client
 
+    def use_tls(self):
+        """Before the first start."""
+        self.authority = Authority(self.directory / "certificates")
+        self.scheme = "https"
+        self.proxies.opaque = True
+        self.peers = {member: url.replace("http:", "https:")
+                      for member, url in self.peers.items()}
+        self.founders = dict(self.peers)
+
+    def connection(self, port, patience):
+        if not self.authority:
+            return super().connection(port, patience)
+        return http.client.HTTPSConnection("127.0.0.1", port, timeout=patience,
+                                           context=self.authority.context)
+
     def runs(self, member):
         # One that joins has its ports first.
         return member in self.processes and super().runs(member)
@@ -80,7 +100,7 @@ class Members(Cluster):
         self.listens[member], proxy, client = (
             self.taken.take() for _ in range(3))
         self.proxies.add(member, proxy, self.listens[member])
-        self.peers[member] = f"http://127.0.0.1:{proxy}"
+        self.peers[member] = f"{self.scheme}://127.0.0.1:{proxy}"
         self.ports[member] = client
         return self.peers[member]
 
@@ -105,6 +125,8 @@ class Members(Cluster):
             flags += ("--join",)
         if self.record:
             flags += ("--record", str(self.directory / f"{member}.recording"))
+        if self.authority:
+            flags += self.authority.flags(member)
         self.leftovers.look(member)
         seed = self.seeds[member] = self.forgets()
         if seed is not None:
@@ -112,7 +134,7 @@ class Members(Cluster):
         if not self.fault_file(member).exists():
             self.faulty.discard(member)
         super().start(member, "--listen-peers",
-                      f"http://127.0.0.1:{self.listens[member]}", *flags)
+                      f"{self.scheme}://127.0.0.1:{self.listens[member]}", *flags)
 
     def kill(self, *members):
         """All at once, as when the power fails."""
@@ -145,7 +167,8 @@ class Members(Cluster):
         """One that was removed."""
         with self.lock:
             self.wanted.discard(member)
-            del self.ports[member], self.peers[member]
+            self.ports.pop(member, None)
+            self.peers.pop(member, None)
 
     def ask(self, member, *arguments, **options):
         try:
@@ -178,11 +201,14 @@ class Members(Cluster):
                 and self.processes[member].returncode in (0, 1, 2)
                 and "kv_server: " in self.last_words(member))
 
-    def replace(self, seed):
+    def is_replacing(self):
+        return bool(self.replacement and self.replacement.is_alive())
+
+    def replace(self, seed, old=None):
         """False if a replacement is under way."""
-        if self.replacement and self.replacement.is_alive():
+        if self.is_replacing():
             return False
-        self.replacement = Replacement(self, seed)
+        self.replacement = Replacement(self, seed, old)
         self.replacement.start()
         return True
 

@@ -67,6 +67,15 @@ class OptionsTest(unittest.TestCase):
         self.assertEqual([members_of(options, seed) for seed in (1, 2)], [3, 5])
         self.assertIn("--members 5", chaos.again(options, 2))
 
+    def test_every_fourth_trial_has_tls_and_no_fault_that_reads_messages(self):
+        options = chaos.parse(["a", "b"])
+        self.assertEqual([seed for seed in range(8)
+                          if "renew" in faults_of(options, seed)], [3, 7])
+        self.assertEqual([seed for seed in range(8)
+                          if "cut" not in faults_of(options, seed)], [3, 7])
+        options = chaos.parse(["a", "b", "--faults", "renew,kill"])
+        self.assertEqual(faults_of(options, 0), ["renew", "kill"])
+
     def test_a_short_list_of_faults_has_leases_in_every_trial(self):
         options = chaos.parse(["a", "b", "--faults", "lease,kill", "--members",
                                "3"])

@@ -48,7 +48,7 @@ class Dialled(Half):
     def data_received(self, data):
         if self.head is not None:
             self.head += data
-            if b"\r\n\r\n" not in self.head:
+            if b"\r\n\r\n" not in self.head and not self.proxies.opaque:
                 if len(self.head) > HEAD_BYTES_MAX:
                     self.transport.abort()
                 return
@@ -89,6 +89,7 @@ class Proxies(threading.Thread):
         self.names = {}  # Members, by what they call themselves.
         self.open = {}   # The connections, each with the members at its ends.
         self.servers = []
+        self.opaque = False  # With TLS, the sender of a connection is unknown.
         self.loop = asyncio.new_event_loop()
         self.start()
 

@@ -12,12 +12,12 @@ class Replacement(threading.Thread):
     """Adds a learner, starts it, promotes it, and removes another member. Each
     step is asked for until it is done, through any number of other faults."""
 
-    def __init__(self, cluster, seed):
+    def __init__(self, cluster, seed, old=None):
         super().__init__(daemon=True)
         self.cluster = cluster
         self.random = random.Random(seed)
         self.new = max(cluster.processes) + 1
-        self.old = self.random.choice(cluster.all())
+        self.old = old or self.random.choice(cluster.all())
         self.stopping = False
         self.step = ""  # What it waits for.
         self.fell = None

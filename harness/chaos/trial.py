@@ -11,7 +11,7 @@ import time
 from harness.chaos import checks, lease
 from harness.chaos.clients import Client
 from harness.chaos.etcd import EtcdMembers, EtcdStore
-from harness.chaos.faults import FAULTS
+from harness.chaos.faults import FAULTS, PLAINTEXT_FAULTS
 from harness.chaos.history import History
 from harness.chaos.kv_store import KvStore
 from harness.chaos.members import Members
@@ -20,16 +20,22 @@ from harness.chaos.nemesis import Nemesis
 
 NOT_LINEARIZABLE, UNDECIDED = 1, 3  # The exit codes of `raftproof lin`.
 SLEEPER = 999_999  # The number of a client that has a session, and writes once.
+# Every fourth trial sends its snapshots in chunks, as a large store does.
+CHUNKED = ("--snapshot-chunk-bytes", "4096")
 SUBJECTS = {"kv_server": (Members, KvStore), "etcd": (EtcdMembers, EtcdStore),
             "mixed": (MixedMembers, MixedStore)}
 
 
 def faults_of(options, seed):
     """The faults of one trial. With leases no read uses ReadIndex, so among
-    many faults only every fourth trial has `lease`."""
-    if 2 * len(options.faults) <= len(FAULTS) or seed % 4 == 2:
-        return options.faults
-    return [name for name in options.faults if name != "lease"]
+    many faults only every fourth trial has `lease`. Another fourth has `renew`
+    in place of the faults that TLS prevents."""
+    left_out = set()
+    if 2 * len(options.faults) > len(FAULTS) and seed % 4 != 2:
+        left_out.add("lease")
+    if "renew" in options.faults and PLAINTEXT_FAULTS & set(options.faults):
+        left_out |= PLAINTEXT_FAULTS if seed % 4 == 3 else {"renew"}
+    return [name for name in options.faults if name not in left_out]
 
 
 def members_of(options, seed):
@@ -95,6 +101,11 @@ class Trial:
             if "lease" in faults:
                 cluster.use_leases(
                     Client(lease.CLIENT, store, self.history, result.seed))
+            if "renew" in faults:
+                cluster.use_tls()
+            if self.options.subject == "kv_server" and result.seed % 4 == 0:
+                cluster.flags += CHUNKED
+            cluster.clients = clients
             options = copy.copy(self.options)
             options.faults = faults
             nemesis = Nemesis(cluster, options, result.seed, self.say,
@@ -104,6 +115,7 @@ class Trial:
             try:
                 self.play(cluster, nemesis, clients, sleeper)
                 checks.write_all(cluster, store)
+                checks.renewed(cluster)
                 checks.remembered(store, sleeper)
                 checks.read_all(cluster, store, self.history)
                 checks.nothing_lost(
@@ -165,6 +177,8 @@ class Trial:
         for those that somebody will look at."""
         result = self.result
         if result.fell or result.undecided or self.options.subject != "kv_server":
+            return
+        if cluster.authority:  # The entry comes in a forged message.
             return
         try:
             checks.stops_at_a_bad_entry(cluster)

@@ -10,15 +10,23 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.chaos import chaos, messages
+from harness.chaos import chaos, messages, operations
+from harness.chaos.certificates import Authority
 from harness.chaos.members import Members
 from harness.chaos.trial import Trial
 
+UNTIL_STRUCK = ("--for", "60s", "--pace", "4")  # A violation ends the trial.
 
-def fell():
+
+def await_once(what, true):
+    if not true():
+        raise AssertionError(what)
+
+
+def fell(faults="reset", *more):
     with tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR")) as out:
-        options = chaos.parse([*sys.argv[1:], "--for", "2s", "--faults", "reset",
-                               "--out", out])
+        options = chaos.parse([*sys.argv[1:], "--for", "2s", "--faults", faults,
+                               "--out", out, *more])
         return Trial(options, 1, lambda line: None).run().fell
 
 
@@ -46,6 +54,29 @@ class TrialTest(unittest.TestCase):
         with mock.patch("harness.chaos.checks.NO_COMMAND",
                         messages.put("/harmless")):
             self.assertIn("continued past an entry", fell())
+
+    def test_a_backup_that_misses_a_write_is_a_violation(self):
+        acknowledged = operations.acknowledged
+
+        def with_one_more(cluster):
+            return acknowledged(cluster) | {"77.1"}
+        with mock.patch.object(operations, "acknowledged", with_one_more):
+            self.assertIn("lacks the acknowledged write 77.1",
+                          fell("backup", *UNTIL_STRUCK))
+
+    def test_a_wiped_member_that_rejoins_is_a_violation(self):
+        with mock.patch.object(operations, "erase"):
+            self.assertIn("follows leader", fell("wipe", *UNTIL_STRUCK))
+
+    def test_a_member_that_keeps_its_old_certificate_is_a_violation(self):
+        flags = Authority.flags
+
+        def of_the_clients(authority, member):
+            flags(authority, member)
+            return flags(authority, 0)
+        with (mock.patch.object(Authority, "flags", of_the_clients),
+              mock.patch("harness.chaos.checks.await_that", await_once)):
+            self.assertIn("presents its renewed certificate", fell("renew"))
 
 
 if __name__ == "__main__":
