@@ -458,16 +458,18 @@
 {"paths-3", "empty file name in {}"},
 
 // raft/durable/snapshots/snapshot_directory.cc
+{"snapshot_directory-3", "cannot save {}: its data changed while it was written"},
 {"snapshot_directory-1", "cannot write a snapshot file for index 0"},
 {"snapshot_directory-2", "the snapshot at index {} has {} bytes, but its pieces have {}"},
 {"snapshot_directory-5", "cannot save {}: its {} bytes exceed the limit of {}"},
-{"snapshot_directory-3", "cannot save {}: its data changed while it was written"},
+{"snapshot_directory-6", "the snapshot"},
+{"snapshot_directory-7", "cannot load {}: {}"},
 {"snapshot_directory-4", "{} is damaged: {}"},
 
 // raft/durable/snapshots/snapshot_file.cc
-{"snapshot_file-1", "a snapshot of term {} has index 0"},
 {"snapshot_file-2", "not a snapshot file"},
-{"snapshot_file-5", "its {} bytes exceed the limit of {}"},
+{"snapshot_file-5", "its {} bytes of data can only be read in pieces"},
+{"snapshot_file-1", "a snapshot of term {} has index 0"},
 {"snapshot_file-3", "snapshot checksum mismatch"},
 {"snapshot_file-4", "its index {} and term {} do not match its file name"},
 
