@@ -185,7 +185,10 @@ static int Send(struct raft_io*, struct raft_io_send* send,
   struct raft_message copy = *message;
   Encode(message->type);
   const KitLabels labels = Message(&copy);
-  KitSend(message->server_id, encoded.data, encoded.size, labels);
+  // A follower that has no leader when a write completes responds to id 0.
+  if (message->server_id != 0) {
+    KitSend(message->server_id, encoded.data, encoded.size, labels);
+  }
   send->cb = callback;
   Enqueue(&node->soon, (Pending){.send = send});
   return 0;

@@ -100,7 +100,7 @@ class Node : public raft::Effects {
 
   void Handle(const KitRequest& request) {
     raft::RawNode& node = driver_.node();
-    if (request.kind == kKitTick) node.Tick();
+    if (request.kind == kKitTick) Tick();
     if (request.kind == kKitFlushed) driver_.Synced(*this);
     if (request.kind == kKitTransfer) node.TransferLeader(request.peer);
     if (request.kind == kKitCompact) Compact(request.keep);
@@ -228,6 +228,15 @@ class Node : public raft::Effects {
         raft::ConfChange{.type = kTypes[request.how], .node_id = request.peer});
   }
 
+  // Sending a snapshot takes a tick. If it took no time, a leader would resend
+  // a snapshot that its peer ignores without any pause.
+  void Tick() {
+    for (const raft::NodeId peer : std::exchange(sent_snapshots_, {})) {
+      driver_.node().ReportSnapshot(peer, raft::SnapshotStatus::kFinished);
+    }
+    driver_.node().Tick();
+  }
+
   // Does one piece of work. Returns false if there is none.
   bool Work() {
     if (driver_.CanTake()) {
@@ -238,10 +247,6 @@ class Node : public raft::Effects {
       driver_.ApplyNext(*this);
     } else if (driver_.CanHear()) {
       driver_.Hear();
-    } else if (!sent_snapshots_.empty()) {
-      driver_.node().ReportSnapshot(sent_snapshots_.back(),
-                                    raft::SnapshotStatus::kFinished);
-      sent_snapshots_.pop_back();
     } else {
       return false;
     }

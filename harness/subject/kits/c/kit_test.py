@@ -38,7 +38,7 @@ class Adapter(unittest.TestCase):
 
     def run_with(self, text):
         return subprocess.run([self.program], input=text, text=True,
-                              capture_output=True, timeout=60)
+                              capture_output=True, timeout=60, check=False)
 
     def replies(self, *requests):
         done = self.run_with("".join(json.dumps(r) + "\n" for r in requests))
