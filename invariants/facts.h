@@ -3,7 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "raft/types.h"
 
@@ -44,6 +47,30 @@ struct Answer {
   // What the answer rests on: for a write, the index of its entry; for a read,
   // how far the state machine that answered had applied the log.
   raft::Index index = 0;
+};
+
+// A read request. A client's retries of a read are equal to it.
+struct ReadId {
+  raft::NodeId origin = raft::kNone;  // The node that the client asked.
+  uint64_t client = 0;
+  uint64_t sequence = 0;
+  friend bool operator==(const ReadId&, const ReadId&) = default;
+};
+
+// What happened to reads on a node in one step.
+struct ReadActivity {
+  std::optional<ReadId> requested;  // By a client, or by a follower.
+  std::optional<ReadId> granted;    // By a delivered MsgReadIndexResp.
+  std::vector<ReadId> confirmed;    // To the application, or to a follower.
+  uint64_t echo = 0;  // The hash of a delivered heartbeat response's context.
+};
+
+// How much of something a node holds, at a moment when the limit must be met.
+struct Resource {
+  std::string_view key;   // For Violation::key.
+  std::string_view name;  // A plural noun.
+  uint64_t used = 0;
+  uint64_t limit = 0;
 };
 
 }  // namespace invariants

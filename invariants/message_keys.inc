@@ -79,8 +79,10 @@
 {"disk-1", "simulated disk failure"},
 
 // harness/world/file_disk.cc
+{"file_disk-4", "a read-back failed without a disk fault: {}"},
 {"file_disk-1", "cannot open the storage: {}"},
 {"file_disk-2", "creating a log in etcd's format"},
+{"file_disk-5", "open files after a failed start"},
 {"file_disk-3", "initializing the disk"},
 
 // harness/world/named_values.cc
@@ -133,6 +135,9 @@
 // harness/world/sim_file_system_crash.cc
 {"sim_file_system_crash-1", "got {} crash choices, expected {}"},
 {"sim_file_system_crash-2", "file {} does not exist"},
+
+// harness/world/slow_snapshots.cc
+{"slow_snapshots-1", "the node keeps asking for the unavailable snapshot at index {}"},
 
 // invariants/linearizability/conflict_fuzz.cc
 {"conflict_fuzz-1", "model {}: by brute force, operations {:b} {} in conflict:\n{}"},

@@ -58,7 +58,8 @@ constexpr auto kRows = std::to_array<Row>({
     {"proposal dropped",
      "A node dropped a proposal: there was no leader, a leadership transfer "
      "was in progress, or too many bytes were unapplied."},
-    {"proposal forwarded", "A follower forwarded a proposal to its leader."},
+    {"proposal forwarded",
+     "A leader appended a proposal that a follower had forwarded."},
     {"snapshot sent",
      "A leader sent a snapshot to a peer that needed compacted entries."},
     {"snapshot installed",
@@ -101,7 +102,8 @@ constexpr auto kRows = std::to_array<Row>({
     {"read answered by a lease",
      "A leader served a read under its lease, without contacting other nodes "
      "(Raft thesis §6.4.1)."},
-    {"read forwarded", "A follower forwarded a read to its leader."},
+    {"read forwarded",
+     "A follower served a read that it had forwarded to its leader."},
     {"read refused", "A node rejected a read, which the client can retry."},
     {"settled",
      "The liveness phase ran to its end. In this phase all faults stop, "

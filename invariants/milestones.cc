@@ -83,12 +83,13 @@ void NoteReplication(const Step& step, Milestones& milestones) {
   if (step.truncated_from != 0 && !step.appended.empty()) {
     milestones.Add(Milestone::kConflictTruncated);
   }
+  if (!step.appended.empty() && step.delivered &&
+      step.delivered->type == MessageType::kProp) {
+    milestones.Add(Milestone::kProposalForwarded);
+  }
   for (const raft::Message& message : step.sent) {
     if (message.type == MessageType::kAppResp && message.reject) {
       milestones.Add(Milestone::kAppendRejected);
-    }
-    if (message.type == MessageType::kProp) {
-      milestones.Add(Milestone::kProposalForwarded);
     }
     if (message.type == MessageType::kApp && !message.entries.empty() &&
         message.entries.back().index < step.after.last_index &&
@@ -226,17 +227,18 @@ void NoteMembership(const Step& step, const Ghost& ghost,
 
 void NoteClients(const Step& step, Milestones& milestones) {
   bool reads = false;
-  bool forwards = false;
   for (const Answer& answer : step.answered) {
     reads |= answer.is_read;
     milestones.Add(answer.is_read ? Milestone::kReadAnswered
                                   : Milestone::kWriteAcknowledged);
   }
+  if (reads && step.after.role == raft::Role::kFollower &&
+      step.before.role == raft::Role::kFollower) {
+    milestones.Add(Milestone::kReadForwarded);
+  }
   for (const raft::Message& message : step.sent) {
     reads |= message.type == MessageType::kReadIndexResp;
-    forwards |= message.type == MessageType::kReadIndex;
   }
-  if (forwards) milestones.Add(Milestone::kReadForwarded);
   if (!reads || step.after.role != raft::Role::kLeader) return;
   if (step.delivered && step.delivered->type == MessageType::kHeartbeatResp) {
     milestones.Add(Milestone::kReadByQuorum);

@@ -277,7 +277,22 @@ TEST(Milestones, NoteAnswersToClients) {
   scene.answered = {{.client = 1, .sequence = 1}};
   EXPECT_EQ(Reached(scene), List{Milestone::kWriteAcknowledged});
   scene.answered[0].is_read = true;
+  EXPECT_EQ(Reached(scene),
+            (List{Milestone::kReadAnswered, Milestone::kReadForwarded}));
+  scene.step.before.role = scene.step.after.role = raft::Role::kLeader;
   EXPECT_EQ(Reached(scene), List{Milestone::kReadAnswered});
+}
+
+TEST(Milestones, ForwardingCountsOnlyWhenItHasAnEffect) {
+  Scene scene = Quiet(1, 2);
+  scene.sent = {MessageOf(raft::MessageType::kProp, 2, 0),
+                MessageOf(raft::MessageType::kReadIndex, 2, 0)};
+  EXPECT_EQ(Reached(scene), List());
+  scene.sent.clear();
+  scene.step.delivered = Delivered{.type = raft::MessageType::kProp};
+  EXPECT_EQ(Reached(scene), List());
+  scene.appended = {EntryOf(1, 2)};
+  EXPECT_EQ(Reached(scene), List{Milestone::kProposalForwarded});
 }
 
 TEST(Milestones, AddUp) {

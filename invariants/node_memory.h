@@ -1,13 +1,46 @@
 // NodeMemory: what the invariants must remember of one node while it is up.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
+#include "invariants/facts.h"
 #include "raft/base/fingerprint.h"
 #include "raft/types.h"
 
 namespace invariants {
+
+// The response that a delivered request calls for.
+struct ExpectedResponse {
+  raft::MessageType type = raft::MessageType::kHup;
+  raft::NodeId to = raft::kNone;
+  raft::Term accept_term = 0;  // 0: the request cannot be accepted.
+  raft::Index accept_index = 0;
+  raft::Term reject_term = 0;  // 0: the request cannot be rejected.
+  raft::Index reject_index = 0;
+  friend bool operator==(const ExpectedResponse&,
+                         const ExpectedResponse&) = default;
+};
+
+// The state of reads_are_confirmed.h. A round is a heartbeat context that the
+// leader sent while reads were waiting; rounds are numbered from 1.
+struct ReadMemory {
+  struct Waiting {
+    ReadId id;
+    // The first round sent after the read started; 0 until it has started.
+    size_t first_round = 0;
+    // The last round sent in the step in which it started.
+    size_t own_round = 0;
+    friend bool operator==(const Waiting&, const Waiting&) = default;
+  };
+  std::vector<Waiting> waiting;  // On a leader, oldest first.
+  std::vector<uint64_t> rounds;  // The hashes of their contexts.
+  std::vector<size_t> echoed;    // By node id: its newest acknowledged round.
+  // Reads that a leader granted before this node had applied their index.
+  std::vector<ReadId> granted;
+  friend bool operator==(const ReadMemory&, const ReadMemory&) = default;
+};
 
 // What was delivered to a node, what it sent and what time passed, as far as
 // later steps of it are judged by that. It is no part of the node and is not
@@ -62,6 +95,15 @@ struct NodeMemory {
   // On a leader with limits that are small enough to be met: those of the
   // peers of whom all is known, by id.
   std::vector<Window> windows;
+
+  // The rest is not in the fingerprint, so it adds no states to a model. The
+  // model checker keeps it from the first path that reaches the node's state.
+
+  // On a leader: ticks since its heartbeats were last due.
+  uint64_t heartbeat_elapsed = 0;
+  // For the requests that were delivered since the node was last idle.
+  std::vector<ExpectedResponse> expected;
+  ReadMemory reads;
 
   const Window* WindowOf(raft::NodeId peer) const;
   // Without `yields` and `accepted`: in any node these follow from its election

@@ -52,6 +52,22 @@ Occasions OfMessages(const Step& step) {
   return found | OfDelivered(step.delivered->type);
 }
 
+Occasions OfExtendedChecks(const Step& step) {
+  Occasions found = 0;
+  if (step.reads != nullptr) found |= on::kReads;
+  if (!step.resources.empty()) found |= on::kResources;
+  for (const raft::Message& message : step.sent) {
+    const MessageType type = message.type;
+    if (raft::IsResponseMessage(type)) found |= on::kSentResponse;
+    if (type == MessageType::kProp || type == MessageType::kReadIndex ||
+        type == MessageType::kTransferLeader || message.from != step.node ||
+        message.to == step.node || message.to - 1 >= step.cluster_size) {
+      found |= on::kSentIndirectly;
+    }
+  }
+  return found;
+}
+
 bool KeepsPeers(const Step& step) {
   if (step.peers.size() != step.peers_before.size()) return false;
   raft::NodeId previous = raft::kNone;
@@ -117,6 +133,7 @@ RAFT_INLINE Occasions OccasionsOf(const Step& step) {
     found |= on::kLeadersTicks;
   }
   if (!step.answered.empty()) found |= on::kCallAnswered;
+  if (step.extended) found |= OfExtendedChecks(step);
   if (step.after.transferee != raft::kNone) found |= on::kHandingOver;
   if (step.memory != nullptr && step.memory->owes != NodeMemory::kNothing) {
     found |= on::kOwing;

@@ -54,6 +54,12 @@ inline constexpr Occasions kSentAppendAnswer = 1 << 21;
 inline constexpr Occasions kSentVoteAnswer = 1 << 22;
 // A request for a vote or a pre-vote, or the order to make one.
 inline constexpr Occasions kSentCampaign = 1 << 23;
+inline constexpr Occasions kSentResponse = 1 << 24;  // To any request.
+// A forwarded message, or one with an unusual sender or addressee.
+inline constexpr Occasions kSentIndirectly = 1 << 25;
+
+inline constexpr Occasions kReads = 1 << 26;      // Step::reads is set.
+inline constexpr Occasions kResources = 1 << 27;  // Step::resources is.
 
 }  // namespace on
 

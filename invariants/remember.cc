@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "invariants/reads_are_confirmed.h"
+#include "invariants/responses_match_requests.h"
 #include "raft/base/inlining.h"
 
 namespace invariants {
@@ -154,6 +156,14 @@ void RememberUnapplied(const Step& step, NodeMemory& memory) {
   memory.unapplied -= std::min(memory.unapplied, done);
 }
 
+void RememberRequest(const Step& step, NodeMemory& memory) {
+  if (step.idle) {
+    memory.expected.clear();
+  } else if (const std::optional<ExpectedResponse> owed = ResponseOwed(step)) {
+    memory.expected.push_back(*owed);
+  }
+}
+
 }  // namespace
 
 bool HearsLeader(const Step& step) {
@@ -261,7 +271,12 @@ RAFT_INLINE void Remember(const Step& step, const Ghost& ghost,
     memory.heard = HeardBy(step);
     if (KeepsWindows(step.limits)) RememberWindows(step, memory);
     RememberUnapplied(step, memory);
+    if (step.ticks != 0 && step.extended && LedOn(step)) {
+      memory.heartbeat_elapsed += step.ticks;
+      memory.heartbeat_elapsed %= step.heartbeat_tick;
+    }
   } else if (Leads(step.before)) {
+    memory.heartbeat_elapsed = 0;
     memory.heard = memory.unapplied = 0;
     memory.windows.clear();
   }
@@ -271,6 +286,9 @@ RAFT_INLINE void Remember(const Step& step, const Ghost& ghost,
   RememberTime(step, memory);
   RememberPromise(step, ghost, memory);
   RememberLeader(step, ghost, memory);
+  if (!step.extended) return;
+  if (!step.atomic) RememberRequest(step, memory);
+  if (step.reads != nullptr) TrackReads(step, memory.reads);
 }
 
 }  // namespace invariants

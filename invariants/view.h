@@ -76,6 +76,10 @@ struct Step {
   bool steps_down = false;     // As a leader that is removed or demoted.
   uint64_t ticks = 0;          // That passed on the node in the step.
   uint64_t election_tick = 0;  // Its election timeout, without chance.
+  // The setting extended_checks. The next two are known only with it.
+  bool extended = false;
+  uint64_t heartbeat_tick = 0;
+  uint64_t cluster_size = 0;  // The highest node id.
   // It asks who sent `delivered` for a vote when it campaigns.
   bool asks_sender = false;
   // The vote in `delivered`, which says what log it is for, counts from this
@@ -127,9 +131,7 @@ struct Step {
   // With threads: NodeMemory::accepted when the entries that were applied in
   // this step were handed out to whoever applies them.
   std::optional<raft::Index> accepted_when_handed_out;
-  // Nothing is left to be taken, written, sent or applied. Known where part of
-  // the log does not count as durable, after pre-votes and old leaders, and
-  // where an answer is owed.
+  // Nothing is left to be taken, written, sent or applied.
   bool idle = false;
   // The same before the step. Known of a leader that is answered.
   bool idle_before = false;
@@ -160,6 +162,8 @@ struct Step {
   std::span<const Answer> began;
   std::span<const Answer> answered;
   uint32_t events = 0;  // Bit for each Event.
+  const ReadActivity* reads = nullptr;  // Only if atomic and extended.
+  std::span<const Resource> resources;  // Only if extended.
 
   // The text of a raft::Panic that escaped, or of an error that no correct
   // cluster causes (kImpossible); empty if there was none.

@@ -304,6 +304,7 @@ bool Applier::DoMessage(World& world, const Action& action) {
     step_.idle_before = step_.atomic || !now.HasWork();
   }
   step_.asks_sender = now.configuration().voters.Contains(message->from);
+  if (step_.extended && step_.atomic) NoteReadIn(*message, now);
   world.Touch(action.peer).Deliver(std::move(*message), output_);
   return true;
 }
@@ -349,6 +350,9 @@ bool Applier::SendCall(World& world, uint64_t client, raft::NodeId node) {
   call.contacted |= uint64_t{1} << (node - 1);
   Begin(world, node);
   if (call.is_read) {
+    if (step_.extended && step_.atomic) {
+      Reads().requested = {node, client, call.command.sequence};
+    }
     world.Touch(node).Read({client, call.command.sequence}, output_);
   } else {
     world.Touch(node).Propose(call.command, output_);

@@ -63,6 +63,10 @@ class Applier final : public Doer {
   void ObserveElection(const World& world, const Replica& replica);
   void ObserveLeader(const World& world, const Replica& replica);
   void ObserveState(const Replica& replica);
+  void ObserveReads(const Replica& replica);
+  // Returns the reads of the step, and makes the step show them.
+  invariants::ReadActivity& Reads();
+  void NoteReadIn(const raft::Message& delivered, const Replica& replica);
   void ObserveChanges(const Replica& replica);
   static void NoteIndex(Record& record, const Output::Applied& applied);
   void AnswerCalls(World& world);
@@ -105,6 +109,7 @@ class Applier final : public Doer {
   raft::EntryList appended_;
   std::vector<invariants::Answer> began_;
   std::vector<invariants::Answer> answered_;
+  invariants::ReadActivity reads_;
 };
 
 }  // namespace harness

@@ -91,9 +91,21 @@ class Transfer {
     asked_term_ = term;
     asked_at_ = rounds_.passed();
     quiet_tries_ += AllAreIn(term, leader);
+    MakeHeirLag(leader);
     rounds_.Do({.verb = Verb::kTransfer, .node = leader, .peer = heir_});
     rounds_.Drain();
     return rounds_.over() || rounds_.Leader() == heir_;
+  }
+
+  // A short link would drop every MsgTimeoutNow, which follows the appends.
+  void MakeHeirLag(raft::NodeId leader) {
+    constexpr uint64_t kBurst = 8;  // Messages.
+    const Setup& setup = world_.setup();
+    if (setup.extended_checks == 0 || setup.link_capacity < kBurst) return;
+    const bool is_open = world_.clients.OpenCall(1) != nullptr;
+    rounds_.Do({.verb = is_open ? Verb::kRetry : Verb::kPropose,
+                .node = leader,
+                .client = 1});
   }
 
   bool AllAreIn(raft::Term term, raft::NodeId leader) const {

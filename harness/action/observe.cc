@@ -39,6 +39,11 @@ void Applier::Begin(const World& world, raft::NodeId node) {
   step_.before = replica.View();
   step_.atomic = world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
   step_.election_tick = world.setup().election_tick;
+  if (world.setup().extended_checks != 0) {
+    step_.extended = true;
+    step_.heartbeat_tick = world.setup().heartbeat_tick;
+    step_.cluster_size = world.setup().total();
+  }
   step_.hard_state_before = replica.DurableHardState();
   if (replica.leads()) replica.Peers(peers_before_);
   if (replica.up()) BeginUp(replica);
@@ -81,6 +86,7 @@ void Applier::Observe(World& world) {
   step_.proposed = {output_.proposed.data(), output_.proposed.size()};
   step_.events = output_.events;
   step_.crashed |= output_.halted;
+  if (step_.extended) step_.resources = output_.resources;
   step_.panic = output_.panic;
   step_.impossible = output_.impossible;
   ObserveLog(replica);
@@ -89,6 +95,7 @@ void Applier::Observe(World& world) {
     ObserveElection(world, replica);
     ObserveLeader(world, replica);
     ObserveState(replica);
+    if (step_.extended && step_.atomic) ObserveReads(replica);
   }
   AnswerCalls(world);
   step_.began = began_;
@@ -114,12 +121,7 @@ void Applier::ObserveWork(const Replica& replica) {
     step_.tells_old_leader =
         replica.TellsOldLeader(step_.delivered->from, step_.delivered->term);
   }
-  const bool owes = step_.memory->owes != invariants::NodeMemory::kNothing ||
-                    invariants::HearsLeader(step_);
-  if (of_old_term || owes ||
-      step_.unstable_from <= step_.after.last_index) {
-    step_.idle = step_.atomic || !replica.HasWork();
-  }
+  step_.idle = step_.atomic || !replica.HasWork();
 }
 
 void Applier::ObserveElection(const World& world, const Replica& replica) {

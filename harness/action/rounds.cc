@@ -48,7 +48,12 @@ void Rounds::Pass(const std::function<bool()>& after_tick) {
   if (!world_.replica(leader).up()) return;
   ReportLostSnapshots(leader);
   // Clients are patient: what they ask for twice is carried twice.
-  if (passed_ % world_.setup().election_tick == 1) Ask(leader);
+  if (retry_at_ != raft::kNone) {
+    Drain();
+    Ask(retry_at_);
+  } else if (passed_ % world_.setup().election_tick == 1) {
+    Ask(leader);
+  }
   Drain();
 }
 

@@ -47,6 +47,10 @@ class Rounds {
   // round in which that takes more than kActionsInRound is a storm.
   void Drain();
 
+  // Makes clients retry at `node` in every round. kNone: at the leader, once in
+  // an election timeout.
+  void RetryAt(raft::NodeId node) { retry_at_ = node; }
+
   // True once something fell, a storm broke out or somebody interrupted.
   bool over() const;
   // What ended it, or nothing.
@@ -80,6 +84,7 @@ class Rounds {
   uint64_t passed_ = 0;
   uint64_t actions_ = 0;         // In this round.
   uint64_t removed_rounds_ = 0;  // In which a removed node led.
+  raft::NodeId retry_at_ = raft::kNone;
   bool wrote_ = false;
   bool storm_ = false;
 };

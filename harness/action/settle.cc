@@ -5,6 +5,7 @@
 
 #include "harness/action/core.h"
 #include "harness/action/demands.h"
+#include "harness/action/forwarding.h"
 
 namespace harness {
 namespace {
@@ -89,6 +90,10 @@ SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
                            : Missing(world, outside, rounds);
     if (unmet.key.empty() || rounds.passed() == settled.bound) break;
     rounds.Pass();
+  }
+  if (unmet.key.empty() && !outside.frayed && !rounds.over() &&
+      world.setup().extended_checks != 0) {
+    unmet = AskAFollower(world, outside, rounds);
   }
   if (unmet.key.empty() && !outside.frayed && !rounds.over()) {
     unmet = HandOver(world, outside, rounds);

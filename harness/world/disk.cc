@@ -7,17 +7,23 @@ namespace harness {
 Disk::Disk(const Setup& setup, raft::NodeId id,
            const raft::MemoryStorage& initial)
     : atomic_(setup.drive == static_cast<uint64_t>(Drive::kAtomic)),
+      slow_reads_(setup.slow_reads != 0),
       abstract_(initial, atomic_) {
   if (setup.drive != static_cast<uint64_t>(Drive::kDisk)) return;
-  files_ = std::make_unique<FileDisk>(id, setup.threads != 0);
+  files_ = std::make_unique<FileDisk>(id, setup);
 }
 
 Disk::Disk(const Disk& other)
     : atomic_(other.atomic_),
+      slow_reads_(other.slow_reads_),
       fails_next_(other.fails_next_),
       abstract_(other.abstract_) {
-  if (other.files_ == nullptr) return;
-  files_ = std::make_unique<FileDisk>(*other.files_);
+  if (other.files_) files_ = std::make_unique<FileDisk>(*other.files_);
+  if (other.slow_) slow_.emplace(*other.slow_, storage());
+}
+
+void Disk::WrapStorage() {
+  if (slow_reads_) slow_.emplace(storage());
 }
 
 uint64_t Disk::ends() const {
@@ -65,6 +71,7 @@ void Disk::Compact(raft::Index index, uint64_t keep,
 
 void Disk::Crash(uint64_t keep, Output& output) {
   fails_next_ = false;
+  slow_.reset();
   if (files_ == nullptr) {
     if (keep < abstract_.unsynced())
       output.Note(invariants::Event::kUnsyncedLost);
@@ -80,6 +87,7 @@ void Disk::Crash(uint64_t keep, Output& output) {
 }
 
 void Disk::Stop() {
+  slow_.reset();
   if (files_ != nullptr) files_->Kill();
   abstract_.Crash(0);
 }
@@ -93,6 +101,7 @@ bool Disk::Kill() {
 bool Disk::Open(Output& output, std::optional<uint64_t> fails) {
   if (files_ == nullptr) {
     abstract_.Repair();
+    WrapStorage();
     return true;
   }
   auto found = files_->Open(abstract_.storage(), fails, output);
@@ -102,6 +111,7 @@ bool Disk::Open(Output& output, std::optional<uint64_t> fails) {
     return false;
   }
   abstract_ = SimDisk(std::move(*found), /*write_through=*/false);
+  WrapStorage();
   return true;
 }
 
@@ -123,6 +133,7 @@ bool Disk::Fill(uint64_t bytes) {
 
 void Disk::AddTo(raft::Fingerprint& fingerprint) const {
   abstract_.AddTo(fingerprint);
+  if (slow_) slow_->AddTo(fingerprint);
   if (files_ != nullptr) files_->AddTo(fingerprint);
 }
 

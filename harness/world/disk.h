@@ -12,6 +12,7 @@
 #include "harness/world/output.h"
 #include "harness/world/setup.h"
 #include "harness/world/sim_disk.h"
+#include "harness/world/slow_snapshots.h"
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
 #include "raft/storage/memory_storage.h"
@@ -32,6 +33,10 @@ class Disk {
   // What the node reads. It stays where it is until Open.
   const raft::Storage& storage() const {
     return files_ == nullptr ? abstract_.storage() : files_->storage();
+  }
+  // The same, with the delays of Setup::slow_reads.
+  const raft::Storage& node_storage() const {
+    return slow_ ? *slow_ : storage();
   }
   // The same for those who only look, whether or not it is in memory there.
   const raft::MemoryStorage& seen() const { return abstract_.storage(); }
@@ -66,7 +71,14 @@ class Disk {
   // To be called after each thing that the node has done, with what it has
   // applied. After a failure the process is to end.
   raft::Result<void> Turn(raft::Index applied) {
+    if (slow_) slow_->EndAction();
     return files_ == nullptr ? raft::Result<void>() : files_->Turn(applied);
+  }
+  // Time passes on the node, which matters only with Setup::slow_reads.
+  void Tick() {
+    if (!slow_) return;
+    slow_->Tick();
+    if (files_ != nullptr) files_->Tick();
   }
   // Makes a snapshot and forgets the log before it but for `keep` entries, if
   // that can be done.
@@ -108,10 +120,14 @@ class Disk {
   }
 
  private:
+  void WrapStorage();
+
   bool atomic_;
+  bool slow_reads_;
   bool fails_next_ = false;  // The next write is refused.
   SimDisk abstract_;
   std::unique_ptr<FileDisk> files_;  // Null but with the drive `disk`.
+  std::optional<SlowSnapshots> slow_;  // With slow reads, while it is open.
 };
 
 }  // namespace harness

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/world/disk_usage.h"
 #include "raft/base/check.h"
 #include "raft/durable/disk_storage/disk_write.h"
 #include "raft/durable/disk_storage/start_disk.h"
@@ -22,8 +23,8 @@ using raft::durable::DiskAnswer;
 using raft::durable::DiskStorage;
 using raft::durable::DiskWrite;
 
-constexpr std::string_view kLog = "log";
-constexpr std::string_view kSnapshots = "snapshots";
+constexpr std::string_view kLog = kLogDirectory;
+constexpr std::string_view kSnapshots = kSnapshotDirectory;
 
 // So many ends of a power cut have numbers.
 constexpr uint64_t kEndsMost = 32;
@@ -47,6 +48,8 @@ constexpr uint64_t kPieceBytes = 48;
 constexpr uint64_t kWriteBytes = 150;
 constexpr uint64_t kPlaceBytes = 250;
 
+size_t SnapshotsKept(raft::NodeId id) { return id % 2 == 1 ? 2 : 1; }
+
 // What `storage` shows.
 raft::MemoryStorage CopyOf(const DiskStorage& storage) {
   raft::MemoryStorage copy;
@@ -69,24 +72,50 @@ void Require(const Result<void>& done, std::string_view what) {
 
 raft::durable::DiskOptions FileDisk::Options(bool marks) const {
   const bool odd = id_ % 2 == 1;
-  raft::durable::DiskOptions options = {.log_directory = std::string(kLog),
-          .snapshot_directory = std::string(kSnapshots),
-          .metadata = fmt::format("node {}", id_),
-          .snapshots_kept = odd ? size_t{2} : size_t{1},
-          .page_bytes = kCacheBytes,
-          .log = {.segment_bytes = odd ? uint64_t{1024} : uint64_t{1500},
-                  .preallocate = odd,
-                  .marks = marks,
-                  .number = id_,
-                  .write_bytes = kWriteBytes,
-                  .place_bytes = kPlaceBytes},
-          // No volume is mounted here: an empty directory has lost its files.
-          .create_in_empty_directory = false};
+  raft::durable::DiskOptions options = {
+      .log_directory = std::string(kLog),
+      .snapshot_directory = std::string(kSnapshots),
+      .metadata = fmt::format("node {}", id_),
+      .snapshots_kept = SnapshotsKept(id_),
+      .page_bytes = kCacheBytes,
+      .log = {.segment_bytes = odd ? uint64_t{1024} : uint64_t{1500},
+              .preallocate = odd,
+              .marks = marks,
+              .number = id_,
+              .write_bytes = kWriteBytes,
+              .place_bytes = kPlaceBytes},
+      // No volume is mounted here: an empty directory has lost its files.
+      .create_in_empty_directory = false};
   if (threads_) options.cache_bytes = kCacheBytes;
   return options;
 }
 
+FileDisk::FileDisk(raft::NodeId id, const Setup& setup)
+    : id_(id),
+      threads_(setup.threads != 0),
+      slow_reads_(setup.slow_reads != 0),
+      direct_(setup.direct_storage != 0 && !threads_),
+      measures_(setup.extended_checks != 0) {}
+
+const raft::wal::Log& FileDisk::log() const {
+  return whole_ ? whole_->log() : appender_->writer().log();
+}
+
+void FileDisk::Measure(bool pruned, Output& output) const {
+  if (!measures_) return;
+  std::optional<Retention> retention;
+  if (pruned && (*storage().Snapshot())->index != 0) {
+    retention = {SnapshotsKept(id_) + failed_compactions_,
+                 storage().FirstIndex()};
+  }
+  MeasureDisk(files_, retention, output.resources);
+}
+
 void FileDisk::Take(DiskStorage storage) {
+  if (direct_) {
+    whole_.emplace(std::move(storage));
+    return;
+  }
   raft::durable::DiskHalves halves = std::move(storage).Split(files_);
   view_.emplace(std::move(halves.view));
   appender_.emplace(std::move(halves.writer));
@@ -95,22 +124,30 @@ void FileDisk::Take(DiskStorage storage) {
 FileDisk::FileDisk(const FileDisk& other)
     : id_(other.id_),
       threads_(other.threads_),
+      slow_reads_(other.slow_reads_),
+      direct_(other.direct_),
+      measures_(other.measures_),
       files_(other.files_),
       read_(other.read_),
+      requested_(other.requested_),
+      returning_(other.returning_),
+      failed_compactions_(other.failed_compactions_),
+      faulted_(other.faulted_),
       segment_(other.segment_),
       is_new_(other.is_new_),
       killed_(other.killed_) {
+  if (other.whole_) whole_.emplace(*other.whole_, files_);
   if (!other.view_) return;
   view_.emplace(*other.view_, files_);
   appender_.emplace(*other.appender_, files_);
 }
 
 Result<void> FileDisk::Noted(Result<void> done, Output& output) {
-  const uint64_t segment =
-      appender_->writer().log().segments().back().sequence;
+  const uint64_t segment = log().segments().back().sequence;
   if (std::exchange(segment_, segment) != segment) {
     output.Note(Event::kSegmentCut);
   }
+  if (!done) Measure(/*pruned=*/false, output);
   if (!done && files_.space()) output.Note(Event::kDiskFull);
   return done;
 }
@@ -125,6 +162,8 @@ Result<void> FileDisk::Write(const raft::SnapshotPtr& snapshot,
                              std::span<const raft::Entry> entries,
                              const raft::HardState* hard_state, bool waits,
                              Output& output) {
+  if (whole_)
+    return Noted(whole_->Write(snapshot, entries, hard_state), output);
   // Without threads, every sync is for all that was written.
   DiskWrite write = view_->Prepare(snapshot, entries, hard_state,
                                    waits || !threads_);
@@ -135,9 +174,11 @@ Result<void> FileDisk::Write(const raft::SnapshotPtr& snapshot,
 }
 
 Result<bool> FileDisk::Sync(Output& output) {
-  const bool waits = appender_->waits();
-  const Result<void> done = Heard(appender_->Finish(), output);
+  const bool waits = whole_ || appender_->waits();
+  const Result<void> done = whole_ ? Noted(whole_->Sync(), output)
+                                   : Heard(appender_->Finish(), output);
   if (!done) return std::unexpected(done.error());
+  Measure(/*pruned=*/waits, output);
   return waits;
 }
 
@@ -146,18 +187,50 @@ Result<void> FileDisk::Turn(raft::Index applied) {
   view_->SetApplied(applied);
   for (Read& read : std::exchange(read_, {})) {
     const Result<void> taken = view_->Take(read.wanted, std::move(read.entries));
+    RAFT_CHECK(taken || faulted_ || !slow_reads_,
+               "a read-back failed without a disk fault: {}",
+               taken.error().Text());
     if (!taken) return taken;
   }
   while (auto wanted = view_->TakeWanted()) {
+    if (slow_reads_) {
+      requested_.push_back(std::move(*wanted));
+      continue;
+    }
     auto entries = raft::wal::ReadEntries(files_, *wanted);
     read_.push_back({std::move(*wanted), std::move(entries)});
   }
   return {};
 }
 
+void FileDisk::Tick() {
+  for (Read& read : std::exchange(returning_, {})) {
+    read_.push_back(std::move(read));
+  }
+  for (raft::wal::EntriesToRead& wanted : std::exchange(requested_, {})) {
+    auto entries = raft::wal::ReadEntries(files_, wanted);
+    returning_.push_back({std::move(wanted), std::move(entries)});
+  }
+}
+
 Result<void> FileDisk::Compact(raft::Index index, uint64_t keep,
                                const raft::ConfState& conf_state,
                                const raft::Payload& data, Output& output) {
+  Result<void> done = Snapshot(index, keep, conf_state, data, output);
+  if (done) {
+    Measure(/*pruned=*/true, output);
+  } else {
+    ++failed_compactions_;
+  }
+  return done;
+}
+
+Result<void> FileDisk::Snapshot(raft::Index index, uint64_t keep,
+                                const raft::ConfState& conf_state,
+                                const raft::Payload& data, Output& output) {
+  if (whole_) {
+    return Noted(whole_->Compact(index, conf_state, data, keep), output);
+  }
   if (const auto& failure = appender_->writer().failure()) {
     return std::unexpected(*failure);
   }
@@ -173,7 +246,12 @@ Result<void> FileDisk::Compact(raft::Index index, uint64_t keep,
 void FileDisk::Kill() {
   appender_.reset();
   view_.reset();
+  whole_.reset();
   read_.clear();
+  requested_.clear();
+  returning_.clear();
+  failed_compactions_ = 0;
+  faulted_ = false;
   files_.Kill();
   files_.ClearFault();
   files_.SetSpace(std::nullopt);
@@ -235,6 +313,9 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
   const bool failed = fails && !files_.has_fault();
   files_.ClearFault();
   if (!opened && failed) {
+    output.resources.push_back({"open_files_after_failure",
+                                "open files after a failed start",
+                                files_.open_files(), 0});
     Kill();
     return std::nullopt;
   }
@@ -250,7 +331,8 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
   raft::MemoryStorage found = is_new ? initial : CopyOf(storage);
   Take(std::move(storage));
   if (is_new) return found;
-  segment_ = appender_->writer().log().segments().back().sequence;
+  segment_ = log().segments().back().sequence;
+  Measure(/*pruned=*/false, output);
 
   if (std::exchange(killed_, false)) output.Note(Event::kKillSurvived);
   const bool torn = std::ranges::any_of(opened->warnings, [](const auto& line) {
@@ -259,13 +341,14 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
   if (torn) output.Note(Event::kTailCut);
   const raft::Index newest =
       left->snapshots.empty() ? 0 : left->snapshots.front().index;
-  if (newest > (*view_->Snapshot())->index) {
+  if (newest > (*this->storage().Snapshot())->index) {
     output.Note(Event::kOlderSnapshotServed);
   }
   return found;
 }
 
 void FileDisk::Fail(uint64_t number) {
+  faulted_ = true;
   files_.SetFault({.nth = 1 + number / kFailing.size(),
                    .of = kFailing[number % kFailing.size()]});
 }
@@ -279,6 +362,8 @@ void FileDisk::AddTo(raft::Fingerprint& fingerprint) const {
   files_.AddTo(fingerprint);
   files_.AddFaultTo(fingerprint);
   fingerprint.Add((killed_ ? 2 : 0) | (view_ ? 1 : 0));
+  if (whole_) whole_->AddTo(fingerprint);
+  if (slow_reads_) fingerprint.Add(requested_.size() << 32 | returning_.size());
   if (!view_) return;
   appender_->writer().AddTo(fingerprint);
   fingerprint.Add(view_->FirstIndex());

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/world/output.h"
+#include "harness/world/setup.h"
 #include "harness/world/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
@@ -32,12 +33,15 @@ class FileDisk {
   // That of node `id`, without any file. With `threads` few entries stay in
   // memory, others are read back while the node goes on, and every other node
   // writes nothing before the sync.
-  FileDisk(raft::NodeId id, bool threads) : id_(id), threads_(threads) {}
+  FileDisk(raft::NodeId id, const Setup& setup);
   FileDisk(const FileDisk& other);
   FileDisk& operator=(const FileDisk&) = delete;
 
   // What the node reads. REQUIRES: a process has it open.
-  const raft::Storage& storage() const { return *view_; }
+  const raft::Storage& storage() const {
+    if (whole_) return *whole_;
+    return *view_;
+  }
 
   // As raft::Effects::Write and DiskAppender. After a failure the process is to
   // end.
@@ -52,6 +56,9 @@ class FileDisk {
   // asked for in vain comes now, or next time. After a failure the process is to
   // end.
   raft::Result<void> Turn(raft::Index applied);
+  // With Setup::slow_reads, entries are read back at the first tick after they
+  // were asked for, and reach the node at the second.
+  void Tick();
   raft::Result<void> Compact(raft::Index index, uint64_t keep,
                              const raft::ConfState& conf_state,
                              const raft::Payload& data, Output& output);
@@ -92,7 +99,8 @@ class FileDisk {
   // its next write.
   bool failing() const {
     return files_.has_fault() || files_.space() ||
-           (appender_ && appender_->writer().failure());
+           (appender_ && appender_->writer().failure()) ||
+           (whole_ && failed_compactions_ > 0);
   }
 
   void AddTo(raft::Fingerprint& fingerprint) const;
@@ -102,6 +110,12 @@ class FileDisk {
   // Some nodes begin with a log as etcd writes them, without marks.
   bool WasOfEtcd() const { return id_ % 4 == 3; }
   void Take(raft::durable::DiskStorage storage);
+  const raft::wal::Log& log() const;
+  raft::Result<void> Snapshot(raft::Index index, uint64_t keep,
+                              const raft::ConfState& conf_state,
+                              const raft::Payload& data, Output& output);
+  // Counts the files. `pruned`: the storage has just removed its old ones.
+  void Measure(bool pruned, Output& output) const;
   // Notes what a call has led to.
   raft::Result<void> Noted(raft::Result<void> done, Output& output);
   // The same of what the append thread answers.
@@ -116,11 +130,22 @@ class FileDisk {
 
   raft::NodeId id_;
   bool threads_;
+  bool slow_reads_;
+  bool direct_;
+  bool measures_;
   SimFileSystem files_;
   // Both are absent while it is not open.
   std::optional<raft::durable::DiskView> view_;
   std::optional<raft::durable::DiskAppender> appender_;
+  std::optional<raft::durable::DiskStorage> whole_;  // Instead, if `direct_`.
   std::vector<Read> read_;
+  // With slow reads, the two stages before `read_`.
+  std::vector<raft::wal::EntriesToRead> requested_;
+  std::vector<Read> returning_;
+  // Since it was opened. Each may have left a snapshot file that no log
+  // records.
+  uint64_t failed_compactions_ = 0;
+  bool faulted_ = false;  // Fail was called for this process.
   uint64_t segment_ = 0;                               // The last one's number.
   bool is_new_ = true;   // There are no files yet.
   bool killed_ = false;  // And the power stayed on.

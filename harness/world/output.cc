@@ -14,6 +14,7 @@ RAFT_INLINE void Output::Clear() {
   asked_changes.clear();
   failed_changes.clear();
   reads.clear();
+  resources.clear();
   installed = nullptr;
   written_from = 0;
   heard_write.reset();

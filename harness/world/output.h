@@ -42,6 +42,7 @@ struct Output {
   std::vector<invariants::AskedChange> asked_changes;  // The same.
   std::vector<FailedChange> failed_changes;  // Of `applied`, in order.
   std::vector<CallId> reads;      // That may be answered now.
+  std::vector<invariants::Resource> resources;
   raft::SnapshotPtr installed;    // By the state machine.
   raft::Index written_from = 0;   // The lowest entry written; 0: none was.
   // See invariants::Step.

@@ -19,6 +19,9 @@ Replica::Replica(const Setup& setup, raft::NodeId id, bool empty)
     : Member(id),
       setup_(setup.Of(id)),
       disk_(setup, id, empty ? raft::MemoryStorage() : FirstDisk(setup, id)) {
+  if (setup.sessions_kept != 0) {
+    sessions_.emplace(setup.sessions_kept, setup.clients);
+  }
   Output output;
   Start(output);
 }
@@ -37,41 +40,11 @@ Replica::Replica(const Replica& other)
       disk_(other.disk_),
       store_(other.store_),
       last_change_(other.last_change_),
+      sessions_(other.sessions_),
       handed_out_(other.handed_out_),
       memory_(other.memory_),
       shown_membership_(other.shown_membership_) {
-  if (other.driver_) driver_.emplace(*other.driver_, disk_.storage());
-}
-
-raft::Config Replica::ConfigOf(raft::Index applied) const {
-  const auto flag = [this](uint64_t mask) { return mask >> (id_ - 1) & 1; };
-  raft::Config config;
-  config.id = id_;
-  config.election_tick = setup_.election_tick;
-  config.heartbeat_tick = setup_.heartbeat_tick;
-  config.applied = applied;
-  config.async_storage_writes =
-      setup_.drive >= static_cast<uint64_t>(Drive::kAsync);
-  config.max_size_per_message = setup_.max_size_per_message;
-  config.max_committed_size_per_ready = setup_.max_committed_size;
-  config.max_uncommitted_entries_size = setup_.max_uncommitted_size;
-  config.max_inflight_messages = setup_.max_inflight;
-  config.max_inflight_bytes = setup_.max_inflight_bytes;
-  config.check_quorum = flag(setup_.check_quorum);
-  config.pre_vote = flag(setup_.pre_vote);
-  config.lease_margin = setup_.lease_margin;
-  config.read_only_option = setup_.lease_reads != 0
-                                ? raft::ReadOnlyOption::kLeaseBased
-                                : raft::ReadOnlyOption::kSafe;
-  config.disable_proposal_forwarding = flag(setup_.no_proposal_forwarding);
-  config.disable_conf_change_validation =
-      flag(setup_.disable_conf_change_validation);
-  config.batch_appends = flag(setup_.batch_appends);
-  config.merge_acknowledgements = flag(setup_.merge_acknowledgements);
-  config.step_down_on_removal = flag(setup_.step_down_on_removal);
-  config.jitter_seed = setup_.jitter_seed;
-  config.jitter = setup_.jitter != 0 ? raft::HashJitter : raft::NoJitter;
-  return config;
+  if (other.driver_) driver_.emplace(*other.driver_, disk_.node_storage());
 }
 
 raft::Result<void> Replica::LoadState(const raft::Payload& image) {
@@ -79,6 +52,7 @@ raft::Result<void> Replica::LoadState(const raft::Payload& image) {
   if (!loaded) return std::unexpected(loaded.error());
   last_change_ = loaded->last_change;
   store_ = std::move(loaded->store);
+  if (sessions_) return sessions_->Restore(loaded->sessions);
   return {};
 }
 
@@ -147,13 +121,14 @@ void Replica::Start(Output& output, std::optional<uint64_t> fails) {
     if (snapshot->index == 0) {
       store_ = kv::Store();
       last_change_ = 0;
+      if (sessions_) sessions_.emplace(setup_.sessions_kept, setup_.clients);
     } else {
       const auto loaded = LoadState(snapshot->data);
       RAFT_CHECK(loaded.has_value(), "cannot load snapshot {}: {}",
                  snapshot->index, loaded.error().Text());
     }
     auto node =
-        raft::RawNode::Create(ConfigOf(snapshot->index), disk_.storage());
+        raft::RawNode::Create(ConfigOf(snapshot->index), disk_.node_storage());
     RAFT_CHECK(node.has_value(), "cannot start node {}: {}", id_,
                node.error().Text());
     driver_.emplace(std::move(*node));
@@ -177,6 +152,7 @@ void Replica::Deliver(raft::Message&& message, Output& output) {
 void Replica::Tick(uint64_t count, Output& output) {
   if (!up() || count == 0) return;
   Guarded(output, [&] {
+    disk_.Tick();
     for (uint64_t i = 0; i < count; ++i) driver_->node().Tick();
     Settle(output);
   });
@@ -348,8 +324,9 @@ void Replica::Compact(uint64_t keep, Output& output) {
       const raft::Index known = driver_->node().core().log().applied();
       keep = std::max(keep, applied - std::min(applied, known));
     }
+    const std::string sessions = sessions_ ? sessions_->Save() : "";
     disk_.Compact(applied, keep, membership(),
-                  EncodeImage(last_change_, store_), output);
+                  EncodeImage(last_change_, store_, sessions), output);
   });
 }
 

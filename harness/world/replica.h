@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/world/bounded_sessions.h"
 #include "harness/world/disk.h"
 #include "harness/world/handed_out.h"
 #include "harness/world/member.h"
@@ -31,8 +32,7 @@ namespace harness {
 class Replica final : public Member {
  public:
   // A node with an empty disk, or, for a member that is not `empty`, one that
-  // holds the snapshot with which the cluster begins.
-  // It is up, unless it panics.
+  // holds the snapshot with which the cluster begins. Up, unless it panics.
   Replica(const Setup& setup, raft::NodeId id, bool empty = false);
   // A node that is broken and has nothing to show.
   Replica(const Setup& setup, raft::NodeId id, const std::string& why_broken);
@@ -95,8 +95,7 @@ class Replica final : public Member {
   raft::Index UnstableFrom() const;
   // True if a snapshot waits to be written.
   bool AwaitsRestore() const { return AcceptedSnapshot() != 0; }
-  // Its index (0: there is none). REQUIRES: up().
-  raft::Index AcceptedSnapshot() const;
+  raft::Index AcceptedSnapshot() const;  // Its index, or 0. REQUIRES: up().
   // True if it counts on the vote of `voter`. REQUIRES: up().
   bool CountsVoteOf(raft::NodeId voter) const;
 
@@ -191,6 +190,7 @@ class Replica final : public Member {
   Disk disk_;
   kv::Store store_;
   uint64_t last_change_ = 0;  // Of the membership changes made so far.
+  std::optional<BoundedSessions> sessions_;  // With Setup::sessions_kept.
   std::optional<raft::Driver> driver_;  // Absent while down.
   HandedOut handed_out_;                // With threads; else empty.
   invariants::NodeMemory memory_;

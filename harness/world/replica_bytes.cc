@@ -9,6 +9,10 @@
 namespace harness {
 namespace {
 
+// Set in an image's first number if the size and the bytes of its sessions
+// follow.
+constexpr uint64_t kHasSessions = uint64_t{1} << 63;
+
 void AppendNumber(std::string& bytes, uint64_t number) {
   for (int i = 0; i < 8; ++i) {
     bytes += static_cast<char>(number >> (8 * i) & 0xff);
@@ -40,9 +44,12 @@ CallId DecodeCall(const raft::Payload& context) {
   return {DecodeNumber(bytes.substr(0, 8)), DecodeNumber(bytes.substr(8))};
 }
 
-raft::Payload EncodeImage(uint64_t last_change, const kv::Store& store) {
+raft::Payload EncodeImage(uint64_t last_change, const kv::Store& store,
+                          std::string_view sessions) {
   std::string image;
-  AppendNumber(image, last_change);
+  AppendNumber(image, last_change | (sessions.empty() ? 0 : kHasSessions));
+  if (!sessions.empty()) AppendNumber(image, sessions.size());
+  image += sessions;
   image += store.Snapshot().view();
   return raft::Payload(image);
 }
@@ -53,9 +60,17 @@ raft::Result<StateImage> DecodeImage(const raft::Payload& bytes) {
     return raft::Fail(raft::ErrorCode::kBadBytes,
                       "the membership change number is missing");
   }
-  auto store = kv::Store::Restore(view.substr(8));
+  const uint64_t number = DecodeNumber(view.substr(0, 8));
+  std::string_view rest = view.substr(8);
+  std::string_view sessions;
+  if ((number & kHasSessions) != 0 && rest.size() >= 8) {
+    sessions = rest.substr(8, DecodeNumber(rest.substr(0, 8)));
+    rest.remove_prefix(8 + sessions.size());
+  }
+  auto store = kv::Store::Restore(rest);
   if (!store) return std::unexpected(store.error());
-  return StateImage{DecodeNumber(view.substr(0, 8)), std::move(*store)};
+  return StateImage{number & ~kHasSessions, std::move(*store),
+                    std::string(sessions)};
 }
 
 raft::MemoryStorage FirstDisk(const Setup& setup, raft::NodeId id) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "harness/world/output.h"
@@ -28,8 +29,10 @@ CallId DecodeCall(const raft::Payload& context);
 struct StateImage {
   uint64_t last_change = 0;
   kv::Store store;
+  std::string sessions = {};  // Of BoundedSessions; empty if there is none.
 };
-raft::Payload EncodeImage(uint64_t last_change, const kv::Store& store);
+raft::Payload EncodeImage(uint64_t last_change, const kv::Store& store,
+                          std::string_view sessions = {});
 // kBadBytes for what EncodeImage does not make.
 raft::Result<StateImage> DecodeImage(const raft::Payload& bytes);
 

@@ -46,6 +46,7 @@ class Replica::Effecter : public raft::Effects {
     if (replica_.store_.LastOf(command->client) == command->sequence) {
       output_.Note(invariants::Event::kRepeatedCommand);
     }
+    if (replica_.sessions_) replica_.sessions_->Apply(*command, output_);
     output_.outcomes.push_back({{command->client, command->sequence},
                                 entry.index,
                                 replica_.store_.Apply(*command)});

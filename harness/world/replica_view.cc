@@ -11,6 +11,37 @@
 
 namespace harness {
 
+raft::Config Replica::ConfigOf(raft::Index applied) const {
+  const auto flag = [this](uint64_t mask) { return mask >> (id_ - 1) & 1; };
+  raft::Config config;
+  config.id = id_;
+  config.election_tick = setup_.election_tick;
+  config.heartbeat_tick = setup_.heartbeat_tick;
+  config.applied = applied;
+  config.async_storage_writes =
+      setup_.drive >= static_cast<uint64_t>(Drive::kAsync);
+  config.max_size_per_message = setup_.max_size_per_message;
+  config.max_committed_size_per_ready = setup_.max_committed_size;
+  config.max_uncommitted_entries_size = setup_.max_uncommitted_size;
+  config.max_inflight_messages = setup_.max_inflight;
+  config.max_inflight_bytes = setup_.max_inflight_bytes;
+  config.check_quorum = flag(setup_.check_quorum);
+  config.pre_vote = flag(setup_.pre_vote);
+  config.lease_margin = setup_.lease_margin;
+  config.read_only_option = setup_.lease_reads != 0
+                                ? raft::ReadOnlyOption::kLeaseBased
+                                : raft::ReadOnlyOption::kSafe;
+  config.disable_proposal_forwarding = flag(setup_.no_proposal_forwarding);
+  config.disable_conf_change_validation =
+      flag(setup_.disable_conf_change_validation);
+  config.batch_appends = flag(setup_.batch_appends);
+  config.merge_acknowledgements = flag(setup_.merge_acknowledgements);
+  config.step_down_on_removal = flag(setup_.step_down_on_removal);
+  config.jitter_seed = setup_.jitter_seed;
+  config.jitter = setup_.jitter != 0 ? raft::HashJitter : raft::NoJitter;
+  return config;
+}
+
 bool Replica::leads() const {
   return up() && driver_->node().core().role() == raft::Role::kLeader;
 }
@@ -201,6 +232,7 @@ uint64_t Replica::StateHash() const {
   raft::Fingerprint fingerprint;
   store_.AddTo(fingerprint);
   fingerprint.Add(last_change_);
+  if (sessions_) sessions_->AddTo(fingerprint);
   return fingerprint.Get() | 1;
 }
 
@@ -245,6 +277,7 @@ void Replica::AddTo(raft::Fingerprint& fingerprint) const {
   disk_.AddTo(fingerprint);
   store_.AddTo(fingerprint);
   fingerprint.Add(last_change_);
+  if (sessions_) sessions_->AddTo(fingerprint);
   memory_.AddTo(fingerprint);
   if (driver_) driver_->AddTo(fingerprint);
   for (const HandedOut::Batch& batch : handed_out_.batches) {

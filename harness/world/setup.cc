@@ -73,6 +73,16 @@ constexpr auto kFields = std::to_array<SetupField>({
     {"threads", &Setup::threads, 0, 1,
      "simulate the library's threaded node in the I/O modes async, late and "
      "disk"},
+    {"slow_reads", &Setup::slow_reads, 0, 1,
+     "delay reads of snapshots and old entries until later ticks"},
+    {"direct_storage", &Setup::direct_storage, 0, 1,
+     "use the single-threaded DiskStorage in the I/O mode disk without "
+     "threads"},
+    {"sessions_kept", &Setup::sessions_kept, 0, 16,
+     "clients that an extra, bounded session table keeps; 0 is no such table"},
+    {"extended_checks", &Setup::extended_checks, 0, 1,
+     "also check responses, addresses, heartbeats, reads, transfers, "
+     "resources and forwarding"},
 });
 
 std::unexpected<raft::Error> Refuse(std::string why) {

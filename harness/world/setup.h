@@ -75,6 +75,19 @@ struct Setup {
   // threads: entries are handed out, and applied later; with the drive disk,
   // see FileDisk.
   uint64_t threads = 0;
+  // 1: reads from storage take ticks. A leader's snapshot is unavailable until
+  // its next tick, and with threads a read-back races with later writes.
+  uint64_t slow_reads = 0;
+  // 1: with the drive disk and without threads, nodes use DiskStorage itself
+  // instead of its two halves.
+  uint64_t direct_storage = 0;
+  // Above 0: the state machine also has a session table with this bound. See
+  // BoundedSessions.
+  uint64_t sessions_kept = 0;
+  // 1: the invariants that need Step::extended are checked, and the liveness
+  // phase also uses a follower and writes just before each transfer. They can
+  // detect a bug earlier, so traces without them keep their own violation.
+  uint64_t extended_checks = 0;
 
   uint64_t members() const { return nodes + learners; }
   uint64_t total() const { return nodes + learners + spares; }

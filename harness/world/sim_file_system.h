@@ -79,6 +79,7 @@ class SimFileSystem : public raft::durable::FileSystem {
   Result<void> SyncDirectory(std::string_view path) override;
   void Discard(std::string_view path) override {
     if (!keeps_discarded_) (void)Remove(path);
+    ++discards_;
   }
 
   // In how many ways each thing may end that is not sure: what a power cut
@@ -104,6 +105,12 @@ class SimFileSystem : public raft::durable::FileSystem {
   uint64_t used() const;
   // How many calls there were, of all kinds.
   uint64_t calls() const { return calls_; }
+  // How many calls of Discard there were since the last Kill.
+  uint64_t discards() const { return discards_; }
+  size_t open_files() const;
+  // As List, but it is not a call and never fails. Empty if there is no such
+  // directory.
+  std::vector<std::string_view> NamesIn(std::string_view directory) const;
   // What was synced has changed by itself. REQUIRES: a file with that byte.
   void FlipBit(std::string_view path, uint64_t offset, int bit);
   // What is seen of a file. REQUIRES: there is one.
@@ -172,6 +179,7 @@ class SimFileSystem : public raft::durable::FileSystem {
   std::optional<FileFault> fault_;
   std::optional<uint64_t> space_;
   uint64_t calls_ = 0;
+  uint64_t discards_ = 0;
   bool keeps_discarded_ = false;
 };
 

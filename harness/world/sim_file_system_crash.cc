@@ -49,7 +49,23 @@ void SimFileSystem::Crash(std::span<const uint32_t> choices) {
 
 void SimFileSystem::Kill() {
   handles_.clear();
+  discards_ = 0;
   DropNamelessNodes();
+}
+
+size_t SimFileSystem::open_files() const {
+  return static_cast<size_t>(std::ranges::count(handles_, true, &Handle::open));
+}
+
+std::vector<std::string_view> SimFileSystem::NamesIn(
+    std::string_view directory) const {
+  const std::optional<Place> place = Find(directory);
+  std::vector<std::string_view> names;
+  if (!place || !place->number) return names;
+  for (const auto& [name, number] : At(*place->number).seen) {
+    names.push_back(name);
+  }
+  return names;
 }
 
 void SimFileSystem::FlipBit(std::string_view path, uint64_t offset, int bit) {

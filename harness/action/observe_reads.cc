@@ -1,0 +1,57 @@
+// Fills in Step::reads, in the atomic I/O mode.
+#include "harness/action/apply.h"
+#include "harness/world/replica_bytes.h"
+
+namespace harness {
+namespace {
+
+// The read that a MsgReadIndex or a MsgReadIndexResp is about.
+invariants::ReadId ReadIn(const raft::Message& message, raft::NodeId origin) {
+  if (message.entries.empty()) return {origin};
+  const CallId call = DecodeCall(message.entries.front().data);
+  return {origin, call.client, call.sequence};
+}
+
+}  // namespace
+
+invariants::ReadActivity& Applier::Reads() {
+  if (step_.reads == nullptr) {
+    step_.reads = &reads_;
+    reads_.requested = reads_.granted = std::nullopt;
+    reads_.confirmed.clear();
+    reads_.echo = 0;
+  }
+  return reads_;
+}
+
+void Applier::NoteReadIn(const raft::Message& delivered,
+                         const Replica& replica) {
+  if (delivered.type == raft::MessageType::kHeartbeatResp) {
+    if (replica.memory().reads.waiting.empty()) return;
+    Reads().echo = delivered.context.Hash();
+  } else if (delivered.type == raft::MessageType::kReadIndex) {
+    Reads().requested = ReadIn(delivered, delivered.from);
+  } else if (delivered.type == raft::MessageType::kReadIndexResp) {
+    Reads().granted = ReadIn(delivered, delivered.to);
+  }
+}
+
+void Applier::ObserveReads(const Replica& replica) {
+  const invariants::ReadMemory& memory = replica.memory().reads;
+  const bool led = step_.before.role == raft::Role::kLeader;
+  const bool steps_down = led && step_.after.role != raft::Role::kLeader;
+  // Waiting reads can be affected by new heartbeats and by commits.
+  const bool affects_waiting =
+      !memory.waiting.empty() &&
+      (step_.ticks != 0 || step_.after.commit != step_.before.commit);
+  if (steps_down || affects_waiting) Reads();
+  for (const CallId& call : output_.reads) {
+    Reads().confirmed.push_back({step_.node, call.client, call.sequence});
+  }
+  for (const raft::Message& message : output_.sent) {
+    if (message.type != raft::MessageType::kReadIndexResp) continue;
+    Reads().confirmed.push_back(ReadIn(message, message.to));
+  }
+}
+
+}  // namespace harness
