@@ -30,7 +30,7 @@ constexpr uint64_t kBytesOfAState = 24;
 constexpr uint64_t kWordsMax = 1 << 10;
 
 std::string FirstLine() {
-  return fmt::format("{}{} {}\n", kMagic, kFormat, kFingerprintVersion);
+  return fmt::format("{}{} {}\n", kMagic, kFormat, kOldestComparableVersion);
 }
 
 constexpr auto kCounts = std::to_array<uint64_t ExploreCounts::*>({

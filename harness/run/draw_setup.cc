@@ -47,6 +47,17 @@ void DrawUnusual(Random& random, Setup& setup) {
   if (random.Below(8) == 0) setup.max_skew = 1 + random.Below(12);
 }
 
+// Uses a generator of its own, so that it changes no other draw.
+void DrawRareOptions(Setup& setup) {
+  Random random(setup.jitter_seed);
+  const bool on_files = setup.drive == static_cast<uint64_t>(Drive::kDisk);
+  setup.extended_checks = random.Below(2);
+  setup.slow_reads = random.Below(on_files ? 2 : 8) == 0;
+  if (random.Below(8) == 0) setup.merge_acknowledgements = DrawMask(random);
+  if (random.Below(16) == 0) setup.sessions_kept = 1 + random.Below(3);
+  if (on_files && setup.threads == 0) setup.direct_storage = random.Below(2);
+}
+
 // Which fields somebody chose.
 class Chosen {
  public:
@@ -152,6 +163,7 @@ Setup DrawSetup(Random& random) {
   if (setup.drive >= static_cast<uint64_t>(Drive::kAsync)) {
     setup.threads = setup.jitter_seed & 1;
   }
+  DrawRareOptions(setup);
   return setup;
 }
 

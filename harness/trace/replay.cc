@@ -72,7 +72,8 @@ World InitialWorld(const Trace& trace) {
 
 bool ComparesFingerprints(const Trace& trace) {
   return !trace.fingerprints.empty() &&
-         trace.fingerprint_version == kFingerprintVersion;
+         trace.fingerprint_version >= kOldestComparableVersion &&
+         trace.fingerprint_version <= kFingerprintVersion;
 }
 
 ReplayResult Replay(const Trace& trace, const Watcher& watch) {
@@ -106,6 +107,7 @@ std::vector<std::string> Contradictions(const Trace& trace,
         fmt::format("the trace records {} no-ops, but the replay had {}",
                     trace.no_ops, result.no_ops));
   }
+  if (trace.fingerprint_version != kFingerprintVersion) return lines;
   std::map<std::string, std::pair<uint64_t, uint64_t>> counts;
   for (const auto& [name, count] : trace.milestones) {
     counts[name].first += count;

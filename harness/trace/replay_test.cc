@@ -103,7 +103,7 @@ TEST(Replay, WithoutFingerprintsNobodyHasCounted) {
   Trace trace = Falling();
   trace.no_ops = 0;
   trace.milestones.clear();
-  trace.fingerprint_version = kFingerprintVersion - 1;
+  trace.fingerprint_version = kOldestComparableVersion - 1;
   EXPECT_EQ(Said(trace), Lines{});
   trace.fingerprints.clear();
   EXPECT_EQ(Said(trace), Lines{});

@@ -17,9 +17,12 @@
 
 namespace harness {
 
-// Changes whenever the same setup and actions give other fingerprints than
-// before: when the library or the world keeps other state.
-inline constexpr uint32_t kFingerprintVersion = 4;
+// Changes whenever a seed gives another run, or the same setup and actions give
+// other fingerprints or coverage counts than before.
+inline constexpr uint32_t kFingerprintVersion = 5;
+// The oldest version in which the same setup and actions gave the fingerprints
+// of today. Changes when the library or the world keeps other state.
+inline constexpr uint32_t kOldestComparableVersion = 4;
 
 struct Trace {
   Setup setup;
