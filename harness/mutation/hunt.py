@@ -11,6 +11,13 @@ campaign does.
     ci/hunt --full     all mutants, 3 seeds, all engines
     ci/hunt --full --new --seeds 5 --actions 20M --store
                        add the mutants that the scoreboard lacks
+    ci/hunt --random 100 --seed 7 raft/log
+                       100 random one-token mutants of the files in raft/log
+
+With --random, each mutant meets the default campaign (20M actions unless
+--actions is given) and, if it survives, the unit tests of its module. Survivors
+are listed and saved as patches in out/hunt/random/. They do not affect the exit
+code, because some are equivalent to the original.
 
 Runs, actions and seconds are medians until the first violation; `>N` means not
 found within N. The trace column shows the length before and after minimization.
@@ -31,16 +38,19 @@ check failed, 2 bad usage.
 
 import argparse
 import json
+import pathlib
 import subprocess
 import sys
+import tempfile
 import time
 
-from harness.mutation import engines, scoreboard
+from harness.mutation import engines, random_hunt, relink, scoreboard
 from harness.mutation.engines import LIBFUZZER, MIXED
-from harness.mutation.hunt_tree import Workshop, build, build_each
+from harness.mutation.hunt_tree import Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
 from harness.mutation.planted_bugs import planted_bugs
 from harness.support import children, units
+from harness.support.building import Failed
 from harness.support.paths import ROOT
 
 BOARD = ROOT / "corpus/bugs/scoreboard.json"
@@ -102,7 +112,7 @@ def show_unscored(bugs):
               f"{kinds.count('unreachable')} out of the simulator's reach.")
 
 
-def hunt_all(hunt, listed):
+def hunt_all(hunt, listed, relinker=None):
     """Hunts; what is equivalent comes last, in a section of its own."""
     options = hunt.options
     stored = scoreboard.load(BOARD)
@@ -119,7 +129,9 @@ def hunt_all(hunt, listed):
     section = False
     bugs = [(bug, bool(LIBFUZZER.keys() & set(chosen[bug.name])))
             for bug in hunt.bugs]
-    for i, (bug, built) in enumerate(build_each(bugs, say)):
+    builds = build_each(bugs, say) if relinker is None else (
+        (bug, relinker.build(random_hunt.PROGRAM, bug)) for bug in hunt.bugs)
+    for i, (bug, built) in enumerate(builds):
         if bug.equivalent and not section:
             section = True
             print("Equivalent or out of the simulator's reach, so not scored:")
@@ -170,7 +182,15 @@ def parse_options():
         prog="ci/hunt", description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("name", nargs="*",
-                        help="mutants to test (default: all)")
+                        help="mutants to test (default: all); with --random, "
+                             "files\nor folders of raft/ (default: raft/core)")
+    parser.add_argument("--random", type=units.count, metavar="N",
+                        help="generate and test N random mutants")
+    parser.add_argument("--seed", type=int, metavar="S",
+                        help="selects the random mutants (default: the time)")
+    parser.add_argument("--relink", action="store_true",
+                        help="reuse the checkout's default build, not a faster "
+                             "one\nin a copy; only for mutants of .cc files")
     parser.add_argument("--engines", default=MIXED, metavar="A,B",
                         help="comma-separated engines, or `all` (default: "
                              "mixed)")
@@ -202,7 +222,19 @@ def parse_options():
                              "corpus/bugs/scoreboard.json")
     parser.add_argument("--keep", action="store_true",
                         help="save minimized traces in corpus/traces/")
-    options = parser.parse_args()
+    options = parser.parse_intermixed_args()
+    if options.random is None and options.seed is not None:
+        parser.error("--seed needs --random")
+    if options.random and (options.all or options.full or options.new or
+                           options.store or options.keep or options.seeds or
+                           options.engines != MIXED):
+        parser.error("--random works only with --seed, --actions, --for and "
+                     "--json")
+    if options.relink and (options.all or options.full or
+                           {"all", *LIBFUZZER} & set(options.engines.split(","))):
+        parser.error("--relink cannot build libFuzzer's engines")
+    if options.seed is None:
+        options.seed = int(time.time())
     if options.no_options and (options.full or options.all or
                                options.engines != MIXED):
         parser.error("--no-options works only with the engine `mixed`")
@@ -214,7 +246,8 @@ def parse_options():
     if options.seeds < 1:
         parser.error("--seeds must be at least 1")
     if options.seconds is None:
-        options.seconds = SECONDS_WITH_ACTIONS if options.actions else SECONDS
+        options.seconds = (SECONDS_WITH_ACTIONS
+                           if options.actions or options.random else SECONDS)
     if options.full:
         options.engines = "all"
     return options
@@ -249,18 +282,44 @@ def finish(hunt):
     return 1 if hunt.wrong else 0
 
 
+def hunt_at_random(options):
+    try:
+        sources = random_hunt.sources_below(options.name or
+                                            random_hunt.DEFAULT_PATHS)
+    except ValueError as error:
+        refuse(error)
+    subprocess.run([ROOT / "ci/setup"], check=True)
+    with Workshop():
+        try:
+            return random_hunt.run(options, sources)
+        except Failed as error:
+            sys.exit(f"ci/hunt: {error}")
+
+
+def make_relinker(folder):
+    try:
+        return relink.Relinker(relink.build_and_plan([random_hunt.PROGRAM]),
+                               pathlib.Path(folder))
+    except Failed as error:
+        sys.exit(f"ci/hunt: unmodified program: {error}")
+
+
 def main():
     options = parse_options()
+    if options.random:
+        sys.exit(hunt_at_random(options))
     bugs = chosen_bugs(options.name, options.new)
     if options.no_options:
         for bug in bugs:
             bug.header.pop("run", None)
     hunt = Hunt(options, bugs, show_row)
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
-    with Workshop():
+    with Workshop(), tempfile.TemporaryDirectory() as folder:
         say("building the unmodified program (the first build takes minutes) "
             "...")
-        hunt.plain = build()
+        relinker = make_relinker(folder) if options.relink else None
+        hunt.plain = (Built(relinker.program(random_hunt.PROGRAM)) if relinker
+                      else build())
         if hunt.plain.complaint:
             sys.exit(f"ci/hunt: unmodified program: {hunt.plain.complaint}")
         listed = engines.engines_of(hunt.plain.program)
@@ -270,7 +329,7 @@ def main():
         print(ROW.format("mutant", "engine", "found", "invariant", "runs",
                          "actions", "seconds", "trace"))
         try:
-            hunt_all(hunt, listed)
+            hunt_all(hunt, listed, relinker)
         except KeyboardInterrupt:
             hunt.wrong.append("interrupted")
         sys.exit(finish(hunt))

@@ -1,0 +1,185 @@
+"""Builds a mutant by compiling only its source files and linking again.
+
+Bazel builds the unmodified programs once, and reports its compile and link
+commands. Each mutant then repeats two of those commands outside Bazel, and
+leaves the checkout unchanged. A file of a unity build (docs/build-time.md)
+cannot be replaced alone, so the other files of its unit are compiled
+separately, once.
+"""
+
+import dataclasses
+import json
+import pathlib
+import re
+import shutil
+import subprocess
+import time
+from collections.abc import Sequence
+from typing import Any
+
+from harness.mutation.hunt_tree import Built
+from harness.mutation.planted_bugs import PlantedBug
+from harness.support import children
+from harness.support.building import Failed
+from harness.support.paths import ROOT
+
+UNIT = re.compile(r"/part\d+_unit\w*\.cc$")
+INCLUDED = re.compile(r'^#include "(.+\.cc)"$', re.MULTILINE)
+PATCHED = re.compile(r"^\+\+\+ b/(\S+)", re.MULTILINE)
+
+
+@dataclasses.dataclass
+class Command:
+    words: list[str]
+    environment: dict[str, str]
+
+    def value_of(self, option: str) -> str:
+        return self.words[self.words.index(option) + 1]
+
+
+@dataclasses.dataclass
+class Plan:
+    """The commands of a finished build. Their paths start at `root`."""
+    root: pathlib.Path
+    compiles: list[Command]
+    links: list[Command]
+
+
+def bazel(*words: str) -> str:
+    done = children.run(("bazel", words[0], "--noshow_progress", *words[1:]),
+                        cwd=ROOT, text=True, stdout=subprocess.PIPE,
+                        stderr=subprocess.PIPE)
+    if done.returncode:
+        raise Failed(f"bazel {words[0]} failed:\n{done.stderr}")
+    return str(done.stdout)
+
+
+def command_of(action: dict[str, Any]) -> Command:
+    # Some versions of Bazel list a parameter file's arguments in both places.
+    expanded = "-o" in action["arguments"]
+    files = {"@" + file["execPath"]: [] if expanded else file["arguments"]
+             for file in action.get("paramFiles", [])}
+    return Command(
+        [word for argument in action["arguments"]
+         for word in files.get(argument, [argument])],
+        {pair["key"]: pair["value"]
+         for pair in action.get("environmentVariables", [])})
+
+
+def build_and_plan(labels: Sequence[str]) -> Plan:
+    """Builds the targets in the default configuration."""
+    bazel("build", *labels)
+    actions = json.loads(bazel(
+        "aquery", "--output=jsonproto", "--include_param_files",
+        "--noinclude_artifacts",
+        f"mnemonic('CppCompile|CppLink', deps({' + '.join(labels)}))"))["actions"]
+    commands = [command for command in map(command_of, actions)
+                if "-o" in command.words]
+    return Plan(pathlib.Path(bazel("info", "execution_root").strip()),
+                [command for command in commands if "-c" in command.words],
+                [command for command in commands if "-c" not in command.words])
+
+
+def patched_files(bug: PlantedBug) -> list[str]:
+    return PATCHED.findall(bug.patch.read_text())
+
+
+class Relinker:
+    """Keeps its files in `folder`, which must exist and be absolute."""
+
+    def __init__(self, plan: Plan, folder: pathlib.Path) -> None:
+        self.plan = plan
+        self.folder = folder
+        # By source file: the command that compiles it, and all that command's
+        # source files.
+        self.units: dict[str, tuple[Command, list[str]]] = {}
+        for command in plan.compiles:
+            source = command.value_of("-c")
+            members = (INCLUDED.findall((plan.root / source).read_text())
+                       if UNIT.search(source) else [source])
+            self.units.update(dict.fromkeys(members, (command, members)))
+
+    def program(self, label: str) -> pathlib.Path:
+        """The unmodified program. A test's may be shared with other tests."""
+        package, _, name = label.removeprefix("//").partition(":")
+        return (ROOT / "bazel-bin" / package / name).resolve()
+
+    def link_command(self, label: str) -> Command:
+        program = self.program(label)
+        for command in self.plan.links:
+            output = command.value_of("-o")
+            if (output.endswith("/" + program.name)
+                    and (self.plan.root / output).resolve() == program):
+                return command
+        raise Failed(f"Bazel reported no link command for {label}")
+
+    def is_linked(self, source: str, label: str) -> bool:
+        return (source in self.units and self.units[source][0].value_of("-o")
+                in self.link_command(label).words)
+
+    def run(self, command: Command, changes: dict[str, list[str]]) -> None:
+        words = [new for word in command.words
+                 for new in changes.get(word, [word])]
+        done = children.run(words, cwd=self.plan.root, env=command.environment,
+                            text=True, stdout=subprocess.PIPE,
+                            stderr=subprocess.STDOUT)
+        if done.returncode:
+            raise Failed(f"build failed:\n{done.stdout}")
+
+    def compile(self, source: str, text: str, kind: str) -> pathlib.Path:
+        """Compiles `text` in place of `source`. Returns the object file."""
+        if source not in self.units:
+            raise Failed(f"{source} is not a source file of the program")
+        command, _ = self.units[source]
+        copy = self.folder / "sources" / source
+        output = (self.folder / kind / source).with_suffix(".o")
+        for file in (copy, output):
+            file.parent.mkdir(parents=True, exist_ok=True)
+        copy.write_text(text)
+        self.run(command, {
+            command.value_of("-c"): [str(copy), "-w"],
+            command.value_of("-o"): [str(output)],
+            command.value_of("-MF"): [str(output.with_suffix(".d"))]})
+        return output
+
+    def original(self, source: str) -> pathlib.Path:
+        """The object file of the unmodified source."""
+        output = (self.folder / "original" / source).with_suffix(".o")
+        if output.exists():
+            return output
+        return self.compile(source, (ROOT / source).read_text(), "original")
+
+    def link(self, label: str, objects: dict[str, pathlib.Path]) -> pathlib.Path:
+        """Links a program with `objects` in place of their source files."""
+        command = self.link_command(label)
+        program = self.folder / "programs" / command.value_of("-o")
+        program.parent.mkdir(parents=True, exist_ok=True)
+        program.unlink(missing_ok=True)
+        changes = {command.value_of("-o"): [str(program)]}
+        for source in objects:
+            unit, members = self.units[source]
+            changes[unit.value_of("-o")] = [
+                str(objects.get(member) or self.original(member))
+                for member in members]
+        self.run(command, changes)
+        return program
+
+    def compile_patch(self, bug: PlantedBug) -> dict[str, pathlib.Path]:
+        """Returns the object files of the sources that the patch changes."""
+        tree = self.folder / "patched"
+        for source in patched_files(bug):
+            (tree / source).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(ROOT / source, tree / source)
+        if complaint := bug.apply(tree):
+            raise Failed(f"the patch does not apply:\n{complaint}")
+        return {source: self.compile(source, (tree / source).read_text(), "mutant")
+                for source in patched_files(bug)}
+
+    def build(self, label: str, bug: PlantedBug) -> Built:
+        """The program with a mutant. It is valid until the next build."""
+        began = time.monotonic()
+        try:
+            program = self.link(label, self.compile_patch(bug))
+        except Failed as error:
+            return Built(complaint=str(error))
+        return Built(program, seconds=time.monotonic() - began)
