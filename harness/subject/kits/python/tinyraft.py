@@ -158,10 +158,8 @@ class Raft:
             self.match[sender] = max(self.match[sender], message["index"])
             self.next[sender] = max(self.next[sender], self.match[sender] + 1)
             self.advance_commit()
-            return
-        retry_from = max(message["index"], self.match[sender]) + 1
-        if retry_from < self.next[sender]:
-            self.next[sender] = retry_from
+        elif message["index"] + 1 < self.next[sender]:
+            self.next[sender] = message["index"] + 1
             self.send_append(sender)
 
     def advance_commit(self) -> None:
