@@ -10,6 +10,7 @@ Tests the library under random faults, and records the violations and the
 coverage in a store. In a checkout, it first builds whatever is missing.
 
     {called.CAMPAIGN} [--for 10m] [--jobs N] [OPTION...]
+    {called.CAMPAIGN} --subject COMMAND [OPTION...]
     {called.CAMPAIGN} batch --slurm N --for 8h --store DIR
     {called.CAMPAIGN} MODE ...
 

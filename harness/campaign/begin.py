@@ -55,7 +55,8 @@ def keep(store, fell, engine, build):
     if store.read(store.path / f"falls/{name}.json"):
         return  # It was noted before the kill.
     record = falls.fall(fell.signature, kind=fell.kind,
-                        inside_atlas=fell.inside_atlas)
+                        inside_atlas=fell.inside_atlas,
+                        black_box=fell.black_box)
     command = fell.command.replace(fell.exhibit.name, str(exhibit))
     record["sightings"][AFTER_A_KILL] = falls.sighting(
         round(time.time(), 3), engine, fell.seed, build, command,

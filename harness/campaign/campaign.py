@@ -170,8 +170,9 @@ class Campaign:
         for what in self.done:
             self.done[what] += getattr(outcome, what)
         if outcome.died:
-            self.failed.setdefault(names[0], f"engine {ended.engine.name} "
-                                   f"failed: {outcome.died}")
+            self.failed.setdefault(
+                names[0] if names else "subject",
+                f"engine {ended.engine.name} failed: {outcome.died}")
         shutil.rmtree(ended.folder, ignore_errors=True)
         self.watch.slice(self)
 
@@ -180,7 +181,8 @@ class Campaign:
         names, news = [], 0
         for fell in fallen:
             record = falls.fall(fell.signature, kind=fell.kind,
-                                inside_atlas=fell.inside_atlas)
+                                inside_atlas=fell.inside_atlas,
+                                black_box=fell.black_box)
             name = falls.name_of(fell.signature)
             # Schedules are replayed by raftproof, whoever found them.
             build = (fell.kind != "schedule" and engine.build) or self.build
@@ -192,7 +194,7 @@ class Campaign:
                 record = falls.replayed(record, build, self.now(), False)
             if fell.exhibit:
                 self.store.add_exhibit(name, fell.exhibit.read_bytes(),
-                                       fell.exhibit.suffix)
+                                       fell.exhibit.suffix, fell.story)
             record = self.store.add_fall(record)
             if name not in self.fallen:
                 news += falls.is_red(record, [self.name])

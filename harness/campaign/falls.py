@@ -7,6 +7,7 @@
                  and seed, and with which build
     replays      by build: when its traces last fell, and were last silent
     told         by campaign: when its report named the fall
+    black_box    only if the violation of a subject is visible to its users
     former       only after a migration (migration.py): the signatures under
                  which 0.3.0 stored it, each with its passing replays by build
 """
@@ -24,8 +25,9 @@ def name_of(signature):
     return f"{safe[:60]}-{records.digest(signature)[:8]}"
 
 
-def fall(signature, **facts):
+def fall(signature, black_box=False, **facts):
     """One that nobody has seen yet. `facts` depend on the signature alone."""
+    facts |= {"black_box": True} if black_box else {}
     return {"signature": signature, **facts, "sightings": {}, "replays": {},
             "told": {}}
 
@@ -79,8 +81,13 @@ def join(a, b):
     return with_former(join_fields(a, b), a, b)
 
 
+def is_black_box(record):
+    return record.get("black_box", False)
+
+
 def join_fields(a, b):
-    return {"signature": a["signature"],
+    level = {"black_box": True} if is_black_box(a) or is_black_box(b) else {}
+    return {"signature": a["signature"], **level,
             "kind": min(a["kind"], b["kind"]),
             # One inside the atlas is enough.
             "inside_atlas": a["inside_atlas"] or b["inside_atlas"],

@@ -16,10 +16,12 @@ SHORTENED = 10  # Falls that one campaign minimizes at most.
 
 
 def reds(store, campaign):
-    """The falls that fail it, by name, what fell last first. Also what others
-    found and nobody was told of: a campaign that was killed could not tell."""
+    """The falls that fail it, by name: black-box violations first, then what
+    fell last. Also what others found and nobody was told of: a campaign that
+    was killed could not tell."""
     return {name: record for name, record in sorted(
-        store.falls().items(), key=lambda row: -falls.last(row[1]))
+        store.falls().items(), key=lambda row: (
+            not falls.is_black_box(row[1]), -falls.last(row[1])))
         if falls.is_red(record, [campaign])}
 
 

@@ -49,9 +49,13 @@ def keep(store, program, runs):
         inputs.mkdir()
         for run in runs:
             seed, _, options = run.partition(" ")
+            words = shlex.split(options)
+            # These options come from the store, which must not name a command.
+            if any(word.startswith("--subject") for word in words):
+                continue
             program.run("run", "--runs", "1", "--seed", int(seed), "--inputs",
                         inputs, "--out", folder, "--no-minimize",
-                        *shlex.split(options), stdin=subprocess.DEVNULL,
+                        *words, stdin=subprocess.DEVNULL,
                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         found = [path.read_bytes() for path in inputs.iterdir()]
     for data in found:

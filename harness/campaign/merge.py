@@ -6,11 +6,12 @@ In any order, and however often, the same stores give the same files.
 import pathlib
 
 from harness.campaign import (coverage, falls, inputs, migration, records,
-                              seeds, wording)
+                              seeds, subject, wording)
 from harness.campaign.recover import recover
 from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
-                                    era_of, exhibits_in, join_settings,
-                                    story_of, whole_files)
+                                    era_of, exhibits_in, has_results,
+                                    join_settings, story_of, subject_of,
+                                    whole_files)
 
 
 def merge_records(store, other):
@@ -74,6 +75,8 @@ def merge(store, other):
     if other.resolve() == store.path.resolve():
         raise Refused(f"{other}: a store cannot be merged with itself")
     check_format(other)
+    if subject_of(other) or has_results(other):
+        subject.claim(store, subject_of(other))
     recover(store, other)
     merge_exhibits(store, other, merge_records(store, other))
     merge_inputs(store, other)

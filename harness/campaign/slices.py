@@ -33,7 +33,8 @@ class Slice:
             # asks its engines.
             self.process = subprocess.Popen(
                 engine.command(budget, folder), stdin=subprocess.DEVNULL,
-                stdout=said, stderr=errors, start_new_session=True, cwd=folder,
+                stdout=said, stderr=errors, start_new_session=True,
+                cwd=engine.cwd or folder,
                 env=dict(os.environ, **engine.environment),
                 preexec_fn=dies_with_its_parent)
 

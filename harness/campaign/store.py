@@ -1,6 +1,7 @@
 """The store: what campaigns remember, as plain files.
 
     format                  which version of this it is
+    subject                 the implementation, unless it is ours (subject.py)
     falls/NAME.json         a record per signature (falls.py)
     falls/NAME/             its shortest traces or inputs, with their stories
     runs/CAMPAIGN.json      a line per campaign (runs.py)
@@ -42,6 +43,9 @@ INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
 
 
 SETTINGS = "settings.json"
+SUBJECT = "subject"
+# Stored commands have this in place of the adapter's command.
+SUBJECT_PLACEHOLDER = "--subject COMMAND"
 
 
 class Refused(Exception):
@@ -73,12 +77,27 @@ def check_format(path):
                       f"not '{' '.join(said)[:60]}'")
 
 
+def subject_of(path):
+    """The implementation that the store there tests; None for our library."""
+    try:
+        text = (path / SUBJECT).read_text(errors="replace").strip()
+    except FileNotFoundError:
+        return None
+    return "".join(filter(str.isprintable, text)) or "unnamed"
+
+
+def has_results(path):
+    return any(any(path.glob(pattern)) for pattern in (
+        "falls/*.json", "runs/*.json", "work/*/journal", "coverage.json"))
+
+
 class Store:
     """Raises Refused if it cannot be used. `say` is told what was set aside.
     One that is only `read` must be there."""
 
     def __init__(self, path, say=print, read=False):
         self.path, self.say = pathlib.Path(path).resolve(), say
+        self.subject_command = None  # From the command line.
         if read and not (self.path / "format").exists():
             raise Refused(f"{self.path}: not a campaign store")
         usable_folder(self.path)
@@ -93,8 +112,17 @@ class Store:
 
     def option(self):
         """What commands need to be told to find it."""
-        return ("" if self.path == USUAL
-                else f" --store {shlex.quote(str(self.path))}")
+        subject = f" {self.subject_option()}" if self.subject() else ""
+        return subject + ("" if self.path == USUAL
+                          else f" --store {shlex.quote(str(self.path))}")
+
+    def subject(self):
+        return subject_of(self.path)
+
+    def subject_option(self):
+        if self.subject_command is None:
+            return SUBJECT_PLACEHOLDER
+        return shlex.join(("--subject", self.subject_command))
 
     def is_full(self):
         """Whether a program may have ended because it could not write."""

@@ -8,6 +8,7 @@ from harness.campaign.engines import fuzzers
 from harness.support import crash_report
 
 HEADLINE_MAX = 240
+BLACK_BOX = "black-box"
 OUTSIDE = "outside the fault model"
 OUTSIDE_EXPLAINED = ("A run outside the fault model has settings that break "
                      "Raft's assumptions. A violation in such a run is not "
@@ -63,9 +64,10 @@ def headline(record: dict[str, Any]) -> str:
 
 
 def title(record: dict[str, Any]) -> str:
-    """The headline, with a label if the run was outside the fault model."""
-    return headline(record) + ("" if record["inside_atlas"]
-                               else f" [{OUTSIDE}]")
+    """The headline, labelled if it is black-box or outside the fault model."""
+    level = f" [{BLACK_BOX}]" if falls.is_black_box(record) else ""
+    return headline(record) + level + ("" if record["inside_atlas"]
+                                       else f" [{OUTSIDE}]")
 
 
 def failures(states: list[str], outside: int) -> str:

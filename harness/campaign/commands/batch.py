@@ -6,17 +6,17 @@ import subprocess
 import sys
 import tempfile
 
-from harness.campaign import finish, firsts, summary
+from harness.campaign import finish, firsts, subject, summary
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.options import parser_of_campaigns
-from harness.campaign.engines import choose
+from harness.campaign.engines import choose, subjects
 from harness.campaign.program import Program
 from harness.campaign.progress import Progress, tell
 from harness.campaign.signals import cut_short, on_signals
 from harness.campaign.slurm.options import add_slurm, is_requested
-from harness.campaign.store import Refused, Store, usable_folder
+from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, usable_folder
 
 SECONDS = 60
 
@@ -38,11 +38,20 @@ def check_run_options(program, words):
         raise Refused(done.stderr.strip().removeprefix("raftproof run: "))
 
 
+def without_command(words):
+    """The command line, with a placeholder for the adapter's command."""
+    words = [part for word in words for part in (
+        word.split("=", 1) if word.startswith("--subject=") else [word])]
+    return [SUBJECT_PLACEHOLDER.split()[1] if before == "--subject" else word
+            for before, word in zip(["", *words], words)]
+
+
 def plan_of(options, words, mode):
     return Plan(seconds=options.seconds, jobs=options.jobs, start=options.seed,
                 shard=options.shard, runs=options.runs,
                 actions=options.actions, mode=mode,
-                until_violation=options.until_violation, options=words)
+                until_violation=options.until_violation,
+                options=without_command(words))
 
 
 def copy_out(store, red, folder):
@@ -60,7 +69,8 @@ def conclude(store, program, campaign, options, judge):
         if not campaign.stopped:  # By a signal, or a full disk.
             with cut_short(campaign.stop):
                 first += firsts.postponed(store)
-                firsts.keep(store, program, first)
+                if not store.subject():  # The fuzzers test only our library.
+                    firsts.keep(store, program, first)
                 if not options.no_minimize:
                     finish.shorten_each(store, program, campaign.engines, red,
                                         campaign.watch.say)
@@ -94,11 +104,17 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
     options.flags = flags
     progress = Progress()
     try:
-        store = Store(options.store, progress.say)
+        if options.subject is not None and mode != "batch":
+            raise Refused("only the mode `batch` takes --subject")
+        store, program = subject.open_store(options, progress.say)
         progress.store = store
         if options.out:
             usable_folder(options.out)
-        program = Program(options.program or built_program())
+        if program:
+            pick = subjects.choose
+        else:
+            subject.claim(store, None)
+            program = Program(options.program or built_program())
         check_run_options(program, rest)
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)

@@ -13,6 +13,7 @@ from harness.campaign.commands.options import add_store, names
 from harness.campaign.engines import targets
 from harness.campaign.engines.strategies import strategies_of
 from harness.campaign.store import Refused, Store
+from harness.campaign.subject import claim
 from harness.support import units
 from harness.support.paths import ROOT
 
@@ -68,6 +69,7 @@ def main(words, _):
     try:
         build.require_checkout("this mode")
         store = Store(options.store)
+        claim(store, None)
         labels = {name: label for name, label in targets.targets().items()
                   if not options.engines or name in options.engines}
         raftproof, *binaries = build.built(CONFIG, build.RAFTPROOF,

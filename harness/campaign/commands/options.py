@@ -7,6 +7,7 @@ import re
 
 from harness.campaign import called
 from harness.campaign.store import USUAL
+from harness.campaign.subject import add_subject
 from harness.support import units
 
 EXIT_CODES = """\
@@ -56,6 +57,12 @@ def add_program(parser, of="raftproof"):
                         help=f"use this build of {of} instead of the default")
 
 
+def add_minimize_for(parser):
+    parser.add_argument("--minimize-for", type=units.seconds, metavar="TIME",
+                        help="time limit for minimizing one violation of the "
+                        "subject (default: 30s)")
+
+
 def parser_of_campaigns(description, usual="1m"):
     """`usual` is how long they take if nobody says."""
     parser = argparse.ArgumentParser(
@@ -100,4 +107,6 @@ def parser_of_campaigns(description, usual="1m"):
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
                         help="also copy the traces of new violations to DIR")
     add_program(parser)
+    add_subject(parser, "to test instead of Raftproof's library")
+    add_minimize_for(parser)
     return parser

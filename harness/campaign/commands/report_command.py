@@ -6,7 +6,7 @@ import os
 import pathlib
 import sys
 
-from harness.campaign import called, records, wording
+from harness.campaign import called, records, subject, wording
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
 from harness.campaign.report.markdown import markdown
@@ -14,7 +14,7 @@ from harness.campaign.report.overview import overview
 from harness.campaign.report.page import page
 from harness.campaign.report.pages import add_pages
 from harness.campaign.report.sarif import sarif
-from harness.campaign.store import Refused, Store, usable_folder
+from harness.campaign.store import Refused, usable_folder
 
 FORMS = {"report.html": page, "report.md": markdown, "report.xml": junit,
          "report.sarif": sarif,
@@ -46,15 +46,16 @@ def main(words, _):
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
                         help="output folder (default: report/ in the store)")
     add_program(parser)
+    subject.add_subject(parser, "to write the pages of its traces")
     options = parser.parse_args(words)
 
     def say(line):
         print(line, file=sys.stderr)
 
     try:
-        store = Store(options.store, say, read=True)
+        store, program = subject.open_store(options, say, read=True)
         folder = options.out or store.path / "report"
-        view = write_report(store, folder, options.program, say)
+        view = write_report(store, folder, program or options.program, say)
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):
             with open(summary, "a") as file:
                 file.write(markdown(view))

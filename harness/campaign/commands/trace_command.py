@@ -5,14 +5,16 @@ import itertools
 import subprocess
 import sys
 
-from harness.campaign import bisect, called, falls, finish, promote, wording
+from harness.campaign import (bisect, called, falls, finish, promote, subject,
+                              wording)
 from harness.campaign.build import built_program, require_checkout
-from harness.campaign.commands.options import add_program, add_store
+from harness.campaign.commands.options import (add_minimize_for, add_program,
+                                               add_store)
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.program import Program
 from harness.campaign.report import overview
-from harness.campaign.store import Refused, Store
+from harness.campaign.store import Refused
 
 DESCRIPTION = """Prints the history of a violation, replays its shortest trace or
 fuzz input on the current build, and writes an HTML page of the trace."""
@@ -123,6 +125,8 @@ def parse_options(words):
                         "prefix of it")
     add_store(parser)
     add_program(parser, "raftproof, or of the fuzz target,")
+    subject.add_subject(parser, "to replay its trace")
+    add_minimize_for(parser)
     parser.add_argument("--minimize", action="store_true",
                         help="minimize the trace or input first")
     parser.add_argument("--bisect", dest="good", metavar="COMMIT",
@@ -141,16 +145,22 @@ def parse_options(words):
 def work(options):
     if options.good or options.promote:
         require_checkout("--promote" if options.promote else "--bisect")
-    store = Store(options.store, read=True)
+    store, tool = subject.open_store(options, print, read=True)
+    if store.subject() and (options.good or options.promote):
+        raise Refused("--bisect and --promote are for Raftproof's own library, "
+                      f"not for {subject.describe(store.subject())}")
     name, record = find(store, options.name)
     tell(store, name, record)
     if not store.exhibits(name):
         if options.minimize or options.promote or options.good:
             raise Refused(f"{name} has no trace or input to replay")
         return finish.GOOD
+    if store.subject() and not tool:
+        raise Refused("to replay the trace, name the adapter of "
+                      f"{subject.describe(store.subject())} with --subject")
     is_input = record["kind"] == "input"
     tool = (fuzzer_of(store, record, options.program) if is_input else
-            Program(options.program or built_program()))
+            tool or Program(options.program or built_program()))
     if options.minimize:
         finish.shorten(store, tool, name, record)
     path = store.exhibits(name)[0]

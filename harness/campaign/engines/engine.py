@@ -38,6 +38,8 @@ class Fell:
     times: int = 1
     replays: bool = True
     exhibit: pathlib.Path = None  # A trace, or an input of a target.
+    black_box: bool = False  # Of a subject: its users would notice.
+    story: str = None        # If minimization cannot explain it.
 
     def __post_init__(self):
         # --program may name a build of 0.3.0.
@@ -52,7 +54,8 @@ def fell_in(program, path):
     fell = report["violation"]
     return Fell(fell["signature"], "schedule", report["inside_atlas"],
                 report["seed"], f"{called.RAFTPROOF} replay {path.name}",
-                fell["evidence"], exhibit=path)
+                fell["evidence"], exhibit=path,
+                black_box=fell.get("level") == "black-box")
 
 
 @dataclasses.dataclass
@@ -80,6 +83,7 @@ class Engine:
     target = None       # The fuzz target that it runs (targets.target_of).
     build = None        # Of a program that is not raftproof.
     environment = {}    # More than the campaign's own.
+    cwd = ""            # Of its process; empty: the folder of the slice.
     floor_only = False  # It gets no more of the time than its floor.
     at_a_time = None    # Slices of it, at most; None: any number.
 

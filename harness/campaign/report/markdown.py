@@ -1,15 +1,33 @@
 """The report as Markdown, for the summary of a CI's job."""
 
+import re
+
 from harness.campaign import wording
 from harness.campaign.report import estimate
 from harness.campaign.report.scope import scope
 from harness.campaign.sightings import KINDS
 
+# An underscore inside a word and a bracket that starts no link are plain text.
+MARKUP = re.compile(r"[\\|`*~$&]|(?<![^\W_])_|_(?![^\W_])|(?<=\])[(:\[]")
+
+
+class Markup(str):
+    """Markdown that `cell` leaves as it is."""
+
 
 def cell(text):
-    """Text that stays in its cell."""
-    return (str(text).replace("\\", "\\\\").replace("|", "\\|")
-            .replace("<", "&lt;").replace("\n", " "))
+    """Text that stays text, in its cell."""
+    if isinstance(text, Markup):
+        return text
+    return (MARKUP.sub(r"\\\g<0>", str(text)).replace("<", "&lt;")
+            .replace("\n", " ").replace("\r", " "))
+
+
+def code(text):
+    text = re.sub(r"[\r\n]", " ", text).replace("|", "\\|")
+    longest = max(map(len, re.findall("`+", text)), default=0)
+    fence, space = "`" * (longest + 1), " " * bool(longest)
+    return f"{fence}{space}{text}{space}{fence}"
 
 
 def table(head, rows):
@@ -23,8 +41,8 @@ def violations(rows):
     yield from table(
         ("State", "Violation", "Times", "Replay"),
         ((wording.STATES[row["state"]], row["title"], row["times"],
-          " or ".join(filter(None, (row["page"] or row["file"],
-                                    f"`{row['see']}`"))))
+          Markup(" or ".join(filter(None, (
+              cell(row["page"] or row["file"] or ""), code(row["see"]))))))
          for row in rows))
     if not all(row["inside_atlas"] for row in rows):
         yield f"\n{wording.OUTSIDE_EXPLAINED}"

@@ -7,7 +7,7 @@ from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
-from harness.campaign.store import story_of
+from harness.campaign.store import SUBJECT_PLACEHOLDER, story_of
 from harness.support.installation import with_local_commands
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
@@ -20,6 +20,11 @@ def day(time):
                                            ).strftime("%Y-%m-%d %H:%M")
 
 
+def code_of(run):
+    """What a campaign tested. A subject has a new sum in every campaign."""
+    return run["build"].get("subject") or run["build"]["sum"]
+
+
 def last_night(all_runs):
     """The campaigns that the report is about: the last one that began, and the
     other shards of it, whose machines may each have built the commit."""
@@ -28,7 +33,7 @@ def last_night(all_runs):
         return []
     last = ordered[-1]
     return [run for run in ordered if run["start"] == last["start"] and
-            (run["build"]["sum"] == last["build"]["sum"] or
+            (code_of(run) == code_of(last) or
              (run["shard"] != last["shard"] and
               run["build"]["commit"] == last["build"]["commit"]))]
 
@@ -48,7 +53,9 @@ def row_of_fall(store, name, record, night):
         "since": falls.since(record), "engine": sample["engine"],
         "seed": sample["seed"], "commit": sample["commit"],
         "version": sample["version"],
-        "command": with_local_commands(sample["command"]),
+        "black_box": falls.is_black_box(record),
+        "command": with_local_commands(sample["command"]).replace(
+            SUBJECT_PLACEHOLDER, store.subject_option()),
         "see": f"{called.CAMPAIGN} trace {name}{store.option()}",
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
@@ -156,7 +163,9 @@ def overview(store):
     excused = {name for run in night for name in run.get("excused", ())}
     for row in rows:
         row["red"] = row["red"] and row["name"] not in excused
-    rows.sort(key=lambda row: (ORDER.index(row["state"]), row["name"]))
+    rows.sort(key=lambda row: (
+        row["state"] == falls.FIXED, not row["black_box"],
+        ORDER.index(row["state"]), row["name"]))
     engines, milestones = engines_of(night), reached(night)
     never = [name for name, row in milestones.items()
              if not row["times"] and row["actions"] >= row["enough"]]
@@ -174,6 +183,7 @@ def overview(store):
         runs.add_could(could, run["could"])
     return {
         "verdict": word, "sentence": sentence, "falls": rows,
+        "subject": store.subject(),
         "engines": engines, "milestones": milestones, "never": never,
         "discovery": {kind: estimate.discovery(known, looked, is_counted)
                       for kind, known in sightings.by_kind(seen).items()},

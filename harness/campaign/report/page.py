@@ -18,7 +18,9 @@ def fall(row):
     state = badge(row["state"], wording.STATES[row["state"]])
     outside = ("" if row["inside_atlas"]
                else f" {badge('outside', wording.OUTSIDE)}")
-    yield f"<summary>{state}{outside} {text(row['headline'])}</summary><div>"
+    level = f" {badge('outside', wording.BLACK_BOX)}" * row["black_box"]
+    yield (f"<summary>{state}{level}{outside} {text(row['headline'])}"
+           "</summary><div>")
     yield f'<p class="faint">{text(history_of(row))}</p>'
     if row["evidence"].strip() not in row["headline"]:
         yield f"<pre>{text(row['evidence'])}</pre>"

@@ -182,5 +182,6 @@ def left(view):
     yield from milestones(view)
     yield from inputs(view["inputs"])
     yield from folded("Statistical estimates", chances(view))
-    yield from unseen(view["unseen"])
-    yield from coverage(view["coverage"])
+    if not view["subject"]:
+        yield from unseen(view["unseen"])
+        yield from coverage(view["coverage"])

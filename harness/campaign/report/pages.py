@@ -11,7 +11,8 @@ from harness.campaign.store import Refused
 
 def add_pages(store, rows, folder, program, say):
     """Notes in the rows of falls that are red what was written for them.
-    `program` is raftproof, or None: then it is built, if anybody needs it."""
+    `program` is raftproof (a path or a Program), or None: then it is built, if
+    anybody needs it."""
     shown = [row for row in rows if row["red"] and row["exhibit"]]
     for row in shown:
         path = store.path / row["exhibit"]
@@ -20,8 +21,12 @@ def add_pages(store, rows, folder, program, say):
     schedules = [row for row in shown if row["kind"] == "schedule"]
     if not schedules:
         return
+    if store.subject() and not isinstance(program, Program):
+        say("to write the trace pages too, name the adapter with --subject")
+        return
     try:
-        raftproof = Program(program or built_program())
+        raftproof = (program if isinstance(program, Program)
+                     else Program(program or built_program()))
     except (Refused, OSError) as refused:
         say(f"cannot write the trace pages: {refused}")
         return

@@ -12,6 +12,7 @@ SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 LEVELS = {"flaky": "warning"}  # Of those that are not red; the others: note.
 STATES = {"returned": "updated"}  # Of those that are; the others: new.
 PLACE = re.compile(r"((?:raft|harness|invariants)/[\w/.-]+\.(?:cc|h)):(\d+)")
+TABLES = "all.cc", "*_invariants.cc"  # In invariants/.
 TEXT_MAX = 1024  # GitHub's limit for a description.
 # Invariants whose files have another name.
 FILES = {"linearizability": "linearizable"}
@@ -47,7 +48,8 @@ def region_of(path, line):
 
 def claim_of(rule):
     """The claim in the table of invariants; empty if `rule` is not there."""
-    table = (ROOT / "invariants/all.cc").read_text(encoding="utf-8")
+    table = "".join(path.read_text(encoding="utf-8") for pattern in TABLES
+                    for path in (ROOT / "invariants").glob(pattern))
     row = re.search(rf'{{"{re.escape(rule)}",((?:\s*"[^"]*")+)', table)
     return "".join(re.findall(r'"([^"]*)"', row[1])) if row else ""
 
@@ -81,10 +83,11 @@ def rule_of(row):
 
 def message_of(row):
     repeats = row["evidence"].strip() in row["title"]
-    return "\n".join(filter(None, (
+    text = "\n".join(filter(None, (
         row["title"], not repeats and row["evidence"],
         not row["inside_atlas"] and wording.OUTSIDE_EXPLAINED,
         f"To replay: {row['see']}")))
+    return text.replace("](", "\\](")  # A subject's text must not form a link.
 
 
 def result_of(row):

@@ -8,13 +8,14 @@ import collections
 import dataclasses
 import json
 import math
+import pathlib
 import secrets
 import shutil
 import sys
 import time
 from typing import NoReturn
 
-from harness.campaign import finish, records, runs, seeds
+from harness.campaign import finish, records, runs, seeds, subject
 from harness.campaign.build import built_program
 from harness.campaign.commands import batch
 from harness.campaign.engines import choose
@@ -56,6 +57,10 @@ def parse(parser: argparse.ArgumentParser,
     options.words, options.rest, options.flags = ours, rest, flags
     if not options.slurm:
         raise Refused("--sbatch needs --slurm")
+    if options.subject is not None:
+        # The tasks read their options from the store.
+        raise Refused("--slurm does not take --subject; start one campaign for "
+                      "each --shard instead")
     if options.shard:
         raise Refused("--slurm numbers the shards itself; omit --shard")
     if "\\" in str(options.store.resolve()):
@@ -92,7 +97,7 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
     return Submission(folder)
 
 
-def merge_leftovers(store: Store) -> None:
+def merge_leftovers(store: Store, program: pathlib.Path | None) -> None:
     """Merges campaigns whose merge job never finished, so that the store knows
     their seeds. Raises Refused if a campaign is still in the queue."""
     for submission in unmerged(store.path):
@@ -100,6 +105,8 @@ def merge_leftovers(store: Store) -> None:
             raise Refused(f"Slurm job {jobs[0].job} still uses {store.path}; "
                           "wait for it, cancel it, or use another --store")
         say(f"merging the unfinished campaign {submission.folder}")
+        # The store may come from elsewhere, so its copy is not run.
+        submission.program = program or built_program()
         for line in summary(gather(submission, say)):
             say(line)
 
@@ -228,10 +235,11 @@ class Watcher:
 def run(options: argparse.Namespace) -> int:
     client.require()
     store = Store(options.store, say)
+    subject.claim(store, None)
     (store.path / FOLDER).mkdir(exist_ok=True)
     signals: list[str] = []
     with records.locked(store.path / FOLDER / "lock"):
-        merge_leftovers(store)
+        merge_leftovers(store, options.program)
         submission = prepare(store, options)
         with on_signals(signals.append):
             submit(submission, options)

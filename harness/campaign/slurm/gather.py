@@ -131,7 +131,7 @@ def gather(submission: Submission, say: Say) -> Record:
             result = result_of(submission, store)
             sync_filesystem(store.path)
             records.write(submission.folder / "result.json", result)
-        for folder in (submission.program.parent,
+        for folder in (submission.folder / "bin",
                        *map(submission.task_store, submission.tasks())):
             shutil.rmtree(folder, ignore_errors=True)
     return result

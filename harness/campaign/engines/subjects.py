@@ -1,0 +1,132 @@
+"""The strategies as engines on a subject.
+
+A run ends at its first violation, so a frequent violation hides rarer ones.
+Each slice therefore ignores the invariants that are known to be violated. Half
+of the slices keep one of them, which may still be violated in a new way.
+"""
+
+import argparse
+import json
+import pathlib
+import random
+from collections.abc import Callable
+
+from harness.campaign import falls
+from harness.campaign.engines.choose import STRATEGIES, Unknown
+from harness.campaign.engines.engine import (
+    Budget,
+    Engine,
+    Fell,
+    Outcome,
+    last_words,
+)
+from harness.campaign.engines.strategies import (
+    BAD_USAGE,
+    MIXED,
+    Strategy,
+    strategies_of,
+)
+from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, Store
+from harness.campaign.subject import SubjectProgram, printable
+
+# A run cannot continue after these.
+FATAL = {"no_panic", "no_hang"}
+TRANSCRIPT_BYTES_MAX = 2**20  # The end of a longer transcript is kept.
+
+
+def invariant_of(signature: str) -> str:
+    return signature.partition(":")[0]
+
+
+class Search:
+    """The state that the engines of one campaign share."""
+
+    def __init__(self, store: Store, program: SubjectProgram,
+                 skips_known: bool) -> None:
+        self.store, self.program = store, program
+        self.skips_known = skips_known
+        self.is_broken = False  # The adapter's results cannot be trusted.
+
+    def ignored(self, seed: int) -> list[str]:
+        """The invariants that the slice with this first seed ignores."""
+        if not self.skips_known:
+            return []
+        violated = {invariant_of(record["signature"])
+                    for record in self.store.falls().values()
+                    if falls.state(record) != falls.FIXED}
+        known = sorted(violated & self.program.invariants - FATAL)
+        generator = random.Random(seed)
+        if known and generator.randrange(2):
+            known.remove(generator.choice(known))
+        return known
+
+
+class SubjectStrategy(Engine):
+    cwd = "."  # The adapter's command may have relative paths.
+
+    def __init__(self, name: str, search: Search, options: list[str]) -> None:
+        self.name, self.search, self.options = name, search, options
+        self.slices: dict[pathlib.Path, Strategy] = {}
+
+    def is_done(self) -> bool:
+        return self.search.is_broken
+
+    def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
+        program = self.search.program
+        ignored = self.search.ignored(budget.seeds[0])
+        options = [*self.options, *["--ignore", ",".join(ignored)] *
+                   bool(ignored)]
+        self.slices[folder] = Strategy(self.name, program,
+                                       [*SUBJECT_PLACEHOLDER.split(), *options])
+        return Strategy(self.name, program, [
+            *program.subject_options(), *options]).command(budget, folder)
+
+    def outcome(self, budget: Budget, folder: pathlib.Path,
+                code: int) -> Outcome:
+        strategy = self.slices.pop(folder)
+        lines = (folder / "said").read_text(errors="replace").splitlines()
+        if code == BAD_USAGE and not lines:  # The adapter broke the protocol.
+            self.search.is_broken = True
+            return Outcome(end=budget.seeds[1],
+                           died=printable(last_words(folder)))
+        outcome = strategy.outcome(budget, folder, code)
+        if outcome.died:
+            return outcome
+        report = json.loads(lines[-1])
+        outcome.could = {}  # No coverage goal is required of a subject.
+        for violation, row in zip(outcome.falls, report["violations"]):
+            add_details(violation, row, folder)
+        if report["nondeterminism"]:
+            self.search.is_broken = True
+            outcome.died = printable(report["nondeterminism"])
+        return outcome
+
+
+def add_details(violation: Fell, row: dict[str, str],
+                folder: pathlib.Path) -> None:
+    violation.evidence = printable(violation.evidence)
+    violation.black_box = row["level"] == "black-box"
+    if row.get("transcript"):
+        lines = (folder / pathlib.Path(row["transcript"]).name).read_bytes()
+        violation.story = (
+            "The violation did not recur in a replay. Its transcript:\n" +
+            printable(lines[-TRANSCRIPT_BYTES_MAX:].decode(errors="replace")))
+
+
+def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
+           run_options: list[str], _: Callable[[str], None]) -> list[Engine]:
+    """As choose.choose, for a subject. Raises Unknown or Refused."""
+    if any(word.partition("=")[0] == "--transcript" for word in run_options):
+        raise Refused("--transcript records one process; use it with `run` or "
+                      "`replay`")
+    strategies = strategies_of(program)
+    requested = ([options.strategy] if options.strategy is not None
+                 else options.engines or [STRATEGIES])
+    names = [name for each in requested
+             for name in (strategies if each == STRATEGIES else [each])]
+    if wrong := [name for name in names if name not in (MIXED, *strategies)]:
+        raise Unknown(f"{', '.join(wrong)} cannot test a subject; choose from "
+                      f"{', '.join((STRATEGIES, MIXED, *strategies))}")
+    search = Search(store, program, skips_known=not options.until_violation)
+    return [SubjectStrategy(name, search, run_options)
+            for name in dict.fromkeys(names)]

@@ -1,0 +1,121 @@
+"""Campaigns on a subject: another Raft implementation, behind an adapter.
+
+A store belongs to one implementation, or to Raftproof's own library. It holds
+the implementation's name but never the adapter's command, which comes only from
+the command line.
+"""
+
+import argparse
+import json
+import pathlib
+import re
+import secrets
+import subprocess
+from collections.abc import Callable
+from typing import Any
+
+from harness.campaign import records
+from harness.campaign.build import built_program
+from harness.campaign.program import Program
+from harness.campaign.store import SUBJECT, USUAL, Refused, Store, has_results
+
+MINIMIZE_SECONDS = 30
+# Minimization ends with a replay in a new process, after its time limit.
+MINIMIZE_MARGIN_SECONDS = 120
+TAKES_SUBJECT = ("run", "replay", "minimize", "view")
+VERSION = re.compile(r"[ /@]v?\d.*")
+
+
+def add_subject(parser: argparse.ArgumentParser, purpose: str) -> None:
+    parser.add_argument(
+        "--subject", metavar="COMMAND", help=f"the adapter of another Raft "
+        f"implementation, {purpose}; the default store is then "
+        "out/campaign-NAME")
+    parser.add_argument("--reply-timeout", metavar="TIME",
+                        help="how long the subject may take for a reply "
+                        "(default: 10s)")
+
+
+def printable(text: str) -> str:
+    """Escapes control characters, which a terminal would act on."""
+    return "".join(c if c.isprintable() or c == "\n" else repr(c)[1:-1]
+                   for c in text)
+
+
+class SubjectProgram(Program):
+    """`raftproof` with a subject. Raises Refused if the adapter fails."""
+
+    def __init__(self, path: pathlib.Path, options: argparse.Namespace) -> None:
+        self.command: str = options.subject
+        self.timeout = ([f"--reply-timeout={options.reply_timeout}"]
+                        if options.reply_timeout else [])
+        self.minimize_seconds: float = (
+            getattr(options, "minimize_for", None) or MINIMIZE_SECONDS)
+        super().__init__(path)
+        # The user sees the output of the adapter's first build.
+        done = self.run("explain", *self.subject_options(), "--json",
+                        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
+        if done.returncode != 0:
+            raise Refused(f"cannot start the subject '{self.command}'")
+        facts = json.loads(done.stdout)
+        name = printable(" ".join(facts["subject"].split()))
+        self.implementation = VERSION.sub("", name)
+        self.invariants = {row["name"] for row in facts["invariants"]}
+        # Nothing shows whether the subject's code has changed, so each campaign
+        # counts as a new build. A stored trace that passes is then "fixed".
+        self.build = {"sum": secrets.token_hex(8), "commit": "",
+                      "version": f"{name} under {self.build['version']}",
+                      "subject": name}
+
+    def subject_options(self) -> list[str]:
+        return [f"--subject={self.command}", *self.timeout]
+
+    def run(self, *words: Any, **options: Any) -> Any:
+        if words[0] in TAKES_SUBJECT:
+            words = (*words, *self.subject_options())
+        return super().run(*words, **options)
+
+    def minimize(self, trace: pathlib.Path, out: pathlib.Path) -> Any:
+        return self.ask(
+            "minimize", trace, "--out", out, "--minimize-for",
+            f"{self.minimize_seconds:g}s",
+            seconds=self.minimize_seconds + MINIMIZE_MARGIN_SECONDS)
+
+
+def describe(implementation: str | None) -> str:
+    return (f"the subject '{implementation}'" if implementation
+            else "Raftproof's own library")
+
+
+def claim(store: Store, implementation: str | None) -> None:
+    """Gives an unused store to the implementation; None is Raftproof's own
+    library. Raises Refused if the store belongs to another one."""
+    with store.locked():
+        owner = store.subject()
+        if owner != implementation and (owner or has_results(store.path)):
+            raise Refused(f"{store.path} has results of {describe(owner)}, not "
+                          f"of {describe(implementation)}; use one store for "
+                          "each")
+        # Written each time: the files that a shard wrote form a valid store.
+        if implementation:
+            records.write_whole(store.path / SUBJECT, implementation + "\n")
+
+
+def open_store(options: argparse.Namespace, say: Callable[[str], None],
+               read: bool = False) -> tuple[Store, SubjectProgram | None]:
+    """Starts the subject of the command line, if any, and opens the store.
+    Raises Refused or OSError."""
+    if options.subject is None:
+        for name in "reply_timeout", "minimize_for":
+            if getattr(options, name, None):
+                raise Refused(f"--{name.replace('_', '-')} needs --subject")
+        return Store(options.store, say, read), None
+    program = SubjectProgram(options.program or built_program(), options)
+    path = options.store
+    if path is USUAL:
+        name = re.sub(r"[^a-z0-9]+", "-", program.implementation.lower())
+        path = USUAL.with_name(f"{USUAL.name}-{name.strip('-')[:60]}")
+    store = Store(path, say, read)
+    claim(store, program.implementation)
+    store.subject_command = program.command
+    return store, program
