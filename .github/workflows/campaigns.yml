@@ -163,7 +163,7 @@ jobs:
         if: always()
         run: |
           apt-get install -y --no-install-recommends afl++
-          PATH="$PWD/out/bin:$PATH" ci/nightly --only chaos,stress,interop,canary,life,afl,oss-fuzz,upgrade,slurm,package,fuzz-edges,models,reference,toolchains,conda --out report
+          PATH="$PWD/out/bin:$PATH" ci/nightly --only chaos,stress,interop,canary,subjects,other-bugs,life,afl,oss-fuzz,upgrade,slurm,package,fuzz-edges,models,reference,toolchains,conda --out report
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -22,6 +22,7 @@ import textwrap
 import time
 import typing
 
+from ci.checks.subject_traces import NIGHTLY_ONLY
 from harness.support import children
 from harness.support.paths import ROOT
 from harness.support.units import seconds
@@ -149,6 +150,13 @@ def package(_):
     return counted("ci/run_module.sh", "ci.packaging.package_test", folder)
 
 
+def subject_bugs(_):
+    """The traces that .ci/run leaves out, and the bugs without the harness."""
+    scripts = sorted(ROOT.glob("harness/subject/adapters/*/reproduce/run"))
+    return each(("ci/subject_traces", *NIGHTLY_ONLY),
+                *((script,) for script in scripts))
+
+
 @dataclasses.dataclass(frozen=True)
 class Part:
     run: typing.Callable  # With the seconds that it may take: passed, failed.
@@ -177,6 +185,15 @@ PARTS = {
         "simulated clusters (ci/campaign)"),
     "canary": Part(lambda _: counted("ci/campaign", "canary"), 5,
                    "check that a campaign finds a mutant; ignores --for"),
+    "subjects": Part(
+        lambda length: counted("ci/run_module.sh",
+                               "ci.checks.subject_campaigns", "--for",
+                               f"{length:g}s"), 30,
+        "campaigns with fresh seeds on every adapter of ci/subject; needs "
+        "micromamba"),
+    "other-bugs": Part(subject_bugs, 10, "hashicorp/raft's stored traces, and "
+                       "other libraries' bugs without the harness; needs "
+                       "micromamba; ignores --for"),
     "life": Part(
         lambda length: counted("ci/campaign_life_test.py", "--for",
                                f"{length:g}s"), 10,
