@@ -27,6 +27,7 @@ RUNTIME = (
     "invariants/*.h", "invariants/*.cc")
 NOT_RUNTIME = re.compile(r"(^|/)(tests|testdata|__pycache__)/|_test\.\w+$|"
                          r"BUILD\.bazel$")
+KITS = ROOT / "harness/subject/kits"  # Installed as SHARE/kits.
 MANUAL = ("README.md", "CHANGELOG.md", "LICENSE", "docs/**/*")
 IMAGE = re.compile(r"!\[[^\]]*\]\((?!\w+:)([^)\s]+)\)")
 # The programs contain code of these libraries. The patterns match the license
@@ -62,6 +63,9 @@ def install_runtime(share: pathlib.Path) -> None:
     for path in sources(RUNTIME):
         if not NOT_RUNTIME.search(path.as_posix()):
             copy(ROOT / path, share / path)
+    for path in sources((f"{KITS.relative_to(ROOT)}/*/**/*",)):
+        if not NOT_RUNTIME.search(path.as_posix()):
+            copy(ROOT / path, share / (ROOT / path).relative_to(KITS.parent))
 
 
 def install_manual(docs: pathlib.Path) -> None:

@@ -199,6 +199,34 @@ class PackageTest(unittest.TestCase):
         self.assertNotRegex(done.stdout, CHECKOUT_COMMAND)
         self.assertEqual(self.report("out/chaos")["trials"], 1)
 
+    def test_the_python_kit_finds_the_bug_of_its_example(self):
+        shutil.copytree(self.prefix / "share/raftproof/kits/python",
+                        self.work / "kit")
+        subject = "--subject", "python3 kit/tinyraft_adapter.py"
+        self.expect(0, "raftproof", "check-subject", *subject)
+        self.campaign(1, *SMALL, *subject, "--strategy", "random",
+                      "--until-violation", "--no-minimize")
+        self.campaign(0, "report", *subject)
+        folder = "out/campaign-tinyraft/report"
+        row, = self.report(folder)["falls"]
+        self.assertTrue((self.work / folder / row["page"]).is_file())
+
+    def test_the_c_and_go_kits_build_adapters(self):
+        kits = self.prefix / "share/raftproof/kits"
+        tools = {"PATH": os.environ["PATH"], "GOPROXY": "off"}
+        self.expect(0, tool("clang++"), "-xc", "-o", "c", kits / "c/example.c",
+                    kits / "c/raftproof_kit.c", env=tools)
+        self.expect(0, "sh", "-c", 'cd "$0" && go build -o "$1" ./example',
+                    kits / "go", self.work / "go", env=tools)
+        for adapter in "./c", "./go":
+            with self.subTest(adapter):
+                done = self.expect(0, "raftproof", "run", "--subject", adapter,
+                                   "--nodes", "1", "--runs", "3", "--json")
+                report = json.loads(done.stdout)
+                self.assertEqual(report["subject"], "example 1.0")
+                self.assertGreater(report["milestones"]["write acknowledged"],
+                                   0)
+
     def test_modes_that_need_a_checkout_refuse(self):
         for words in ("campaign pr", "campaign coverage", "campaign canary",
                       "campaign trace x --bisect HEAD~1",
