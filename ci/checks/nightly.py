@@ -188,7 +188,7 @@ PARTS = {
     "subjects": Part(
         lambda length: counted("ci/run_module.sh",
                                "ci.checks.subject_campaigns", "--for",
-                               f"{length:g}s"), 30,
+                               f"{length:g}s"), 20,
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
         "micromamba"),
     "other-bugs": Part(subject_bugs, 10, "hashicorp/raft's stored traces, and "
