@@ -21,8 +21,8 @@ type packet struct {
 	Error    string          `json:",omitempty"`
 }
 
-// transport is a raft.Transport with the timeouts and the fast path for
-// heartbeats of raft.NetworkTransport, but without pipelining.
+// transport is a raft.Transport without pipelining. With heartbeat_fast_path it
+// handles heartbeats outside the main goroutine, as raft.NetworkTransport does.
 type transport struct {
 	host        *subject.Host
 	timeout     time.Duration
@@ -79,7 +79,7 @@ func (t *transport) deliver(from uint64, data []byte) {
 	case "timeout_now":
 		rpc.Command = decode(p.Body, &raft.TimeoutNowRequest{})
 	}
-	if p.Kind == "heartbeat" {
+	if p.Kind == "heartbeat" && t.host.Options["heartbeat_fast_path"] != 0 {
 		t.onHeartbeat(rpc)
 	} else {
 		select {
