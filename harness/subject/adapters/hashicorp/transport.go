@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"runtime"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -56,7 +57,10 @@ func (t *transport) call(to raft.ServerID, labels subject.Labels, request, respo
 	case <-time.After(t.timeout):
 		return errors.New("timeout")
 	case <-t.closed:
-		return raft.ErrTransportShutdown
+		// A crash ends the caller. A leadership transfer would retry an error
+		// without a pause, forever.
+		runtime.Goexit()
+		return nil
 	}
 }
 
