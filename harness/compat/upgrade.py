@@ -72,6 +72,12 @@ class Upgrade:
         self.cluster.kill(member)
         self.members.remove(member)
 
+    def pass_on_change(self, follower: int, leader: int) -> None:
+        """Only the leader answers the removal of a stranger with 404."""
+        self.cluster.transfer(leader)
+        status = self.cluster.request(follower, "DELETE", b"/99").status
+        require(status == 404, f"member {follower} answered {status}")
+
     def rotate_leader(self) -> None:
         """Each initial member leads until all have a snapshot, then crashes."""
         for leader in INITIAL_MEMBERS:
@@ -166,6 +172,9 @@ def native(upgrade: Upgrade) -> Iterator[str]:
         yield "/-/identity names the old members"
     spellings.write_beside_old_members(cluster, upgraded=1, old=3)
     yield "both versions agree on keys in other spellings"
+    upgrade.pass_on_change(follower=1, leader=3)
+    upgrade.pass_on_change(follower=3, leader=1)
+    yield "each version passes membership changes on to the other"
     upgrade.join(6, new, leader=2)
     upgrade.join(7, old, leader=2)
     upgrade.remove(7)
