@@ -278,6 +278,12 @@ static void Call(struct raft* raft) {
 
 // A server joins in two steps: it is added as a spare, then assigned a role.
 static void Change(struct raft* raft, raft_id peer) {
+  unsigned other_voters = 0;
+  for (unsigned i = 0; i < raft->configuration.n; ++i) {
+    const struct raft_server* server = &raft->configuration.servers[i];
+    other_voters += server->role == RAFT_VOTER && server->id != peer;
+  }
+  if (other_voters == 0) return;  // libraft would drop its last voter.
   struct raft_change* change = NEW(struct raft_change, 1);
   const int role = request->how == kKitVoter ? RAFT_VOTER : RAFT_STANDBY;
   if (request->how == kKitRemove) {
