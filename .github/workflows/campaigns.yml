@@ -169,3 +169,24 @@ jobs:
         with:
           name: report
           path: report
+
+  mutants:
+    if: github.event_name != 'pull_request'
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init --privileged
+    timeout-minutes: 350
+    steps:
+      - name: Install git and Python
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - uses: actions/checkout@v7
+      - name: Trust the checkout
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Test random mutants and the subject protocol
+        run: ci/nightly --only control,mutants --out report
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: mutants
+          path: out/hunt/random

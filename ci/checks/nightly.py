@@ -242,6 +242,15 @@ PARTS = {
         lambda _: counted("ci/run_module.sh", "ci.checks.manual.slow_commands"),
         90, "the manual's commands that build or run for long, in a fresh copy "
         "of the checkout; ignores --for"),
+    "control": Part(
+        lambda _: counted("ci/subject_control", "--seed", str(int(time.time()))),
+        20, "this library and its mutants through the subject protocol; ignores "
+        "--for"),
+    "mutants": Part(
+        lambda _: each(*(("ci/hunt", "--random", "100", path) for path in (
+            "raft/core", "raft/durable", "raft/cluster/node"))), 120,
+        "100 random mutants of each of 3 modules, from a fresh seed; ignores "
+        "--for"),
     "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
                  "chaos tests on mutants; ignores --for"),
 }

@@ -1,0 +1,174 @@
+"""Tests the generator of random mutants, the relinker and `ci/hunt --random`.
+
+The relinker works on a small project with a unity build, whose commands stand in
+for those that Bazel reports.
+"""
+
+import argparse
+import contextlib
+import io
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+from unittest import mock
+
+from harness.mutation import random_hunt, relink, token_mutants
+from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.token_mutants import Mutant
+from harness.support.paths import ROOT
+from harness.support.toolchain import tool
+
+
+def mutated(text):
+    return {mutant.mutated(text) for mutant in token_mutants.mutants_of("f", text)}
+
+
+class TokenMutants(unittest.TestCase):
+    def test_each_mutant_changes_one_token(self):
+        self.assertEqual(mutated("if (a < b + 1 && !c) return true;"), {
+            "if (a <= b + 1 && !c) return true;", "if (a < b && !c) return true;",
+            "if (a < b + 1 || !c) return true;", "if (a < b + 1 && c) return true;",
+            "if (a < b + 1 && !c) return false;"})
+
+    def test_only_whole_statements_are_dropped(self):
+        kept = "{\n  int a = F(1,\n    G(2));\n  int b;\n  return a;\n"
+        for statement in ("a += 2;", "++a;", "p->Run(a);", "s.t = F();"):
+            self.assertEqual(mutated(f"{kept}  {statement}\n}}\n"), {kept + "}\n"})
+
+    def test_text_types_and_diagnostics_stay(self):
+        self.assertEqual(mutated(
+            '#if a < b\n// a < b\n/* true */ const char* s = "a == \\" b + 1";\n'
+            "std::vector<int> F(T&& t, int n = m + 10) {\n"
+            '  RAFT_CHECK(F(a) < b,\n    ") {}", a + 1);\n  Log(a == b);\n}\n'),
+            set())
+
+    def test_the_seed_alone_decides_the_order(self):
+        paths = random_hunt.sources_below(["raft/core"])
+        first = token_mutants.shuffled(ROOT, paths, 1)
+        self.assertGreater(len(first), 500)
+        self.assertEqual(first, token_mutants.shuffled(ROOT, paths[::-1], 1))
+        self.assertNotEqual(first, token_mutants.shuffled(ROOT, paths, 2))
+        self.assertFalse([path for path in paths if path.endswith("_test.cc")])
+
+    def test_bad_usage_is_refused(self):
+        for words, error in [(["--random", "3", "docs"], "no source file"),
+                             (["--random", "0"], "must be a number"),
+                             (["--seed", "1"], "needs --random"),
+                             (["--random", "3", "--store"], "works only with")]:
+            done = subprocess.run([ROOT / "ci/hunt", *words], text=True,
+                                  capture_output=True, check=False)
+            self.assertEqual(done.returncode, 2, words)
+            self.assertIn(error, done.stderr)
+
+
+LIBRARY = """\
+int Limit(int n) { return n > 9 ? 9 : n; }
+bool Simulated(int n) { return n == 1; }
+bool Tested(int n) { return n != 2; }
+"""
+# It prints a violation as `raftproof run` does.
+SIMULATOR = r"""
+#include <stdio.h>
+#include <string.h>
+bool Simulated(int);
+int Other();
+int main(int count, char** words) {
+  if (Simulated(Other())) {
+    puts("{\"violation\":null,\"violations\":[],\"runs\":1,\"actions\":1,"
+         "\"seconds\":1}");
+    return 0;
+  }
+  for (int i = 1; i + 1 < count; ++i) {
+    if (strcmp(words[i], "--out") != 0) continue;
+    char path[4096];
+    snprintf(path, sizeof path, "%s/found.textproto", words[i + 1]);
+    fclose(fopen(path, "w"));
+  }
+  puts("{\"violations\":[{\"seed\":1,\"runs\":1,\"actions\":1,\"seconds\":1,"
+       "\"invariant\":\"progress\"}]}");
+  return 1;
+}
+"""
+FILES = {
+    "lib/a.cc": LIBRARY,
+    "lib/b.cc": "bool Simulated(int);\nint Other() { return Simulated(1); }\n",
+    "lib/part0_unit.cc": '#include "lib/a.cc"\n#include "lib/b.cc"\n',
+    "main.cc": SIMULATOR,
+    "test.cc": "bool Tested(int);\nint main() { return Tested(2); }\n",
+}
+TEST = "//lib:a_test"
+
+
+class SmallProject(unittest.TestCase):
+    def setUp(self):
+        self.root = pathlib.Path(
+            self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        for folder in ("lib", "work", "bazel-bin/harness",
+                       "bazel-bin/lib/a_test.runfiles/main/lib/a_test"):
+            (self.root / folder).mkdir(parents=True)
+        for name, text in FILES.items():
+            (self.root / name).write_text(text)
+        compiles = [self.command("-O1", "-I.", "-MD", "-MF", f"{name}.d", "-c",
+                                 f"{name}.cc", "-o", f"{name}.o")
+                    for name in ("lib/part0_unit", "main", "test")]
+        links = [self.command("-o", f"bazel-bin/{program}", f"{main}.o",
+                              "lib/part0_unit.o")
+                 for program, main in [("harness/raftproof", "main"),
+                                       ("lib/a_test", "test")]]
+        for name, value in [("relink.ROOT", self.root),
+                            ("random_hunt.ROOT", self.root),
+                            ("random_hunt.KEPT", self.root / "kept"),
+                            ("engines.OUT", self.root / "out"),
+                            ("hunting.OUT", self.root / "out")]:
+            self.enterContext(mock.patch(f"harness.mutation.{name}", value))
+        self.relinker = relink.Relinker(relink.Plan(self.root, compiles, links),
+                                        self.root / "work")
+
+    def command(self, *words):
+        command = relink.Command([tool("clang"), *words], dict(os.environ))
+        subprocess.run(command.words, cwd=self.root, check=True)
+        return command
+
+    def test_a_patch_reaches_the_callers_in_its_unit(self):
+        at = LIBRARY.index("==")
+        patch = self.root / "bug.patch"
+        patch.write_text(Mutant("lib/a.cc", at, at + 2, "!=").patch(LIBRARY))
+        built = self.relinker.build(random_hunt.PROGRAM,
+                                    PlantedBug("bug", patch, {}))
+        self.assertEqual(built.complaint, "")
+        # Other() returns 0 and the mutant accepts that, unless the original
+        # Simulated is still inlined in Other.
+        self.assertEqual(subprocess.call([built.program],
+                                         stdout=subprocess.DEVNULL), 0)
+        self.assertEqual((self.root / "lib/a.cc").read_text(), LIBRARY)
+
+    def test_each_mutant_gets_its_outcome(self):
+        def change(old, new):
+            at = LIBRARY.index(old)
+            return Mutant("lib/a.cc", at, at + len(old), new)
+
+        report = self.root / "report.json"
+        options = argparse.Namespace(random=3, seed=5, seconds=60, actions=1,
+                                     json=report)
+        hunt = random_hunt.RandomHunt(options, self.relinker, {"lib": [TEST]})
+        printed = io.StringIO()
+        with contextlib.redirect_stdout(printed):
+            code = random_hunt.score(options, hunt, [
+                change("?", "!"), change("n > 9", "9 < n"), change("== 1", "== 3"),
+                change("!=", "=="), change("> 9", "> 20"), change("== 1", "== 4")])
+        result = json.loads(report.read_text())
+        self.assertEqual((code, result["skipped"]), (0, 2))
+        self.assertEqual(
+            [(each["line"], each["outcome"]) for each in result["mutants"]],
+            [(2, "campaign"), (3, "test"), (1, "survived")])
+        self.assertIn("Survivors:\nlib/a.cc:1: > 9 -> > 20: int Limit",
+                      printed.getvalue())
+        self.assertIn("+int Limit(int n) { return n > 20",
+                      pathlib.Path(result["mutants"][2]["detail"]).read_text())
+
+
+if __name__ == "__main__":
+    unittest.main()
