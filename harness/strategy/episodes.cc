@@ -13,8 +13,10 @@ void Episodes::Plan(const World& /*world*/) {
   const size_t first_request = steps_.size();
   const bool lags = OneIn(2);
   if (lags) steps_.push_back({Operation::kLag});
+  Step request = DrawRequest();
   for (uint64_t i = random_.Below(4); i < 4; ++i) {
-    steps_.push_back(DrawRequest());
+    steps_.push_back(request);
+    if (OneIn(2)) request = DrawRequest();
   }
   if (lags) {
     steps_.insert(steps_.end(), {{Operation::kHeal}, {Operation::kHeartbeat}});
@@ -33,7 +35,7 @@ void Episodes::Plan(const World& /*world*/) {
 }
 
 void Episodes::PlanBothSides() {
-  if (OneIn(2)) {
+  if (!OneIn(4)) {
     // Before the election, which may depose the old leader.
     steps_.insert(steps_.end() - 1, {Operation::kWrite, Target::kOldLeader});
   }
@@ -58,8 +60,16 @@ void Episodes::AtMark() {
   }
   awaited_ = uint64_t{1} << std::countr_zero(kinds);
   const uint64_t long_write = seen_ & EventBit(NodeEvent::kLongWrite);
-  if (long_write != 0 && OneIn(3)) awaited_ = long_write;
   skipped_ = OneIn(2) ? 0 : random_.Below(4);
+  // A torn write leaves a state that no other moment has. A node that catches
+  // up has the longest writes.
+  const bool catches_up = steps_.size() > 1 &&
+                          steps_[0].operation == Operation::kHeartbeat &&
+                          steps_[1].operation == Operation::kSplit;
+  if (long_write != 0 && OneIn(catches_up ? 2 : 4)) {
+    awaited_ = long_write;
+    if (catches_up && OneIn(2)) skipped_ = 0;
+  }
 }
 
 bool Episodes::ShouldFault(const World& /*world*/, NodeEvents events) {

@@ -133,7 +133,10 @@ bool Scenario::Faults(const World& world, NodeEvents events) {
   const raft::NodeId node = faulted_ = events.node;
   const Member& member = world.member(node);
   const bool crashes = member.CanSync() ? !OneIn(8) : OneIn(2);
-  if (!crashes || OneIn(2)) {
+  const bool splits_next =
+      !steps_.empty() && steps_.front().operation == Operation::kSplit;
+  // Isolation keeps the leader from repairing the node before the partition.
+  if (!crashes || splits_next || OneIn(2)) {
     due_.push_front({.verb = Verb::kIsolate, .node = node});
   }
   if (crashes) {
@@ -144,10 +147,7 @@ bool Scenario::Faults(const World& world, NodeEvents events) {
     due_.push_front({.verb = Verb::kRestart, .node = node});
     due_.push_front({.verb = Verb::kCrash, .node = node, .option = kept});
   }
-  if (!steps_.empty() && steps_.front().operation == Operation::kSplit &&
-      OneIn(2)) {
-    work_left_ = 0;
-  }
+  if (splits_next && OneIn(2)) work_left_ = 0;
   return true;
 }
 
@@ -232,9 +232,17 @@ void Scenario::ChangeMembership(const World& world, raft::NodeId node) {
     due_.back().node = node;
     return;
   }
-  const raft::NodeId peer = DrawNode(all_);
+  const uint64_t voters = VoterMask(world, node);
+  raft::NodeId peer = DrawNode(OneIn(2) ? all_ : all_ & ~NodeMask(node));
+  // An operator deals with an unreachable voter first.
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    if ((voters & NodeMask(id)) != 0 && world.network.IsCut(node, id) &&
+        OneIn(2)) {
+      peer = id;
+    }
+  }
   Change change = OneIn(8) ? Change::kAddLearner : Change::kAddVoter;
-  if ((VoterMask(world, node) & NodeMask(peer)) != 0) {
+  if ((voters & NodeMask(peer)) != 0) {
     change = OneIn(2) ? Change::kAddLearner : Change::kRemove;
   }
   due_.push_back({.verb = Verb::kChange,
@@ -265,7 +273,7 @@ void Scenario::Split(const World& world) {
   }
   const uint64_t voters = VoterMask(world, challenger_);
   side_ = NodeMask(challenger_);
-  if (OneIn(2)) side_ |= others & random_.Next();
+  if (OneIn(4)) side_ |= others & random_.Next();
   while (2 * std::popcount(side_ & voters) <= std::popcount(voters) &&
          (voters & others & ~side_) != 0) {
     side_ |= NodeMask(DrawNode(voters & others & ~side_));
