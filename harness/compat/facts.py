@@ -16,8 +16,8 @@ Facts = dict[str, set[str]]
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean",
               int: "number", float: "number"}
 # An option of CLI11 or argparse: its spellings, and its value if it has one.
-OPTION = re.compile(r"^(?:  | {10})(-[\w-]+(?:, *-[\w-]+)*)( [A-Z{])?",
-                    re.MULTILINE)
+OPTION = re.compile(r"^(?:  | {10})(-[\w-]+(?:, *-[\w-]+)*)"
+                    r"( (?!Excludes:|Needs:)[A-Z{])?", re.MULTILINE)
 # A line of the examples with which a shell script documents itself.
 EXAMPLE = re.compile(r"^  ci/\w+ (.*?)(?:  |$)", re.MULTILINE)
 # Names that an option takes: of `--set`, and of `ci/nightly --only`.

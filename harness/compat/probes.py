@@ -101,6 +101,7 @@ REQUESTS = (
     ("PUT", "/-/kv/key", "3", "If-None-Match: *"),
     ("PUT", "/-/kv/new", "\xff", "If-None-Match: *"),
     ("PUT", "/-/kv/\xff", "1", "Client-Id: 1", "Client-Sequence: 1"),
+    ("PUT", "/\xff", "1"),  # Only this route stores a key that is not UTF-8.
     ("PUT", "/-/kv/key", "4", "Client-Id: 1"),
     ("PUT", "/-/kv/" + "k" * 4097, "1"),
     ("GET", "/-/kv/key", ""), ("GET", "/-/kv/key?level=stale", ""),
