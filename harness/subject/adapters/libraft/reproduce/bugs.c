@@ -193,7 +193,7 @@ static void NoLeader(void) {
 }
 
 static void ExitOnCrash(int) {
-  static const char kText[] = "  C crashed with SIGSEGV\n";
+  static const char kText[] = "  the server crashed with SIGSEGV\n";
   _exit(write(STDOUT_FILENO, kText, sizeof kText - 1) < 0);
 }
 
@@ -218,6 +218,25 @@ static void CompactedAppend(void) {
          raft_fixture_n_recv(&cluster, C, RAFT_IO_APPEND_ENTRIES) - received);
 }
 
+// Uses the default snapshot settings.
+static void RollbackCrash(void) {
+  Start(3);
+  WAIT_UNTIL(Leads(A));
+  while (Server(A)->log.offset == 0) {  // Until the configuration is compacted.
+    for (int i = 0; i < 100; ++i) Write(A, '\0');
+    Wait(200);
+  }
+  Drop(A, B), Drop(A, C);
+  REQUIRE(raft_remove(Server(A), NewChange(), C + 1, NULL) == 0);
+  WAIT_UNTIL(Leads(B));
+
+  // B's entry replaces A's uncommitted change.
+  Write(B, 'y');
+  signal(SIGSEGV, ExitOnCrash);
+  Wait(10000);
+  REQUIRE(!"the server crashed");
+}
+
 int main(int argc, char** argv) {
   static const struct {
     const char* name;
@@ -226,7 +245,8 @@ int main(int argc, char** argv) {
                {"old-term-commit", OldTermCommit},
                {"two-leaders", TwoLeaders},
                {"no-leader", NoLeader},
-               {"compacted-append", CompactedAppend}};
+               {"compacted-append", CompactedAppend},
+               {"rollback-crash", RollbackCrash}};
   int passed = 0, failed = 0;
   setvbuf(stdout, NULL, _IONBF, 0);
   setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
