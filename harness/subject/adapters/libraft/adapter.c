@@ -185,8 +185,11 @@ static int Send(struct raft_io*, struct raft_io_send* send,
   struct raft_message copy = *message;
   Encode(message->type);
   const KitLabels labels = Message(&copy);
-  // A follower that has no leader when a write completes responds to id 0.
-  if (message->server_id != 0) {
+  // When a write completes, libraft responds to its current leader. That is id
+  // 0 on a follower without one, and unrelated memory in another role.
+  if (message->server_id > kKitMaxNodes) {
+    KitPanic("the server sent a message to a garbage id");
+  } else if (message->server_id != 0) {
     KitSend(message->server_id, encoded.data, encoded.size, labels);
   }
   send->cb = callback;
