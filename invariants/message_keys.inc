@@ -54,6 +54,17 @@
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
 
+// harness/subject/reply_fuzz.cc
+{"reply_fuzz-1", "the error about a reply is not printable"},
+{"reply_fuzz-2", "the reply changed in a round trip"},
+{"reply_fuzz-3", "a copy of the world took another course"},
+{"reply_fuzz-4", "the description of a node is not printable"},
+{"reply_fuzz-5", "the violation lacks a key or is not printable"},
+{"reply_fuzz-6", "the name or the error of a hello is not printable"},
+
+// harness/trace/end_of_run.cc
+{"end_of_run-1", "simulated clients do not send this kind of command"},
+
 // harness/trace/trace_fuzz.cc
 {"trace_fuzz-1", "the error message is empty"},
 {"trace_fuzz-2", "the error message has several lines"},

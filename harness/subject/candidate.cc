@@ -13,6 +13,10 @@ raft::NodeId ReceiverOf(const Action& action) {
     case Verb::kCut:
     case Verb::kHeal:
     case Verb::kIsolate:
+    case Verb::kPartition:
+    case Verb::kMend:
+    case Verb::kAbandon:
+    case Verb::kSettle:
       return raft::kNone;
     default:
       return action.node;

@@ -23,6 +23,7 @@ namespace {
 using Verdict = CheckResult::Verdict;
 
 constexpr raft::NodeId kSpare = 4;
+constexpr double kExitSeconds = 5;
 
 void Replicate(Scenario& run) {
   run.Elect();
@@ -57,7 +58,7 @@ void CheckLog(Scenario& run) {
   raft::EntryList entries;
   leader.Entries(view.first_index, view.commit + 1, entries);
   const std::string wanted = fmt::format("command {}", CommandNumber(1, 1));
-  run.Require(view.first_index > view.commit ||
+  run.Require(view.first_index > view.last_index ||
                   std::ranges::any_of(entries,
                                       [&](const raft::Entry& entry) {
                                         return entry.data.view() == wanted;
@@ -89,10 +90,9 @@ void CheckCompact(Scenario& run) {
   for (int i = 0; i < 5; ++i) run.Operate();
   const auto view = [&] { return run.world().member(run.leader()).View(); };
   const invariants::NodeView before = view();
-  const auto compact = [&] {
-    run.Do({.verb = Verb::kCompact, .node = run.leader()});
-  };
-  compact();
+  run.Do({.verb = Verb::kCompact, .node = run.leader()});
+  run.Operate();  // Some subjects take a snapshot only when they apply an
+                  // entry.
   // Without a reported log, the effect is not visible.
   run.Await("the leader's `first` did not rise after `compact`", [&] {
     return before.last_index == 0 || view().first_index > before.first_index;
@@ -322,7 +322,7 @@ raft::Result<std::string> CheckSubject(
   check.RunInNewProcess();
   check.Report(
       "exit", "the adapter exits at the end of its input",
-      child.Stop(options.reply_timeout_seconds)
+      child.Stop(kExitSeconds)
           ? ""
           : "the adapter was still running after the end of its input");
   return hello.name;

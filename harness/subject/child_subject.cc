@@ -5,9 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
+#include <csignal>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "harness/subject/codec.h"
@@ -40,6 +41,22 @@ std::string LastLines(std::string_view errors) {
     text += "\n    " + Printable(lines[i]);
   }
   return text;
+}
+
+std::string SignalName(int signal) {
+  constexpr std::array<std::pair<int, std::string_view>, 8> kSignals = {
+      {{SIGABRT, "SIGABRT"},
+       {SIGSEGV, "SIGSEGV"},
+       {SIGBUS, "SIGBUS"},
+       {SIGFPE, "SIGFPE"},
+       {SIGILL, "SIGILL"},
+       {SIGTRAP, "SIGTRAP"},
+       {SIGKILL, "SIGKILL"},
+       {SIGTERM, "SIGTERM"}}};
+  for (const auto& [number, name] : kSignals) {
+    if (number == signal) return std::string(name);
+  }
+  return fmt::format("signal {}", signal);
 }
 
 // The directory's name differs from run to run, and signatures must not.
@@ -177,10 +194,10 @@ std::string ChildSubject::HowItEnded() {
   // A shell reports its command's signal as an exit status above 128.
   const int code = WIFEXITED(*status) ? WEXITSTATUS(*status) : 0;
   const int signal = WIFSIGNALED(*status) ? WTERMSIG(*status) : code - 128;
-  const char* const name = signal > 0 ? sigabbrev_np(signal) : nullptr;
-  return name != nullptr
-             ? fmt::format("the process was killed by SIG{}", name)
-             : fmt::format("the process exited with status {}", code);
+  if (signal <= 0 || signal >= NSIG) {
+    return fmt::format("the process exited with status {}", code);
+  }
+  return "the process was killed by " + SignalName(signal);
 }
 
 Reply ChildSubject::Lost(raft::NodeId node, Outcome outcome) {

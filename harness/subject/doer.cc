@@ -313,6 +313,12 @@ bool SubjectDoer::DoChange(World& world, const Action& action) {
       (how == Change::kAddLearner && !rules_->Can(Capability::kLearners))) {
     return false;
   }
+  // No cluster survives the loss of its last voter, so no operator asks for it.
+  const raft::IdList& voters = world.member(action.node).membership().voters;
+  if (how != Change::kAddVoter && voters.size() == 1 &&
+      voters[0] == action.peer && !rules_->in_process()) {
+    return false;
+  }
   Register(world, *change);
   return Ask(world, {.kind = Kind::kChange,
                      .node = action.node,

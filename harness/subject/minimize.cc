@@ -1,9 +1,12 @@
 #include "harness/subject/minimize.h"
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/subject/rules.h"
 #include "harness/subject/shrinker.h"
@@ -18,9 +21,9 @@ namespace {
 constexpr double kPerturbingShare = 0.85;
 // Without a gain, random edits end after this many for each action.
 constexpr uint64_t kEditsPerAction = 300;
-// A failing liveness phase takes 80 election timeouts. Most candidates are
-// judged by a shorter one first.
-constexpr uint64_t kQuickTimeouts = 10;
+// A failing liveness phase takes 80 election timeouts. Candidates are judged by
+// these shorter ones first.
+constexpr std::array<uint64_t, 2> kQuickTimeouts = {10, 30};
 
 class Minimization {
  public:
@@ -45,11 +48,11 @@ class Minimization {
     signature_ = SignatureOf(*first.violation);
     best_.steps = std::move(first.steps);
     const bool is_liveness = first.violation->invariant == "progress";
-    if (is_liveness) {
-      Attempt(true, kQuickTimeouts * trace_.setup.election_tick, false);
+    for (const uint64_t timeouts : kQuickTimeouts) {
+      if (!is_liveness || ReduceQuickly(timeouts)) break;
     }
     // The cache assumes that the nodes do not influence each other.
-    if (!Attempt(true, 0, !is_liveness)) Attempt(false, 0, !is_liveness);
+    if (!Attempt(true, !is_liveness)) Attempt(false, !is_liveness);
     if (result_ || Confirm(best_)) return *std::move(result_);
     if (const auto& error = session_.error()) return std::unexpected(*error);
     return raft::Fail(raft::ErrorCode::kBadConfig,
@@ -70,13 +73,42 @@ class Minimization {
     return !stopped_;
   }
 
+  Shrinker NewShrinker() {
+    return {session_, signature_, best_,
+            [this](size_t actions) { return Proceed(actions); }};
+  }
+
+  bool Fails(const Candidate& candidate) {
+    const TrialResult trial = RunTrial(session_, candidate, Renaming::kNone);
+    return trial.violation && SignatureOf(*trial.violation) == signature_;
+  }
+
+  // Reduces with a short liveness phase, which may take a slow recovery for a
+  // failure. Returns false if it did: it then keeps only the steps before that.
+  bool ReduceQuickly(uint64_t timeouts) {
+    session_.UseCache(true);
+    session_.set_liveness_rounds(timeouts * trace_.setup.election_tick);
+    Shrinker shrinker = NewShrinker();
+    const bool applies = Fails(best_);
+    if (applies) shrinker.Reduce();
+    session_.set_liveness_rounds(0);
+    if (!applies) return false;
+    if (Fails(shrinker.best())) {
+      best_ = shrinker.best();
+      return true;
+    }
+    const std::vector<Candidate>& trail = shrinker.trail();
+    const auto end = std::ranges::partition_point(
+        trail, [this](const Candidate& one) { return Fails(one); });
+    if (end != trail.begin()) best_ = *std::prev(end);
+    return false;
+  }
+
   // Returns false if a new process does not confirm the result.
-  bool Attempt(bool cached, uint64_t liveness_rounds, bool perturbs) {
+  bool Attempt(bool cached, bool perturbs) {
     if (stopped_) return true;
     session_.UseCache(cached);
-    session_.set_liveness_rounds(liveness_rounds);
-    Shrinker shrinker(session_, signature_, best_,
-                      [this](size_t actions) { return Proceed(actions); });
+    Shrinker shrinker = NewShrinker();
     shrinker.Unroll();
     bool minimal = shrinker.Reduce();
     Candidate shortest = shrinker.best();
@@ -92,9 +124,8 @@ class Minimization {
       edits = 0;
     }
     session_.UseCache(false);
-    session_.set_liveness_rounds(0);
     if (!Confirm(shortest)) return false;
-    result_->minimal = minimal && liveness_rounds == 0;
+    result_->minimal = minimal;
     best_ = std::move(shortest);
     return true;
   }

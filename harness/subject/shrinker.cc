@@ -54,7 +54,9 @@ bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
       result.steps.size() > length_max_) {
     return false;
   }
-  best_ = {candidate.cluster, std::move(result.steps)};
+  Candidate accepted = {candidate.cluster, std::move(result.steps)};
+  if (accepted.steps.size() < best_.steps.size()) trail_.push_back(best_);
+  best_ = std::move(accepted);
   return true;
 }
 

@@ -6,6 +6,7 @@
 #include <functional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/strategy/random.h"
 #include "harness/subject/candidate.h"
@@ -28,6 +29,8 @@ class Shrinker {
         proceed_(std::move(proceed)) {}
 
   const Candidate& best() const { return best_; }
+  // Earlier values of best(), each shorter than the one before it.
+  const std::vector<Candidate>& trail() const { return trail_; }
 
   // Repeats all passes until none has an effect. Returns true if it got that
   // far: no single action of best() can then be removed.
@@ -58,6 +61,7 @@ class Shrinker {
   Session& session_;
   std::string signature_;
   Candidate best_;
+  std::vector<Candidate> trail_;
   std::function<bool(size_t)> proceed_;
   bool stopped_ = false;
   bool thorough_ = false;  // All renamings are tried.

@@ -80,18 +80,19 @@ class Filmer {
   std::optional<invariants::Violation> Take(const Action& action) {
     const World before = world_;
     SettleNotes notes(before);
-    StallNotes stall(before);
+    std::optional<StallNotes> stall;
+    if (frames_.of_subject && action.verb == Verb::kSettle)
+      stall.emplace(before);
     applier_.watch_settle = [&](const World& now, const Action& part) {
       notes.Note(now, part);
-      if (frames_.of_subject) stall.Note(now, part);
+      if (stall) stall->Note(now, part);
     };
     auto violation = applier_.Apply(world_, action);
     ++number_;
     if (violation && action.verb == Verb::kSettle) {
       const bool fell_within = violation->invariant != "progress";
       if (fell_within) notes.ShowLast();
-      if (!fell_within && frames_.of_subject)
-        frames_.stall = stall.Explain(world_);
+      if (!fell_within && stall) frames_.stall = stall->Explain(world_);
       world_ = before;
       TakeParts(action, notes);
     } else {

@@ -5,7 +5,8 @@
 RULES is a JSON object. Its keys are `do` values, optionally with a node, as in
 "tick" or "tick 2". Each value is a list with one entry per such request in a
 run; the last entry repeats. An entry is a reply, or the name of a function in
-MISBEHAVIOURS. In a reply, "$NAME" stands for a field of the request, and
+MISBEHAVIOURS, or "lead_unless_compacted", where only a `compact` before the
+first tick counts. In a reply, "$NAME" stands for a field of the request, and
 "$pid" for the process id.
 
 Without rules, this is a correct cluster of one node.
@@ -42,6 +43,11 @@ def flood(stream: int, block: bytes) -> Callable[[], None]:
             os.write(stream, block * 4096)
 
     return write_forever
+
+
+def garbage() -> None:
+    os.write(1, b"\x1b[31mnot \xff JSON\n")
+    hang()
 
 
 def close_output() -> None:
@@ -85,7 +91,8 @@ MISBEHAVIOURS: dict[str, Callable[[], object]] = {
     "endless_lines": flood(1, b"{}\n"),
     "endless_errors": flood(2, b"log\n"),
     "log_much": log_much,
-    "garbage": lambda: os.write(1, b"\x1b[31mnot \xff JSON\n") and hang(),
+    "pad_reply": lambda: os.write(1, b" " * 15_000_000),
+    "garbage": garbage,
     "leave_daemon": leave_daemon,
     "hang_with_daemon": hang_with_daemon,
 }
@@ -96,6 +103,7 @@ class Fake:
         self.rules = rules
         self.counts: collections.Counter[str] = collections.Counter()
         self.commands: list[int] = []
+        self.compacted = False
 
     def correct(self, request: Json) -> Json:
         events: list[Json] = []
@@ -104,8 +112,11 @@ class Fake:
         if request["do"] == "begin":
             self.counts.clear()
             self.commands = []
+            self.compacted = False
             assert not os.listdir(request["folder"])
             os.mkdir(request["folder"] + "/data")
+        elif request["do"] == "compact":
+            self.compacted |= not self.counts["tick"]
         elif request["do"] == "start":
             events = [{"is": "restore", "commands": self.commands}]
         elif request["do"] in ("call", "read"):
@@ -126,6 +137,9 @@ class Fake:
         entries = self.rules[key]
         entry = entries[min(self.counts[key], len(entries) - 1)]
         self.counts[key] += 1
+        if entry == "lead_unless_compacted":
+            role = "follower" if self.compacted else "leader"
+            entry = {"status": {**LEADER, "role": role}}
         if isinstance(entry, str):
             MISBEHAVIOURS[entry]()
             return json.dumps(self.correct(request))

@@ -123,6 +123,12 @@ class ProtocolTest(SubjectCase):
         self.refused("endless_line", "longer than 16 MiB")
         self.refused("endless_lines", "more than one line")
 
+    def test_the_replies_of_a_run_are_bounded(self):
+        command = fake({"tick": ["pad_reply"]})
+        trace = self.script(TICK + " option: 18")
+        done = self.raftproof("replay", trace, "--subject", command)
+        self.assert_refused(done, "exceed 256 MiB")
+
     def test_hostile_events_are_refused(self):
         for event, text in (
             ({"is": "send", "to": 0}, "`to` names node 0"),

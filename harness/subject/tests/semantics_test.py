@@ -294,6 +294,21 @@ class OptionTest(SubjectCase):
             report = self.replay(fake({}, can=offered), trace, *flags)
             self.assertEqual(report["no_ops"], no_ops)
 
+    def test_the_last_voter_is_neither_removed_nor_demoted(self):
+        trace = self.script(*(f"CHANGE node:1 peer:1 option:{n}" for n in (1, 2)))
+        report = self.replay(fake({}, can=["change", "learners"]), trace)
+        self.assertEqual(report["no_ops"], 2)
+
+    def test_explain_lists_what_applies(self):
+        command = fake({}, can=["log"], options=self.OPTIONS)
+        done = self.raftproof(
+            "explain", "--subject", command, "--json", "--ignore=log_matching"
+        )
+        report = json.loads(done.stdout)
+        self.assertEqual(report["options"]["mode"], ["slow", "fast"])
+        levels = [row["level"] for row in report["invariants"]]
+        self.assertEqual(sorted(levels), ["black-box"] * 9 + ["protocol"] * 12)
+
     def test_a_trace_keeps_its_settings_and_replays_on_a_fixed_version(self):
         shrinks = events({"is": "restore", "commands": []})
         rules = {"call": ["behave", shrinks, "exit"]}
