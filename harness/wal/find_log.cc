@@ -8,6 +8,7 @@
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/wal/directory.h"
 #include "raft/durable/wal/segment_name.h"
+#include "raft/durable/wal/tail_file.h"
 
 namespace harness {
 
@@ -22,6 +23,16 @@ bool HasSegment(const Names& names) {
   return std::ranges::any_of(names, [](const std::string& name) {
     return raft::wal::ParseSegmentName(name).has_value();
   });
+}
+
+// Whether a directory named "log" has files, but none of a write-ahead log.
+bool IsForTextLogs(const Names& names) {
+  const auto is_foreign = [](const std::string& name) {
+    return name != raft::durable::kLostAndFound &&
+           name != raft::durable::kReserveFile && !name.ends_with(".tmp");
+  };
+  return !HasSegment(names) && std::ranges::any_of(names, is_foreign) &&
+         std::ranges::find(names, raft::wal::kTailFile) == names.end();
 }
 
 raft::Result<bool> IsDirectory(FileSystem& files, std::string_view path) {
@@ -39,18 +50,48 @@ raft::Result<std::string> LogAmong(FileSystem& files,
     if (std::ranges::find(names, log) == names.end()) continue;
     const auto is_log = IsDirectory(files, Join(directory, log));
     if (!is_log) return std::unexpected(is_log.error());
-    if (*is_log) return log;
+    if (!*is_log) continue;
+    const auto inner = files.List(Join(directory, log));
+    if (!inner) return std::unexpected(inner.error());
+    if (std::string_view(log) == "wal" || !IsForTextLogs(*inner)) return log;
   }
   return "";
 }
 
-raft::Result<bool> HasLog(FileSystem& files, std::string_view directory) {
-  const auto names = files.List(directory);
+// Collects the nodes at and below `path`.
+raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
+                            int depth, Names& nodes) {
+  const auto names = files.List(path);
   if (!names) return std::unexpected(names.error());
-  if (HasSegment(*names)) return true;
-  const auto log = LogAmong(files, directory, *names);
-  if (!log) return std::unexpected(log.error());
-  return !log->empty();
+  const auto has = [&](std::string_view name) {
+    return std::ranges::find(*names, name) != names->end();
+  };
+  std::string log;
+  bool is_node = HasSegment(*names);
+  if (!is_node) {
+    const auto found = LogAmong(files, path, *names);
+    if (!found) return std::unexpected(found.error());
+    log = *found;
+    // A member of etcd that has lost its log must be reported, too.
+    is_node = !log.empty() || (has("snap") && path.ends_with("/member"));
+  }
+  if (is_node) nodes.push_back(path);
+  if (depth == kNodeDepthMax) return {};
+  for (const std::string& name : *names) {
+    // Only root reads lost+found. A log is built in a directory named *.tmp.
+    if (name == log || name == raft::durable::kLostAndFound ||
+        (is_node && name.ends_with(".tmp"))) {
+      continue;
+    }
+    const std::string inner = Join(path, name);
+    const auto is_directory = IsDirectory(files, inner);
+    if (!is_directory) return std::unexpected(is_directory.error());
+    if (!*is_directory) continue;
+    if (auto added = AddNodes(files, inner, depth + 1, nodes); !added) {
+      return added;
+    }
+  }
+  return {};
 }
 
 }  // namespace
@@ -60,7 +101,16 @@ raft::Result<NodeFiles> FindLog(FileSystem& files, std::string_view directory,
   const auto names = files.List(directory);
   if (!names) return std::unexpected(names.error());
   NodeFiles found = {std::string(directory), std::string(snapshots)};
-  if (HasSegment(*names)) return found;
+  if (HasSegment(*names)) {
+    // etcd keeps member/snap next to member/wal.
+    const std::string path(raft::durable::WithoutLastSlashes(directory));
+    const std::string snap = Join(raft::durable::ParentOf(path), "snap");
+    if (snapshots.empty() && path.ends_with("member/wal") &&
+        files.Kind(snap) == PathKind::kDirectory) {
+      found.snapshots = snap;
+    }
+    return found;
+  }
   const auto log = LogAmong(files, directory, *names);
   if (!log) return std::unexpected(log.error());
   if (log->empty()) return found;
@@ -74,24 +124,10 @@ raft::Result<NodeFiles> FindLog(FileSystem& files, std::string_view directory,
 
 raft::Result<std::vector<std::string>> FindNodes(FileSystem& files,
                                                  std::string_view directory) {
-  const auto here = HasLog(files, directory);
-  if (!here) return std::unexpected(here.error());
-  if (*here) return Names{std::string(directory)};
-  const auto names = files.List(directory);
-  if (!names) return std::unexpected(names.error());
-  // So that paths are printed as one would write them.
-  const bool has_slash = directory.size() > 1 && directory.ends_with('/');
-  const auto parent = directory.substr(0, directory.size() - has_slash);
   Names nodes;
-  for (const std::string& name : *names) {
-    if (name == raft::durable::kLostAndFound) continue;  // Only root reads it.
-    const std::string path = Join(parent, name);
-    const auto is_directory = IsDirectory(files, path);
-    if (!is_directory) return std::unexpected(is_directory.error());
-    if (!*is_directory) continue;
-    const auto is_node = HasLog(files, path);
-    if (!is_node) return std::unexpected(is_node.error());
-    if (*is_node) nodes.push_back(path);
+  const std::string top(raft::durable::WithoutLastSlashes(directory));
+  if (auto added = AddNodes(files, top, 0, nodes); !added) {
+    return std::unexpected(added.error());
   }
   if (nodes.empty()) nodes.emplace_back(directory);
   return nodes;

@@ -22,9 +22,12 @@ raft::Result<NodeFiles> FindLog(raft::durable::FileSystem& files,
                                 std::string_view directory,
                                 std::string_view snapshots);
 
-// `directory` if it is that of a log or a node; else those in it that are, by
-// name, or itself if none is: what is wrong with it is for others to say. kIo if
-// one of them cannot be listed.
+// How many directories below the given one FindNodes looks.
+inline constexpr int kNodeDepthMax = 8;
+
+// The directories of logs and nodes at and below `directory`, by name. Returns
+// `directory` if there are none, so that ReportOn explains what is missing. kIo
+// if a directory cannot be listed.
 raft::Result<std::vector<std::string>> FindNodes(
     raft::durable::FileSystem& files, std::string_view directory);
 

@@ -225,6 +225,9 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
   if (!reading) return std::unexpected(reading.error());
   auto cut = Plan(files, request, reading->contents);
   if (!cut) return cut;
+  if (reading->damage) {
+    cut->committed = std::max(cut->committed, reading->damage->commit);
+  }
   const DiskView from = ViewOf(files, request.directory, *reading);
   std::vector<SnapshotRecord> snapshots;
   const Result<void> made = files.MakeDirectory(unfinished);

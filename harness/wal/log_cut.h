@@ -26,7 +26,8 @@ struct LogCut {
   raft::Index first = 1;  // Of the copy's entries.
   raft::HardState state;
   std::vector<raft::EntryId> snapshots;  // That were copied.
-  // Up to there entries were committed, as far as the log can be read.
+  // Up to there entries were committed, as the log records it, also behind
+  // any damage.
   raft::Index committed = 0;
 };
 

@@ -64,6 +64,7 @@ raft::Result<std::vector<SnapshotFile>> ReadSnapshots(
     }
     if (!loaded) {
       snapshot.why = loaded.error().detail;
+      snapshot.is_damaged = true;
     } else if (!contents.Recorded(end)) {
       snapshot.why = "the log has no record of this snapshot";
     } else if (!LeadsOnFrom(contents, end.index)) {
@@ -157,6 +158,17 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
     report.unread.insert(report.unread.end(), rest->begin(), rest->end());
   }
   return report;
+}
+
+std::string SnapshotWarnings(const LogReport& report) {
+  std::string text;
+  for (const SnapshotFile& snapshot : report.snapshots) {
+    if (!snapshot.is_damaged) continue;
+    const bool is_newest = &snapshot == &report.snapshots.front();
+    text += fmt::format("Warning: {} snapshot is damaged: {}\n",
+                        is_newest ? "the newest" : "an older", snapshot.why);
+  }
+  return text;
 }
 
 std::string Conclusion(const LogReport& report) {

@@ -24,10 +24,13 @@ struct SnapshotFile {
   std::string file;
   raft::EntryId end;
   std::string why;  // Why a node cannot begin with it; empty: it can.
+  bool is_damaged = false;
 };
 
 struct LogReport {
   std::string directory;
+  // If the report is on one segment only: the name of its file.
+  std::string only_file;
   // That a node would read, up to the damage.
   std::vector<raft::wal::SegmentName> segments;
   std::vector<SnapshotFile> snapshots;  // The newest first.
@@ -58,5 +61,8 @@ raft::Result<LogReport> ReportOn(raft::durable::FileSystem& files,
 // FILE:OFFSET`, or `...: before the damage` and on a line of its own `damaged
 // at FILE:OFFSET: why`.
 std::string Conclusion(const LogReport& report);
+
+// A line for each damaged snapshot file.
+std::string SnapshotWarnings(const LogReport& report);
 
 }  // namespace harness

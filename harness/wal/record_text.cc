@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -28,13 +29,36 @@ std::string TextOf(const raft::ConfState& members) {
   std::string text;
   for (const auto& [name, ids] : groups) {
     if (ids->empty()) continue;
-    text += fmt::format(", {} {}", name, fmt::join(*ids, " "));
+    text += fmt::format(", {} {:x}", name, fmt::join(*ids, " "));
   }
   return text + (members.auto_leave ? ", auto-leave" : "");
 }
 
+// Removes a protobuf field of type uint64 with this tag from the front.
+std::optional<uint64_t> TakeIdField(std::string_view& data, char tag) {
+  if (!data.starts_with(tag)) return std::nullopt;
+  constexpr size_t kVarintBytesMax = 10;
+  uint64_t id = 0;
+  for (size_t i = 1; i < data.size() && i <= kVarintBytesMax; ++i) {
+    const auto byte = static_cast<uint8_t>(data[i]);
+    id |= uint64_t{byte & 0x7fU} << (7 * (i - 1));
+    if (byte >= 0x80) continue;
+    data.remove_prefix(i + 1);
+    return id;
+  }
+  return std::nullopt;
+}
+
 // Whose log it is: as text where it is one, else as hexadecimal digits.
 std::string TextOfMetadata(std::string_view data) {
+  // etcd's metadata is an etcdserverpb.Metadata.
+  std::string_view rest = data;
+  const auto node = TakeIdField(rest, '\x08');
+  const auto cluster = TakeIdField(rest, '\x10');
+  if (node && cluster && rest.empty()) {
+    return fmt::format("{} bytes: node {:x}, cluster {:x}", data.size(), *node,
+                       *cluster);
+  }
   constexpr size_t kShown = 40;
   const std::string_view shown = data.substr(0, kShown);
   const bool is_text = std::ranges::all_of(
@@ -67,7 +91,7 @@ const char* NameOf(RecordType type) {
 }
 
 std::string TextOf(const raft::HardState& state) {
-  return fmt::format("commit {}, term {}, vote {}", state.commit, state.term,
+  return fmt::format("commit {}, term {}, vote {:x}", state.commit, state.term,
                      state.vote);
 }
 

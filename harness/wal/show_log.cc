@@ -27,11 +27,15 @@ const char* VerdictOf(const LogReport& report) {
   return kVerdicts[static_cast<int>(report.verdict)];
 }
 
+std::string FileOf(const LogReport& report, const SegmentName& name) {
+  return report.only_file.empty() ? FileName(name) : report.only_file;
+}
+
 // Reads the segments of a log one after the other; one is in memory.
 class Segments {
  public:
   Segments(FileSystem& files, const LogReport& report)
-      : files_(files), log_(report.directory) {}
+      : files_(files), report_(report) {}
 
   raft::Result<void> Read(const SegmentName& name);
   uint64_t bytes() const { return bytes_.size(); }
@@ -40,7 +44,7 @@ class Segments {
 
  private:
   FileSystem& files_;
-  const std::string& log_;
+  const LogReport& report_;
   std::string bytes_;
   std::optional<raft::wal::SegmentReader> reader_;
 };
@@ -48,9 +52,9 @@ class Segments {
 raft::Result<void> Segments::Read(const SegmentName& name) {
   std::optional<uint32_t> crc;
   if (reader_ && reader_->records() != 0) crc = reader_->crc();
-  if (name.sequence == 0) crc = 0;
+  if (name.sequence == 0 && report_.only_file.empty()) crc = 0;
   auto bytes = raft::durable::ReadFile(
-      files_, raft::durable::Join(log_, FileName(name)),
+      files_, raft::durable::Join(report_.directory, FileOf(report_, name)),
       std::exchange(bytes_, {}));
   if (!bytes) return std::unexpected(bytes.error());
   bytes_ = std::move(*bytes);
@@ -72,6 +76,7 @@ Json HeadOf(const LogReport& report) {
                {"commit", report.state.commit},
                {"term", report.state.term},
                {"vote", report.state.vote},
+               {"vote_hex", fmt::format("{:x}", report.state.vote)},
                {"unread", report.unread}};
   if (report.verdict != LogVerdict::kIntact) {
     json["at"] = {{"file", report.file},
@@ -88,7 +93,8 @@ Json SnapshotsOf(const LogReport& report) {
     json.push_back({{"file", snapshot.file},
                     {"index", snapshot.end.index},
                     {"term", snapshot.end.term},
-                    {"why_not", snapshot.why}});
+                    {"why_not", snapshot.why},
+                    {"damaged", snapshot.is_damaged}});
   }
   return json;
 }
@@ -102,12 +108,13 @@ raft::Result<void> ShowLog(FileSystem& files, const LogReport& report,
   for (const SegmentName& name : report.segments) {
     const raft::Result<void> read = segments.Read(name);
     if (!read) return read;
-    print(fmt::format("{}, {} bytes\n", FileName(name), segments.bytes()));
+    print(
+        fmt::format("{}, {} bytes\n", FileOf(report, name), segments.bytes()));
     while (const std::optional<SegmentRecord> record = segments.Next()) {
       print(fmt::format("{:>10}  {:<9} {}\n", record->begin,
                         NameOf(record->record.type), TextOf(*record)));
     }
-    if (FileName(name) != report.file) continue;
+    if (FileOf(report, name) != report.file) continue;
     print(fmt::format("{:>10}  {:<9} {}\n", report.offset, VerdictOf(report),
                       report.why));
   }
@@ -132,9 +139,9 @@ raft::Result<void> ShowLogAsJson(FileSystem& files, const LogReport& report,
   for (const SegmentName& name : report.segments) {
     const raft::Result<void> read = segments.Read(name);
     if (!read) return read;
-    print(fmt::format("{}{{\"file\":\"{}\",\"bytes\":{},\"records\":[",
+    print(fmt::format("{}{{\"file\":{},\"bytes\":{},\"records\":[",
                       name == report.segments.front() ? "" : ",",
-                      FileName(name), segments.bytes()));
+                      TextOf(Json(FileOf(report, name))), segments.bytes()));
     const char* comma = "";
     while (const std::optional<SegmentRecord> record = segments.Next()) {
       print(fmt::format("{}{{\"offset\":{},\"type\":\"{}\",\"text\":{}}}",

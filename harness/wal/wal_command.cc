@@ -5,32 +5,37 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <random>
+#include <set>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 #include "harness/wal/find_log.h"
 #include "harness/wal/log_cut.h"
 #include "harness/wal/log_report.h"
+#include "harness/wal/segment_report.h"
 #include "harness/wal/show_log.h"
 #include "raft/base/error.h"
+#include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
 
 namespace harness {
 namespace {
 
 struct Options {
-  std::string directory;
+  std::vector<std::string> paths;
   std::string snapshots;
   bool json = false;
 };
 
 void AddOptions(CLI::App& command, Options& options) {
-  command.add_option("directory", options.directory,
-                     "a log directory, a node directory that contains wal/ or "
-                     "log/, or the parent of several such directories");
+  command.add_option("directory", options.paths,
+                     "log directories, node directories (with wal/, log/ or "
+                     "member/wal/), folders of these, or .wal files");
   command.add_option(
       "--snapshots", options.snapshots,
       "the node's snapshot directory (default: snap/ in the node directory); "
@@ -48,10 +53,16 @@ void Print(std::string_view text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
 }
 
+std::string PathOf(const LogReport& report) {
+  return report.only_file.empty()
+             ? report.directory
+             : raft::durable::Join(report.directory, report.only_file);
+}
+
 // Nobody has to be told which log it is that he named himself.
 std::string InShort(const LogReport& report, bool is_named) {
-  const std::string which = is_named ? "" : report.directory + ": ";
-  return which + Conclusion(report) + "\n";
+  const std::string which = is_named ? "" : PathOf(report) + ": ";
+  return which + Conclusion(report) + "\n" + SnapshotWarnings(report);
 }
 
 int RefuseSeveral(std::string_view what,
@@ -61,19 +72,46 @@ int RefuseSeveral(std::string_view what,
       fmt::join(nodes, ", ")));
 }
 
+// The nodes and segment files that the paths name, each once.
+std::vector<std::string> FindAll(raft::durable::FileSystem& files,
+                                 const std::vector<std::string>& paths,
+                                 int& exit_code) {
+  std::vector<std::string> all;
+  std::set<std::filesystem::path> seen;
+  for (const std::string& path : paths) {
+    const auto nodes = files.Kind(path) == raft::durable::PathKind::kFile
+                           ? std::vector{path}
+                           : FindNodes(files, path);
+    if (!nodes) {
+      exit_code = Refuse(nodes.error().Text());
+      continue;
+    }
+    for (const std::string& node : *nodes) {
+      std::error_code error;
+      const auto real = std::filesystem::canonical(node, error);
+      if (error || seen.insert(real).second) all.push_back(node);
+    }
+  }
+  return all;
+}
+
 int Run(const Options& options, bool verify) {
-  if (options.directory.empty()) {
+  if (options.paths.empty()) {
     return Refuse("missing log directory; see --help");
   }
   raft::durable::PosixFileSystem files;
-  const auto nodes = FindNodes(files, options.directory);
-  if (!nodes) return Refuse(nodes.error().Text());
-  if (nodes->size() > 1 && !options.snapshots.empty()) {
-    return RefuseSeveral("--snapshots", *nodes);
-  }
   int worst = 0;
-  for (const std::string& node : *nodes) {
-    const auto report = ReportOn(files, node, options.snapshots);
+  const std::vector<std::string> nodes = FindAll(files, options.paths, worst);
+  if (nodes.size() > 1 && !options.snapshots.empty()) {
+    return RefuseSeveral("--snapshots", nodes);
+  }
+  const bool is_named =
+      options.paths.size() == 1 && nodes.size() == 1 &&
+      nodes[0] == raft::durable::WithoutLastSlashes(options.paths[0]);
+  for (const std::string& node : nodes) {
+    const auto report = files.Kind(node) == raft::durable::PathKind::kFile
+                            ? ReportOnSegment(files, node)
+                            : ReportOn(files, node, options.snapshots);
     if (!report) {
       worst = Refuse(report.error().Text());
       continue;
@@ -82,7 +120,7 @@ int Run(const Options& options, bool verify) {
     if (options.json) {
       shown = ShowLogAsJson(files, *report, Print);
     } else if (verify) {
-      Print(InShort(*report, node == options.directory));
+      Print(InShort(*report, is_named));
     } else {
       shown = ShowLog(files, *report, Print);
     }
@@ -99,7 +137,9 @@ int Cut(CutRequest request) {
   raft::durable::PosixFileSystem files;
   const auto nodes = FindNodes(files, request.directory);
   if (!nodes) return Refuse(nodes.error().Text());
-  if (nodes->size() > 1) return RefuseSeveral("cut", *nodes);
+  const bool is_named =
+      nodes->front() == raft::durable::WithoutLastSlashes(request.directory);
+  if (nodes->size() > 1 && !is_named) return RefuseSeveral("cut", *nodes);
   request.directory = nodes->front();
   const auto cut = CutLog(files, request);
   if (!cut) return Refuse(cut.error().Text());
@@ -107,8 +147,12 @@ int Cut(CutRequest request) {
              request.to, cut->first, request.after, cut->state.commit,
              cut->state.term, cut->snapshots.size());
   if (cut->committed > request.after) {
-    fmt::print("Warning: the copy omits committed entries, up to index {}.\n",
-               cut->committed);
+    const raft::Index count = cut->committed - request.after;
+    fmt::print(
+        "Warning: the copy omits committed entries, up to index {0} ({1} {2}, "
+        "{3} to {0}).\n",
+        cut->committed, count, count == 1 ? "entry" : "entries",
+        request.after + 1);
   }
   fmt::print("Use the copy only for a learner with a new node ID.\n");
   return 0;
@@ -124,7 +168,7 @@ void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   command
       ->add_option(
           "directory", request->directory,
-          "a log directory, or a node directory that contains wal/ or log/")
+          "a log directory, or a node directory with wal/, log/ or member/wal/")
       ->required();
   command
       ->add_option("--after", request->after, "index of the last entry to copy")
