@@ -15,9 +15,11 @@
 #include "invariants/linearizability/collections/unheard.h"
 #include "invariants/linearizability/cut.h"
 #include "invariants/linearizability/etcd/etcd_clash.h"
+#include "invariants/linearizability/etcd/etcd_revision_search.h"
 #include "invariants/linearizability/registers/configurations.h"
 #include "invariants/linearizability/registers/list_part.h"
 #include "invariants/linearizability/registers/register_part.h"
+#include "invariants/linearizability/registers/value_order.h"
 #include "invariants/linearizability/registers/zones.h"
 #include "invariants/linearizability/search/search.h"
 #include "invariants/linearizability/verify.h"
@@ -128,9 +130,12 @@ Decided DecideStays(const History& history, Part part, const Budget& budget,
 }
 
 // Where some answers contradict each other, nobody has to search.
-Decided DecideEtcd(const History& history, Part part) {
-  Decided decided = {"answers", {}};
-  for (const uint32_t position : etcd::FindClash(history, part)) {
+Decided DecideEtcd(const History& history, Part part, const Budget& budget) {
+  Decided decided = {"revisions", etcd::SearchRevisions(history, part, budget)};
+  if (decided.finding.verdict == Verdict::kLinearizable) return decided;
+  const std::vector<uint32_t> clash = etcd::FindClash(history, part);
+  if (!clash.empty()) decided = {"answers", {}};
+  for (const uint32_t position : clash) {
     decided.finding.verdict = Verdict::kNot;
     decided.finding.conflict.push_back({position});
   }
@@ -162,7 +167,7 @@ Decided DecideByKind(const History& history, const Model& model, Part part,
     case Kind::kOther:
       break;
   }
-  return model.name == "etcd" ? DecideEtcd(history, part) : Decided();
+  return model.name == "etcd" ? DecideEtcd(history, part, budget) : Decided();
 }
 
 Decided DecideAny(History& history, const Model& model, Part part,
@@ -193,6 +198,15 @@ std::string WrongOrder(History& history, const Model& model, Part part,
 
 Decided Decide(History& history, const Model& model, Part part,
                const Budget& budget, bool any_initial) {
+  // From this length on, the tables of the zones need much memory.
+  constexpr size_t kLongPart = size_t{1} << 16;
+  if (model.kind == Kind::kRegister && !any_initial &&
+      part.size() >= kLongPart) {
+    Decided guess = {"zones", {}};
+    guess.finding.verdict = Verdict::kLinearizable;
+    guess.finding.order = OrderByValue(history, part);
+    if (WrongOrder(history, model, part, guess.finding).empty()) return guess;
+  }
   Decided decided = DecideAny(history, model, part, budget, any_initial);
   Finding& finding = decided.finding;
   if (!any_initial && !WrongOrder(history, model, part, finding).empty()) {

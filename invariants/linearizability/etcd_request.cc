@@ -89,6 +89,7 @@ bool Request::Reads() const {
     return deed.what == Deed::What::kRange;
   };
   return what == What::kRange || what == What::kDefragment ||
+         what == What::kCompact ||
          (what == What::kTxn &&
           std::all_of(success.begin(), success.end(), reads) &&
           std::all_of(failure.begin(), failure.end(), reads));
@@ -107,6 +108,8 @@ Value PutRequest(Values& values, const Request& request) {
       return List(values, {values.Literal("revoke-lease"), request.lease});
     case Request::What::kDefragment:
       return List(values, {values.Literal("defragment")});
+    case Request::What::kCompact:
+      return List(values, {values.Literal("compact"), request.revision});
     case Request::What::kTxn:
       break;
   }
@@ -143,6 +146,9 @@ std::optional<Request> RequestOf(const Values& values, Value value) {
     request.lease = list[1];
   } else if (word == "defragment") {
     request.what = Request::What::kDefragment;
+  } else if (word == "compact" && list.size() == 2 && IsCount(list[1])) {
+    request.what = Request::What::kCompact;
+    request.revision = list[1];
   } else if (word == "if" && list.size() == 4) {
     request.what = Request::What::kTxn;
     for (const Value item : Items(values, list[1])) {

@@ -29,7 +29,7 @@ inline bool IsBefore(std::string_view key, std::string_view end) {
 // A key and what is there, as a range gives it.
 struct Entry {
   Value key = kNil;
-  Value value = kNil;
+  Value value = kNil;  // kUnseen: the range was for keys only.
   Value modified = 0;  // The revision at which it was written last.
   Value version = 0;   // How often since it was created; 0: it is not told.
   friend bool operator==(const Entry&, const Entry&) = default;
@@ -53,7 +53,14 @@ struct Deed {
 };
 
 struct Request {
-  enum class What : uint8_t { kRange, kTxn, kGrant, kRevoke, kDefragment };
+  enum class What : uint8_t {
+    kRange,
+    kTxn,
+    kGrant,
+    kRevoke,
+    kDefragment,
+    kCompact,  // Changes no value, but needs `revision` to exist.
+  };
   What what = What::kRange;
   Range range;
   Value revision = 0;  // Of a range: 0, or the revision to be read.

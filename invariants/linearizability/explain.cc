@@ -8,6 +8,7 @@
 #include <set>
 #include <vector>
 
+#include "invariants/linearizability/explain/positions.h"
 #include "invariants/linearizability/explain/words.h"
 
 namespace lin {
@@ -37,13 +38,13 @@ uint32_t LastOf(const History& history, const PartReport& report) {
       ->position;
 }
 
-std::string When(const History& history, const Operation& operation) {
-  const Time called_at = history.ToldOf(operation.called_at);
+std::string When(const PositionText& position, const Operation& operation) {
+  const std::string called_at = position(operation.called_at);
   if (operation.returned_at == kNever) {
     return fmt::format("called at {}, outcome unknown", called_at);
   }
   return fmt::format("called at {}, returned at {}", called_at,
-                     history.ToldOf(operation.returned_at));
+                     position(operation.returned_at));
 }
 
 // `process 3 read 5`, without when.
@@ -60,7 +61,8 @@ std::string Operations(size_t count) {
 
 // Where the values come from that reads of a conflict saw, if that is none of
 // its operations.
-std::string WhoWrote(const History& history, const PartReport& report) {
+std::string WhoWrote(const History& history, const PartReport& report,
+                     const PositionText& position) {
   struct Writes {
     Time until = kAlways;  // When the last read of the value returned.
     uint32_t last = 0;     // An index of History::operations.
@@ -100,7 +102,7 @@ std::string WhoWrote(const History& history, const PartReport& report) {
     const Operation& last = history.operations[writes.last];
     text += fmt::format("  Value {} was last written by #{} ({})",
                         history.values.Text(value), history.IdOf(writes.last),
-                        When(history, last));
+                        When(position, last));
     text += writes.count == 1
                 ? ".\n"
                 : fmt::format(", and {} time{} before that.\n",
@@ -113,10 +115,20 @@ std::string WhoWrote(const History& history, const PartReport& report) {
 
 std::string Explain(const History& history, const Model& model,
                     const PartReport& report) {
+  return Explain(history, model, report, [&](Time time) {
+    return fmt::to_string(history.ToldOf(time));
+  });
+}
+
+std::string Explain(const History& history, const Model& model,
+                    const PartReport& report,
+                    const PositionText& position_text) {
   constexpr size_t kShown = 30;
   const Finding& finding = report.finding;
   const size_t count = finding.conflict.size();
-  const std::string& key = history.keys[report.key];
+  constexpr size_t kKeyBytesMax = 200;
+  std::string key = history.keys[report.key];
+  if (key.size() > kKeyBytesMax) key = key.substr(0, kKeyBytesMax) + "...";
   std::string text = fmt::format(
       "  Conflict in {} of {}{}: {}.\n", count, Operations(report.part.size()),
       key.empty() ? "" : fmt::format(" on key '{}'", key), ReasonOf(finding));
@@ -128,7 +140,7 @@ std::string Explain(const History& history, const Model& model,
     const Operation& operation = history.operations[report.part[position]];
     text += fmt::format("    #{} {} ({})\n", id(position),
                         InWords(model, history, operation),
-                        When(history, operation));
+                        When(position_text, operation));
   }
   if (count > kShown) {
     text += fmt::format("    and {} more\n", count - kShown);
@@ -137,7 +149,7 @@ std::string Explain(const History& history, const Model& model,
     text += "  This set may not be minimal: minimization reached its limit.\n";
   }
   if (finding.stands_alone && model.kind == Kind::kRegister) {
-    text += WhoWrote(history, report);
+    text += WhoWrote(history, report, position_text);
   }
   if (finding.order.size() > 1) {
     text += fmt::format("  Without #{}, a valid order is",
@@ -157,6 +169,13 @@ std::string DecidedInWords(const History& history, const Report& report) {
 }
 
 std::string DecidedInWords(const History& history, Part part, Time until) {
+  return DecidedInWords(history, part, until, [&](Time time) {
+    return fmt::format("time {}", history.ToldOf(time));
+  });
+}
+
+std::string DecidedInWords(const History& history, Part part, Time until,
+                           const PositionText& position) {
   size_t called = 0;
   size_t returned = 0;
   for (const uint32_t index : part) {
@@ -165,9 +184,9 @@ std::string DecidedInWords(const History& history, Part part, Time until) {
   }
   if (called == 0) return "no prefix was verified";
   return fmt::format(
-      "the history is linearizable until time {}, when {} of {} had been "
+      "the history is linearizable until {}, when {} of {} had been "
       "called and {} had returned",
-      history.ToldOf(until), called, Operations(part.size()), returned);
+      position(until), called, Operations(part.size()), returned);
 }
 
 std::string InOneLine(const History& history, const Model& model,

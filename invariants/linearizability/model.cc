@@ -23,8 +23,10 @@ std::span<const Model> Models() {
 }
 
 const Model* FindModel(std::string_view name) {
-  for (const Model& model : Models()) {
-    if (model.name == name) return &model;
+  for (const auto& table : {Models(), StoreModels()}) {
+    for (const Model& model : table) {
+      if (model.name == name) return &model;
+    }
   }
   return nullptr;
 }

@@ -108,6 +108,7 @@ class Shrinker {
       BePatient(100);
       TakeFromMany(given_);
     }
+    if (!best_.empty()) finding_.reason.clear();
     if (!best_.empty()) Settle();
     if (!best_.empty()) Keep();
     return clash_.steps();

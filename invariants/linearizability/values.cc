@@ -49,6 +49,23 @@ std::string Quoted(std::string_view text) {
   return quoted + '"';
 }
 
+// Keeps both ends of a long text. The hash distinguishes texts that differ only
+// in the middle.
+std::string Shortened(std::string_view text, bool quotes) {
+  constexpr size_t kEndBytes = 20;
+  const auto at_character = [&](size_t place) {
+    for (int i = 0; i < 3 && (text[place] & 0xc0) == 0x80; ++i) --place;
+    return place;
+  };
+  uint32_t hash = 2166136261;  // FNV-1a.
+  for (const unsigned char byte : text) hash = (hash ^ byte) * 16777619;
+  const std::string ends =
+      fmt::format("{}...{}", text.substr(0, at_character(kEndBytes)),
+                  text.substr(at_character(text.size() - kEndBytes)));
+  return fmt::format("{} ({} bytes, hash {:08x})", quotes ? Quoted(ends) : ends,
+                     text.size(), hash);
+}
+
 }  // namespace
 
 Value Values::Named(char kind, std::string_view text) {
@@ -132,6 +149,10 @@ std::string Values::Written(Value value, size_t shown) const {
   if (IsList(value)) return WrittenList(value, shown);
   if (!IsName(value)) return fmt::to_string(value);
   const std::string_view name = NameOf(value);
+  constexpr size_t kShownBytesMax = 80;
+  if (shown != kAll && name.size() > kShownBytesMax) {
+    return Shortened(name, IsText(value));
+  }
   return IsText(value) && !IsPlain(name) ? Quoted(name) : std::string(name);
 }
 

@@ -11,27 +11,6 @@ namespace {
 
 using etcd::Response;
 
-// Whether an answer may have been the one that was seen, which may leave out
-// versions.
-bool Fits(const Response& seen, Response answer) {
-  if (seen.revision != answer.revision) return false;
-  if (!seen.whole || !answer.whole) return true;
-  if (seen.failed != answer.failed ||
-      seen.found.size() != answer.found.size()) {
-    return false;
-  }
-  for (size_t i = 0; i < seen.found.size(); ++i) {
-    auto& entries = answer.found[i].entries;
-    const auto& told = seen.found[i].entries;
-    if (entries.size() != told.size()) return false;
-    for (size_t j = 0; j < told.size(); ++j) {
-      if (told[j].version == 0) entries[j].version = 0;
-    }
-    if (seen.found[i] != answer.found[i]) return false;
-  }
-  return true;
-}
-
 bool Step(State& state, const Operation& operation, Values& values) {
   const auto request = etcd::RequestOf(values, operation.argument);
   if (!request) return false;

@@ -61,11 +61,49 @@ Response Store::Answer(const Request& request) {
       Revoke(request.lease);
       break;
     case Request::What::kDefragment:
+    case Request::What::kCompact:
       break;
   }
   if (changed_) ++revision_;
   response.revision = revision_;
   return response;
+}
+
+bool Fits(const Response& seen, Response answer) {
+  if (seen.revision != answer.revision) return false;
+  if (!seen.whole || !answer.whole) return true;
+  if (seen.failed != answer.failed ||
+      seen.found.size() != answer.found.size()) {
+    return false;
+  }
+  for (size_t i = 0; i < seen.found.size(); ++i) {
+    auto& entries = answer.found[i].entries;
+    const auto& told = seen.found[i].entries;
+    if (entries.size() != told.size()) return false;
+    for (size_t j = 0; j < told.size(); ++j) {
+      if (told[j].version == 0) entries[j].version = 0;
+      if (told[j].value == kUnseen) entries[j].value = kUnseen;
+    }
+    if (seen.found[i] != answer.found[i]) return false;
+  }
+  return true;
+}
+
+std::vector<Entry> Store::Entries() const {
+  std::vector<Entry> entries;
+  entries.reserve(keys_.size());
+  for (const Key& key : keys_) entries.push_back(key.entry);
+  return entries;
+}
+
+Entry Store::EntryOf(Value key) {
+  const auto place = Place(key);
+  return IsAt(place, key) ? place->entry : Entry{};
+}
+
+Value Store::LeaseOf(Value key) {
+  const auto place = Place(key);
+  return IsAt(place, key) ? place->lease : 0;
 }
 
 bool Store::HasLease(Value lease) const {

@@ -21,6 +21,12 @@ class Store {
   // Does what is asked. Of an older revision it knows only that there was one.
   // REQUIRES: the request is not for a revision that is still to come.
   Response Answer(const Request& request);
+  size_t size() const { return keys_.size(); }
+  std::vector<Entry> Entries() const;
+  // `modified` is 0 if the key is absent.
+  Entry EntryOf(Value key);
+  // 0 if the key has none, or is absent.
+  Value LeaseOf(Value key);
 
  private:
   struct Key {
@@ -46,5 +52,9 @@ class Store {
   std::vector<Key> keys_;      // Sorted by key.
   bool changed_ = false;       // By the request that is being answered.
 };
+
+// Whether the store's response may be the one that a client saw, which may
+// leave out versions and values.
+bool Fits(const Response& seen, Response answer);
 
 }  // namespace lin::etcd

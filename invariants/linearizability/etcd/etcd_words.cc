@@ -68,6 +68,8 @@ std::string RequestInWords(const Values& values, const Request& request) {
       return fmt::format("revoke lease {}", values.Text(request.lease));
     case Request::What::kDefragment:
       return "defragment";
+    case Request::What::kCompact:
+      return fmt::format("compact to revision {}", request.revision);
     default:
       return TxnInWords(values, request);
   }

@@ -48,7 +48,7 @@ std::string ReadInWords(const Model& model, const Values& values, Value seen) {
   if (seen == kUnseen) return "read an unknown value";
   if (seen == kNil && model.kind == Kind::kSet) return "read the empty set";
   if (seen == kNil && model.kind == Kind::kList) return "read the empty list";
-  if (model.name != "versioned-register") return "read " + values.Text(seen);
+  if (!model.name.starts_with("versioned-")) return "read " + values.Text(seen);
   const auto [rest, value] = values.Parts(seen);
   const Value version = values.Parts(rest).second;
   if (version == kUnseen) return "read " + values.Text(value);
@@ -62,7 +62,7 @@ std::string ToldInWords(const Model& model, const Values& values,
                         const Operation& operation) {
   const Value told = operation.result;
   if (told == kUnseen) return {};
-  if (model.name == "versioned-register") {
+  if (model.name.starts_with("versioned-")) {
     return fmt::format(", new version {}", told);
   }
   if (model.kind != Kind::kSet) {
@@ -110,7 +110,15 @@ std::string DeedInWords(const Model& model, const History& history,
       break;
   }
   std::string words = fmt::format("{}{}", maybe, NameOf(operation.verb));
-  if (operation.verb == Verb::kCompareAndSet) {
+  if (operation.verb == Verb::kCompareAndSet && model.name == "versioned-kv") {
+    words = fmt::format("{}put {} at version {}", maybe, argument,
+                        operation.expected);
+    if (operation.status == Status::kFailed) words += ", which failed";
+  } else if (operation.verb == Verb::kDelete && model.name == "extended-kv" &&
+             operation.expected != kNil) {
+    words +=
+        operation.expected == 1 ? " of a present key" : " of a missing key";
+  } else if (operation.verb == Verb::kCompareAndSet) {
     words += fmt::format(" from {} to {}", values.Text(operation.expected),
                          argument);
     if (operation.status == Status::kFailed) words += ", which failed";

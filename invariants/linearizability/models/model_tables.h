@@ -13,5 +13,7 @@ std::span<const Model> SetModels();       // Sets, and counters.
 std::span<const Model> LockModels();
 std::span<const Model> TransactionModels();
 std::span<const Model> EtcdModels();
+// FindModel knows these, but Models() does not list them.
+std::span<const Model> StoreModels();
 
 }  // namespace lin

@@ -17,7 +17,7 @@ constexpr uint64_t kReturnsBetweenSnapshots = 16;
 // How many of the last snapshots are kept, and how many of those before them:
 // half of twice as many, and so on.
 constexpr uint64_t kSnapshotsInRow = 8;
-constexpr uint64_t kStepsBetweenProgress = 1 << 20;
+constexpr uint64_t kStepsBetweenProgress = 1 << 12;
 
 }  // namespace
 

@@ -16,7 +16,7 @@ namespace {
 constexpr uint32_t kNone = 0xffffffff;
 // How many calls and returns of those to come are looked at in advance.
 constexpr int kAhead = 128;
-constexpr uint64_t kStepsBetweenProgress = 1 << 20;
+constexpr uint64_t kStepsBetweenProgress = 1 << 12;
 
 // Operations of unknown outcome that do the same, in the order of their calls.
 struct Alike {
