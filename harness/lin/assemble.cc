@@ -6,10 +6,13 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/flags/plural.h"
 #include "harness/lin/choose_model.h"
+#include "harness/lin/collections.h"
 #include "harness/lin/deeds.h"
 #include "harness/lin/initial.h"
 #include "harness/lin/operation_maker.h"
+#include "harness/lin/results.h"
 #include "harness/lin/shape.h"
 #include "harness/lin/text_lists.h"
 #include "harness/lin/times.h"
@@ -35,19 +38,22 @@ class Assembler {
     }
     if (auto done = SortCalls(); !done) return std::unexpected(done.error());
     if (auto done = TakeShape(); !done) return std::unexpected(done.error());
-    if (auto done = FindModel(); !done) return std::unexpected(done.error());
+    if (auto done = ReadResults(); !done) return std::unexpected(done.error());
     if (auto done = MakeOperations(); !done) {
       return std::unexpected(done.error());
     }
-    if (log_.fraction_digits > 0) {
-      log_.notes.push_back(fmt::format(
-          "times are printed multiplied by 10^{}, so that they are integers",
-          log_.fraction_digits));
-    }
+    NoteErrors();
+    log_.calls = {};
     Untie(loaded_.history);
     loaded_.history.values = std::move(log_.values);
     loaded_.model = model_->name;
     loaded_.left_out = log_.left_out;
+    loaded_.positions = std::move(log_.positions);
+    loaded_.watched = std::move(log_.watched);
+    loaded_.notation = log_.notation;
+    loaded_.times_contradict_lines = log_.times_contradict_lines;
+    loaded_.checks_results = log_.checks_results;
+    loaded_.guessed_counts = log_.guessed_counts;
     loaded_.unused_fields = std::move(log_.unused_fields);
     loaded_.notes = std::move(log_.notes);
     return std::move(loaded_);
@@ -66,8 +72,7 @@ class Assembler {
       if (function) continue;
       for (const Call& call : log_.calls) {
         if (call.function != i) continue;
-        return BadCall(call,
-                       fmt::format("unknown function '{}'", log_.functions[i]));
+        return BadCall(call, UnknownFunctionText(log_.functions[i]));
       }
     }
     return {};
@@ -149,9 +154,65 @@ class Assembler {
     return {};
   }
 
+  // Also finds the model, on which the meaning of results depends.
+  raft::Result<void> ReadResults() {
+    initial_ = Initial::Choose(log_, rules_);
+    const bool is_free_form =
+        log_.format != kLinOps && log_.format != kEtcdOperations;
+    if (log_.format != kEtcdOperations) {
+      if (auto done = ResolveReads(log_, functions_); !done) return done;
+    }
+    if (auto done = ListUnusedFields(log_); !done) return done;
+    for (Call& call : log_.calls) {
+      const Function function = functions_[call.function];
+      if (Asks(function) && initial_.IsAbsent(call.result)) {
+        call.result = lin::kNil;
+      }
+      // One column has what a transaction asks for and what it reads.
+      if (function == Function::kTransaction && is_free_form && !log_.echoes &&
+          !call.has_output) {
+        call.result = call.argument;
+      }
+    }
+    if (!is_free_form) return FindModel(false);
+    const auto has_versions = ResolveVersions(log_, functions_);
+    if (!has_versions) return std::unexpected(has_versions.error());
+    if (auto done = FindModel(*has_versions); !done) return done;
+    const auto model = ResolveUpdates(log_, functions_, *model_, rules_);
+    if (!model) return std::unexpected(model.error());
+    model_ = *model;
+    return {};
+  }
+
+  // An error that is none would turn completed operations into unknown ones.
+  void NoteErrors() {
+    if (log_.has_false_ok) {
+      log_.notes.emplace_back(
+          "a false 'ok' means an unknown outcome; use --fields exists=NAME if "
+          "it means a missing value, or output=NAME if it is a lock's result");
+    }
+    if (log_.errors.empty()) return;
+    const auto most = std::ranges::max_element(
+        log_.errors, {}, [](const auto& error) { return error.second; });
+    log_.notes.push_back(fmt::format(
+        "an error means an unknown outcome, unless --types maps it; the most "
+        "frequent is '{}' ({})",
+        most->first, Plural(most->second, "operation")));
+  }
+
   // By the option, the header, or what was called.
-  raft::Result<void> FindModel() {
+  raft::Result<void> FindModel(bool has_versioned_puts) {
     std::string name = !rules_.model.empty() ? rules_.model : log_.model;
+    if (has_versioned_puts) {
+      if (!name.empty() && name != "versioned-kv") {
+        return BadLine(log_.files[0], 1,
+                       fmt::format("the writes have versions, which the {} "
+                                   "model does not check; omit --model, or "
+                                   "name the field in --ignore-fields",
+                                   name));
+      }
+      name = "versioned-kv";
+    }
     model_ = lin::FindModel(name);
     // What a transaction can do alone.
     const bool may_be_plain =
@@ -170,7 +231,7 @@ class Assembler {
   }
 
   raft::Result<void> MakeOperations() {
-    Initial initial = Initial::Choose(log_, rules_.initial);
+    Initial initial = initial_;
     if (initial.is_set() && !HoldsValues()) {
       if (!IsEmpty(initial.value())) {
         return BadLine(log_.files.empty() ? "" : log_.files[0], 1,
@@ -178,7 +239,11 @@ class Assembler {
                                    "value, but the model is {}",
                                    model_->name));
       }
-      initial = Initial();
+      Rules rules = rules_;
+      rules.initial.reset();
+      log_.initial.reset();
+      log_.values.CallNil("nil");
+      initial = Initial::Choose(log_, rules);
     }
     const bool appends =
         model_->name == "multi-register" && HaveAppends(log_, functions_);
@@ -224,16 +289,18 @@ class Assembler {
 
   bool HoldsValues() const {
     return model_->kind == lin::Kind::kRegister ||
-           model_->name == "versioned-register" ||
+           model_->name.starts_with("versioned-") ||
            model_->name == "multi-register";
   }
 
   // What others than registers hold at first.
   bool IsEmpty(lin::Value value) {
-    return model_->name == "counter" ? value == 0
-                                     : value == log_.values.EmptyList() ||
-                                           value == log_.values.Name("") ||
-                                           log_.values.Notation(value) == "#{}";
+    const bool counts =
+        model_->name == "counter" || model_->name == "extended-kv";
+    return counts ? NumberInText(log_.values, value) == 0
+                  : value == log_.values.EmptyList() ||
+                        value == log_.values.Name("") ||
+                        log_.values.Notation(value) == "#{}";
   }
 
   uint32_t KeyOf(lin::Value key) {
@@ -297,6 +364,7 @@ class Assembler {
   std::vector<Function> functions_;  // By number in the log.
   bool versions_ = false;            // Values are [version value].
   const lin::Model* model_ = nullptr;
+  Initial initial_;
   Loaded loaded_;
   lin::ValueIndex keys_;
   lin::ValueIndex drained_keys_{1};

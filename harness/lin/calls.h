@@ -15,8 +15,11 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/lin/field_ledger.h"
 #include "harness/lin/functions.h"
 #include "harness/lin/pages.h"
+#include "harness/lin/positions.h"
+#include "harness/lin/rules.h"
 #include "invariants/linearizability/history.h"
 #include "raft/base/error.h"
 
@@ -29,6 +32,9 @@ enum class Ended : uint8_t {
   kDiffered,  // A compare-and-set that found another value.
   kUnknown,   // It may happen at any time from its call on.
 };
+
+// Other modules have a Call and a LeftOut too; see record.h.
+inline namespace parsed {
 
 // Values are those of the file; kUnseen where there is none.
 struct Call {
@@ -45,6 +51,18 @@ struct Call {
   uint16_t file = 0;      // An index of CallLog::files.
   uint16_t function = 0;  // An index of CallLog::functions.
   Ended ended = Ended::kUnknown;
+  // `result` is from a field of its own, and is no repetition of the argument.
+  bool has_output : 1 = false;
+  bool may_be_unset : 1 = false;  // A 0 or false there may be Go's zero value.
+  bool is_confirmed : 1 = false;  // A field says that it succeeded.
+  // `result` is what lin-ops-1 has as `o`: mostly the value before the update.
+  bool tells_previous : 1 = false;
+  bool tells_version : 1 = false;  // `result` is the version that it created.
+  // `second` is the version that a write expects. Of a read it is the version
+  // that was read.
+  bool expects_version : 1 = false;
+  bool has_bare_version : 1 = false;  // That may also be the new version.
+  bool tells_existence : 1 = false;  // `second` is 1 if a delete found the key.
 };
 
 // What is no part of the history, counted.
@@ -56,8 +74,15 @@ struct LeftOut {
   friend bool operator==(const LeftOut&, const LeftOut&) = default;
 };
 
+}  // namespace parsed
+
 // A format that is strict: a field that has no meaning is a mistake.
 inline constexpr std::string_view kLinOps = "lin-ops-1";
+
+inline constexpr std::string_view kEtcdOperations = "etcd operations";
+
+// By revision and key, the value that a watch of etcd saw; kNil for a delete.
+using WatchedWrites = std::map<lin::Value, std::map<lin::Value, lin::Value>>;
 
 // How values stand in a file.
 enum class Notation : uint8_t { kJson, kEdn, kTexts };
@@ -84,15 +109,35 @@ struct CallLog {
   // Whether a process has one call open at a time in the order of times, which
   // the reader of the format has not checked.
   bool one_call_each = false;
-  // Times have so many digits more than those of the files, because some of
-  // these are fractions.
-  int fraction_digits = 0;
+  Positions positions;
+  WatchedWrites watched;
+  FieldLedger fields;
+  // The last fields of these kinds that were read; null if there was none.
+  const FieldUse* output_field = nullptr;         // Of an update.
+  const FieldUse* read_argument_field = nullptr;  // `value` of a read.
+  const FieldUse* version_field = nullptr;
+  // By message, how many operations have an unknown outcome because of it.
+  std::map<std::string, uint64_t> errors;
+  bool has_false_ok = false;  // That made an outcome unknown.
+  bool times_contradict_lines = false;
+  bool checks_results = false;  // Of updates, with a meaning that was inferred.
+  bool guessed_counts =
+      false;  // Increments are assumed to return the new count.
   LeftOut left_out;
   std::vector<std::string> unused_fields;  // Names, each once.
   std::vector<std::string> notes;          // For people, about how it was read.
 
   uint16_t FunctionOf(std::string_view name);
+  std::optional<Function> MeaningOf(std::string_view name) const;
+  // What Rules::results has for the function; empty if nothing.
+  std::string_view ResultMode(uint16_t function, const Rules& rules) const;
+  // These two add their text unless it is there.
+  void ListUnused(std::string_view name);
+  void Note(std::string note);
+  void CountError(std::string_view message);
 };
+
+std::string UnknownFunctionText(std::string_view name);
 
 // `FILE:LINE: reason`.
 std::unexpected<raft::Error> BadLine(std::string_view path, size_t line,

@@ -1,19 +1,33 @@
 #include "harness/lin/choose_model.h"
 
 #include <initializer_list>
+#include <string_view>
 
 namespace harness {
 namespace {
 
 // Whether a read gave a number: of what is added to, that is the sum.
 bool ReadsNumbers(const CallLog& log, const std::vector<Function>& functions) {
+  bool has_digits = false;
   for (const Call& call : log.calls) {
-    if (functions[call.function] == Function::kRead &&
-        call.ended == Ended::kOk && lin::Values::IsInteger(call.result)) {
+    if (call.ended != Ended::kOk) continue;
+    // An add to a set returns at most whether the element was new.
+    const bool reads = functions[call.function] == Function::kRead;
+    if (!reads && (!call.has_output || call.result == call.argument)) continue;
+    if (lin::Values::IsInteger(call.result) && (reads || call.result > 1)) {
       return true;
     }
+    if (log.notation != Notation::kTexts || !log.values.IsText(call.result)) {
+      continue;
+    }
+    const std::string_view text = log.values.NameOf(call.result);
+    if (text.find_first_not_of("-0123456789") == std::string_view::npos) {
+      has_digits |= !text.empty() && (reads || (text != "0" && text != "1"));
+    } else if (reads) {
+      return false;
+    }
   }
-  return false;
+  return has_digits;
 }
 
 bool HasKeys(const CallLog& log) {
@@ -81,6 +95,11 @@ std::string ChooseModel(const CallLog& log,
   if (any({Function::kPush, Function::kPop})) return "stack";
   if (any({Function::kDrain})) return "queue";
   if (any({Function::kAppend})) return "list";
+  if (any({Function::kWrite, Function::kCompareAndSet, Function::kDelete}) &&
+      (any({Function::kIncrement, Function::kDecrement}) ||
+       (any({Function::kAdd}) && ReadsNumbers(log, functions)))) {
+    return "extended-kv";
+  }
   if (any({Function::kIncrement, Function::kDecrement})) return "counter";
   if (any({Function::kWrite, Function::kCompareAndSet})) {
     return versions ? "versioned-register" : HasKeys(log) ? "kv" : "register";

@@ -59,6 +59,17 @@ lin::Value IntegerOf(lin::Values& values, std::string_view digits) {
   return values.Literal(fmt::format("{}{}", negative ? "-" : "", digits));
 }
 
+lin::Value NumberInText(lin::Values& values, lin::Value value) {
+  if (!values.IsText(value)) return value;
+  const std::string_view text = values.NameOf(value);
+  const size_t sign = text.starts_with('-') ? 1 : 0;
+  if (text.size() == sign ||
+      text.find_first_not_of("0123456789", sign) != std::string_view::npos) {
+    return value;
+  }
+  return IntegerOf(values, text);
+}
+
 lin::Value FloatOf(lin::Values& values, double number) {
   if (std::isnan(number)) return values.Literal("##NaN");
   if (std::isinf(number))

@@ -10,12 +10,12 @@
 
 namespace harness {
 
-// How deep lists, maps and sets may stand in one another.
-inline constexpr int kDepthMax = 100;
-
 // Of digits, with a sign or without, of any number: 5, -5 and +05 are what they
 // seem.
 lin::Value IntegerOf(lin::Values& values, std::string_view digits);
+
+// The integer that a text spells; any other value stays.
+lin::Value NumberInText(lin::Values& values, lin::Value value);
 
 // A number with a point or an exponent, which is no integer, whatever it is:
 // 5.0 is not 5.

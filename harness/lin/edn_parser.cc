@@ -32,10 +32,6 @@ constexpr std::array<bool, 256> kBlank = [] {
 
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }
 
-std::unexpected<raft::Error> TooDeep() {
-  return Bad(fmt::format("more than {} levels of nesting", kDepthMax));
-}
-
 }  // namespace
 
 bool EdnParser::Take(char wanted) {
@@ -48,11 +44,12 @@ raft::Result<bool> EdnParser::Blanks(int depth) {
   while (at_ != end_) {
     if (kBlank[static_cast<unsigned char>(*at_)]) {
       ++at_;
-    } else if (*at_ == ';') {
+    } else if (*at_ == ';' ||
+               (*at_ == '#' && at_ + 1 != end_ && at_[1] == ' ')) {
       while (at_ != end_ && *at_ != '\n') ++at_;
     } else if (*at_ == '#' && at_ + 1 != end_ && at_[1] == '_') {
       at_ += 2;
-      if (depth == kDepthMax) return TooDeep();
+      if (depth >= depth_max_) return Bad(TooDeepText(depth_max_));
       const auto more = Blanks(depth + 1);
       if (!more) return more;
       if (!*more) return Bad("expected a value after '#_'");
@@ -69,7 +66,7 @@ raft::Result<bool> EdnParser::Blanks(int depth) {
 raft::Result<void> EdnParser::PassOverMetadata(int depth) {
   while (std::string_view(at_, end_).starts_with('^') ||
          std::string_view(at_, end_).starts_with("#^")) {
-    if (depth == kDepthMax) return TooDeep();
+    if (depth >= depth_max_) return Bad(TooDeepText(depth_max_));
     at_ += *at_ == '#' ? 2 : 1;
     for (const bool is_metadata : {true, false}) {
       const auto more = Blanks(depth + 1);
@@ -85,7 +82,7 @@ raft::Result<void> EdnParser::PassOverMetadata(int depth) {
 }
 
 raft::Result<Datum> EdnParser::Read(int depth) {
-  if (depth == kDepthMax) return TooDeep();
+  if (depth >= depth_max_) return Bad(TooDeepText(depth_max_));
   if (*at_ == '^' || *at_ == '#') {
     auto passed = PassOverMetadata(depth);
     if (!passed) return std::unexpected(passed.error());

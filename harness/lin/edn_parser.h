@@ -12,8 +12,18 @@ namespace harness {
 class EdnParser {
  public:
   // Both must outlive it.
-  EdnParser(std::string_view text, lin::Values& values)
-      : at_(text.data()), end_(text.data() + text.size()), values_(values) {}
+  EdnParser(std::string_view text, lin::Values& values,
+            int depth_max = kDepthMax)
+      : at_(text.data()),
+        end_(text.data() + text.size()),
+        values_(values),
+        depth_max_(depth_max) {}
+
+  // Continues in another text.
+  void Reset(std::string_view text) {
+    at_ = text.data();
+    end_ = text.data() + text.size();
+  }
 
   // Passes over blanks, commas, comments and what `#_` leaves out. False at the
   // end of the text.
@@ -32,6 +42,7 @@ class EdnParser {
   bool Take(char wanted);
 
   const char* place() const { return at_; }
+  std::string_view rest() const { return {at_, end_}; }
   bool at_end() const { return at_ == end_; }
 
  private:
@@ -46,8 +57,9 @@ class EdnParser {
   std::string_view Token();
 
   const char* at_;
-  const char* const end_;
+  const char* end_;
   lin::Values& values_;
+  const int depth_max_;
   std::string decoded_;  // The last text that has escapes.
 };
 

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "harness/lin/collections.h"
-
 namespace harness {
 
 raft::Result<bool> EdnRecords::Next(Record& record) {
   record.fields.clear();
+  SetRestart(parser_.place(), lines_.At(parser_.place()));
+  open_before_ = open_;
   auto found = Find(record);
   if (!found) {
     lines_.AtWrong(parser_.place() + (parser_.at_end() ? 0 : 1));
@@ -17,6 +17,20 @@ raft::Result<bool> EdnRecords::Next(Record& record) {
   const std::string_view twice = NameThatComesTwice(record.fields);
   if (twice.empty()) return true;
   return Bad(fmt::format("duplicate field :{}", twice));
+}
+
+void EdnRecords::Resume(std::string_view text) {
+  parser_.Reset(text);
+  lines_ = LineCounter(text.data(), restart_line());
+  open_ = open_before_;
+}
+
+bool EdnRecords::AtEventVector() const {
+  const std::string_view rest = parser_.rest();
+  if (!rest.starts_with('[')) return false;
+  const size_t first = rest.find_first_not_of(" \t\r\n,", 1);
+  return first != std::string_view::npos &&
+         !std::string_view("{[(]#^;").contains(rest[first]);
 }
 
 raft::Result<bool> EdnRecords::Find(Record& record) {
@@ -41,10 +55,19 @@ raft::Result<bool> EdnRecords::Find(Record& record) {
       }
       return true;
     }
+    if (AtEventVector()) {
+      const auto vector = parser_.Read();
+      if (!vector) return std::unexpected(vector.error());
+      const auto named =
+          NameVectorFields(values_, vector->value, record.fields);
+      if (!named) return std::unexpected(named.error());
+      return true;
+    }
     if (!open_.empty() && parser_.Take(open_.back())) {
       open_.pop_back();
-    } else if (open_.size() == kDepthMax) {
-      return Bad(fmt::format("more than {} levels of nesting", kDepthMax));
+      if (open_.empty() && options_.one_list) return false;
+    } else if (std::ssize(open_) == options_.depth_max) {
+      return Bad(TooDeepText(options_.depth_max));
     } else if (parser_.Take('[')) {
       open_.push_back(']');
     } else if (parser_.Take('(')) {

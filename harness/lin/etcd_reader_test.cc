@@ -95,9 +95,9 @@ TEST(EtcdReader, AnErrorLeavesAWriteOpenForEver) {
 }
 
 TEST(EtcdReader, NamesWhatItDoesNotKnow) {
-  EXPECT_EQ(Told(Line(0, R"("Type":"compact","Txn":null,"Compact":{})",
+  EXPECT_EQ(Told(Line(0, R"("Type":"snapshot","Txn":null,"Compact":{})",
                       R"("Revision":1)")),
-            "f:1: unsupported request type 'compact'");
+            "f:1: unsupported request type 'snapshot'");
   const std::string old =
       Told(Line(0,
                 R"("Type":"txn","Txn":{"OperationsOnSuccess":[{"Type":"put",)"

@@ -2,96 +2,82 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
+#include <vector>
 
 namespace harness {
 namespace {
 
-struct Name {
-  std::string_view name;
+// Lists of words, between spaces.
+struct RoleNames {
   Role role;
+  std::string_view option;  // Its name in --fields.
+  std::string_view names;
+  std::string_view weak_names = {};
 };
 
-constexpr auto kNames = std::to_array<Name>({
-    {"process", Role::kProcess},
-    {"proc", Role::kProcess},
-    {"client", Role::kProcess},
-    {"thread", Role::kProcess},
-    {"worker", Role::kProcess},
-    {"type", Role::kType},
-    {"status", Role::kType},
-    {"outcome", Role::kType},
-    {"event", Role::kType},
-    {"phase", Role::kType},
-    {"f", Role::kFunction},
-    {"op", Role::kFunction},
-    {"operation", Role::kFunction},
-    {"function", Role::kFunction},
-    {"method", Role::kFunction},
-    {"action", Role::kFunction},
-    {"key", Role::kKey},
-    {"k", Role::kKey},
-    {"value", Role::kValue},
-    {"val", Role::kValue},
-    {"v", Role::kValue},
-    {"input", Role::kValue},
-    {"request", Role::kValue},
-    {"args", Role::kValue},
-    {"arg", Role::kValue},
-    {"argument", Role::kValue},
-    {"expected", Role::kExpected},
-    {"old", Role::kExpected},
-    {"oldvalue", Role::kExpected},
-    {"from", Role::kExpected},
-    {"new", Role::kNew},
-    {"newvalue", Role::kNew},
-    {"to", Role::kNew},
-    {"output", Role::kOutput},
-    {"out", Role::kOutput},
-    {"result", Role::kOutput},
-    {"ret", Role::kOutput},
-    {"retval", Role::kOutput},
-    {"returnvalue", Role::kOutput},
-    {"response", Role::kOutput},
-    {"reply", Role::kOutput},
-    {"exists", Role::kExists},
-    {"found", Role::kExists},
-    {"ok", Role::kDone},
-    {"success", Role::kDone},
-    {"swapped", Role::kDone},
-    {"unknown", Role::kUnknown},
-    {"timeout", Role::kUnknown},
-    {"error", Role::kError},
-    {"err", Role::kError},
-    {"errormessage", Role::kError},
-    {"call", Role::kCalled},
-    {"called", Role::kCalled},
-    {"invoke", Role::kCalled},
-    {"start", Role::kCalled},
-    {"begin", Role::kCalled},
-    {"return", Role::kReturned},
-    {"returned", Role::kReturned},
-    {"complete", Role::kReturned},
-    {"end", Role::kReturned},
-    {"finish", Role::kReturned},
-    {"index", Role::kIndex},
-    {"id", Role::kIndex},
+constexpr auto kRoleNames = std::to_array<RoleNames>({
+    {Role::kProcess, "process", " process proc client thread worker ",
+     " p pid tid cid session actor goroutine "},
+    {Role::kType, "type", " type status outcome event phase ",
+     " kind eventtype "},
+    {Role::kFunction, "f", " f op operation function method action ",
+     " fn func cmd command verb optype opname operationtype "},
+    {Role::kKey, "key", " key k "},
+    {Role::kValue, "value", " value val v input request args arg argument ",
+     " data req params arg1 inputvalue delta amount element item "},
+    {Role::kExpected, "expected", " expected old oldvalue from ",
+     " expect expectedvalue "},
+    {Role::kNew, "new", " new newvalue to "},
+    {Role::kSecond, "second", " arg2 "},
+    {Role::kOutput, "output",
+     " output out result ret retval returnvalue response reply ",
+     " res resp outputvalue resultvalue readvalue returnedvalue acquired "},
+    {Role::kPrevious, "previous", " previous prev previousvalue prevvalue "},
+    {Role::kExists, "exists", " exists found "},
+    {Role::kDone, "ok", " ok success swapped ", " succeeded "},
+    {Role::kUnknown, "unknown", " unknown timeout timedout "},
+    {Role::kError, "error", " error err errormessage errmsg errormsg ",
+     " exception "},
+    {Role::kVersion, "version", " version ver "},
+    {Role::kExpectedVersion, "expected-version", " expectedversion ifversion "},
+    {Role::kNewVersion, "new-version", ""},
+    {Role::kTime, "time", "", " t "},
+    {Role::kCalled, "call", " call called invoke start begin ",
+     " invoked invocation inv started begun sent issued t0 "},
+    {Role::kReturned, "return", " return returned complete end finish ",
+     " completed completion ended finished stop received recv t1 "},
+    {Role::kId, "id", " id opid requestid reqid callid operationid "},
 });
 
-// Words that say of what kind a field is, and not what it is.
-constexpr auto kTimeWords = std::to_array<std::string_view>(
-    {"ns", "us", "ms", "s", "nanos", "micros", "millis", "at", "time", "ts",
-     "timestamp"});
+// With a word for time, as in `response_time`.
+constexpr std::string_view kCallWords = " request req send issue submit ";
+constexpr std::string_view kReturnWords =
+    " response resp reply ret res done ack receive ok ";
 
-bool IsTimeWord(std::string_view word) {
-  return std::find(kTimeWords.begin(), kTimeWords.end(), word) !=
-         kTimeWords.end();
-}
+constexpr std::string_view kTimeWords =
+    " ns us ms s nanos nano micros millis sec secs seconds nanoseconds "
+    "microseconds milliseconds at time ts timestamp unix ";
 
-Role FindRole(std::string_view name) {
-  for (const Name& known : kNames) {
-    if (known.name == name) return known.role;
-  }
-  return Role::kNone;
+constexpr std::string_view kVersionWords = " version ver revision rev etag ";
+constexpr std::string_view kResultWords =
+    " result results res ret retval rv rc return returned returns response "
+    "resp reply answer output out outcome status state code http ok success "
+    "succeeded "
+    "successful applied ack acked acknowledged committed failed failure fail "
+    "error errors err errno exception exc timeout timed timedout aborted "
+    "rejected refused reason prev previous deleted existed exists found "
+    "inserted added removed created swapped granted acquired locked expected "
+    "unknown ";
+constexpr std::string_view kMetadataWords =
+    " node host server replica shard peer endpoint addr address port region "
+    "index idx id uuid seq sequence latency duration elapsed took rtt attempt "
+    "attempts retry retries term leader run seed trace span line row column "
+    "client process thread worker size bytes len length test workload api "
+    "schema format protocol app tag label note comment debug ";
+
+bool HasWord(std::string_view list, std::string_view word) {
+  return list.contains(" " + std::string(word) + " ");
 }
 
 // In small letters; `clientId`, `client_id` and `client-id` are two words.
@@ -103,7 +89,7 @@ std::vector<std::string> WordsOf(std::string_view name) {
     const bool is_capital = c >= 'A' && c <= 'Z';
     begins |= is_capital && !was_capital;
     was_capital = is_capital;
-    if (c == '_' || c == '-' || c == ' ' || c == '.') {
+    if (std::string_view("_- .()[]?").contains(c)) {
       begins = true;
       continue;
     }
@@ -114,80 +100,108 @@ std::vector<std::string> WordsOf(std::string_view name) {
   return words;
 }
 
-}  // namespace
+void FindRole(std::string_view word, FieldName& field) {
+  for (const RoleNames& known : kRoleNames) {
+    field.is_weak = HasWord(known.weak_names, word);
+    if (!field.is_weak && !HasWord(known.names, word)) continue;
+    field.role = known.role;
+    return;
+  }
+}
 
-Role RoleOf(std::string_view name) {
+std::string_view UnitOf(std::string_view word) {
+  if (word == "ns" || word.starts_with("nano")) return "ns";
+  if (word == "us" || word.starts_with("micro")) return "us";
+  if (word == "ms" || word.starts_with("milli")) return "ms";
+  return word == "s" || word.starts_with("sec") ? "s" : "";
+}
+
+FieldName DescribeName(std::string_view name) {
+  FieldName field;
   std::string whole;
-  std::string telling;  // Without such words,
+  std::string telling;  // Without words for time,
   bool has_time = false;
   bool has_id = false;  // and without `id`.
   for (const std::string& word : WordsOf(name)) {
     whole += word;
-    if (IsTimeWord(word)) {
+    if (HasWord(kTimeWords, word)) {
       has_time = true;
+      if (field.unit.empty()) field.unit = UnitOf(word);
     } else if (word == "id") {
       has_id = true;
     } else {
       telling += word;
     }
+    field.suggests_version |= HasWord(kVersionWords, word);
+    field.suggests_result |= HasWord(kResultWords, word);
+    field.is_metadata |= HasWord(kMetadataWords, word);
   }
-  if (const Role role = FindRole(whole); role != Role::kNone) return role;
-  if (telling.empty() && has_time && !has_id) return Role::kTime;
-  const Role role = FindRole(telling);
-  const bool is_time = role == Role::kCalled || role == Role::kReturned;
-  if (has_time && !is_time) return Role::kNone;
-  // `client_id` is a client, `call_id` no time.
-  return has_id && role != Role::kProcess ? Role::kNone : role;
+  field.is_metadata = (field.is_metadata || has_time) &&
+                      !name.contains("err") && !name.contains("Err");
+  field.suggests_version &= !field.is_metadata;
+  field.suggests_result =
+      field.suggests_version || (field.suggests_result && !field.is_metadata);
+  field.is_request =
+      HasWord(" input request req args arg argument params data ", whole);
+  FindRole(whole, field);
+  if (field.role != Role::kNone) return field;
+  if (telling.empty() && has_time && !has_id) {
+    field.role = Role::kTime;
+  } else if (has_time && !has_id) {
+    FindRole(telling, field);
+    if (field.role == Role::kCalled || field.role == Role::kReturned) {
+      return field;
+    }
+    field.is_weak = true;
+    field.role = HasWord(kCallWords, telling)     ? Role::kCalled
+                 : HasWord(kReturnWords, telling) ? Role::kReturned
+                                                  : Role::kNone;
+  } else if (has_id && !has_time) {
+    // `client_id` is a client, `start_id` no time.
+    FindRole(telling, field);
+    if (field.role != Role::kProcess) field.role = Role::kNone;
+  }
+  return field;
 }
 
-Roles::Roles(const std::map<std::string, std::string>& given) {
-  for (const auto& [usual, name] : given) {
-    given_.push_back({name, RoleOf(usual)});
-  }
+Role RoleOfOption(std::string_view option) {
+  const auto known = std::ranges::find(kRoleNames, option, &RoleNames::option);
+  return known != kRoleNames.end() ? known->role : RoleOf(option);
 }
 
-Role Roles::Guess(std::string_view name) const {
-  for (const Known& given : given_) {
-    if (given.name == name) return given.role;
+}  // namespace
+
+Role RoleOf(std::string_view name) { return DescribeName(name).role; }
+
+FieldName DescribeField(std::string_view name, const Rules& rules) {
+  if (rules.Ignores(name)) return {.is_ignored = true};
+  FieldName field = DescribeName(name);
+  const Role guessed = field.role;
+  for (const auto& [option, given] : rules.fields) {
+    const Role role = RoleOfOption(option);
+    if (given == name) {
+      field.role = role;
+      field.is_weak = false;
+      return field;
+    }
+    if (role != guessed) continue;
+    // The given field wins. The others of an outcome still count, and so do the
+    // objects that may contain it.
+    field.is_weak = true;
+    const bool stays = role == Role::kOutput || role == Role::kError ||
+                       role == Role::kType || field.is_request;
+    if (!stays) field.role = Role::kNone;
   }
-  const Role role = RoleOf(name);
-  // What is given is that field, and no other.
-  const bool taken =
-      std::any_of(given_.begin(), given_.end(),
-                  [&](const Known& given) { return given.role == role; });
-  return taken ? Role::kNone : role;
+  return field;
 }
 
-Role Roles::Find(size_t place, std::string_view name) {
-  // Nobody has so many: these are no names, but values.
-  constexpr size_t kMost = 1000;
-  size_t at = 0;
-  while (at < known_.size() && known_[at].name != name) ++at;
-  if (at == known_.size()) {
-    if (at == kMost) return Guess(name);
-    known_.push_back({std::string(name), Guess(name)});
-  }
-  if (place >= places_.size()) places_.resize(place + 1, at);
-  places_[place] = at;
-  return known_[at].role;
-}
-
-std::vector<std::string> Roles::Unused() const {
-  std::vector<std::string> names;
-  for (const Known& known : known_) {
-    if (known.role == Role::kNone) names.push_back(known.name);
-  }
-  return names;
-}
-
-std::string Roles::Missing() const {
-  for (const Known& given : given_) {
-    const auto is_it = [&](const Known& known) {
-      return known.name == given.name;
-    };
-    if (std::none_of(known_.begin(), known_.end(), is_it)) return given.name;
-  }
-  return {};
+std::span<const std::string_view> FieldOptionNames() {
+  static constexpr auto kOptionNames = [] {
+    std::array<std::string_view, kRoleNames.size()> names;
+    std::ranges::transform(kRoleNames, names.begin(), &RoleNames::option);
+    return names;
+  }();
+  return kOptionNames;
 }
 
 }  // namespace harness

@@ -1,12 +1,11 @@
 // What the fields of a record are, by all the names that files have for them.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <map>
-#include <string>
+#include <span>
 #include <string_view>
-#include <vector>
+
+#include "harness/lin/rules.h"
 
 namespace harness {
 
@@ -19,51 +18,44 @@ enum class Role : uint8_t {
   kValue,     // What was asked for; of an event also what was told.
   kExpected,  // Of a compare-and-set,
   kNew,       // and what it puts there.
+  kSecond,    // The same, where kValue is the expected value.
   kOutput,    // What was told.
+  kPrevious,  // The value that an update replaced.
   kExists,    // False: nothing was there.
   kDone,      // False: a compare-and-set found another value.
   kUnknown,   // True: nobody knows how it ended.
   kError,
+  kVersion,  // One of the next two, depending on its place.
+  kExpectedVersion,
+  kNewVersion,
   kTime,
   kCalled,
   kReturned,
-  kIndex,  // A number of the record, which nobody needs.
+  kId,  // The number of an operation, which may pair its events.
+};
+
+// What the name of a field suggests.
+struct FieldName {
+  Role role = Role::kNone;
+  // The name often means something else, so another field of the role wins.
+  bool is_weak = false;
+  bool is_request = false;  // An object in it may hold the fields of a request.
+  // It may be a result, an error or a version, whatever its role.
+  bool suggests_result = false;
+  bool suggests_version = false;
+  bool is_metadata = false;    // Such as a node's name or a latency.
+  bool is_ignored = false;     // By --ignore-fields.
+  std::string_view unit = {};  // Of a time: s, ms, us, ns, or empty.
 };
 
 // `client_id`, `ClientId` and `client` are the same, and so are `call_ns`,
 // `callTime` and `call`.
 Role RoleOf(std::string_view name);
 
-// The same for one record after the other, whose fields mostly have the same
-// places, and with names that a user gave.
-class Roles {
- public:
-  // By the usual name of a field, that of the file, as `process` and `who`.
-  explicit Roles(const std::map<std::string, std::string>& given);
+// Also applies --fields and --ignore-fields.
+FieldName DescribeField(std::string_view name, const Rules& rules);
 
-  Role Of(size_t place, std::string_view name) {
-    if (place < places_.size() && known_[places_[place]].name == name) {
-      return known_[places_[place]].role;
-    }
-    return Find(place, name);
-  }
-  // What nobody asked for, in the order in which it came.
-  std::vector<std::string> Unused() const;
-  // A name that was given, and that no record had; empty if all were there.
-  std::string Missing() const;
-
- private:
-  struct Known {
-    std::string name;
-    Role role = Role::kNone;
-  };
-
-  Role Find(size_t place, std::string_view name);
-  Role Guess(std::string_view name) const;
-
-  std::vector<Known> given_;
-  std::vector<Known> known_;
-  std::vector<size_t> places_;  // By place, an index of known_.
-};
+// The names on the left side of --fields.
+std::span<const std::string_view> FieldOptionNames();
 
 }  // namespace harness

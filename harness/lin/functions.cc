@@ -53,6 +53,10 @@ constexpr auto kNames = std::to_array<Name>({
     {"dec", Function::kDecrement},
     {"decr", Function::kDecrement},
     {"decrement", Function::kDecrement},
+    {"incrby", Function::kIncrement},
+    {"decrby", Function::kDecrement},
+    {"trylock", Function::kAcquire},
+    {"tryacquire", Function::kAcquire},
     {"acq", Function::kAcquire},
     {"acquire", Function::kAcquire},
     {"lock", Function::kAcquire},
@@ -70,11 +74,6 @@ constexpr unsigned kAsk = BitOf(Function::kRead) | BitOf(Function::kContains) |
 }  // namespace
 
 bool Asks(Function function) { return (kAsk & BitOf(function)) != 0; }
-
-bool Answers(Function function) {
-  return Asks(function) || function == Function::kCompareAndSet ||
-         function == Function::kTransaction;
-}
 
 std::optional<Function> FindFunction(std::string_view name) {
   std::string plain;

@@ -36,8 +36,6 @@ std::optional<Function> FindFunction(std::string_view name);
 
 // Whether it asks for what is there: what it gives back is all that it says.
 bool Asks(Function function);
-// Whether what it gives back says more than that it went well.
-bool Answers(Function function);
 
 // A bit for each.
 constexpr unsigned BitOf(Function function) {

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <nlohmann/json.hpp>
+#include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "harness/lin/page.h"
-#include "harness/lin/verdict.h"
+#include "harness/lin/unicode.h"
 #include "invariants/linearizability/explain.h"
 #include "invariants/linearizability/explain/words.h"
 
@@ -36,17 +38,18 @@ int KindOf(const lin::Model& model, const Operation& operation,
 struct Mark {
   json place = nullptr;  // In the order of its part, from 1 on.
   bool conflicts = false;
+  size_t part = 0;
 };
 
 std::vector<Mark> MarksOf(const lin::History& history,
                           const lin::Report& report) {
   std::vector<Mark> marks(history.operations.size());
   for (const lin::PartReport& part : report.parts) {
-    if (part.finding.verdict != lin::Verdict::kNot) {
-      size_t place = 0;
-      for (const uint32_t position : part.finding.order) {
-        marks[part.part[position]].place = ++place;
-      }
+    size_t place = 0;
+    for (const uint32_t position : part.finding.order) {
+      Mark& mark = marks[part.part[position]];
+      mark.place = ++place;
+      mark.part = static_cast<size_t>(&part - report.parts.data());
     }
     for (const lin::Witness& witness : part.finding.conflict) {
       marks[part.part[witness.position]].conflicts = true;
@@ -55,15 +58,68 @@ std::vector<Mark> MarksOf(const lin::History& history,
   return marks;
 }
 
-std::string ExplainConflicts(const lin::History& history,
-                             const lin::Model& model,
-                             const lin::Report& report) {
-  std::string text;
-  for (const lin::PartReport& part : report.parts) {
-    if (part.finding.verdict != lin::Verdict::kNot) continue;
-    text += lin::Explain(history, model, part);
+// The keys, each with its verdict and the explanation of its conflicts.
+json KeysOf(const Verdict& verdict) {
+  const lin::History& history = verdict.loaded.history;
+  json keys = json::array();
+  for (const KeyVerdict& key : VerdictsByKey(verdict)) {
+    const bool is_open = !verdict.nothing.empty();
+    keys.push_back(
+        {{"name", Excerpt(history.keys[key.key])},
+         {"verdict", NameOf(is_open ? lin::Verdict::kUndecided : key.verdict)},
+         {"explanation", ""}});
   }
-  return text;
+  for (const lin::PartReport& part : verdict.report.parts) {
+    if (part.finding.verdict != lin::Verdict::kNot) continue;
+    keys[part.key]["explanation"].get_ref<std::string&>() +=
+        ExplainPart(verdict, part);
+  }
+  return keys;
+}
+
+// Adds the lanes and the operations, in the layout that page/main.js describes.
+void AddOperations(const Verdict& verdict, json& all) {
+  const lin::History& history = verdict.loaded.history;
+  const Positions& positions = verdict.loaded.positions;
+  const std::vector<Mark> marks = MarksOf(history, verdict.report);
+  // Times may be too large for JavaScript, and the page needs only their order.
+  std::vector<lin::Time> times;
+  for (const Operation& operation : history.operations) {
+    times.push_back(operation.called_at);
+    times.push_back(operation.returned_at);
+  }
+  std::ranges::sort(times);
+  const auto rank = [&](lin::Time time) {
+    return std::ranges::lower_bound(times, time) - times.begin();
+  };
+  json lanes = json::array();
+  json operations = json::array();
+  std::unordered_map<lin::Value, size_t> lane_of;  // Never iterated.
+  for (size_t i = 0; i < history.operations.size(); ++i) {
+    const Operation& operation = history.operations[i];
+    const auto [lane, is_new] =
+        lane_of.try_emplace(operation.process, lanes.size());
+    if (is_new) {
+      const lin::Values& values = history.values;
+      lanes.push_back("process " +
+                      Excerpt(values.IsText(operation.process)
+                                  ? values.NameOf(operation.process)
+                                  : values.Text(operation.process)));
+    }
+    const bool is_open = operation.returned_at == lin::kNever;
+    operations.push_back(
+        {history.IdOf(i), operation.key, lane->second,
+         rank(operation.called_at),
+         is_open ? json() : json(rank(operation.returned_at)),
+         positions.Label(history, operation.called_at),
+         is_open ? "" : positions.Label(history, operation.returned_at),
+         KindOf(*verdict.model, operation, history.values),
+         static_cast<int>(operation.status),
+         Printable(lin::DeedInWords(*verdict.model, history, operation)),
+         marks[i].place, marks[i].part, marks[i].conflicts ? 1 : 0});
+  }
+  all["lanes"] = std::move(lanes);
+  all["operations"] = std::move(operations);
 }
 
 // Replaces a mark of the page.
@@ -87,65 +143,27 @@ std::string Safe(const json& all) {
 
 }  // namespace
 
-std::string HistoryPage(std::string_view title, const lin::History& history,
-                        const lin::Model& model, const lin::Report& report,
-                        std::string_view nothing_to_check) {
-  json all = {
-      {"title", title}, {"verdict", NameOf(report.verdict)}, {"why", ""}};
-  all["model"] = model.name;
-  all["explanation"] = ExplainConflicts(history, model, report);
-  if (!nothing_to_check.empty()) {
+std::string HistoryPage(const Verdict& verdict) {
+  const lin::Report& report = verdict.report;
+  json all = {{"title", Printable(verdict.name)},
+              {"verdict", NameOf(report.verdict)},
+              {"why", ""},
+              {"hint", HintOf(verdict)},
+              {"model", verdict.model->name},
+              {"keys", KeysOf(verdict)}};
+  if (!verdict.nothing.empty()) {
     all["verdict"] = NameOf(lin::Verdict::kUndecided);
-    all["why"] = nothing_to_check;
+    all["why"] = verdict.nothing;
   } else if (const auto* part = report.First(lin::Verdict::kNot)) {
-    all["why"] = lin::InOneLine(history, model, *part);
+    all["why"] = Printable(
+        lin::InOneLine(verdict.loaded.history, *verdict.model, *part));
   } else if (report.verdict == lin::Verdict::kUndecided) {
-    all["why"] = lin::DecidedInWords(history, report);
+    all["why"] = DecidedPrefix(verdict);
   }
-  const std::vector<Mark> marks = MarksOf(history, report);
-  json& lanes = all["lanes"] = json::array();
-  json& ids = all["ids"] = json::array();
-  json& operations = all["operations"] = json::array();
-  std::unordered_map<lin::Value, size_t> lane_of;  // Never iterated.
-  // Times of files may be too large for a page: it counts from the first one.
-  const lin::Time begin =
-      history.operations.empty()
-          ? 0
-          : history.ToldOf(history.operations.front().called_at);
-  lin::Time end = 0;
-  const auto since_begin = [&](lin::Time time) {
-    const lin::Time since = history.ToldOf(time) - begin;
-    end = std::max(end, since);
-    return since;
-  };
-  for (size_t i = 0; i < history.operations.size(); ++i) {
-    const Operation& operation = history.operations[i];
-    const auto [lane, is_new] =
-        lane_of.try_emplace(operation.process, lanes.size());
-    if (is_new) {
-      lanes.push_back("process " + history.values.Text(operation.process));
-    }
-    const lin::Time called = since_begin(operation.called_at);
-    json returned = nullptr;
-    if (operation.returned_at != lin::kNever) {
-      returned = since_begin(operation.returned_at);
-    }
-    ids.push_back(history.IdOf(i));
-    std::string words = lin::DeedInWords(model, history, operation);
-    if (history.keys.size() > 1) {
-      words += " (" + history.keys[operation.key] + ")";
-    }
-    operations.push_back({lane->second, called, returned,
-                          KindOf(model, operation, history.values),
-                          operation.status == lin::Status::kFailed    ? 1
-                          : operation.status == lin::Status::kUnknown ? 2
-                                                                      : 0,
-                          words, marks[i].place, marks[i].conflicts ? 1 : 0});
-  }
-  all["begin"] = std::to_string(begin);
-  all["end"] = end;
+  AddOperations(verdict, all);
   std::string page(HistoryPagePart("page.html"));
   Fill(page, "/*style*/", HistoryPagePart("page.css"));
+  Fill(page, "/*layout*/", HistoryPagePart("layout.js"));
   Fill(page, "/*script*/", HistoryPagePart("main.js"));
   // The last one, so that nothing in it is taken for a mark.
   Fill(page, "/*history*/", Safe(all));

@@ -3,16 +3,11 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
-#include "invariants/linearizability/check.h"
+#include "harness/lin/verdict.h"
 
 namespace harness {
 
-// If `nothing_to_check` is not empty, the page shows it as the reason for the
-// verdict "undecided".
-std::string HistoryPage(std::string_view title, const lin::History& history,
-                        const lin::Model& model, const lin::Report& report,
-                        std::string_view nothing_to_check = {});
+std::string HistoryPage(const Verdict& verdict);
 
 }  // namespace harness

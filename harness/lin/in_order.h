@@ -15,10 +15,11 @@ namespace harness {
 // Calls `make` with each number below `count`, on as many threads as there are
 // cores, and `take` with the results, one after the other, on this one.
 template <typename Result, typename Make, typename Take>
-void ForEachInOrder(size_t count, const Make& make, const Take& take) {
+void ForEachInOrder(size_t count, const Make& make, const Take& take,
+                    bool in_parallel = true) {
   constexpr size_t kAheadMost = 100;  // Results that wait for an earlier one.
   const size_t cores = std::max(std::thread::hardware_concurrency(), 1u);
-  if (count == 1 || cores == 1) {
+  if (count == 1 || cores == 1 || !in_parallel) {
     for (size_t i = 0; i < count; ++i) take(make(i));
     return;
   }

@@ -2,6 +2,7 @@
 
 #include "harness/lin/edn_parser.h"
 #include "harness/lin/json_records.h"
+#include "harness/lin/outcomes.h"
 
 namespace harness {
 namespace {
@@ -13,7 +14,8 @@ bool HasOthersThanTexts(const CallLog& log) {
            !log.values.IsText(value);
   };
   for (const Call& call : log.calls) {
-    if (is_other(call.argument) || is_other(call.second) ||
+    const bool has_version = call.expects_version || call.tells_existence;
+    if (is_other(call.argument) || (!has_version && is_other(call.second)) ||
         is_other(call.result)) {
       return true;
     }
@@ -34,10 +36,22 @@ lin::Value Read(CallLog& log, const std::string& text) {
 
 }  // namespace
 
-Initial Initial::Choose(CallLog& log,
-                        const std::optional<std::string>& option) {
+Initial Initial::Choose(CallLog& log, const Rules& rules) {
   Initial initial;
-  if (option) {
+  for (const std::string& word : rules.absent) {
+    // A word such as `null` may stand for a text, too.
+    const lin::Value value = Read(log, word);
+    initial.absent_.push_back(value);
+    if (!lin::Values::IsInteger(value)) {
+      initial.absent_.push_back(log.values.Name(word));
+    }
+  }
+  const std::optional<std::string>& option = rules.initial;
+  if (option && IsAbsentWord(*option) && Read(log, *option) != lin::kNil) {
+    // A delete brings this value back.
+    initial.absent_.push_back(Read(log, *option));
+    if (log.empty_text_is_initial) initial.also_initial_ = log.values.Name("");
+  } else if (option) {
     initial.initial_ = Read(log, *option);
   } else if (log.initial) {
     initial.initial_ = *log.initial;

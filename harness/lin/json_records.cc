@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -18,8 +19,9 @@ using Json = nlohmann::json;
 class Builder : public nlohmann::json_sax<Json> {
  public:
   // With `fields`, the outermost object becomes them.
-  Builder(lin::Values& values, std::vector<Field>* fields)
-      : values_(values), fields_(fields) {}
+  Builder(lin::Values& values, std::vector<Field>* fields,
+          int depth_max = kDepthMax)
+      : values_(values), fields_(fields), depth_max_(depth_max) {}
 
   lin::Value value() const { return value_; }
   const std::string& wrong() const { return wrong_; }
@@ -70,9 +72,7 @@ class Builder : public nlohmann::json_sax<Json> {
     return false;
   }
   bool Open(bool) {
-    if (open_.size() == kDepthMax) {
-      return Stop(fmt::format("more than {} levels of nesting", kDepthMax));
-    }
+    if (std::ssize(open_) == depth_max_) return Stop(TooDeepText(depth_max_));
     open_.emplace_back();
     return true;
   }
@@ -103,13 +103,14 @@ class Builder : public nlohmann::json_sax<Json> {
 
   lin::Values& values_;
   std::vector<Field>* const fields_;
+  const int depth_max_;
   std::vector<std::vector<lin::Value>> open_;
   lin::Value value_ = lin::kNil;
   std::string wrong_;
   size_t place_ = 0;
 };
 
-// Where the object that begins at `at` ends, if it does.
+// Where the object that begins at `at` ends; null if it does not.
 const char* EndOfObject(const char* at, const char* end) {
   size_t depth = 0;
   bool in_text = false;
@@ -128,56 +129,86 @@ const char* EndOfObject(const char* at, const char* end) {
       return at + 1;
     }
   }
-  return end;
+  return nullptr;
 }
 
 }  // namespace
 
-JsonRecords::JsonRecords(std::string_view text, lin::Values& values)
+JsonRecords::JsonRecords(std::string_view text, lin::Values& values,
+                         const RecordOptions& options)
     : at_(text.data()),
       end_(text.data() + text.size()),
       values_(values),
-      lines_(text.data()) {}
+      lines_(text.data(), options.first_line),
+      options_(options) {}
 
 raft::Result<bool> JsonRecords::Next(Record& record) {
   record.fields.clear();
-  const auto blanks = [&] {
-    while (at_ != end_ &&
-           (*at_ == ' ' || *at_ == '\t' || *at_ == '\n' || *at_ == '\r')) {
+  SetRestart(at_, lines_.At(at_));
+  before_ = {in_array_, after_array_, first_};
+  return Find(record);
+}
+
+void JsonRecords::Resume(std::string_view text) {
+  at_ = text.data();
+  end_ = text.data() + text.size();
+  lines_ = LineCounter(at_, restart_line());
+  std::tie(in_array_, after_array_, first_) = before_;
+}
+
+bool JsonRecords::SkipBlanks() {
+  while (at_ != end_) {
+    if (*at_ == '#' || std::string_view(at_, end_).starts_with("//")) {
+      at_ = std::find(at_, end_, '\n');
+    } else if (*at_ == ' ' || *at_ == '\t' || *at_ == '\n' || *at_ == '\r') {
       ++at_;
+    } else {
+      return true;
     }
-    return at_ != end_;
-  };
-  if (!blanks()) {
+  }
+  return false;
+}
+
+bool JsonRecords::AtEventVector() const {
+  if (*at_ != '[') return false;
+  const std::string_view rest(at_ + 1, end_);
+  const size_t first = rest.find_first_not_of(" \t\r\n");
+  return first != std::string_view::npos &&
+         std::string_view("\"-0123456789").contains(rest[first]);
+}
+
+raft::Result<bool> JsonRecords::Find(Record& record) {
+  if (!SkipBlanks()) {
     if (!in_array_) return false;
     lines_.AtWrong(at_);
     return Bad("unterminated array");
   }
   record.line = lines_.At(at_);
-  if (*at_ == '[' && !in_array_ && !after_array_ && first_) {
+  if (*at_ == '[' && !in_array_ && !after_array_ && first_ &&
+      !AtEventVector()) {
     in_array_ = true;
     ++at_;
-    return Next(record);
+    return Find(record);
   }
   if (in_array_ && *at_ == ']') {
     in_array_ = false;
     after_array_ = true;
     ++at_;
-    return Next(record);
+    return options_.one_list ? false : Find(record);
   }
   if (after_array_) return Bad("unexpected characters after the array");
   if (in_array_ && !first_) {
     if (*at_ != ',') return Bad("expected ',' or ']'");
     ++at_;
-    if (!blanks()) {
+    if (!SkipBlanks()) {
       lines_.AtWrong(at_);
       return Bad("unterminated array");
     }
     record.line = lines_.At(at_);
   }
   first_ = false;
-  if (*at_ != '{') return Bad("expected a JSON object");
-  JsonScanner scanner(at_, end_, values_);
+  if (*at_ != '{' && !AtEventVector()) return Bad("expected a JSON object");
+  JsonScanner scanner(at_, end_, values_, options_.depth_max);
   if (scanner.Object(record.fields)) {
     at_ = scanner.place();
   } else if (auto read = ReadByLibrary(record); !read) {
@@ -190,16 +221,27 @@ raft::Result<bool> JsonRecords::Next(Record& record) {
 
 raft::Result<void> JsonRecords::ReadByLibrary(Record& record) {
   record.fields.clear();
-  const char* const end = EndOfObject(at_, end_);
-  Builder builder(values_, &record.fields);
-  const bool read = Json::sax_parse(at_, end, &builder);
+  const char* const found = EndOfObject(at_, end_);
+  const char* const end = found != nullptr ? found : end_;
+  const bool is_vector = *at_ == '[';
+  Builder builder(values_, &record.fields, options_.depth_max);
+  // The library is slow, so of a record without an end it gets only the start.
+  constexpr ptrdiff_t kUnterminatedBytesMax = 1 << 16;
+  const bool is_cut = found == nullptr && end - at_ > kUnterminatedBytesMax;
+  const bool read = Json::sax_parse(
+      at_, is_cut ? at_ + kUnterminatedBytesMax : end, &builder);
+  if (is_cut && builder.place() >= kUnterminatedBytesMax) {
+    at_ = end;
+    return Bad("unterminated object");
+  }
   if (!read) {
-    lines_.AtWrong(at_ +
-                   std::min(builder.place(), static_cast<size_t>(end - at_)));
+    at_ += std::min(builder.place(), static_cast<size_t>(end - at_));
+    lines_.AtWrong(at_);
     return Bad(builder.wrong());
   }
   at_ = end;
-  return {};
+  if (!is_vector) return {};
+  return NameVectorFields(values_, builder.value(), record.fields);
 }
 
 raft::Result<lin::Value> ParseJson(std::string_view text, lin::Values& values) {

@@ -35,7 +35,7 @@ bool JsonScanner::Text(std::string_view& text) {
 
 bool JsonScanner::Read(Datum& datum, int depth) {
   Blanks();
-  if (at_ == end_ || depth > kDepthMax / 2) return false;
+  if (at_ == end_ || depth >= depth_max_ / 2) return false;
   datum.kind = Datum::Kind::kValue;
   switch (*at_) {
     case '"':

@@ -12,8 +12,9 @@ namespace harness {
 // these. Anything else is for the library.
 class JsonScanner {
  public:
-  JsonScanner(const char* begin, const char* end, lin::Values& values)
-      : at_(begin), end_(end), values_(values) {}
+  JsonScanner(const char* begin, const char* end, lin::Values& values,
+              int depth_max)
+      : at_(begin), end_(end), values_(values), depth_max_(depth_max) {}
 
   // False, having read something, if it is not common.
   bool Object(std::vector<Field>& fields);
@@ -46,6 +47,7 @@ class JsonScanner {
   const char* at_;
   const char* const end_;
   lin::Values& values_;
+  const int depth_max_;
 };
 
 }  // namespace harness

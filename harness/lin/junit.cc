@@ -82,8 +82,7 @@ std::string JunitCases(const Verdict& verdict) {
       inner = fmt::format(
           "<failure message=\"{}\">{}</failure>",
           Escaped(lin::InOneLine(history, *verdict.model, *key.worst)),
-          Escaped(lin::Explain(history, *verdict.model, *key.worst) +
-                  HintOf(verdict)));
+          Escaped(ExplainPart(verdict, *key.worst) + HintOf(verdict)));
     } else if (key.verdict == lin::Verdict::kUndecided) {
       inner = Error(
           "undecided: the search reached its limit (see --budget and "

@@ -8,21 +8,22 @@
 #include <chrono>
 #include <cstdio>
 #include <memory>
+#include <new>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "harness/flags/assignments.h"
 #include "harness/flags/units.h"
-#include "harness/lin/etcd_order.h"
+#include "harness/lin/check_history.h"
 #include "harness/lin/history_page.h"
 #include "harness/lin/in_order.h"
 #include "harness/lin/junit.h"
-#include "harness/lin/read_history.h"
+#include "harness/lin/memory_limit.h"
+#include "harness/lin/progress_meter.h"
+#include "harness/lin/rule_options.h"
+#include "harness/lin/unicode.h"
 #include "harness/lin/verdict.h"
 #include "harness/trace/files.h"
-#include "invariants/linearizability/model.h"
-#include "invariants/linearizability/shrink.h"
 
 namespace harness {
 namespace {
@@ -32,7 +33,6 @@ using Json = nlohmann::ordered_json;
 struct Options {
   std::vector<std::string> files;
   Rules rules;
-  std::vector<std::string> fields;
   std::string html;
   std::string junit;
   bool join = false;
@@ -40,12 +40,9 @@ struct Options {
   bool order = false;
   uint64_t steps = lin::Budget{}.steps;
   uint64_t bytes = lin::Budget{}.bytes;
+  std::optional<uint64_t> process_bytes;
+  double seconds = 0;  // 0: no limit.
 };
-
-// What can be named with --fields.
-constexpr auto kFields = std::to_array<std::string_view>(
-    {"process", "type", "f", "key", "value", "expected", "new", "output",
-     "exists", "ok", "error", "time", "call", "return"});
 
 // The worse of two exit codes.
 int Worse(int a, int b) {
@@ -86,18 +83,22 @@ class Command {
     Json results = Json::array();
     std::vector<std::string> cases;
     int exit_code = 0;
-    // A page that shows how far it is is for one history at a time.
-    const bool tells = histories_.size() == 1 && isatty(STDERR_FILENO) != 0;
+    LimitMemory(options_.process_bytes);
+    if (options_.seconds > 0) {
+      deadline_ = ProgressMeter::Clock::now() + Milliseconds(options_.seconds);
+    }
+    // Under a tight limit, histories in parallel would starve each other.
+    constexpr uint64_t kParallelBytesMin = uint64_t{4} << 30;
     ForEachInOrder<Said>(
-        histories_.size(),
-        [&](size_t i) { return Check(histories_[i], tells); },
+        histories_.size(), [&](size_t i) { return Check(histories_[i]); },
         [&](Said said) {
           std::fputs(said.error.c_str(), stderr);
           if (!options_.json) std::fputs(said.out.c_str(), stdout);
           exit_code = Worse(exit_code, said.exit_code);
           if (options_.json) results.push_back(std::move(said.json));
           cases.push_back(std::move(said.junit));
-        });
+        },
+        /*in_parallel=*/MemoryLeft() >= kParallelBytesMin);
     if (options_.json) {
       std::fputs((Json{{"files", std::move(results)}}.dump(
                       -1, ' ', false, Json::error_handler_t::replace) +
@@ -118,33 +119,49 @@ class Command {
 
   static Said Wrong(const std::string& name, const raft::Error& error) {
     Said said;
-    said.error = fmt::format("raftproof lin: {}\n", error.Text());
+    said.error = fmt::format("raftproof lin: {}\n", Printable(error.Text()));
     said.json = {{"file", name}, {"error", std::string(error.Text())}};
     said.junit = JunitError(name, error.Text());
     said.exit_code = 2;
     return said;
   }
 
-  Said Check(const std::vector<std::string>& files, bool tells) const {
-    using Clock = std::chrono::steady_clock;
-    const Clock::time_point begin = Clock::now();
-    Verdict verdict;
-    verdict.name = files.size() == 1 ? files[0]
-                                     : fmt::format("{} and {} more", files[0],
-                                                   files.size() - 1);
-    auto loaded = ReadHistory(files, options_.rules);
-    if (!loaded) return Wrong(verdict.name, loaded.error());
-    verdict.loaded = *std::move(loaded);
-    verdict.model = lin::FindModel(verdict.loaded.model);
-    verdict.nothing = WhyNothing(verdict.loaded);
-    if (verdict.nothing.empty()) Decide(verdict, tells);
-    verdict.seconds =
-        std::chrono::duration<double>(Clock::now() - begin).count();
+  raft::Result<Verdict> Decide(const std::vector<std::string>& files) const {
+    using Style = ProgressMeter::Style;
+    // A line that is overwritten is for one history at a time.
+    const bool overwrites =
+        histories_.size() == 1 && isatty(STDERR_FILENO) != 0;
+    ProgressMeter meter(Printable(HistoryName(files)),
+                        overwrites  ? Style::kTerminal
+                        : deadline_ ? Style::kLines
+                                    : Style::kSilent,
+                        deadline_);
+    Rules rules = options_.rules;
+    rules.limits.progress = [&](uint64_t bytes) {
+      meter.Report(bytes >> 20, "MiB read");
+    };
+    lin::Budget budget;
+    budget.steps = options_.steps;
+    budget.bytes = options_.bytes;
+    budget.progress = [&](uint64_t steps, lin::Time) {
+      meter.Report(steps, "states searched");
+    };
+    return CheckHistory(files, rules, budget);
+  }
+
+  Said Check(const std::vector<std::string>& files) const {
+    const std::string name = HistoryName(files);
+    try {
+      const auto verdict = Decide(files);
+      return verdict ? Describe(*verdict) : Wrong(name, verdict.error());
+    } catch (const std::bad_alloc&) {
+      return Wrong(name, OutOfMemory(name));
+    }
+  }
+
+  Said Describe(const Verdict& verdict) const {
     if (!options_.html.empty()) {
-      const auto written = WriteFile(
-          options_.html,
-          HistoryPage(verdict.name, verdict.loaded.history, *verdict.model,
-                      verdict.report, verdict.nothing));
+      const auto written = WriteFile(options_.html, HistoryPage(verdict));
       if (!written) return Wrong(verdict.name, written.error());
     }
     Said said;
@@ -158,77 +175,27 @@ class Command {
     return said;
   }
 
-  void Decide(Verdict& verdict, bool tells) const {
-    lin::Budget budget;
-    budget.steps = options_.steps;
-    budget.bytes = options_.bytes;
-    bool told = false;
-    if (tells) {
-      budget.progress = [&](uint64_t steps, lin::Time) {
-        fmt::print(stderr, "\r{}: {} states searched ", verdict.name, steps);
-        std::fflush(stderr);
-        told = true;
-      };
-    }
-    lin::History& history = verdict.loaded.history;
-    std::vector<uint32_t> hint;
-    if (verdict.loaded.model == "etcd") {
-      hint = OrderByRevision(history, *verdict.model);
-    }
-    verdict.report = lin::Check(history, *verdict.model, budget, hint);
-    if (told) fmt::print(stderr, "\r\033[K");
-    // One conflict may take seconds to make small; all of many keys may not.
-    constexpr uint64_t kEach = lin::kShrinkSteps;
-    constexpr uint64_t kHurried = kEach / 4;
-    uint64_t left = 10 * kEach;
-    for (lin::PartReport& part : verdict.report.parts) {
-      left -= std::min(left, lin::Shrink(history, *verdict.model, part.part,
-                                         part.finding,
-                                         left > kEach ? kEach : kHurried));
-    }
-  }
-
   const Options& options_;
   std::vector<std::vector<std::string>> histories_;
+  std::optional<ProgressMeter::Clock::time_point> deadline_;
 };
 
-// How a file is to be read.
-void AddRules(CLI::App& lin, const std::shared_ptr<Options>& options) {
-  Rules& rules = options->rules;
-  std::vector<std::string> models;
-  for (const lin::Model& model : lin::Models()) models.emplace_back(model.name);
-  lin.add_option(
-         "--model", rules.model,
-         "the data type to check against; inferred from the file by default")
-      ->check(CLI::IsMember(models));
-  lin.add_option(
-      "--initial", rules.initial,
-      "initial value of registers, in the file's notation (default: nil)");
-  lin.add_flag(
-      "--nil-says-nothing", rules.nil_says_nothing,
-      "treat a read of nil as a read with an unknown result, as Knossos does");
-  lin.add_flag("--failed-cas-differs", rules.failed_cas_differs,
-               "treat a failed compare-and-set as proof that the value "
-               "differed; by default it is ignored");
-  CLI::Option* const keyed = lin.add_flag_callback(
-      "--independent", [options] { options->rules.independent = true; },
-      "treat values as [key value] pairs, as in jepsen.independent; inferred "
-      "from the file by default");
-  lin.add_flag_callback(
-         "--no-independent", [options] { options->rules.independent = false; },
-         "treat each pair as one value")
-      ->excludes(keyed);
-  lin.add_flag("--by-time", rules.by_time,
-               "order events by timestamp instead of by line");
-  lin.add_option(
-         "--fields", options->fields,
-         "map fields to the names in the file, such as process=who,value=val")
-      ->delimiter(',')
-      ->check([](const std::string& field) {
-        return WrongNames({field}, kFields);
-      });
-  lin.add_flag("--join", options->join,
-               "merge all files into one history, by timestamp");
+void AddBudgetOptions(CLI::App& lin, Options& options) {
+  lin.add_option("--budget", options.steps,
+                 "maximum number of states to search per history")
+      ->capture_default_str()
+      ->transform(Count());
+  lin.add_option("--memory", options.bytes,
+                 "memory limit of the search, such as 500M or 4G")
+      ->default_str("1G")
+      ->transform(Size());
+  lin.add_option("--max-memory", options.process_bytes,
+                 "memory limit of the process (default: the available memory)")
+      ->transform(Size());
+  lin.add_option("--for", options.seconds,
+                 "time limit of the command, such as 30s or 10m; progress goes "
+                 "to standard error")
+      ->transform(Time());
 }
 
 }  // namespace
@@ -238,10 +205,12 @@ void AddLinCommand(CLI::App& app, int& exit_code) {
   CLI::App* lin = app.add_subcommand(
       "lin", "check histories of any system for linearizability");
   lin->add_option("files", options->files,
-                  "history files, - for standard input, or a report directory "
-                  "of etcd's robustness tests")
+                  "history files, - for standard input, or the directory of a "
+                  "Jepsen run or of a report of etcd's robustness tests")
       ->required();
-  AddRules(*lin, options);
+  AddRuleOptions(*lin, options->rules);
+  lin->add_flag("--join", options->join,
+                "merge all files into one history, by timestamp");
   lin->add_option(
       "--html", options->html,
       "write an interactive timeline of one history to this HTML file");
@@ -253,26 +222,13 @@ void AddLinCommand(CLI::App& app, int& exit_code) {
   lin->add_flag(
       "--order", options->order,
       "with --json: include the linearizations (of a prefix, if undecided)");
-  lin->add_option("--budget", options->steps,
-                  "maximum number of states to search per history")
-      ->capture_default_str()
-      ->transform(Count());
-  lin->add_option("--memory", options->bytes,
-                  "memory limit of the search, such as 500M or 4G")
-      ->default_str("1G")
-      ->transform(Size());
+  AddBudgetOptions(*lin, *options);
   lin->footer(
       "Input formats: docs/history-formats.md.\n"
       "Exit codes: 0 linearizable, 1 not linearizable, 2 bad usage or input, 3 "
       "undecided (a limit was reached, or there is nothing to check). With "
       "several histories, 2 takes precedence over 1, and 1 over 3.");
-  lin->callback([options, &exit_code] {
-    for (const std::string& field : options->fields) {
-      const size_t equals = field.find('=');
-      options->rules.fields[field.substr(0, equals)] = field.substr(equals + 1);
-    }
-    exit_code = Command(*options).Run();
-  });
+  lin->callback([options, &exit_code] { exit_code = Command(*options).Run(); });
 }
 
 }  // namespace harness

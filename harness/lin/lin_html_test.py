@@ -125,9 +125,73 @@ class LinHtmlTest(unittest.TestCase):
         """The middle of an operation in the picture."""
         return self.browser.execute_script("""
             const op = ops[arguments[0]];
-            const end = op[2] === null ? op[1] : op[2];
-            return [(xOf(op[1]) + xOf(end)) / 2 + 1,
-                    yOf(op[0]) + each / 2];""", operation)
+            return [(xOf(op.left) + xOf(op.right)) / 2,
+                    yOf(op.track) + each / 2];""", operation)
+
+    def show_all_operations(self):
+        self.browser.execute_script("""
+            document.getElementById('only').checked = false;
+            showSelection();
+            toAll();""")
+        self.settle()
+
+    def write_keys(self):
+        """Three keys, of which `b` fails, with times that differ a lot."""
+        history = pathlib.Path(self.scratch, "keys.csv")
+        rows = ["client,op,key,value,start,end"]
+        for i, key in enumerate("abc" * 8):
+            start = 1_700_000_000_000_000_000 + 4 ** i
+            rows.append(f"{11 - i % 12},put,{key},{123456789 + i},{start},"
+                        f"{start + 1}")
+        rows.append(f"3,get,b,123456790,{start + 5},{start + 6}")
+        history.write_text("\n".join(rows) + "\n")
+        return self.page_of(history, 1)
+
+    def test_every_bar_in_view_has_its_whole_label(self):
+        for page in (self.short, self.long, self.write_keys()):
+            self.open(page)
+            for _ in range(2):
+                self.settle()
+                bars = self.browser.execute_script("""
+                    return drawnBars
+                        .filter(({op}) => op.left >= from && op.right <= to)
+                        .map(({op, label}) => [op.words, label]);""")
+                self.assertGreaterEqual(len(bars), 2)
+                for words, label in bars:
+                    self.assertEqual(label, words)
+                self.browser.execute_script(
+                    "byId('only').checked = false; showSelection();")
+
+    def test_one_key_is_shown_at_a_time_and_a_failing_one_first(self):
+        from selenium.webdriver.common.by import By
+        from selenium.webdriver.support.select import Select
+        self.open(self.write_keys())
+        keys = Select(self.browser.find_element(By.ID, "key"))
+        self.assertEqual(
+            [option.text for option in keys.options],
+            ["b: not linearizable", "a: linearizable", "c: linearizable"])
+        self.assertIn("on key 'b'", self.text("#explanation"))
+        keys.select_by_index(2)
+        self.settle()
+        self.assertEqual(
+            self.browser.execute_script("return ops.map((op) => op.id)"),
+            list(range(2, 24, 3)))
+        self.assertEqual(self.painted("bad"), 0)
+        self.assertEqual(self.browser.execute_script("return tracks"),
+                         [f"process {number}" for number in (0, 3, 6, 9)])
+
+    def test_the_linearization_runs_through_the_bars_from_left_to_right(self):
+        self.open(self.page_of(SHORT.with_name("repeated-ok.jsonl"), 0))
+        self.assertIn("the linearization", self.text("#legend"))
+        self.assertGreater(self.painted("ink"), 100)
+        points = self.browser.execute_script("""
+            return layout.orders[0].map((op) =>
+                [op.left, op.point, op.returned === null ? 1e9 : op.right]);""")
+        self.assertGreater(len(points), 10)
+        for left, point, right in points:
+            self.assertTrue(left < point < right)
+        places = [point for _, point, _ in points]
+        self.assertEqual(places, sorted(set(places)))
 
     def test_a_conflict_is_named_and_in_sight(self):
         self.open(self.short)
@@ -152,15 +216,15 @@ class LinHtmlTest(unittest.TestCase):
         self.open(self.short)
         labels = self.browser.execute_script("""
             return Array.from({length: 200},
-                              (_, width) => labelFor('read 15', null, width));
+                              (_, width) => labelFor('read 15', width));
             """)
         self.assertEqual(set(labels), {"", "r 15", "read 15"})
 
     def test_processes_are_sorted(self):
         self.open(self.short)
+        self.show_all_operations()
         self.assertEqual(
-            self.browser.execute_script(
-                "return rows.map((_, row) => lanes[rows.indexOf(row)])"),
+            self.browser.execute_script("return tracks"),
             [f"process {number}" for number in range(8)])
 
     def test_c_goes_back_to_the_conflict(self):
@@ -193,8 +257,7 @@ class LinHtmlTest(unittest.TestCase):
 
     def test_pointing_at_an_operation_tells_all(self):
         self.open(self.short)
-        self.press("0")
-        self.settle()
+        self.show_all_operations()
         self.move_to(*self.place_of(2))
         hint = self.text("#hint")
         self.assertTrue(hint.startswith("#2 process "), hint)
@@ -202,12 +265,13 @@ class LinHtmlTest(unittest.TestCase):
 
     def test_what_never_returned_is_open_to_the_right(self):
         self.open(self.long)
-        self.browser.execute_script("show(ops[998][1] - 20, ops[998][1] + 80)")
+        self.browser.execute_script(
+            "show(ops[998].left - 20, ops[998].left + fullSpan())")
         self.settle()
         self.assertGreater(self.painted("unknown"), 50)
         # Its line is under the pointer where nothing else is.
         x, y = self.place_of(998)
-        self.move_to(x + 20, y)
+        self.move_to(x + 120, y)
         self.assertIn("outcome unknown", self.text("#hint"))
 
     def test_20000_operations_can_be_read_and_seen_as_a_whole(self):
@@ -292,6 +356,7 @@ class LinHtmlTest(unittest.TestCase):
             "return document.getElementById('lanes').clientHeight -"
             " (TOP + rowCount * each)"), 10)
         from selenium.webdriver.common.by import By
+        self.show_all_operations()
         self.browser.find_element(By.ID, "to-all").click()
         self.settle()
         self.assertGreater(self.painted("ok"), 300)

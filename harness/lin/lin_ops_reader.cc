@@ -49,6 +49,9 @@ raft::Result<void> LinOpsReader::ReadHeader(const Record& header) {
   for (const auto& [name, datum] : header.fields) {
     if (name == "model") model = datum.Word();
     if (name == "init" && !datum.is_nil()) initial = datum.In(log_.values);
+    if (name != "format" && name != "model" && name != "init" && name != "n") {
+      log_.ListUnused(name);
+    }
     if (name != "n" || datum.is_nil()) continue;
     if (!IsInteger(datum) || datum.value < 0) {
       return BadField("n", "a number of operations");
@@ -68,7 +71,7 @@ raft::Result<void> LinOpsReader::ReadHeader(const Record& header) {
 raft::Result<void> LinOpsReader::ReadField(std::string_view name,
                                            const Datum& datum, Call& call) {
   const auto time = [&](lin::Time& field) -> raft::Result<void> {
-    const auto read = ReadTime(datum, log_);
+    const auto read = ReadTime(datum, log_, call);
     if (!read) return BadField(name, "a time between -2^62 and 2^62");
     field = *read;
     return {};
@@ -105,18 +108,9 @@ raft::Result<void> LinOpsReader::ReadField(std::string_view name,
     }
     if (!joined_) call.id = static_cast<uint32_t>(datum.value);
   } else {
-    NoteUnused(name);
+    unread_.fields.push_back({name, datum});
   }
   return {};
-}
-
-void LinOpsReader::NoteUnused(std::string_view name) {
-  constexpr size_t kMost = 100;
-  std::vector<std::string>& known = log_.unused_fields;
-  if (known.size() < kMost &&
-      std::find(known.begin(), known.end(), name) == known.end()) {
-    known.emplace_back(name);
-  }
 }
 
 raft::Result<void> LinOpsReader::Add(const Record& record) {
@@ -128,6 +122,8 @@ raft::Result<void> LinOpsReader::Add(const Record& record) {
   call.id = static_cast<uint32_t>(joined_ ? log_.calls.size() : count_);
   ++count_;
   bool ended = false;
+  unread_.fields.clear();
+  unread_.line = record.line;
   for (const auto& [name, datum] : record.fields) {
     if (auto read = ReadField(name, datum, call); !read) return read;
     ended |= name == "s";
@@ -155,11 +151,17 @@ raft::Result<void> LinOpsReader::Add(const Record& record) {
   } else if (call.returned_at < call.called_at) {
     return Bad(
         fmt::format("the return time {} is earlier than the call time {}",
-                    call.returned_at, call.called_at));
+                    log_.positions.times.Text(call.returned_at),
+                    log_.positions.times.Text(call.called_at)));
   }
   call.line = static_cast<uint32_t>(record.line);
   call.file = static_cast<uint16_t>(log_.files.size() - 1);
+  call.has_output = call.result != lin::kUnseen;
   log_.calls.Add(call);
+  if (unread_.fields.empty()) return {};
+  if (auto loaded = others_.Load(unread_); !loaded) return loaded;
+  for (FieldSlot& slot : others_.slots()) slot.role = Role::kNone;
+  others_.Close(&call, /*is_response=*/true);
   return {};
 }
 

@@ -4,13 +4,16 @@
 
 #include "harness/lin/calls.h"
 #include "harness/lin/record.h"
+#include "harness/lin/record_fields.h"
+#include "harness/lin/rules.h"
 
 namespace harness {
 
 class LinOpsReader {
  public:
   // `joined`: there are other files, whose ids may be the same.
-  LinOpsReader(CallLog& log, bool joined) : log_(log), joined_(joined) {}
+  LinOpsReader(CallLog& log, const Rules& rules, bool joined)
+      : log_(log), others_(log, rules), joined_(joined) {}
 
   // Whether a record is an operation, where the header is missing.
   static bool Knows(const Record& record);
@@ -24,9 +27,10 @@ class LinOpsReader {
  private:
   raft::Result<void> ReadField(std::string_view name, const Datum& datum,
                                Call& call);
-  void NoteUnused(std::string_view name);
 
   CallLog& log_;
+  Record unread_;  // The fields of this record that the format does not have.
+  RecordFields others_;
   const bool joined_;
   uint64_t promised_ = 0;
   bool promises_ = false;

@@ -8,7 +8,8 @@ namespace harness {
 
 class LineCounter {
  public:
-  explicit LineCounter(const char* begin) : begin_(begin), counted_(begin) {}
+  LineCounter(const char* begin, size_t line)
+      : begin_(begin), counted_(begin), line_(line) {}
 
   // REQUIRES: `place` is not before the one asked for last.
   size_t At(const char* place) {
@@ -46,9 +47,9 @@ class LineCounter {
     return place - line;
   }
 
-  const char* const begin_;
+  const char* begin_;
   const char* counted_;
-  size_t line_ = 1;
+  size_t line_;
 };
 
 }  // namespace harness

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/lin/calls.h"
+#include "harness/lin/positions.h"
 #include "invariants/linearizability/history.h"
 
 namespace harness {
@@ -17,6 +18,13 @@ struct Loaded {
   lin::Value initial = lin::kNil;
   // Whether a read gave nil, which was taken for a value.
   bool saw_nil = false;
+  Positions positions;
+  WatchedWrites watched;
+  // These four are those of the CallLog.
+  Notation notation = Notation::kJson;
+  bool times_contradict_lines = false;
+  bool checks_results = false;
+  bool guessed_counts = false;
   LeftOut left_out;
   std::vector<std::string> unused_fields;  // Names that nobody asked for.
   std::vector<std::string> notes;          // For people, about how it was read.

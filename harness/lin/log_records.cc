@@ -65,8 +65,15 @@ std::optional<Parts> TakeApart(std::string_view line) {
 raft::Result<bool> LogRecords::Next(Record& record) {
   record.fields.clear();
   std::optional<Parts> parts;
+  const auto remember = [&](const char* place, size_t line) {
+    SetRestart(place, line);
+    passed_over_before_ = passed_over_;
+    logged_before_ = logged_;
+  };
+  remember(lines_.place(), lines_.number() + 1);
   while (!parts) {
     if (!lines_.Next()) return false;
+    remember(lines_.line().data(), lines_.number());
     parts = TakeApart(lines_.line());
     // An analysis at the end of a log quotes operations, without a logger.
     if (parts && logged_ && !parts->logged) parts.reset();
@@ -74,14 +81,13 @@ raft::Result<bool> LogRecords::Next(Record& record) {
   }
   logged_ = parts->logged;
   record.line = lines_.number();
-  place_ = lines_.line().data();
   EdnParser process(parts->process, values_);
   const auto who = process.Read();
   if (!who) return std::unexpected(who.error());
   record.fields.push_back({"process", *who});
   record.fields.push_back(
       {"type", {Datum::Kind::kWord, lin::kNil, parts->type}});
-  EdnParser rest(parts->rest, values_);
+  EdnParser rest(parts->rest, values_, depth_max_);
   for (const std::string_view name : {"f", "value"}) {
     const auto more = rest.Blanks();
     if (more && !*more) break;
@@ -103,6 +109,12 @@ raft::Result<bool> LogRecords::Next(Record& record) {
   }
   if (record.fields.size() == 2) return Bad("an operation needs a function");
   return true;
+}
+
+void LogRecords::Resume(std::string_view text) {
+  lines_ = Lines(text, restart_line());
+  passed_over_ = passed_over_before_;
+  logged_ = logged_before_;
 }
 
 bool LooksLikeALog(std::string_view text) {

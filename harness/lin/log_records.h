@@ -18,21 +18,25 @@ namespace harness {
 class LogRecords : public Records {
  public:
   // Both must outlive it.
-  LogRecords(std::string_view text, lin::Values& values)
-      : lines_(text), place_(text.data()), values_(values) {}
+  LogRecords(std::string_view text, lin::Values& values, int depth_max)
+      : lines_(text), values_(values), depth_max_(depth_max) {}
 
   // The fields are named process, type, f and value.
   raft::Result<bool> Next(Record& record) override;
   size_t line() const override { return lines_.number(); }
-  const char* place() const override { return place_; }
+  const char* place() const override { return lines_.place(); }
   size_t passed_over() const override { return passed_over_; }
+  void Resume(std::string_view text) override;
 
  private:
   Lines lines_;
-  const char* place_;
   size_t passed_over_ = 0;
   bool logged_ = false;  // Operations have come behind a logger.
+  // Both of these at restart().
+  size_t passed_over_before_ = 0;
+  bool logged_before_ = false;
   lin::Values& values_;
+  const int depth_max_;
 };
 
 // Whether there is a line of an operation, or of a log that may have some.

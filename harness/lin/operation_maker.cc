@@ -6,7 +6,6 @@
 
 #include "harness/lin/choose_model.h"
 #include "harness/lin/collections.h"
-#include "harness/lin/deeds.h"
 #include "harness/lin/record.h"
 #include "harness/lin/shape.h"
 
@@ -18,6 +17,9 @@ using lin::kNil;
 using lin::kUnseen;
 using lin::Status;
 using lin::Verb;
+
+constexpr std::string_view kNoValue =
+    "the operation has no value; name its field with --fields value=NAME";
 
 bool IsSaid(lin::Value value) { return value != kUnseen && value != kNil; }
 
@@ -32,19 +34,13 @@ bool IsYes(const lin::Values& values, lin::Value value) {
 
 // Texts of a table that are numbers.
 lin::Value OperationMaker::Number(lin::Value value) {
-  if (log_.notation != Notation::kTexts || !log_.values.IsText(value)) {
-    return value;
-  }
-  const std::string_view text = log_.values.NameOf(value);
-  const size_t sign = text.starts_with('-') ? 1 : 0;
-  if (text.size() == sign ||
-      text.find_first_not_of("0123456789", sign) != std::string_view::npos) {
-    return value;
-  }
-  return IntegerOf(log_.values, text);
+  const bool converts =
+      log_.notation == Notation::kTexts || model_.name == "extended-kv";
+  return converts ? NumberInText(log_.values, value) : value;
 }
 
 lin::Value OperationMaker::Held(lin::Value value) {
+  if (initial_.IsAbsent(value)) value = kNil;
   if (counts_) value = Number(value);
   if (model_.kind != Kind::kList) return initial_.In(value);
   if (value == log_.values.EmptyList()) return kNil;
@@ -85,7 +81,9 @@ Call OperationMaker::WithoutBlanks(Verb verb, Call call) const {
                      verb == Verb::kCompareAndSet || verb == Verb::kEnqueue ||
                      verb == Verb::kAdd || verb == Verb::kRemove ||
                      verb == Verb::kContains;
-  if (call.argument == empty_ && (!holds || counts_)) call.argument = kUnseen;
+  const bool is_text = verb == Verb::kWrite || verb == Verb::kCompareAndSet;
+  if (call.argument == empty_ && (!holds || (counts_ && !is_text)))
+    call.argument = kUnseen;
   if (call.result == empty_ && verb != Verb::kRead && verb != Verb::kDequeue) {
     call.result = kUnseen;
   }
@@ -94,7 +92,8 @@ Call OperationMaker::WithoutBlanks(Verb verb, Call call) const {
 
 raft::Result<void> OperationMaker::Make(Function function, const Call& told,
                                         std::vector<lin::Operation>& made) {
-  const Verb verb = VerbIn(model_, function);
+  const Verb verb =
+      told.expects_version ? Verb::kCompareAndSet : VerbIn(model_, function);
   if (!model_.Knows(verb) && !joins_) {
     return Bad(fmt::format("the {} model does not support '{}'", model_.name,
                            log_.functions[told.function]));
@@ -140,7 +139,8 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeOne(
     case Verb::kRead:
       return MakeRead(call, operation);
     case Verb::kCompareAndSet:
-      return MakeSwap(call, operation);
+      return model_.name == "versioned-kv" ? MakeVersionedPut(call, operation)
+                                           : MakeSwap(call, operation);
     case Verb::kDequeue:
       return MakeDequeue(call, operation);
     case Verb::kContains:
@@ -187,7 +187,10 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeRead(
   lin::Value seen = call.result;
   if (operation.status != Status::kOk || seen == kUnseen) return Fate::kSilent;
   lin::Value version = kUnseen;
-  if (is_versioned_) {
+  if (model_.name == "versioned-kv" && log_.format != kLinOps) {
+    // Go prints an unset version as 0.
+    if (call.second != 0) version = call.second;
+  } else if (is_versioned_) {
     const auto pair = Versioned(seen);
     if (!pair) return Bad("the result is not a [version value] pair");
     std::tie(version, seen) = *pair;
@@ -206,6 +209,8 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeRead(
   if (is_versioned_) {
     seen = log_.values.Append(log_.values.Append(kNil, version), seen);
   }
+  // A counter may be read as 0 before its first update.
+  if (counts_ && model_.name == "extended-kv") operation.expected = 0;
   operation.result = seen;
   return Fate::kKept;
 }
@@ -230,8 +235,13 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeSwap(
   if (told == kUnseen || operation.status == Status::kUnknown) {
     return Fate::kKept;
   }
-  if (!log_.echoes) {
+  if (!log_.echoes || call.tells_previous) {
     operation.result = Before(told);
+    // The value before it may be all that shows a failure.
+    if (call.tells_previous && !call.is_confirmed &&
+        operation.result != operation.expected) {
+      operation.status = Status::kFailed;
+    }
     return Fate::kKept;
   }
   if (operation.status != Status::kOk) return Fate::kKept;
@@ -255,15 +265,18 @@ raft::Result<lin::Value> OperationMaker::Repeated(lin::Value asked,
                                                   lin::Value told) const {
   if (!IsSaid(told) || told == asked || IsYes(log_.values, told)) return asked;
   if (!IsSaid(asked) || asked == blank_) return told;
-  return Bad(fmt::format("the response has the value {}, but the call has {}",
-                         log_.values.Text(told), log_.values.Text(asked)));
+  return Bad(
+      fmt::format("the response has the value {}, but the call has {}; "
+                  "if that is a result, see --results",
+                  log_.values.Text(told), log_.values.Text(asked)));
 }
 
 lin::Value OperationMaker::Before(lin::Value told) {
   if (is_versioned_) return IsSaid(told) ? Number(told) : kUnseen;
   if (model_.kind == Kind::kSet) return told == kNil ? kUnseen : Bit(told);
   const bool sees = model_.kind == Kind::kRegister ||
-                    model_.kind == Kind::kList || model_.name == "counter";
+                    model_.kind == Kind::kList || model_.name == "counter" ||
+                    model_.name == "extended-kv";
   return sees || told != kNil ? Held(told) : kUnseen;
 }
 
@@ -279,7 +292,9 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
       std::tie(operation.result, told) = *after;
     }
   }
-  if (!log_.echoes && told != kUnseen) operation.result = Before(told);
+  const bool echoes =
+      log_.echoes && !call.tells_previous && !call.tells_version;
+  if (!echoes && told != kUnseen) operation.result = Before(told);
   const Verb verb = operation.verb;
   if (verb == Verb::kAcquire || verb == Verb::kRelease) {
     if (model_.name == "mutex") {
@@ -294,6 +309,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
   }
   if (verb == Verb::kDelete) {
     if (IsSaid(asked)) return Bad("a delete takes no value");
+    if (call.tells_existence) operation.expected = call.second;
     // Nothing is there afterwards, which may not be how it was at first.
     if (initial_.is_set()) {
       operation.verb = Verb::kWrite;
@@ -304,14 +320,13 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
   const bool counts =
       function == Function::kIncrement || function == Function::kDecrement;
   if (counts) {
-    // What it returns may be the count before it, or after it.
     if (!IsSaid(asked)) asked = 1;
-  } else if (log_.echoes) {
+  } else if (echoes) {
     const auto repeated = Repeated(asked, told);
     if (!repeated) return std::unexpected(repeated.error());
     asked = *repeated;
   }
-  if (asked == kUnseen) return Bad("the operation has no value");
+  if (asked == kUnseen) return Bad(std::string(kNoValue));
   if (counts_) asked = Number(asked);
   if (function == Function::kDecrement && lin::Values::IsInteger(asked)) {
     asked = -asked;
@@ -327,69 +342,6 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
     operation.argument = asked;
   }
   return Fate::kKept;
-}
-
-raft::Result<OperationMaker::Fate> OperationMaker::MakeTransaction(
-    Function function, const Call& call, lin::Operation& operation) {
-  operation.verb = Verb::kTransaction;
-  if (model_.name == "etcd") {
-    operation.argument = call.argument;
-    operation.result = call.result;
-    const bool says =
-        call.result != kUnseen || !model_.is_pure(operation, log_.values);
-    return says ? Fate::kKept : Fate::kSilent;
-  }
-  std::vector<lin::Deed> deeds;
-  if (auto read = ReadDeeds(log_, function, call, deeds); !read) {
-    return std::unexpected(read.error());
-  }
-  bool says = false;
-  for (lin::Deed& deed : deeds) {
-    const bool reads = deed.what == lin::Deed::What::kRead;
-    if (reads && deed.value == kNil && rules_.nil_says_nothing) {
-      deed.value = kUnseen;
-    }
-    saw_nil_ |= reads && deed.value == kNil;
-    if (deed.value != kUnseen && deed.what != lin::Deed::What::kAppend) {
-      const bool is_empty = appends_ && deed.value == log_.values.EmptyList();
-      deed.value = is_empty ? kNil : initial_.In(deed.value);
-    }
-    says |= !reads || deed.value != kUnseen;
-  }
-  if (!says) return Fate::kSilent;
-  operation.argument = lin::PutTransaction(log_.values, deeds);
-  return Fate::kKept;
-}
-
-// A dequeue for each element, as model.h puts them.
-raft::Result<void> OperationMaker::MakeDrain(
-    const Call& call, std::vector<lin::Operation>& made) {
-  lin::Operation dequeue;
-  dequeue.process = call.process;
-  dequeue.verb = Verb::kDequeue;
-  dequeue.argument = drains_++;
-  dequeue.called_at = call.called_at;
-  dequeue.expected = 0;
-  dequeue.status = Status::kUnknown;
-  if (call.ended != Ended::kOk) {
-    made.push_back(dequeue);  // The caller knows how many it may have been.
-    return {};
-  }
-  const lin::Value told = Elements(call.result == kUnseen ? kNil : call.result);
-  if (told != kNil && !lin::Values::IsList(told)) {
-    return Bad("the result of a drain must be a list");
-  }
-  if (told == kNil) ++log_.left_out.silent;
-  dequeue.status = Status::kOk;
-  dequeue.returned_at = call.returned_at;
-  for (const lin::Value element : log_.values.Elements(told)) {
-    dequeue.result = element;
-    const std::string_view wrong = model_.wrong(dequeue, log_.values);
-    if (!wrong.empty()) return Bad(std::string(wrong));
-    made.push_back(dequeue);
-    ++dequeue.expected;
-  }
-  return {};
 }
 
 }  // namespace harness

@@ -34,8 +34,9 @@ class OperationMaker {
         empty_(log.format == kLinOps ? lin::kUnseen : log.values.Name("")),
         blank_(log.empty_text_is_initial ? log.values.Name("") : lin::kUnseen),
         counts_(model.name == "counter" ||
+                (model.name == "extended-kv" && HasAdds(log)) ||
                 model.kind == lin::Kind::kPriorityQueue),
-        is_versioned_(model.name == "versioned-register"),
+        is_versioned_(model.name.starts_with("versioned-")),
         joins_(model.Knows(lin::Verb::kTransaction)) {}
 
   // What a call is: nothing, one operation, or, for a drain, many. Its key is
@@ -49,11 +50,14 @@ class OperationMaker {
  private:
   enum class Fate : unsigned char { kKept, kFailed, kSilent };
 
+  static bool HasAdds(const CallLog& log);
   Call WithoutBlanks(lin::Verb verb, Call call) const;
   raft::Result<Fate> MakeOne(Function function, const Call& call,
                              lin::Operation& operation);
   raft::Result<Fate> MakeRead(const Call& call, lin::Operation& operation);
   raft::Result<Fate> MakeSwap(const Call& call, lin::Operation& operation);
+  raft::Result<Fate> MakeVersionedPut(const Call& call,
+                                      lin::Operation& operation);
   raft::Result<Fate> MakeContains(const Call& call, lin::Operation& operation);
   raft::Result<Fate> MakeDequeue(const Call& call, lin::Operation& operation);
   raft::Result<Fate> MakeMutation(Function function, const Call& call,

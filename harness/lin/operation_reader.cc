@@ -1,259 +1,144 @@
 #include "harness/lin/operation_reader.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include <algorithm>
-#include <array>
-#include <initializer_list>
+#include <string_view>
+#include <vector>
 
+#include "harness/lin/outcomes.h"
 #include "harness/lin/read_time.h"
+#include "harness/lin/time_reader.h"
+#include "harness/lin/unicode.h"
 
 namespace harness {
-namespace {
 
-// Whether what a field holds may be all that was asked for, and not a value.
-bool IsInput(std::string_view name) {
-  const Role role = RoleOf(name);
-  return role == Role::kValue && name != "value" && name != "Value" &&
-         name != "val" && name != "v";
+// Whoever never heard of an end often gives the latest time that there is, or
+// Go's zero time.
+bool OperationReader::MeansNever(const Datum& time) const {
+  if (IsNullWord(time)) return true;
+  const bool is_literal = lin::Values::IsName(time.value);
+  const std::string_view text =
+      is_literal ? log_.values.NameOf(time.value) : time.text;
+  return text == "9223372036854775807" || text == "18446744073709551615" ||
+         text == "inf" || text == "Infinity" || text == "##Inf" ||
+         text.starts_with("0001-01-01");
 }
 
-// Porcupine's own examples number their functions so.
-std::string_view NumberedFunction(lin::Value number) {
-  constexpr auto kNames =
-      std::to_array<std::string_view>({"get", "put", "append"});
-  return number >= 0 && number < 3 ? kNames[static_cast<size_t>(number)] : "";
+// `ret` beside `call`, and `response` beside `invoke`, is a time unless the
+// record has another.
+FieldSlot* OperationReader::FindReturnTime(const FieldSlot& called) {
+  if (FieldSlot* const returned = fields_.Peek(Role::kReturned)) {
+    has_return_field_ = true;
+    return returned;
+  }
+  if (has_return_field_) return nullptr;
+  FieldSlot* const found =
+      fields_.Peek(Role::kOutput, [&](const FieldSlot& slot) {
+        if (inferred_return_ != nullptr) return slot.use == inferred_return_;
+        const std::string name = Folded(slot.use->name);
+        const std::string call = Folded(called.use->name);
+        const bool is_paired =
+            (call == "call" && name == "ret") ||
+            (call.starts_with("inv") &&
+             (name.starts_with("resp") || name == "ret" || name == "res"));
+        if (!is_paired || slot.side != FieldSide::kTop) return false;
+        return MeansNever(slot.datum) ||
+               TimeReader().Read(slot.datum, log_.values).has_value();
+      });
+  if (found != nullptr && inferred_return_ == nullptr) {
+    inferred_return_ = found->use;
+    log_.Note(fmt::format("the field '{}' is treated as the return time",
+                          found->use->name));
+  }
+  return found;
 }
 
-}  // namespace
-
-raft::Result<void> OperationReader::Say(Role role, const Datum& datum,
-                                        bool of_output, Said& said) {
-  const auto value = [&] { return datum.In(log_.values); };
-  switch (role) {
-    case Role::kProcess:
-      if (!of_output) said.call.process = value();
-      break;
-    case Role::kType:
-      said.type = datum;
-      said.has_type = !IsNo(datum, log_.values);
-      break;
-    case Role::kFunction:
-      said.function = datum;
-      said.has_function = true;
-      break;
-    case Role::kKey:
-      if (!of_output) said.call.key = value();
-      break;
-    case Role::kValue:
-      (of_output ? said.call.result : said.call.argument) = value();
-      said.has_output |= of_output;
-      break;
-    case Role::kOutput:
-      said.call.result = value();
-      said.has_output = true;
-      break;
-    case Role::kExpected:
-      if (!of_output) said.expected = value();
-      break;
-    case Role::kNew:
-      if (!of_output) said.fresh = value();
-      break;
-    case Role::kExists:
-      said.absent = !IsBlank(datum) && IsNo(datum, log_.values);
-      said.answered |= !IsNo(datum, log_.values);
-      break;
-    case Role::kDone:
-      if (!IsBlank(datum)) said.done = !IsNo(datum, log_.values);
-      break;
-    case Role::kUnknown:
-      said.unknown |= !IsNo(datum, log_.values);
-      said.answered |= !IsBlank(datum);
-      break;
-    case Role::kError:
-      if (datum.text == "ErrNoKey") {
-        said.no_key = true;
-      } else {
-        said.unknown |= IsAnError(datum, log_.values);
-      }
-      break;
-    case Role::kCalled:
-    case Role::kReturned:
-      return of_output ? raft::Result<void>() : SayTime(role, datum, said.call);
-    default:
-      break;
+raft::Result<void> OperationReader::ReadTimes(Call& call) {
+  FieldSlot* const called = fields_.Peek(Role::kCalled);
+  if (called == nullptr) return Bad("the operation has no call time");
+  FieldSlot* const returned = FindReturnTime(*called);
+  if (has_return_field_ && inferred_return_ != nullptr) {
+    return Bad(fmt::format(
+        "'{0}' is the return time of earlier records, but this one has "
+        "another; pass --fields output={0} if it is a result",
+        inferred_return_->name));
   }
-  return {};
-}
-
-raft::Result<void> OperationReader::SayTime(Role role, const Datum& datum,
-                                            Call& call) {
-  const bool returned = role == Role::kReturned;
-  if (returned && IsBlank(datum)) return {};
-  // Whoever never heard of an end often says that it was at the latest time
-  // that there is.
-  constexpr std::string_view kLatest = "9223372036854775807";
-  const bool is_literal =
-      datum.kind == Datum::Kind::kValue && lin::Values::IsName(datum.value);
-  if (returned &&
-      (datum.text == kLatest ||
-       (is_literal && log_.values.NameOf(datum.value) == kLatest))) {
-    return {};
-  }
-  const auto time = ReadTime(datum, log_);
-  if (!time) {
-    return Bad(fmt::format("invalid {} time: {}", returned ? "return" : "call",
-                           log_.values.Text(datum.In(log_.values))));
-  }
-  (returned ? call.returned_at : call.called_at) = *time;
-  return {};
-}
-
-raft::Result<bool> OperationReader::SayAll(const Datum& datum, bool of_output,
-                                           Said& said) {
-  if (datum.kind != Datum::Kind::kValue ||
-      log_.values.MarkOf(datum.value) != "{") {
-    return false;
-  }
-  constexpr size_t kPlaces = 100;  // Of other fields.
-  const std::vector<lin::Value> elements = log_.values.Elements(datum.value);
-  bool is_one_of_fields = elements.size() == 1;
-  for (size_t i = 1; i + 1 < elements.size(); i += 2) {
-    if (!lin::Values::IsName(elements[i])) continue;
-    std::string_view name = log_.values.NameOf(elements[i]);
-    if (name.starts_with(':')) name.remove_prefix(1);
-    const Role role = roles_.Of(kPlaces + i, name);
-    if (role == Role::kNone) continue;
-    is_one_of_fields = true;
-    Datum field = Datum::Of(elements[i + 1]);
-    if (log_.values.IsText(field.value)) {
-      field = {Datum::Kind::kText, lin::kNil, log_.values.NameOf(field.value)};
+  for (FieldSlot* const slot : {called, returned}) {
+    if (slot == nullptr) continue;
+    slot->is_read = true;
+    if (slot == returned && MeansNever(slot->datum)) continue;
+    const auto time = ReadTime(slot->datum, log_, call);
+    if (!time) {
+      return Bad(fmt::format(
+          "invalid {} time {}: {}", slot == called ? "call" : "return",
+          log_.values.Text(slot->datum.In(log_.values)), time.error().Text()));
     }
-    const auto read = Say(role, field, of_output, said);
-    if (!read) return std::unexpected(read.error());
+    (slot == called ? call.called_at : call.returned_at) = *time;
   }
-  return is_one_of_fields;
+  if (returned == nullptr) return {};
+  const std::string_view unit = called->use->meaning.unit;
+  const std::string_view other = returned->use->meaning.unit;
+  if (unit.empty() || other.empty() || unit == other) return {};
+  return Bad(fmt::format("'{}' and '{}' have different units",
+                         called->use->name, returned->use->name));
 }
 
 raft::Result<void> OperationReader::Add(const Record& record) {
-  Said said;
-  for (size_t i = 0; i < record.fields.size(); ++i) {
-    const Datum& datum = record.fields[i].datum;
-    const std::string_view name = record.fields[i].name;
-    const Role role = roles_.Of(i, name);
-    said.has_call |= role == Role::kCalled;
-    said.has_output |= role == Role::kOutput;
-    if (role == Role::kOutput || (role == Role::kValue && IsInput(name))) {
-      const auto all = SayAll(datum, role == Role::kOutput, said);
-      if (!all) return std::unexpected(all.error());
-      if (*all) continue;
-    }
-    if (auto read = Say(role, datum, false, said); !read) return read;
+  if (auto loaded = fields_.Load(record); !loaded) return loaded;
+  const bool has_function = fields_.Peek(Role::kFunction) != nullptr;
+  auto expanded =
+      fields_.Expand(has_function ? FieldSide::kTop : FieldSide::kRequest);
+  if (!expanded) return expanded;
+  Call call;
+  call.id = static_cast<uint32_t>(log_.calls.size());
+  call.line = static_cast<uint32_t>(record.line);
+  call.file = static_cast<uint16_t>(log_.files.size() - 1);
+  if (auto read = ReadTimes(call); !read) return read;
+  if (FieldSlot* const process = fields_.Peek(Role::kProcess)) {
+    call.process = fields_.Take(process);
   }
-  if (!said.has_call) return Bad("the operation has no call time");
-  said.call.id = static_cast<uint32_t>(log_.calls.size());
-  said.call.line = static_cast<uint32_t>(record.line);
-  said.call.file = static_cast<uint16_t>(log_.files.size() - 1);
-  if (auto put = PutTogether(said); !put) return put;
-  log_.calls.Add(said.call);
-  return {};
-}
-
-raft::Result<Function> OperationReader::FindCalled(Said& said) {
-  if (!said.has_function && said.has_type) {
-    said.function = said.type;
-    said.has_type = false;
-  } else if (!said.has_function) {
-    return Bad("the operation has no function name");
+  call.function = reader_.ReadFunction();
+  if (call.function == CallReader::kNoFunction) {
+    return Bad(
+        "the operation has no function name; name its field with --fields "
+        "f=NAME");
   }
-  std::string name(said.function.Word());
-  if (said.function.kind == Datum::Kind::kValue) {
-    name = NumberedFunction(said.function.value);
-    if (name == "append" && said.expected != lin::kUnseen) name = "cas";
+  if (!log_.meanings[call.function]) {
+    return Bad(UnknownFunctionText(log_.functions[call.function]));
   }
-  const auto function = FindFunction(name);
-  if (!function) {
-    return Bad(fmt::format("unknown function {}",
-                           log_.values.Text(said.function.In(log_.values))));
+  reader_.ReadRequest(call);
+  if (auto read = reader_.ReadResponse(std::nullopt, call); !read) return read;
+  if (call.returned_at == lin::kNever && call.ended != Ended::kFailed) {
+    call.ended = Ended::kUnknown;
   }
-  said.call.function = log_.FunctionOf(name);
-  return *function;
-}
-
-void OperationReader::PutValues(Function function, Said& said) {
-  Call& call = said.call;
-  if (Asks(function)) {
-    // Some have one column for what is written and what is read.
-    if (!said.has_output) call.result = call.argument;
-    if (function != Function::kContains) call.argument = lin::kUnseen;
-    if (said.absent || said.no_key) call.result = lin::kNil;
-    return;
-  }
-  if (function == Function::kTransaction) {
-    // The same; but some tell only how it went.
-    if (!said.has_output) call.result = call.argument;
-    if (!lin::Values::IsList(call.result)) call.result = lin::kUnseen;
-    return;
-  }
-  if (function == Function::kCompareAndSet) {
-    if (!said.done && IsFalse(call.result)) said.done = false;
-    if (said.expected != lin::kUnseen) {
-      call.second = said.fresh != lin::kUnseen ? said.fresh : call.argument;
-      call.argument = said.expected;
-    }
-  }
-  call.result = lin::kUnseen;
-}
-
-bool OperationReader::IsFalse(lin::Value value) const {
-  return lin::Values::IsName(value) &&
-         !TruthOf(log_.values.NameOf(value)).value_or(true);
-}
-
-raft::Result<Ended> OperationReader::FindEnd(Function function,
-                                             const Said& said) {
-  if (said.unknown || said.call.returned_at == lin::kNever ||
-      (said.no_key && !Asks(function))) {
-    return Ended::kUnknown;
-  }
-  const std::string_view type = said.has_type ? said.type.Word() : "ok";
-  const auto is = [&](std::initializer_list<std::string_view> names) {
-    return std::find(names.begin(), names.end(), type) != names.end();
-  };
-  const bool ok = is({"ok", "OK", "success", "done"});
-  const bool failed = is({"fail", "failed", "FAILED"});
-  if (is({"info", "unknown", "timeout", "error"})) return Ended::kUnknown;
-  if (!ok && !failed) {
-    return Bad(fmt::format("invalid status {}: expected ok, fail or unknown",
-                           log_.values.Text(said.type.In(log_.values))));
-  }
-  if (!said.done.value_or(true)) {
-    if (function == Function::kCompareAndSet) return Ended::kDiffered;
-    // Where all functions have one kind of output, the others leave it false.
-    if (!said.answered && !said.no_key) return Ended::kUnknown;
-  }
-  return ok ? Ended::kOk : Ended::kFailed;
-}
-
-raft::Result<void> OperationReader::PutTogether(Said& said) {
-  const auto function = FindCalled(said);
-  if (!function) return std::unexpected(function.error());
-  Call& call = said.call;
-  PutValues(*function, said);
-  const auto ended = FindEnd(*function, said);
-  if (!ended) return std::unexpected(ended.error());
-  call.ended = *ended;
   if (call.returned_at < call.called_at) {
     // What stands for a time that nobody knows.
-    if (call.ended == Ended::kUnknown && call.returned_at <= 0) {
-      call.returned_at = lin::kNever;
-      return {};
+    if (call.ended != Ended::kUnknown || call.returned_at > 0) {
+      const TimeReader& times = log_.positions.times;
+      return Bad(fmt::format(
+          "the return time {} is earlier than the call time {}",
+          times.Text(call.returned_at), times.Text(call.called_at)));
     }
-    return Bad(
-        fmt::format("the return time {} is earlier than the call time {}",
-                    call.returned_at, call.called_at));
+    call.returned_at = lin::kNever;
   }
+  fields_.Close(&call, /*is_response=*/true);
+  log_.calls.Add(call);
   return {};
+}
+
+raft::Result<void> OperationReader::Finish() const {
+  if (has_return_field_ || inferred_return_ != nullptr) return {};
+  std::vector<std::string> unused;
+  for (const FieldUse& use : log_.fields.uses()) {
+    if (use.is_unused) unused.push_back(Excerpt(use.name));
+  }
+  // Without a field that could be one, no operation has returned.
+  if (unused.empty() && log_.output_field == nullptr) return {};
+  return Bad(fmt::format(
+      "no operation has a return time; name its field with --fields "
+      "return=NAME{}{}",
+      unused.empty() ? "" : ". Unused fields: ", fmt::join(unused, ", ")));
 }
 
 }  // namespace harness

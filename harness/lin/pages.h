@@ -28,7 +28,8 @@ class Pages {
     return *this;
   }
   ~Pages() {
-    if (data_ != nullptr) munmap(data_, bytes_);
+    if (data_ == nullptr) return;
+    munmap(reinterpret_cast<char*>(data_) + given_back_, bytes_ - given_back_);
   }
 
   size_t size() const { return size_; }
@@ -43,7 +44,7 @@ class Pages {
   const T& operator[](size_t i) const { return data_[i]; }
 
   void Add(const T& element) {
-    if ((size_ + 1) * sizeof(T) > bytes_) Reserve(2 * size_ + 1);
+    if ((size_ + 1) * sizeof(T) > bytes_) Reserve(size_ + size_ / 16 + 1024);
     data_[size_++] = element;
   }
   // What is new has any value.
@@ -63,15 +64,14 @@ class Pages {
     data_ = static_cast<T*>(moved);
     bytes_ = bytes;
   }
-  // The first `count` elements are not looked at any more: they lose their
-  // values.
+  // The first `count` elements are not looked at any more: they are
+  // unmapped, and the array must not grow afterwards.
   void GiveBack(size_t count) {
     constexpr size_t kWorthIt = size_t{1} << 22;
     const size_t page = PageSize();
     const size_t end = count * sizeof(T) / page * page;
     if (end < given_back_ + kWorthIt) return;
-    madvise(reinterpret_cast<char*>(data_) + given_back_, end - given_back_,
-            MADV_DONTNEED);
+    munmap(reinterpret_cast<char*>(data_) + given_back_, end - given_back_);
     given_back_ = end;
   }
 

@@ -9,6 +9,7 @@
 
 #include "harness/lin/loaded.h"
 #include "harness/lin/rules.h"
+#include "harness/lin/source.h"
 
 namespace harness {
 
@@ -17,9 +18,11 @@ raft::Result<Loaded> ParseHistory(std::string_view path, std::string_view text,
                                   const Rules& rules = {});
 
 // The same of files, which together are one history: of several the times count
-// and not the lines. "-" is the standard input. A folder stands for the logs of
-// the clients in it, `client-*/operations.json`. kIo if one cannot be read.
+// and not the lines. "-" is the standard input. A folder is a report of etcd's
+// robustness tests, or a run of Jepsen. kIo if one cannot be read. With
+// `pipes`, a later call can read the same pipes again.
 raft::Result<Loaded> ReadHistory(std::span<const std::string> paths,
-                                 const Rules& rules = {});
+                                 const Rules& rules = {},
+                                 PipeCache* pipes = nullptr);
 
 }  // namespace harness

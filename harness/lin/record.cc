@@ -1,6 +1,9 @@
 #include "harness/lin/record.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <array>
 
 namespace harness {
 
@@ -14,19 +17,33 @@ std::optional<bool> TruthOf(std::string_view word) {
   return std::nullopt;
 }
 
-bool IsNo(const Datum& datum, const lin::Values& values) {
-  if (datum.kind != Datum::Kind::kValue) {
-    return datum.text.empty() || datum.text == "0" || datum.text == "nil" ||
-           !TruthOf(datum.text).value_or(true);
-  }
-  return datum.value == lin::kNil || datum.value == 0 ||
-         (lin::Values::IsName(datum.value) &&
-          values.NameOf(datum.value) == "false");
+Datum Datum::From(const lin::Values& values, lin::Value value) {
+  if (!lin::Values::IsName(value)) return Of(value);
+  const std::string_view name = values.NameOf(value);
+  if (values.IsText(value)) return {Kind::kText, lin::kNil, name};
+  return name.starts_with(':') ? Datum{Kind::kWord, lin::kNil, name}
+                               : Of(value);
 }
 
-bool IsAnError(const Datum& datum, const lin::Values& values) {
-  return !IsNo(datum, values) && datum.text != "OK" && datum.text != "Ok" &&
-         datum.text != "ok";
+raft::Result<void> NameVectorFields(const lin::Values& values,
+                                    lin::Value vector,
+                                    std::vector<Field>& fields) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"process", "type", "f", "value", "error"});
+  std::vector<lin::Value> elements;
+  if (lin::Values::IsList(vector)) elements = values.Elements(vector);
+  for (size_t i = 0; i < std::min(elements.size(), kNames.size()); ++i) {
+    fields.push_back({kNames[i], Datum::From(values, elements[i])});
+  }
+  const std::string_view type = fields.size() > 1 ? fields[1].datum.Word() : "";
+  const size_t size_max = type == "fail" || type == "info" ? 5 : 4;
+  if (elements.size() >= 3 && elements.size() <= size_max) return {};
+  return Bad("expected an event such as [process type function value]");
+}
+
+std::string TooDeepText(int depth_max) {
+  return fmt::format("more than {} levels of nesting; raise --max-depth",
+                     depth_max);
 }
 
 bool IsBlank(const Datum& datum) {

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/lin/read_limits.h"
 #include "invariants/linearizability/values.h"
 #include "raft/base/error.h"
 
@@ -28,6 +29,8 @@ struct Datum {
   std::string_view text;
 
   static Datum Of(lin::Value value) { return {Kind::kValue, value, {}}; }
+  // The same, but a text or a word also gets its characters.
+  static Datum From(const lin::Values& values, lin::Value value);
   bool is_nil() const { return kind == Kind::kValue && value == lin::kNil; }
   // The text, or the word without its colon; empty if it is neither.
   std::string_view Word() const {
@@ -42,11 +45,6 @@ struct Datum {
 // What `true` and `False` say; nothing of any other word.
 std::optional<bool> TruthOf(std::string_view word);
 
-// `false`, 0, "" and nothing at all are no.
-bool IsNo(const Datum& datum, const lin::Values& values);
-
-// Of a field for errors: whether it tells of one. Neither a no does, nor `OK`.
-bool IsAnError(const Datum& datum, const lin::Values& values);
 // Nothing, or an empty text, which says neither yes nor no.
 bool IsBlank(const Datum& datum);
 
@@ -75,6 +73,16 @@ struct Record {
 
 }  // namespace parsed
 
+// A parser that stops this close to the end of its text may have needed more.
+inline constexpr size_t kParserLookaheadBytes = 32;
+
+struct RecordOptions {
+  size_t first_line = 1;
+  int depth_max = kDepthMax;
+  // Whether the records end with the list that the text starts with.
+  bool one_list = false;
+};
+
 class Records {
  public:
   virtual ~Records() = default;
@@ -82,11 +90,36 @@ class Records {
   // without a place: that is line().
   virtual raft::Result<bool> Next(Record& record) = 0;
   virtual size_t line() const = 0;
-  // All before this has been read.
+  // All before this has been read, also after an error.
   virtual const char* place() const = 0;
   // How many lines so far were no records, and are none of anything else.
   virtual size_t passed_over() const { return 0; }
+
+  // Where the text of the last Next starts.
+  const char* restart() const { return restart_; }
+  size_t restart_line() const { return restart_line_; }
+  // Undoes the last Next, and continues in `text`, which starts with the bytes
+  // from restart() on.
+  virtual void Resume(std::string_view text) = 0;
+
+ protected:
+  void SetRestart(const char* place, size_t line) {
+    restart_ = place;
+    restart_line_ = line;
+  }
+
+ private:
+  const char* restart_ = nullptr;
+  size_t restart_line_ = 1;
 };
+
+// Names the elements of an event that is written as a vector.
+raft::Result<void> NameVectorFields(const lin::Values& values,
+                                    lin::Value vector,
+                                    std::vector<Field>& fields);
+
+// The error for values that nest too deeply.
+std::string TooDeepText(int depth_max);
 
 inline std::unexpected<raft::Error> Bad(std::string reason) {
   return raft::Fail(raft::ErrorCode::kBadBytes, std::move(reason));

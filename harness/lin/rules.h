@@ -1,9 +1,14 @@
 // Rules: what a user says about a history that its file does not say.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/lin/read_limits.h"
 
 namespace harness {
 
@@ -21,6 +26,20 @@ struct Rules {
   bool by_time = false;
   // Names of fields: by what is usual, what the file has.
   std::map<std::string, std::string> fields = {};
+  std::vector<std::string> ignored_fields = {};
+  // Values that mean "no value", in the file's notation.
+  std::vector<std::string> absent = {};
+  // By a word of the file, the outcome (outcomes.h) or function that it means.
+  std::map<std::string, std::string> types = {};
+  std::map<std::string, std::string> functions = {};
+  // By function, or by "" for all, what an update returns: "new", "previous" or
+  // "ignore".
+  std::map<std::string, std::string> results = {};
+  ReadLimits limits = {};
+
+  bool Ignores(std::string_view field) const {
+    return std::ranges::find(ignored_fields, field) != ignored_fields.end();
+  }
 };
 
 }  // namespace harness

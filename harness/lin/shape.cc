@@ -54,6 +54,12 @@ std::optional<lin::Value> KeyIn(const lin::Values& values, Function function,
   return pair->first;
 }
 
+// The output of an update need not repeat the key.
+bool HasOwnResult(Function function, const Call& call) {
+  return call.has_output && !Asks(function) &&
+         function != Function::kTransaction;
+}
+
 lin::Value WithoutKey(lin::Values& values, lin::Value value) {
   if (const auto pair = PairOf(values, value)) return pair->second;
   const auto swap = SwapOf(values, value);
@@ -95,7 +101,8 @@ Keys FindKeys(const CallLog& log, const std::vector<Function>& functions,
     tagged |= values.MarkOf(call.argument) == kTuple ||
               values.MarkOf(call.result) == kTuple;
     all &= asked.has_value() && call.key == lin::kUnseen;
-    if (!all || call.ended != Ended::kOk || call.result == lin::kUnseen) {
+    if (!all || call.ended != Ended::kOk || call.result == lin::kUnseen ||
+        HasOwnResult(function, call)) {
       continue;
     }
     all &= KeyIn(values, function, call.result) == asked;
@@ -127,7 +134,7 @@ bool TakeKey(lin::Values& values, Function function, Keys keys, Call& call) {
   }
   // What failed may tell anything.
   return call.ended != Ended::kOk || call.result == lin::kNil ||
-         call.result == lin::kUnseen;
+         HasOwnResult(function, call) || call.result == lin::kUnseen;
 }
 
 bool AreVersioned(const CallLog& log, const std::vector<Function>& functions,

@@ -13,12 +13,17 @@
 
 namespace harness {
 
+// The model checker has Keys too; see record.h.
+inline namespace parsed {
+
 // How keys stand in values.
 enum class Keys : uint8_t {
   kNone,
   kAll,     // Each value is a pair of a key and a value.
   kTagged,  // Those are that have the tag of jepsen.independent.
 };
+
+}  // namespace parsed
 
 // By all calls; `functions` are those of the log by number. `has_pairs` becomes
 // true if a value is a pair, taken apart or not.

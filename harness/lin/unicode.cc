@@ -1,5 +1,8 @@
 #include "harness/lin/unicode.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <charconv>
 #include <cstdint>
 
@@ -64,6 +67,55 @@ size_t LengthInXml(std::string_view text) {
                       (length == 4 && character < 0x10000) ||
                       character > 0x10ffff;
   return is_control || is_half || is_none || is_odd ? 0 : length;
+}
+
+size_t AppendUtf16(std::string& text, std::string_view bytes, bool big_endian) {
+  const auto unit = [&](size_t at) -> uint32_t {
+    return static_cast<unsigned char>(bytes[at + (big_endian ? 0 : 1)]) << 8 |
+           static_cast<unsigned char>(bytes[at + (big_endian ? 1 : 0)]);
+  };
+  size_t at = 0;
+  for (; at + 2 <= bytes.size(); at += 2) {
+    uint32_t character = unit(at);
+    if ((character & 0xfc00) == 0xd800) {
+      if (at + 4 > bytes.size()) break;
+      if ((unit(at + 2) & 0xfc00) == 0xdc00) {
+        at += 2;
+        character = 0x10000 + ((character & 0x3ff) << 10) + (unit(at) & 0x3ff);
+      }
+    }
+    AppendUtf8(text, character);
+  }
+  return at;
+}
+
+std::string Printable(std::string_view text, bool keep_lines) {
+  std::string printable;
+  while (!text.empty()) {
+    const size_t length = LengthInXml(text);
+    const std::string_view character =
+        text.substr(0, std::max<size_t>(length, 1));
+    text.remove_prefix(character.size());
+    const bool is_control =
+        length == 0 || character < " " ||
+        (character >= "\x7f" && character < "\xc2\xa0") ||
+        (character >= "\xe2\x80\xa8" && character < "\xe2\x80\xaf") ||
+        (character > "\xe2\x81\xa5" && character < "\xe2\x81\xaa");
+    if (!is_control || (keep_lines && character == "\n")) {
+      printable += character;
+      continue;
+    }
+    for (const unsigned char byte : character) {
+      printable += fmt::format("\\x{:02x}", byte);
+    }
+  }
+  return printable;
+}
+
+std::string Excerpt(std::string_view text, size_t bytes_max) {
+  if (text.size() <= bytes_max) return Printable(text);
+  while (bytes_max > 0 && (text[bytes_max] & 0xc0) == 0x80) --bytes_max;
+  return Printable(text.substr(0, bytes_max)) + "...";
 }
 
 bool AppendEscaped(std::string& text, const char*& at, const char* end) {

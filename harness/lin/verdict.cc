@@ -37,7 +37,7 @@ bool SawNil(const lin::Model& model, const lin::History& history,
   if (operation.verb != lin::Verb::kRead) return false;
   const lin::Value seen = operation.result;
   const bool has_version =
-      model.name == "versioned-register" && lin::Values::IsList(seen);
+      model.name.starts_with("versioned-") && lin::Values::IsList(seen);
   return is_nil(has_version ? history.values.Parts(seen).second : seen);
 }
 
@@ -59,6 +59,10 @@ bool BlamesNil(const Verdict& verdict) {
 }  // namespace
 
 std::string HintOf(const Verdict& verdict) {
+  if (!verdict.passes_with.empty()) {
+    return fmt::format("The history is linearizable if {}; for that, use {}",
+                       verdict.passes_if, verdict.passes_with);
+  }
   return BlamesNil(verdict) ? "If nil means that a read's result is unknown, "
                               "as in Knossos, use --nil-says-nothing"
                             : "";

@@ -16,9 +16,12 @@ struct Verdict {
   Loaded loaded;
   const lin::Model* model = nullptr;
   lin::Report report;
-  double seconds = 0;  // Reading included.
+  double seconds = 0;  // OtherReading included.
   // Why there was nothing to decide, in a few words; empty if there was.
   std::string nothing;
+  // Of a failure: options with which the history passes, and what they assume.
+  std::string passes_with;
+  std::string passes_if;
 };
 
 // Why a history has no operation of which somebody knows how it ended; empty if
@@ -37,6 +40,12 @@ std::string EnginesOf(const lin::Report& report);
 // An option that may change the verdict, in a sentence without its point; empty
 // if there is none.
 std::string HintOf(const Verdict& verdict);
+
+// The conflict of a part, with times as the file has them.
+std::string ExplainPart(const Verdict& verdict, const lin::PartReport& part);
+
+// How far an undecided history is known to be linearizable.
+std::string DecidedPrefix(const Verdict& verdict);
 
 // Some lines for people.
 std::string InText(const Verdict& verdict);

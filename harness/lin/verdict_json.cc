@@ -78,6 +78,7 @@ Json InJson(const Verdict& verdict, bool orders) {
   }
   const std::string hint = HintOf(verdict);
   if (!hint.empty()) json["hint"] = hint;
+  if (!verdict.passes_with.empty()) json["passes_with"] = verdict.passes_with;
   json["keys"] = Json::array();
   for (const KeyVerdict& key : VerdictsByKey(verdict)) {
     json["keys"].push_back({{"key", KeyOf(history, key.key)},
@@ -91,6 +92,8 @@ Json InJson(const Verdict& verdict, bool orders) {
     if (count > 0) {
       json["linearizable_prefix"]["until"] =
           history.ToldOf(report.decided_until);
+      json["linearizable_prefix"]["until_text"] =
+          loaded.positions.Text(history, report.decided_until);
     }
   }
   for (const lin::PartReport& part : report.parts) {

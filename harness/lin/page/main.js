@@ -1,9 +1,12 @@
-'use strict';
-// operations: [lane, called, returned or null, kind, outcome, words, place in
-// the order or null, 1 if in conflict], in the order of their calls. Times are
-// counted from `begin` on.
+// `called` and `returned` are ranks among all times; `returned` is null if the
+// outcome is unknown. `place` is the position in the order of `part`, or null.
 const history_ = JSON.parse(document.getElementById('history').textContent);
-const ops = history_.operations;
+const allOps = history_.operations.map(
+    ([id, key, lane, called, returned, calledText, returnedText, kind, outcome,
+      words, place, part, bad]) => ({
+      id, key, lane, called, returned, calledText, returnedText, kind, outcome,
+      words, place, part, bad,
+    }));
 const lanes = history_.lanes;
 const byId = (id) => document.getElementById(id);
 const plural = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -12,17 +15,16 @@ const pen = canvas.getContext('2d');
 const OUTCOMES = ['ok', 'failed', 'unknown'];
 const KINDS = ['read', 'write', 'read and write'];
 const TOP = 24;
-const LEFT = Math.min(110, 14 + 7 * Math.max(...lanes.map((l) => l.length), 4));
+const LABEL_LENGTH_MAX = 90;
+let LEFT = 0;
 let from = 0, to = 1, top_ = 0, chosen = -1;
 let colours = {};
 
+// What is shown: the operations of one key, or only its conflict.
+let ops = [], layout = null, tracks = [];
 // By operation, the latest end of all until it: what is left of a picture ends
 // before it.
-const ends = [];
-for (const op of ops) {
-  const end = op[2] === null ? Infinity : op[2];
-  ends.push(Math.max(end, ends.length ? ends[ends.length - 1] : -1));
-}
+let ends = [];
 const lowerBound = (count, isBefore) => {
   let low = 0, high = count;
   while (low < high) {
@@ -32,23 +34,21 @@ const lowerBound = (count, isBefore) => {
   return low;
 };
 
-// By lane, its row in the picture, or -1: only where something happens there is
-// one.
-let rows = lanes.map((_, lane) => lane), rowCount = lanes.length;
-const collator = new Intl.Collator('en', {numeric: true});
-const lanesByName =
-    [...lanes.keys()].sort((a, b) => collator.compare(lanes[a], lanes[b]));
+// By track, its row in the picture, or -1: only where something happens there
+// is one.
+let rows = [], rowCount = 0;
 // Of the picture that was drawn last: its width, and the height of a row.
 let wide = 1, each = 1;
-const xOf = (time) => LEFT + (time - from) / (to - from) * (wide - LEFT);
-const timeOf = (x) => from + (x - LEFT) / (wide - LEFT) * (to - from);
-const yOf = (lane) => TOP + rows[lane] * each - top_;
-const told = (time) => String(BigInt(history_.begin) + BigInt(Math.round(time)));
+const xOf = (place) => LEFT + (place - from) / (to - from) * (wide - LEFT);
+const placeOf = (x) => from + (x - LEFT) / (wide - LEFT) * (to - from);
+const yOf = (track) => TOP + rows[track] * each - top_;
+// The span of the layout that is shown at its full size.
+const fullSpan = () => Math.max(1, canvas.clientWidth - LEFT);
 
 // What an operation looks like: its kind is its shape, an end that nobody knows
 // is open.
 function shape(pen, kind, open, x, y, width, height) {
-  const slant = Math.min(height / 2, width / 2);
+  const slant = Math.min(kind === 2 ? 9 : height / 2, width / 2);
   pen.beginPath();
   if (open) {
     pen.moveTo(x + width, y);
@@ -74,19 +74,19 @@ function shape(pen, kind, open, x, y, width, height) {
 }
 
 // Finds the rows, and says what may still take effect of what has none.
-function layOut(first, last) {
-  const busy = lanes.map(() => false);
+function findRows(first, last) {
+  const busy = tracks.map(() => false);
   let before = 0;
   for (let i = first; i < last; ++i) {
     const op = ops[i];
-    if (op[2] === null && op[1] < from && !op[7]) {
+    if (op.right >= from || (op.returned === null && (op.bad || op.point >= from))) {
+      busy[op.track] = true;
+    } else if (op.returned === null && op.point === null) {
       ++before;
-    } else if (op[2] === null || op[2] >= from) {
-      busy[op[0]] = true;
     }
   }
   rowCount = 0;
-  for (const lane of lanesByName) rows[lane] = busy[lane] ? rowCount++ : -1;
+  rows = busy.map((isBusy) => isBusy ? rowCount++ : -1);
   byId('before').textContent = before === 0 ? '' :
       `${plural(before, 'earlier operation')} with an unknown outcome ` +
           'may still take effect.';
@@ -98,87 +98,125 @@ let edges = [];
 let lastColour = '';
 
 function drawNarrow(op, y, height) {
-  const x = Math.round(xOf(op[1])), right = Math.round(xOf(op[2]));
+  const x = Math.round(xOf(op.left)), right = Math.round(xOf(op.right));
   if (right - x >= 3) return false;
-  if (right <= edges[op[0]]) return true;
-  edges[op[0]] = Math.max(right, x + 1);
-  const colour = colours[OUTCOMES[op[4]]];
+  if (right <= edges[op.track]) return true;
+  edges[op.track] = Math.max(right, x + 1);
+  const colour = colours[OUTCOMES[op.outcome]];
   if (lastColour !== colour) pen.fillStyle = lastColour = colour;
-  pen.fillRect(x, y, edges[op[0]] - x, height);
+  pen.fillRect(x, y, edges[op.track] - x, height);
   return true;
 }
 
+// Cuts a long label between two words, so that it fits the screen.
+function fullLabel(words) {
+  const fitting = Math.floor((fullSpan() - LABEL_PADDING) / characterWidth);
+  const length = Math.min(LABEL_LENGTH_MAX, fitting);
+  if (words.length <= length) return words;
+  return words.slice(0, Math.max(0, words.lastIndexOf(' ', length - 2))) + ' …';
+}
+
+let characterWidth = 1;
+const textWidth = (text) => /^[ -~]*$/.test(text) ?
+    text.length * characterWidth : pen.measureText(text).width;
+
 // Returns the longest label that fits in `width` pixels, or ''. Labels are not
 // clipped, because "read 1" cut from "read 15" would show a wrong value.
-function labelFor(words, place, width) {
+function labelFor(words, width) {
   const short = words.replace(/^attempted (.*)/, '$1?')
                     .replace(/^compare-and-set from ([\w:.-]+|"\w*") to /,
                              'cas $1→')
                     .replace(/^(cas \S+), which failed/, '$1');
   const shortest = short.replace(/^read /, 'r ').replace(/^write /, 'w ');
   const verb = short.match(/^[\w-]*/)[0] + '…';
-  const labels = [words, short, shortest];
-  const numbered = place === null ? [] : labels.map((l) => `${place}: ${l}`);
-  return [...numbered, ...labels, verb].find(
-      (label) => pen.measureText(label).width <= width) ?? '';
+  return [fullLabel(words), short, shortest, verb].find(
+      (label) => textWidth(label) <= width) ?? '';
 }
 
+// Returns the label that it drew.
 function drawOne(i) {
-  const y = yOf(ops[i][0]) + 3, height = each - 7;
-  if (ops[i][2] !== null && !ops[i][7] && i !== chosen &&
-      drawNarrow(ops[i], y, height)) {
-    return;
-  }
+  const op = ops[i];
+  const y = yOf(op.track) + 8, height = each - 11;
+  const open = op.returned === null;
+  if (!open && !op.bad && i !== chosen && drawNarrow(op, y, height)) return '';
   lastColour = '';
-  const [, called, returned, kind, outcome, words, place, bad] = ops[i];
-  const open = returned === null;
-  const x = Math.max(xOf(called), LEFT - 20);
-  const width = open ? Math.min(72, wide / 12) :
-                       Math.max(2, Math.min(xOf(returned), wide + 20) - x);
-  pen.fillStyle = pen.strokeStyle =
-      bad ? colours.bad : colours[OUTCOMES[outcome]];
-  if (open) {
-    // It may take effect until the end.
-    pen.globalAlpha = bad ? 0.9 : 0.45;
-    pen.fillRect(x, y + height / 2 - 1, wide - x, 2);
-    pen.globalAlpha = 1;
-  }
-  shape(pen, width < 6 ? 1 : kind, open, x, y, width, height);
+  const x = Math.max(xOf(op.left), LEFT - 20);
+  const width = Math.max(2, Math.min(xOf(op.right), wide + 20) - x);
+  pen.fillStyle = op.bad ? colours.bad : colours[OUTCOMES[op.outcome]];
+  shape(pen, width < 6 ? 1 : op.kind, open, x, y, width, height);
   pen.fill();
   if (i === chosen) {
     pen.strokeStyle = colours.chosen;
     pen.lineWidth = 3;
     pen.stroke();
   }
-  if (width < 30) return;
-  const left = Math.max(x + (kind === 2 ? height / 2 + 2 : 4), LEFT + 2);
-  const right = Math.min(x + width, wide) - 3;
+  if (width < 20) return '';
+  const left = Math.max(x + 14, LEFT + 2);
+  const label = labelFor(op.words, Math.min(x + width, wide) - 4 - left);
   pen.fillStyle = colours.label;
-  pen.fillText(labelFor(words, place, right - left), left, y + height / 2 + 1);
+  pen.fillText(label, left, y + height / 2 + 1);
+  return label;
 }
 
-// Draws ticks at round offsets from the first call, as many as have room.
-function drawAxis() {
-  pen.fillText('time', 8, 12);
-  const room = Math.max(70, pen.measureText(told(to)).width + 24);
-  const least = Math.max(1, (to - from) * room / (wide - LEFT));
-  const power = 10 ** Math.floor(Math.log10(least));
-  const step = power * [1, 2, 5, 10].find((n) => n * power >= least);
-  const first = Math.max(0, Math.ceil(from / step));
-  for (let i = 0; i <= (to - from) / step; ++i) {
-    const time = (first + i) * step, x = xOf(time), label = told(time);
-    if (x + 4 + pen.measureText(label).width > wide) break;
-    pen.fillRect(x, 6, 1, TOP - 6);
-    pen.fillText(label, x + 4, 12);
+// An operation with an unknown outcome may take effect until the end.
+function drawTail(op) {
+  const x = Math.max(xOf(op.right), LEFT);
+  pen.fillStyle = op.bad ? colours.bad : colours.unknown;
+  pen.globalAlpha = op.bad ? 0.9 : 0.45;
+  pen.fillRect(x, yOf(op.track) + 1.5 + each / 2, wide - x, 2);
+  pen.globalAlpha = 1;
+}
+
+// The points of the linearization that are in view, and their neighbours.
+function visibleOrders() {
+  if (to - from > 8 * fullSpan()) return [];
+  return layout.orders.map((order) => {
+    const first = lowerBound(order.length, (i) => order[i].point < from);
+    const last = lowerBound(order.length, (i) => order[i].point <= to);
+    return order.slice(Math.max(0, first - 1), last + 1)
+        .filter((op) => rows[op.track] >= 0);
+  });
+}
+
+// The line runs behind the bars, so that it hides no label.
+function drawOrderLine(order) {
+  pen.strokeStyle = colours.ink;
+  pen.lineWidth = 1.5;
+  pen.beginPath();
+  for (const op of order) pen.lineTo(xOf(op.point), yOf(op.track) + 5);
+  pen.stroke();
+}
+
+function drawOrderPoints(order) {
+  pen.fillStyle = colours.ink;
+  for (const op of order) {
+    pen.beginPath();
+    pen.arc(xOf(op.point), yOf(op.track) + 5, 3.5, 0, 2 * Math.PI);
+    pen.fill();
   }
 }
 
-function draw() {
-  const first = lowerBound(ops.length, (i) => ends[i] < from);
-  const last = lowerBound(ops.length, (i) => ops[i][1] <= to);
-  layOut(first, last);
+// Gives the times of as many calls and returns as have room.
+function drawAxis() {
+  const events = layout.events;
+  let i = lowerBound(events.length, (i) => events[i].x < from);
+  while (i < events.length) {
+    const {op, isReturn} = events[i];
+    const x = xOf(events[i].x);
+    const label = isReturn ? op.returnedText : op.calledText;
+    const end = x + 4 + textWidth(label);
+    if (end > wide) break;
+    pen.fillRect(x, 6, 1, TOP - 6);
+    pen.fillText(label, x + 4, 12);
+    const free = placeOf(end + 16);
+    i = lowerBound(events.length, (i) => events[i].x < free);
+  }
+}
+
+// Returns the height of the picture.
+function resize() {
   wide = canvas.clientWidth;
-  each = Math.max(18,
+  each = Math.max(27,
                   Math.min(44, (window.innerHeight * 0.55 - TOP) / rowCount));
   const high = Math.min(TOP + rowCount * each + 4,
                         Math.max(200, window.innerHeight * 0.7));
@@ -190,6 +228,17 @@ function draw() {
   pen.setTransform(ratio, 0, 0, ratio, 0, 0);
   pen.font = '12px ' + colours.mono;
   pen.textBaseline = 'middle';
+  return high;
+}
+
+// The bars of the last picture, each with the label that it got.
+let drawnBars = [];
+
+function draw() {
+  const first = lowerBound(ops.length, (i) => ends[i] < from);
+  const last = lowerBound(ops.length, (i) => ops[i].left <= to);
+  findRows(first, last);
+  const high = resize();
   pen.save();
   pen.beginPath();
   pen.rect(LEFT, TOP, wide - LEFT, high - TOP);
@@ -198,26 +247,31 @@ function draw() {
   for (let row = 1; row <= rowCount; ++row) {
     pen.fillRect(LEFT, TOP + row * each - 1 - top_, wide, 1);
   }
-  edges = lanes.map(() => -1);
-  let drawn = 0;
+  const visible = [];
   for (let i = first; i < last; ++i) {
-    if (rows[ops[i][0]] < 0 || (ops[i][2] !== null && ops[i][2] < from)) {
-      continue;
-    }
-    const y = yOf(ops[i][0]);
-    if (y + each < TOP || y > high) continue;
-    ++drawn;
-    drawOne(i);
+    const op = ops[i], y = yOf(op.track);
+    if (rows[op.track] < 0 || y + each < TOP || y > high) continue;
+    if (op.returned === null) drawTail(op);
+    if (op.right >= from) visible.push(i);
   }
+  const orders = visibleOrders();
+  orders.forEach(drawOrderLine);
+  edges = tracks.map(() => -1);
+  lastColour = '';
+  drawnBars = visible.map((i) => ({op: ops[i], label: drawOne(i)}));
+  orders.forEach(drawOrderPoints);
   pen.restore();
   pen.fillStyle = colours.faint;
-  lanes.forEach((name, lane) => {
-    if (rows[lane] < 0) return;
-    const y = yOf(lane) + each / 2;
+  tracks.forEach((name, track) => {
+    if (rows[track] < 0) return;
+    const y = yOf(track) + each / 2 + 3;
     if (y > TOP - 4 && y < high + each) pen.fillText(name, 8, y, LEFT - 12);
   });
   drawAxis();
-  canvas.dataset.drawn = drawn;
+  const hidden = rowCount - Math.floor((high - TOP) / each);
+  byId('more').textContent = hidden <= 0 ? '' :
+      `${plural(hidden, 'row')} out of view: drag up or down.`;
+  canvas.dataset.drawn = drawnBars.length;
   canvas.dataset.from = from;
   canvas.dataset.to = to;
 }
@@ -231,22 +285,23 @@ function drawSoon() {
 }
 
 function show(first, last) {
-  const all = history_.end + Math.max(1, history_.end / 50);
-  const span = Math.max(4, Math.min(last - first, all * 1.02));
-  from = Math.max(-all / 100, Math.min(first, all - span));
+  const all = Math.max(layout.width, fullSpan());
+  const span = Math.max(fullSpan() / 4, Math.min(last - first, all));
+  from = Math.max(0, Math.min(first, all - span));
   to = from + span;
   drawSoon();
 }
 
 function tell(i) {
-  const [lane, called, returned, kind, outcome, words, place, bad] = ops[i];
-  return `#${history_.ids[i]} ${lanes[lane]}\n${words}\n` +
-      `called at ${told(called)}, ` +
-      (returned === null ? 'outcome unknown' :
-                           `returned at ${told(returned)}`) +
-      (outcome === 1 ? '\nfailed: the value differed' : '') +
-      (place === null ? '' : `\nposition ${place} in the linearization`) +
-      (bad ? '\nin conflict' : '');
+  const op = ops[i];
+  return `#${op.id} ${lanes[op.lane]}\n${op.words}\n` +
+      `called at ${op.calledText}, ` +
+      (op.returned === null ? 'outcome unknown' :
+                              `returned at ${op.returnedText}`) +
+      (op.outcome === 1 ? '\nfailed: the value differed' : '') +
+      (op.place === null || op.bad ?
+           '' : `\nposition ${op.place} in the linearization`) +
+      (op.bad ? '\nin conflict' : '');
 }
 
 function choose(i, move) {
@@ -254,50 +309,91 @@ function choose(i, move) {
   chosen = i;
   const op = ops[i];
   byId('chosen').textContent = tell(i);
-  canvas.dataset.chosen = history_.ids[i];
-  if (move && (op[1] < from || op[1] > to)) {
-    const half = (to - from) / 2;
-    show(op[1] - half, op[1] + half);
+  canvas.dataset.chosen = op.id;
+  if (move && (op.left < from || op.right > to)) {
+    const margin = Math.max(0, to - from - (op.right - op.left)) / 2;
+    show(op.left - margin, op.left - margin + to - from);
   }
-  const y = yOf(op[0]);
+  draw();
+  const y = yOf(op.track);
   if (y < TOP || y + each > canvas.clientHeight) {
-    top_ = Math.max(0, rows[op[0]] * each - canvas.clientHeight / 2);
+    top_ = Math.max(0, rows[op.track] * each - canvas.clientHeight / 2);
+    drawSoon();
   }
-  drawSoon();
 }
 
+// Shows the key and the operations that the controls select, from the start.
+function showSelection() {
+  const key = Number(byId('key').value);
+  const ofKey = allOps.filter((op) => op.key === key);
+  const conflict = ofKey.filter((op) => op.bad);
+  byId('only-part').hidden = conflict.length === 0;
+  ops = conflict.length > 0 && byId('only').checked ? conflict : ofKey;
+  pen.font = '12px ' + colours.mono;
+  characterWidth = pen.measureText('0'.repeat(100)).width / 100;
+  const longest = ofKey.reduce(
+      (most, op) => Math.max(most, lanes[op.lane].length), 4);
+  LEFT = Math.min(canvas.clientWidth / 4, 18 + characterWidth * longest);
+  layout = layOut(ops, (op) => textWidth(fullLabel(op.words)));
+  tracks = assignTracks(ops, lanes);
+  let end = -1;
+  ends = ops.map(
+      (op) => end = Math.max(end, op.returned === null ? Infinity : op.right));
+  chosen = -1;
+  top_ = 0;
+  byId('chosen').textContent = 'Click an operation for details.';
+  describeKey(history_.keys[key], conflict);
+  show(0, fullSpan());
+}
+
+// Leaves out the other operations if the conflict does not fit with them.
 function toConflict() {
-  const bad = ops.filter((op) => op[7]);
-  if (bad.length === 0) return;
-  const begin = Math.min(...bad.map((op) => op[1]));
-  const end = Math.max(...bad.map((op) => op[2] === null ? op[1] : op[2]));
-  const room = Math.max(1, (end - begin) / 8);
-  show(begin - room, end + room);
-  choose(ops.findIndex((op) => op[7]), false);
+  const first = allOps.find((op) => op.bad);
+  if (first === undefined) return;
+  if (!ops.some((op) => op.bad)) byId('key').value = first.key;
+  for (const only of [false, true]) {
+    byId('only').checked = only;
+    showSelection();
+    if (centreConflict()) return;
+  }
+}
+
+// Returns whether all of the conflict is in view.
+function centreConflict() {
+  const bad = ops.filter((op) => op.bad);
+  if (bad.length === 0) return true;
+  const end = bad.reduce((most, op) => Math.max(most, op.right), 0);
+  const room = fullSpan() - (end - bad[0].left);
+  const begin = bad[0].left - Math.max(room / 2, EVENT_GAP);
+  show(begin, begin + fullSpan());
+  choose(ops.indexOf(bad[0]), false);
+  return room >= 2 * EVENT_GAP;
 }
 
 const toAll = () => show(0, Infinity);
+const toFullSize = () =>
+    show((from + to - fullSpan()) / 2, (from + to + fullSpan()) / 2);
 const zoom = (factor, at) =>
     show(at - (at - from) * factor, at + (to - at) * factor);
 
-// The operation at a place of the picture, those in conflict first.
+// The operation at a place of the picture.
 function at(x, y) {
-  const lane = rows.indexOf(Math.floor((y - TOP + top_) / each));
-  const time = timeOf(x), slack = 4 / (wide - LEFT) * (to - from);
+  const track = rows.indexOf(Math.floor((y - TOP + top_) / each));
+  const place = placeOf(x), slack = 4 / (wide - LEFT) * (to - from);
   let hit = -1;
-  for (let i = lowerBound(ops.length, (i) => ends[i] < time - slack);
-       i < ops.length && ops[i][1] - slack <= time; ++i) {
-    const [own, , returned] = ops[i];
-    if (own !== lane || (returned !== null && returned + slack < time)) continue;
-    // What is open lies behind all others.
-    if (hit < 0 || returned !== null || ops[hit][2] === null) hit = i;
+  for (let i = lowerBound(ops.length, (i) => ends[i] < place - slack);
+       i < ops.length && ops[i].left - slack <= place; ++i) {
+    const op = ops[i];
+    const inBar = place <= op.right + slack;
+    // The line of an unknown outcome lies behind all bars.
+    if (op.track === track && (inBar || op.returned === null)) hit = i;
   }
   return hit;
 }
 
 canvas.addEventListener('wheel', (event) => {
   event.preventDefault();
-  zoom(event.deltaY > 0 ? 1.25 : 0.8, timeOf(event.offsetX));
+  zoom(event.deltaY > 0 ? 1.25 : 0.8, placeOf(event.offsetX));
 }, {passive: false});
 let grip = null;
 canvas.addEventListener('pointerdown', (event) => {
@@ -343,13 +439,24 @@ window.addEventListener('keydown', (event) => {
     '-': () => zoom(1 / 0.6, middle),
     'c': toConflict,
     '0': toAll,
+    '1': toFullSize,
   };
-  if (!(event.key in keys) || event.ctrlKey || event.metaKey) return;
+  if (!(event.key in keys) || event.ctrlKey || event.metaKey ||
+      event.target === byId('key')) {
+    return;
+  }
   event.preventDefault();
   keys[event.key]();
 });
 byId('to-conflict').addEventListener('click', toConflict);
 byId('to-all').addEventListener('click', toAll);
+byId('to-full').addEventListener('click', toFullSize);
+for (const id of ['key', 'only']) {
+  byId(id).addEventListener('change', () => {
+    showSelection();
+    centreConflict();
+  });
+}
 byId('closer').addEventListener('click', () => zoom(0.6, (from + to) / 2));
 byId('further').addEventListener('click', () => zoom(1 / 0.6, (from + to) / 2));
 
@@ -379,59 +486,85 @@ function addToLegend(words, colour, kind, open) {
   byId('legend').append(item);
 }
 
+// The legend has only what is there.
+function describeKey(key, conflict) {
+  byId('legend').replaceChildren();
+  KINDS.forEach((words, kind) => {
+    if (ops.some((op) => op.kind === kind)) addToLegend(words, 'ok', kind, false);
+  });
+  if (ops.some((op) => op.outcome === 1)) {
+    addToLegend('failed compare-and-set', 'failed', 2, false);
+  }
+  if (ops.some((op) => op.returned === null)) {
+    addToLegend('outcome unknown', 'unknown', 1, true);
+  }
+  if (conflict.length > 0) addToLegend('in conflict', 'bad', 1, false);
+  if (layout.orders.length > 0) {
+    const item = document.createElement('li');
+    item.textContent = '●—● ' + {
+      'linearizable': 'the linearization',
+      'undecided': 'the linearization of the verified prefix',
+      'not linearizable': 'a valid order of the conflict without its last operation',
+    }[key.verdict];
+    byId('legend').append(item);
+  }
+  byId('conflict-part').hidden = byId('explanation-part').hidden =
+      conflict.length === 0;
+  byId('explanation').textContent = key.explanation.replace(/^  /gm, '');
+  const LISTED_MAX = 200;
+  byId('conflict').replaceChildren(...conflict.slice(0, LISTED_MAX).map((op) => {
+    const item = document.createElement('li');
+    item.tabIndex = 0;
+    item.textContent = `#${op.id} ${lanes[op.lane]}: ${op.words}`;
+    for (const type of ['click', 'focus']) {
+      item.addEventListener(type, () => choose(ops.indexOf(op), true));
+    }
+    return item;
+  }));
+}
+
+// Keys that fail come first.
+function listKeys() {
+  const VERDICTS = ['not linearizable', 'undecided', 'linearizable'];
+  const collator = new Intl.Collator('en', {numeric: true});
+  const keys = history_.keys.map((key, index) => ({...key, index}));
+  keys.sort((a, b) =>
+      VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict) ||
+      collator.compare(a.name, b.name));
+  for (const key of keys) {
+    byId('key').add(new Option(`${key.name}: ${key.verdict}`, key.index));
+  }
+  byId('key-part').hidden = keys.length < 2 && !keys[0]?.name;
+}
+
 function start() {
   readColours();
   byId('summary').textContent = 'Raftproof linearizability check · ' +
-      `${history_.model} model · ${plural(ops.length, 'operation')}`;
+      `${history_.model} model · ${plural(allOps.length, 'operation')}`;
   byId('title').textContent = history_.title;
   const verdict = byId('verdict');
   verdict.textContent = history_.verdict;
   verdict.classList.toggle('bad', history_.verdict === 'not linearizable');
   verdict.classList.toggle('open', history_.verdict === 'undecided');
   byId('why').textContent = history_.why;
-  byId('legend').replaceChildren();
-  // Only what there is.
-  KINDS.forEach((words, kind) => {
-    if (ops.some((op) => op[3] === kind)) addToLegend(words, 'ok', kind, false);
-  });
-  if (ops.some((op) => op[4] === 1)) {
-    addToLegend('failed compare-and-set', 'failed', 2, false);
+  byId('advice').textContent = history_.hint;
+  byId('to-conflict').disabled = !allOps.some((op) => op.bad);
+  if (history_.keys.length === 0) {
+    history_.keys.push({name: '', verdict: history_.verdict, explanation: ''});
   }
-  if (ops.some((op) => op[2] === null)) {
-    addToLegend('outcome unknown', 'unknown', 1, true);
-  }
-  const bad = ops.some((op) => op[7]);
-  if (bad) addToLegend('in conflict', 'bad', 1, false);
-  byId('to-conflict').disabled = !bad;
-  byId('conflict-part').hidden = byId('explanation-part').hidden = !bad;
-  byId('explanation').textContent = history_.explanation.replace(/^  /gm, '');
-  if (ops.some((op) => op[6] !== null)) {
-    const item = document.createElement('li');
-    item.textContent = 'N: position in the linearization';
-    byId('legend').append(item);
-  }
+  listKeys();
+  showSelection();
+  toConflict();
+  draw();
 }
 
 start();
-ops.forEach((op, i) => {
-  if (!op[7]) return;
-  const item = document.createElement('li');
-  item.tabIndex = 0;
-  item.textContent = `#${history_.ids[i]} ${lanes[op[0]]}: ${op[5]}`;
-  item.addEventListener('click', () => choose(i, true));
-  item.addEventListener('focus', () => choose(i, true));
-  byId('conflict').append(item);
+window.addEventListener('resize', () => {
+  // The scale stays, so that labels still fit.
+  show(from, from + (to - from) * fullSpan() / (wide - LEFT));
 });
-window.addEventListener('resize', drawSoon);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
-  start();
-  drawSoon();
+  readColours();
+  showSelection();
+  centreConflict();
 });
-// A long history begins where it is interesting, or where it can be read.
-const READABLE = 200;
-if (ops.some((op) => op[7])) {
-  toConflict();
-} else {
-  show(0, ops.length > READABLE ? ops[READABLE][1] : Infinity);
-}
-draw();

@@ -1,0 +1,310 @@
+#!/usr/bin/env python3
+"""Home-made files, hints and limits of `raftproof lin`.
+
+    lin_reading_test.py RAFTPROOF
+"""
+
+import gzip
+import json
+import pathlib
+import resource
+import shlex
+import subprocess
+import sys
+import tempfile
+import unittest
+
+RAFTPROOF = None
+MIB = 1 << 20
+
+
+def table(columns, *rows):
+    """CSV in which each row starts after the previous one has ended."""
+    lines = [f"client,{columns},start,end"]
+    lines += [f"{i % 3},{row},{2 * i + 1},{2 * i + 2}"
+              for i, row in enumerate(rows)]
+    return "\n".join(lines) + "\n"
+
+
+def lines(*records):
+    return "".join(json.dumps(record) + "\n" for record in records)
+
+
+def operations(*records):
+    return lines(*({**record, "Call": 2 * i + 1, "Return": 2 * i + 2}
+                   for i, record in enumerate(records)))
+
+
+def events(*pairs):
+    """Each pair has the fields of a call and those of its return."""
+    return lines(*({"process": 0, "type": kind, **fields}
+                   for pair in pairs
+                   for kind, fields in zip(("invoke", "ok"), pair)))
+
+
+def mit(*steps):
+    return operations(*(
+        {"Input": {"Op": op, "Key": "k", "Value": value * op,
+                   "Version": version * op},
+         "Output": {"Value": value * (1 - op), "Version": version * (1 - op),
+                    "Err": error}}
+        for op, value, version, error in steps))
+
+
+def etcd(request, response):
+    return {"ClientId": 1, "Input": request, "Output": response}
+
+
+def etcd_put(**more):
+    put = {"Key": "k", "Value": {"Value": "v"}, **more}
+    return etcd({"Type": "txn", "Txn": {"OperationsOnSuccess": [
+        {"Type": "put-operation", "Put": put}]}},
+        {"Txn": {"Results": [{}]}, "Revision": 2})
+
+
+def etcd_keys(revision):
+    return etcd({"Type": "range", "Range": {"Start": "k", "KeysOnly": True}},
+                {"Range": {"KVs": [{"Key": "k", "ModRevision": revision}],
+                           "Count": 1}, "Revision": 2})
+
+
+def etcd_compact(revision):
+    return etcd({"Type": "compact", "Compact": {"Revision": revision}},
+                {"Compact": {}, "Revision": -1})
+
+
+RESULTS = "op,value,result"
+STALE = ("put,1", "put,2", "get,1")
+
+# The file, the options, the exit code, and a part of the output.
+CASES = [
+    (table(RESULTS, "incr,,1", "incr,,2"), "", 0, "new count"),
+    (table(RESULTS, "incr,5,0", "decr,2,5"), "", 0, "previous count"),
+    (table(RESULTS, "incr,,0", "incr,,1"), "--results new", 1, ""),
+    (table(RESULTS, "incr,,1", "incr,,1"), "", 1, "--results ignore"),
+    (table(RESULTS, "incr,,", "incr,,7"), "", 1, ""),
+    (table(RESULTS, "put,a,ok", "put,b,connection refused", "get,,a",
+           "get,,Error: no leader"), "", 0, "3 operations"),
+    (operations({"op": "get", "value": None}, {"op": "put", "value": 1},
+                {"op": "get", "value": 1}, {"op": "get", "seen": 2}),
+     "", 2, "'seen'"),
+    (operations({"op": "put", "value": 1, "meta": {"error": "x"}}),
+     "", 2, "'meta'"),
+    (table("op,value,ok", "put,a,true", "get,,false"), "", 0, "exists=NAME"),
+    (table("op,value,ok", "put,a,true", "get,,false"), "--fields exists=ok", 1, ""),
+    (table(RESULTS, "add,2,2", "add,2,4", "add,2,4"), "", 1, "counter"),
+    (events(({"f": "incr"}, {"value": 1}), ({"f": "incr"}, {"value": 1})),
+     "", 1, ""),
+    (events(*[({"f": "incr", "value": 1}, {"value": 1})] * 2), "", 0, ""),
+    (table("op,n", "incr,1", "incr,1"), "", 2, "--ignore-fields n"),
+    (table("op,n", "incr,1", "incr,1"), "--ignore-fields n", 0, "fields: n."),
+    (table(RESULTS, "add,a,true", "add,a,true"), "", 1, "which was new"),
+    (table(RESULTS, "add,a,1", "add,a,0", "remove,a,1"), "", 0, ""),
+    (table(RESULTS, "put,a,", "del,,1", "del,,1"), "", 1, "a present key"),
+    (table(RESULTS, "put,a,", "del,,1", "del,,0", "get,,"), "", 0, ""),
+    (table(RESULTS, "put,a,true", "del,,true", "del,,true"), "", 0, ""),
+    (table(RESULTS, "put,a,", "put,b,a"), "", 2, "--results put=previous"),
+    (table(RESULTS, "put,a,", "put,b,a"), "--results previous", 0, ""),
+    (table(RESULTS, "put,a,", "put,b,"), "--results previous", 1, ""),
+    (table(RESULTS, "put,a,17", "get,,a"), "--results put=ignore", 0, ""),
+    (table(RESULTS, "put,a,ok", "put,b,Timeout", "get,,a", "get,,timeout"),
+     "", 0, "--types"),
+    (table(RESULTS, "put,a,ok", "put,b,fail", "get,,b"), "", 1, ""),
+    (table(RESULTS, "put,a,ok", "put,b,ok", "get,a,ok"), "", 1, "read a"),
+    (table(RESULTS, "put,ok,ok", "get,,ok"), "", 0, "2 operations"),
+    (table(RESULTS, "put,a,503", "get,,"), "--types 503=unknown", 0, ""),
+    (table(RESULTS, "lock,,1", "lock,,0", "unlock,,1"), "", 0, ""),
+    (events(({"f": "lock"}, {"value": True}), ({"f": "lock"}, {"value": False})),
+     "", 0, ""),
+    (table("op,expected,value,result", "put,,1,", "cas,5,2,0"), "", 2, "cas"),
+    (table("op,expected,value,result", "put,,1,", "cas,5,2,0"),
+     "--types 0=mismatch", 0, ""),
+    (table("op,value,applied", "put,a,false"), "", 2, "'applied'"),
+    (table("op,value,info", "put,a,connection refused"), "", 2, "'info'"),
+    (table("op,value,timeout", "put,a,5000"), "", 2, "'timeout'"),
+    (table("op,value,status", "put,a,200"), "", 2, "--types"),
+    (table("op,value,node,latency_ms,retry", "put,a,n1,3,false"), "", 0,
+     "Unused fields: node, latency_ms, retry."),
+    (table("op,value,error", "put,a,", "get,,not found"), "", 1, ""),
+    (table("op,value,seen", "put,a,", "get,,b"), "", 2, "output=seen"),
+    (operations({"op": "put", "value": 1}, {"op": "get", "out": {"x": 2}}),
+     "", 2, "--fields output=NAME"),
+    (operations({"op": "put", "value": {"key": 1}},
+                {"op": "get", "out": {"key": 1}}), "", 0, "2 operations"),
+    (table("op,value,output", "put,1,", "get,,1.0"), "", 0, ""),
+    (table(RESULTS, "set,5,OK", "incr,,6", "get,,6"), "", 0, "extended-kv"),
+    (table(RESULTS, "set,5,OK", "incr,,", "get,,5"), "", 1, ""),
+    (mit((0, "", 0, "ErrNoKey"), (1, "a", 0, "OK"), (1, "b", 0, "ErrVersion"),
+         (1, "c", 1, "ErrMaybe"), (0, "c", 2, "OK")), "", 0, "versioned-kv"),
+    (mit((1, "a", 0, "OK"), (1, "b", 0, "OK")), "", 1, "at version 0"),
+    (mit((1, "a", 0, "OK"), (1, "b", 1, "ErrVersion")), "", 1, ""),
+    (mit((1, "a", 0, "OK"), (0, "a", 2, "OK")), "", 1, ""),
+    (table("op,value,version", "put,a,1", "put,b,1"), "", 2, "new-version="),
+    (table("op,value,version", "put,a,1", "put,b,1"),
+     "--fields new-version=version", 1, ""),
+    (table("op,value,version", "put,a,0", "put,b,1", "get,b,2"), "", 0, ""),
+    ("op,value,start,end\nput,1,1,1.5\nput,2,2,2.5\nget,1,3,3.5\n", "", 1,
+     "called at 3, returned at 3.5"),
+    ("op,value,start_ms,end_us\nput,1,1,2000\n", "", 2, "different units"),
+    ("op,value,start,took\nput,1,1,2\n", "", 2, "--fields return=NAME"),
+    (table("op,value", *STALE).replace("start,end", "call,ret"), "", 1, ""),
+    (table("op,value", *STALE).replace("get", "fetch"), "", 2, "--functions"),
+    (table("op,value", *STALE).replace("get", "fetch"),
+     "--functions fetch=read", 1, ""),
+    (table("op,value", *STALE).replace("\n1,", "\n#1,"), "", 2, "comment"),
+    (table("op,value", *STALE).encode("utf-16"), "", 1, ""),
+    ("p,type,f,value\n1,go,put,1\n1,back,put,1\n", "", 2, "--types"),
+    ("p,type,f,value\n1,go,put,1\n1,back,put,1\n",
+     "--types go=invoke,back=ok", 0, ""),
+    ('[[1,"invoke","read",null],\n[1,"ok","read",5]]', "", 1, "at line 2"),
+    ("[[1 :invoke :write 5] [1 :ok :write 5]]", "", 0, ""),
+    ("{:process 1 :type :invoke :f :read :time 70}\n"
+     "{:process 1 :type :ok :f :read :time 80 :value 3}", "", 1,
+     "called at 70 on line 1, returned at 80 on line 2"),
+    (events(({"f": "put", "value": 1}, {}),
+            ({"f": "get", "process": "auditor"},
+             {"value": None, "process": "auditor"})), "", 1, ""),
+    (lines({"action": "dump", "proc": 0, "data": 3},
+           {"action": "call", "proc": 1, "data": {"Op": 2, "Arg1": 3, "Arg2": 4}},
+           {"action": "return", "proc": 1, "data": {
+               "Ok": False, "Exists": False, "Value": 0, "Unknown": False}}),
+     "", 1, "from 3 to 4, which failed"),
+    (lines({"action": "call", "proc": 1, "data": {"Op": True, "Value": 4}},
+           {"action": "return", "proc": 1, "data": {"Value": 0}},
+           {"action": "call", "proc": 1, "data": {"Op": False, "Value": 0}},
+           {"action": "return", "proc": 1, "data": {"Value": 0}}), "", 1, ""),
+    (lines({"Kind": False, "Id": 0, "Value": {"Op": "put", "Value": "a"}},
+           {"Kind": False, "Id": 1, "Value": {"Op": "get"}},
+           {"Kind": True, "Id": 1, "Value": {"Value": ""}},
+           {"Kind": True, "Id": 0, "Value": {}}), "", 0, "2 operations"),
+    (json.dumps({name: [{"op": "get", "value": 1, "start": 1, "end": 2}]
+                 for name in "ab"}), "", 2, "both 'a' and 'b'"),
+    (operations(etcd_put(), etcd_compact(2), etcd_keys(2)), "", 0, ""),
+    (operations(etcd_put(), etcd_keys(1)), "", 1, ""),
+    (operations(etcd_put(), etcd_compact(3)), "", 1, ""),
+    (operations(etcd_put(IgnoreValue=True)), "", 2, "'IgnoreValue'"),
+]
+
+# Files that fail, and the options with which they pass.
+HINTS = [
+    (table("op,value", "get,0", "put,1", "put,0"), "--initial 0"),
+    (table("op,value", "get,-1", "put,1"), "--initial=-1"),
+    (table("op,value", "put,a", "del,", "get,Not Found"), "--absent 'Not Found'"),
+    (table("op,value", "put,0", "put,1", "del,", "get,0"), "--absent 0"),
+    (table("op,value", "pop,<empty>", "push,a"), "--absent '<empty>'"),
+    (table("op,value", "get,nil", "append,a", "get,a"), "--absent nil"),
+    (table("op,value", "get,7", "del,", "get,gone"), "--initial 7 --absent gone"),
+    (table("op,slot,value", "put,a,1", "put,b,2", "get,a,1"), "--fields key=slot"),
+    (table("op,value", "incr,1", "incr,2", "get,2"), "--fields output=value"),
+    ("0 :invoke :dequeue nil\n0 :ok :dequeue :empty\n", "--absent :empty"),
+]
+
+
+class LinReadingTest(unittest.TestCase):
+
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+        self.file = self.folder / "history"
+
+    def lin(self, text, options="", path=None, **more):
+        """Returns the exit code and all output."""
+        self.file.write_bytes(text if isinstance(text, bytes) else text.encode())
+        done = subprocess.run(
+            [RAFTPROOF, "lin", path or self.file, *shlex.split(options)],
+            capture_output=True, text=True, check=False, **more)
+        return done.returncode, done.stdout + done.stderr
+
+    def expect(self, result, code, part):
+        self.assertEqual(result[0], code, result[1])
+        self.assertIn(part, result[1])
+
+    def test_files_get_their_verdict_or_a_refusal_with_the_cause(self):
+        for text, options, code, part in CASES:
+            with self.subTest(text=text, options=options):
+                self.expect(self.lin(text, options), code, part)
+
+    def test_a_failure_names_the_reading_under_which_it_disappears(self):
+        for text, options in HINTS:
+            with self.subTest(text=text):
+                self.expect(self.lin(text), 1, f"use {options}.")
+                self.expect(self.lin(text, options), 0, "")
+        text, options = HINTS[0]
+        output = self.lin("", "--json", path="-", input=text)[1]
+        self.assertEqual(json.loads(output)["files"][0]["passes_with"], options)
+        self.assertNotIn("use --", self.lin(table("op,value", *STALE))[1])
+
+    def test_the_directory_of_a_jepsen_run_is_its_history(self):
+        self.expect(self.lin("", path=self.folder), 2, "history.edn")
+        (self.folder / "history.txt").write_text("0 :invoke :read nil\n"
+                                                 "0 :ok :read 1\n")
+        self.expect(self.lin("", path=self.folder), 1, "")
+
+    def test_dates_are_printed_as_written(self):
+        date = "2026-01-31 10:00:0{}.5 +0100 CET".format
+        self.expect(self.lin(f"op,value,start,end\nget,1,{date(1)},{date(2)}\n"),
+                    1, f"called at {date(1)}, returned at {date(2)}")
+
+    def test_long_strings_are_shortened_and_control_characters_escaped(self):
+        long = "x" * 5000
+        code, output = self.lin(operations(
+            {"op": "put", "key": "\x1b[2J", "value": f"{long}a{long}",
+             "a\x00b\x9b": 1, "later": 1},
+            {"op": "get", "key": "\x1b[2J", "value": f"{long}b{long}"}))
+        self.expect((code, output), 1, r"a\x00b\xc2\x9b, later.")
+        self.assertLess(len(output), 1000)
+        self.assertTrue(output.replace("\n", "").isprintable(), output)
+
+    def test_each_limit_has_an_option_that_raises_it(self):
+        nested = "[" * 150 + "]" * 150
+        deep = f'{{"op":"put","start":1,"end":2,"value":{nested}}}'
+        self.expect(self.lin(deep), 2, "--max-depth")
+        self.expect(self.lin(deep, "--max-depth 200"), 0, "")
+        long = table("op,value", "put," + "x" * 3000)
+        for option in ("--max-line", "--max-bytes"):
+            self.expect(self.lin(long, f"{option} 2K"), 2, option)
+            self.expect(self.lin(long, f"{option} 4K"), 0, "")
+
+    def limited(self, text, options=""):
+        """Runs the command under `ulimit -v`."""
+        limit = (150 * MIB,) * 2
+        return self.lin(text, options, preexec_fn=lambda: resource.setrlimit(
+            resource.RLIMIT_AS, limit))
+
+    def test_memory_stays_bounded(self):
+        if self.limited(table("op,value", "put,1"))[0] != 0:
+            self.assertIn(b"__asan_init", RAFTPROOF.read_bytes())
+            self.skipTest("AddressSanitizer cannot start under a memory limit")
+        start = gzip.compress(b'{"op":"put","start":1,"end":2,"value":"')
+        bomb = start + gzip.compress(b"x" * 4 * MIB) * 4096  # 16 GiB.
+        self.expect(self.limited(bomb, "--max-line 4M"), 2,
+                    f"{self.file}:1: no record ends within")
+        self.expect(self.limited(gzip.compress(bytes(4 * MIB)) * 4096), 2,
+                    f"{self.file}:1: unrecognized format")
+        self.expect(self.limited(bomb, "--max-line 1G"), 2,
+                    f"{self.file}: out of memory")
+        self.expect(self.lin(bomb, "--max-memory 40M"), 2,
+                    f"{self.file}: out of memory: the process may use 40 MiB")
+        log = gzip.compress(b"0 :invoke :write 1\n0 :ok :write 1\n")
+        filler = gzip.compress((b"x" * 4095 + b"\n") * 1024)  # 4 MiB.
+        self.expect(self.limited(log + filler * 4096), 2,
+                    f"{self.file}: the gzip file expands more than 100 times")
+        # The text is four times the limit, and is never in memory as a whole.
+        self.expect(self.lin(log + filler * 40, "--max-memory 40M"), 0,
+                    "40960 lines")
+
+    def test_the_time_limit_ends_a_search_and_a_pipe_that_stalls(self):
+        rows = [f"{i},add,{2 ** i},1,100" for i in range(40)] + ["0,get,-1,2,3"]
+        self.expect(self.lin("\n".join(["client,op,value,start,end", *rows]),
+                             "--for 0.3 --budget 100G"), 3, "time limit")
+        with subprocess.Popen([RAFTPROOF, "lin", "-", "--for", "0.2"],
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              text=True) as process:
+            self.assertEqual(process.wait(), 3)
+            self.assertIn("while reading", process.stdout.read())
+
+
+if __name__ == "__main__":
+    RAFTPROOF = pathlib.Path(sys.argv.pop(1)).resolve()
+    unittest.main()

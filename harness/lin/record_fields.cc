@@ -1,0 +1,227 @@
+#include "harness/lin/record_fields.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "harness/lin/outcomes.h"
+#include "harness/lin/unicode.h"
+
+namespace harness {
+namespace {
+
+// Names and values by turns, behind the mark; empty if it is no map.
+std::vector<lin::Value> MembersOf(const lin::Values& values, lin::Value map) {
+  return values.MarkOf(map) == "{" ? values.Elements(map)
+                                   : std::vector<lin::Value>();
+}
+
+std::vector<lin::Value> NamesIn(const std::vector<lin::Value>& members) {
+  std::vector<lin::Value> names;
+  for (size_t i = 1; i < members.size(); i += 2) names.push_back(members[i]);
+  return names;
+}
+
+std::string_view MemberName(const lin::Values& values, lin::Value name) {
+  if (!lin::Values::IsName(name)) return "?";
+  const std::string_view text = values.NameOf(name);
+  return text.substr(text.starts_with(':') ? 1 : 0);
+}
+
+}  // namespace
+
+raft::Result<void> RecordFields::Add(std::string_view name, const Datum& datum,
+                                     FieldSide side) {
+  FieldUse* const use = log_.fields.Find(slots_.size(), name, rules_);
+  if (use == nullptr) {
+    return Bad(
+        fmt::format("the records have more than {} different field names",
+                    FieldLedger::kNamesMax));
+  }
+  slots_.push_back({use, datum, use->meaning.role, side});
+  return {};
+}
+
+raft::Result<void> RecordFields::Load(const Record& record) {
+  slots_.clear();
+  line_ = record.line;
+  for (const Field& field : record.fields) {
+    if (auto added = Add(field.name, field.datum, FieldSide::kTop); !added) {
+      return added;
+    }
+  }
+  return {};
+}
+
+// Whether the map in a slot has fields of the operation, or is one value.
+bool RecordFields::HoldsFields(const FieldSlot& slot,
+                               const std::vector<lin::Value>& members) {
+  if (members.size() == 1) return true;
+  const std::vector<lin::Value> names = NamesIn(members);
+  if (slot.role == Role::kOutput && names == written_names_) return false;
+  return std::ranges::any_of(names, [&](lin::Value name) {
+    const FieldUse* const use =
+        log_.fields.Find(slots_.size(), MemberName(log_.values, name), rules_);
+    const Role role = use != nullptr ? use->meaning.role : Role::kNone;
+    return role != Role::kNone && role < Role::kTime;
+  });
+}
+
+raft::Result<void> RecordFields::Expand(FieldSide value_side) {
+  // The loop also visits the slots that it adds.
+  for (size_t i = 0; i < slots_.size(); ++i) {
+    const FieldSlot slot = slots_[i];
+    if (slot.is_read || !lin::Values::IsList(slot.datum.value)) continue;
+    FieldSide side = FieldSide::kTop;
+    if (slot.role == Role::kOutput) {
+      side = FieldSide::kResponse;
+    } else if (slot.role == Role::kFunction) {
+      side = FieldSide::kRequest;
+    } else if (slot.role == Role::kValue && slot.side == FieldSide::kTop) {
+      const bool is_request =
+          slot.use->meaning.is_request && Folded(slot.use->name) != "data";
+      side = is_request ? FieldSide::kRequest : value_side;
+    }
+    if (side == FieldSide::kTop) continue;
+    const std::vector<lin::Value> members =
+        MembersOf(log_.values, slot.datum.value);
+    if (members.empty() || !HoldsFields(slot, members)) continue;
+    slots_[i].is_read = true;
+    for (size_t j = 1; j + 1 < members.size(); j += 2) {
+      auto added = Add(MemberName(log_.values, members[j]),
+                       Datum::From(log_.values, members[j + 1]), side);
+      if (!added) return added;
+    }
+  }
+  return {};
+}
+
+lin::Value RecordFields::ValueOf(const FieldSlot& slot) {
+  // pandas prints a column of integers as 1.0 if one cell is empty.
+  const std::string_view text = slot.datum.text;
+  if (log_.notation == Notation::kTexts && text.size() > 2 &&
+      text.ends_with(".0") &&
+      text.find_first_not_of("-0123456789") == text.size() - 2) {
+    return log_.values.Name(text.substr(0, text.size() - 2));
+  }
+  return slot.datum.In(log_.values);
+}
+
+lin::Value RecordFields::Take(FieldSlot* slot) {
+  if (slot == nullptr) return lin::kUnseen;
+  for (FieldSlot& other : slots_) {
+    other.is_read |= other.role == slot->role && other.side == slot->side &&
+                     other.datum.value == slot->datum.value &&
+                     other.datum.text == slot->datum.text;
+  }
+  return ValueOf(*slot);
+}
+
+bool RecordFields::IsUnset(const FieldSlot& slot) const {
+  return IsBlank(slot.datum) || (slot.side != FieldSide::kTop &&
+                                 slot.datum.kind == Datum::Kind::kValue &&
+                                 FlagOf(slot.datum, log_.values) == false);
+}
+
+// Whether the value is an object with a member such as `error` that is set.
+bool RecordFields::HasResultMember(lin::Value value) const {
+  const std::vector<lin::Value> members = MembersOf(log_.values, value);
+  for (size_t i = 1; i + 1 < members.size(); i += 2) {
+    const FieldUse* const use = log_.fields.Find(
+        slots_.size(), MemberName(log_.values, members[i]), rules_);
+    if (use != nullptr && use->meaning.suggests_result &&
+        !IsNullWord(Datum::From(log_.values, members[i + 1]))) {
+      return true;
+    }
+  }
+  return false;
+}
+
+// Whether an unread field may change what a completed update means.
+bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
+                               const Call& call) const {
+  const FieldName& name = slot.use->meaning;
+  if (slot.role == Role::kNone && HasResultMember(slot.datum.value))
+    return true;
+  if (name.is_metadata && slot.role == Role::kNone) return false;
+  if (slot.role >= Role::kTime || slot.role == Role::kProcess ||
+      slot.role == Role::kKey) {
+    return false;
+  }
+  const std::string& text = slot.use->name;
+  if (slot.role >= Role::kValue) {
+    // Often the ends of a message, or its payload.
+    const bool is_vague = text == "from" || text == "to" ||
+                          (slot.role == Role::kValue && name.is_weak &&
+                           slot.side == FieldSide::kTop);
+    return !is_vague && !IsUnset(slot);
+  }
+  if (name.suggests_result || slot.side == FieldSide::kResponse) return true;
+  const auto outcome = FindOutcomeInMessage(slot.datum.Word());
+  if (outcome > OutcomeWord::kOk) return true;
+  // These functions usually return something, under whatever name.
+  if (call.has_output || call.is_confirmed || call.ended != Ended::kOk) {
+    return false;
+  }
+  const std::string spelling = SpellingOf(slot.datum, log_.values);
+  if (function == Function::kIncrement || function == Function::kDecrement ||
+      function == Function::kAdd) {
+    if (spelling.find_first_not_of("-0123456789") == std::string::npos) {
+      return true;
+    }
+  }
+  return function != Function::kWrite && function != Function::kAppend &&
+         function != Function::kTransaction && TruthOf(spelling).has_value();
+}
+
+void RecordFields::Close(const Call* call, bool is_response) {
+  const auto function = call ? log_.meanings[call->function] : std::nullopt;
+  const bool is_complete =
+      call != nullptr && is_response &&
+      (call->ended == Ended::kOk || call->ended == Ended::kDiffered);
+  if (call != nullptr && lin::Values::IsList(call->argument) &&
+      log_.values.MarkOf(call->argument) == "{") {
+    written_names_ = NamesIn(log_.values.Elements(call->argument));
+  }
+  for (const FieldSlot& slot : slots_) {
+    if (slot.is_read) continue;
+    FieldUse& use = *slot.use;
+    // The records of a nemesis have the same fields as those of clients.
+    use.is_unused |= slot.role == Role::kNone || (call && !IsUnset(slot));
+    if (!function || use.meaning.is_ignored || slot.is_harmless ||
+        IsNullWord(slot.datum)) {
+      continue;
+    }
+    bool refuses = false;
+    if (Asks(*function)) {
+      if (is_complete && (slot.role == Role::kNone || !IsUnset(slot))) {
+        use.unread_on |= BitOf(*function);
+      }
+      const bool may_be_value = call->result == lin::kUnseen &&
+                                slot.role == Role::kNone &&
+                                !use.meaning.is_metadata;
+      const bool is_flag = slot.role >= Role::kExists &&
+                           slot.role <= Role::kError && !IsUnset(slot);
+      refuses = is_complete && (may_be_value || is_flag);
+    } else if (is_complete) {
+      refuses = MayBeResult(slot, *function, *call);
+    } else if (!is_response) {
+      // A condition of the request.
+      refuses =
+          (use.meaning.suggests_version || slot.role == Role::kExpected) &&
+          use.name != "from" && !IsUnset(slot);
+    }
+    if (!refuses || !use.refusal.empty()) continue;
+    use.refusal = fmt::format(
+        "{0}:{1}: the field '{2}' ({3}) of this {4} is not read, and may "
+        "change the verdict; map it with --fields (such as output={2} or "
+        "error={2}), or pass --ignore-fields {2}",
+        log_.files.back(), line_, Excerpt(use.name),
+        Excerpt(SpellingOf(slot.datum, log_.values)),
+        log_.functions[call->function]);
+  }
+}
+
+}  // namespace harness
