@@ -50,6 +50,16 @@ std::string CallReader::FunctionName(const FieldSlot& slot,
 }
 
 uint16_t CallReader::ReadFunction(bool false_is_read) {
+  // Most records have one field for it, with a name that was seen before.
+  if (FieldSlot* const first = fields_.Peek(Role::kFunction);
+      first != nullptr && rules_.functions.empty()) {
+    const auto known = std::ranges::find(log_.functions, first->datum.Word());
+    const auto number = static_cast<uint16_t>(known - log_.functions.begin());
+    if (known != log_.functions.end() && log_.meanings[number]) {
+      first->is_read = true;
+      return number;
+    }
+  }
   const auto is_named = [&](const FieldSlot& slot) {
     if (slot.datum.kind == Datum::Kind::kValue && rules_.functions.empty()) {
       return false;

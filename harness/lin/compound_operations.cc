@@ -6,6 +6,7 @@
 #include "harness/lin/deeds.h"
 #include "harness/lin/operation_maker.h"
 #include "harness/lin/record.h"
+#include "invariants/linearizability/etcd_request.h"
 
 namespace harness {
 
@@ -13,6 +14,16 @@ using lin::kNil;
 using lin::kUnseen;
 using lin::Status;
 using lin::Verb;
+
+namespace {
+
+// A compaction has no result, but shows that its revision existed.
+bool IsCompaction(const lin::Values& values, lin::Value argument) {
+  const auto request = lin::etcd::RequestOf(values, argument);
+  return request && request->what == lin::etcd::Request::What::kCompact;
+}
+
+}  // namespace
 
 bool OperationMaker::HasAdds(const CallLog& log) {
   return std::ranges::any_of(log.meanings, [](const auto& function) {
@@ -44,9 +55,9 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeTransaction(
   if (model_.name == "etcd") {
     operation.argument = call.argument;
     operation.result = call.result;
-    const bool says = call.result != kUnseen ||
-                      !model_.is_pure(operation, log_.values) ||
-                      (call.ended == Ended::kOk && call.is_confirmed);
+    const bool says =
+        call.result != kUnseen || !model_.is_pure(operation, log_.values) ||
+        (call.ended == Ended::kOk && IsCompaction(log_.values, call.argument));
     return says ? Fate::kKept : Fate::kSilent;
   }
   std::vector<lin::Deed> deeds;

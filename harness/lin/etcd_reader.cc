@@ -322,8 +322,7 @@ raft::Result<void> EtcdReader::Add(const Record& record) {
     call.ended = Ended::kOk;
     // One node answers a defragmentation, and does not ask the others.
     // The revision in the response to a compaction is not linearizable either.
-    call.is_confirmed = request->what == What::kCompact;
-    if (request->what != What::kDefragment && !call.is_confirmed) {
+    if (request->what != What::kDefragment && request->what != What::kCompact) {
       const auto response =
           ReadResponse(input->In(log_.values), told, *request);
       if (!response) return std::unexpected(response.error());

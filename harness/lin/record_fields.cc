@@ -41,11 +41,13 @@ raft::Result<void> RecordFields::Add(std::string_view name, const Datum& datum,
                     FieldLedger::kNamesMax));
   }
   slots_.push_back({use, datum, use->meaning.role, side});
+  roles_ |= RoleBit(use->meaning.role);
   return {};
 }
 
 raft::Result<void> RecordFields::Load(const Record& record) {
   slots_.clear();
+  roles_ = 0;
   line_ = record.line;
   for (const Field& field : record.fields) {
     if (auto added = Add(field.name, field.datum, FieldSide::kTop); !added) {

@@ -43,6 +43,7 @@ class RecordFields {
   // then one without a weak name. Null if there is none.
   template <typename Accepts>
   FieldSlot* Peek(Role role, const Accepts& accepts) {
+    if ((roles_ & RoleBit(role)) == 0) return nullptr;
     FieldSlot* best = nullptr;
     for (FieldSlot& slot : slots_) {
       if (slot.role != role || slot.is_read || !accepts(slot)) continue;
@@ -70,6 +71,7 @@ class RecordFields {
   void Close(const Call* call, bool is_response);
 
  private:
+  static uint32_t RoleBit(Role role) { return 1U << static_cast<int>(role); }
   static int Rank(const FieldSlot& slot) {
     return (slot.use->meaning.is_weak ? 1 : 0) + (IsBlank(slot.datum) ? 2 : 0);
   }
@@ -84,6 +86,7 @@ class RecordFields {
   CallLog& log_;
   const Rules& rules_;
   std::vector<FieldSlot> slots_;
+  uint32_t roles_ = 0;  // Of the slots.
   size_t line_ = 0;
   std::vector<lin::Value> written_names_;  // Of the last map that was written.
 };

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "invariants/linearizability/etcd/etcd_facts.h"
+
 namespace lin::etcd {
 namespace {
 
@@ -60,6 +62,29 @@ std::set<Value> GapFilter::KeysIn(Value revision) const {
     keys.insert(KeysOf(candidate).begin(), KeysOf(candidate).end());
   }
   return keys;
+}
+
+bool GapFilter::AllowsCounts(Value revision) {
+  const auto number = static_cast<size_t>(revision);
+  if (number >= timeline_.revisions.size()) return true;
+  for (const uint32_t index : timeline_.revisions[number].others) {
+    const Request& request = timeline_.operations[index].request;
+    const auto& response = timeline_.operations[index].response;
+    if (request.what != Request::What::kRange || request.revision != 0 ||
+        !response || !response->whole) {
+      continue;
+    }
+    Value least = 0;
+    Value most = 0;
+    for (auto& [name, key] : keys_) {
+      if (!Contains(values_, request.range, name)) continue;
+      most += key.is_too_large || key.paths.MayBe(true, revision) ? 1 : 0;
+      least += key.is_too_large || key.paths.MayBe(false, revision) ? 0 : 1;
+    }
+    const Value count = response->found[0].count;
+    if (count < least || count > most) return false;
+  }
+  return true;
 }
 
 bool GapFilter::MayWrite(Value key, Value revision, uint32_t candidate) const {

@@ -25,6 +25,10 @@ class GapFilter {
   // have one. A key that needs more than `work_left` restricts nothing.
   std::string Run(uint64_t& work_left);
 
+  // Whether each range that completed at the revision counts a possible number
+  // of keys. REQUIRES: Run returned an empty string.
+  bool AllowsCounts(Value revision);
+
   // Null if no operation writes the key.
   const KeyPaths* PathsOf(Value key) const;
   // The keys that a candidate may write.

@@ -242,6 +242,20 @@ void KeyPaths::KeepLivePaths(const std::vector<Layer>& layers) {
   }
 }
 
+bool KeyPaths::MayBe(bool present, Value revision) {
+  const auto fits = [&](const KeyState& start, Value from) {
+    const auto state = Advance(start, from, revision + 1);
+    return state && (state->modified != 0) == present;
+  };
+  const auto next =
+      std::ranges::upper_bound(gaps_, revision, {}, &Gap::revision);
+  if (next == gaps_.begin()) return fits({}, 0);
+  const Gap& gap = *(next - 1);
+  return std::ranges::any_of(gap.after, [&](const KeyState& state) {
+    return fits(state, gap.revision);
+  });
+}
+
 bool KeyPaths::Allows(Value revision, const Entry& entry) const {
   const auto gap =
       std::ranges::lower_bound(gaps_, revision, {}, &Gap::revision);

@@ -57,6 +57,9 @@ class KeyPaths {
   KeyState Reduced(KeyState state) const;
   // False if no path has this state after the gap. Ignores the lease.
   bool Allows(Value revision, const Entry& entry) const;
+  // Whether a path has the key present, or absent, at a revision. REQUIRES:
+  // Update returned kFeasible.
+  bool MayBe(bool present, Value revision);
 
  private:
   struct FixedStep {

@@ -318,6 +318,10 @@ Finding SearchRevisions(const History& history, Part part,
     return is_proof ? verdict : Verdict::kUndecided;
   };
   Verdict verdict = run(/*relaxed=*/false, 128);
+  if (verdict == Verdict::kUndecided &&
+      !filter.AllowsCounts(search.failed_at())) {
+    verdict = Verdict::kNot;
+  }
   if (verdict == Verdict::kUndecided) verdict = run(/*relaxed=*/true, 4);
   if (verdict == Verdict::kUndecided) verdict = run(/*relaxed=*/false, 2);
   finding.steps = search.steps();
