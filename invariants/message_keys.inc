@@ -494,6 +494,15 @@
 {"snapshot_file_fuzz-1", "the snapshot's index or term differs from its file name"},
 {"snapshot_file_fuzz-2", "the snapshot changed in a round trip"},
 
+// raft/durable/snapshots/snapshot_reader.cc
+{"snapshot_reader-1", "not a snapshot file, or truncated"},
+{"snapshot_reader-2", "cannot read {} in pieces of 0 bytes"},
+{"snapshot_reader-3", "it has no index"},
+{"snapshot_file-3/2", "snapshot checksum mismatch"},
+{"snapshot_reader-4", "it was truncated while it was read"},
+{"snapshot_directory-4/3", "{} is damaged: {}"},
+{"snapshot_reader-5", "{} is damaged: its index {} and term {} do not match its file name"},
+
 // raft/durable/wal/contents.cc
 {"contents-1", "metadata differs from that of earlier segments"},
 {"contents-2", "found entry {}, expected {}"},
