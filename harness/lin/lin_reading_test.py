@@ -92,6 +92,12 @@ CASES = [
      "", 2, "'meta'"),
     (table("op,value,ok", "put,a,true", "get,,false"), "", 0, "exists=NAME"),
     (table("op,value,ok", "put,a,true", "get,,false"), "--fields exists=ok", 1, ""),
+    (table("op,ok,n", "incr,true,1", "incr,true,1"), "", 2, "'n'"),
+    (operations({"op": "txn", "value": [["r", "x", None]], "reads": [2]}),
+     "", 2, "'reads'"),
+    ("{:process 0 :type :invoke :f :add :value 1}\n"
+     "{:process 0 :type :ok :f :add :value 1 :conn 5 :debug {:status 200}}",
+     "", 0, "Unused fields: conn, debug."),
     (table(RESULTS, "add,2,2", "add,2,4", "add,2,4"), "", 1, "counter"),
     (events(({"f": "incr"}, {"value": 1}), ({"f": "incr"}, {"value": 1})),
      "", 1, ""),

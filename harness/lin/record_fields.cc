@@ -145,9 +145,10 @@ bool RecordFields::HasResultMember(lin::Value value) const {
 bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
                                const Call& call) const {
   const FieldName& name = slot.use->meaning;
-  if (slot.role == Role::kNone && HasResultMember(slot.datum.value))
-    return true;
   if (name.is_metadata && slot.role == Role::kNone) return false;
+  if (slot.role == Role::kNone && HasResultMember(slot.datum.value)) {
+    return true;
+  }
   if (slot.role >= Role::kTime || slot.role == Role::kProcess ||
       slot.role == Role::kKey) {
     return false;
@@ -163,9 +164,13 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
   if (name.suggests_result || slot.side == FieldSide::kResponse) return true;
   const auto outcome = FindOutcomeInMessage(slot.datum.Word());
   if (outcome > OutcomeWord::kOk) return true;
-  // These functions usually return something, under whatever name.
-  if (call.has_output || call.is_confirmed || call.ended != Ended::kOk) {
-    return false;
+  // These functions usually return something, under whatever name. In
+  // Jepsen's events that name is `value`.
+  const bool is_jepsen = log_.echoes && log_.notation == Notation::kEdn &&
+                         call.result != lin::kUnseen;
+  if (call.has_output || call.ended != Ended::kOk || is_jepsen) return false;
+  if (function == Function::kTransaction) {
+    return lin::Values::IsList(slot.datum.value);
   }
   const std::string spelling = SpellingOf(slot.datum, log_.values);
   if (function == Function::kIncrement || function == Function::kDecrement ||
@@ -174,8 +179,8 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
       return true;
     }
   }
-  return function != Function::kWrite && function != Function::kAppend &&
-         function != Function::kTransaction && TruthOf(spelling).has_value();
+  return !call.is_confirmed && function != Function::kWrite &&
+         function != Function::kAppend && TruthOf(spelling).has_value();
 }
 
 void RecordFields::Close(const Call* call, bool is_response) {
