@@ -321,7 +321,7 @@ void Scenario::Elect(const World& world, uint64_t attempt) {
     // A node may refuse to vote until its own timeout. The candidate's second
     // timeout outbids the term that the others reach.
     for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-      if ((candidates & NodeMask(id)) == 0) continue;
+      if ((side_ & NodeMask(id)) == 0) continue;
       due_.push_back({.verb = Verb::kTimeout, .node = id});
     }
   }
