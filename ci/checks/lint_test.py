@@ -37,6 +37,9 @@ BAD = {
     "raft/tidy_test.cc": ("clang-tidy", "int* Null() { return 0; }\n"),
     "raft/tidy.h": ("clang-tidy", "#pragma once\n\nint bad_name();\n"),
     "raft/include.cc": ("clang-tidy", '#include "raft/missing.h"\n'),
+    "kit/bad.c": ("clang-tidy for C",
+                  "int same(int x) {\n  if (x) {\n    return 1;\n  } else {\n"
+                  "    return 1;\n  }\n}\n"),
     "tools/unused_test.py": ("ruff", "import os\n"),
     "tools/script": ("ruff", "#!/usr/bin/env python3\nimport os\n"),
     "tools/untyped.py": ("mypy", "def answer():\n    return 1\n"),
@@ -91,7 +94,7 @@ class LintTest(unittest.TestCase):
             re.findall(r"^failed: (.*)$", done.stdout, re.MULTILINE),
             [f"{linter} {path}" for path, (linter, _) in BAD.items()],
             done.stdout)
-        self.expect(done, 1, "9 passed, 12 failed")
+        self.expect(done, 1, "10 passed, 13 failed")
 
     def test_findings_in_a_batch_are_those_of_the_files_alone(self):
         def local(name):

@@ -3,7 +3,7 @@
     ci/lint                   the whole tree, untracked files included
     ci/lint raft/log ci/x.py  only these files and folders
 
-C++: clang-format and clang-tidy. Python: ruff, and mypy except on tests.
+C and C++: clang-format and clang-tidy. Python: ruff, and mypy except on tests.
 Shell: shellcheck. Go: gofmt and go vet. ci/linting/exempt.txt lists the exempt
 files.
 

@@ -62,6 +62,7 @@ def go_vet(path: str) -> str | None:
 
 LINTERS: dict[str, dict[str, Callable[[str], str | None]]] = {
     "c++": {"clang-format": clang_format, "clang-tidy": tidy.check},
+    "c": {"clang-format": clang_format, "clang-tidy for C": tidy.check_c},
     "python": {"ruff": ruff, "mypy": mypy},
     "shell": {"shellcheck": shellcheck},
     "go": {"gofmt": gofmt, "go vet": go_vet},

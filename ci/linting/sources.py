@@ -6,8 +6,8 @@ import re
 from ci.linting.tools import ROOT, LintError, run
 
 EXEMPT = ROOT / "ci/linting/exempt.txt"
-SUFFIXES = {".cc": "c++", ".h": "c++", ".py": "python", ".sh": "shell",
-            ".go": "go"}
+SUFFIXES = {".cc": "c++", ".h": "c++", ".c": "c", ".py": "python",
+            ".sh": "shell", ".go": "go"}
 SHEBANGS = {"python": re.compile(rb"#!.*\bpython"),
             "shell": re.compile(rb"#!.*\b(ba|da)?sh\b")}
 
@@ -15,6 +15,8 @@ SHEBANGS = {"python": re.compile(rb"#!.*\bpython"),
 def language(path: str) -> str | None:
     """By suffix, or by `#!` line if there is none. None for other files."""
     file = ROOT / path
+    if file.suffix == ".h" and file.with_suffix(".c").exists():
+        return "c"
     if file.suffix:
         return SUFFIXES.get(file.suffix)
     with file.open("rb") as stream:

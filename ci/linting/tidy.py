@@ -16,9 +16,14 @@ from ci.linting.tools import ROOT, WORK, findings, run
 GENERATED = WORK / "generated"
 PASSED = WORK / "clang-tidy-passed"
 BATCHES = WORK / "batches"
+TIDY = ("clang-tidy-19", "--quiet", "--warnings-as-errors=*",
+        "--config-file=.clang-tidy")
 # The static analyzer is off because it takes four times as long as the rest.
-TIDY = ("clang-tidy-19", "--quiet", "--checks=-clang-analyzer-*",
-        "--warnings-as-errors=*", "--config-file=.clang-tidy")
+CHECKS = "--checks=-clang-analyzer-*"
+# Checks that object to ordinary C.
+NOT_FOR_C = ("-readability-identifier-naming,-modernize-*,"
+             "-bugprone-casting-through-void,-bugprone-reserved-identifier")
+C_KIT = "harness/subject/kits/c"
 DIAGNOSTIC = re.compile(r"^(\S+?):(\d+):\d+: (?:fatal )?error: ", re.MULTILINE)
 COMPILE_ERROR = "[clang-diagnostic-error]"
 
@@ -34,7 +39,7 @@ def check(path: str, headers: tuple[str, ...] = ()) -> str | None:
     if expanded.returncode != 0:
         return findings("clang++-19", "-fsyntax-only", *flags,
                         path) or "the preprocessor failed"
-    inputs = (TIDY, run(TIDY[0], "--version").stdout, expanded.stdout,
+    inputs = (TIDY, CHECKS, run(TIDY[0], "--version").stdout, expanded.stdout,
               [(ROOT / name).read_bytes()
                for name in (".clang-tidy", path, *headers)])
     marker = PASSED / hashlib.sha256(repr(inputs).encode()).hexdigest()
@@ -42,11 +47,17 @@ def check(path: str, headers: tuple[str, ...] = ()) -> str | None:
         return None
     names = "|".join(map(re.escape, headers))
     shown = f"(^|/)({names})$" if headers else "^$"
-    found = findings(*TIDY, f"--header-filter={shown}", path, "--", *flags)
+    found = findings(*TIDY, CHECKS, f"--header-filter={shown}", path, "--",
+                     *flags)
     if found is None:
         PASSED.mkdir(exist_ok=True)
         marker.touch()
     return found
+
+
+def check_c(path: str) -> str | None:
+    return findings(*TIDY, f"{CHECKS},{NOT_FOR_C}", "--header-filter=^$", path,
+                    "--", "-xc", "-std=gnu23", "-iquote", C_KIT)
 
 
 def text_in_batch(path: str) -> str:
