@@ -198,14 +198,13 @@ class KeysTest(OneServer):
         self.assertEqual(self.kv("get", name).returncode, 1)
 
     def test_prefixes_as_form_encoders_and_kv_write_them(self):
-        names = ("app/db/host", "r&d/x", "a b", "a+b", "100%", "é")
+        names = ("app/db/host", "r&d/x", "a b", "c+d", "100%", "é")
         for name in names:
             self.kv("put", name, "v")
         for name in names:
             found = self.listed(urllib.parse.urlencode({"prefix": name[:6]}))
             self.assertEqual(list(map(urllib.parse.unquote, found)), ["/" + name])
             self.assertEqual(self.kv("list", name[:6]).stdout.decode(), f"{name}\tv\n")
-        self.kv("delete", "a+b")
         self.assertEqual(self.kv("list", "a+").stdout, b"")
 
     def test_every_stored_key_is_listed_unambiguously_and_can_be_addressed(self):

@@ -83,14 +83,14 @@ void ForEachMatch(const Store& store, const std::string& prefix,
 
 std::string WithPlusSignsRead(const Store& store, const std::string& prefix) {
   if (!prefix.contains('+')) return prefix;
-  std::string spaced = prefix;
-  std::ranges::replace(spaced, '+', ' ');
   bool matches = false;
-  ForEachMatch(store, spaced, "", [&](const auto&, const auto&) {
+  ForEachMatch(store, prefix, "", [&](const auto&, const auto&) {
     matches = true;
     return false;
   });
-  return matches ? spaced : prefix;
+  std::string read = prefix;
+  if (!matches) std::ranges::replace(read, '+', ' ');
+  return read;
 }
 
 Pairs ListPairs(const Store& store, const Question& question) {

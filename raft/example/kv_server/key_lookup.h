@@ -17,7 +17,8 @@ std::string ResolveKey(const Store& store, std::string_view spelling);
 //
 // A list has the keys whose decoded names start with the decoded prefix, in the
 // order of their stored bytes. Form encoders write a space as a plus sign,
-// while other clients mean a plus sign; it is a space if that matches a key.
+// while the kv of release 0.3.0 means a plus sign. It is a space unless a key
+// matches the plus sign.
 std::string QueryKeys(const Store& store, const Question& question);
 
 }  // namespace kv

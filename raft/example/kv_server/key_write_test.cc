@@ -120,11 +120,12 @@ TEST_F(KeyWrites, ListsMatchTheirDefinition) {
   }
 }
 
-TEST_F(KeyWrites, APlusInAPrefixIsASpaceIfThatMatches) {
-  PutExactly("/a+b");
-  EXPECT_EQ(List("/a+"), Keys{"/a+b"});
+TEST_F(KeyWrites, APlusInAPrefixIsASpaceUnlessAKeyHasAPlusThere) {
   PutExactly("/a%20b");
   EXPECT_EQ(List("/a+"), Keys{"/a%20b"});
+  PutExactly("/a+b");
+  EXPECT_EQ(List("/a+"), Keys{"/a+b"});
+  EXPECT_EQ(List("/a%20"), Keys{"/a%20b"});
   EXPECT_EQ(List("/a%2B"), Keys{"/a+b"});
 }
 
