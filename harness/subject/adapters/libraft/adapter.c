@@ -7,6 +7,11 @@
 #include "codec.inc"
 #include "raftproof_kit.h"
 
+// raft.h has no version. recipe.sh passes the package's.
+#ifndef LIBRAFT_VERSION
+#define LIBRAFT_VERSION "(unknown version)"
+#endif
+
 static const char kHello[] =
     "{\"name\":\"libraft " LIBRAFT_VERSION
     "\",\"network\":\"datagrams\","
@@ -220,6 +225,7 @@ static int Apply(struct raft_fsm*, const struct raft_buffer* data, void** out) {
   node->commands = raft_realloc(node->commands, 8 * (node->command_count + 1));
   node->commands[node->command_count++] = command;
   KitApply(command);
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): libraft passes it back.
   *out = (void*)node->command_count;
   return 0;
 }
@@ -275,6 +281,7 @@ static void Call(struct raft* raft) {
   struct raft_apply* apply = NEW(struct raft_apply, 1);
   const struct raft_buffer data = {NEW(uint64_t, 1), sizeof(uint64_t)};
   *(uint64_t*)data.base = request->command;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): libraft passes it back.
   apply->data = (void*)request->call;
   if (raft_apply(raft, apply, &data, 1, Answer) != 0) KitRefuse(request->call);
 }

@@ -61,8 +61,9 @@ static void Require(bool condition, const char* problem) {
 static char* Reserve(Buffer* buffer, size_t size) {
   if (buffer->size + size >= buffer->capacity) {
     buffer->capacity = 2 * (buffer->size + size) + 256;
-    buffer->data = (char*)realloc(buffer->data, buffer->capacity);
-    Require(buffer->data != NULL, "out of memory");
+    char* const grown = (char*)realloc(buffer->data, buffer->capacity);
+    Require(grown != NULL, "out of memory");
+    buffer->data = grown;
   }
   return buffer->data + buffer->size;
 }
@@ -351,7 +352,10 @@ static char* ParseString(void) {
     Require(next != '\0', "unterminated string in the request");
     if (next != '\\') {
       *out++ = next;
-    } else if ((next = *kit.cursor++) == 'u') {
+      continue;
+    }
+    next = *kit.cursor++;
+    if (next == 'u') {
       out = ParseCodePoint(out);
     } else {
       const char* escape = strchr(kEscapes, next);
@@ -392,7 +396,8 @@ static KitBytes ParseData(void) {
     const unsigned value = values[(unsigned char)*in];
     Require(value != 0, "the request has data that the kit did not write");
     bits = bits << 6 | (value - 1);
-    if ((count += 6) >= 8) text[bytes.size++] = (char)(bits >> (count -= 8));
+    count += 6;
+    if (count >= 8) text[bytes.size++] = (char)(bits >> (count -= 8));
   }
   return bytes;
 }
