@@ -11,6 +11,8 @@ namespace harness {
 namespace {
 
 constexpr uint64_t kForwardingClient = 1;
+// A read index can follow a heartbeat and an append on its link.
+constexpr uint64_t kForwardingCapacityMin = 3;
 
 // One of the healthy members besides the leader, or kNone.
 raft::NodeId ChooseFollower(const World& world, const Outside& outside,
@@ -46,7 +48,10 @@ bool IsServed(const World& world, Verb verb, raft::NodeId follower,
 invariants::Reason AskAFollower(const World& world, const Outside& outside,
                                 Rounds& rounds) {
   const raft::NodeId follower = ChooseFollower(world, outside, rounds.Leader());
-  if (follower == raft::kNone) return {};
+  if (follower == raft::kNone ||
+      world.setup().link_capacity < kForwardingCapacityMin) {
+    return {};
+  }
   const bool forwards_writes =
       (world.setup().no_proposal_forwarding >> (follower - 1) & 1) == 0;
   invariants::Reason unmet;

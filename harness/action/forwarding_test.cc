@@ -56,6 +56,13 @@ TEST(Forwarding, AWriteIsNotRequiredWhereForwardingIsOff) {
   EXPECT_EQ(Unmet(setup, raft::MessageType::kProp), "");
 }
 
+TEST(Forwarding, IsNotRequiredOnLinksThatOverflow) {
+  harness::Setup setup;
+  setup.extended_checks = 1;
+  setup.link_capacity = 1;
+  EXPECT_EQ(Unmet(setup, raft::MessageType::kReadIndexResp), "");
+}
+
 TEST(Forwarding, TheTargetOfATransferLags) {
   harness::Setup setup;
   setup.extended_checks = 1;
