@@ -302,7 +302,12 @@ Result<SnapshotPtr> DiskLog::Save(Snapshot head,
              head.index);
   const Result<void> saved =
       files_.reserve->Save(*files_.snapshots, head, data);
-  if (!saved) return std::unexpected(saved.error());
+  if (!saved) {
+    append_.Post([this, end = EntryId{.term = head.term, .index = head.index}] {
+      failed_saves_.insert_or_assign(end.index, end);
+    });
+    return std::unexpected(saved.error());
+  }
   return std::make_shared<const Snapshot>(std::move(head));
 }
 
@@ -324,17 +329,35 @@ void DiskLog::Record(durable::DiskRecord record, bool may_drop_kept_log) {
   append_.Post([this, record = std::move(record), may_drop_kept_log] {
     if (append_failure_) return;
     Answer(appender_.Record(record));
+    DiscardFailedSaves(record.snapshot.index);
     files_.reserve->Recorded(record.snapshot.index);
     may_drop_kept_log_ = may_drop_kept_log;
     CheckSpace();
   });
 }
 
+// A save that fails at the directory's fsync leaves its file. Until a newer
+// snapshot is recorded, another save may be writing the same name.
+void DiskLog::DiscardFailedSaves(Index recorded) {
+  const durable::DiskWriter& writer = appender_.writer();
+  while (!writer.failure() && !failed_saves_.empty() &&
+         failed_saves_.begin()->first < recorded) {
+    const EntryId end = failed_saves_.begin()->second;
+    failed_saves_.erase(failed_saves_.begin());
+    // The leader may have sent the same snapshot.
+    if (std::ranges::count(writer.snapshots(), end) != 0) continue;
+    files_.writer->Discard(
+        durable::Join(snapshot_directory_, durable::SnapshotFileName(end)));
+  }
+}
+
 Result<void> DiskLog::Stop(std::chrono::steady_clock::time_point deadline) {
   reader_.Close();
   append_.Post([this] {
     if (append_failure_) return;
-    (void)appender_.Close();  // Its failure is remembered.
+    if (const Result<void> closed = appender_.Close(); !closed) {
+      append_failure_ = closed.error();
+    }
   });
   append_.Close();
   if (!append_.EndsBefore(deadline) || !reader_.EndsBefore(deadline)) {

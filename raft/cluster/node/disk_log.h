@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -103,6 +104,8 @@ class DiskLog : public LogStore {
   // In the loop: forgets the entries that were kept before the snapshot.
   void DropKeptLog();
   void Record(durable::DiskRecord record, bool may_drop_kept_log);
+  // In the append thread.
+  void DiscardFailedSaves(Index recorded);
   // In the append or the reader thread: stops the node.
   void ReportFailure(const Error& error);
 
@@ -125,6 +128,8 @@ class DiskLog : public LogStore {
   bool may_drop_kept_log_ = false;
   std::unique_ptr<SnapshotStore> store_;
   bool streams_ = false;  // StreamSnapshots was called.
+  // The append thread's: snapshots whose files may exist, by index.
+  std::map<Index, EntryId> failed_saves_;
   Worker append_;
   Worker reader_;
 };
