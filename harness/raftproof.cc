@@ -18,11 +18,14 @@
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
 #include "harness/lin/lin_command.h"
+#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/service_workload.h"
 #include "harness/run/explain_command.h"
 #include "harness/run/minimize_command.h"
 #include "harness/run/replay_command.h"
 #include "harness/run/run_command.h"
 #include "harness/script/script_command.h"
+#include "harness/subject/built_in.h"
 #include "harness/subject/check_command.h"
 #include "harness/view/view_command.h"
 #include "harness/wal/wal_command.h"
@@ -101,18 +104,22 @@ int main(int argc, char** argv) {
   app.footer(
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
       "input, 3 undecided within the limits.");
+  const harness::subject::BuiltIn nodes = {.make = [] {
+    return harness::node_sim::MakeNodeSubject(
+        harness::node_sim::ServiceWorkloads());
+  }};
   int exit_code = 0;
-  harness::AddRunCommand(app, exit_code);
+  harness::AddRunCommand(app, exit_code, nodes);
   harness::AddExploreCommand(app, exit_code);
-  harness::AddReplayCommand(app, exit_code);
-  harness::AddMinimizeCommand(app, exit_code);
-  harness::AddViewCommand(app, exit_code);
+  harness::AddReplayCommand(app, exit_code, nodes);
+  harness::AddMinimizeCommand(app, exit_code, nodes);
+  harness::AddViewCommand(app, exit_code, nodes);
   harness::AddCheckSubjectCommand(app, exit_code);
   harness::AddLinCommand(app, exit_code);
   harness::AddScriptCommand(app, exit_code);
   harness::AddBugsCommand(app, exit_code);
   harness::AddWalCommand(app, exit_code);
-  harness::AddExplainCommand(app, exit_code);
+  harness::AddExplainCommand(app, exit_code, nodes);
   for (const harness::PythonCommand& command : harness::kPythonCommands) {
     app.add_subcommand(std::string(command.name),
                        std::string(command.description))

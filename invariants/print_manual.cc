@@ -7,6 +7,7 @@
 
 #include "invariants/all.h"
 #include "invariants/milestones.h"
+#include "invariants/node_invariants.h"
 #include "invariants/subject_invariants.h"
 
 namespace invariants {
@@ -124,6 +125,16 @@ void PrintSubjects() {
   }
 }
 
+void PrintNodes() {
+  fmt::print(
+      "\n## The threaded node\n\n[Runs of `raft::Node`](node-simulation.md) "
+      "check the black-box and protocol invariants, and these:\n\n| Invariant "
+      "| Property |\n|---|---|\n");
+  for (const Invariant& row : NodeInvariants()) {
+    fmt::print("| `{}` | {} |\n", row.name, row.claim);
+  }
+}
+
 void PrintManual() {
   fmt::print(kIntroduction, All().size());
   const Topic last = std::ranges::max(All(), {}, &Invariant::topic).topic;
@@ -131,6 +142,7 @@ void PrintManual() {
     PrintTopic(static_cast<Topic>(topic));
   }
   PrintSubjects();
+  PrintNodes();
   fmt::print("{}", kSignatures);
   fmt::print(kGoals, kMilestones);
   for (size_t i = 0; i < kMilestones; ++i) {

@@ -16,7 +16,7 @@ _public_headers = rule(
     attrs = {"libraries": attr.label_list(providers = [CcInfo])},
 )
 
-def embedded_library(name, libraries, above = []):
+def embedded_library(name, libraries, above = [], code = []):
     """A library that has the public headers of others for its own.
 
     Who depends on it may include them, also under layering_check, which asks
@@ -27,17 +27,21 @@ def embedded_library(name, libraries, above = []):
       name: of the library.
       libraries: whose headers these are.
       above: embedded libraries that it stands on.
+      code: libraries that implement `libraries`. With these, the headers of
+        `libraries` are the only ones installed, and Bazel users build `above`
+        only as far as the code needs it.
     """
     _public_headers(name = name + "_headers", libraries = libraries)
     cc_library(
         name = name,
         hdrs = [":%s_headers" % name],
         visibility = ["//visibility:public"],
-        deps = libraries + above,
+        deps = libraries + (code or above),
     )
     _archive(
         name = name + "_archive",
         above = above,
+        interface = libraries if code else [":" + name],
         library = ":" + name,
         visibility = [
             "//ci:__pkg__",
@@ -72,7 +76,11 @@ def _archive_impl(ctx):
         [object for library in above for object in _objects(library)],
     )
     headers = _without(
-        _headers(ctx.attr.library, workspace),
+        depset([
+            header
+            for library in ctx.attr.interface
+            for header in _headers(library, workspace)
+        ]).to_list(),
         [
             header
             for library in above
@@ -112,6 +120,7 @@ _archive = rule(
     implementation = _archive_impl,
     attrs = {
         "above": attr.label_list(providers = [CcInfo]),
+        "interface": attr.label_list(providers = [CcInfo]),
         "library": attr.label(mandatory = True, providers = [CcInfo]),
         "_cc_toolchain": attr.label(
             default = "@bazel_tools//tools/cpp:current_cc_toolchain",

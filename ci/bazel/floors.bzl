@@ -81,6 +81,7 @@ ROOMS = {
     "harness/view": _SUBJECT + ["harness/flags", "raft/cluster/recording"],
     "harness/explore": _TRACE + ["harness/flags"],
     "harness/run": _SUBJECT + ["harness/flags", "harness/view", "harness/explore"],
+    "harness/node_sim": _RUN + ["harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/script": _RUN,
     "harness/canary": _SEARCH,
     "harness/property": _SEARCH,
@@ -92,7 +93,7 @@ ROOMS = {
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording"],
     "harness/wal": _WORLD + ["harness/durable"],
     "harness/interop": _STORED + _DURABLE,
-    "harness/raftproof": _TESTED + ["harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
+    "harness/raftproof": _TESTED + ["harness/node_sim", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
 
 # A header that only some files may name, although the floors would allow more:
@@ -102,6 +103,7 @@ SEALED = {
     "raft/raw_node.h": [
         "raft/",
         "harness/world/replica.",
+        "harness/node_sim/",
         "harness/script/",
         "harness/bench/library_workload.",
         "harness/subject/adapters/raftproof/",

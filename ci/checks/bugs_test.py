@@ -28,6 +28,9 @@ def unproven(root, bugs):
     for name in names:
         if name not in proven:
             yield f"invariants/all.cc: no mutant expects a violation of {name}"
+    for other in ("subject", "node"):
+        table = (root / f"invariants/{other}_invariants.cc").read_text()
+        names += re.findall(r'^ +\{"(\w+)",', table, re.MULTILINE)
     for name in sorted(proven - set(names) - {None}):
         yield f"a mutant expects {name}, which is not in invariants/all.cc"
 

@@ -47,10 +47,11 @@ class Campaign {
       }
       const auto began = Clock::now();
       raft::Result<RunResult> result =
-          spec_.subject.open ? subject_runner.Run(run, spec_.interrupted)
-                             : runner.Run(run, spec_.interrupted);
+          spec_.subject.Runs(*seed) ? subject_runner.Run(run, spec_.interrupted)
+                                    : runner.Run(run, spec_.interrupted);
       if (!result) return Fail(result.error());
-      if (!spec_.inputs.empty()) {
+      // The fuzzers' format cannot encode a subject's run.
+      if (!spec_.inputs.empty() && !spec_.subject.Runs(*seed)) {
         const auto stored = StoreAsInput(spec_.inputs, run, *result);
         if (!stored) return Fail(stored.error());
       }
@@ -112,7 +113,7 @@ class Campaign {
     const auto reasons = OutsideFaultModel(done.setup);
     if (!reasons.empty()) ++result_.runs_outside_fault_model;
     result_.outside_fault_model.insert(reasons.begin(), reasons.end());
-    if (spec_.subject.open) {
+    if (spec_.subject.Runs(run.seed)) {
       AddSubject(run, done.subject);
     } else {
       result_.expected.Add(done.setup, done.strategy, done.record.actions);

@@ -22,6 +22,7 @@
 #include "harness/world/setup.h"
 #include "invariants/all.h"
 #include "invariants/milestones.h"
+#include "invariants/node_invariants.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
@@ -103,8 +104,8 @@ void AddValues(const ValueNames& names, uint64_t least, uint64_t most,
 
 std::vector<Term> Terms() {
   std::vector<Term> terms;
-  for (const auto table :
-       {invariants::All(), invariants::SubjectInvariants()}) {
+  for (const auto table : {invariants::All(), invariants::SubjectInvariants(),
+                           invariants::NodeInvariants()}) {
     for (const invariants::Invariant& invariant : table) {
       terms.push_back(
           {"invariant", invariant.name, std::string(invariant.claim)});
@@ -216,6 +217,7 @@ int ExplainSubject(subject::Flags& flags, bool json) {
   if (!session) return fail(session.error());
   const subject::Hello& hello = (*session)->hello();
   subject::Cluster cluster;
+  if (!flags.given()) cluster.setup.drive = static_cast<uint64_t>(Drive::kNode);
   flags.ApplyTo(cluster.settings);
   if (auto valid = Normalize(hello, cluster); !valid)
     return fail(valid.error());
@@ -243,7 +245,12 @@ int ExplainSubject(subject::Flags& flags, bool json) {
   }
   std::vector<Term> terms = Terms();
   std::erase_if(terms, [&](const Term& term) {
-    if (term.kind == "invariant") return !rules.Checks(term.name);
+    if (term.kind == "invariant") {
+      return !rules.Checks(term.name) ||
+             (!rules.in_process() &&
+              std::ranges::count(invariants::NodeInvariants(), term.name,
+                                 &invariants::Invariant::name) != 0);
+    }
     return term.kind != "strategy" &&
            (term.kind != "setting" ||
             std::ranges::count(subject::SettingNames(), term.name) == 0);
@@ -255,7 +262,8 @@ int ExplainSubject(subject::Flags& flags, bool json) {
 
 }  // namespace
 
-void AddExplainCommand(CLI::App& app, int& exit_code) {
+void AddExplainCommand(CLI::App& app, int& exit_code,
+                       const subject::BuiltIn& built_in) {
   auto words = std::make_shared<std::vector<std::string>>();
   CLI::App* explain = app.add_subcommand(
       "explain",
@@ -265,10 +273,11 @@ void AddExplainCommand(CLI::App& app, int& exit_code) {
   auto json = std::make_shared<bool>(false);
   explain->add_flag("--json", *json, "print the entries as one JSON object");
   auto flags = std::make_shared<subject::Flags>();
-  flags->AddTo(*explain)->excludes("name");
+  flags->AddTo(*explain, "--subject", built_in)->excludes("name");
   explain->callback([words, json, flags, &exit_code] {
-    exit_code =
-        flags->given() ? ExplainSubject(*flags, *json) : Explain(*words, *json);
+    exit_code = flags->selected() && words->empty()
+                    ? ExplainSubject(*flags, *json)
+                    : Explain(*words, *json);
   });
 }
 

@@ -3,8 +3,11 @@
 
 #include <CLI/CLI.hpp>
 
+#include "harness/subject/built_in.h"
+
 namespace harness {
 
-void AddExplainCommand(CLI::App& app, int& exit_code);
+void AddExplainCommand(CLI::App& app, int& exit_code,
+                       const subject::BuiltIn& built_in = {});
 
 }  // namespace harness

@@ -173,6 +173,11 @@ int Run(Options& options) {
     fmt::print(stderr, "raftproof minimize: {}\n", session.error().Text());
     return 2;
   }
+  if (*session != nullptr && options.certify) {
+    fmt::print(stderr,
+               "raftproof minimize: --certify does not work with drive=node\n");
+    return 2;
+  }
   if (*session != nullptr) {
     CatchInterruptions();
     return MinimizeSubject(options, **session, *trace);
@@ -198,7 +203,8 @@ int Run(Options& options) {
 
 }  // namespace
 
-void AddMinimizeCommand(CLI::App& app, int& exit_code) {
+void AddMinimizeCommand(CLI::App& app, int& exit_code,
+                        const subject::BuiltIn& built_in) {
   auto options = std::make_shared<Options>();
   CLI::App* minimize =
       app.add_subcommand("minimize", "shrink a failing trace and explain it");
@@ -224,9 +230,9 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code) {
   minimize->add_flag("--json", options->json,
                      "print the result as one JSON object");
   AddWatchdogOption(*minimize, options->watchdog_seconds);
-  CLI::Option* subject = options->subject.AddForTrace(*minimize);
+  CLI::Option* subject = options->subject.AddForTrace(*minimize, built_in);
   subject->excludes("--certify");
-  AddMinimizeTime(*minimize, subject, options->minimize_seconds);
+  AddMinimizeTime(*minimize, options->minimize_seconds);
   minimize->callback([options, minimize, &exit_code] {
     options->command = fmt::format("{} minimize {}", ShellWord(Called()),
                                    GivenOptions(*minimize));

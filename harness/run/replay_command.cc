@@ -216,7 +216,8 @@ int Replay(Options& options) {
 
 }  // namespace
 
-void AddReplayCommand(CLI::App& app, int& exit_code) {
+void AddReplayCommand(CLI::App& app, int& exit_code,
+                      const subject::BuiltIn& built_in) {
   auto options = std::make_shared<Options>();
   CLI::App* replay =
       app.add_subcommand("replay", "replay a trace and check the invariants");
@@ -247,7 +248,7 @@ void AddReplayCommand(CLI::App& app, int& exit_code) {
       ->excludes(verbose)
       ->excludes(fingerprints);
   AddWatchdogOption(*replay, options->watchdog_seconds);
-  options->subject.AddForTrace(*replay);
+  options->subject.AddForTrace(*replay, built_in);
   replay->callback([options, replay, &exit_code] {
     options->command =
         fmt::format("{} replay {}", ShellWord(Called()), GivenOptions(*replay));

@@ -119,6 +119,11 @@ std::vector<Shortened> MinimizeEach(const Options& options,
     const std::optional<double> limit = options.spec.watchdog_seconds;
     watchdog.Watch("the minimization", ReproduceCommand(run, "", limit),
                    limit.value_or(DefaultWatchdogSeconds(run.steps)));
+    if (fallen.trace.subject) {
+      all.push_back(MinimizeSubjectViolation(
+          options.spec, fallen, options.folder, options.minimize_seconds));
+      continue;
+    }
     Trace exact = fallen.trace;
     exact.fingerprints.clear();
     const Trace minimized = MinimizeAloud(exact, interrupted);
@@ -142,7 +147,7 @@ std::string WrongIn(const Options& options) {
   const RunSpec& first = options.spec.first;
   std::vector<std::string_view> fields;
   for (const SetupField& field : SetupFields()) fields.push_back(field.name);
-  if (options.subject.given()) {
+  if (options.subject.selected()) {
     // The names are checked when the subject has listed its options.
     for (const std::string_view one : first.pinned)
       fields.push_back(one.substr(0, one.find('=')));
@@ -202,14 +207,19 @@ int RunSubject(Options& options) {
   }
   std::vector<Shortened> shortened;
   if (!options.no_minimize) {
-    shortened = MinimizeSubjectViolations(options.spec, *result, options.folder,
-                                          options.minimize_seconds);
+    shortened =
+        options.subject.given()
+            ? MinimizeSubjectViolations(options.spec, *result, options.folder,
+                                        options.minimize_seconds)
+            : MinimizeEach(options, *result);
   }
-  return Report(options, *result, shortened, stats);
+  return Report(options, *result, shortened,
+                options.subject.given() ? std::optional(stats) : std::nullopt);
 }
 
 int Run(Options& options) {
   CampaignSpec& spec = options.spec;
+  ChooseBuiltInRuns(options.subject, options.nodes != 0, spec);
   if (const std::string wrong = WrongIn(options); !wrong.empty()) {
     fmt::print(stderr, "raftproof run: {}\n", wrong);
     return 2;
@@ -237,7 +247,7 @@ int Run(Options& options) {
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   std::signal(SIGHUP, [](int) { interrupted = true; });
-  if (options.subject.given()) return RunSubject(options);
+  if (options.subject.selected()) return RunSubject(options);
   const auto result = RunAloud(options);
   if (!result) {
     const bool io = result.error().code == raft::ErrorCode::kIo;
@@ -283,7 +293,8 @@ std::string SetupHelp() {
 
 }  // namespace
 
-void AddRunCommand(CLI::App& app, int& exit_code) {
+void AddRunCommand(CLI::App& app, int& exit_code,
+                   const subject::BuiltIn& built_in) {
   auto options = std::make_shared<Options>();
   CampaignSpec& spec = options->spec;
   CLI::App* run = app.add_subcommand(
@@ -344,9 +355,9 @@ void AddRunCommand(CLI::App& app, int& exit_code) {
       "--discovery", spec.first.looks,
       "record the coverage features of one run in 16 in the JSON report");
   AddWatchdogOption(*run, spec.watchdog_seconds);
-  CLI::Option* subject = options->subject.AddTo(*run);
+  CLI::Option* subject = options->subject.AddTo(*run, "--subject", built_in);
   subject->excludes("--inputs");
-  AddMinimizeTime(*run, subject, options->minimize_seconds);
+  AddMinimizeTime(*run, options->minimize_seconds);
   run->callback([options, run, &exit_code] {
     if (options->subject.given() && run->count("--steps") == 0) {
       options->spec.first.steps = kSubjectSteps;

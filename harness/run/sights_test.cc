@@ -54,7 +54,8 @@ TEST(Sights, AllSettingsAreNamedWhetherARunHasThemOrNot) {
                            "pre_vote=some", "pre_vote=all", "nodes=9"}) {
     EXPECT_TRUE(names.contains(name)) << name;
   }
-  EXPECT_FALSE(names.contains("drive=5"));
+  EXPECT_TRUE(names.contains("drive=5"));
+  EXPECT_FALSE(names.contains("drive=6"));
 
   std::vector<Feature> features;
   AddPairs(harness::Setup(), features);

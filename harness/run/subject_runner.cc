@@ -75,6 +75,7 @@ void SubjectRunner::Repeat(const RunSpec& spec, RunResult& result) {
   trace.strategy = result.strategy;
   trace.seed = spec.seed;
   trace.actions = result.actions;
+  trace.subject->inputs = session_->subject().Inputs();
   Trace repeated = trace;
   repeated.factory = session_;
   session_->Renew();

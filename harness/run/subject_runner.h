@@ -24,6 +24,13 @@ struct SubjectSpec {
   // Called once by each thread. Empty: the campaign tests this library.
   std::function<raft::Result<std::shared_ptr<subject::Session>>()> open;
   SubjectSettings settings;  // Without the name and the options.
+  // The subject runs the last of every so many seeds, and this library the
+  // rest.
+  uint64_t one_in = 1;
+
+  bool Runs(uint64_t seed) const {
+    return open != nullptr && seed % one_in == one_in - 1;
+  }
 };
 
 class SubjectRunner {

@@ -17,12 +17,20 @@
 namespace harness {
 
 // Adds --minimize-for.
-void AddMinimizeTime(CLI::App& command, CLI::Option* subject, double& seconds);
+void AddMinimizeTime(CLI::App& command, double& seconds);
 
 // As MinimizeAloud, within `seconds`.
 raft::Result<subject::Minimized> MinimizeSubjectAloud(
     subject::Session& session, const Trace& trace, double seconds,
     const std::atomic<bool>& interrupted);
+
+// The default campaign runs raft::Node for one seed in this many.
+inline constexpr uint64_t kNodeSeedsOneIn = 16;
+
+// Selects the built-in subject for all runs if `spec` sets drive=node, and for
+// a share of the seeds if neither `spec` nor --nodes narrows the campaign.
+void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
+                       CampaignSpec& spec);
 
 // Starts the subject, checks the options against it, and sets `spec.subject`.
 // Returns the subject's name. `flags` must outlive the campaign.
@@ -36,6 +44,11 @@ SubjectStats StatsOf(std::string name, const subject::Flags& flags);
 // violation, and the transcript of each that is not reproducible.
 raft::Result<void> StoreSubjectViolations(const std::string& folder,
                                           CampaignResult& result);
+
+// Minimizes a reproducible violation for at most `seconds`, or reports why not.
+Shortened MinimizeSubjectViolation(const CampaignSpec& spec,
+                                   const Fallen& fallen,
+                                   const std::string& folder, double seconds);
 
 // Minimizes each reproducible violation for at most `seconds`.
 std::vector<Shortened> MinimizeSubjectViolations(const CampaignSpec& spec,

@@ -16,6 +16,7 @@
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"
 #include "harness/trace/files.h"
+#include "harness/world/setup.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
@@ -48,13 +49,13 @@ raft::Result<Shortened> MinimizeViolation(const CampaignSpec& spec,
 
 }  // namespace
 
-void AddMinimizeTime(CLI::App& command, CLI::Option* subject, double& seconds) {
+void AddMinimizeTime(CLI::App& command, double& seconds) {
   command
-      .add_option("--minimize-for", seconds,
-                  "time limit for minimizing one trace of a subject")
+      .add_option(
+          "--minimize-for", seconds,
+          "time limit for minimizing one trace of a subject or of drive=node")
       ->default_str("2m")
-      ->transform(Time())
-      ->needs(subject);
+      ->transform(Time());
 }
 
 raft::Result<subject::Minimized> MinimizeSubjectAloud(
@@ -77,6 +78,23 @@ raft::Result<subject::Minimized> MinimizeSubjectAloud(
       });
   if (terminal && shown) fmt::print(stderr, "\n");
   return minimized;
+}
+
+void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
+                       CampaignSpec& spec) {
+  const RunSpec& run = spec.first;
+  Setup setup;
+  // The campaign reports invalid assignments.
+  for (const std::string& assignment : run.pinned) (void)Set(setup, assignment);
+  if (setup.drive == static_cast<uint64_t>(Drive::kNode)) flags.SelectBuiltIn();
+  if (flags.selected() || flags.built_in().make == nullptr || has_nodes ||
+      !run.pinned.empty() || !run.strategy.empty()) {
+    return;
+  }
+  spec.subject.open = [make = flags.built_in().make] {
+    return subject::Session::Open(make());
+  };
+  spec.subject.one_in = kNodeSeedsOneIn;
 }
 
 raft::Result<std::string> PrepareSubject(subject::Flags& flags,
@@ -135,6 +153,17 @@ raft::Result<void> StoreSubjectViolations(const std::string& folder,
   return {};
 }
 
+Shortened MinimizeSubjectViolation(const CampaignSpec& spec,
+                                   const Fallen& fallen,
+                                   const std::string& folder, double seconds) {
+  if (!fallen.trace.violation) return {};
+  auto shortened = MinimizeViolation(spec, fallen, folder, seconds);
+  if (shortened) return *std::move(shortened);
+  fmt::print(stderr, "raftproof run: cannot minimize {}: {}\n",
+             PathOf(folder, fallen), shortened.error().Text());
+  return {};
+}
+
 std::vector<Shortened> MinimizeSubjectViolations(const CampaignSpec& spec,
                                                  const CampaignResult& result,
                                                  const std::string& folder,
@@ -143,14 +172,7 @@ std::vector<Shortened> MinimizeSubjectViolations(const CampaignSpec& spec,
   for (const Fallen& fallen : result.fallen) {
     if (spec.interrupted->load()) break;
     all.emplace_back();
-    if (!fallen.trace.violation) continue;
-    auto shortened = MinimizeViolation(spec, fallen, folder, seconds);
-    if (shortened) {
-      all.back() = *std::move(shortened);
-    } else {
-      fmt::print(stderr, "raftproof run: cannot minimize {}: {}\n",
-                 PathOf(folder, fallen), shortened.error().Text());
-    }
+    all.back() = MinimizeSubjectViolation(spec, fallen, folder, seconds);
   }
   return all;
 }

@@ -36,6 +36,13 @@ constexpr Weight kDriveWeights[] = {
 constexpr uint32_t kHearWeight = 3000;
 // What happens to files only.
 constexpr Weight kDiskWeights[] = {{Verb::kKill, 20}, {Verb::kFill, 6}};
+// With raft::Node, kFail stands for many faults, of which most stop no node,
+// and some other verbs do nothing.
+constexpr Weight kNodeWeights[] = {
+    {Verb::kReady, 7000},  {Verb::kHear, 1500}, {Verb::kFail, 80},
+    {Verb::kRestart, 200}, {Verb::kKill, 10},   {Verb::kFill, 6},
+    {Verb::kCrash, 15},    {Verb::kCompact, 0}, {Verb::kForget, 0},
+    {Verb::kCampaign, 0},  {Verb::kBatch, 0},   {Verb::kReport, 0}};
 constexpr uint64_t kSpaceMost = 2048;  // Bytes that a disk may have left.
 constexpr uint64_t kLongOneIn = 16;     // Values that are long.
 constexpr uint64_t kBadStartOneIn = 4;  // Starts while a disk fails.
@@ -59,7 +66,7 @@ bool MayBeLeftOut(Verb verb) {
 }
 
 bool OnFiles(const World& world) {
-  return world.setup().drive == static_cast<uint64_t>(Drive::kDisk);
+  return world.setup().drive >= static_cast<uint64_t>(Drive::kDisk);
 }
 
 }  // namespace
@@ -86,6 +93,11 @@ Weights DefaultWeights(const Setup& setup) {
   }
   if (setup.drive == static_cast<uint64_t>(Drive::kDisk)) {
     for (const auto& [verb, weight] : kDiskWeights) {
+      weights[static_cast<size_t>(verb)] = weight;
+    }
+  }
+  if (setup.drive == static_cast<uint64_t>(Drive::kNode)) {
+    for (const auto& [verb, weight] : kNodeWeights) {
       weights[static_cast<size_t>(verb)] = weight;
     }
   }

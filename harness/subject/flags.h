@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/subject/built_in.h"
 #include "harness/subject/child_subject.h"
 #include "harness/subject/session.h"
 #include "harness/trace/subject_settings.h"
@@ -19,11 +20,18 @@ class Flags {
  public:
   // Adds --subject and the options that need it. This object must outlive the
   // parsing. Returns --subject.
-  CLI::Option* AddTo(CLI::App& command, const std::string& names = "--subject");
+  CLI::Option* AddTo(CLI::App& command, const std::string& names = "--subject",
+                     BuiltIn built_in = {});
   // As AddTo, for a command that reads a trace: also adds --set.
-  CLI::Option* AddForTrace(CLI::App& command);
+  CLI::Option* AddForTrace(CLI::App& command, BuiltIn built_in = {});
 
   bool given() const { return subject_ != nullptr && subject_->count() != 0; }
+  const BuiltIn& built_in() const { return built_in_; }
+  // True if Open starts a subject. Without --subject, that is the built-in one.
+  bool selected() const { return given() || uses_built_in_; }
+  void SelectBuiltIn() {
+    uses_built_in_ = !given() && built_in_.make != nullptr;
+  }
   bool has_transcript() const { return !transcript_path_.empty(); }
   const Usage& usage() const { return *usage_; }
   // ` --subject 'COMMAND'` for a printed command line, or nothing.
@@ -45,6 +53,8 @@ class Flags {
 
  private:
   CLI::Option* subject_ = nullptr;
+  BuiltIn built_in_;
+  bool uses_built_in_ = false;
   ChildOptions child_;
   std::shared_ptr<Usage> usage_ = std::make_shared<Usage>();
   std::string transcript_path_;

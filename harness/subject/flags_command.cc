@@ -11,6 +11,7 @@
 #include "harness/subject/flags.h"
 #include "harness/subject/printable.h"
 #include "harness/subject/rules.h"
+#include "harness/world/setup.h"
 
 namespace harness::subject {
 namespace {
@@ -19,6 +20,16 @@ void AddMissing(const std::vector<std::string>& names,
                 std::vector<std::string>& list) {
   for (const std::string& name : names) {
     if (std::ranges::find(list, name) == list.end()) list.push_back(name);
+  }
+}
+
+// An empty group hides an option from the help.
+void HideSubjectOptions(CLI::App& command, CLI::Option* subject) {
+  subject->group("")->check([](const std::string&) {
+    return "this program tests only its own state machine";
+  });
+  for (CLI::Option* option : command.get_options()) {
+    if (option->get_needs().contains(subject)) option->group("");
   }
 }
 
@@ -47,7 +58,10 @@ void AdaptTo(const Hello& hello, SubjectSettings& settings) {
 
 }  // namespace
 
-CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names) {
+CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names,
+                          BuiltIn built_in) {
+  built_in_ = std::move(built_in);
+  uses_built_in_ = built_in_.is_only_subject;
   subject_ = command.add_option(
       names, child_.command,
       "test another Raft implementation: the shell command that starts its "
@@ -83,16 +97,18 @@ CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names) {
       .add_option("--transcript", transcript_path_,
                   "write all lines to and from the subject to this file")
       ->needs(subject_);
+  if (built_in_.is_only_subject) HideSubjectOptions(command, subject_);
   return subject_;
 }
 
-CLI::Option* Flags::AddForTrace(CLI::App& command) {
-  CLI::Option* const subject = AddTo(command);
+CLI::Option* Flags::AddForTrace(CLI::App& command, BuiltIn built_in) {
+  CLI::Option* const subject = AddTo(command, "--subject", std::move(built_in));
   command
       .add_option("--set", assignments_,
                   "override an option of the subject, as name=value")
       ->allow_extra_args(false)
       ->needs(subject);
+  if (built_in_.is_only_subject) command.get_option("--set")->group("");
   return subject;
 }
 
@@ -126,6 +142,7 @@ raft::Result<ChildOptions> Flags::Options(
 
 raft::Result<std::shared_ptr<Session>> Flags::Open(
     const std::atomic<bool>* interrupted) {
+  if (uses_built_in_) return Session::Open(built_in_.make());
   raft::Result<ChildOptions> options = Options(interrupted);
   if (!options) return std::unexpected(options.error());
   return Session::Open(std::make_unique<ChildSubject>(*std::move(options)));
@@ -134,13 +151,20 @@ raft::Result<std::shared_ptr<Session>> Flags::Open(
 raft::Result<std::shared_ptr<Session>> Flags::Attach(
     Trace& trace, const std::atomic<bool>* interrupted) {
   if (!trace.subject) {
+    if (built_in_.is_only_subject) {
+      return raft::Fail(
+          raft::ErrorCode::kBadConfig,
+          "the trace is not a run of a state machine; use raftproof");
+    }
     if (!given()) return nullptr;
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "--subject: the trace has no `subject` field, so it is a "
                       "run of this library");
   }
   const SubjectSettings recorded = *trace.subject;
-  if (!given()) {
+  uses_built_in_ = false;
+  if (trace.setup.drive == static_cast<uint64_t>(Drive::kNode)) SelectBuiltIn();
+  if (!selected()) {
     return raft::Fail(
         raft::ErrorCode::kBadConfig,
         fmt::format(
@@ -151,6 +175,13 @@ raft::Result<std::shared_ptr<Session>> Flags::Attach(
   raft::Result<std::shared_ptr<Session>> session = Open(interrupted);
   if (!session) return session;
   const Hello& hello = (*session)->hello();
+  // Another state machine would misread the recorded commands.
+  if (uses_built_in_ && !recorded.name.empty() && recorded.name != hello.name) {
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        fmt::format("the trace is a run of {}, but this program has {}",
+                    Printable(recorded.name), hello.name));
+  }
   Cluster cluster = {trace.setup, recorded};
   ApplyTo(cluster.settings);
   if (cluster.settings != recorded || !assignments_.empty()) {

@@ -31,7 +31,7 @@ Guest::Guest(const Setup& setup, raft::NodeId id)
     : Member(id),
       election_tick_(setup.election_tick),
       heartbeat_tick_(setup.heartbeat_tick),
-      on_files_(setup.drive == static_cast<uint64_t>(Drive::kDisk)) {
+      on_files_(setup.drive >= static_cast<uint64_t>(Drive::kDisk)) {
   // This stays if the subject reports no voters.
   for (raft::NodeId voter = 1; id <= setup.nodes && voter <= setup.nodes;
        ++voter) {

@@ -142,6 +142,7 @@ class Minimization {
     session_.ClearError();
     session_.Renew();
     Complete(trace);
+    trace.subject->inputs = session_.subject().Inputs();
     if (!trace.violation || SignatureOf(*trace.violation) != signature_) {
       return false;
     }

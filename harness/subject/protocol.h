@@ -101,6 +101,12 @@ struct Event {
   std::string key = {};
 };
 
+// In-process: a kNote with this prefix is no sentence. It has the subject's
+// text for the request with the number `command`, or for its response.
+inline std::string TextPrefix(uint64_t command) {
+  return "[" + std::to_string(command) + "] ";
+}
+
 inline constexpr int64_t kMembershipCommand = -1;
 
 struct LogEntry {

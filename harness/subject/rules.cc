@@ -18,6 +18,9 @@ namespace {
 using invariants::Invariant;
 using invariants::Level;
 
+// Invariants of the library that raft::Node's subject checks by itself.
+constexpr auto kCheckedInProcess = std::to_array<std::string_view>(
+    {"membership_agrees", "persists_before_sending", "resources_are_bounded"});
 constexpr auto kSettingNames = std::to_array<std::string_view>(
     {"nodes", "spares", "drive", "clients", "keys", "jitter_seed",
      "election_tick", "heartbeat_tick", "max_skew", "link_capacity"});
@@ -78,7 +81,7 @@ raft::Result<void> CheckNames(const Hello& hello,
 }
 
 raft::Result<void> CheckSetup(const Hello& hello, const Setup& setup) {
-  if (hello.can.Has(Capability::kActions)) return Validate(setup);
+  if (hello.can.Has(Capability::kActions)) return ValidateForSubject(setup);
   for (const SetupField& field : SetupFields()) {
     if (Lists(kSettingNames, field.name)) {
       if (FindOption(hello, field.name) == nullptr) continue;
@@ -142,7 +145,7 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
         Lists(settings.with, invariant.name);
     if (wanted && Can(Capability::kLog) && Checks(invariant.name)) {
       step_invariants_.push_back(&invariant);
-    } else {
+    } else if (!in_process() || !Lists(kCheckedInProcess, invariant.name)) {
       unchecked_.emplace_back(invariant.name);
     }
   }
@@ -217,7 +220,7 @@ raft::Result<Cluster> DrawCluster(const Subject& subject, const Hello& hello,
     cluster.settings.options.emplace_back(
         option.name, option.values[unsafe ? 0 : drawn].text);
   }
-  subject.Draw(random, cluster);
+  subject.Draw(random, pinned, cluster);
   for (const std::string& assignment : pinned) {
     if (auto set = Set(hello, assignment, cluster); !set) {
       return std::unexpected(set.error());

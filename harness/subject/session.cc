@@ -97,6 +97,14 @@ std::shared_ptr<const Reply> Session::Fetch(const Cursor& cursor,
     live_ = cursor.history;
     received_.assign(cursor.input_hashes.size(), 0);
   }
+  // The nodes of an in-process subject share state, so their order matters.
+  if (hello_.can.Has(Capability::kActions)) {
+    for (size_t& i = received_[0]; i < cursor.length; ++i) {
+      if (Forward((*cursor.history)[i].request) == nullptr) return nullptr;
+    }
+    received_[0] = cursor.length + 1;
+    return Forward(request);
+  }
   // Position 0 stands for the kBegin.
   for (const raft::NodeId node : {raft::kNone, request.node}) {
     if (auto gone = CatchUp(cursor, node); gone || error_) return gone;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -78,8 +79,11 @@ class Subject {
   // Discards all state, so that the next kBegin meets a new process.
   virtual void Renew() {}
   // Lets an in-process subject draw more of a run than the harness has drawn.
-  // The user's --set is applied afterwards.
-  virtual void Draw(Random& /*random*/, Cluster& /*cluster*/) const {}
+  // `pinned`, the user's --set, is applied afterwards.
+  virtual void Draw(Random& /*random*/, std::span<const std::string> /*pinned*/,
+                    Cluster& /*cluster*/) const {}
+  // Returns what a trace of the last run stores as SubjectSettings::inputs.
+  virtual std::vector<std::string> Inputs() const { return {}; }
 };
 
 }  // namespace harness::subject

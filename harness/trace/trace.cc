@@ -99,7 +99,9 @@ raft::Result<Setup> SetupFrom(const raftproof::Trace& proto) {
         Set(setup, fmt::format("{}={}", value.name(), value.value()));
     if (!set) return Refuse(set.error().detail, set.error().code);
   }
-  if (const auto valid = Validate(setup); !valid) {
+  const auto valid =
+      proto.has_subject() ? ValidateForSubject(setup) : Validate(setup);
+  if (!valid) {
     return std::unexpected(valid.error());
   }
   return setup;

@@ -50,7 +50,8 @@ class Deeds {
       TellLog();
     }
     if (was_.up) TellProgress();
-    if (std::string list = ListChange(before_, after_); !list.empty()) {
+    if (std::string list = ListChange(before_, after_);
+        !list.empty() && !frames_.of_node) {
       deeds_.push_back(std::move(list));
     }
     if (with_messages) TellSent();

@@ -130,6 +130,7 @@ class Filmer {
       call.answer = DescribeOutcome(event.command, event.outcome);
       frames_.steps[call.answered_at].answered.push_back(position);
     }
+    if (frames_.of_node) UseSubjectTexts(frames_);
     for (uint64_t number = 1; number < frames_.steps.size(); ++number) {
       const ShownStep& step = frames_.steps[number];
       if (step.action.verb != Verb::kAbandon || step.no_op) continue;
@@ -332,6 +333,7 @@ Frames FramesOf(const Trace& trace, std::string title) {
   Frames frames;
   frames.title = std::move(title);
   frames.of_subject = trace.subject.has_value();
+  frames.of_node = trace.setup.drive == static_cast<uint64_t>(Drive::kNode);
   frames.setup = frames.of_subject ? DescribeSubjectRun(trace)
                                    : DescribeWithNames(trace.setup);
   frames.fault_model_note = FaultModelNote(trace.setup);

@@ -144,6 +144,7 @@ struct Frames {
   // What is said of step 0; empty: how all simulated clusters begin.
   std::string beginning;
   bool of_subject = false;
+  bool of_node = false;  // The subject is raft::Node.
   // Lines that explain a subject's liveness violation (stall.h).
   std::vector<std::string> stall;
   size_t nodes = 0;

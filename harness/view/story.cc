@@ -9,6 +9,7 @@
 #include "harness/action/lasting.h"
 #include "harness/view/batch_words.h"
 #include "harness/view/deeds.h"
+#include "harness/view/subject_words.h"
 #include "harness/view/words.h"
 #include "harness/world/file_disk.h"
 
@@ -80,6 +81,7 @@ class Teller {
 
   // What follows when no deed shows: much of what a node notes does not.
   std::string_view NothingSeen() const {
+    if (frames_.of_node) return "";  // An input waits for the loop.
     switch (step_.action.verb) {
       case Verb::kDeliver:
         return !frames_.of_subject &&
@@ -123,17 +125,16 @@ class Teller {
 
   Opening Open() const {
     const Action& action = step_.action;
+    if (std::string words = SubjectOpening(frames_, action); !words.empty()) {
+      return {std::move(words), action.verb != Verb::kFail};
+    }
     switch (action.verb) {
       case Verb::kDeliver:
       case Verb::kDrop:
       case Verb::kDuplicate:
         return {OpenMessage(), action.verb == Verb::kDeliver};
       case Verb::kTick:
-        if (frames_.of_subject && action.option > 1) {
-          return {
-              fmt::format("node {} ticks {} times", action.node, action.option),
-              true};
-        }
+
         return {fmt::format("node {} ticks", action.node), true};
       case Verb::kTimeout:
         return {

@@ -5,10 +5,13 @@
 
 #include <algorithm>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "harness/action/host.h"
 #include "harness/subject/printable.h"
+#include "harness/subject/protocol.h"
 #include "harness/view/words.h"
 #include "harness/world/setup.h"
 #include "raft/describe/name.h"
@@ -76,6 +79,48 @@ std::string DescribeSubjectRun(const Trace& trace) {
   if (settings.black_box) text += " --level black-box";
   if (text.ends_with(':')) text.pop_back();
   return subject::Printable(text, 2000);
+}
+
+void UseSubjectTexts(Frames& frames) {
+  for (ShownCall& call : frames.calls) {
+    const std::string prefix =
+        subject::TextPrefix(CommandNumber(call.client, call.sequence));
+    const auto text_in = [&](uint64_t step, std::string_view otherwise) {
+      for (const std::string& note : frames.steps[step].notes) {
+        if (note.starts_with(prefix)) return note.substr(prefix.size());
+      }
+      return std::string(otherwise);
+    };
+    call.text = text_in(call.called_at, "a request");
+    if (call.answered_at != 0) call.answer = text_in(call.answered_at, "ok");
+  }
+  for (ShownStep& step : frames.steps) {
+    std::erase_if(step.notes, [](const std::string& note) {
+      return note.starts_with('[');
+    });
+  }
+}
+
+std::string SubjectOpening(const Frames& frames, const Action& action) {
+  if (frames.of_subject && action.verb == Verb::kTick && action.option > 1) {
+    return fmt::format("node {} ticks {} times", action.node, action.option);
+  }
+  if (!frames.of_node) return {};
+  switch (action.verb) {
+    case Verb::kReady:
+      return fmt::format("node {} runs its loop", action.node);
+    case Verb::kSync:
+      return fmt::format("node {} runs its append thread", action.node);
+    case Verb::kApply:
+      return fmt::format("node {} runs its apply thread", action.node);
+    case Verb::kHear:
+      return fmt::format("node {} runs its snapshot or read thread",
+                         action.node);
+    case Verb::kFail:
+      return fmt::format("a fault is injected at node {}", action.node);
+    default:
+      return {};
+  }
 }
 
 std::string SubjectPhrase(const ShownMessage& message) {

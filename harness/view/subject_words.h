@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "harness/action/action.h"
 #include "harness/trace/trace.h"
 #include "harness/view/frames.h"
 
@@ -17,5 +18,12 @@ std::string SubjectLabel(const ShownMessage& message);
 
 // How a node's list changed, like `applies command 101`. Empty if it did not.
 std::string ListChange(const ShownNode& before, const ShownNode& after);
+
+// Replaces the texts of the calls by those in the steps' notes (see
+// subject::TextPrefix), and removes these notes.
+void UseSubjectTexts(Frames& frames);
+
+// The start of an action's sentence, if it differs from that for this library.
+std::string SubjectOpening(const Frames& frames, const Action& action);
 
 }  // namespace harness

@@ -139,7 +139,8 @@ int View(Options& options) {
 
 }  // namespace
 
-void AddViewCommand(CLI::App& app, int& exit_code) {
+void AddViewCommand(CLI::App& app, int& exit_code,
+                    const subject::BuiltIn& built_in) {
   auto options = std::make_shared<Options>();
   CLI::App* view = app.add_subcommand("view",
                                       "show a trace or a cluster's recordings "
@@ -161,7 +162,7 @@ void AddViewCommand(CLI::App& app, int& exit_code) {
                  "print a Mermaid sequence diagram");
   view->add_flag("--story", options->story,
                  "print an explanation of each step");
-  options->subject.AddForTrace(*view);
+  options->subject.AddForTrace(*view, built_in);
   view->callback([options, &exit_code] { exit_code = View(*options); });
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <limits>
@@ -14,14 +15,14 @@ constexpr uint64_t kAny = std::numeric_limits<uint64_t>::max();
 constexpr uint64_t kMask = (1 << 9) - 1;  // The most of masks alone.
 
 // In the order of Drive.
-constexpr std::array<std::string_view, 5> kDriveNames = {
-    "atomic", "sync", "async", "late", "disk"};
+constexpr std::array<std::string_view, 6> kDriveNames = {
+    "atomic", "sync", "async", "late", "disk", "node"};
 
 constexpr auto kFields = std::to_array<SetupField>({
     {"nodes", &Setup::nodes, 1, 9, "initial voters"},
     {"learners", &Setup::learners, 0, 4, "initial learners"},
     {"spares", &Setup::spares, 0, 4, "empty nodes that may join later"},
-    {"drive", &Setup::drive, 0, 4, "I/O mode"},
+    {"drive", &Setup::drive, 0, 5, "I/O mode"},
     {"clients", &Setup::clients, 1, 16, "clients, with one request at a time"},
     {"keys", &Setup::keys, 1, 16, "keys that the clients use"},
     {"jitter_seed", &Setup::jitter_seed, 0, kAny,
@@ -199,7 +200,15 @@ raft::Result<void> Set(Setup& setup, std::string_view assignment) {
   return Refuse(fmt::format("unknown setting '{}'", name));
 }
 
+raft::Result<void> ValidateForSubject(Setup setup) {
+  setup.drive = std::min(setup.drive, static_cast<uint64_t>(Drive::kDisk));
+  return Validate(setup);
+}
+
 raft::Result<void> Validate(const Setup& setup) {
+  if (setup.drive == static_cast<uint64_t>(Drive::kNode)) {
+    return Refuse("drive=node works only with `raftproof run` and its traces");
+  }
   if (setup.heartbeat_tick >= setup.election_tick) {
     return Refuse("heartbeat_tick must be below election_tick");
   }

@@ -19,6 +19,7 @@ enum class Drive : uint8_t {
   kAsync = 2,   // So are those of the append and the apply thread.
   kLate = 3,    // And what a node hears from its append thread.
   kDisk = 4,    // As async, on the library's own storage.
+  kNode = 5,    // raft::Node as a subject (harness/node_sim): a worker's round.
 };
 
 // Numbers only, so that a setup can be set, printed and stored field by field.
@@ -117,6 +118,9 @@ raft::Result<void> Set(Setup& setup, std::string_view assignment);
 
 // kBadConfig if the fields contradict each other.
 raft::Result<void> Validate(const Setup& setup);
+
+// The same for a subject's setup, which may have the I/O mode kNode.
+raft::Result<void> ValidateForSubject(Setup setup);
 
 // True if Raft must survive all that can happen in this setup: whatever falls
 // is then a bug (see docs/limits.md).

@@ -1,0 +1,58 @@
+// Each patch in mutants/ gives the bank a bug. BUILD.bazel renames the workload
+// function of each patched copy.
+#include <gtest/gtest.h>
+
+#include <string>
+#include <string_view>
+
+#include "harness/node_sim/simulation.h"
+#include "harness/node_sim/workload.h"
+
+harness::Workload AliasesLiveState();
+harness::Workload AppliesRetriesTwice();
+harness::Workload IteratesInHashOrder();
+harness::Workload KeepsOldState();
+harness::Workload OmitsAField();
+harness::Workload WritesInAQuery();
+
+namespace harness {
+namespace {
+
+// The limit on runs stands for a time, and keeps the test deterministic.
+void ExpectCause(const Workload& mutant, std::string_view cause) {
+  const SimulationResult result = Simulate(
+      mutant, {.runs = 300, .minimize_seconds = 2, .out = testing::TempDir()});
+  ASSERT_FALSE(result);
+  EXPECT_TRUE(result.evidence.contains(cause)) << result.evidence;
+  EXPECT_TRUE(result.explanation.contains("transfer ") ||
+              result.explanation.contains("runs the query"));
+  EXPECT_EQ(ReplayTrace(mutant, result.trace_path).evidence, result.evidence);
+  EXPECT_TRUE(ReplayTrace(SimulatedWorkload(), result.trace_path));
+}
+
+TEST(BankMutant, IteratesInHashOrder) {
+  ExpectCause(IteratesInHashOrder(), "depends on iteration order");
+}
+
+TEST(BankMutant, OmitsAField) {
+  ExpectCause(OmitsAField(), "state is missing from the snapshot");
+}
+
+TEST(BankMutant, KeepsOldState) {
+  ExpectCause(KeepsOldState(), "Restore keeps part of the old state");
+}
+
+TEST(BankMutant, AliasesLiveState) {
+  ExpectCause(AliasesLiveState(), "the snapshot aliases live state");
+}
+
+TEST(BankMutant, WritesInAQuery) {
+  ExpectCause(WritesInAQuery(), "Query changes the state");
+}
+
+TEST(BankMutant, AppliesRetriesTwice) {
+  ExpectCause(AppliesRetriesTwice(), "a retried command took effect twice");
+}
+
+}  // namespace
+}  // namespace harness

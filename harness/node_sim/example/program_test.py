@@ -1,0 +1,79 @@
+#!/usr/bin/env python3
+"""Tests the commands of a workload's program, and `raftproof` on nodes.
+
+    program_test.py RAFTPROOF BANK BANK_WITH_A_BUG
+"""
+
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+RAFTPROOF, BANK, BROKEN_BANK = map(os.path.abspath, sys.argv[1:4])
+
+
+class ProgramTest(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+
+    def call(self, code, *command):
+        done = subprocess.run(command, cwd=self.folder, text=True, check=False,
+                              capture_output=True)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stderr if code == 2 else done.stdout
+
+    def report(self, code, program, *options):
+        return json.loads(self.call(code, program, "run", "--json", *options))
+
+    def test_a_violation_is_replayed_minimized_and_shown(self):
+        found, = self.report(1, BROKEN_BANK, "--until-violation",
+                             "--no-minimize")["violations"]
+        self.assertEqual(found["signature"],
+                         "replicas_match_reference: retry_applied_twice")
+        self.assertIn("took effect twice",
+                      self.call(1, BROKEN_BANK, "replay", found["trace"]))
+        short = json.loads(self.call(0, BROKEN_BANK, "minimize", found["trace"],
+                                     "--minimize-for", "2s", "--json"))
+        self.assertLess(short["actions"], short["actions_before"])
+        self.call(0, BROKEN_BANK, "view", short["trace"], "--html", "page.html")
+        self.assertIn("from account", (self.folder / "page.html").read_text())
+        self.assertIn("raft::Node with bank",
+                      self.call(2, RAFTPROOF, "replay", short["trace"]))
+
+    def test_the_options_of_a_node_can_be_set(self):
+        for program, words in ((BANK, ()), (RAFTPROOF, ("--set", "drive=node"))):
+            report = self.report(0, program, "--runs", "2", *words, "--nodes", "2",
+                                 "--set", "calls_max=1", "--set", "lease_reads=1")
+            self.assertGreater(report["committed"], 0)
+            self.assertIn("calls_max must be one of", self.call(
+                2, program, "run", *words, "--set", "calls_max=3"))
+
+    def test_the_default_campaign_runs_nodes_for_one_seed_in_16(self):
+        def counts(seed, *options):
+            report = self.report(0, RAFTPROOF, "--seed", str(seed), "--runs", "1",
+                                 *options)
+            return report["actions"], report["no_ops"], report["committed"]
+
+        self.assertEqual(counts(31), counts(31, "--set", "drive=node"))
+        self.assertNotEqual(counts(32), counts(32, "--set", "drive=node"))
+
+    def test_a_campaign_can_ask_for_the_strategies(self):
+        listed = json.loads(self.call(0, BANK, "explain", "--json"))
+        self.assertIn("swarm", [row["name"] for row in listed["strategies"]])
+        self.assertIn("discovery", self.report(0, BANK, "--runs", "1",
+                                               "--discovery"))
+
+    def test_invalid_usage(self):
+        self.assertIn("see --help", self.call(2, BANK))
+        self.assertIn("only its own state machine",
+                      self.call(2, BANK, "run", "--subject", "true"))
+        self.assertIn("drive=node", self.call(2, BANK, "run", "--set", "drive=disk"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])

@@ -1,0 +1,11 @@
+// The entry point of a raft_simulation's libFuzzer target.
+#include <cstddef>
+#include <cstdint>
+
+#include "harness/node_sim/simulation.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  static const harness::Workload kWorkload = harness::SimulatedWorkload();
+  harness::FuzzSimulation(kWorkload, data, size);
+  return 0;
+}

@@ -1,0 +1,127 @@
+// Host: the machine of one simulated node. It keeps the disk, starts and ends
+// processes, runs their workers, and injects faults.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/action/action.h"
+#include "harness/node_sim/bounds.h"
+#include "harness/node_sim/calls.h"
+#include "harness/node_sim/checked_machine.h"
+#include "harness/node_sim/log_watcher.h"
+#include "harness/node_sim/node_disk.h"
+#include "harness/node_sim/process.h"
+#include "harness/node_sim/promises.h"
+#include "harness/node_sim/run_state.h"
+#include "harness/node_sim/sim_executor.h"
+#include "harness/subject/protocol.h"
+#include "harness/world/sim_file_system.h"
+#include "raft/raw_node.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+// The `option` of a `fail` action is a Fault plus kFaults times a parameter.
+// Traces store these numbers.
+enum class Fault : uint8_t {
+  kDiskError = 0,          // The parameter counts file operations to skip.
+  kSyncError = 1,          // The same.
+  kSnapshotDiskError = 2,  // The same.
+  kPowerCut = 3,           // The same.
+  kSnapshotError = 4,
+  kApplyError = 5,
+  kRestoreError = 6,
+  kException = 7,
+  kStop = 8,
+  kPause = 9,  // The parameter selects the duration, as for the next three.
+  kSlowApply = 10,
+  kSlowAppend = 11,
+  kSlowSnapshots = 12,  // And slow reads of old entries.
+  kWipedCopy = 13,      // The parameter selects the peer.
+  kOlderCopy = 14,
+  kForeignMember = 15,  // The parameter selects the peer and the difference.
+};
+inline constexpr uint64_t kFaults = 16;
+inline constexpr uint64_t kFaultParameters = 8;
+
+class Host {
+ public:
+  using All = std::vector<std::unique_ptr<Host>>;  // By id - 1.
+
+  // The references outlive it.
+  Host(RunState& run, const All& hosts, raft::NodeId id)
+      : run_(run), hosts_(hosts), id_(id) {}
+
+  // Carries out a request for this node.
+  subject::Reply Handle(const subject::Request& request);
+
+ private:
+  // A process and its observers. Destroying it is a crash.
+  struct Life {
+    Life(Host& host, uint64_t seed);
+    ~Life();
+
+    std::unique_ptr<Process> process;
+    CheckedMachine machine;
+    LogWatcher watcher;
+    Calls calls;
+    Bounds bounds;
+    raft::Status status;  // After the last round of the loop.
+    // For how many more ticks each worker does not run.
+    std::array<uint64_t, kWorkers.size()> stalls = {};
+    bool stepped = true;  // The loop has run since `status` was read.
+    bool paused = false;  // The timer does not fire while the loop is stalled.
+    bool ticked = false;  // The timer has fired since the loop was last idle.
+    // The snapshots whose end the transport has not reported yet.
+    struct Shipment {
+      size_t packet = 0;
+      uint64_t sent_tick = 0;
+    };
+    std::vector<Shipment> shipments;
+  };
+
+  // host.cc
+  bool Dispatch(const subject::Request& request);
+  bool Act(const Action& action);
+  void Start(uint64_t seed, uint64_t fault);
+  bool CanRun(WorkerId worker) const;
+  bool Run(WorkerId worker);
+  void Tick(uint64_t ticks);
+  void Deliver(const subject::Request& request);
+  bool Change(const Action& action);
+  void Flush();
+  bool ReportShipments(raft::NodeId lost_to);
+  subject::Status Status();
+  // host_faults.cc
+  bool Inject(uint64_t option);
+  Process* PeerProcess(uint64_t parameter) const;
+  bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
+  void Heal();
+  void Drain(std::optional<WorkerId> skipped = std::nullopt);
+  void Inspect();
+  void ExpectNoException();
+  void InspectFailure();
+  void Exit();
+  void Crash(std::optional<uint64_t> power_cut);
+
+  RunState& run_;
+  const All& hosts_;
+  const raft::NodeId id_;
+  NodeDisk disk_;
+  MachineFaults machine_faults_;
+  Promises promises_;
+  std::optional<SimFileSystem> backup_;   // From the last start.
+  std::optional<size_t> last_heartbeat_;  // The last packet of one to it.
+  uint64_t starts_ = 0;
+  uint64_t power_cut_ = 0;  // The choice for an injected power cut.
+  bool unsynced_ = false;   // The process has ended without a power cut.
+  std::unique_ptr<Life> life_;
+};
+
+}  // namespace harness::node_sim

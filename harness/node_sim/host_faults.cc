@@ -1,0 +1,219 @@
+// The part of Host that injects faults and checks how the node reacts to them.
+#include <fmt/format.h>
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/node_sim/events.h"
+#include "harness/node_sim/host.h"
+#include "harness/node_sim/impostors.h"
+#include "harness/node_sim/settings.h"
+#include "raft/base/error.h"
+
+namespace harness::node_sim {
+
+bool Host::Inject(uint64_t option) {
+  if (option >= kFaults * kFaultParameters) return false;
+  const uint64_t parameter = option / kFaults;
+  const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
+    disk_.Arm({.kind = kind, .nth = 1 + parameter});
+    power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
+    run_.events.Note("{} {} from now.", what, 1 + parameter);
+    return true;
+  };
+  const auto set = [&](bool& fault, std::string_view what) {
+    if (std::exchange(fault, true)) return false;
+    run_.events.Note("The next {}.", what);
+    return true;
+  };
+  Process* const peer = PeerProcess(parameter / 2);
+  switch (static_cast<Fault>(option % kFaults)) {
+    case Fault::kDiskError:
+      return arm(DiskFault::Kind::kError, "An error awaits file operation");
+    case Fault::kSyncError:
+      return arm(DiskFault::Kind::kSyncError, "An error awaits fsync");
+    case Fault::kSnapshotDiskError:
+      return arm(DiskFault::Kind::kSnapshotError,
+                 "An error awaits the snapshot worker's file operation");
+    case Fault::kPowerCut:
+      return arm(DiskFault::Kind::kPowerCut,
+                 "The power will fail before changing file operation");
+    case Fault::kSnapshotError:
+      return set(machine_faults_.snapshot_fails, "snapshot will fail");
+    case Fault::kApplyError:
+      return set(machine_faults_.apply_fails, "Apply will return an error");
+    case Fault::kRestoreError:
+      return set(machine_faults_.restore_fails, "Restore will return an error");
+    case Fault::kException:
+      return set(machine_faults_.throws,
+                 "call of the state machine will throw");
+    case Fault::kStop:
+      run_.events.Note("The application calls Stop on node {}.", id_);
+      Exit();
+      return true;
+    case Fault::kPause:
+      life_->paused = true;
+      return Stall(kWorkers, parameter);
+    case Fault::kSlowApply:
+      return Stall(std::array{WorkerId::kApply}, parameter);
+    case Fault::kSlowAppend:
+      return Stall(std::array{WorkerId::kAppend}, parameter);
+    case Fault::kSlowSnapshots:
+      return Stall(std::array{WorkerId::kSnapshot, WorkerId::kRead}, parameter);
+    case Fault::kWipedCopy:
+      return peer != nullptr && TestWipedMember(run_, id_, *peer);
+    case Fault::kOlderCopy:
+      return backup_ && last_heartbeat_ &&
+             TestRolledBackMember(run_, id_, *backup_,
+                                  run_.packets[*last_heartbeat_]);
+    case Fault::kForeignMember:
+      return peer != nullptr &&
+             TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
+  }
+  return false;
+}
+
+// Returns the process of another node that is up, or null.
+Process* Host::PeerProcess(uint64_t parameter) const {
+  for (size_t i = 0; i < hosts_.size(); ++i) {
+    const Host& host = *hosts_[(parameter + i) % hosts_.size()];
+    if (&host != this && host.life_ != nullptr) {
+      return host.life_->process.get();
+    }
+  }
+  return nullptr;
+}
+
+bool Host::Stall(std::span<const WorkerId> workers, uint64_t parameter) {
+  constexpr std::array<uint64_t, kFaultParameters> kTicks = {1, 2,  3,  5,
+                                                             8, 12, 14, 24};
+  const uint64_t ticks = kTicks.at(parameter);
+  for (const WorkerId worker : workers) {
+    life_->stalls[static_cast<size_t>(worker)] = ticks;
+  }
+  if (workers.size() == kWorkers.size()) {
+    run_.events.Note("Node {} is paused for {} ticks.", id_, ticks);
+  } else {
+    run_.events.Note("The thread {} of node {} stalls for {} ticks.",
+                     NameOf(workers.front()), id_, ticks);
+  }
+  return true;
+}
+
+// A node that a fault will stop must stop now, so that it is restarted.
+void Host::Heal() {
+  run_.healed = true;
+  machine_faults_ = {};
+  disk_.Heal();
+  if (life_ == nullptr) return;
+  life_->stalls = {};
+  life_->paused = false;
+  if (life_->machine.failed() || disk_.damage().may_stop) {
+    Drain(WorkerId::kSnapshot);
+  }
+}
+
+void Host::Drain(std::optional<WorkerId> skipped) {
+  life_->stalls = {};
+  life_->process->Drain([this](WorkerId worker) { Run(worker); }, skipped);
+}
+
+void Host::Inspect() {
+  if (const std::string note = disk_.TakeNote(); !note.empty()) {
+    run_.events.Note("{}", note);
+  }
+  if (life_ == nullptr) return;
+  Life& life = *life_;
+  Process& process = *life.process;
+  ExpectNoException();
+  Flush();
+  if (run_.events.violated()) return;
+  if (disk_.damage().power_is_off) {
+    Crash(power_cut_);
+    run_.events.Add({.kind = subject::Event::Kind::kHalt});
+    return;
+  }
+  if (!process.failures().empty()) return InspectFailure();
+  if (std::exchange(life.stepped, false)) {
+    raft::Result<raft::Status> status = process.GetStatus();
+    if (!status) {
+      run_.events.Violate(kFailuresStopTheNode, "unreported",
+                          "node {} has stopped without calling on_failure",
+                          id_);
+      return;
+    }
+    life.bounds.CheckCompaction(life.status.applied, life.watcher.loaded());
+    life.status = *std::move(status);
+  }
+  ReportShipments(raft::kNone);
+  life.bounds.CheckQueues();
+  if (!process.IsIdle()) return;
+  if (life.machine.failed() || disk_.damage().must_stop) {
+    run_.events.Violate(kFailuresStopTheNode, "keeps_running",
+                        "node {} keeps running after its {} has failed", id_,
+                        life.machine.failed() ? "state machine" : "disk");
+  }
+  life.bounds.CheckIdle();
+}
+
+void Host::ExpectNoException() {
+  const std::string text = life_->process->executor().TakeException();
+  if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(text);
+}
+
+// The failed node gets the chance to do more, and then its process exits.
+void Host::InspectFailure() {
+  Life& life = *life_;
+  Process& process = *life.process;
+  const std::string reason(process.failures().front().Text());
+  if (!life.machine.failed() && !disk_.damage().may_stop) {
+    run_.events.Panic("it stops without a fault: " + reason);
+    return;
+  }
+  run_.events.Note("Node {} stops and reports: {}.", id_, reason);
+  Drain();
+  life.calls.ExpectAllEnded();
+  Tick(1);
+  Drain();
+  if (process.failures().size() > 1) {
+    run_.events.Violate(kFailuresStopTheNode, "reported_twice",
+                        "node {} calls on_failure twice", id_);
+  }
+  Exit();
+}
+
+void Host::Exit() {
+  Life& life = *life_;
+  Process& process = *life.process;
+  const raft::Result<void> stopped = process.node().Stop();
+  life.calls.ExpectAllEnded();
+  life.calls.Disconnect();
+  (void)process.Exit();
+  ExpectNoException();
+  Flush();
+  const DiskDamage damage = disk_.damage();
+  const bool is_sound = !damage.any && !damage.power_is_off;
+  if (is_sound && !stopped) {
+    run_.events.Panic(fmt::format("Stop fails: {}", stopped.error().Text()));
+  } else if (damage.must_stop && stopped) {
+    run_.events.Violate(kFailuresStopTheNode, "stop_succeeds",
+                        "Stop succeeds on node {} although a write has failed",
+                        id_);
+  } else if (is_sound && disk_.open_files() != 0) {
+    run_.events.Violate(kResourcesAreBounded, "open_after_stop",
+                        "node {} has {} open files after it was destroyed", id_,
+                        disk_.open_files());
+  }
+  Crash(damage.power_is_off ? std::optional(power_cut_) : std::nullopt);
+  run_.events.Add({.kind = subject::Event::Kind::kHalt});
+}
+
+void Host::Crash(std::optional<uint64_t> power_cut) {
+  life_.reset();
+  unsynced_ = !power_cut.has_value();
+  if (power_cut) disk_.CutPower(*power_cut);
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,74 @@
+// Operations: the commands and queries that the clients of one run have sent.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/node_sim/workload.h"
+#include "harness/subject/protocol.h"
+
+namespace harness::node_sim {
+
+struct Operation {
+  uint32_t number = 0;   // Its position among all operations.
+  uint64_t command = 0;  // The harness's number for the client's request.
+  bool is_query = false;
+  std::string name = {};   // Identifies the draw in a trace.
+  std::string bytes = {};  // From the workload.
+  // The clients' history. Times count calls and responses, from 1.
+  uint64_t called_at = 0;
+  uint64_t returned_at = 0;  // 0: there was no response.
+  std::string response = {};
+  uint64_t unrefused_calls = 0;
+
+  uint64_t client() const;
+};
+
+class Operations {
+ public:
+  // Uses the `stored` draws of a trace before it asks `workload`, which
+  // outlives it.
+  Operations(const Workload& workload, uint64_t seed,
+             std::span<const std::string> stored);
+
+  // Returns the operation of a kCall or kRead. A retried command is the same
+  // operation only if the workload allows retries.
+  Operation& Begin(const subject::Request& request);
+  void Respond(Operation& operation, std::string_view response);
+
+  // The bytes that go to the node. They begin with the operation's number,
+  // because the node tells forwarded commands apart by their bytes.
+  static std::string Wrap(const Operation& operation);
+  // Returns null unless `data` came from Wrap.
+  const Operation* Unwrap(std::string_view data) const;
+
+  std::string Describe(const Operation& operation) const;
+  const std::deque<Operation>& all() const { return operations_; }
+  // Returns all draws, for the constructor.
+  std::vector<std::string> Store() const;
+
+ private:
+  // The first call of a harness command.
+  struct First {
+    uint32_t number = 0;
+    uint64_t variant = 0;
+  };
+
+  const Workload& workload_;
+  const uint64_t seed_;
+  std::map<std::string, std::string> stored_;
+  std::deque<Operation> operations_;
+  std::map<uint64_t, First> firsts_;
+  std::map<uint64_t, uint64_t> sequences_;  // By client.
+  uint64_t now_ = 0;
+};
+
+// Returns `bytes` in quotes, escaped, and shortened if they are long.
+std::string Excerpt(std::string_view bytes);
+
+}  // namespace harness::node_sim

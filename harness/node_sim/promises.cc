@@ -1,0 +1,42 @@
+#include "harness/node_sim/promises.h"
+
+#include <algorithm>
+#include <string_view>
+
+namespace harness::node_sim {
+
+void Promises::Sent(const raft::Message& message) {
+  const bool votes = message.type == raft::MessageType::kVoteResp;
+  // An acknowledgement of index 0 only tells an old leader the term.
+  const bool acknowledges =
+      message.type == raft::MessageType::kAppResp && message.index > 0;
+  if (!(votes || acknowledges) || message.reject || message.term < term_) {
+    return;
+  }
+  if (message.term > term_) *this = {};
+  term_ = message.term;
+  if (votes) vote_ = message.to;
+  if (acknowledges) acknowledged_ = std::max(acknowledged_, message.index);
+}
+
+void Promises::Check(raft::NodeId id, const raft::HardState& state,
+                     const raft::Storage& log, Events& events) const {
+  constexpr std::string_view kInvariant = "persists_before_sending";
+  if (state.term > term_) return;
+  if (state.term < term_) {
+    events.Violate(kInvariant, "node.term",
+                   "node {} restarts in term {}, but it responded in term {}",
+                   id, state.term, term_);
+  } else if (vote_ != raft::kNone && state.vote != vote_) {
+    events.Violate(kInvariant, "node.vote",
+                   "node {} restarts without its vote for node {} in term {}",
+                   id, vote_, term_);
+  } else if (log.LastIndex() < acknowledged_) {
+    events.Violate(kInvariant, "node.entries",
+                   "node {} restarts with a log that ends at index {}, but it "
+                   "acknowledged index {} in term {}",
+                   id, log.LastIndex(), acknowledged_, term_);
+  }
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,53 @@
+// RunState: what the simulated nodes of one run share.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/node_sim/events.h"
+#include "harness/node_sim/operations.h"
+#include "harness/node_sim/oracle.h"
+#include "harness/node_sim/process.h"
+#include "harness/node_sim/settings.h"
+#include "harness/node_sim/workload.h"
+#include "harness/subject/protocol.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+struct RunState {
+  // `used` outlives it.
+  RunState(const Workload& used, const subject::Cluster& cluster)
+      : workload(used),
+        settings(SettingsOf(cluster)),
+        operations(used, cluster.setup.jitter_seed, cluster.settings.inputs),
+        oracle(used, operations, events) {}
+
+  // Reports a violation if `change` was made although a node had refused it.
+  void CheckNotRefused(const raft::MembershipChange& change) {
+    const std::string context(change.change.context.view());
+    if (!change.made || !refused_changes.contains(context)) return;
+    events.Violate("refused_calls_stay_out", "node.change",
+                   "membership {} is both refused and made", context);
+  }
+
+  const Workload& workload;
+  const Settings settings;
+  Events events;
+  Operations operations;
+  Oracle oracle;
+  // All that were sent. The harness's network carries their positions.
+  std::deque<Packet> packets;
+  // The harness's command in each entry that a node has written.
+  std::map<std::pair<raft::Index, raft::Term>, int64_t> entry_commands;
+  uint64_t changes = 0;                   // How many were proposed.
+  std::set<std::string> refused_changes;  // Their contexts.
+  bool healed = false;                    // The liveness phase is running.
+};
+
+}  // namespace harness::node_sim

@@ -1,0 +1,121 @@
+#include "harness/node_sim/service_workload.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "harness/node_sim/operations.h"
+#include "raft/base/error.h"
+#include "raft/example/kv/command.h"
+#include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/machine.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+namespace {
+
+constexpr uint64_t kServiceKeys = 3;
+constexpr auto kCommandNames =
+    std::to_array<std::string_view>({"put", "delete", "compare-and-set", "get",
+                                     "create", "replace", "delete-equal"});
+
+class NoRoster final : public kv::Roster {
+ public:
+  void Joined(raft::NodeId /*id*/, const std::string& /*address*/) override {}
+  void Left(raft::NodeId /*id*/) override {}
+};
+
+// A base class, because the roster must exist before the machine.
+struct WithRoster {
+  NoRoster roster;
+};
+
+class ServiceMachine final : private WithRoster, public kv::Machine {
+ public:
+  explicit ServiceMachine(size_t clients_kept)
+      : kv::Machine({.clients_kept = clients_kept}, roster) {}
+};
+
+std::string DrawKey(Draw& draw) {
+  return fmt::format("k{}", draw.Below(kServiceKeys));
+}
+
+// One value in 16 is longer than a disk sector.
+kv::Command DrawCommand(Draw& draw) {
+  constexpr size_t kLongValueBytes = 600;
+  kv::Command command;
+  const uint64_t kind = draw.Below(2 * kCommandNames.size());
+  if (kind < kCommandNames.size()) {
+    command.kind = static_cast<kv::Command::Kind>(kind);
+  }
+  command.client = draw.client();
+  command.sequence = draw.sequence();
+  command.key = DrawKey(draw);
+  command.value = fmt::format("v{}", draw.Below(4));
+  if (draw.Below(16) == 0) command.value.resize(kLongValueBytes, '.');
+  command.expected = fmt::format("v{}", draw.Below(4));
+  return command;
+}
+
+std::string DrawQuery(Draw& draw) {
+  using Kind = kv::Question::Kind;
+  switch (draw.Below(4)) {
+    case 0:
+      return kv::EncodeQuestion({.kind = Kind::kMembers});
+    case 1:
+      return kv::EncodeQuestion({.kind = Kind::kPairs, .limit = kServiceKeys});
+    default:
+      return kv::EncodeQuestion({.kind = Kind::kValue, .text = DrawKey(draw)});
+  }
+}
+
+// A trace may hold any bytes.
+std::string DescribeCommand(std::string_view bytes) {
+  const raft::Result<kv::Command> command = kv::Decode(bytes);
+  if (!command) return Excerpt(bytes);
+  return fmt::format("{} {} {:.8}",
+                     kCommandNames.at(static_cast<size_t>(command->kind)),
+                     command->key, command->value);
+}
+
+std::string DescribeQuery(std::string_view bytes) {
+  const kv::Question question = kv::DecodeQuestion(bytes);
+  if (question.kind == kv::Question::Kind::kMembers) return "members";
+  if (question.kind == kv::Question::Kind::kPairs) return "list";
+  return "get " + question.text;
+}
+
+}  // namespace
+
+std::vector<Workload> ServiceWorkloads() {
+  const Workload sessions = {
+      .make =
+          [] {
+            return std::make_unique<ServiceMachine>(
+                kv::MachineOptions().clients_kept);
+          },
+      .command = [](Draw& draw) { return kv::Encode(DrawCommand(draw)); },
+      .query = DrawQuery,
+      .describe = DescribeCommand,
+      .describe_query = DescribeQuery,
+      .retries = true,
+      .name = "kv_server"};
+  Workload eviction = sessions;
+  eviction.make = [] { return std::make_unique<ServiceMachine>(2); };
+  eviction.command = [](Draw& draw) {
+    kv::Command command = DrawCommand(draw);
+    command.client = 1 + draw.Below(8);
+    command.sequence = 1 + draw.Below(3);
+    return kv::Encode(command);
+  };
+  eviction.retries = false;
+  eviction.name = "eviction";
+  return {sessions, eviction};
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,14 @@
+// The state machine of kv_server as workloads, for `--set drive=node`.
+#pragma once
+
+#include <vector>
+
+#include "harness/node_sim/workload.h"
+
+namespace harness::node_sim {
+
+// In the first, clients retry and sessions apply each command once. In the
+// second the store keeps few sessions, and clients reuse their numbers.
+std::vector<Workload> ServiceWorkloads();
+
+}  // namespace harness::node_sim

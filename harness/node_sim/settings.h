@@ -1,0 +1,60 @@
+// Settings: the options of the simulated nodes beyond those in a Setup.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <vector>
+
+#include "harness/subject/protocol.h"
+#include "harness/subject/subject.h"
+#include "harness/world/setup.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/durable/disk_storage/disk_storage.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+inline constexpr std::chrono::milliseconds kTickLength{10};
+// The fixed values of `snapshot_log_bytes_min` and `open_segments_max`.
+inline constexpr uint64_t kSnapshotLogBytes = 400;
+inline constexpr uint64_t kOpenSegmentsMax = 2;
+// The `snapshot_chunk_bytes` with which a snapshot is one chunk.
+inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
+
+// docs/node-simulation.md describes each option. Most have the name of the
+// field of NodeOptions or DiskOptions that they set.
+struct Settings {
+  Setup setup;
+  uint64_t identity = 0;  // A raft::IdentityMode.
+  uint64_t round_tasks = 0;
+  uint64_t cold_start = 0;
+  uint64_t deadline_ticks = 0;
+  uint64_t callback_retries = 0;
+  uint64_t burst = 0;
+  uint64_t batch_delay = 0;
+  uint64_t idempotent = 0;
+  uint64_t delivers_at_most_once = 0;
+  uint64_t calls_max = 0;
+  uint64_t messages_max = 0;
+  uint64_t batches_max = 0;
+  uint64_t snapshot_every = 0;
+  uint64_t log_kept = 0;
+  uint64_t log_kept_max = 0;
+  uint64_t snapshots_kept = 0;
+  uint64_t segment_bytes = 0;
+  uint64_t preallocate = 0;
+  uint64_t cache_bytes = 0;
+  uint64_t reserve_bytes = 0;
+  uint64_t snapshot_chunk_bytes = 0;
+};
+
+// Returns all options with the values that a run may draw.
+std::vector<subject::Option> SettingsOptions();
+// An option that `cluster` does not set has its first value.
+Settings SettingsOf(const subject::Cluster& cluster);
+
+// The caller sets the executor, the watcher and `on_failure`.
+raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id);
+raft::durable::DiskOptions DiskOptionsOf(const Settings& settings);
+
+}  // namespace harness::node_sim

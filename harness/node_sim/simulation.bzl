@@ -1,0 +1,60 @@
+"""raft_simulation: tests a raft::StateMachine on simulated nodes.
+
+docs/testing-your-state-machine.md is the guide.
+"""
+
+load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
+
+def _label(name):
+    return Label("//harness/node_sim:" + name)
+
+def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", **kwargs):
+    """Declares three targets for the workload of harness::SimulatedWorkload.
+
+    NAME is a program with the commands run, replay, minimize and view.
+    NAME_test runs `runs` simulations. NAME_fuzz is a libFuzzer target: build it
+    with clang and --copt=-fsanitize=fuzzer-no-link.
+
+    Args:
+      name: the name of the program.
+      srcs: sources that define harness::SimulatedWorkload.
+      deps: what `srcs` need besides the simulator.
+      runs: the number of runs of the test.
+      size: the size of the test.
+      **kwargs: attributes of all targets, such as `visibility`.
+    """
+    tags = kwargs.pop("tags", [])
+    cc_library(
+        name = name + "_workload",
+        srcs = srcs,
+        tags = tags,
+        deps = deps + [_label("simulator")],
+        **kwargs
+    )
+    workload = [":%s_workload" % name, _label("simulator")]
+    cc_binary(
+        name = name,
+        srcs = [_label("program_main.cc")],
+        tags = tags,
+        deps = workload,
+        **kwargs
+    )
+    cc_test(
+        name = name + "_test",
+        size = size,
+        srcs = [_label("test_main.cc")],
+        args = [str(runs)],
+        tags = tags,
+        deps = workload,
+        **kwargs
+    )
+
+    # Only clang has libFuzzer, so a wildcard does not build it.
+    cc_binary(
+        name = name + "_fuzz",
+        srcs = [_label("fuzz_main.cc")],
+        linkopts = ["-fsanitize=fuzzer"],
+        tags = tags + ["manual"],
+        deps = workload,
+        **kwargs
+    )

@@ -1,0 +1,208 @@
+#include "harness/node_sim/simulation.h"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <memory>
+#include <system_error>
+#include <utility>
+
+#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/schedule.h"
+#include "harness/run/minimized.h"
+#include "harness/run/run.h"
+#include "harness/run/subject_runner.h"
+#include "harness/run/watchdog.h"
+#include "harness/subject/minimize.h"
+#include "harness/subject/session.h"
+#include "harness/trace/replay.h"
+#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
+#include "harness/view/frames.h"
+#include "harness/view/story.h"
+#include "raft/base/error.h"
+
+namespace harness {
+namespace {
+
+using SessionPtr = std::shared_ptr<subject::Session>;
+
+SimulationResult WithError(SimulationResult result, const raft::Error& error) {
+  result.error = error.Text();
+  fmt::print(stderr, "raftproof: cannot simulate: {}\n", result.error);
+  return result;
+}
+
+std::string OutputDirectory(const SimulationOptions& options) {
+  if (!options.out.empty()) return options.out;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets a variable.
+  const char* const of_test = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR");
+  return of_test != nullptr ? of_test : "out";
+}
+
+// Minimizing takes far less time if a short run has the same violation.
+Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
+                      const RunResult& failed) {
+  constexpr uint64_t kShortSteps = 300;
+  constexpr int kShortRuns = 200;
+  Trace shortest = failed.subject.trace.value();
+  const std::string signature = SignatureOf(failed.violation.value());
+  run.steps = kShortSteps;
+  for (int i = 0; i < kShortRuns && shortest.actions.size() > kShortSteps + 1;
+       ++i) {
+    ++run.seed;
+    const raft::Result<RunResult> done = runner.Run(run);
+    if (!done || !done->subject.trace) continue;
+    const Trace& trace = *done->subject.trace;
+    if (trace.violation && SignatureOf(*trace.violation) == signature)
+      shortest = trace;
+  }
+  return shortest;
+}
+
+// Minimizes the failing run, stores it, and prints it.
+void ReportViolation(const SessionPtr& session, Trace trace,
+                     const SimulationOptions& options,
+                     SimulationResult& result) {
+  trace.factory = session;
+  if (trace.violation) {
+    auto minimized =
+        subject::Minimize(*session, trace, options.minimize_seconds);
+    if (minimized) trace = std::move(minimized->trace);
+    session->ClearError();
+  }
+  if (trace.violation) {
+    result.evidence = trace.violation->evidence;
+    result.explanation = StoryText(FramesOf(trace, ""));
+  }
+  result.trace_actions = trace.actions.size();
+  fmt::print(stderr, "{}\n{} violated with seed {}: {}\n", result.explanation,
+             result.invariant, result.seed, result.evidence);
+  if (!trace.violation) {
+    fmt::print(stderr,
+               "  it did not recur when the run was repeated, so the workload "
+               "is not deterministic\n");
+  }
+  const std::string directory = OutputDirectory(options);
+  std::error_code ignored;  // Writing the trace then fails with a reason.
+  std::filesystem::create_directories(directory, ignored);
+  const raft::Result<Kept> kept =
+      Keep(trace, fmt::format("{}/{}-{}.min.textproto", directory,
+                              result.invariant, result.seed));
+  if (!kept) {
+    fmt::print(stderr, "  cannot write the trace: {}\n", kept.error().Text());
+    return;
+  }
+  result.trace_path = kept->trace;
+  fmt::print(stderr,
+             "  replay it: harness::ReplayTrace(workload, \"{0}\"), or the "
+             "command `replay {0}` of the workload's program\n",
+             kept->trace);
+}
+
+}  // namespace
+
+SimulationResult Simulate(const Workload& workload,
+                          const SimulationOptions& options) {
+  SimulationResult result;
+  if (options.runs == 0 || options.steps == 0) {
+    return WithError(result, {raft::ErrorCode::kBadConfig,
+                              "`runs` and `steps` must be at least 1"});
+  }
+  const raft::Result<SessionPtr> session = subject::Session::Open(
+      node_sim::MakeNodeSubject({workload}, &result.undecided));
+  if (!session) return WithError(result, session.error());
+  const SubjectSpec spec = {.open = [&] { return session; }, .settings = {}};
+  SubjectRunner runner(spec);
+  Watchdog watchdog;
+  RunSpec run;
+  run.steps = options.steps;
+  run.pinned = options.set;
+  for (; result.runs < options.runs; ++result.runs) {
+    run.seed = options.seed + result.runs;
+    watchdog.Watch(
+        "the simulation",
+        fmt::format("harness::Simulate with .seed = {} and .runs = 1",
+                    run.seed),
+        options.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
+    const raft::Result<RunResult> done = runner.Run(run);
+    if (!done) return WithError(result, done.error());
+    result.actions += done->record.actions;
+    if (!done->violation) continue;
+    ++result.runs;
+    result.invariant = done->violation->invariant;
+    result.evidence = done->violation->evidence;
+    result.seed = run.seed;
+    ReportViolation(*session, ShortestFailure(runner, run, *done), options,
+                    result);
+    break;
+  }
+  if (result.undecided != 0) {
+    fmt::print(stderr, "raftproof: the model left {} histories undecided\n",
+               result.undecided);
+  }
+  return result;
+}
+
+SimulationResult ReplayTrace(const Workload& workload,
+                             const std::string& path) {
+  SimulationResult result;
+  raft::Result<Trace> trace = ReadTrace(path);
+  if (!trace) return WithError(result, trace.error());
+  const raft::Result<SessionPtr> session = subject::Session::Open(
+      node_sim::MakeNodeSubject({workload}, &result.undecided));
+  if (!session) return WithError(result, session.error());
+  const std::string& name = (*session)->hello().name;
+  if (!trace->subject || trace->subject->name != name) {
+    return WithError(result,
+                     {raft::ErrorCode::kBadConfig,
+                      fmt::format("{} is not a run of {}", path, name)});
+  }
+  Watchdog watchdog;
+  watchdog.Watch("the replay", "harness::ReplayTrace with " + path,
+                 DefaultWatchdogSeconds(trace->actions.size()));
+  // A corrected state machine may lead to other fingerprints.
+  trace->factory = *session;
+  trace->fingerprints.clear();
+  Complete(*trace);
+  if (const auto& error = (*session)->error()) return WithError(result, *error);
+  result.runs = 1;
+  result.actions = trace->actions.size();
+  if (!trace->violation) return result;
+  result.invariant = trace->violation->invariant;
+  result.evidence = trace->violation->evidence;
+  result.seed = trace->seed;
+  result.trace_actions = trace->actions.size();
+  result.trace_path = path;
+  result.explanation = StoryText(FramesOf(*trace, ""));
+  fmt::print(stderr, "{}", result.explanation);
+  return result;
+}
+
+void FuzzSimulation(const Workload& workload, const uint8_t* data,
+                    size_t size) {
+  const raft::Result<SessionPtr> session =
+      subject::Session::Open(node_sim::MakeNodeSubject({workload}));
+  const raft::Result<Trace> trace =
+      session ? node_sim::RunSchedule(
+                    *session, {reinterpret_cast<const char*>(data), size})
+              : std::unexpected(session.error());
+  if (!trace) {
+    (void)WithError({}, trace.error());
+    std::abort();
+  }
+  if (!trace->violation) return;
+  fmt::print(stderr, "{} violated at action {}: {}\n",
+             trace->violation->invariant, trace->actions.size(),
+             trace->violation->evidence);
+  const std::string path = trace->violation->invariant + "-fuzz.textproto";
+  const raft::Result<void> written = WriteTrace(path, *trace);
+  fmt::print(stderr, "  {}\n",
+             written ? "the trace is in " + path
+                     : std::string(written.error().Text()));
+  std::abort();
+}
+
+}  // namespace harness

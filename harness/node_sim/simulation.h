@@ -1,0 +1,74 @@
+// Tests a raft::StateMachine on simulated raft::Nodes under faults.
+// docs/testing-your-state-machine.md is the guide.
+//
+//   TEST(Bank, SurvivesFaults) {
+//     EXPECT_TRUE(harness::Simulate(Bank(), {.runs = 200}));
+//   }
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/node_sim/workload.h"
+
+namespace harness {
+
+struct SimulationOptions {
+  uint64_t seed = 1;  // Of the first run. Later runs take the following seeds.
+  uint64_t runs = 200;
+  uint64_t steps = 2000;  // Actions per run, before the liveness phase.
+  // `name=value`, as for `raftproof run --set`. Each run draws the others.
+  std::vector<std::string> set = {};
+  double minimize_seconds = 5;  // The time limit for minimizing a failing run.
+  // The CPU time after which one action counts as an endless loop. Absent: 10
+  // seconds, or more for long runs and under sanitizers.
+  std::optional<double> watchdog_seconds = std::nullopt;
+  // The directory for a failing trace. Empty: $TEST_UNDECLARED_OUTPUTS_DIR if
+  // that is set, and otherwise `out`.
+  std::string out = {};
+};
+
+struct SimulationResult {
+  uint64_t runs = 0;
+  uint64_t actions = 0;
+  uint64_t undecided = 0;  // Histories that the model's check gave up on.
+  // Why the simulation could not run, such as an invalid option.
+  std::string error = {};
+
+  // The first violation. All are empty or 0 without one.
+  std::string invariant = {};
+  std::string evidence = {};
+  uint64_t seed = 0;
+  uint64_t trace_actions = 0;    // The length of the minimized trace.
+  std::string trace_path = {};   // Empty if the trace could not be written.
+  std::string explanation = {};  // Of each action of that trace.
+
+  // True if the simulation ran and found no violation.
+  explicit operator bool() const { return error.empty() && invariant.empty(); }
+};
+
+// Runs until the first violation, minimizes it, and prints its explanation to
+// stderr. If the state machine crashes or loops, it prints the seed and the
+// process ends.
+[[nodiscard]] SimulationResult Simulate(const Workload& workload,
+                                        const SimulationOptions& options = {});
+
+// Repeats a stored trace, with the commands and queries that it holds.
+[[nodiscard]] SimulationResult ReplayTrace(const Workload& workload,
+                                           const std::string& path);
+
+// The main function of a program with the commands run, replay, minimize, view
+// and explain of `raftproof`, for this workload.
+int SimulationMain(const Workload& workload, int argc, char** argv);
+
+// The body of a libFuzzer target: runs the schedule that the bytes encode.
+// After a violation it writes the trace to the current directory and aborts.
+void FuzzSimulation(const Workload& workload, const uint8_t* data, size_t size);
+
+// Not defined by the library: the sources of a `raft_simulation` define it.
+Workload SimulatedWorkload();
+
+}  // namespace harness

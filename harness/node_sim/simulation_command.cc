@@ -1,0 +1,51 @@
+// SimulationMain: the command line of a workload's program.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <memory>
+#include <string>
+
+#include "harness/flags/called.h"
+#include "harness/flags/help.h"
+#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/simulation.h"
+#include "harness/run/explain_command.h"
+#include "harness/run/minimize_command.h"
+#include "harness/run/replay_command.h"
+#include "harness/run/run_command.h"
+#include "harness/subject/built_in.h"
+#include "harness/view/view_command.h"
+#include "raft/base/version.h"
+
+namespace harness {
+
+int SimulationMain(const Workload& workload, int argc, char** argv) {
+  CLI::App app("Tests a state machine on simulated Raft nodes under faults");
+  app.formatter(std::make_shared<Help>());
+  app.require_subcommand(1);
+  app.set_version_flag("--version", fmt::format("raftproof {} with {}",
+                                                raft::kVersion, workload.name));
+  app.footer(
+      "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
+      "input, 3 interrupted.");
+  const subject::BuiltIn nodes = {
+      .make = [&] { return node_sim::MakeNodeSubject({workload}); },
+      .is_only_subject = true};
+  int exit_code = 0;
+  AddRunCommand(app, exit_code, nodes);
+  AddReplayCommand(app, exit_code, nodes);
+  AddMinimizeCommand(app, exit_code, nodes);
+  AddViewCommand(app, exit_code, nodes);
+  AddExplainCommand(app, exit_code, nodes);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    if (error.get_exit_code() == 0) return app.exit(error);
+    fmt::print(stderr, "{}: {}; see --help\n", Called(), error.what());
+    return 2;
+  }
+  return exit_code;
+}
+
+}  // namespace harness

@@ -1,0 +1,213 @@
+#include "harness/node_sim/simulation.h"
+
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/node_sim/workload.h"
+#include "invariants/linearizability/history.h"
+#include "invariants/linearizability/model.h"
+#include "invariants/linearizability/values.h"
+#include "raft/base/error.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/types.h"
+
+namespace harness {
+namespace {
+
+// Returns the next count, or fails in its own way.
+using Increment = std::function<raft::Result<int64_t>(int64_t count)>;
+
+// Every command returns the count before it.
+class Counter final : public raft::StateMachine {
+ public:
+  explicit Counter(Increment increment) : increment_(std::move(increment)) {}
+
+  raft::Result<std::string> Apply(const raft::Entry& entry) override {
+    if (entry.data.view() != "add") return "unknown";
+    const raft::Result<int64_t> next = increment_(count_);
+    if (!next) return std::unexpected(next.error());
+    return std::to_string(std::exchange(count_, *next));
+  }
+  raft::Result<std::string> Changed(
+      const raft::Entry& /*entry*/,
+      const raft::MembershipChange& /*change*/) override {
+    return "";
+  }
+  std::string Query(std::string_view /*question*/) override {
+    return std::to_string(count_);
+  }
+  Picture TakePicture() override {
+    return [count = count_]() -> raft::Result<std::string> {
+      return std::to_string(count);
+    };
+  }
+  raft::Result<void> Restore(const raft::Snapshot& snapshot) override {
+    count_ = std::stoll(std::string(snapshot.data.view()));
+    return {};
+  }
+
+ private:
+  Increment increment_;
+  int64_t count_ = 0;
+};
+
+Workload Counting(const Increment& increment = [](int64_t n) {
+  return n + 1;
+}) {
+  return {.make = [=] { return std::make_unique<Counter>(increment); },
+          .command = [](Draw&) { return "add"; },
+          .query = [](Draw&) { return "get"; }};
+}
+
+// Calls `misbehave` at the third command.
+Workload CountingUntil(const std::function<void()>& misbehave) {
+  return Counting([=](int64_t count) {
+    if (count == 2) misbehave();
+    return count + 1;
+  });
+}
+
+HistoryModel CounterModel() {
+  const auto translate = [](const ClientOperation& seen, lin::Values&) {
+    lin::Operation operation;
+    operation.verb = seen.is_query ? lin::Verb::kRead : lin::Verb::kAdd;
+    if (!seen.is_query) operation.argument = 1;
+    if (seen.response)
+      operation.result = std::stoll(std::string(*seen.response));
+    return operation;
+  };
+  return {.model = lin::FindModel("counter"), .translate = translate};
+}
+
+SimulationOptions Quickly() {
+  return {.runs = 10, .minimize_seconds = 1, .out = testing::TempDir()};
+}
+
+testing::AssertionResult Finds(const SimulationResult& result,
+                               std::string_view invariant,
+                               std::string_view evidence) {
+  if (!result && result.invariant == invariant && result.seed != 0 &&
+      result.evidence.contains(evidence)) {
+    return testing::AssertionSuccess();
+  }
+  return testing::AssertionFailure()
+         << result.error << result.invariant << ": " << result.evidence;
+}
+
+TEST(Simulate, PassesACorrectStateMachineAndItsModel) {
+  Workload workload = Counting();
+  workload.model = CounterModel();
+  SimulationOptions options = Quickly();
+  options.steps = 600;
+  const SimulationResult result = Simulate(workload, options);
+  EXPECT_TRUE(result);
+  EXPECT_EQ(result.runs, 10);
+  EXPECT_GE(result.actions, 6000);
+}
+
+TEST(Simulate, NeedsNoQueries) {
+  Workload workload = Counting();
+  workload.query = nullptr;
+  EXPECT_TRUE(Simulate(workload, Quickly()));
+}
+
+TEST(Simulate, AModelFindsWhatAllReplicasGetWrong) {
+  Workload workload = Counting([](int64_t count) { return count + 2; });
+  ASSERT_TRUE(Simulate(workload, Quickly()));
+  workload.model = CounterModel();
+  EXPECT_TRUE(Finds(Simulate(workload, Quickly()), "linearizability", ""));
+}
+
+TEST(Simulate, ReportsAFailingCheck) {
+  Workload workload = Counting();
+  workload.check = [](raft::StateMachine& counter) {
+    return counter.Query("") != "3";
+  };
+  EXPECT_TRUE(Finds(Simulate(workload, Quickly()), "workload_check",
+                    "on a single instance"));
+}
+
+TEST(Simulate, ReportsAnExceptionAndAnError) {
+  EXPECT_TRUE(
+      Finds(Simulate(CountingUntil([] { throw std::range_error("full"); }),
+                     Quickly()),
+            "no_machine_failure", "full"));
+  const Increment fails = [](int64_t) {
+    return raft::Fail(raft::ErrorCode::kBadBytes, "unreadable");
+  };
+  EXPECT_TRUE(Finds(Simulate(Counting(fails), Quickly()), "no_machine_failure",
+                    "unreadable"));
+}
+
+TEST(Simulate, ReportsStateThatInstancesShare) {
+  int64_t shared = 0;
+  EXPECT_TRUE(
+      Finds(Simulate(Counting([&](int64_t) { return ++shared; }), Quickly()),
+            "replicas_match_reference", "not deterministic"));
+}
+
+TEST(Simulate, ATraceReplaysAfterTheGeneratorHasChanged) {
+  Workload workload = CountingUntil([] { throw std::range_error("full"); });
+  const SimulationResult found = Simulate(workload, Quickly());
+  workload.command = [](Draw&) { return "something else"; };
+  EXPECT_EQ(ReplayTrace(workload, found.trace_path).evidence, found.evidence);
+  EXPECT_TRUE(ReplayTrace(Counting(), found.trace_path));
+  workload.name = "another";
+  EXPECT_TRUE(ReplayTrace(workload, found.trace_path)
+                  .error.contains("is not a run of"));
+}
+
+TEST(Simulate, RejectsInvalidInput) {
+  EXPECT_TRUE(Simulate({}).error.contains("needs `make` and `command`"));
+  EXPECT_TRUE(Simulate(Counting(), {.runs = 0}).error.contains("at least 1"));
+  EXPECT_TRUE(Simulate(Counting(), {.set = {"calls_max=7"}})
+                  .error.contains("calls_max must be one of"));
+  EXPECT_TRUE(Simulate(Counting(), {.set = {"reuse_ids=1"}})
+                  .error.contains("reuse_ids"));
+  EXPECT_FALSE(ReplayTrace(Counting(), "missing.textproto"));
+}
+
+TEST(SimulateDeathTest, ReportsACrashWithItsSeed) {
+  SimulationOptions options = Quickly();
+  options.seed = 70;
+  EXPECT_DEATH(
+      (void)Simulate(CountingUntil([] { std::raise(SIGSEGV); }), options),
+      "crashed(.|\n)*seed = 7[0-9]");
+}
+
+TEST(SimulateDeathTest, ReportsAnEndlessLoopWithItsSeed) {
+  const auto loop = [] {
+    for (std::atomic<uint64_t> turns = 0;;) ++turns;
+  };
+  SimulationOptions options = Quickly();
+  options.seed = 70;
+  options.watchdog_seconds = 0.5;
+  EXPECT_DEATH((void)Simulate(CountingUntil(loop), options), "seed = 7[0-9]");
+}
+
+TEST(SimulateDeathTest, AFuzzInputWithAViolationAborts) {
+  const Increment throws = [](int64_t) -> raft::Result<int64_t> {
+    throw std::range_error("always");
+  };
+  const uint8_t byte = 0;
+  FuzzSimulation(Counting(), &byte, 1);
+  EXPECT_DEATH(
+      {
+        std::filesystem::current_path(testing::TempDir());
+        FuzzSimulation(Counting(throws), &byte, 1);
+      },
+      "no_machine_failure violated");
+}
+
+}  // namespace
+}  // namespace harness

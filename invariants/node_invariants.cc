@@ -1,0 +1,51 @@
+#include "invariants/node_invariants.h"
+
+#include <array>
+
+namespace invariants {
+namespace {
+
+constexpr auto kNodeInvariants = std::to_array<Invariant>({
+    {"calls_end_once",
+     "Every call on a node ends exactly once, by its deadline or when the node "
+     "stops.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"failures_stop_the_node",
+     "A node whose disk or state machine has failed calls on_failure once and "
+     "does nothing more. Stop reports a failed write.",
+     nullptr, 0, Topic::kDurability, Level::kBlackBox},
+    {"lost_members_stop",
+     "A member that receives evidence of its lost data stops, and does not "
+     "start again. A peer that knows a member's directory id refuses another "
+     "one.",
+     nullptr, 0, Topic::kDurability, Level::kBlackBox},
+    {"foreign_peers_are_refused",
+     "A node accepts no message from a member of another cluster.", nullptr, 0,
+     Topic::kMembership, Level::kBlackBox},
+    {"snapshots_match_the_log",
+     "A restored snapshot has the data that a state machine wrote at its "
+     "index, and the membership at that index.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
+    {"threading_contract",
+     "Each function of a state machine and each callback runs on its "
+     "documented thread. Accepts runs only while the apply thread is idle.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
+    {"replicas_match_reference",
+     "Every command and query returns the same on each replica as on a "
+     "reference instance that applies each committed command once and never "
+     "restarts.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
+    {"workload_check",
+     "The workload's own check holds after every Apply and Restore.", nullptr,
+     0, Topic::kApplying, Level::kBlackBox},
+    {"no_machine_failure",
+     "Without an injected fault, a state machine neither throws nor returns an "
+     "error, and a snapshot writes the same bytes each time.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
+});
+
+}  // namespace
+
+std::span<const Invariant> NodeInvariants() { return kNodeInvariants; }
+
+}  // namespace invariants
