@@ -54,7 +54,8 @@ def bazel_build(config: str, labels: Iterable[str]) -> pathlib.Path:
 
 def libraries(names: Iterable[str]) -> pathlib.Path:
     """Returns the folder with the archives of these components."""
-    labels = [f"//raft/embed:{name}_archive" for name in names]
+    labels = [f"//{installed.COMPONENTS[name].package}:{name}_archive"
+              for name in names]
     return bazel_build("--config=install", labels) / "raft/embed"
 
 

@@ -95,6 +95,16 @@ class InstallTest(unittest.TestCase):
             "-lgtest", "-lgtest_main")
         self.assertIn("PASSED", self.succeeds(program))
 
+    def test_a_state_machine_under_the_simulator(self):
+        source = self.scratch / "bank.cc"
+        source.write_text("".join(
+            (ROOT / "harness/node_sim" / name).read_text()
+            for name in ("example/bank.cc", "program_main.cc")))
+        for build in (self.with_pkg_config, self.with_cmake):
+            program = build(tool("clang++"), "simulator", source)
+            self.assertIn("no violation", self.succeeds(
+                program, "run", "--runs", "3", "--out", self.scratch / "out"))
+
     def test_what_is_not_there_is_named(self):
         only_core = self.scratch / "only_core"
         self.assertEqual(

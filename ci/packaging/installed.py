@@ -16,6 +16,7 @@ class Component(typing.NamedTuple):
     libraries: typing.Tuple[str, ...]  # The same for CMake.
     finds: typing.Tuple[str, ...] = ()  # What CMake is to look for first.
     defines: typing.Tuple[str, ...] = ()  # What its headers want defined.
+    package: str = "raft/embed"  # Of its Bazel target.
 
 
 COMPONENTS = {
@@ -27,6 +28,9 @@ COMPONENTS = {
         ("OpenSSL::SSL", "OpenSSL::Crypto", "Threads::Threads"),
         finds=("OpenSSL", "Threads"),
         defines=("BOOST_ASIO_NO_DEPRECATED", "BOOST_ASIO_SEPARATE_COMPILATION")),
+    "simulator": Component(
+        "cluster", ("protobuf",), ("protobuf::libprotobuf",),
+        finds=("Protobuf",), package="harness/node_sim"),
 }
 
 PKG_CONFIG = """\
@@ -142,14 +146,15 @@ def install_component(root, name, archive, headers, prefix, version):
 def install(root, archives, prefix, names=tuple(COMPONENTS)):
     """Installs these components and what they stand on.
 
-    `archives` is the folder of lib*_archive.a and *_archive.headers. Returns the
-    names of what was installed.
+    `archives` is the folder of lib*_archive.a and *_archive.headers of
+    raft/embed, in bazel-bin. Returns the names of what was installed.
     """
     version = version_of(root)
     names = with_those_above(names)
     for name in names:
-        install_component(root, name, archives / f"lib{name}_archive.a",
-                          archives / f"{name}_archive.headers", prefix, version)
+        built = archives.parents[1] / COMPONENTS[name].package
+        install_component(root, name, built / f"lib{name}_archive.a",
+                          built / f"{name}_archive.headers", prefix, version)
     folder = prefix / "lib/cmake/Raftproof"
     write(folder / "RaftproofConfig.cmake", CMAKE)
     major = version.split(".")[0]

@@ -35,6 +35,17 @@ class EmbedderTest(scratch.ScratchTest):
         call(self.embedder, *self.bazel, "build", "@raftproof//raft/wire:raft_proto",
              "@raftproof//raft/wire:raft_cc_proto")
 
+    def test_a_state_machine_is_simulated(self):
+        scratch.write(self.embedder / "bank", {
+            "bank.cc": (ROOT / "harness/node_sim/example/bank.cc").read_text(),
+            "BUILD.bazel":
+                'load("@raftproof//harness/node_sim:simulation.bzl", "raft_simulation")\n'
+                'raft_simulation(name = "bank", srcs = ["bank.cc"], runs = 20)\n'})
+        call(self.embedder, *self.bazel, "test", "--define=units=1", "//bank:bank_test")
+        self.assertIn("no violation", call(
+            self.embedder, *self.bazel, "run", "--define=units=1", "//bank", "--",
+            "run", "--runs=5"))
+
     def test_raftproof_builds_and_finds_a_violation(self):
         output = call(self.embedder, *self.bazel, "run", "--define=units=1",
                       "@raftproof//harness:raftproof", "--", "run", "--seed=1",
