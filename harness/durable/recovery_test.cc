@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/durable/crash_states.h"
@@ -18,6 +19,7 @@
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
 #include "raft/cluster/node/identity_file.h"
+#include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/identity_record.h"
 #include "raft/cluster/node/replay.h"
 #include "raft/cluster/state_machine.h"
@@ -275,6 +277,68 @@ TEST(Recovery, ARunningMemberIsNotForced) {
   const auto running = raft::durable::StartDisk(files, DiskAt("old"));
   ASSERT_TRUE(running);
   EXPECT_FALSE(Force(files));
+}
+
+// Lets another restore finish just before this one opens or locks its marker.
+class OvertakenFiles : public SimFileSystem {
+ public:
+  OvertakenFiles(const SimFileSystem& files, bool at_lock)
+      : SimFileSystem(files), at_lock_(at_lock) {}
+
+  Result<FileHandle> Open(std::string_view path,
+                          raft::durable::OpenMode mode) override {
+    if (!at_lock_ && path.ends_with("in-progress")) Overtake();
+    return SimFileSystem::Open(path, mode);
+  }
+  Result<void> Lock(FileHandle file) override {
+    if (at_lock_) Overtake();
+    return SimFileSystem::Lock(file);
+  }
+
+ private:
+  void Overtake() {
+    if (std::exchange(overtaken_, true)) return;
+    TextMachine machine;
+    EXPECT_TRUE(
+        raft::RestoreBackup(*this, "backup", ClusterAt("new", {9}), machine));
+  }
+
+  const bool at_lock_;
+  bool overtaken_ = false;
+};
+
+TEST(Recovery, ARestoreKeepsWhatAConcurrentOneHasCreated) {
+  for (const bool at_lock : {false, true}) {
+    OvertakenFiles files(Fixture(), at_lock);
+    EXPECT_FALSE(Restore(files)) << at_lock;
+    const Result<Start> start = StartOn(files, "new");
+    ASSERT_TRUE(start) << start.error().detail;
+    EXPECT_EQ(start->voters, raft::IdList{9});
+  }
+}
+
+TEST(Recovery, OldMembersAreRefusedAlthoughTheClusterIdIsTheSame) {
+  for (const auto mode :
+       {raft::IdentityMode::kChecked, raft::IdentityMode::kExplicitClusterId}) {
+    SimFileSystem files = Fixture();
+    raft::NewCluster cluster = ClusterAt("new", {1, 2});
+    cluster.identity = mode;
+    TextMachine machine;
+    ASSERT_TRUE(raft::RestoreBackup(files, "backup", cluster, machine));
+    const std::string& stored = files.Bytes(raft::IdentityPath("new-snap"));
+    raft::IdentityKeeper keeper(1, raft::DecodeIdentityRecord(stored).value(),
+                                1);
+    ASSERT_TRUE(keeper.Enable(kOldCluster, /*is_explicit=*/true));
+
+    raft::PeerIdentity peer = {.from = 2, .to = 1, .cluster = kOldCluster};
+    EXPECT_FALSE(keeper.Check(peer)) << "a member of release 0.3.0";
+    peer.version = raft::kPeerVersion;
+    EXPECT_TRUE(keeper.Check(peer)) << "a member that joins";
+    peer.history = 5;
+    peer.receiver_directory = 6;
+    EXPECT_FALSE(keeper.Check(peer)) << "an upgraded member";
+    EXPECT_EQ(keeper.StopReason(), "");
+  }
 }
 
 TEST(Recovery, OnlyTheSameBackupAndMembersGiveTheSameClusterId) {

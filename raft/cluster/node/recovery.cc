@@ -44,20 +44,38 @@ Result<bool> IsMarked(FileSystem& files, const DiskOptions& disk,
 }
 
 // Runs `work` while the file `marker` exists durably and is locked. Removing
-// the marker commits the work.
-template <typename Work>
+// the marker commits the work. Another process may finish the same work before
+// the lock is taken, so `may_begin` is checked under the lock.
+template <typename Check, typename Work>
 Result<void> Marked(FileSystem& files, const DiskOptions& disk,
-                    std::string_view marker, const Work& work) {
+                    std::string_view marker, const Check& may_begin,
+                    const Work& work) {
   const std::string& directory = disk.snapshot_directory;
   const std::string path = durable::Join(directory, marker);
-  const Result<bool> exists = IsMarked(files, disk, marker);
-  if (!exists) return std::unexpected(exists.error());
+  const Result<bool> resumes = IsMarked(files, disk, marker);
+  if (!resumes) return std::unexpected(resumes.error());
   const Result<durable::FileHandle> file = files.Open(
-      path, *exists ? durable::OpenMode::kWrite : durable::OpenMode::kCreate);
+      path, *resumes ? durable::OpenMode::kWrite : durable::OpenMode::kCreate);
   if (!file) return std::unexpected(file.error());
   const auto sync = [&] { return files.SyncDirectory(directory); };
-  Result<void> done = InOrder([&] { return files.Lock(*file); }, sync, work,
-                              [&] { return files.Remove(path); }, sync);
+  const auto unmark = [&] {
+    return InOrder([&] { return files.Remove(path); }, sync);
+  };
+  const auto check = [&]() -> Result<void> {
+    const Result<bool> marked = IsMarked(files, disk, marker);
+    if (!marked) return std::unexpected(marked.error());
+    if (!*marked) {
+      return Fail(
+          ErrorCode::kBadState,
+          fmt::format("another process has just created a cluster in {}",
+                      directory));
+    }
+    Result<void> allowed = *resumes ? Result<void>() : may_begin();
+    if (!allowed) (void)unmark();
+    return allowed;
+  };
+  Result<void> done =
+      InOrder([&] { return files.Lock(*file); }, check, sync, work, unmark);
   files.Close(*file);
   return done;
 }
@@ -78,11 +96,7 @@ Result<bool> HasLogFiles(FileSystem& files, DiskOptions disk) {
   return !*is_new;
 }
 
-Result<void> CheckHoldsNoData(FileSystem& files, const DiskOptions& disk) {
-  const Result<bool> unfinished =
-      IsMarked(files, disk, durable::kRestoreMarker);
-  if (!unfinished) return std::unexpected(unfinished.error());
-  if (*unfinished) return {};
+Result<void> CheckUnused(FileSystem& files, const DiskOptions& disk) {
   const Result<bool> has_log = HasLogFiles(files, disk);
   if (!has_log) return std::unexpected(has_log.error());
   const auto names = NamesIn(files, disk.snapshot_directory);
@@ -96,6 +110,14 @@ Result<void> CheckHoldsNoData(FileSystem& files, const DiskOptions& disk) {
       ErrorCode::kBadState,
       fmt::format("{} holds data, which a restore never overwrites",
                   *has_log ? disk.log_directory : disk.snapshot_directory));
+}
+
+Result<void> CheckHoldsNoData(FileSystem& files, const DiskOptions& disk) {
+  const Result<bool> unfinished =
+      IsMarked(files, disk, durable::kRestoreMarker);
+  if (!unfinished) return std::unexpected(unfinished.error());
+  if (*unfinished) return {};
+  return CheckUnused(files, disk);
 }
 
 Result<void> RemoveUnfinishedRestore(FileSystem& files,
@@ -127,6 +149,10 @@ Result<void> SaveNewIdentity(FileSystem& files, const NewCluster& cluster,
   }
   if (cluster.identity == IdentityMode::kDerivedClusterId) {
     record.cluster = record.founders;
+  } else if (cluster.identity != IdentityMode::kOff) {
+    // The cluster id may be the old one, and members of a cluster that release
+    // 0.3.0 created have no `founders` to conflict with.
+    record.registry.history = DerivedId("history", record.founders);
   }
   return durable::ReplaceFile(files,
                               IdentityPath(cluster.disk.snapshot_directory),
@@ -183,12 +209,16 @@ Result<void> CreateMember(FileSystem& files, const NewCluster& cluster,
     if (!done) log.writer.Abandon();
     return done;
   };
-  return InOrder(
-      [&] { return CheckHoldsNoData(files, disk); },
-      [&] {
-        return durable::MakeSnapshotDirectory(files, disk.snapshot_directory);
-      },
-      [&] { return Marked(files, disk, durable::kRestoreMarker, write); });
+  return InOrder([&] { return CheckHoldsNoData(files, disk); },
+                 [&] {
+                   return durable::MakeSnapshotDirectory(
+                       files, disk.snapshot_directory);
+                 },
+                 [&] {
+                   return Marked(
+                       files, disk, durable::kRestoreMarker,
+                       [&] { return CheckUnused(files, disk); }, write);
+                 });
 }
 
 struct Survivor {
@@ -271,11 +301,13 @@ Result<LoadedState> ForceNewCluster(FileSystem& files,
         [&] { return RecordAndClose(log, head); });
   };
   // A disk without room for the snapshot stays unmarked.
-  const Result<void> done = InOrder(
-      [&] { return SaveState(files, cluster, head, machine); },
-      [&] {
-        return Marked(files, cluster.disk, durable::kForceMarker, commit);
-      });
+  const Result<void> done =
+      InOrder([&] { return SaveState(files, cluster, head, machine); },
+              [&] {
+                return Marked(
+                    files, cluster.disk, durable::kForceMarker,
+                    [] { return Result<void>(); }, commit);
+              });
   if (done) return survivor->state;
   log.writer.Abandon();
   return std::unexpected(done.error());

@@ -99,7 +99,10 @@ raft::Result<Flags> Checked(Flags flags, const std::string& cluster,
   if (flags.compatible && flags.cluster_id != Flags().cluster_id) {
     return Bad("--cluster-id must be 0x1000 with --compat raftexample");
   }
-  if (flags.force_new_cluster) flags.cluster = {*self};
+  if (flags.force_new_cluster) {
+    flags.cluster = {*self};
+    flags.join = false;
+  }
   return flags;
 }
 
@@ -121,7 +124,7 @@ void AddOperationFlags(CLI::App& app, Flags& flags) {
   app.add_flag("--force-new-cluster", flags.force_new_cluster,
                "make this member the only one of a new cluster, with the data "
                "it has; writes that only other members have are lost")
-      ->excludes("--join", "--compat")
+      ->excludes("--compat")
       ->excludes(restore);
   app.add_option("--snapshot-chunk-bytes", flags.snapshot_chunk_bytes,
                  "send and load larger snapshots in chunks of this size (1024 "

@@ -221,6 +221,8 @@ class BackupTest(OperationsCase):
             self.assert_holds(native, PAIRS)
             self.assertEqual(native.retry("DELETE", "/-/kv/key0")[0], 204)
             self.assertEqual(native.retry("GET", "/-/identity")[0], 200)
+        cluster.kill(1)
+        self.assert_refused(cluster, 1, "left raftexample", "--compat", "raftexample")
 
 
 class ForceTest(OperationsCase):
@@ -254,6 +256,17 @@ class ForceTest(OperationsCase):
         cluster.__exit__()
         cluster.start(2, "--force-new-cluster")
         self.assertEqual(list(self.members(cluster)), [2])
+        cluster.kill(2)
+        cluster.start(4, "--join", "--force-new-cluster")
+        self.assertEqual(list(self.members(cluster)), [4])
+        self.assert_holds(cluster, PAIRS)
+
+    def test_a_cluster_with_an_explicit_id_is_forced_and_grows(self):
+        cluster = self.filled(1, "--cluster-id", "0x1000")
+        cluster.kill(1)
+        cluster.start(1, "--force-new-cluster")
+        self.join(cluster, 2)
+        self.assert_holds(cluster, PAIRS, [2])
 
     def test_after_a_mistyped_second_member_errors_name_the_way_out(self):
         cluster = self.filled(1)

@@ -24,6 +24,19 @@ bool HasLog(const std::string& directory) {
 raft::Result<void> CheckForOtherStore(const Flags& flags) {
   const std::string selected = LogDirectory(flags, flags.compatible);
   const std::string other = LogDirectory(flags, !flags.compatible);
+  // Release 0.3.0, which wrote no identity, created a second store by mistake.
+  std::error_code error;
+  const std::filesystem::path native =
+      std::filesystem::path(other).parent_path();
+  if (flags.compatible && HasLog(selected) && HasLog(other) &&
+      std::filesystem::exists(native / "snap/identity", error)) {
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        fmt::format("member {} has left raftexample for the store in {}: start "
+                    "it without --compat, or move that directory away to "
+                    "return to the old data",
+                    flags.id, native.string()));
+  }
   if (HasLog(selected) || !HasLog(other)) return {};
   return raft::Fail(
       raft::ErrorCode::kBadConfig,
