@@ -99,10 +99,10 @@ std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
   if (call.kind == Kind::kUpdate) {
     why = WhyNotUpdated(call, report);
   } else if (why.empty() && !call.learner) {
-    why = QuorumLostBy(call, report);
-    if (why.empty() && call.kind != Kind::kRemove && !compatible) {
+    if (call.kind != Kind::kRemove && !compatible) {
       why = WhyNotPromoted(call, report);
     }
+    if (why.empty()) why = QuorumLostBy(call, report);
   }
   if (why.empty()) return std::nullopt;
   return Refusal(409, why);
