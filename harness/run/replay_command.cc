@@ -20,6 +20,7 @@
 #include "harness/run/watchdog_option.h"
 #include "harness/run/watched_trace.h"
 #include "harness/subject/flags.h"
+#include "harness/subject/printable.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 #include "invariants/subject_invariants.h"
@@ -37,6 +38,7 @@ struct Options {
   bool verbose = false;
   uint64_t step = 0;  // 0: none in particular.
   bool fingerprints = false;
+  bool ignore_fingerprints = false;
   bool json = false;
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
@@ -47,6 +49,48 @@ struct Options {
 uint64_t Agreed(const Trace& trace, const ReplayResult& result) {
   if (!ComparesFingerprints(trace)) return 0;
   return result.differs_at == 0 ? result.actions : result.differs_at - 1;
+}
+
+// A subject's code changes between recording and replay, so its replay runs to
+// the end even if a fingerprint differs.
+ReplayResult ReplaySubject(const Trace& trace, const Watcher& watch) {
+  if (!ComparesFingerprints(trace)) return Replay(trace, watch);
+  Trace unchecked = trace;
+  unchecked.fingerprints.clear();
+  // For the liveness phase, the last call with its number counts.
+  auto seen = trace.fingerprints;
+  ReplayResult result =
+      Replay(unchecked,
+             [&](uint64_t number, const Action& action, const World& world) {
+               if (watch) watch(number, action, world);
+               seen[number - 1] = world.GetFingerprint();
+             });
+  const auto differs = std::ranges::mismatch(seen, trace.fingerprints).in1;
+  if (differs != seen.end()) {
+    result.differs_at = static_cast<uint64_t>(differs - seen.begin()) + 1;
+  }
+  return result;
+}
+
+void ShowSubjectDifference(const Trace& trace, const ReplayResult& result) {
+  if (trace.violation) {
+    const bool recurs = result.violation && result.violation->invariant ==
+                                                trace.violation->invariant;
+    fmt::print("the recorded violation of {} {} in these actions\n",
+               subject::Printable(trace.violation->invariant),
+               recurs ? "still occurs" : "does not occur");
+  }
+  fmt::print(
+      "\n{}\n",
+      Wrapped(fmt::format(
+                  "The state differs from the recorded one after action {} of "
+                  "{}. That is expected if the subject or its adapter has "
+                  "changed; otherwise the subject is not deterministic. A "
+                  "changed subject may have the same bug with other actions, "
+                  "so search again with `run`. With --ignore-fingerprints, the "
+                  "exit code depends only on the violation.",
+                  result.differs_at, trace.actions.size()),
+              TerminalWidth()));
 }
 
 // Shows each action with the nodes that it changed.
@@ -129,7 +173,7 @@ void ShowText(const Trace& trace, const ReplayResult& result,
         "fingerprints not compared: the trace has version {}, this build {}\n",
         trace.fingerprint_version, kFingerprintVersion);
   }
-  if (result.differs_at != 0) {
+  if (result.differs_at != 0 && !trace.subject) {
     fmt::print(
         "the state differs from the recorded one after action {} of {}: {}\n",
         result.differs_at, trace.actions.size(),
@@ -141,7 +185,9 @@ void ShowText(const Trace& trace, const ReplayResult& result,
   } else {
     fmt::print("{} actions, {}\n", result.actions, Good("no violation"));
   }
-  if (ComparesFingerprints(trace)) {
+  if (result.differs_at != 0 && trace.subject) {
+    ShowSubjectDifference(trace, result);
+  } else if (ComparesFingerprints(trace)) {
     fmt::print("{} of {} fingerprints match\n", Agreed(trace, result),
                trace.fingerprints.size());
   }
@@ -182,6 +228,7 @@ int Replay(Options& options) {
     fmt::print(stderr, "raftproof replay: {}\n", session.error().Text());
     return 2;
   }
+  if (options.ignore_fingerprints) trace->fingerprints.clear();
   Watcher watch;
   Changes changes;
   if (options.step != 0) {
@@ -200,7 +247,8 @@ int Replay(Options& options) {
       fmt::print("{} {}\n", number, world.GetFingerprint());
     };
   }
-  const ReplayResult result = Replay(*trace, watch);
+  const ReplayResult result =
+      trace->subject ? ReplaySubject(*trace, watch) : Replay(*trace, watch);
   if (*session != nullptr && (*session)->error()) {
     fmt::print(stderr, "raftproof replay: {}\n", (*session)->error()->Text());
     return 2;
@@ -247,6 +295,9 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
       ->add_flag("--json", options->json, "print the result as one JSON object")
       ->excludes(verbose)
       ->excludes(fingerprints);
+  replay->add_flag("--ignore-fingerprints", options->ignore_fingerprints,
+                   "do not compare the states with the recorded ones, for a "
+                   "regression test of code that has changed");
   AddWatchdogOption(*replay, options->watchdog_seconds);
   options->subject.AddForTrace(*replay, built_in);
   replay->callback([options, replay, &exit_code] {

@@ -322,6 +322,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_option("--jobs", spec.jobs, "number of threads")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{256}));
+  CLI::Option* subject = options->subject.AddTo(*run, "--subject", built_in);
   run->add_option("--nodes", options->nodes, "initial voters")
       ->check(CLI::Range(uint64_t{1}, uint64_t{9}));
   run->add_option("--set", spec.first.pinned, SetupHelp());
@@ -355,7 +356,6 @@ void AddRunCommand(CLI::App& app, int& exit_code,
       "--discovery", spec.first.looks,
       "record the coverage features of one run in 16 in the JSON report");
   AddWatchdogOption(*run, spec.watchdog_seconds);
-  CLI::Option* subject = options->subject.AddTo(*run, "--subject", built_in);
   subject->excludes("--inputs");
   AddMinimizeTime(*run, options->minimize_seconds);
   run->callback([options, run, &exit_code] {

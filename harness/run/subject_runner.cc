@@ -31,17 +31,19 @@ raft::Result<RunResult> SubjectRunner::Run(
     bool repeats = !result->cut_short && !result->subject.hung &&
                    !session_->hello().can.Has(subject::Capability::kActions) &&
                    (runs_ <= kFirstRunsRepeated || runs_ % kRepeatOneIn == 0);
-    if (result->violation) {
+    if (const auto& violation = result->violation) {
       // A campaign reports only the shortest run of each signature.
       const size_t actions = result->actions.size();
       const auto [shortest, is_new] =
-          shortest_.try_emplace(SignatureOf(*result->violation), actions);
+          shortest_.try_emplace(SignatureOf(*violation), actions);
       repeats |= is_new || actions < shortest->second;
       shortest->second = std::min(shortest->second, actions);
     }
     if (repeats) Repeat(spec, *result);
   }
-  if (result && session_->error()) result = std::unexpected(*session_->error());
+  if (result) {
+    if (const auto& error = session_->error()) result = std::unexpected(*error);
+  }
   if (result || result.error().code != raft::ErrorCode::kStopped) return result;
   RunResult unfinished;
   unfinished.cut_short = true;

@@ -16,6 +16,7 @@
 #include "harness/subject/rules.h"
 #include "harness/subject/scenario.h"
 #include "harness/subject/session.h"
+#include "harness/subject/status_mistakes.h"
 
 namespace harness::subject {
 namespace {
@@ -24,6 +25,8 @@ using Verdict = CheckResult::Verdict;
 
 constexpr raft::NodeId kSpare = 4;
 constexpr double kExitSeconds = 5;
+// Two seeds often give the same election by chance, but so many do not.
+constexpr uint64_t kOtherSeeds = 8;
 
 void Replicate(Scenario& run) {
   run.Elect();
@@ -55,6 +58,9 @@ void CheckLog(Scenario& run) {
   Replicate(run);
   const Member& leader = run.world().member(run.leader());
   const invariants::NodeView view = leader.View();
+  run.Require(view.commit != 0,
+              "the leader's `commit` is 0 after a write; the field may be "
+              "missing from the status");
   raft::EntryList entries;
   leader.Entries(view.first_index, view.commit + 1, entries);
   const std::string wanted = fmt::format("command {}", CommandNumber(1, 1));
@@ -64,8 +70,6 @@ void CheckLog(Scenario& run) {
                                         return entry.data.view() == wanted;
                                       }),
               "the leader's `log` up to `commit` lacks the applied " + wanted);
-  run.Require(view.commit != 0, "the leader's `commit` is 0 after a write");
-  run.Require(view.term != 0, "the leader's `term` is 0");
 }
 
 void CheckDisk(Scenario& run) {
@@ -175,10 +179,11 @@ constexpr auto kRows = std::to_array<Row>({
     {"write", "a call is answered, and applied on every node", Replicate},
     {"failover", "an isolated leader is replaced, and catches up later",
      CheckFailover},
+    // Before the restart, whose failure is the consequence of a missing sync.
+    {"disk", "nodes write and sync records", CheckDisk, Capability::kDisk},
     {"restart", "a write survives a restart of all nodes", CheckRestart,
      Capability::kCrash, true},
     {"log", "the status shows the committed entry", CheckLog, Capability::kLog},
-    {"disk", "nodes write and sync records", CheckDisk, Capability::kDisk},
     {"read", "a read is answered", CheckRead, Capability::kRead},
     {"compact", "a lagging node and a restarted node recover after `compact`",
      CheckCompact, Capability::kCompact, true},
@@ -235,6 +240,26 @@ class AdapterCheck {
     }
   }
 
+  // Fixed timeouts are legal, so this check only warns about them.
+  void RunOtherSeeds() {
+    const auto elect = [](Scenario& run) { run.Elect(); };
+    Cluster cluster = cluster_;
+    std::string failure = Run(elect, cluster);
+    const std::shared_ptr<const History> first = session_.history();
+    for (uint64_t i = 0; i < kOtherSeeds; ++i) {
+      ++cluster.setup.jitter_seed;
+      if (failure.empty()) failure = Run(elect, cluster);
+      if (!failure.empty() ||
+          !session_.Difference(*first, *session_.history()).empty()) {
+        Report("seed", "another seed gives another election", failure);
+        return;
+      }
+    }
+    report_({"seed", Verdict::kSkipped,
+             "warning: `seed` has no effect, so every run has the same "
+             "election timeouts; seed each node's random generator with it"});
+  }
+
   void RunInNewProcess() {
     session_.Renew();
     std::string difference;
@@ -262,12 +287,12 @@ class AdapterCheck {
     session_.ClearError();
     Scenario scenario(session_, cluster);
     run(scenario);
-    return scenario.failure();
+    return WithStatusMistake(session_, scenario.failure());
   }
 
   std::string Repeat(const Passed& passed) {
-    std::string failure = Run(passed.run, passed.cluster);
-    std::string difference =
+    const std::string failure = Run(passed.run, passed.cluster);
+    const std::string difference =
         session_.Difference(*passed.history, *session_.history());
     return difference.empty() ? failure : difference;
   }
@@ -319,6 +344,7 @@ raft::Result<std::string> CheckSubject(
     return hello.name;
   }
   check.RunOptions();
+  check.RunOtherSeeds();
   check.RunInNewProcess();
   check.Report(
       "exit", "the adapter exits at the end of its input",

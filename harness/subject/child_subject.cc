@@ -101,7 +101,13 @@ raft::Result<Hello> ChildSubject::Launch() {
   const double seconds = kHelloTimeouts * options_.reply_timeout_seconds;
   const Outcome outcome = Exchange(seconds, /*echo_errors=*/!hello_);
   if (outcome == Outcome::kEnded) {
-    return Broken(outcome, HowItEnded() + " before it replied to `hello`");
+    const std::string how = HowItEnded();
+    return Broken(outcome,
+                  fmt::format("{} before it replied to `hello`{}", how,
+                              how.ends_with("status 0")
+                                  ? "; does the adapter call its kit's loop "
+                                    "(`serve`, `Main` or `KitNext`)?"
+                                  : ""));
   }
   if (outcome == Outcome::kTimedOut) {
     return Broken(outcome,
@@ -239,9 +245,14 @@ std::unexpected<raft::Error> ChildSubject::Broken(Outcome outcome,
   if (outcome == Outcome::kTooLong) {
     text += fmt::format("a line is longer than {} MiB", kLineBytesMax >> 20);
   } else if (outcome == Outcome::kUnrequested) {
-    text += "it printed more than one line; use standard error for logging";
+    text += "it printed more than one line";
   }
   text += why;
+  if (outcome == Outcome::kUnrequested ||
+      (outcome == Outcome::kLine && !process->line().starts_with('{'))) {
+    text +=
+        "; standard output is reserved for replies, so log to standard error";
+  }
   text += "\n  > " + Printable(request_.substr(0, request_.size() - 1));
   if (!process->line().empty()) text += "\n  < " + Printable(process->line());
   return raft::Fail(raft::ErrorCode::kBadBytes,

@@ -132,9 +132,9 @@ raft::Index Guest::EstimateApplied() const {
 
 void Guest::GoDown(bool with_log) {
   // The next status may be relative to one that is still held.
-  if (with_log && held_ != nullptr && held_->status &&
-      held_->status->first != 0) {
-    UpdateLog(*held_->status);
+  if (with_log && held_ != nullptr) {
+    const std::optional<Status>& status = held_->status;
+    if (status && status->first != 0) UpdateLog(*status);
   }
   Release();
   up_ = false;

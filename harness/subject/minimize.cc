@@ -53,7 +53,8 @@ class Minimization {
     }
     // The cache assumes that the nodes do not influence each other.
     if (!Attempt(true, !is_liveness)) Attempt(false, !is_liveness);
-    if (result_ || Confirm(best_)) return *std::move(result_);
+    if (!result_) Confirm(best_, /*minimal=*/false);
+    if (result_) return *std::move(result_);
     if (const auto& error = session_.error()) return std::unexpected(*error);
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "the violation does not recur in a new process");
@@ -124,14 +125,13 @@ class Minimization {
       edits = 0;
     }
     session_.UseCache(false);
-    if (!Confirm(shortest)) return false;
-    result_->minimal = minimal;
+    if (!Confirm(shortest, minimal)) return false;
     best_ = std::move(shortest);
     return true;
   }
 
   // Stores the candidate as the result if a new process has the violation.
-  bool Confirm(const Candidate& candidate) {
+  bool Confirm(const Candidate& candidate, bool minimal) {
     Trace trace = trace_;
     trace.setup = candidate.cluster.setup;
     trace.subject = candidate.cluster.settings;
@@ -146,7 +146,7 @@ class Minimization {
     if (!trace.violation || SignatureOf(*trace.violation) != signature_) {
       return false;
     }
-    result_ = {.trace = std::move(trace), .minimal = false};
+    result_ = {.trace = std::move(trace), .minimal = minimal};
     return true;
   }
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "harness/subject/codec.h"
@@ -62,7 +63,9 @@ bool SubjectDoer::AskOnce(World& world, Request request) {
   if (reply == nullptr) return true;
   if (reply->no_op) return false;
   Guest& guest = world.TouchAs<Guest>(id);
-  if (reply->status) guest.SetChoices(reply->status->choices);
+  if (const std::optional<Status>& status = reply->status) {
+    guest.SetChoices(status->choices);
+  }
   if (!guest.up() && !starts) {
     // Whatever a crashed node emits is lost, but not its failures.
     for (const Event& event : reply->events) {
@@ -159,6 +162,11 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
     case Event::Kind::kAnswer:
       return Answer(world, id, event);
     case Event::Kind::kRefuse:
+      // An in-process subject writes its own note, with the reason.
+      if (!rules_->in_process()) {
+        notes_.push_back(fmt::format("Node {} refuses command {}.", id,
+                                     ledger_.FindCall(event.call)->command));
+      }
       return Report(ledger_.Refused(id, event.call));
     case Event::Kind::kPanic:
       return Report(invariants::Violation{

@@ -79,9 +79,17 @@ void Scenario::Await(std::string_view otherwise,
 }
 
 void Scenario::Elect(raft::NodeId old) {
-  Await("no node reported the role `leader`", [&] {
+  constexpr std::string_view kNoLeader = "no node reported the role `leader`";
+  if (!failure_.empty()) return;
+  Await(kNoLeader, [&] {
     return scheduler_.Leader() != raft::kNone && scheduler_.Leader() != old;
   });
+  if (failure_.starts_with(kNoLeader) &&
+      !Saw([](const Event& one) { return one.kind == Event::Kind::kSend; })) {
+    failure_ +=
+        "\n  No node emitted a `send`. Do the timers advance with `tick`, and "
+        "not with a real clock?";
+  }
 }
 
 void Scenario::Operate(Verb verb) {

@@ -74,6 +74,20 @@ class Deeds {
       Say("recovers term {} with a log up to entry {}", is_.term,
           is_.last_index);
     }
+    if (frames_.of_subject) TellLostState();
+  }
+
+  // Compares a restarted node with its last state before the crash.
+  void TellLostState() {
+    uint64_t step = number_ - 1;
+    while (step > 0 && !frames_.At(step, id_).view.up) --step;
+    const invariants::NodeView& old = frames_.At(step, id_).view;
+    if (is_.term < old.term) Say("has lost term {}", old.term);
+    if (old.vote != raft::kNone &&
+        (is_.term < old.term ||
+         (is_.term == old.term && is_.vote == raft::kNone))) {
+      Say("has lost its vote for node {}", old.vote);
+    }
   }
 
   void TellRole() {

@@ -82,6 +82,7 @@ class Teller {
   // What follows when no deed shows: much of what a node notes does not.
   std::string_view NothingSeen() const {
     if (frames_.of_node) return "";  // An input waits for the loop.
+    if (!step_.notes.empty()) return "";
     switch (step_.action.verb) {
       case Verb::kDeliver:
         return !frames_.of_subject &&

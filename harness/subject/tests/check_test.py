@@ -12,6 +12,11 @@ from harness.subject.tests.case import FAKE, SubjectCase, fake, status
 ADAPTER = os.path.abspath(os.environ["ADAPTER"])
 PROXY = FAKE.with_name("tampering_proxy.py")
 CAPABILITIES = {"read", "compact", "transfer", "change", "learners"}
+BASIC = "--without=" + ",".join(CAPABILITIES)
+
+
+def tampered(mistake):
+    return shlex.join([sys.executable, "-S", str(PROXY), mistake, ADAPTER])
 
 
 class CheckTest(SubjectCase):
@@ -26,10 +31,9 @@ class CheckTest(SubjectCase):
         return failed
 
     def assert_found(self, mistake, check, text, *flags):
-        words = [sys.executable, "-S", str(PROXY), mistake, ADAPTER]
         others = CAPABILITIES - {check, "change" if check == "learners" else ""}
         failed = self.failures(
-            shlex.join(words), "--without", ",".join(others), *flags
+            tampered(mistake), "--without", ",".join(others), *flags
         )
         self.assertIn(text, failed.get(check, failed))
 
@@ -59,8 +63,31 @@ class CheckTest(SubjectCase):
         ):
             self.assert_found(f"omits:{event}", check, text)
 
+    def test_a_mistake_in_the_status_is_not_reported_as_a_raft_bug(self):
+        for mistake, check, text, *flags in (
+            ("lacks:term", "election", "`term` 0; the field may be missing"),
+            ("lacks:term", "election", "`term` 0", "--without=log"),
+            ("lacks:commit", "log", "`commit` is 0 after a write; the field"),
+            ("placeholder", "election", "if it is a placeholder"),
+        ):
+            failed = self.failures(tampered(mistake), BASIC, *flags)
+            self.assertIn(text, failed[check].splitlines()[0])
+
+    def test_a_silent_cluster_is_asked_about_its_timers(self):
+        self.assert_found("omits:send", "election", "advance with `tick`")
+        failed = self.failures(tampered("ignores:deliver"), BASIC)
+        self.assertNotIn("`tick`", failed["election"])
+
+    def test_a_missing_sync_comes_before_its_consequence(self):
+        failed = self.failures(tampered("omits:sync"), BASIC)
+        self.assertEqual(list(failed), ["disk", "restart"])
+
+    def test_an_unused_seed_is_a_warning(self):
+        done = self.raftproof("check-subject", tampered("fixed_seed"), BASIC)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertIn("warning: `seed` has no effect", done.stdout)
+
     def test_other_mistakes_fail_their_checks(self):
-        self.assert_found("stale_commit", "log", "`commit`")
         self.assert_found("counts_runs", "start", "must forget everything")
         self.assert_found("own_seed", "determinism", "two different replies")
 
@@ -73,7 +100,16 @@ class CheckTest(SubjectCase):
         self.assertRegex(failed["start"], '`first`.*\n  > {"do":"start".*\n  <')
 
     def test_without_a_hello_it_is_a_usage_error(self):
-        self.assert_refused(self.raftproof("check-subject", "true"), "`hello`")
+        done = self.raftproof("check-subject", "true")
+        self.assert_refused(done, "`hello`", "call its kit's loop (`serve`")
+
+    def test_a_print_on_standard_output_is_explained(self):
+        done = self.raftproof("check-subject", "read x; echo loading; read x")
+        self.assert_refused(done, "standard output is reserved for replies")
+
+    def test_the_help_of_run_lists_the_subject_before_the_settings(self):
+        text = self.raftproof("run", "--help").stdout
+        self.assertLess(text.index("\n  --subject"), text.index("\n  --set"))
 
 
 if __name__ == "__main__":

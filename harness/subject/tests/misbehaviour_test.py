@@ -175,12 +175,14 @@ class DeterminismTest(SubjectCase):
         noisy = events({"is": "send", "to": 1, "index": "$pid"})
         done = self.search(fake({"tick": [noisy]}), "--runs=1", "--json")
         self.assertEqual(done.returncode, 2)
-        _, request, one, other = json.loads(done.stdout)[
+        _, request, one, other, place, causes = json.loads(done.stdout)[
             "nondeterminism"
         ].splitlines()
         self.assertEqual(request, '  > {"do":"tick","node":1}')
         self.assertIn('"index":', one)
-        self.assertNotEqual(one, other)
+        same = os.path.commonprefix([one, other]).removeprefix("  < ")
+        self.assertIn(f"at byte {len(same) + 1}: `{same[-24:]}", place)
+        self.assertIn("a real clock", causes)
 
     def test_a_violation_that_does_not_recur_has_a_transcript(self):
         once = f"mkdir used 2>/dev/null && {fake({'tick': ['abort']})}"

@@ -2,8 +2,8 @@
 
     tampering_proxy.py MISTAKE ADAPTER
 
-MISTAKE is `ignores:REQUEST`, `omits:EVENT`, `stale_commit`, `counts_runs`,
-`own_seed`, `stays` or `none`.
+MISTAKE is `ignores:REQUEST`, `omits:EVENT`, `lacks:FIELD` (of the status),
+`placeholder`, `counts_runs`, `own_seed`, `fixed_seed`, `stays` or `none`.
 """
 
 import json
@@ -25,6 +25,8 @@ def main() -> None:
         runs += request["do"] == "begin"
         if mistake == "ignores" and request["do"] == name:
             request = {"do": "tick", "node": request["node"]}
+        if mistake == "fixed_seed" and request["do"] == "start":
+            request["seed"] = request["node"]
         print(json.dumps(request), file=adapter.stdin, flush=True)
         reply = json.loads(adapter.stdout.readline())
         if request["do"] == "hello":
@@ -32,8 +34,14 @@ def main() -> None:
         events = reply["events"] = reply.get("events") or []
         if mistake == "omits":
             events[:] = [event for event in events if event["is"] != name]
-        if mistake == "stale_commit" and "status" in reply:
-            reply["status"]["commit"] = 0
+        status = reply.get("status") or {}
+        if mistake == "lacks":
+            status.pop(name, None)
+        if mistake == "placeholder" and status:
+            if status["from"] == 1:
+                status["log"] = [[0, 0], *status.get("log", [])]
+            else:
+                status["from"] += 1
         noise = {"counts_runs": runs, "own_seed": os.getpid()}.get(mistake)
         if noise and request["do"] == "start":
             events.append({"is": "sync", "index": noise})

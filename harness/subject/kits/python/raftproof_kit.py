@@ -7,6 +7,7 @@ Import this module first. The import reserves standard input and output for the
 protocol: anything else that the process prints goes to standard error.
 """
 
+import inspect
 import json
 import os
 import re
@@ -52,6 +53,25 @@ def _reserve_streams() -> tuple[TextIO, TextIO]:
 
 _requests, _replies = _reserve_streams()
 _current: Any = None
+
+
+class _UsageError(BaseException):
+    """The adapter misuses the kit. A library's `except Exception` must not hide
+    this, and it is not a panic of the node."""
+
+
+def _require_text(name: str, value: object) -> None:
+    if not isinstance(value, str):
+        advice = ("encode bytes with base64"
+                  if isinstance(value, (bytes, bytearray, memoryview))
+                  else "serialize it, for example with json.dumps")
+        raise _UsageError(
+            f"{name} must be a str, not {type(value).__name__}; {advice}")
+
+
+def _bad_entry(entry: object) -> _UsageError:
+    return _UsageError("the entries of `log` must be (term, command) pairs of "
+                       f"integers, not {entry!r:.100}")
 
 
 def current() -> Any:
@@ -114,6 +134,7 @@ class Node:
 
     def send(self, to: int, data: str, **labels: str | int) -> None:
         """The labels are `kind`, `term`, `index`, `last` and `reject`."""
+        _require_text("the data of send()", data)
         self.__events.append({"is": "send", "to": to, "data": data, **labels})
 
     def apply(self, command: int) -> None:
@@ -135,6 +156,7 @@ class Node:
 
     def write(self, record: str) -> None:
         """Writes a record, which a crash may lose until it is synced."""
+        _require_text("the record of write()", record)
         self.__events.append({"is": "write", "data": record})
 
     def sync(self) -> None:
@@ -162,12 +184,24 @@ class Node:
         return reply
 
     def __with_log_difference(self, status: Json) -> Json:
+        for name in ("role", "term"):
+            if name not in status:
+                raise _UsageError(f"the result of status() has no `{name}`")
         if "log" not in status:
             return status
-        first, log = status.get("first", 1), list(map(tuple, status["log"]))
+        first, entries = status.get("first", 1), list(status["log"])
+        try:
+            log = list(map(tuple, entries))
+        except TypeError:
+            raise _bad_entry(next(entry for entry in entries
+                                  if not isinstance(entry, Iterable))) from None
         same = 0
         if first >= self.__first:
             same = _common_prefix(self.__log[first - self.__first:], log)
+        for entry, pair in zip(entries[same:], log[same:], strict=True):
+            if len(pair) != 2 or not all(
+                    isinstance(part, int | None) for part in pair):
+                raise _bad_entry(entry)
         self.__first, self.__log = first, log
         return {**status, "first": first, "from": first + same,
                 "log": log[same:]}
@@ -202,6 +236,21 @@ def _check_handlers(node_class: type[Node], can: Sequence[str],
                  f"{', '.join(missing)}")
 
 
+def _create(node_class: type[Node], node: int, begin: Json) -> Node:
+    if node_class.__init__ is Node.__init__:
+        return node_class(node, begin)
+    error = _UsageError(f"{node_class.__name__} must not replace __init__; "
+                        "initialize the node in on_start")
+    try:
+        inspect.signature(node_class).bind(node, begin)
+    except TypeError:
+        raise error from None
+    created = node_class(node, begin)
+    if not hasattr(created, "_Node__events"):
+        raise error
+    return created
+
+
 def _stop(node: Node) -> None:
     global _current
     _current = node
@@ -218,8 +267,17 @@ def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
     has the values that the harness may choose for Node.options, the plainest
     first.
     """
-    global _current
     _check_handlers(node_class, can, network)
+    hello = {"name": name, "can": list(can), "network": network,
+             "options": dict(options or {})}
+    try:
+        _reply_to_requests(node_class, hello)
+    except _UsageError as error:
+        sys.exit(f"raftproof_kit: {error}")
+
+
+def _reply_to_requests(node_class: type[Node], hello: Json) -> None:
+    global _current
     encode = json.JSONEncoder(separators=(",", ":")).encode
     begin: Json = {}
     nodes: dict[int, Node] = {}
@@ -229,7 +287,8 @@ def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
         reply: Json = {}
         if verb in _FIELDS:
             if verb == "start":
-                nodes[request["node"]] = node_class(request["node"], begin)
+                nodes[request["node"]] = _create(node_class, request["node"],
+                                                 begin)
             _current = nodes[request["node"]]
             reply = _current._kit_reply(request)
         elif verb == "stop":
@@ -239,8 +298,7 @@ def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
                 _stop(nodes.popitem()[1])
             begin = request
         elif verb == "hello" and request.get("protocol") == PROTOCOL:
-            reply = {"name": name, "can": list(can), "network": network,
-                     "options": dict(options or {})}
+            reply = hello
         else:
             sys.exit(f"raftproof_kit: not a request of protocol {PROTOCOL}: "
                      f"{line.strip()[:200]}")

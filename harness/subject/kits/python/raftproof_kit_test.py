@@ -154,6 +154,27 @@ class KitTest(unittest.TestCase):
         self.assertEqual((done.returncode, done.stdout), (1, ""))
         self.assertIn("Puppet must define on_read, on_link", done.stderr)
 
+    def test_misuse_of_the_kit_is_named(self):
+        pairs = "must be (term, command) pairs of integers, not "
+        replace = "Puppet.__init__ = lambda %s: None"
+        for code, text in (
+            ("self.send(2, b'x')", "a str, not bytes; encode bytes with base64"),
+            ("try: self.write({})\nexcept Exception: pass", "a str, not dict"),
+            ("del self.state['term']", "status() has no `term`"),
+            ("self.state['log'] = [{'t': 1, 'c': 2}]", pairs + "{'t': 1"),
+            ("self.state['log'] = [(1, 0), 7]", pairs + "7"),
+            ("self.state['log'] = [(1, 2, 3)]", pairs + "(1, 2, 3)"),
+            (replace % "self", "initialize the node in on_start"),
+            (replace % "*arguments", "initialize the node in on_start"),
+        ):
+            done = run([HELLO, BEGIN, START, does(code), START])
+            self.assertEqual(done.returncode, 1, code)
+            self.assertIn(text, done.stderr.splitlines()[-1])
+
+    def test_a_node_may_extend_its_constructor(self):
+        self.replies(does("Puppet.__init__ = lambda *a: kit.Node.__init__(*a)"),
+                     START)
+
     def test_another_protocol_is_refused(self):
         for request in {"do": "hello", "protocol": 2}, {"do": "dance"}:
             done = run([request])

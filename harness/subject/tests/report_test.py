@@ -1,0 +1,81 @@
+#!/usr/bin/env python3
+"""What `replay` and the explanations report about a subject."""
+
+import unittest
+
+from harness.subject.tests.case import SubjectCase, events, fake, status
+
+PANIC = events({"is": "panic", "text": "broken"})
+
+
+class ChangedSubjectTest(SubjectCase):
+    def replayed(self, rules, *flags):
+        """Replays a trace whose second call panics. Returns code and text."""
+        trace = self.folder / "recorded.textproto"
+        if not trace.exists():
+            script = self.script(
+                "PROPOSE node: 1 client: 1", "PROPOSE node: 1 client: 2"
+            )
+            command = fake({"call": [{}, PANIC]})
+            self.raftproof(
+                "minimize", script, "--subject", command, "--out", trace
+            )
+        done = self.raftproof("replay", trace, "--subject", fake(rules), *flags)
+        return done.returncode, " ".join(done.stdout.split())
+
+    def test_an_unchanged_subject_matches(self):
+        code, text = self.replayed({"call": [{}, PANIC]})
+        self.assertEqual(code, 1)
+        self.assertIn("2 of 2 fingerprints match", text)
+
+    def test_a_fixed_subject_gets_a_verdict(self):
+        code, text = self.replayed({})
+        self.assertEqual(code, 3)
+        for part in (
+            "2 actions, no violation",
+            "no_panic does not occur in these actions",
+            "after action 1 of 2. That is expected if the subject",
+            "search again with `run`",
+        ):
+            self.assertIn(part, text)
+        self.assertEqual(self.replayed({}, "--ignore-fingerprints")[0], 0)
+
+    def test_a_violation_after_the_difference_is_reported(self):
+        rules = {"call": ["behave", PANIC]}
+        code, text = self.replayed(rules)
+        self.assertEqual(code, 3)
+        self.assertIn("no_panic violated at action 2", text)
+        self.assertIn("no_panic still occurs", text)
+        self.assertEqual(self.replayed(rules, "--ignore-fingerprints")[0], 1)
+
+
+class ExplanationTest(SubjectCase):
+    def last_step(self, rules, *actions):
+        trace = self.script(*actions, subject="black_box: true", nodes=2)
+        command = fake(rules, can=["log"])
+        done = self.raftproof("view", trace, "--story", "--subject", command)
+        return done.stdout.splitlines()[len(actions)]
+
+    def test_a_refused_call_is_refused(self):
+        refuse = {**status(), **events({"is": "refuse", "call": "$call"})}
+        rules = {"start": [status()], "call": [refuse]}
+        self.assertRegex(
+            self.last_step(rules, "PROPOSE node: 1 client: 1"),
+            r"to node 1\. Node 1 refuses command 101\.$",
+        )
+
+    def test_a_restart_names_what_the_node_lost(self):
+        voted = status(term=3, vote=2)
+        for restarted, ending in (
+            (voted, "restarts and is in term 3."),
+            (status(term=4), "restarts and is in term 4."),
+            (status(term=3), "term 3 and has lost its vote for node 2."),
+            (status(), "has lost term 3 and has lost its vote for node 2."),
+        ):
+            rules = {"start 1": [voted, restarted], "start 2": [status()]}
+            step = self.last_step(rules, "CRASH node: 1", "RESTART node: 1")
+            self.assertTrue(step.endswith(ending), step)
+
+
+if __name__ == "__main__":
+    unittest.main()
