@@ -91,6 +91,11 @@ Result<void> SnapshotStore::Receive(EntryId end, uint64_t offset,
   return files.SyncData(*received_);
 }
 
+SnapshotStore::~SnapshotStore() {
+  const std::lock_guard lock(files_->mutex);
+  CloseReceived();
+}
+
 void SnapshotStore::CloseReceived() {
   if (received_) files_->files->Close(*received_);
   received_.reset();

@@ -54,6 +54,8 @@ class SnapshotStore {
   // `worker` runs the node's calls that wait for the disk.
   SnapshotStore(std::unique_ptr<durable::FileSystem> files,
                 std::string directory, uint64_t chunk_bytes, Worker& worker);
+  // Closes a file that was only partly received. The next start removes it.
+  ~SnapshotStore();
 
   // A snapshot with more data than this is never loaded into memory.
   uint64_t chunk_bytes() const { return chunk_bytes_; }
