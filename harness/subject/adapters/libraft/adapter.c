@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "codec.inc"
+#include "failures.inc"
 #include "raftproof_kit.h"
 
 // raft.h has no version. recipe.sh passes the package's.
@@ -16,7 +17,8 @@ static const char kHello[] =
     "{\"name\":\"libraft " LIBRAFT_VERSION
     "\",\"network\":\"datagrams\","
     "\"can\":[\"log\",\"disk\",\"compact\",\"change\",\"learners\","
-    "\"transfer\"],\"options\":{\"pre_vote\":[0,1]}}";
+    "\"transfer\"],\"options\":{\"pre_vote\":[0,1],"
+    "\"uneven_snapshots\":[0,1]}}";
 
 enum { kTickMs = 50, kDefaultThreshold = 1024 };
 enum { kVoteRecord, kEntryRecord, kTruncateRecord, kSnapshotRecord };
@@ -35,6 +37,7 @@ typedef struct Node {
   struct raft raft;
   struct raft_io io;
   struct raft_fsm fsm;
+  struct raft_tracer tracer;
   raft_io_tick_cb tick;
   raft_io_recv_cb receive;
   uint64_t ticks, random;
@@ -230,12 +233,20 @@ static int Apply(struct raft_fsm*, const struct raft_buffer* data, void** out) {
   return 0;
 }
 
+// With the option `uneven_snapshots`, nodes with an even id compact after every
+// applied entry. Their logs then start far ahead of the others'.
+static bool SnapshotsEagerly(void) {
+  return KitOption("uneven_snapshots") != 0 && request->node % 2 == 0;
+}
+
 static int Save(struct raft_fsm*, struct raft_buffer** data, unsigned* count) {
   const KitBytes list =
       Copy((KitBytes){(char*)node->commands, 8 * node->command_count});
   *(*data = NEW(struct raft_buffer, *count = 1)) =
       (struct raft_buffer){(void*)list.data, list.size};
-  raft_set_snapshot_threshold(&node->raft, kDefaultThreshold);
+  if (!SnapshotsEagerly()) {
+    raft_set_snapshot_threshold(&node->raft, kDefaultThreshold);
+  }
   return 0;
 }
 
@@ -243,6 +254,12 @@ static int Restore(struct raft_fsm*, struct raft_buffer* data) {
   node->commands = data->base, node->command_count = data->len / 8;
   KitRestore(node->commands, node->command_count);
   return 0;
+}
+
+// The snapshot is taken at the next applied entry.
+static void Compact(struct raft* raft, uint64_t keep) {
+  raft_set_snapshot_threshold(raft, 1);
+  raft_set_snapshot_trailing(raft, keep + 1);
 }
 
 static void Start(void) {
@@ -266,10 +283,14 @@ static void Start(void) {
   struct raft* raft = &node->raft;
   const unsigned election_ms = KitSettings()->election_tick * kTickMs;
   raft_init(raft, &node->io, &node->fsm, request->node, Address(request->node));
+  node->tracer =
+      (struct raft_tracer){.impl = raft->tracer, .enabled = true, .emit = Log};
+  raft->tracer = &node->tracer;
   raft_set_election_timeout(raft, election_ms);
   raft_set_heartbeat_timeout(raft, KitSettings()->heartbeat_tick * kTickMs);
   raft_set_install_snapshot_timeout(raft, 2 * election_ms);
   raft_set_pre_vote(raft, KitOption("pre_vote"));
+  if (SnapshotsEagerly()) Compact(raft, 0);
   if (raft_start(raft) != 0) KitPanic(raft_errmsg(raft));
 }
 
@@ -313,9 +334,8 @@ static void Handle(struct raft* raft) {
                                    .server_address = Address(request->from)};
     Message(&message);
     node->receive(&node->io, &message);
-  } else if (kind == kKitCompact) {  // Takes effect at the next applied entry.
-    raft_set_snapshot_threshold(raft, 1);
-    raft_set_snapshot_trailing(raft, request->keep + 1);
+  } else if (kind == kKitCompact) {
+    Compact(raft, request->keep);
   } else if (kind == kKitTransfer) {
     raft_transfer(raft, NEW(struct raft_transfer, 1), request->peer, NULL);
   }
@@ -324,7 +344,7 @@ static void Handle(struct raft* raft) {
   if (kind == kKitChange) Change(raft, request->peer);
   // The library expects callbacks only after its own call has returned.
   while (node->soon != NULL) Complete(&node->soon);
-  if (raft->state == RAFT_UNAVAILABLE) KitPanic("the server shut itself down");
+  if (raft->state == RAFT_UNAVAILABLE) ReportShutdown();
 }
 
 static void Report(struct raft* raft) {
@@ -357,6 +377,7 @@ static void Report(struct raft* raft) {
 }
 
 int main(void) {
+  ExplainCrashes();
   raft_heap_set(&(struct raft_heap){.malloc = Allocate,
                                     .free = Keep,
                                     .calloc = AllocateArray,
@@ -368,6 +389,7 @@ int main(void) {
       free(block);
     }
     if (request->kind == kKitBegin || request->kind == kKitStop) continue;
+    ForgetLogMessage();
     if (request->kind == kKitStart) Start();
     node = nodes[request->node];
     Handle(&node->raft);
