@@ -170,6 +170,7 @@ class Node : public raft::Effects {
  private:
   raft::RawNode Recover(const KitRequest& start) {
     std::vector<raft::ConfChange> voters;
+    voters.reserve(KitSettings()->voter_count);
     for (size_t i = 0; i < KitSettings()->voter_count; ++i) {
       voters.push_back({.node_id = KitSettings()->voters[i]});
     }

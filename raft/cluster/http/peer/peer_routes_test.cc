@@ -128,7 +128,7 @@ TEST(Strangers, ARefusedPostIntroducesNobody) {
 }
 
 TEST(Strangers, ASilentOneIsForgottenUnlessItHasBecomeAMember) {
-  HandPeer stranger;
+  const HandPeer stranger;
   const HandPeer member;
   PeerOptions options = TestOptions(1);
   options.times.introduced = Milliseconds(20);
