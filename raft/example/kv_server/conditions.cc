@@ -1,30 +1,12 @@
 #include "raft/example/kv_server/conditions.h"
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-#include <openssl/sha.h>
-
 #include <algorithm>
-#include <array>
-#include <new>
 #include <utility>
 
 #include "raft/example/kv_server/text.h"
 
 namespace kv {
 namespace {
-
-constexpr std::string_view kDigestPrefix = "%sha256-";
-
-std::string Sha256Of(std::string_view value) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  // A wrong digest would make this member's state diverge.
-  if (SHA256(reinterpret_cast<const unsigned char*>(value.data()), value.size(),
-             digest.data()) == nullptr) {
-    throw std::bad_alloc();
-  }
-  return fmt::format("{:02x}", fmt::join(digest, ""));
-}
 
 // `opaque` is a tag without its quotes.
 bool AddOpaqueTag(std::string_view opaque, TagList& tags) {
@@ -63,12 +45,6 @@ std::optional<TagList> ParseQuotedTags(std::string_view rest, bool weak) {
 
 }  // namespace
 
-std::string EntityTagOf(std::string_view value) {
-  return value.size() <= kTaggedBytesMax
-             ? fmt::format("\"{}\"", PercentEncode(value))
-             : fmt::format("\"{}{}\"", kDigestPrefix, Sha256Of(value));
-}
-
 std::optional<TagList> ParseTagList(std::string_view field, bool weak) {
   if (field == "*") return TagList{.any = true};
   if (auto tags = ParseQuotedTags(field, weak)) return tags;
@@ -81,22 +57,22 @@ std::optional<TagList> ParseTagList(std::string_view field, bool weak) {
   return std::nullopt;
 }
 
-bool Matches(const TagList& tags, std::string_view value) {
+bool Matches(const TagList& tags, std::string_view value, Digest digest) {
   const auto has = [](const auto& list, std::string_view wanted) {
     return std::ranges::find(list, wanted) != list.end();
   };
   return tags.any || has(tags.values, value) ||
-         (!tags.digests.empty() && has(tags.digests, Sha256Of(value)));
+         (!tags.digests.empty() && has(tags.digests, digest(value)));
 }
 
 bool ConditionsHold(const Conditions& conditions,
-                    std::optional<std::string_view> value) {
+                    std::optional<std::string_view> value, Digest digest) {
   if (conditions.if_match &&
-      !(value && Matches(*conditions.if_match, *value))) {
+      !(value && Matches(*conditions.if_match, *value, digest))) {
     return false;
   }
   return !(conditions.if_none_match && value &&
-           Matches(*conditions.if_none_match, *value));
+           Matches(*conditions.if_none_match, *value, digest));
 }
 
 }  // namespace kv

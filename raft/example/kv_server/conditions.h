@@ -1,5 +1,4 @@
-// Entity tags of values, and the conditions If-Match and If-None-Match (RFC
-// 9110 §8.8.3 and §13).
+// The conditions If-Match and If-None-Match (RFC 9110 §13).
 #pragma once
 
 #include <cstddef>
@@ -13,9 +12,11 @@ namespace kv {
 // Up to this size the tag is the value itself, percent-encoded. A longer value
 // has the tag "%sha256-HEX", which is no percent-encoding of any value.
 inline constexpr size_t kTaggedBytesMax = 1024;
+inline constexpr std::string_view kDigestPrefix = "%sha256-";
 
-// Returns the ETag field of a value, with its quotes.
-std::string EntityTagOf(std::string_view value);
+// Sha256Of in entity_tag.h. It is a parameter so that the simulator can link
+// the state machine without OpenSSL.
+using Digest = std::string (*)(std::string_view value);
 
 // The values that one field names. A value of any size has both forms.
 struct TagList {
@@ -28,7 +29,7 @@ struct TagList {
 // Reads a field; nothing if it is malformed. Weak tags are left out unless
 // `weak` asks for the weak comparison.
 std::optional<TagList> ParseTagList(std::string_view field, bool weak);
-bool Matches(const TagList& tags, std::string_view value);
+bool Matches(const TagList& tags, std::string_view value, Digest digest);
 
 struct Conditions {
   std::optional<TagList> if_match = std::nullopt;
@@ -40,6 +41,6 @@ struct Conditions {
 
 // `value` is nothing if the key does not exist.
 bool ConditionsHold(const Conditions& conditions,
-                    std::optional<std::string_view> value);
+                    std::optional<std::string_view> value, Digest digest);
 
 }  // namespace kv

@@ -70,12 +70,13 @@ raft::Result<KeyWrite> DecodeKeyWrite(std::string_view data) {
   return write;
 }
 
-Command CommandFor(KeyWrite write, const Store& store) {
+Command CommandFor(KeyWrite write, const Store& store, Digest digest) {
   Command command = std::move(write.command);
   if (write.resolves) command.key = ResolveKey(store, command.key);
   const std::optional<raft::Payload> value = store.Get(command.key);
   if (!ConditionsHold(write.conditions,
-                      value ? std::optional(value->view()) : std::nullopt)) {
+                      value ? std::optional(value->view()) : std::nullopt,
+                      digest)) {
     // A command that fails, so that the client's session records the failure.
     command.kind = value ? Command::Kind::kCreate : Command::Kind::kReplace;
   }

@@ -33,6 +33,6 @@ std::string EncodeKeyWrite(const KeyWrite& write);
 raft::Result<KeyWrite> DecodeKeyWrite(std::string_view data);
 
 // Returns the command that has the effect of `write` on `store` as it is.
-Command CommandFor(KeyWrite write, const Store& store);
+Command CommandFor(KeyWrite write, const Store& store, Digest digest);
 
 }  // namespace kv

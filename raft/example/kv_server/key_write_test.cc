@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "raft/example/kv_server/entity_tag.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/key_spelling.h"
 #include "raft/example/kv_server/machine.h"
@@ -55,7 +56,7 @@ class KeyWrites : public ::testing::Test, public Roster {
     return keys;
   }
 
-  Machine machine_{{}, *this};
+  Machine machine_{{.digest = Sha256Of}, *this};
   raft::Index index_ = 0;
 };
 

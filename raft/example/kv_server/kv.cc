@@ -15,8 +15,8 @@
 
 #include "raft/base/version.h"
 #include "raft/cluster/http/web/request.h"
-#include "raft/example/kv_server/conditions.h"
 #include "raft/example/kv_server/default_servers.h"
+#include "raft/example/kv_server/entity_tag.h"
 #include "raft/example/kv_server/kv_client.h"
 #include "raft/example/kv_server/kv_list.h"
 #include "raft/example/kv_server/kv_operations.h"

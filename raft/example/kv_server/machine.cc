@@ -49,8 +49,13 @@ raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
   if (IsKeyWrite(data)) {
     raft::Result<KeyWrite> write = DecodeKeyWrite(data);
     if (!write) return std::unexpected(std::move(write.error()));
+    if (options_.digest == nullptr) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "a conditional write needs MachineOptions::digest");
+    }
     raft::Entry plain = entry;
-    plain.data = raft::Payload(Encode(CommandFor(*std::move(write), store_)));
+    plain.data = raft::Payload(
+        Encode(CommandFor(*std::move(write), store_, options_.digest)));
     return Apply(plain);
   }
   if (data.front() == kAnnouncementByte) {

@@ -12,6 +12,7 @@
 #include "raft/base/payload.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/example/kv/store.h"
+#include "raft/example/kv_server/conditions.h"
 #include "raft/example/kv_server/members.h"
 #include "raft/example/kv_server/snapshot_input.h"
 #include "raft/example/kv_server/state_summary.h"
@@ -37,6 +38,8 @@ struct MachineOptions {
   std::map<raft::NodeId, std::string> addresses = {};
   // Sessions of so many clients are remembered: the same on all nodes.
   size_t clients_kept = 10'000;
+  // Without it, a KeyWrite entry is an error.
+  Digest digest = nullptr;
 };
 
 // Reads its own entries and snapshots, and those of raftexample, in both modes.

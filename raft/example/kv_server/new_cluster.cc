@@ -10,6 +10,7 @@
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
 #include "raft/example/kv_server/disk.h"
+#include "raft/example/kv_server/entity_tag.h"
 #include "raft/example/kv_server/machine.h"
 #include "raft/types.h"
 
@@ -114,7 +115,7 @@ raft::Result<void> PrepareNewCluster(const Flags& flags,
     return was_forced ? files.Remove(ForcedPath(flags)) : raft::Result<void>();
   }
   NoRoster roster;
-  Machine machine({.addresses = flags.cluster}, roster);
+  Machine machine({.addresses = flags.cluster, .digest = Sha256Of}, roster);
   const raft::NewCluster cluster = {
       .disk = DiskOptionsOf(flags, /*compatible=*/false),
       .members = node.founders,

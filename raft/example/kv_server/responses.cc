@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "raft/example/kv_server/conditions.h"
+#include "raft/example/kv_server/entity_tag.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/text.h"
 
@@ -26,9 +27,9 @@ Response ToGet(const Call& call, const std::string& answer) {
   if (!value) return Refusal(404, "key not found");
   const auto& [match, none_match] = call.conditions;
   Response response;
-  if (match && !Matches(*match, *value)) {
+  if (match && !Matches(*match, *value, Sha256Of)) {
     response = Refusal(412, "the key does not have the expected value");
-  } else if (none_match && Matches(*none_match, *value)) {
+  } else if (none_match && Matches(*none_match, *value, Sha256Of)) {
     response.status = 304;
   } else {
     response.body = *value;

@@ -13,6 +13,7 @@
 #include "raft/cluster/http/net/tls.h"
 #include "raft/cluster/node/name_thread.h"
 #include "raft/example/kv_server/disk.h"
+#include "raft/example/kv_server/entity_tag.h"
 #include "raft/example/kv_server/exchange.h"
 #include "raft/example/kv_server/listeners.h"
 #include "raft/example/kv_server/new_cluster.h"
@@ -153,7 +154,8 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   peers_ = std::make_unique<Peers>(*transport_, flags.cluster);
   machine_ =
       std::make_unique<Machine>(MachineOptions{.compatible = flags.compatible,
-                                               .addresses = flags.cluster},
+                                               .addresses = flags.cluster,
+                                               .digest = Sha256Of},
                                 *peers_);
   options.admit = [this](std::string_view command, const raft::LogLoad& load) {
     return AdmitCommand(command, load, machine_->pair_bytes(), compatible_);

@@ -1,0 +1,31 @@
+#include "raft/example/kv_server/entity_tag.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <openssl/sha.h>
+
+#include <array>
+#include <new>
+
+#include "raft/example/kv_server/conditions.h"
+#include "raft/example/kv_server/text.h"
+
+namespace kv {
+
+std::string Sha256Of(std::string_view value) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  // A wrong digest would make this member's state diverge.
+  if (SHA256(reinterpret_cast<const unsigned char*>(value.data()), value.size(),
+             digest.data()) == nullptr) {
+    throw std::bad_alloc();
+  }
+  return fmt::format("{:02x}", fmt::join(digest, ""));
+}
+
+std::string EntityTagOf(std::string_view value) {
+  return value.size() <= kTaggedBytesMax
+             ? fmt::format("\"{}\"", PercentEncode(value))
+             : fmt::format("\"{}{}\"", kDigestPrefix, Sha256Of(value));
+}
+
+}  // namespace kv

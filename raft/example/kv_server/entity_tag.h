@@ -1,0 +1,15 @@
+// The entity tags of values (RFC 9110 §8.8.3).
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace kv {
+
+// The Digest of kv_server, in lower-case hexadecimal.
+std::string Sha256Of(std::string_view value);
+
+// Returns the ETag field of a value, with its quotes.
+std::string EntityTagOf(std::string_view value);
+
+}  // namespace kv
