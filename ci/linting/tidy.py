@@ -25,6 +25,7 @@ NOT_FOR_C = ("-readability-identifier-naming,-modernize-*,"
              "-bugprone-casting-through-void,-bugprone-reserved-identifier")
 C_KIT = "harness/subject/kits/c"
 DIAGNOSTIC = re.compile(r"^(\S+?):(\d+):\d+: (?:fatal )?error: ", re.MULTILINE)
+ENTRY_POINT = re.compile(r"\bint (main|LLVMFuzzerTestOneInput)\(")
 COMPILE_ERROR = "[clang-diagnostic-error]"
 
 
@@ -109,5 +110,8 @@ def batches(paths: list[str]) -> list[list[str]]:
     folders: dict[str, list[str]] = {}
     for path in sorted(paths, key=lambda path: (
             not path.endswith(".h"), path.endswith("_test.cc"), path)):
-        folders.setdefault(os.path.dirname(path), []).append(path)
+        # Two entry points would clash, and cost a second pass.
+        alone = ENTRY_POINT.search((ROOT / path).read_text(errors="replace"))
+        folders.setdefault(path if alone else os.path.dirname(path),
+                           []).append(path)
     return sorted(folders.values(), key=len, reverse=True)
