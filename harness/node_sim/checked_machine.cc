@@ -172,9 +172,8 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
                                    .writer = instance_.history,
                                    .calls = instance_.history->size()};
   const auto first = std::make_shared<std::optional<std::string>>();
-  const Bytes write = [this, picture = std::move(picture), written, first,
-                       at_once =
-                           std::move(at_once)]() -> raft::Result<std::string> {
+  Bytes write = [this, picture = std::move(picture), written, first,
+                 at_once = std::move(at_once)]() -> raft::Result<std::string> {
     if (!MayRun("a snapshot's function", WorkerId::kSnapshot) ||
         Fails(faults_.snapshot_fails, "a snapshot")) {
       return InjectedError();

@@ -5,7 +5,7 @@
 #include "harness/node_sim/simulation.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  static const harness::Workload kWorkload = harness::SimulatedWorkload();
-  harness::FuzzSimulation(kWorkload, data, size);
+  static const harness::Workload workload = harness::SimulatedWorkload();
+  harness::FuzzSimulation(workload, data, size);
   return 0;
 }

@@ -166,7 +166,7 @@ void Host::ExpectNoException() {
 // The failed node gets the chance to do more, and then its process exits.
 void Host::InspectFailure() {
   Life& life = *life_;
-  Process& process = *life.process;
+  const Process& process = *life.process;
   const std::string reason(process.failures().front().Text());
   if (!life.machine.failed() && !disk_.damage().may_stop) {
     run_.events.Panic("it stops without a fault: " + reason);

@@ -83,7 +83,8 @@ const Operation* Operations::Unwrap(std::string_view data) const {
   const size_t end = data.find(kSeparator);
   if (end == std::string_view::npos) return nullptr;
   size_t number = operations_.size();
-  std::from_chars(data.data(), data.data() + end, number);
+  const std::string_view digits = data.substr(0, end);
+  std::from_chars(digits.data(), digits.data() + digits.size(), number);
   if (number >= operations_.size()) return nullptr;
   const Operation& operation = operations_[number];
   return data.substr(end + 1) == operation.bytes ? &operation : nullptr;

@@ -34,7 +34,7 @@ Value Mode(raft::IdentityMode mode, std::string_view name) {
 // The limits are small, so that short runs reach them.
 const std::vector<Row>& Rows() {
   using raft::IdentityMode;
-  static const std::vector<Row> kRows = {
+  static const std::vector<Row> rows = {
       {"identity",
        &Settings::identity,
        {Mode(IdentityMode::kOff, "off"),
@@ -65,7 +65,7 @@ const std::vector<Row>& Rows() {
        &Settings::snapshot_chunk_bytes,
        {{kWholeSnapshots}, {40}}},
   };
-  return kRows;
+  return rows;
 }
 
 raft::Config ConfigOf(const Setup& setup, raft::NodeId id) {
