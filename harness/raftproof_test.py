@@ -518,6 +518,12 @@ def prints_what_pct_guarantees_at_the_depth_that_is_chosen():
     expect(raftproof(*run, "--strategy", "swarm", "--depth", "2"), 2, needs)
 
 
+def needs_only_what_a_campaign_installs():
+    libraries = subprocess.run(["ldd", RAFTPROOF], check=True, text=True,
+                               stdout=subprocess.PIPE).stdout
+    assert "libc.so" in libraries and "libssl" not in libraries, libraries
+
+
 def main():
     tests = (a_count_of_other_semantics_is_only_a_warning,
              each_help_lists_its_own_exit_codes,
@@ -532,6 +538,7 @@ def main():
              minimizes_what_falls_now_and_says_that_it_is_not_what_was_stored,
              minimizing_that_is_interrupted_ends_with_what_it_has,
              named_values_give_the_same_runs_as_numbers,
+             needs_only_what_a_campaign_installs,
              prints_what_pct_guarantees_at_the_depth_that_is_chosen,
              reads_all_logs_of_a_cluster_that_ran_on_one_machine,
              replays_and_minimizes_what_fuzzers_leave,
