@@ -101,6 +101,25 @@ TEST(EtcdTimeouts, LongReportsNeedNoGeneralSearch) {
   }
 }
 
+TEST(EtcdTimeouts, AWrongCountIsFoundBeyondTheReachOfTheSearch) {
+  const ReportShape shape = {.operations = 600, .burst = 6, .leases = true};
+  lin::Budget budget;
+  budget.steps = 20'000;
+  for (uint64_t seed = 1; seed <= 3; ++seed) {
+    for (const Corruption corruption :
+         {Corruption::kNone, Corruption::kCount}) {
+      const auto loaded = ParseHistory(
+          "report", GenerateEtcdReport(shape, seed, corruption).operations);
+      ASSERT_TRUE(loaded.has_value());
+      const lin::Finding found = lin::etcd::SearchRevisions(
+          loaded->history, lin::AllOf(loaded->history), budget);
+      const bool is_wrong = corruption == Corruption::kCount;
+      EXPECT_EQ(found.verdict == lin::Verdict::kNot, is_wrong) << seed;
+      EXPECT_EQ(found.reason.contains("number of keys"), is_wrong) << seed;
+    }
+  }
+}
+
 TEST(EtcdTimeouts, WatchEventsGiveTheOrderButNeverTheVerdict) {
   const ReportShape shape = {.operations = 400, .timeout_percent = 30};
   EtcdReport report = GenerateEtcdReport(shape, 2, Corruption::kNone);

@@ -318,9 +318,19 @@ Finding SearchRevisions(const History& history, Part part,
     return is_proof ? verdict : Verdict::kUndecided;
   };
   Verdict verdict = run(/*relaxed=*/false, 128);
-  if (verdict == Verdict::kUndecided &&
-      !filter.AllowsCounts(search.failed_at())) {
-    verdict = Verdict::kNot;
+  // The search may have stopped long before the range with a wrong count.
+  const auto end = static_cast<Value>(timeline->revisions.size());
+  for (Value revision = search.failed_at();
+       verdict == Verdict::kUndecided && revision < end; ++revision) {
+    if (budget.progress) budget.progress(search.steps(), kAlways);
+    if (filter.AllowsCounts(revision)) continue;
+    finding.verdict = Verdict::kNot;
+    finding.steps = search.steps();
+    finding.reason = fmt::format(
+        "whichever timed-out operations took effect, a range at revision {} "
+        "counts an impossible number of keys",
+        revision);
+    return finding;
   }
   if (verdict == Verdict::kUndecided) verdict = run(/*relaxed=*/true, 4);
   if (verdict == Verdict::kUndecided) verdict = run(/*relaxed=*/false, 2);
