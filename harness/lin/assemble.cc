@@ -52,6 +52,7 @@ class Assembler {
     loaded_.watched = std::move(log_.watched);
     loaded_.notation = log_.notation;
     loaded_.times_contradict_lines = log_.times_contradict_lines;
+    loaded_.omits_nil = log_.omits_nil;
     loaded_.checks_results = log_.checks_results;
     loaded_.guessed_counts = log_.guessed_counts;
     loaded_.unused_fields = std::move(log_.unused_fields);

@@ -33,7 +33,7 @@ void CallReader::Ending::Add(OutcomeWord outcome) {
 
 std::string CallReader::FunctionName(const FieldSlot& slot,
                                      bool false_is_read) {
-  const std::string name = SpellingOf(slot.datum, log_.values);
+  std::string name = SpellingOf(slot.datum, log_.values);
   const auto given = rules_.functions.find(name);
   if (given != rules_.functions.end()) return given->second;
   if (slot.datum.kind != Datum::Kind::kValue) return name;
@@ -89,7 +89,15 @@ void CallReader::ReadRequest(Call& call) {
       (log_.notation == Notation::kTexts ? IsBlank(key->datum)
                                          : key->datum.is_nil());
   if (!lacks_key) call.key = fields_.Take(key);
+  call.argument = fields_.TakeAmount(function);
+  if (call.argument != lin::kUnseen) return;
   FieldSlot* value = fields_.Peek(Role::kValue);
+  // True and false are no owners of a lock, and may be its result.
+  if ((function == Function::kAcquire || function == Function::kRelease) &&
+      !of_events_ && value != nullptr &&
+      TruthOf(SpellingOf(value->datum, log_.values))) {
+    return;
+  }
   const auto prefer = [&](FieldSlot* other) {
     if (other != nullptr && (value == nullptr || !IsBlank(other->datum))) {
       value = other;
@@ -142,7 +150,7 @@ raft::Result<void> CallReader::ReadStatus(bool has_type, Ending& ending) {
     if (outcome) {
       ending.Add(*outcome);
     } else if (truth && !slot.use->meaning.is_weak) {
-      ending.done = *truth;
+      ending.done = truth;
     } else if (!IsNullWord(slot.datum) && spelling != "0") {
       if (!slot.use->meaning.is_weak) invalid = &slot;
       continue;
@@ -169,9 +177,9 @@ void CallReader::ReadError(FieldSlot& slot, Ending& ending) {
   if (const auto given = GivenOutcome(slot.datum, log_.values, rules_)) {
     return ending.Add(*given);
   }
+  const std::string message = SpellingOf(slot.datum, log_.values);
   if (IsNullWord(slot.datum) || FlagOf(slot.datum, log_.values) == false ||
-      slot.datum.value == log_.values.EmptyList() ||
-      Folded(slot.datum.Word()) == "noerror") {
+      slot.datum.value == log_.values.EmptyList() || ReportsNoError(message)) {
     return;
   }
   const auto outcome = FindOutcome(slot.datum.Word());
@@ -179,8 +187,9 @@ void CallReader::ReadError(FieldSlot& slot, Ending& ending) {
     return ending.Add(*outcome);
   }
   if (outcome == OutcomeWord::kOk) return;
+  if (ReportsAbsence(message)) return ending.Add(OutcomeWord::kAbsent);
   ending.erred = true;
-  log_.CountError(SpellingOf(slot.datum, log_.values));
+  log_.CountError(message);
 }
 
 void CallReader::ReadFlags(Function function, Ending& ending, Call& call) {
@@ -276,6 +285,7 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
     if (!outcome || outcome == OutcomeWord::kInvoke) continue;
     ending.Add(*outcome);
     call.is_confirmed |= outcome == OutcomeWord::kOk;
+    call.has_ok_output |= outcome == OutcomeWord::kOk;
     slot.is_read = true;
   }
   FieldSlot* output = PeekOutput();
@@ -297,6 +307,7 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
     log_.output_field = output->use;
   } else if (is_blank && output != nullptr) {
     output->is_read = true;
+    call.has_nil_output = !call.has_output;
   }
   // A transaction that only reports success has its reads in its value.
   if (call.has_output &&

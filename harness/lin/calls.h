@@ -63,6 +63,8 @@ struct Call {
   bool expects_version : 1 = false;
   bool has_bare_version : 1 = false;  // That may also be the new version.
   bool tells_existence : 1 = false;  // `second` is 1 if a delete found the key.
+  bool has_ok_output : 1 = false;   // An update's output is a word for success,
+  bool has_nil_output : 1 = false;  // or it is blank or a word for nothing.
 };
 
 // What is no part of the history, counted.
@@ -119,6 +121,7 @@ struct CallLog {
   // By message, how many operations have an unknown outcome because of it.
   std::map<std::string, uint64_t> errors;
   bool has_false_ok = false;  // That made an outcome unknown.
+  bool omits_nil = false;     // A read without a value is a read of nil.
   bool times_contradict_lines = false;
   bool checks_results = false;  // Of updates, with a meaning that was inferred.
   bool guessed_counts =

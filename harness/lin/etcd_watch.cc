@@ -1,5 +1,6 @@
 #include "harness/lin/etcd_watch.h"
 
+#include <memory>
 #include <string_view>
 #include <vector>
 
@@ -30,7 +31,8 @@ raft::Result<void> ReadWatchEvents(Source& source, const Rules& rules,
                                    CallLog& log) {
   // One line has all responses of a watch, so the file is read as a whole.
   while (!source.at_end()) {
-    if (auto read = source.Extend(source.text().data()); !read) return read;
+    const char* const start = std::to_address(source.text().begin());
+    if (auto read = source.Extend(start); !read) return read;
   }
   JsonRecords records(source.text(), log.values,
                       {.depth_max = rules.limits.depth});

@@ -23,6 +23,10 @@ struct FieldUse {
   // `FILE:LINE: ...` of the first update of which it may be the unread result,
   // error or version; empty if there is none.
   std::string refusal = {};
+  // The same for a flag such as 0 or `no`. It counts only if the field is not
+  // general, as it is if a read, a write or a call event has it.
+  std::string flag_refusal = {};
+  bool is_general = false;
 };
 
 class FieldLedger {

@@ -69,12 +69,18 @@ constexpr std::string_view kResultWords =
     "rejected refused reason prev previous deleted existed exists found "
     "inserted added removed created swapped granted acquired locked expected "
     "unknown ";
+// As a part of a name, these often mean something else.
+constexpr std::string_view kResultNames =
+    " actual observed seen got before after valuebefore valueafter prior was "
+    "replaced current hit present won written done affected rowsaffected nx xx "
+    "ifmatch ifnonematch ifabsent ";
 constexpr std::string_view kMetadataWords =
     " node host server replica shard peer endpoint addr address port region "
     "index idx id uuid seq sequence latency duration elapsed took rtt attempt "
     "attempts retry retries term leader run seed trace span line row column "
     "client process thread worker size bytes len length test workload api "
-    "schema format protocol app tag label note comment debug ";
+    "schema format protocol app tag label note comment debug level lvl "
+    "severity ";
 
 bool HasWord(std::string_view list, std::string_view word) {
   return list.contains(" " + std::string(word) + " ");
@@ -138,6 +144,8 @@ FieldName DescribeName(std::string_view name) {
   }
   field.is_metadata = (field.is_metadata || has_time) &&
                       !name.contains("err") && !name.contains("Err");
+  field.names_result = HasWord(kResultNames, whole);
+  field.has_result_word = field.suggests_result;
   field.suggests_version &= !field.is_metadata;
   field.suggests_result =
       field.suggests_version || (field.suggests_result && !field.is_metadata);

@@ -43,6 +43,8 @@ struct FieldName {
   // It may be a result, an error or a version, whatever its role.
   bool suggests_result = false;
   bool suggests_version = false;
+  bool names_result = false;     // The whole name is a result or a condition.
+  bool has_result_word = false;  // Even beside a word for metadata.
   bool is_metadata = false;    // Such as a node's name or a latency.
   bool is_ignored = false;     // By --ignore-fields.
   std::string_view unit = {};  // Of a time: s, ms, us, ns, or empty.

@@ -189,6 +189,51 @@ CASES = [
     (operations(etcd_put(), etcd_keys(1)), "", 1, ""),
     (operations(etcd_put(), etcd_compact(3)), "", 1, ""),
     (operations(etcd_put(IgnoreValue=True)), "", 2, "'IgnoreValue'"),
+    # A nil result beside successes.
+    *((table(RESULTS, "lock,,OK", f"lock,,{nil}", "unlock,,OK"), options, code,
+       part)
+      for nil in ("", "(nil)")
+      for options, code, part in (("", 2, "--results lock=nil-fails"),
+                                  ("--results lock=nil-fails", 0, ""),
+                                  ("--results lock=ignore", 1, ""))),
+    *((table(RESULTS, "put,a,OK", "put,b,nil", "get,,b"), options, code, "")
+      for options, code in (("", 2), ("--results nil-fails", 1),
+                            ("--results nil-unknown", 0))),
+    # Results under names that the readers do not know.
+    (table("op,value", "lock,true", "lock,false"), "", 2, "output=value"),
+    (table("op,value", "lock,true", "lock,false"), "--fields output=value", 0, ""),
+    (table("op,delta,value", "incr,1,1", "incr,1,1"), "", 2, "output=value"),
+    (table("op,delta,value", "incr,1,1", "incr,1,1"), "--fields output=value", 1, ""),
+    (table("op,result,count", "incr,true,1", "incr,true,1"), "", 2, "'count'"),
+    (table("op,mine", "lock,yes", "lock,no"), "", 2, "'mine'"),
+    (table("op,old,value,x", "put,,1,", "cas,1,2,0"), "", 2, "'x'"),
+    (table("op,value,n", "put,a,", "del,,1", "del,,1"), "", 2, "'n'"),
+    (table("op,value,group", "put,a,0", "get,a,0", "del,,1"), "", 0, "group."),
+    (operations(*[{"op": "incr", "body": {"n": 1}}] * 2), "", 2, "'body'"),
+    ("{:process 0 :type :invoke :f :incr :value 1}\n"
+     "{:process 0 :type :ok :f :incr :value 1 :count 7}", "", 2, "'count'"),
+    *((table("op,value,code", "put,a,", "get,a,200", f"get,,{text}"), "", code,
+       "code") for text, code in (("503", 2), ("no leader", 2), ("404", 1),
+                                  ("not found", 1))),
+    (table("op,value,before", "put,a,", "put,b,c"), "", 2, "'before'"),
+    (table("op,value,nx", "put,a,true", "put,b,true"), "", 2, "'nx'"),
+    (table("op,value,actual", "put,a,", "get,a,b"), "", 2, "output=actual"),
+    (table("op,value,actual", "put,a,", "get,a,a"), "", 0, "actual."),
+    *((table(f"op,value,{name}", f"put,a,{value}"), "", code, name)
+      for name, value, code in (
+          ("done", "false", 2), ("done", "true", 0), ("completed", "false", 2),
+          ("server_reply", "fail", 2), ("node_status", "up", 0),
+          ("msg", "not leader", 2), ("msg", "ErrWrongGroup", 2),
+          ("level", "info", 0), ("log", "INFO", 0))),
+    # Errors that report a missing key, and those that report nothing.
+    *((table("op,value,error", "put,a,", f"get,,{error}"), "", code, "")
+      for error, code in (("rpc error: key not found", 1), ("404", 1),
+                          ("key k not found", 1), ("KeyError: 'k'", 1),
+                          ("ENOENT", 1), ("leader not found", 0))),
+    *((table("op,value,error", f"put,a,{none}", f"put,b,{none}", "get,a,"),
+       "", 1, "") for none in ("200", "0.0", "%!s(<nil>)", "\\N", "#N/A")),
+    (operations({"op": "get"}, {"op": "put", "value": 1},
+                {"op": "get", "value": 1}), "", 0, "3 operations"),
 ]
 
 # Files that fail, and the options with which they pass.
@@ -203,6 +248,8 @@ HINTS = [
     (table("op,slot,value", "put,a,1", "put,b,2", "get,a,1"), "--fields key=slot"),
     (table("op,value", "incr,1", "incr,2", "get,2"), "--fields output=value"),
     ("0 :invoke :dequeue nil\n0 :ok :dequeue :empty\n", "--absent :empty"),
+    (operations({"op": "put", "value": 1}, {"op": "get", "value": 1},
+                {"op": "get"}), "--nil-says-nothing"),
 ]
 
 

@@ -23,6 +23,7 @@ struct Loaded {
   // These four are those of the CallLog.
   Notation notation = Notation::kJson;
   bool times_contradict_lines = false;
+  bool omits_nil = false;  // See CallLog.
   bool checks_results = false;
   bool guessed_counts = false;
   LeftOut left_out;

@@ -184,6 +184,10 @@ std::vector<OtherReading> OtherReadings(const Loaded& loaded,
   if (loaded.times_contradict_lines) {
     add("--by-time", "the times order the events").by_time = true;
   }
+  if (loaded.omits_nil && !rules.nil_says_nothing) {
+    add("--nil-says-nothing", "a read without a value has an unknown result")
+        .nil_says_nothing = true;
+  }
   if (loaded.checks_results && rules.results.empty()) {
     add("--results ignore", "the results of updates mean nothing").results[""] =
         "ignore";

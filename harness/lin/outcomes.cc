@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
 #include <utility>
 
 namespace harness {
@@ -35,6 +36,12 @@ bool ListHas(std::string_view list, std::string_view folded) {
     if (list[at - 1] == ' ' && list[at + folded.size()] == ' ') return true;
   }
   return false;
+}
+
+bool ContainsAny(std::string_view folded,
+                 std::initializer_list<std::string_view> parts) {
+  return std::ranges::any_of(
+      parts, [&](std::string_view part) { return folded.contains(part); });
 }
 
 }  // namespace
@@ -83,6 +90,53 @@ std::optional<OutcomeWord> FindOutcomeInMessage(std::string_view text) {
       return OutcomeWord::kUnknown;
   }
   return std::nullopt;
+}
+
+bool ReportsAbsence(std::string_view message) {
+  const std::string folded = Folded(message);
+  if (ListHas(" 404 404notfound enoent nonode nonodeexception missing empty "
+              "errempty queueempty emptyqueue queueisempty doesnotexist "
+              "notexist errnotexist notfounderror notfoundexception ",
+              folded)) {
+    return true;
+  }
+  // A leader or a host may be "not found", too.
+  const bool names_key =
+      folded.starts_with("key") && !folded.starts_with("keyspace") &&
+      (folded.ends_with("notfound") || folded.ends_with("notexist") ||
+       folded.starts_with("keyerror"));
+  return names_key ||
+         ContainsAny(folded, {"keynotfound", "nosuchkey", "keydoesnotexist",
+                              "norowsinresult"});
+}
+
+bool ReportsNoError(std::string_view message) {
+  // Go's `%s` of a nil error, the nulls of PostgreSQL and Excel, pandas's 0.
+  return message == "0.0" ||
+         ListHas(
+             " noerror 200 200ok 201 204 [] '' %!snil \\n #n/a "
+             "statuscodeok statusok ",
+             Folded(message));
+}
+
+bool SuggestsFailure(std::string_view text) {
+  constexpr size_t kMessageBytesMax = 400;
+  if (text.empty() || text.size() > kMessageBytesMax) return false;
+  const std::string folded = Folded(text);
+  // A log level.
+  if (folded == "info") return false;
+  if (FindOutcomeInMessage(text) > OutcomeWord::kOk) return true;
+  const bool is_error_code = text.starts_with("ERR ") ||
+                             text.starts_with("ERR_") ||
+                             (text.starts_with("Err") && text.size() > 3 &&
+                              text[3] >= 'A' && text[3] <= 'Z');
+  return is_error_code ||
+         ListHas(
+             " eof busy denied rejected conflict aborted canceled "
+             "cancelled failure ",
+             folded) ||
+         ContainsAny(folded, {"notleader", "noleader", "wrongleader",
+                              "noquorum", "contextcanceled"});
 }
 
 std::optional<OutcomeWord> GivenOutcome(const Datum& datum,

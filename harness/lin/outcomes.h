@@ -32,6 +32,15 @@ std::optional<OutcomeWord> FindOutcome(std::string_view word);
 // The same, and kUnknown for a message such as `connection refused`.
 std::optional<OutcomeWord> FindOutcomeInMessage(std::string_view text);
 
+// Whether an error message reports a missing key or an empty queue.
+bool ReportsAbsence(std::string_view message);
+
+// Whether the text of an error field means that there was no error.
+bool ReportsNoError(std::string_view message);
+
+// Whether a text may report a failure. It is too vague to give an outcome.
+bool SuggestsFailure(std::string_view text);
+
 // The meaning that --types or --absent gives to the datum.
 std::optional<OutcomeWord> GivenOutcome(const Datum& datum,
                                         const lin::Values& values,

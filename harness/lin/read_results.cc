@@ -25,6 +25,7 @@ struct ReadSummary {
   bool has_result = false;  // Even nil.
   bool has_value = false;
   bool has_argument = false;
+  bool has_nil = false;  // Or an empty string.
 };
 
 // A cas or a transaction has its values in a list.
@@ -119,12 +120,34 @@ raft::Result<void> CheckValuesWereFound(const CallLog& log, Function function,
                   name, Excerpt(suspect->name)));
 }
 
+using ReadSummaries = std::array<ReadSummary, kFunctions>;
+
+// Go's `omitempty` and JSON.stringify leave out a missing value. To ignore such
+// reads would hide lost writes.
+void ResolveOmittedValues(CallLog& log, const std::vector<Function>& functions,
+                          const ReadSummaries& summaries) {
+  if (log.notation != Notation::kJson || log.format == kLinOps) return;
+  for (Call& call : log.calls) {
+    const Function function = functions[call.function];
+    const ReadSummary& reads = summaries[static_cast<size_t>(function)];
+    if (call.result != lin::kUnseen || call.ended != Ended::kOk ||
+        !reads.has_value || reads.has_nil) {
+      continue;
+    }
+    call.result = lin::kNil;
+    log.omits_nil = true;
+  }
+  if (log.omits_nil) {
+    log.Note("a completed read without a value is treated as a read of nil");
+  }
+}
+
 }  // namespace
 
 raft::Result<void> ResolveReads(CallLog& log,
                                 const std::vector<Function>& functions) {
   if (log.format != kLinOps) ResolveOutcomeWords(log, functions);
-  std::array<ReadSummary, kFunctions> summaries;
+  ReadSummaries summaries;
   bool writes_maps = false;
   for (const Call& call : log.calls) {
     const Function function = functions[call.function];
@@ -137,6 +160,8 @@ raft::Result<void> ResolveReads(CallLog& log,
     if (reads.first == nullptr) reads.first = &call;
     reads.has_result |= call.result != lin::kUnseen;
     reads.has_value |= !IsEmptyValue(log, call.result);
+    reads.has_nil |=
+        call.result != lin::kUnseen && IsEmptyValue(log, call.result);
     reads.has_argument |= !log.echoes && function != Function::kContains &&
                           !IsEmptyValue(log, call.argument);
     if (reads.with_map == nullptr && call.has_output && log.format != kLinOps &&
@@ -164,6 +189,7 @@ raft::Result<void> ResolveReads(CallLog& log,
                                         summaries[i], writes_maps);
     if (!checked) return checked;
   }
+  ResolveOmittedValues(log, functions, summaries);
   return {};
 }
 
@@ -202,6 +228,9 @@ raft::Result<bool> ResolveVersions(CallLog& log,
 raft::Result<void> ListUnusedFields(CallLog& log) {
   for (const FieldUse& use : log.fields.uses()) {
     if (!use.refusal.empty()) return Bad(use.refusal);
+    if (!use.flag_refusal.empty() && !use.is_general) {
+      return Bad(use.flag_refusal);
+    }
     if (use.is_unused) log.ListUnused(use.name);
   }
   return {};

@@ -30,6 +30,11 @@ std::string_view MemberName(const lin::Values& values, lin::Value name) {
   return text.substr(text.starts_with(':') ? 1 : 0);
 }
 
+bool MayCount(Function function) {
+  return function == Function::kIncrement || function == Function::kDecrement ||
+         function == Function::kAdd;
+}
+
 }  // namespace
 
 raft::Result<void> RecordFields::Add(std::string_view name, const Datum& datum,
@@ -121,6 +126,20 @@ lin::Value RecordFields::Take(FieldSlot* slot) {
   return ValueOf(*slot);
 }
 
+lin::Value RecordFields::TakeAmount(Function function) {
+  if (!MayCount(function)) return lin::kUnseen;
+  FieldSlot* const amount = Peek(Role::kValue, [](const FieldSlot& slot) {
+    if (!slot.use->meaning.is_weak || slot.side == FieldSide::kResponse) {
+      return false;
+    }
+    const std::string name = Folded(slot.use->name);
+    return (name == "delta" || name == "amount") && !IsBlank(slot.datum);
+  });
+  if (amount == nullptr || amount == Peek(Role::kValue)) return lin::kUnseen;
+  amount->is_read = true;
+  return ValueOf(*amount);
+}
+
 bool RecordFields::IsUnset(const FieldSlot& slot) const {
   return IsBlank(slot.datum) || (slot.side != FieldSide::kTop &&
                                  slot.datum.kind == Datum::Kind::kValue &&
@@ -145,7 +164,12 @@ bool RecordFields::HasResultMember(lin::Value value) const {
 bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
                                const Call& call) const {
   const FieldName& name = slot.use->meaning;
-  if (name.is_metadata && slot.role == Role::kNone) return false;
+  const std::string spelling = SpellingOf(slot.datum, log_.values);
+  if (name.is_metadata && slot.role == Role::kNone) {
+    return name.has_result_word && SuggestsFailure(slot.datum.Word());
+  }
+  // A flag such as `completed` has the name of a time.
+  if (slot.role == Role::kReturned && TruthOf(spelling) == false) return true;
   if (slot.role == Role::kNone && HasResultMember(slot.datum.value)) {
     return true;
   }
@@ -162,25 +186,91 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
     return !is_vague && !IsUnset(slot);
   }
   if (name.suggests_result || slot.side == FieldSide::kResponse) return true;
-  const auto outcome = FindOutcomeInMessage(slot.datum.Word());
-  if (outcome > OutcomeWord::kOk) return true;
+  if (SuggestsFailure(slot.datum.Word())) return true;
   // These functions usually return something, under whatever name. In
   // Jepsen's events that name is `value`.
   const bool is_jepsen = log_.echoes && log_.notation == Notation::kEdn &&
                          call.result != lin::kUnseen;
-  if (call.has_output || call.ended != Ended::kOk || is_jepsen) return false;
+  const bool counts = MayCount(function);
+  if (is_jepsen) return counts && (text == "count" || text == "total");
+  if (name.names_result && !IsUnset(slot)) {
+    const std::string whole = Folded(text);
+    const bool is_flag = whole == "done" || whole == "written";
+    if (!is_flag || FlagOf(slot.datum, log_.values) == false) return true;
+  }
+  // The `true` of an increment is no count.
+  const bool has_result =
+      call.has_output &&
+      (!counts || function == Function::kAdd ||
+       !TruthOf(
+           SpellingOf(Datum::From(log_.values, call.result), log_.values)));
+  if (has_result || call.ended != Ended::kOk) return false;
   if (function == Function::kTransaction) {
     return lin::Values::IsList(slot.datum.value);
   }
-  const std::string spelling = SpellingOf(slot.datum, log_.values);
-  if (function == Function::kIncrement || function == Function::kDecrement ||
-      function == Function::kAdd) {
-    if (spelling.find_first_not_of("-0123456789") == std::string::npos) {
-      return true;
-    }
+  if (counts && function != Function::kAdd &&
+      log_.values.MarkOf(slot.datum.value) == "{") {
+    return true;
+  }
+  if (counts &&
+      spelling.find_first_not_of("-0123456789") == std::string::npos) {
+    return true;
   }
   return !call.is_confirmed && function != Function::kWrite &&
          function != Function::kAppend && TruthOf(spelling).has_value();
+}
+
+// Whether an unread 0, 1, yes or no may be the result of a completed update.
+// A lock or a cas with a true flag has succeeded under both readings.
+bool RecordFields::MayBeFlagResult(const FieldSlot& slot, Function function,
+                                   const Call& call) const {
+  if (slot.role != Role::kNone || slot.use->meaning.is_metadata ||
+      call.has_output || call.ended != Ended::kOk ||
+      (log_.echoes && log_.notation == Notation::kEdn)) {
+    return false;
+  }
+  if (function == Function::kDelete || function == Function::kRemove) {
+    return FlagOf(slot.datum, log_.values).has_value();
+  }
+  return (function == Function::kAcquire ||
+          function == Function::kCompareAndSet) &&
+         FlagOf(slot.datum, log_.values) == false;
+}
+
+// Whether an unread field may change what a completed read has observed.
+bool RecordFields::MayBeValueRead(const FieldSlot& slot, const Call& call) {
+  if (slot.role != Role::kNone) {
+    return slot.role >= Role::kExists && slot.role <= Role::kError &&
+           !IsUnset(slot);
+  }
+  if (slot.use->meaning.is_metadata) return false;
+  if (call.result == lin::kUnseen) return true;
+  const std::string text = SpellingOf(slot.datum, log_.values);
+  // A read that failed has no value, but did not observe nil.
+  const bool is_server_error = slot.use->meaning.suggests_result &&
+                               !slot.use->meaning.suggests_version &&
+                               text.size() == 3 && text.starts_with("50");
+  if ((is_server_error || SuggestsFailure(text)) &&
+      IsBlank(Datum::From(log_.values, call.result))) {
+    return FindOutcome(text) != OutcomeWord::kAbsent && !ReportsAbsence(text);
+  }
+  // `value` may be the one that the test expected.
+  if (!slot.use->meaning.names_result || call.has_output) return false;
+  const std::string name = Folded(slot.use->name);
+  return (name == "actual" || name == "observed" || name == "seen" ||
+          name == "got") &&
+         ValueOf(slot) != call.result;
+}
+
+std::string RecordFields::Refusal(const FieldSlot& slot,
+                                  const Call& call) const {
+  return fmt::format(
+      "{0}:{1}: the field '{2}' ({3}) of this {4} is not read, and may "
+      "change the verdict; map it with --fields (such as output={2} or "
+      "error={2}), or pass --ignore-fields {2}",
+      log_.files.back(), line_, Excerpt(slot.use->name),
+      Excerpt(SpellingOf(slot.datum, log_.values)),
+      log_.functions[call.function]);
 }
 
 void RecordFields::Close(const Call* call, bool is_response) {
@@ -206,12 +296,7 @@ void RecordFields::Close(const Call* call, bool is_response) {
       if (is_complete && (slot.role == Role::kNone || !IsUnset(slot))) {
         use.unread_on |= BitOf(*function);
       }
-      const bool may_be_value = call->result == lin::kUnseen &&
-                                slot.role == Role::kNone &&
-                                !use.meaning.is_metadata;
-      const bool is_flag = slot.role >= Role::kExists &&
-                           slot.role <= Role::kError && !IsUnset(slot);
-      refuses = is_complete && (may_be_value || is_flag);
+      refuses = is_complete && MayBeValueRead(slot, *call);
     } else if (is_complete) {
       refuses = MayBeResult(slot, *function, *call);
     } else if (!is_response) {
@@ -220,14 +305,13 @@ void RecordFields::Close(const Call* call, bool is_response) {
           (use.meaning.suggests_version || slot.role == Role::kExpected) &&
           use.name != "from" && !IsUnset(slot);
     }
-    if (!refuses || !use.refusal.empty()) continue;
-    use.refusal = fmt::format(
-        "{0}:{1}: the field '{2}' ({3}) of this {4} is not read, and may "
-        "change the verdict; map it with --fields (such as output={2} or "
-        "error={2}), or pass --ignore-fields {2}",
-        log_.files.back(), line_, Excerpt(use.name),
-        Excerpt(SpellingOf(slot.datum, log_.values)),
-        log_.functions[call->function]);
+    if (refuses && use.refusal.empty()) use.refusal = Refusal(slot, *call);
+    use.is_general |=
+        !is_response || Asks(*function) || function == Function::kWrite;
+    if (is_complete && !use.is_general && use.flag_refusal.empty() &&
+        MayBeFlagResult(slot, *function, *call)) {
+      use.flag_refusal = Refusal(slot, *call);
+    }
   }
 }
 

@@ -61,6 +61,9 @@ class RecordFields {
   // the value, or kUnseen if `slot` is null.
   lin::Value Take(FieldSlot* slot);
   lin::Value Take(Role role) { return Take(Peek(role)); }
+  // Takes the `delta` or `amount` of an increment that also has a `value`,
+  // which may be its result. Returns kUnseen for any other record.
+  lin::Value TakeAmount(Function function);
   // Returns the value without marking the slot.
   lin::Value ValueOf(const FieldSlot& slot);
   // Whether it is blank, or the 0 or false that Go prints for an unset member.
@@ -82,6 +85,10 @@ class RecordFields {
   bool HasResultMember(lin::Value value) const;
   bool MayBeResult(const FieldSlot& slot, Function function,
                    const Call& call) const;
+  bool MayBeFlagResult(const FieldSlot& slot, Function function,
+                       const Call& call) const;
+  bool MayBeValueRead(const FieldSlot& slot, const Call& call);
+  std::string Refusal(const FieldSlot& slot, const Call& call) const;
 
   CallLog& log_;
   const Rules& rules_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -72,8 +73,9 @@ Syntax SyntaxOf(std::string_view text) {
                                                     : Syntax::kOther;
 }
 
-size_t CountLines(std::string_view text, const char* until) {
-  return static_cast<size_t>(std::count(text.data(), until, '\n'));
+// The number of line ends in `text` before its part `rest`.
+size_t CountLines(std::string_view text, std::string_view rest) {
+  return static_cast<size_t>(std::count(text.begin(), rest.begin(), '\n'));
 }
 
 }  // namespace
@@ -112,7 +114,8 @@ bool RecordStream::NamesAnOperation(
 
 raft::Result<void> RecordStream::Open() {
   while (true) {
-    if (auto grown = Grow(source_.text().data()); !grown) return grown;
+    const char* const start = std::to_address(source_.text().begin());
+    if (auto grown = Grow(start); !grown) return grown;
     const auto detected = Detect();
     if (!detected) return std::unexpected(detected.error());
     if (*detected) return {};
@@ -131,7 +134,7 @@ raft::Result<bool> RecordStream::Detect() {
     return true;
   }
   if (syntax == Syntax::kPython) {
-    return Refuse(1 + CountLines(all, text.data()),
+    return Refuse(1 + CountLines(all, text),
                   "strings in single quotes are not JSON; in Python, write "
                   "the records with json.dumps");
   }
@@ -142,7 +145,7 @@ raft::Result<bool> RecordStream::Detect() {
       return true;
     }
     return OpenBracketed(text, syntax == Syntax::kEdn,
-                         {.first_line = 1 + CountLines(all, text.data()),
+                         {.first_line = 1 + CountLines(all, text),
                           .depth_max = rules_.limits.depth});
   }
   if (LooksLikeALog(all)) {
@@ -192,7 +195,7 @@ raft::Result<bool> RecordStream::OpenBracketed(std::string_view text,
         log_.ListUnused(other->name);
       }
       const std::string_view inner = text.substr(1 + list->begin);
-      options.first_line += CountLines(text, inner.data());
+      options.first_line += CountLines(text, inner);
       options.one_list = is_wrapped_ = true;
       wrapped_in_ = list->name;
       text = inner;

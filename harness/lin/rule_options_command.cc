@@ -98,15 +98,18 @@ void AddWordOptions(CLI::App& command, Rules& rules) {
                             ? std::string()
                             : "unknown function '" + function + "'";
                });
-  AddMapOption(command, "--results", rules.results,
-               "what updates return: new (the count), previous (the value) or "
-               "ignore; for all, or by function, such as put=ignore",
-               [](const std::string& function, const std::string& mode) {
-                 if (!function.empty() && !FindFunction(function)) {
-                   return "unknown function '" + function + "'";
-                 }
-                 return WrongChoice(mode, {"new", "previous", "ignore"});
-               });
+  AddMapOption(
+      command, "--results", rules.results,
+      "what updates return: new (the count), previous (the value) or "
+      "ignore; nil-fails or nil-unknown gives a nil result an outcome; "
+      "for all, or by function, such as put=ignore",
+      [](const std::string& function, const std::string& mode) {
+        if (!function.empty() && !FindFunction(function)) {
+          return "unknown function '" + function + "'";
+        }
+        return WrongChoice(
+            mode, {"new", "previous", "ignore", "nil-fails", "nil-unknown"});
+      });
 }
 
 void AddLimitOptions(CLI::App& command, ReadLimits& limits) {

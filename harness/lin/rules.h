@@ -32,8 +32,8 @@ struct Rules {
   // By a word of the file, the outcome (outcomes.h) or function that it means.
   std::map<std::string, std::string> types = {};
   std::map<std::string, std::string> functions = {};
-  // By function, or by "" for all, what an update returns: "new", "previous" or
-  // "ignore".
+  // By function, or by "" for all, what an update returns: "new", "previous",
+  // "ignore", "nil-fails" or "nil-unknown".
   std::map<std::string, std::string> results = {};
   ReadLimits limits = {};
 

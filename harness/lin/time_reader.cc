@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdlib>
+#include <memory>
 #include <system_error>
 
 #include "harness/lin/dates.h"
@@ -22,8 +23,9 @@ bool AreDigits(std::string_view text) {
 
 template <typename Number>
 bool ParseNumber(std::string_view text, Number& number) {
-  const char* const end = text.data() + text.size();
-  const auto [after, error] = std::from_chars(text.data(), end, number);
+  const char* const begin = std::to_address(text.begin());
+  const char* const end = begin + text.size();
+  const auto [after, error] = std::from_chars(begin, end, number);
   return error == std::errc{} && after == end;
 }
 

@@ -29,6 +29,9 @@ class UpdateResolver {
     Summarize();
     for (Call& call : log_.calls) {
       if (Asks(functions_[call.function])) continue;
+      if (auto done = ResolveNil(call); !done) {
+        return std::unexpected(done.error());
+      }
       if (!call.has_output || Resolve(call)) continue;
       return BadLine(
           log_.files[call.file], call.line,
@@ -51,6 +54,7 @@ class UpdateResolver {
     bool all_repeat = true;  // The argument.
     bool any = false;
     bool any_other_than_bit = false;
+    bool any_success = false;  // OK or true.
   };
 
   static bool IsComplete(const Call& call) {
@@ -102,8 +106,8 @@ class UpdateResolver {
       } else if (verb == Verb::kCompareAndSet) {
         call.has_output = call.result != call.second &&
                           !BothOf(log_.values, call.result).has_value();
-      } else if (takes_none ||
-                 !log_.ResultMode(call.function, rules_).empty()) {
+      } else if (const auto mode = log_.ResultMode(call.function, rules_);
+                 takes_none || (!mode.empty() && !mode.starts_with("nil-"))) {
         returning |= BitOf(function);
       } else {
         call.has_output = !lacks_argument && TruthOf(Spelling(call.result));
@@ -117,6 +121,7 @@ class UpdateResolver {
 
   void Summarize() {
     for (const Call& call : log_.calls) {
+      SummaryOf(call).any_success |= call.has_ok_output;
       if (Asks(functions_[call.function]) || !call.has_output ||
           call.ended != Ended::kOk) {
         continue;
@@ -124,6 +129,7 @@ class UpdateResolver {
       Summary& summary = SummaryOf(call);
       const std::string word = Spelling(call.result);
       summary.any = true;
+      summary.any_success |= TruthOf(word) == true;
       summary.all_unset &= call.may_be_unset && Bit(call.result) == false;
       summary.all_zero &= word == "0";
       summary.all_true &= TruthOf(word) == true;
@@ -143,10 +149,30 @@ class UpdateResolver {
     return Drop(call);
   }
 
+  // Redis answers a SET NX with OK or nil. Others leave the result out after a
+  // timeout.
+  raft::Result<void> ResolveNil(Call& call) {
+    if (!call.has_nil_output || call.ended != Ended::kOk || call.is_confirmed) {
+      return {};
+    }
+    const std::string_view mode = log_.ResultMode(call.function, rules_);
+    if (mode == "nil-fails") call.ended = Ended::kFailed;
+    if (mode == "nil-unknown") call.ended = Ended::kUnknown;
+    if (!mode.empty() || !SummaryOf(call).any_success) return {};
+    return BadLine(
+        log_.files[call.file], call.line,
+        fmt::format("the result of this {0} is nil or blank, but others report "
+                    "success; pass --results {0}=nil-fails if it had no "
+                    "effect, {0}=nil-unknown if it may have had one, or "
+                    "{0}=ignore",
+                    log_.functions[call.function]));
+  }
+
   // Returns false if the result has no known meaning.
   bool Resolve(Call& call) {
     if (!IsComplete(call)) return Drop(call);
-    const std::string_view mode = log_.ResultMode(call.function, rules_);
+    std::string_view mode = log_.ResultMode(call.function, rules_);
+    if (mode.starts_with("nil-")) mode = {};
     if (mode == "ignore") {
       log_.Note(fmt::format("the results of {} are ignored",
                             log_.functions[call.function]));
