@@ -126,6 +126,7 @@ struct CallLog {
   bool checks_results = false;  // Of updates, with a meaning that was inferred.
   bool guessed_counts =
       false;  // Increments are assumed to return the new count.
+  uint64_t completed_updates = 0;  // Of records with free field names.
   LeftOut left_out;
   std::vector<std::string> unused_fields;  // Names, each once.
   std::vector<std::string> notes;          // For people, about how it was read.

@@ -27,6 +27,10 @@ struct FieldUse {
   // general, as it is if a read, a write or a call event has it.
   std::string flag_refusal = {};
   bool is_general = false;
+  // The same for a status such as 200. It counts only if some completed update
+  // lacks that status.
+  std::string status_refusal = {};
+  uint64_t successes = 0;
 };
 
 class FieldLedger {

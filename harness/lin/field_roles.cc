@@ -80,7 +80,8 @@ constexpr std::string_view kMetadataWords =
     "attempts retry retries term leader run seed trace span line row column "
     "client process thread worker size bytes len length test workload api "
     "schema format protocol app tag label note comment debug level lvl "
-    "severity ";
+    "severity "
+    "cached redirected forwarded retried fault faults nemesis ";
 
 bool HasWord(std::string_view list, std::string_view word) {
   return list.contains(" " + std::string(word) + " ");

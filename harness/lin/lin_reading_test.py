@@ -224,7 +224,11 @@ CASES = [
           ("done", "false", 2), ("done", "true", 0), ("completed", "false", 2),
           ("server_reply", "fail", 2), ("node_status", "up", 0),
           ("msg", "not leader", 2), ("msg", "ErrWrongGroup", 2),
+          ("http_status", "200", 0), ("http_status", "500", 2),
+          ("state", "done", 0), ("error_count", "0", 0), ("errno", "5", 2),
           ("level", "info", 0), ("log", "INFO", 0))),
+    (table("op,value,http_status", "put,a,200", "put,b,"), "", 2, "'http_status'"),
+    (table("op,value,cached", "del,,false"), "", 0, "cached."),
     # Errors that report a missing key, and those that report nothing.
     *((table("op,value,error", "put,a,", f"get,,{error}"), "", code, "")
       for error, code in (("rpc error: key not found", 1), ("404", 1),

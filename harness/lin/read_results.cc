@@ -231,6 +231,9 @@ raft::Result<void> ListUnusedFields(CallLog& log) {
     if (!use.flag_refusal.empty() && !use.is_general) {
       return Bad(use.flag_refusal);
     }
+    if (use.successes != 0 && use.successes < log.completed_updates) {
+      return Bad(use.status_refusal);
+    }
     if (use.is_unused) log.ListUnused(use.name);
   }
   return {};

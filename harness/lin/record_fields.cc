@@ -237,6 +237,23 @@ bool RecordFields::MayBeFlagResult(const FieldSlot& slot, Function function,
          FlagOf(slot.datum, log_.values) == false;
 }
 
+// Whether an unread field is a status such as `code: 200` or `errors: 0`.
+bool RecordFields::ReportsSuccess(const FieldSlot& slot,
+                                  Function function) const {
+  const FieldName& meaning = slot.use->meaning;
+  if (slot.role != Role::kNone || meaning.suggests_version) return false;
+  const std::string name = Folded(slot.use->name);
+  const bool is_code = name.contains("err") || name.contains("code");
+  if (!is_code && !name.contains("stat") && !name.contains("http")) {
+    return false;
+  }
+  const std::string text = SpellingOf(slot.datum, log_.values);
+  if (FindOutcome(text) == OutcomeWord::kOk) return true;
+  // The `state` of a counter may be any number.
+  return (is_code || !MayCount(function)) &&
+         (ReportsNoError(text) || (is_code && text == "0"));
+}
+
 // Whether an unread field may change what a completed read has observed.
 bool RecordFields::MayBeValueRead(const FieldSlot& slot, const Call& call) {
   if (slot.role != Role::kNone) {
@@ -282,6 +299,7 @@ void RecordFields::Close(const Call* call, bool is_response) {
       log_.values.MarkOf(call->argument) == "{") {
     written_names_ = NamesIn(log_.values.Elements(call->argument));
   }
+  if (is_complete && function && !Asks(*function)) ++log_.completed_updates;
   for (const FieldSlot& slot : slots_) {
     if (slot.is_read) continue;
     FieldUse& use = *slot.use;
@@ -299,6 +317,10 @@ void RecordFields::Close(const Call* call, bool is_response) {
       refuses = is_complete && MayBeValueRead(slot, *call);
     } else if (is_complete) {
       refuses = MayBeResult(slot, *function, *call);
+      if (refuses && ReportsSuccess(slot, *function)) {
+        if (use.successes++ == 0) use.status_refusal = Refusal(slot, *call);
+        continue;
+      }
     } else if (!is_response) {
       // A condition of the request.
       refuses =

@@ -87,6 +87,7 @@ class RecordFields {
                    const Call& call) const;
   bool MayBeFlagResult(const FieldSlot& slot, Function function,
                        const Call& call) const;
+  bool ReportsSuccess(const FieldSlot& slot, Function function) const;
   bool MayBeValueRead(const FieldSlot& slot, const Call& call);
   std::string Refusal(const FieldSlot& slot, const Call& call) const;
 
