@@ -212,7 +212,7 @@ void ExpectRecovers(const Recovery& recovery, const std::string& name,
   for (const SimFileSystem& left : Interruptions(Fixture(), recovery)) {
     if (!StartOn(left, name)) last = left;
   }
-  ASSERT_TRUE(last.has_value());
+  if (!last) FAIL() << "every interruption left a cluster that starts";
   for (SimFileSystem& left : Interruptions(*last, recovery)) {
     const Result<Start> start = StartOn(left, name);
     ASSERT_TRUE(start || recovery(left));
@@ -311,7 +311,8 @@ TEST(Recovery, ARestoreKeepsWhatAConcurrentOneHasCreated) {
   for (const bool at_lock : {false, true}) {
     OvertakenFiles files(Fixture(), at_lock);
     EXPECT_FALSE(Restore(files)) << at_lock;
-    const Result<Start> start = StartOn(files, "new");
+    const Result<Start> start =
+        StartOn(static_cast<SimFileSystem&>(files), "new");
     ASSERT_TRUE(start) << start.error().detail;
     EXPECT_EQ(start->voters, raft::IdList{9});
   }

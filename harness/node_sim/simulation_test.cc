@@ -21,6 +21,8 @@
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
 
+// clang-tidy 19 overlooks assignments to several variables of these tests.
+// NOLINTBEGIN(misc-const-correctness)
 namespace harness {
 namespace {
 
@@ -211,3 +213,4 @@ TEST(SimulateDeathTest, AFuzzInputWithAViolationAborts) {
 
 }  // namespace
 }  // namespace harness
+// NOLINTEND(misc-const-correctness)

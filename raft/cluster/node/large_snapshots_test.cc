@@ -26,6 +26,8 @@
 #include "raft/transport/exchange.h"
 #include "raft/types.h"
 
+// clang-tidy 19 overlooks assignments to several variables of these tests.
+// NOLINTBEGIN(misc-const-correctness)
 namespace raft {
 namespace {
 
@@ -324,3 +326,4 @@ TEST_F(LargeSnapshots, ABackupHoldsTheCapturedStateAndStartsACluster) {
 
 }  // namespace
 }  // namespace raft
+// NOLINTEND(misc-const-correctness)

@@ -167,7 +167,8 @@ bool SnapshotSender::OnSent(NodeId to, bool arrived) {
 }
 
 void SnapshotSender::Tick() {
-  if (error_ticks_ > 0 && --error_ticks_ == 0) error_.clear();
+  if (error_ticks_ == 1) error_.clear();
+  if (error_ticks_ > 0) --error_ticks_;
   const uint64_t ticks_max =
       kReplyTimeouts * context_.driver.node().core().config().election_tick;
   std::vector<NodeId> ended;

@@ -15,8 +15,9 @@ bool AddOpaqueTag(std::string_view opaque, TagList& tags) {
     return true;
   }
   std::optional<std::string> value = PercentDecode(opaque);
-  if (value) tags.values.push_back(*std::move(value));
-  return value.has_value();
+  if (!value) return false;
+  tags.values.push_back(*std::move(value));
+  return true;
 }
 
 void SkipAnyOf(std::string_view bytes, std::string_view& text) {

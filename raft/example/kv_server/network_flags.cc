@@ -1,5 +1,7 @@
 #include "raft/example/kv_server/network_flags.h"
 
+#include <fmt/format.h>
+
 #include <string>
 #include <vector>
 
@@ -19,7 +21,8 @@ CLI::Option* AddListFlag(CLI::App& app, const std::string& name,
     for (const std::string& list : lists) {
       for (const std::string& item : CLI::detail::split(list, ',')) {
         if (!item.empty() && take(item)) continue;
-        throw CLI::ValidationError(name, "'" + item + "' is no " + item_name);
+        throw CLI::ValidationError(
+            name, fmt::format("'{}' is no {}", item, item_name));
       }
     }
     return true;
