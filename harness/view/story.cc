@@ -135,7 +135,6 @@ class Teller {
       case Verb::kDuplicate:
         return {OpenMessage(), action.verb == Verb::kDeliver};
       case Verb::kTick:
-
         return {fmt::format("node {} ticks", action.node), true};
       case Verb::kTimeout:
         return {
