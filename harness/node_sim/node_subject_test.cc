@@ -180,8 +180,9 @@ TEST(NodeSubject, EveryStrategyCommitsWithoutAViolation) {
     uint64_t committed = 0;
     for (int i = 0; i < 8; ++i, ++run.seed) {
       const RunResult result = runner.Run(run).value();
-      ASSERT_FALSE(result.violation)
-          << "seed " << run.seed << ": " << result.violation->evidence;
+      if (result.violation) {
+        FAIL() << "seed " << run.seed << ": " << result.violation->evidence;
+      }
       committed += result.record.highest_commit;
     }
     EXPECT_GT(committed, 60) << strategy.name;

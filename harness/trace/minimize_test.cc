@@ -193,6 +193,7 @@ TEST(Minimize, ComesToAnEndWithPlainerSetups) {
   for (const SetupField& field : SetupFields()) {
     setup.*field.member = field.most;
   }
+  setup.drive = static_cast<uint64_t>(Drive::kDisk);  // kNode is a subject.
   setup.reuse_ids = 0;
   setup.heartbeat_tick = 1;
   setup.lease_reads = 0;
