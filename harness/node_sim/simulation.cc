@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
+#include <stdexcept>
 #include <system_error>
 #include <utility>
 
@@ -47,15 +48,20 @@ Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
                       const RunResult& failed) {
   constexpr uint64_t kShortSteps = 300;
   constexpr int kShortRuns = 200;
-  Trace shortest = failed.subject.trace.value();
-  const std::string signature = SignatureOf(failed.violation.value());
+  if (!failed.subject.trace || !failed.violation) {
+    throw std::logic_error("a failing run has no trace");
+  }
+  Trace shortest = *failed.subject.trace;
+  const std::string signature = SignatureOf(*failed.violation);
   run.steps = kShortSteps;
   for (int i = 0; i < kShortRuns && shortest.actions.size() > kShortSteps + 1;
        ++i) {
     ++run.seed;
     const raft::Result<RunResult> done = runner.Run(run);
-    if (!done || !done->subject.trace) continue;
-    const Trace& trace = *done->subject.trace;
+    if (!done) continue;
+    const auto& recorded = done->subject.trace;
+    if (!recorded) continue;
+    const Trace& trace = *recorded;
     if (trace.violation && SignatureOf(*trace.violation) == signature)
       shortest = trace;
   }
@@ -130,10 +136,11 @@ SimulationResult Simulate(const Workload& workload,
     const raft::Result<RunResult> done = runner.Run(run);
     if (!done) return WithError(result, done.error());
     result.actions += done->record.actions;
-    if (!done->violation) continue;
+    const auto& violation = done->violation;
+    if (!violation) continue;
     ++result.runs;
-    result.invariant = done->violation->invariant;
-    result.evidence = done->violation->evidence;
+    result.invariant = violation->invariant;
+    result.evidence = violation->evidence;
     result.seed = run.seed;
     ReportViolation(*session, ShortestFailure(runner, run, *done), options,
                     result);
@@ -170,9 +177,10 @@ SimulationResult ReplayTrace(const Workload& workload,
   if (const auto& error = (*session)->error()) return WithError(result, *error);
   result.runs = 1;
   result.actions = trace->actions.size();
-  if (!trace->violation) return result;
-  result.invariant = trace->violation->invariant;
-  result.evidence = trace->violation->evidence;
+  const auto& violation = trace->violation;
+  if (!violation) return result;
+  result.invariant = violation->invariant;
+  result.evidence = violation->evidence;
   result.seed = trace->seed;
   result.trace_actions = trace->actions.size();
   result.trace_path = path;
@@ -193,11 +201,11 @@ void FuzzSimulation(const Workload& workload, const uint8_t* data,
     (void)WithError({}, trace.error());
     std::abort();
   }
-  if (!trace->violation) return;
-  fmt::print(stderr, "{} violated at action {}: {}\n",
-             trace->violation->invariant, trace->actions.size(),
-             trace->violation->evidence);
-  const std::string path = trace->violation->invariant + "-fuzz.textproto";
+  const auto& violation = trace->violation;
+  if (!violation) return;
+  fmt::print(stderr, "{} violated at action {}: {}\n", violation->invariant,
+             trace->actions.size(), violation->evidence);
+  const std::string path = violation->invariant + "-fuzz.textproto";
   const raft::Result<void> written = WriteTrace(path, *trace);
   fmt::print(stderr, "  {}\n",
              written ? "the trace is in " + path
