@@ -162,7 +162,8 @@ SimulationResult ReplayTrace(const Workload& workload,
       node_sim::MakeNodeSubject({workload}, &result.undecided));
   if (!session) return WithError(result, session.error());
   const std::string& name = (*session)->hello().name;
-  if (!trace->subject || trace->subject->name != name) {
+  const auto& recorded = trace->subject;
+  if (!recorded || recorded->name != name) {
     return WithError(result,
                      {raft::ErrorCode::kBadConfig,
                       fmt::format("{} is not a run of {}", path, name)});
