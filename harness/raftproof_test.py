@@ -101,10 +101,12 @@ def says_what_is_wrong_with_files():
     expect(raftproof("replay", RAFTPROOF), 2, "is an executable, not a trace")
     expect(raftproof("wal"), 2, "missing log directory")
     expect(raftproof("wal", TEMPORARY / "none"), 2, "No such file")
-    expect(raftproof("wal", "verify", TEMPORARY), 2,
+    empty = TEMPORARY / "no_logs"  # `wal` searches below its argument.
+    empty.mkdir()
+    expect(raftproof("wal", "verify", empty), 2,
            "the directory contains no log")
     expect(raftproof("wal", "cut", TEMPORARY, "--after", "3"), 2, "--to")
-    expect(raftproof("wal", "cut", TEMPORARY, "--after", "3", "--to",
+    expect(raftproof("wal", "cut", empty, "--after", "3", "--to",
                      TEMPORARY / "copy"), 2, "the directory contains no log")
 
 

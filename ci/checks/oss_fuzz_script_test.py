@@ -23,7 +23,8 @@ LIBRARIES = {
     "xxhash.h": ("libxxhash-dev", "-lxxhash"),
     "zlib.h": ("zlib1g-dev", "-lz"),
 }
-LIBC = "sys/", "fcntl.h", "pthread.h", "unistd.h"
+LIBC = ("arpa/", "netinet/", "sys/", "fcntl.h", "poll.h", "pthread.h",
+        "strings.h", "unistd.h")
 
 
 def build(folder, flags):
