@@ -288,7 +288,7 @@ class PackageTest(unittest.TestCase):
 
     def test_bash_completes_commands_and_options(self):
         for line, expected in {
-                "raftproof c": "campaign chaos",
+                "raftproof c": "campaign chaos check-subject",
                 "raftproof help rep": "replay",
                 "raftproof wal ": "cut verify",
                 "raftproof wal cut --aft": "--after",
