@@ -108,9 +108,12 @@ void SubjectDoer::ObserveLeader(const World& world, const Guest& guest,
 
 void SubjectDoer::Check(World& world, const invariants::Step& step) {
   // A node may start as the leader, with a commit index from its disk. It may
-  // also have compacted the entry that it committed.
+  // also have compacted the entry that it committed. The threaded node handles
+  // several messages in one step: a vote rejection with a commit index, and
+  // then the vote that elects it.
   const bool commit_unclear =
-      step.restarted || step.after.commit < step.after.first_index;
+      step.restarted || step.after.commit < step.after.first_index ||
+      (rules_->in_process() && invariants::BecameLeader(step));
   const invariants::Occasions occasions = invariants::OccasionsOf(step);
   for (const invariants::Invariant* invariant : rules_->step_invariants()) {
     if (stopped()) break;
