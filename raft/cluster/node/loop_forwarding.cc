@@ -46,7 +46,8 @@ Reason ReasonInRefusal(const Message& refusal) {
 void Loop::MarkForwarded(Message& proposal) {
   if (proposal.from != core().id()) return;
   const CallId newest = calls_.MarkCopiesSent();
-  if (!options_.delivers_at_most_once) return;
+  // Beside members of etcd, messages stay exactly as theirs.
+  if (!options_.delivers_at_most_once || options_.old_changes) return;
   proposal.index = newest;
   proposal.reject_hint = life_ | 1;
 }
