@@ -26,6 +26,10 @@ class OverloadTest : public ::testing::Test, public Handler {
       for (const SocketPtr& socket : sockets_) socket->Close();
       sockets_.clear();
     });
+    // A blocked write keeps its connection alive until the loop has run its
+    // cancellation, which takes up to two further turns.
+    server_.reset();
+    for (int turn = 0; turn < 4; ++turn) loop_.RunAndWait([] {});
   }
 
   std::optional<Response> Refuse(const Request&) override { return {}; }
