@@ -50,6 +50,9 @@ TEST(PostedMessages, AHeartbeatOvertakesASnapshotThatIsBeingDecoded) {
   EXPECT_EQ(heard.types.Take(), MessageType::kHeartbeat);
   decoded.set_value();
   EXPECT_EQ(heard.types.Take(), MessageType::kSnap);
+  // The loops use `posts` until they have answered.
+  decoding.Stop();
+  network.Stop();
 }
 
 }  // namespace
