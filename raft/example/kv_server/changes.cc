@@ -4,6 +4,8 @@
 
 #include <string>
 
+#include "raft/cluster/node/promotion.h"
+
 namespace kv {
 namespace {
 
@@ -46,18 +48,19 @@ std::string QuorumLostBy(const Call& call, const Report& report) {
       quorum, voters, reached);
 }
 
-std::string WhyNotPromoted(const Call& call, const Report& report) {
+std::string WhyNotPromoted(const Call& call, const Report& report,
+                           raft::Index committed) {
   const bool is_learner =
       report.members.there.contains(call.member) &&
       !report.status.configuration.voters.Contains(call.member);
-  if (!is_learner || call.force || Reaches(report, call.member)) return {};
-  const raft::Progress* const progress =
-      report.status.progress.Find(call.member);
+  if (!is_learner || call.force) return {};
+  const raft::Result<void> caught_up =
+      raft::CheckPromotion(report.status, call.member, committed);
+  if (caught_up && Reaches(report, call.member)) return {};
   return fmt::format(
-      "learner {} has not caught up: it has {} of {} entries; wait, or use "
-      "'kv promote --force'",
-      call.member, progress == nullptr ? 0 : progress->match,
-      report.status.hard_state.commit);
+      "{}; wait, or use 'kv promote --force'",
+      caught_up ? fmt::format("learner {} is not reachable", call.member)
+                : std::string(caught_up.error().Text()));
 }
 
 // The new address may be wrong, so the other voters must be a quorum.
@@ -84,7 +87,7 @@ std::string WhyNotUpdated(const Call& call, const Report& report) {
 }  // namespace
 
 std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
-                                     bool compatible) {
+                                     bool compatible, raft::Index committed) {
   const Members& members = report.members;
   // Whoever was removed stays so, however often that is asked for. An id that
   // was never used must not be lost by a slip.
@@ -100,7 +103,7 @@ std::optional<Response> AnswerAtOnce(const Call& call, const Report& report,
     why = WhyNotUpdated(call, report);
   } else if (why.empty() && !call.learner) {
     if (call.kind != Kind::kRemove && !compatible) {
-      why = WhyNotPromoted(call, report);
+      why = WhyNotPromoted(call, report, committed);
     }
     if (why.empty()) why = QuorumLostBy(call, report);
   }

@@ -1,17 +1,8 @@
 #include "raft/example/kv_server/peers.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace kv {
-namespace {
-
-// How long one of two addresses is dialled. The time doubles with each round,
-// so that a slow connection gets through.
-constexpr std::chrono::seconds kDialTimeMin{2};
-constexpr std::chrono::seconds kDialTimeMax{8};
-
-}  // namespace
 
 raft::Result<void> Peers::Start(raft::Receiver& receiver) {
   const std::lock_guard lock(mutex_);
@@ -42,7 +33,7 @@ raft::Result<void> Peers::SetMember(raft::NodeId id, std::string_view address) {
 void Peers::RemoveMember(raft::NodeId id) {
   const std::lock_guard lock(mutex_);
   leaving_.try_emplace(id, Clock::now());
-  disagreements_.erase(id);
+  fallback_.Remove(id);
 }
 
 // An address that is none came through a member that does not check them:
@@ -50,15 +41,7 @@ void Peers::RemoveMember(raft::NodeId id) {
 void Peers::Joined(raft::NodeId id, const std::string& address) {
   {
     const std::lock_guard lock(mutex_);
-    const auto known = disagreements_.find(id);
-    if (known != disagreements_.end() && known->second.logged == address)
-      return;
-    disagreements_.erase(id);
-    const auto configured = configured_.find(id);
-    if (configured != configured_.end() && configured->second != address) {
-      disagreements_[id] = {
-          .logged = address, .since = Clock::now(), .patience = kDialTimeMin};
-    }
+    if (!fallback_.Record(id, address, Clock::now())) return;
   }
   (void)SetMember(id, address);
 }
@@ -66,26 +49,8 @@ void Peers::Joined(raft::NodeId id, const std::string& address) {
 std::map<raft::NodeId, std::string> Peers::TryOtherAddresses(
     const std::set<raft::NodeId>& connected, Clock::time_point now) {
   const std::lock_guard lock(mutex_);
-  std::map<raft::NodeId, std::string> moved;
-  for (auto& [id, member] : disagreements_) {
-    const std::string& configured = configured_.at(id);
-    if (connected.contains(id)) {
-      member.since = now;
-      member.patience = kDialTimeMin;
-      if (member.dials_configured && !std::exchange(member.reported, true)) {
-        moved[id] = configured;
-      }
-    } else if (started_ && now >= member.since + member.patience) {
-      member.since = now;
-      member.dials_configured = !member.dials_configured;
-      if (!member.dials_configured) {
-        member.patience = std::min(2 * member.patience, kDialTimeMax);
-      }
-      (void)transport_.SetMember(
-          id, member.dials_configured ? configured : member.logged);
-    }
-  }
-  return moved;
+  if (!started_) return {};
+  return fallback_.Poll(transport_, connected, now);
 }
 
 void Peers::Left(raft::NodeId id) { RemoveMember(id); }

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "raft/cluster/node/address_fallback.h"
 #include "raft/example/kv_server/machine.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
@@ -31,8 +32,8 @@ class Peers : public raft::PeerTransport, public Roster {
   Peers(raft::PeerTransport& transport,
         std::map<raft::NodeId, std::string> addresses)
       : transport_(transport),
-        configured_(addresses),
-        addresses_(std::move(addresses)) {}
+        addresses_(addresses),
+        fallback_(std::move(addresses)) {}
 
   raft::Result<void> Start(raft::Receiver& receiver) override;
   void Send(raft::Message&& message) override;
@@ -51,28 +52,17 @@ class Peers : public raft::PeerTransport, public Roster {
   // Ends the farewells that are over. True if one of them was that of `self`.
   bool EndFarewells(raft::NodeId self, Clock::time_point now);
 
-  // Where the log and --cluster disagree on the address of a member that is not
-  // `connected`, dials the two in turn. Returns the members that have connected
-  // at the address of --cluster since the last call, with that address.
+  // AddressFallback::Poll, with the addresses of --cluster.
   std::map<raft::NodeId, std::string> TryOtherAddresses(
       const std::set<raft::NodeId>& connected, Clock::time_point now);
 
  private:
-  struct Disagreement {
-    std::string logged;
-    bool dials_configured = false;
-    bool reported = false;
-    Clock::time_point since;        // Of the last connection or switch.
-    std::chrono::seconds patience;  // Until the next switch.
-  };
-
   raft::PeerTransport& transport_;
-  const std::map<raft::NodeId, std::string> configured_;
   std::mutex mutex_;
   bool started_ = false;                           // Under mutex_, as the next.
   std::map<raft::NodeId, std::string> addresses_;  // Of who was not set yet.
   std::map<raft::NodeId, Clock::time_point> leaving_;  // And since when.
-  std::map<raft::NodeId, Disagreement> disagreements_;
+  raft::AddressFallback fallback_;
 };
 
 }  // namespace kv

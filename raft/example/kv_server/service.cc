@@ -266,7 +266,8 @@ void Service::Decide(Wish wish, Members members) {
   for (auto& [id, progress] : report->status.progress) {
     progress.recent_active &= progress.match >= wish.since;
   }
-  auto response = AnswerAtOnce(wish.call, *report, options_.compatible);
+  auto response =
+      AnswerAtOnce(wish.call, *report, options_.compatible, wish.since);
   if (!response) {
     return node_.Change(ChangeFor(wish.call), options_.patience_ticks,
                         Finish(wish.call, wish.answer));
