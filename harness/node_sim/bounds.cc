@@ -54,6 +54,13 @@ void Bounds::CheckCompaction(raft::Index applied, raft::Index loaded) {
   const raft::Glance glance = process_.node().GetGlance();
   const raft::Index before = std::exchange(snapshot_, glance.snapshot);
   if (snapshot_ == before) return;
+  if (snapshot_ < before) {
+    run_.events.Violate(
+        "answers_are_true", "node.older_snapshot",
+        "node {} reports index {} as its newest snapshot, after "
+        "it has reported index {}",
+        node_, snapshot_, before);
+  }
   has_compacted_ = snapshot_ > loaded;
   if (!has_compacted_) return;
   const uint64_t kept = snapshot_ + 1 - std::min(glance.first, snapshot_ + 1);

@@ -208,6 +208,7 @@ void Calls::ReadAnswered(const Call& call, const raft::Answer& answer) {
                         log[call.committed_before - 1].entry.index);
   }
   watcher_.CheckReadContact(call.began_tick);
+  watcher_.CheckReadConfirmation(*call.operation);
   Respond(call, answer,
           result->position == 0 ? 0 : log[result->position - 1].commands);
 }

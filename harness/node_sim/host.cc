@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/node_fault.h"
 #include "harness/node_sim/settings.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/node/node_options.h"
@@ -369,7 +370,7 @@ subject::Status Host::Status() {
                                      : std::min(timeout, setup.max_skew),
              .ticks_to_beat = setup.heartbeat_tick,
              .crash_options = NodeDisk::kPowerCuts,
-             .fail_options = kFaults * kFaultParameters};
+             .fail_options = kNodeFaults * kNodeFaultParameters};
   return status;
 }
 

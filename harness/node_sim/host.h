@@ -27,29 +27,6 @@
 
 namespace harness::node_sim {
 
-// The `option` of a `fail` action is a Fault plus kFaults times a parameter.
-// Traces store these numbers.
-enum class Fault : uint8_t {
-  kDiskError = 0,          // The parameter counts file operations to skip.
-  kSyncError = 1,          // The same.
-  kSnapshotDiskError = 2,  // The same.
-  kPowerCut = 3,           // The same.
-  kSnapshotError = 4,
-  kApplyError = 5,
-  kRestoreError = 6,
-  kException = 7,
-  kStop = 8,
-  kPause = 9,  // The parameter selects the duration, as for the next three.
-  kSlowApply = 10,
-  kSlowAppend = 11,
-  kSlowSnapshots = 12,  // And slow reads of old entries.
-  kWipedCopy = 13,      // The parameter selects the peer.
-  kOlderCopy = 14,
-  kForeignMember = 15,  // The parameter selects the peer and the difference.
-};
-inline constexpr uint64_t kFaults = 16;
-inline constexpr uint64_t kFaultParameters = 8;
-
 class Host {
  public:
   using All = std::vector<std::unique_ptr<Host>>;  // By id - 1.

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/node_fault.h"
 #include "harness/node_sim/events.h"
 #include "harness/node_sim/host.h"
 #include "harness/node_sim/impostors.h"
@@ -15,8 +16,8 @@
 namespace harness::node_sim {
 
 bool Host::Inject(uint64_t option) {
-  if (option >= kFaults * kFaultParameters) return false;
-  const uint64_t parameter = option / kFaults;
+  if (option >= kNodeFaults * kNodeFaultParameters) return false;
+  const uint64_t parameter = option / kNodeFaults;
   const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
     disk_.Arm({.kind = kind, .nth = 1 + parameter});
     power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
@@ -29,46 +30,46 @@ bool Host::Inject(uint64_t option) {
     return true;
   };
   Process* const peer = PeerProcess(parameter / 2);
-  switch (static_cast<Fault>(option % kFaults)) {
-    case Fault::kDiskError:
+  switch (static_cast<NodeFault>(option % kNodeFaults)) {
+    case NodeFault::kDiskError:
       return arm(DiskFault::Kind::kError, "An error awaits file operation");
-    case Fault::kSyncError:
+    case NodeFault::kSyncError:
       return arm(DiskFault::Kind::kSyncError, "An error awaits fsync");
-    case Fault::kSnapshotDiskError:
+    case NodeFault::kSnapshotDiskError:
       return arm(DiskFault::Kind::kSnapshotError,
                  "An error awaits the snapshot worker's file operation");
-    case Fault::kPowerCut:
+    case NodeFault::kPowerCut:
       return arm(DiskFault::Kind::kPowerCut,
                  "The power will fail before changing file operation");
-    case Fault::kSnapshotError:
+    case NodeFault::kSnapshotError:
       return set(machine_faults_.snapshot_fails, "snapshot will fail");
-    case Fault::kApplyError:
+    case NodeFault::kApplyError:
       return set(machine_faults_.apply_fails, "Apply will return an error");
-    case Fault::kRestoreError:
+    case NodeFault::kRestoreError:
       return set(machine_faults_.restore_fails, "Restore will return an error");
-    case Fault::kException:
+    case NodeFault::kException:
       return set(machine_faults_.throws,
                  "call of the state machine will throw");
-    case Fault::kStop:
+    case NodeFault::kStop:
       run_.events.Note("The application calls Stop on node {}.", id_);
       Exit();
       return true;
-    case Fault::kPause:
+    case NodeFault::kPause:
       life_->paused = true;
       return Stall(kWorkers, parameter);
-    case Fault::kSlowApply:
+    case NodeFault::kSlowApply:
       return Stall(std::array{WorkerId::kApply}, parameter);
-    case Fault::kSlowAppend:
+    case NodeFault::kSlowAppend:
       return Stall(std::array{WorkerId::kAppend}, parameter);
-    case Fault::kSlowSnapshots:
+    case NodeFault::kSlowSnapshots:
       return Stall(std::array{WorkerId::kSnapshot, WorkerId::kRead}, parameter);
-    case Fault::kWipedCopy:
+    case NodeFault::kWipedCopy:
       return peer != nullptr && TestWipedMember(run_, id_, *peer);
-    case Fault::kOlderCopy:
+    case NodeFault::kOlderCopy:
       return backup_ && last_heartbeat_ &&
              TestRolledBackMember(run_, id_, *backup_,
                                   run_.packets[*last_heartbeat_]);
-    case Fault::kForeignMember:
+    case NodeFault::kForeignMember:
       return peer != nullptr &&
              TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
   }
@@ -87,9 +88,7 @@ Process* Host::PeerProcess(uint64_t parameter) const {
 }
 
 bool Host::Stall(std::span<const WorkerId> workers, uint64_t parameter) {
-  constexpr std::array<uint64_t, kFaultParameters> kTicks = {1, 2,  3,  5,
-                                                             8, 12, 14, 24};
-  const uint64_t ticks = kTicks.at(parameter);
+  const uint64_t ticks = kStallTicks.at(parameter);
   for (const WorkerId worker : workers) {
     life_->stalls[static_cast<size_t>(worker)] = ticks;
   }

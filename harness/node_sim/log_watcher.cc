@@ -14,6 +14,13 @@ uint64_t ReadContextOf(const raft::Message& message) {
   return message.entries.empty() ? 0 : message.entries.front().data.Hash();
 }
 
+// True if the message can begin or extend a lease, or confirm a read.
+bool SupportsReads(raft::MessageType type) {
+  using enum raft::MessageType;
+  return type == kVoteResp || type == kAppResp || type == kHeartbeatResp ||
+         type == kReadIndexResp;
+}
+
 }  // namespace
 
 uint64_t LogWatcher::now() const {
@@ -36,12 +43,21 @@ void LogWatcher::Began(const raft::Storage& log) {
 void LogWatcher::Heard(const raft::Message& message) {
   if (message.type == raft::MessageType::kReadIndex) {
     read_ticks_.try_emplace(ReadContextOf(message), now());
-  } else if (message.type != raft::MessageType::kProp) {
+  } else if (SupportsReads(message.type)) {
     contact_tick_ = now();
+  }
+  if (message.type != raft::MessageType::kReadIndexResp) return;
+  const auto request = run_.read_requests.find(ReadContextOf(message));
+  if (request != run_.read_requests.end()) {
+    confirmed_ = std::max(confirmed_, request->second);
   }
 }
 
 void LogWatcher::Said(const raft::Message& message) {
+  if (message.type == raft::MessageType::kReadIndex) {
+    run_.read_requests.try_emplace(ReadContextOf(message),
+                                   run_.operations.all().size());
+  }
   if (message.type != raft::MessageType::kReadIndexResp) return;
   const auto read = read_ticks_.find(ReadContextOf(message));
   if (read != read_ticks_.end()) CheckReadContact(read->second);
@@ -51,10 +67,21 @@ void LogWatcher::CheckReadContact(uint64_t began) {
   const Setup& setup = run_.settings.setup;
   const uint64_t lease = setup.lease_reads != 0 ? setup.election_tick : 0;
   if (is_alone_ || contact_tick_ + lease >= began) return;
-  run_.events.Violate("reads_are_fresh", "node.no_contact",
-                      "node {} confirms a read that began at tick {} of its "
-                      "clock, but it last heard from a peer at tick {}",
-                      node_, began, contact_tick_);
+  run_.events.Violate(
+      "reads_are_fresh", "node.no_contact",
+      "node {} confirms a read that began at tick {} of its "
+      "clock, but its last response from a peer came at tick {}",
+      node_, began, contact_tick_);
+}
+
+// A response to a context that was in use before the read began may be a
+// delayed one, even if it was not this time.
+void LogWatcher::CheckReadConfirmation(const Operation& read) {
+  if (leads_ || read.number < confirmed_) return;
+  run_.events.Violate("reads_are_fresh", "node.old_confirmation",
+                      "node {} answers a read, but every confirmation that it "
+                      "has received was first requested before the read began",
+                      node_);
 }
 
 void LogWatcher::Wrote(const raft::SnapshotPtr& snapshot,
@@ -81,8 +108,10 @@ void LogWatcher::Wrote(const raft::SnapshotPtr& snapshot,
   }
 }
 
-void LogWatcher::Rested(const raft::Glance& /*glance*/,
+void LogWatcher::Rested(const raft::Glance& glance,
                         const raft::ConfState& members) {
+  if (leads_) confirmed_ = run_.operations.all().size();
+  leads_ = glance.soft_state.role == raft::Role::kLeader;
   if (is_alone_) contact_tick_ = now();
   is_alone_ = members.voters.size() == 1 && members.voters.front() == node_;
 }

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "harness/node_sim/operations.h"
 #include "harness/node_sim/run_state.h"
 #include "harness/node_sim/sim_executor.h"
 #include "harness/subject/protocol.h"
@@ -35,9 +36,12 @@ class LogWatcher final : public raft::Watcher {
   void Report(const raft::Storage& log, subject::Status& status);
   // The node's clock, in ticks.
   uint64_t now() const;
-  // Reports a violation unless the node has heard of a peer, or was the only
-  // voter, since one lease before the tick `began` at which a read began.
+  // Reports a violation unless the node has had a peer's response, or was the
+  // only voter, since one lease before the tick `began` at which a read began.
   void CheckReadContact(uint64_t began);
+  // Reports a violation unless the node has led since `read` began, or has
+  // received a confirmation that it can only have requested since then.
+  void CheckReadConfirmation(const Operation& read);
   // The index of the last snapshot from the disk or from a leader.
   raft::Index loaded() const { return loaded_; }
   void Loaded(raft::Index snapshot) { loaded_ = snapshot; }
@@ -52,6 +56,8 @@ class LogWatcher final : public raft::Watcher {
   bool is_alone_ = false;
   uint64_t contact_tick_ = 0;
   std::map<uint64_t, uint64_t> read_ticks_;  // Of peers' reads, by context.
+  bool leads_ = false;
+  uint64_t confirmed_ = 0;  // The first so many operations may be confirmed.
 };
 
 }  // namespace harness::node_sim

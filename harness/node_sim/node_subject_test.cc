@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/action/node_fault.h"
 #include "harness/node_sim/host.h"
 #include "harness/node_sim/schedule.h"
 #include "harness/node_sim/service_workload.h"
@@ -54,7 +55,7 @@ class Script {
   }
   Script& Inject(Fault fault, uint64_t parameter = 0) {
     return Do(Verb::kFail,
-              static_cast<uint64_t>(fault) + (kFaults * parameter));
+              static_cast<uint64_t>(fault) + (kNodeFaults * parameter));
   }
   // Runs the workers of node 1 for long enough to apply and save an entry.
   Script& Work() {
@@ -93,8 +94,8 @@ TEST(NodeSubject, AClientGetsTheResultOfItsCommand) {
 }
 
 TEST(NodeSubject, AFailedDiskOrStateMachineStopsTheNode) {
-  for (const Fault fault : {Fault::kDiskError, Fault::kSyncError,
-                            Fault::kApplyError, Fault::kException}) {
+  for (const Fault fault : {NodeFault::kDiskError, NodeFault::kSyncError,
+                            NodeFault::kApplyError, NodeFault::kException}) {
     EXPECT_TRUE(Script(1).Elect().Inject(fault).Write().Shows(
         "Node 1 stops and reports"));
   }
@@ -102,7 +103,7 @@ TEST(NodeSubject, AFailedDiskOrStateMachineStopsTheNode) {
 
 TEST(NodeSubject, AFailedRestoreStopsTheNode) {
   Script script(1, {{"snapshot_every", "1"}});
-  script.Elect().Write().Inject(Fault::kRestoreError);
+  script.Elect().Write().Inject(NodeFault::kRestoreError);
   EXPECT_TRUE(script.Do(Verb::kKill)
                   .Do(Verb::kRestart)
                   .Work()
@@ -113,7 +114,7 @@ TEST(NodeSubject, AFailedRestoreStopsTheNode) {
 TEST(NodeSubject, PowerFailsInsideATask) {
   EXPECT_TRUE(Script(1)
                   .Elect()
-                  .Inject(Fault::kPowerCut, 1)
+                  .Inject(NodeFault::kPowerCut, 1)
                   .Write()
                   .Shows("The power fails between two file operations"));
 }
@@ -124,28 +125,34 @@ TEST(NodeSubject, AFullDiskStopsANodeWithoutAReserve) {
 
 TEST(NodeSubject, APausedNodeRunsNoTaskUntilItResumes) {
   Script script(1);
-  script.Elect().Inject(Fault::kPause).Write();
+  script.Elect().Inject(NodeFault::kPause).Write();
   EXPECT_FALSE(script.Shows("gets the response"));
   EXPECT_TRUE(script.Do(Verb::kTick).Work().Shows("gets the response"));
 }
 
 TEST(NodeSubject, StopReportsThatItsLastWriteFailed) {
-  EXPECT_TRUE(
-      Script(1).Inject(Fault::kDiskError).Inject(Fault::kStop).Shows("Stop"));
+  EXPECT_TRUE(Script(1)
+                  .Inject(NodeFault::kDiskError)
+                  .Inject(NodeFault::kStop)
+                  .Shows("Stop"));
 }
 
 // The second fsync is that of the directory, after the file has its name.
 TEST(NodeSubject, TheFileOfAFailedSnapshotIsRemoved) {
   Script script(1, {{"snapshot_every", "1"}, {"snapshots_kept", "1"}});
-  script.Do(Verb::kApply).Inject(Fault::kSyncError, 1).Do(Verb::kHear).Work();
+  script.Do(Verb::kApply)
+      .Inject(NodeFault::kSyncError, 1)
+      .Do(Verb::kHear)
+      .Work();
   EXPECT_TRUE(script.Elect().Write().Shows("cannot sync the directory"));
 }
 
 TEST(NodeSubject, ImpostorsAreDetected) {
   Script script(3, {{"identity", "derived"}});
   script.Settle().Settle();
-  EXPECT_TRUE(script.Inject(Fault::kWipedCopy).Shows("an empty directory"));
-  EXPECT_TRUE(script.Inject(Fault::kForeignMember).Shows("another cluster"));
+  EXPECT_TRUE(script.Inject(NodeFault::kWipedCopy).Shows("an empty directory"));
+  EXPECT_TRUE(
+      script.Inject(NodeFault::kForeignMember).Shows("another cluster"));
 }
 
 TEST(NodeSubject, TheHarnessReportsEveryInvariantThatItChecks) {

@@ -45,6 +45,9 @@ struct RunState {
   std::deque<Packet> packets;
   // The harness's command in each entry that a node has written.
   std::map<std::pair<raft::Index, raft::Term>, int64_t> entry_commands;
+  // For the context of each MsgReadIndex, the number of operations that had
+  // begun when it was first sent.
+  std::map<uint64_t, uint64_t> read_requests;
   uint64_t changes = 0;                   // How many were proposed.
   std::set<std::string> refused_changes;  // Their contexts.
   bool healed = false;                    // The liveness phase is running.

@@ -151,8 +151,9 @@ bool Scenario::Faults(const World& world, NodeEvents events) {
   return true;
 }
 
-void Scenario::Perform(const World& world, Step step) {
-  const raft::NodeId node = NodeOf(world, step.target);
+void Scenario::Perform(const World& world, const Step& step) {
+  const raft::NodeId node =
+      step.node != raft::kNone ? step.node : NodeOf(world, step.target);
   switch (step.operation) {
     case Operation::kWrite:
       Call(world, Verb::kPropose, node);
@@ -200,6 +201,10 @@ void Scenario::Perform(const World& world, Step step) {
     case Operation::kMark:
       work_left_ = 0;
       return AtMark();
+    case Operation::kTick:
+      return TickAll(world);
+    case Operation::kAction:
+      return due_.push_back(step.action);
   }
   if (OneIn(overlap_one_in_)) work_left_ = random_.Below(8);
 }

@@ -37,6 +37,8 @@ class Scenario : public Strategy {
     kElect,     // Passes time until the challenger's side has a new leader.
     kRelease,   // Delivers the delayed messages.
     kMark,      // Calls AtMark.
+    kTick,      // One tick on every node.
+    kAction,    // The step's own action.
   };
   enum class Target : uint8_t {
     kNewestLeader,
@@ -46,7 +48,9 @@ class Scenario : public Strategy {
   struct Step {
     Operation operation = Operation::kWrite;
     Target target = Target::kNewestLeader;
-    uint64_t attempt = 0;  // Of kElect.
+    uint64_t attempt = 0;             // Of kElect.
+    raft::NodeId node = raft::kNone;  // If set, it replaces `target`.
+    Action action = {};               // Of kAction.
   };
 
   Scenario(const Setup& setup, Random random);
@@ -70,7 +74,7 @@ class Scenario : public Strategy {
  private:
   Action Choose(const World& world);
   bool Faults(const World& world, NodeEvents events);
-  void Perform(const World& world, Step step);
+  void Perform(const World& world, const Step& step);
   void Call(const World& world, Verb verb, raft::NodeId node);
   void ChangeMembership(const World& world, raft::NodeId node);
   void Heal(const World& world);
