@@ -12,6 +12,7 @@
 #include "harness/strategy/phases.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/strategy/slowed_down.h"
+#include "harness/strategy/stalls.h"
 #include "harness/strategy/timed.h"
 #include "harness/strategy/turns.h"
 
@@ -110,6 +111,14 @@ std::unique_ptr<Strategy> MakeScenario(const Setup& setup, uint64_t /*steps*/,
   return std::make_unique<Kind>(setup, random);
 }
 
+std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
+                                       Random random) {
+  const bool stalls = setup.drive == static_cast<uint64_t>(Drive::kNode) &&
+                      random.Below(2) == 0;
+  return stalls ? MakeScenario<Stalls>(setup, steps, random)
+                : MakeScenario<Episodes>(setup, steps, random);
+}
+
 constexpr auto kStrategies = std::to_array<StrategyRow>({
     {"random", "picks each action at random, with fixed weights", MakeRandom,
      3},
@@ -137,7 +146,7 @@ constexpr auto kStrategies = std::to_array<StrategyRow>({
      "sends a few requests, crashes or isolates a node at a change of its "
      "state, partitions the cluster and uses both sides; by default only for "
      "subjects",
-     MakeScenario<Episodes>, 0, nullptr, 14},
+     MakeEpisodes, 0, nullptr, 14},
     {"novelty",
      "crashes or isolates nodes in the abstract states that the run has seen "
      "least; by default only for subjects",
