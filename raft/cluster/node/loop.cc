@@ -122,6 +122,7 @@ void Loop::Tick(uint64_t missed) {
   calls_.Expire(now_);
   EndSupersededCalls();
   identity_.Tick();
+  commits_.Tick();
   sender_.Tick();
   receiver_.Tick();
   AskAgain();

@@ -14,6 +14,7 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/deferred_commits.h"
 #include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/log_sizes.h"
@@ -102,6 +103,7 @@ class Loop : private Effects {
   Result<void> Admit(const Payload& command);
   LogLoad Load() const;
   void ReportUnnamed();
+  void SendOrDefer(Message&& message);  // In loop_batching.cc.
   // loop_forwarding.cc
   void MarkForwarded(Message& proposal);
   void TakeForwarded(const Message& message);
@@ -151,6 +153,7 @@ class Loop : private Effects {
   uint64_t now_ = 0;  // In ticks.
   OpenCalls calls_;
   ProposalBatcher batcher_;
+  DeferredCommits commits_{transport_};
 
   std::vector<Question> new_reads_;     // Not asked for yet.
   std::map<std::string, Reads> reads_;  // By their context.

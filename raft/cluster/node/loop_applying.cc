@@ -167,7 +167,7 @@ void Loop::Send(Message&& message) {
     }
   }
   if (message.type == MessageType::kProp) MarkForwarded(message);
-  transport_.Send(std::move(message));
+  SendOrDefer(std::move(message));
 }
 
 void Loop::ReportUnnamed() {

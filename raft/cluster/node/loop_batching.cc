@@ -1,5 +1,6 @@
 // The loop's side of NodeOptions::batch_delay_max.
 #include <cstddef>
+#include <utility>
 
 #include "raft/cluster/node/loop.h"
 
@@ -7,6 +8,7 @@ namespace raft {
 
 void Loop::RunBatch(bool early) {
   if (ended_ || options_.batch_delay_max.count() == 0) return;
+  if (early) commits_.Flush();
   const size_t unapplied = core().role() == Role::kLeader
                                ? core().log().LastIndex() - driver_.applied()
                                : 0;
@@ -14,6 +16,24 @@ void Loop::RunBatch(bool early) {
        early ? batcher_.TakeEarly(unapplied) : batcher_.TakeIfDue(unapplied)) {
     proposal();
   }
+}
+
+// An append without entries may also probe a peer that lags, which must not
+// wait. A waiting batch has an alarm already, which a new one would postpone.
+void Loop::SendOrDefer(Message&& message) {
+  if (options_.batch_delay_max.count() == 0 || !commits_.CanDefer(message) ||
+      message.index != core().log().LastIndex() || !batcher_.IsBatching()) {
+    return commits_.Send(std::move(message));
+  }
+  const Progress* const progress = core().tracker().progress().Find(message.to);
+  if (progress == nullptr || progress->state != ProgressState::kReplicate) {
+    return commits_.Send(std::move(message));
+  }
+  if (commits_.empty() && batcher_.empty()) {
+    workers_.loop.SetAlarm(options_.batch_delay_max,
+                           [this] { RunBatch(/*early=*/true); });
+  }
+  commits_.Defer(std::move(message));
 }
 
 }  // namespace raft

@@ -81,6 +81,7 @@ void Loop::TakeForwarded(const Message& message) {
         is_command ? Admit(entry.data) : Result<void>();
     if (!admitted) return refuse(Reason::kNoSpace, admitted.error().Text());
   }
+  commits_.NoteForwarded(message.from);
   contacts_[message.from].awaited_until =
       now_ + 2 * options_.config.election_tick;
   if (options_.watcher != nullptr) options_.watcher->Heard(message);

@@ -128,8 +128,10 @@ struct NodeOptions {
 
   // A leader with many concurrent proposals holds them for at most this long,
   // to replicate them together (proposal_batcher.h). That saves CPU time and
-  // fsyncs. Reads, heartbeats and catch-up never wait, and GetStatus does not
-  // show proposals that do. 0: off. Use it with config.batch_appends.
+  // fsyncs. A new commit index then waits as long for the next append
+  // (deferred_commits.h). Reads, heartbeats and catch-up never wait, and
+  // GetStatus does not show proposals that do. 0: off. Use it with
+  // config.batch_appends.
   std::chrono::microseconds batch_delay_max{0};
 };
 

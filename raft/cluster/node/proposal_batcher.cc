@@ -47,6 +47,16 @@ std::vector<ProposalBatcher::Proposal> ProposalBatcher::TakeEarly(
   return Take();
 }
 
+bool ProposalBatcher::IsBatching() {
+  const std::lock_guard lock(mutex_);
+  return concurrency_ >= kBatchedConcurrencyMin;
+}
+
+bool ProposalBatcher::empty() {
+  const std::lock_guard lock(mutex_);
+  return waiting_.empty();
+}
+
 void ProposalBatcher::Close() {
   // Destroyed outside the lock: each answers its caller, who may retry.
   std::vector<Proposal> dropped;

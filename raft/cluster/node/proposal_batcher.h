@@ -44,6 +44,10 @@ class ProposalBatcher {
   // Destroys the waiting proposals, and takes no more.
   void Close();
 
+  // True if the load is high enough for proposals to wait.
+  bool IsBatching();
+  bool empty();
+
  private:
   // These two require the lock.
   bool IsDue() const;

@@ -137,6 +137,28 @@ class StalledLeader : public testing::Test {
     return written.index();
   }
 
+  // Ends the stall, and commits one more full batch without a tick. Returns
+  // the index of its last entry.
+  Index CommitFullBatch() {
+    cluster->network().Cut(leader, false);
+    cluster->Wait(tickets.back());
+    cluster->Converge();
+    Ticket last;
+    for (size_t i = 1; i <= tickets.size(); ++i) {
+      Ticket other;
+      node().Propose(Payload("more " + std::to_string(i)), kElection,
+                     (i == tickets.size() ? last : other).TakeDone());
+    }
+    while (last.times() == 0) std::this_thread::yield();
+    return last.answer().place.index;
+  }
+
+  Index FollowersCommit() {
+    cluster->network().Settle();
+    const Result<Status> status = cluster->node(1 + (leader % 3)).GetStatus();
+    return status ? status->hard_state.commit : 0;
+  }
+
   LastWritten written;
   std::unique_ptr<TestCluster> cluster;
   NodeId leader = kNone;
@@ -179,6 +201,22 @@ TEST_F(StalledLeader, AReadDoesNotWait) {
   cluster->network().Cut(leader, false);
   EXPECT_EQ(node().Read("", kElection).outcome, Outcome::kApplied);
   EXPECT_EQ(LastIndex(), first + kMany);
+}
+
+TEST_F(StalledLeader, TheCommitIndexWaitsForTheNextAppendOrTick) {
+  Stall(kNever);
+  const Index last = CommitFullBatch();
+  EXPECT_LT(FollowersCommit(), last);
+  cluster->Converge();
+  EXPECT_EQ(FollowersCommit(), last);
+}
+
+// Without the alarm, this test does not end.
+TEST_F(StalledLeader, TheAlarmSendsTheCommitIndex) {
+  Stall(std::chrono::milliseconds(20));
+  const Index last = CommitFullBatch();
+  while (FollowersCommit() < last) std::this_thread::yield();
+  EXPECT_EQ(FollowersCommit(), last);
 }
 
 TEST_F(StalledLeader, StopRefusesWaitingProposals) {
