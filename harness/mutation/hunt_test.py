@@ -123,6 +123,17 @@ def test_a_miss_says_its_runs_and_actions(fake):
 
 
 @with_fake
+def test_an_unscored_mutant_is_searched_only_if_it_changes_the_program(fake):
+    fake.bug.equivalent, fake.bug.category = "It is elsewhere.", "unreachable"
+    row, said = fake.run(fake.finder(falls_at=0))
+    assert row is None and "leaves the program unchanged" in said, said
+    assert not fake.hunt.wrong, fake.hunt.wrong
+    fake.run(fake.finder(falls_at=1))
+    assert fake.hunt.wrong == [
+        "bad: marked unreachable, but detected by log_matching"], fake.hunt.wrong
+
+
+@with_fake
 def test_what_is_found_is_kept_with_its_seed_and_log(fake):
     row, said = fake.run(fake.finder(falls_at=1))
     assert (row["found"], row["actions"], row["minimized"]) == (1, 900, 1), row

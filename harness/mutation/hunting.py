@@ -1,5 +1,6 @@
 """What is done with each planted bug in a hunt, and what comes of it."""
 
+import filecmp
 import json
 import re
 import shutil
@@ -183,9 +184,13 @@ class Hunt:
         if built.complaint:
             self.unbuilt(bug, built.complaint)
             return
+        if bug.equivalent and filecmp.cmp(built.program, self.plain.program,
+                                          shallow=False):
+            say(f"{bug.name}: not searched, because it leaves the program unchanged")
+            chosen = []
         trace = self.check_trace(built.program, bug)
         rows, shortest = {}, []
-        budget = self.budget_each(len(chosen) * self.options.seeds)
+        budget = self.budget_each(max(len(chosen), 1) * self.options.seeds)
         for engine in chosen:
             rows[engine], short = self.engine(built, bug, engine, budget)
             shortest += [short] if short else []

@@ -145,6 +145,13 @@ class SmallProject(unittest.TestCase):
                                          stdout=subprocess.DEVNULL), 0)
         self.assertEqual((self.root / "lib/a.cc").read_text(), LIBRARY)
 
+    def test_a_patch_outside_the_program_leaves_it_unchanged(self):
+        patch = self.root / "bug.patch"
+        patch.write_text(Mutant("lib/other.cc", 0, 3, "long").patch(LIBRARY))
+        built = self.relinker.build(random_hunt.PROGRAM,
+                                    PlantedBug("bug", patch, {}))
+        self.assertEqual(built.program, self.relinker.program(random_hunt.PROGRAM))
+
     def test_each_mutant_gets_its_outcome(self):
         def change(old, new):
             at = LIBRARY.index(old)

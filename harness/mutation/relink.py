@@ -178,6 +178,9 @@ class Relinker:
     def build(self, label: str, bug: PlantedBug) -> Built:
         """The program with a mutant. It is valid until the next build."""
         began = time.monotonic()
+        if all(source.endswith(".cc") and source not in self.units
+               for source in patched_files(bug)):
+            return Built(self.program(label))
         try:
             program = self.link(label, self.compile_patch(bug))
         except Failed as error:
