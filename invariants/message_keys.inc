@@ -51,6 +51,28 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
+// harness/node_sim/history_check.cc
+{"history_check-1", "the workload's history does not fit its model: {}"},
+
+// harness/node_sim/impostors.cc
+{"impostors-1", "a copy of node {} cannot start: {}"},
+
+// harness/node_sim/operations.cc
+{"operations-1", "the workload returned an empty command, which a node refuses"},
+
+// harness/node_sim/oracle.cc
+{"oracle-1", "Workload::make returned null"},
+
+// harness/node_sim/process.cc
+{"process-1", "the workers of node {} never become idle"},
+
+// harness/node_sim/sim_executor.cc
+{"sim_executor-1", "the simulator has no action for another worker named '{}'"},
+{"sim_executor-2", "the simulator supports one timer per node"},
+
+// harness/node_sim/workload.h
+{"workload-1", "Draw::Below needs a positive bound"},
+
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
 
@@ -64,6 +86,9 @@
 
 // harness/trace/end_of_run.cc
 {"end_of_run-1", "simulated clients do not send this kind of command"},
+
+// harness/trace/replay.cc
+{"replay-1", "the trace needs its subject"},
 
 // harness/trace/trace_fuzz.cc
 {"trace_fuzz-1", "the error message is empty"},
@@ -91,6 +116,7 @@
 
 // harness/world/file_disk.cc
 {"file_disk-4", "a read-back failed without a disk fault: {}"},
+{"file_disk-6", "a background read includes entry {}, but only entries up to {} are safe from being overwritten"},
 {"file_disk-1", "cannot open the storage: {}"},
 {"file_disk-2", "creating a log in etcd's format"},
 {"file_disk-5", "open files after a failed start"},
@@ -242,6 +268,72 @@
 // raft/cluster/http/web/request.cc
 {"request-2", "invalid response status {}"},
 {"request-1", "invalid request '{} {}' to {}"},
+
+// raft/cluster/node/applier.cc
+{"applier-1", "cannot apply entry {} after entry {}"},
+{"applier-2", "the membership change at index {} has no result"},
+
+// raft/cluster/node/clock.h
+{"clock-1", "tick must be positive, got {} ms"},
+
+// raft/cluster/node/disk_log.cc
+{"disk_log-1", "the log in {} was started twice"},
+{"disk_log-2", "write of {} entries before the log started"},
+{"disk_log-3", "entries up to {} reported durable outside the append thread"},
+{"disk_log-4", "entries up to {} reported applied outside the loop thread"},
+{"disk_log-5", "saving the snapshot at index {} would block the loop thread"},
+{"disk_log-6", "compaction at index {} outside the loop thread"},
+
+// raft/cluster/node/lean_view.cc
+{"lean_view-1", "the replacement for the snapshot at index {} is null or older"},
+{"lean_view-2", "read the snapshot at index {} without a request"},
+{"lean_view-3", "read the snapshot at index {}, expected {}"},
+
+// raft/cluster/node/loop.cc
+{"loop-1", "node {:x} started twice"},
+{"loop-2", "node {:x} ran outside its loop thread"},
+{"loop-3", "{} writes completed, but {} were pending"},
+{"loop-4", "a proposal in term {} became entry {} of term {}"},
+{"loop-5", "node {:x} wrote {} entries {}"},
+{"loop-6", "after it stopped"},
+{"loop-7", "before it started"},
+{"loop-8", "node {:x} applied index {} beyond commit index {}"},
+{"loop-9", "node {:x} regressed from term {}, applied {} to term {}, applied {}"},
+
+// raft/cluster/node/loop_applying.cc
+{"loop_applying-1", "entry {} {} a membership change"},
+{"loop_applying-2", "came with"},
+{"loop_applying-3", "came without"},
+{"loop_applying-4", "apply completed with no batch pending"},
+{"loop_applying-5", "{} results for {} entries"},
+{"loop_applying-6", "the snapshot at index {} is not newer than the one at {}"},
+{"loop_applying-7", "restore completed with no snapshot pending"},
+{"loop_applying-8", "MsgSnap to node {:x} has no snapshot"},
+{"loop_applying-9", "snapshot saved with none in progress"},
+{"loop_applying-10", "snapshot index {} exceeds applied index {}"},
+{"loop_applying-11", "first log index {} does not fit the snapshot at {}"},
+
+// raft/cluster/node/node.cc
+{"node-1", "a request completed twice"},
+{"node-2", "node {:x} has no log"},
+
+// raft/cluster/node/open_calls.cc
+{"open_calls-1", "request {} cannot wait for entry {}"},
+{"open_calls-2", "request {} cannot wait for a command of {} bytes"},
+{"open_calls-3", "the result for entry {} has index {}"},
+
+// raft/cluster/node/save_picture.cc
+{"save_picture-1", "cannot save a snapshot at index 0"},
+
+// raft/cluster/node/snapshot_receiver.cc
+{"snapshot_receiver-1", "a snapshot chunk was written outside a transfer"},
+
+// raft/cluster/node/snapshot_store.cc
+{"snapshot_store-1", "the snapshot at index {} is not being received"},
+
+// raft/cluster/node/worker.cc
+{"worker-1", "posted an empty task"},
+{"worker-2", "Worker::Join called on the worker's own thread"},
 
 // raft/confchange/changer.cc
 {"changer-1", "{:x} is reserved for a storage thread"},
@@ -673,6 +765,10 @@
 {"call_fuzz-3", "the expected value changed in a percent-encoding round trip"},
 {"call_fuzz-5", "the canonical spelling of a key names another key"},
 {"call_fuzz-4", "raftexample mode accepted a command other than a put"},
+
+// raft/example/kv_server/exchange.cc
+{"exchange-1", "malformed message between the service and its state machine"},
+{"exchange-2", "a command was applied without an outcome"},
 
 // raft/log/log_fuzz.cc
 {"log_fuzz-1", "the commit index differs from the model's"},

@@ -193,6 +193,10 @@ Result<void> FileDisk::Turn(raft::Index applied) {
     if (!taken) return taken;
   }
   while (auto wanted = view_->TakeWanted()) {
+    RAFT_CHECK(wanted->high <= applied + 1,
+               "a background read includes entry {}, but only entries up to {} "
+               "are safe from being overwritten",
+               wanted->high - 1, applied);
     if (slow_reads_) {
       requested_.push_back(std::move(*wanted));
       continue;
