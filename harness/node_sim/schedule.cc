@@ -1,11 +1,17 @@
 #include "harness/node_sim/schedule.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <optional>
+#include <string>
+#include <utility>
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
+#include "harness/node_sim/node_subject.h"
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"
@@ -50,6 +56,27 @@ raft::Result<Trace> RunSchedule(
   trace.factory = session;
   Complete(trace);
   return trace;
+}
+
+void FuzzSchedule(std::vector<Workload> workloads, std::string_view bytes) {
+  const auto session =
+      subject::Session::Open(MakeNodeSubject(std::move(workloads)));
+  const raft::Result<Trace> trace =
+      session ? RunSchedule(*session, bytes) : std::unexpected(session.error());
+  if (!trace) {
+    fmt::print(stderr, "cannot simulate: {}\n", trace.error().Text());
+    std::abort();
+  }
+  const auto& violation = trace->violation;
+  if (!violation) return;
+  fmt::print(stderr, "{} violated at action {}: {}\n", violation->invariant,
+             trace->actions.size(), violation->evidence);
+  const std::string path = violation->invariant + "-fuzz.textproto";
+  const raft::Result<void> written = WriteTrace(path, *trace);
+  fmt::print(stderr, "  {}\n",
+             written ? "the trace is in " + path
+                     : std::string(written.error().Text()));
+  std::abort();
 }
 
 }  // namespace harness::node_sim

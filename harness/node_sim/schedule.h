@@ -4,7 +4,9 @@
 #include <cstddef>
 #include <memory>
 #include <string_view>
+#include <vector>
 
+#include "harness/node_sim/workload.h"
 #include "harness/subject/session.h"
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"
@@ -19,5 +21,9 @@ inline constexpr size_t kSeedBytes = 8;
 // is complete only if it has a violation.
 raft::Result<Trace> RunSchedule(
     const std::shared_ptr<subject::Session>& session, std::string_view bytes);
+
+// Runs `bytes` with one of `workloads`. After a violation it writes the trace
+// to the current directory and aborts.
+void FuzzSchedule(std::vector<Workload> workloads, std::string_view bytes);
 
 }  // namespace harness::node_sim

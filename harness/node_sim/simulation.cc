@@ -192,26 +192,8 @@ SimulationResult ReplayTrace(const Workload& workload,
 
 void FuzzSimulation(const Workload& workload, const uint8_t* data,
                     size_t size) {
-  const raft::Result<SessionPtr> session =
-      subject::Session::Open(node_sim::MakeNodeSubject({workload}));
-  const raft::Result<Trace> trace =
-      session ? node_sim::RunSchedule(
-                    *session, {reinterpret_cast<const char*>(data), size})
-              : std::unexpected(session.error());
-  if (!trace) {
-    (void)WithError({}, trace.error());
-    std::abort();
-  }
-  const auto& violation = trace->violation;
-  if (!violation) return;
-  fmt::print(stderr, "{} violated at action {}: {}\n", violation->invariant,
-             trace->actions.size(), violation->evidence);
-  const std::string path = violation->invariant + "-fuzz.textproto";
-  const raft::Result<void> written = WriteTrace(path, *trace);
-  fmt::print(stderr, "  {}\n",
-             written ? "the trace is in " + path
-                     : std::string(written.error().Text()));
-  std::abort();
+  node_sim::FuzzSchedule({workload},
+                         {reinterpret_cast<const char*>(data), size});
 }
 
 }  // namespace harness
