@@ -60,7 +60,7 @@ void LogWatcher::Said(const raft::Message& message) {
   }
   if (message.type != raft::MessageType::kReadIndexResp) return;
   const auto read = read_ticks_.find(ReadContextOf(message));
-  if (read != read_ticks_.end()) CheckReadContact(read->second);
+  if (read != read_ticks_.end()) confirmed_ticks_.push_back(read->second);
 }
 
 void LogWatcher::CheckReadContact(uint64_t began) {
@@ -114,6 +114,10 @@ void LogWatcher::Rested(const raft::Glance& glance,
   leads_ = glance.soft_state.role == raft::Role::kLeader;
   if (is_alone_) contact_tick_ = now();
   is_alone_ = members.voters.size() == 1 && members.voters.front() == node_;
+  // Only now, because the node may have become the only voter in this round.
+  for (const uint64_t began : std::exchange(confirmed_ticks_, {})) {
+    CheckReadContact(began);
+  }
 }
 
 void LogWatcher::Report(const raft::Storage& log, subject::Status& status) {

@@ -56,6 +56,7 @@ class LogWatcher final : public raft::Watcher {
   bool is_alone_ = false;
   uint64_t contact_tick_ = 0;
   std::map<uint64_t, uint64_t> read_ticks_;  // Of peers' reads, by context.
+  std::vector<uint64_t> confirmed_ticks_;  // Of those confirmed in this round.
   bool leads_ = false;
   uint64_t confirmed_ = 0;  // The first so many operations may be confirmed.
 };
