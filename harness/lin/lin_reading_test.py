@@ -93,6 +93,11 @@ CASES = [
     (table("op,value,ok", "put,a,true", "get,,false"), "", 0, "exists=NAME"),
     (table("op,value,ok", "put,a,true", "get,,false"), "--fields exists=ok", 1, ""),
     (table("op,ok,n", "incr,true,1", "incr,true,1"), "", 2, "'n'"),
+    (table("op,value,seq", "incr,,1", "incr,,1", "get,2,"), "", 2, "'seq'"),
+    (table("op,value,size", "incr,,1", "incr,,1"), "--fields output=size", 1, ""),
+    (table("op,value,seq", "incr,,1", "incr,,2", "get,2,3"), "", 0, "seq"),
+    (table("op,value,latency", "incr,,1", "incr,,1"), "", 0, "latency"),
+    (table("op,is_leader", "lock,true", "lock,false"), "", 2, "'is_leader'"),
     (operations({"op": "txn", "value": [["r", "x", None]], "reads": [2]}),
      "", 2, "'reads'"),
     ("{:process 0 :type :invoke :f :add :value 1}\n"

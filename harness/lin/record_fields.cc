@@ -12,6 +12,10 @@
 namespace harness {
 namespace {
 
+constexpr std::string_view kCountNames =
+    " id newid nextid seq seqno seqnum sequence sequencenumber index idx size "
+    "len length ";
+
 // Names and values by turns, behind the mark; empty if it is no map.
 std::vector<lin::Value> MembersOf(const lin::Values& values, lin::Value map) {
   return values.MarkOf(map) == "{" ? values.Elements(map)
@@ -224,10 +228,21 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
 // A lock or a cas with a true flag has succeeded under both readings.
 bool RecordFields::MayBeFlagResult(const FieldSlot& slot, Function function,
                                    const Call& call) const {
-  if (slot.role != Role::kNone || slot.use->meaning.is_metadata ||
-      call.has_output || call.ended != Ended::kOk ||
+  if (slot.role != Role::kNone || call.has_output || call.ended != Ended::kOk ||
       (log_.echoes && log_.notation == Notation::kEdn)) {
     return false;
+  }
+  if (slot.use->meaning.is_metadata) {
+    // Some names of metadata also suit a counter's value or a lock's result.
+    const std::string name = " " + Folded(slot.use->name) + " ";
+    if (function == Function::kAcquire) {
+      return name.contains("leader") &&
+             FlagOf(slot.datum, log_.values) == false;
+    }
+    return MayCount(function) && function != Function::kAdd &&
+           kCountNames.contains(name) &&
+           SpellingOf(slot.datum, log_.values)
+                   .find_first_not_of("-0123456789") == std::string::npos;
   }
   if (function == Function::kDelete || function == Function::kRemove) {
     return FlagOf(slot.datum, log_.values).has_value();

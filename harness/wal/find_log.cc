@@ -84,9 +84,17 @@ raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
       continue;
     }
     const std::string inner = Join(path, name);
-    const auto is_directory = IsDirectory(files, inner);
-    if (!is_directory) return std::unexpected(is_directory.error());
-    if (!*is_directory) continue;
+    const auto kind = files.Kind(inner);
+    if (!kind) return std::unexpected(kind.error());
+    // A running node removes its own files at any time.
+    if (*kind == PathKind::kNothing && !is_node) {
+      return raft::Fail(raft::ErrorCode::kIo,
+                        inner +
+                            " is a broken link or has just been removed; it "
+                            "may be a member's directory, so repair it or "
+                            "name each member");
+    }
+    if (*kind != PathKind::kDirectory) continue;
     if (auto added = AddNodes(files, inner, depth + 1, nodes); !added) {
       return added;
     }

@@ -3,10 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <string>
 
 #include "harness/world/sim_file_system.h"
 #include "raft/durable/file_system/paths.h"
+#include "raft/durable/file_system/posix_file_system.h"
 
 namespace harness {
 namespace {
@@ -40,6 +42,18 @@ class FindLogTest : public ::testing::Test {
 TEST_F(FindLogTest, TheNodesInADirectoryAreFound) {
   EXPECT_THAT(*FindNodes(files_, "/c"), ElementsAre("/c/kv-1", "/c/kv-2"));
   EXPECT_THAT(*FindNodes(files_, "/c/"), ElementsAre("/c/kv-1", "/c/kv-2"));
+}
+
+TEST(FindNodesOnDisk, RefusesALinkToAMissingVolume) {
+  const std::string folder = ::testing::TempDir() + "find_nodes";
+  std::filesystem::remove_all(folder);
+  std::filesystem::create_directories(folder + "/kv-1/wal");
+  raft::durable::PosixFileSystem files;
+  ASSERT_TRUE(FindNodes(files, folder).has_value());
+  std::filesystem::create_symlink(folder + "/unmounted", folder + "/kv-2");
+  const auto nodes = FindNodes(files, folder);
+  ASSERT_FALSE(nodes.has_value());
+  EXPECT_THAT(nodes.error().detail, HasSubstr("kv-2 is a broken link"));
 }
 
 TEST_F(FindLogTest, LostAndFoundIsNoNode) {
