@@ -27,6 +27,7 @@ DEFAULT_ACTIONS = 20_000_000
 FURTHER_TESTS = {
     "raft/core/": ["//raft:all", "//raft/behaviour:all"],
     "raft/durable/": ["//raft/durable/...", "//harness/durable:all"],
+    "raft/cluster/node/": ["//harness/durable:recovery_test"],
 }
 TEST_SECONDS = 300
 CAMPAIGN, TEST, SURVIVED = "campaign", "test", "survived"

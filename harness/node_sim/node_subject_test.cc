@@ -53,7 +53,7 @@ class Script {
     trace_.actions.push_back({.verb = verb, .node = 1, .option = option});
     return *this;
   }
-  Script& Inject(Fault fault, uint64_t parameter = 0) {
+  Script& Inject(NodeFault fault, uint64_t parameter = 0) {
     return Do(Verb::kFail,
               static_cast<uint64_t>(fault) + (kNodeFaults * parameter));
   }
@@ -94,8 +94,9 @@ TEST(NodeSubject, AClientGetsTheResultOfItsCommand) {
 }
 
 TEST(NodeSubject, AFailedDiskOrStateMachineStopsTheNode) {
-  for (const Fault fault : {NodeFault::kDiskError, NodeFault::kSyncError,
-                            NodeFault::kApplyError, NodeFault::kException}) {
+  for (const NodeFault fault :
+       {NodeFault::kDiskError, NodeFault::kSyncError, NodeFault::kApplyError,
+        NodeFault::kException}) {
     EXPECT_TRUE(Script(1).Elect().Inject(fault).Write().Shows(
         "Node 1 stops and reports"));
   }
