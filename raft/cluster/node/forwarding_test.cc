@@ -89,6 +89,28 @@ TEST_F(Forwarding, AProposalDuringATransferIsRefusedAsBusy) {
   EXPECT_EQ(answer.reason, Reason::kBusy);
 }
 
+TEST(ForwardedCommands, AreRefusedIfTheyExceedTheLeadersLimit) {
+  TestCluster cluster(3, [](NodeOptions& options) {
+    options.config.disable_proposal_forwarding = false;
+    options.delivers_at_most_once = true;
+    options.command_bytes_max = 10 * options.config.id;
+  });
+  Ticket transfer;
+  cluster.node(cluster.Leader()).Transfer(1, kNoDeadline, transfer.TakeDone());
+  ASSERT_TRUE(cluster.Until(
+      [&] { return cluster.node(3).GetGlance().soft_state.lead == 1; }));
+  const auto forward = [&](size_t bytes) {
+    Ticket put;
+    cluster.node(3).Propose(Payload(std::string(bytes, 'x')), kNoDeadline,
+                            put.TakeDone());
+    return cluster.Wait(put);
+  };
+  EXPECT_EQ(forward(10).outcome, Outcome::kApplied);
+  const Answer answer = forward(11);
+  EXPECT_EQ(answer.outcome, Outcome::kRefused);
+  EXPECT_EQ(answer.reason, Reason::kRejected);
+}
+
 // A refusal must not be taken for that of another attempt with the same bytes.
 class RefusedCopies : public ::testing::Test {
  protected:
@@ -125,6 +147,15 @@ TEST_F(RefusedCopies, ThatOfAnExpiredAttemptLeavesAnEarlierOneOpen) {
   calls_.Expire(1);
   Refuse(send);
   EXPECT_TRUE(calls_.Has(earlier));
+}
+
+TEST_F(RefusedCopies, ThatOfOtherBytesLeavesTheCallOpen) {
+  const CallId call = Await(9);
+  const CallId send = calls_.MarkCopiesSent();
+  for (const uint64_t other : {data_.Hash() - 1, data_.Hash() + 1}) {
+    calls_.RefuseCopy(other, send, Reason::kBusy, "");
+    EXPECT_TRUE(calls_.Has(call));
+  }
 }
 
 TEST_F(RefusedCopies, AnAttemptThatExpiredBeforeItWasSentStillCounts) {
