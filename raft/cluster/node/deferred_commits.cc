@@ -5,16 +5,23 @@
 namespace raft {
 
 bool DeferredCommits::CanDefer(const Message& message) const {
-  return message.type == MessageType::kApp && message.entries.empty() &&
-         !forwarders_.contains(message.to);
+  if (message.type != MessageType::kApp || !message.entries.empty() ||
+      forwarders_.contains(message.to)) {
+    return false;
+  }
+  // Otherwise it probes a peer that may have lost entries.
+  const auto last = commits_.find(message.to);
+  return last == commits_.end() || message.commit > last->second;
 }
 
 void DeferredCommits::Defer(Message&& message) {
   const NodeId to = message.to;
+  commits_[to] = message.commit;
   deferred_.insert_or_assign(to, std::move(message));
 }
 
 void DeferredCommits::Send(Message&& message) {
+  if (message.type == MessageType::kApp) commits_[message.to] = message.commit;
   auto earlier = deferred_.extract(message.to);
   if (!earlier.empty() && message.type != MessageType::kApp) {
     transport_.Send(std::move(earlier.mapped()));

@@ -19,8 +19,8 @@ class DeferredCommits {
   // `transport` outlives it.
   explicit DeferredCommits(Transport& transport) : transport_(transport) {}
 
-  // False if `message` has entries, or if the peer has lately forwarded a
-  // proposal: its clients are waiting for the commit index.
+  // True if `message` only raises the commit index. False, though, if the peer
+  // has lately forwarded a proposal: its clients are waiting for that index.
   bool CanDefer(const Message& message) const;
   // REQUIRES: CanDefer(message).
   void Defer(Message&& message);
@@ -39,6 +39,7 @@ class DeferredCommits {
 
   Transport& transport_;
   std::map<NodeId, Message> deferred_;
+  std::map<NodeId, Index> commits_;        // Of the last append to each peer.
   std::map<NodeId, uint64_t> forwarders_;  // Ticks until each is forgotten.
 };
 

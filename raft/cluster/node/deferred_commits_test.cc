@@ -54,6 +54,16 @@ TEST(DeferredCommits, AFollowerKnowsTheCommitIndexBeforeItsReadIsConfirmed) {
   EXPECT_EQ(transport.sent, (Commits{7, 0}));
 }
 
+TEST(DeferredCommits, AProbeWithTheSameCommitIndexDoesNotWait) {
+  CommitRecorder transport;
+  DeferredCommits commits(transport);
+  commits.Send(Append(2, 4));
+  EXPECT_FALSE(commits.CanDefer(Append(2, 4)));
+  ASSERT_TRUE(commits.CanDefer(Append(2, 5)));
+  commits.Defer(Append(2, 5));
+  EXPECT_FALSE(commits.CanDefer(Append(2, 5)));
+}
+
 TEST(DeferredCommits, EntriesHeartbeatsAndForwardersDoNotWait) {
   CommitRecorder transport;
   DeferredCommits commits(transport);

@@ -18,11 +18,17 @@ void Loop::RunBatch(bool early) {
   }
 }
 
-// An append without entries may also probe a peer that lags, which must not
-// wait. A waiting batch has an alarm already, which a new one would postpone.
+// Neither a peer that lags nor a membership change waits: a leader that has
+// removed itself may stop at once, and the others may need that commit to elect
+// its successor. A waiting batch has an alarm, which a new one would postpone.
 void Loop::SendOrDefer(Message&& message) {
-  if (options_.batch_delay_max.count() == 0 || !commits_.CanDefer(message) ||
-      message.index != core().log().LastIndex() || !batcher_.IsBatching()) {
+  if (options_.batch_delay_max.count() == 0) {
+    return transport_.Send(std::move(message));
+  }
+  if (!commits_.CanDefer(message) ||
+      message.index != core().log().LastIndex() ||
+      core().pending_conf_index() > driver_.applied() ||
+      !batcher_.IsBatching()) {
     return commits_.Send(std::move(message));
   }
   const Progress* const progress = core().tracker().progress().Find(message.to);

@@ -128,7 +128,7 @@ struct NodeOptions {
 
   // A leader with many concurrent proposals holds them for at most this long,
   // to replicate them together (proposal_batcher.h). That saves CPU time and
-  // fsyncs. A new commit index then waits as long for the next append
+  // fsyncs. A new commit index then waits about as long for the next append
   // (deferred_commits.h). Reads, heartbeats and catch-up never wait, and
   // GetStatus does not show proposals that do. 0: off. Use it with
   // config.batch_appends.

@@ -138,17 +138,22 @@ class StalledLeader : public testing::Test {
   }
 
   // Ends the stall, and commits one more full batch without a tick. Returns
-  // the index of its last entry.
-  Index CommitFullBatch() {
+  // the index of its last entry. The followers' disks take `disk_time`.
+  Index CommitFullBatch(std::chrono::milliseconds disk_time = {}) {
     cluster->network().Cut(leader, false);
     cluster->Wait(tickets.back());
     cluster->Converge();
+    for (NodeId id = 1; id <= 3; ++id) {
+      if (id != leader) cluster->disk(id).Hold();
+    }
     Ticket last;
     for (size_t i = 1; i <= tickets.size(); ++i) {
       Ticket other;
       node().Propose(Payload("more " + std::to_string(i)), kElection,
                      (i == tickets.size() ? last : other).TakeDone());
     }
+    std::this_thread::sleep_for(disk_time);
+    for (NodeId id = 1; id <= 3; ++id) cluster->disk(id).Release();
     while (last.times() == 0) std::this_thread::yield();
     return last.answer().place.index;
   }
@@ -214,9 +219,19 @@ TEST_F(StalledLeader, TheCommitIndexWaitsForTheNextAppendOrTick) {
 // Without the alarm, this test does not end.
 TEST_F(StalledLeader, TheAlarmSendsTheCommitIndex) {
   Stall(std::chrono::milliseconds(20));
-  const Index last = CommitFullBatch();
+  // The batch's own alarm rings before the commit.
+  const Index last = CommitFullBatch(std::chrono::milliseconds(100));
   while (FollowersCommit() < last) std::this_thread::yield();
   EXPECT_EQ(FollowersCommit(), last);
+}
+
+TEST_F(StalledLeader, TheCommitOfTheLeadersRemovalDoesNotWait) {
+  Stall(kNever);
+  CommitFullBatch();
+  const Answer removed =
+      node().Change(ChangeOf(ConfChangeType::kRemoveNode, leader), kElection);
+  ASSERT_EQ(removed.outcome, Outcome::kApplied);
+  EXPECT_EQ(FollowersCommit(), removed.place.index);
 }
 
 TEST_F(StalledLeader, StopRefusesWaitingProposals) {
