@@ -142,8 +142,8 @@ TEST(Calls, ACommandThatCannotBeAppliedStopsTheNodeWhichSaysWhy) {
   EXPECT_EQ(answer.outcome, Outcome::kUnknown);
   EXPECT_EQ(answer.reason, Reason::kStopped);
   EXPECT_TRUE(answer.detail.ends_with(kOutOfSpace));
-  EXPECT_TRUE(cluster.node(leader).GetGlance().stopped);
   EXPECT_EQ(cluster.node(leader).Read("", 1).reason, Reason::kStopped);
+  EXPECT_TRUE(cluster.node(leader).GetGlance().stopped);
   EXPECT_TRUE(cluster.node(leader).Stop());
   EXPECT_EQ(why, answer.detail);
   EXPECT_TRUE(why.starts_with("entry "));

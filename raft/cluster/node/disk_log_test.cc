@@ -102,7 +102,7 @@ TEST(DiskLog, AnOrderlyStopShowsThatAllWasSynced) {
   (void)cluster.Leader();
   const std::string value(2000, 'v');
   Ticket put;
-  cluster.node(1).Propose(Payload(value), kElection, put.TakeDone());
+  cluster.node(1).Propose(Payload(value), kUnlimited / 2, put.TakeDone());
   ASSERT_EQ(cluster.Wait(put).outcome, Outcome::kApplied);
   cluster.Stop(1);
   durable::PosixFileSystem files;

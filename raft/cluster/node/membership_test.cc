@@ -203,11 +203,11 @@ TEST(Snapshots, OneBetweenChangesLeavesWhatTheNodeStillLooksAt) {
 
 // Each snapshot takes so long that others are made meanwhile.
 TEST(Snapshots, ASlowFollowerCatchesUpUnderSteadyWrites) {
+  std::atomic<int> sent = 0;
   TestCluster cluster(3, [](NodeOptions& options) {
     options.snapshot_every = 4;
     options.log_kept = 0;
   });
-  std::atomic<int> sent = 0;
   cluster.network().WatchSends([&](const Message& message) {
     if (message.type == MessageType::kSnap) ++sent;
   });

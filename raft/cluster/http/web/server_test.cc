@@ -13,6 +13,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -98,10 +99,22 @@ class ServerTest : public ::testing::Test {
   }
 
   void Write(const SocketPtr& socket, std::string bytes) {
-    loop_.Post([socket, bytes = std::move(bytes)]() mutable {
-      socket->Write({{std::move(bytes), {}}}, kLong,
-                    [](const Result<void>&) {});
+    loop_.Post([this, socket, bytes = std::move(bytes)] {
+      const auto [queued, is_idle] = unwritten_.try_emplace(socket.get());
+      queued->second += bytes;
+      if (is_idle) WriteQueued(*socket);
     });
+  }
+
+  // A socket takes one write at a time.
+  void WriteQueued(Socket& socket) {
+    socket.Write({{std::exchange(unwritten_[&socket], {}), {}}}, kLong,
+                 [this, &socket](const Result<void>& written) {
+                   if (written && !unwritten_[&socket].empty()) {
+                     return WriteQueued(socket);
+                   }
+                   unwritten_.erase(&socket);
+                 });
   }
 
   // All that comes until the server closes, or `end` has come.
@@ -128,6 +141,7 @@ class ServerTest : public ::testing::Test {
     return ReadTo(socket, "");
   }
 
+  std::map<const Socket*, std::string> unwritten_;  // The loop's.
   Loop loop_;
   Echo echo_;
   Routes routes_;
@@ -233,7 +247,8 @@ TEST_F(ServerTest, SendsAwayWhoNeverEndsAHead) {
   EXPECT_EQ(ReadTo(socket, ""), "");
   sent_away = true;
   slow.join();
-  EXPECT_GE(std::chrono::steady_clock::now() - begun, limits.head);
+  EXPECT_GE(std::chrono::steady_clock::now() - begun,
+            limits.head - Milliseconds(1));  // The server rounds down.
 }
 
 TEST_F(ServerTest, MakesRoomForOthersWhenItIsFullOfTheIdle) {
@@ -441,7 +456,11 @@ TEST_F(ServerTest, LeavesFilesToTheRestOfTheProcessHoweverManyClientsCome) {
     for (;;) pause();
   }
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(1);
-  while (std::chrono::steady_clock::now() < end) {
+  const auto goes_on = [&] {
+    const bool is_full = server_->connections() > kFiles / 2U;
+    return std::chrono::steady_clock::now() < (is_full ? end : end + kAwaitMax);
+  };
+  while (goes_on()) {
     const int file = open("/dev/null", O_RDONLY);
     EXPECT_GE(file, 0) << "with " << server_->connections() << " connections";
     if (file < 0) break;
