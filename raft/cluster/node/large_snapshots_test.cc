@@ -178,6 +178,7 @@ TEST_F(LargeSnapshots, AreSentInChunksAndRestoredFromTheFile) {
     EXPECT_TRUE(message.snapshot == nullptr);
     if (const auto chunk = ChunkIn(message)) {
       EXPECT_LE(chunk->bytes.size(), kChunkBytes);
+      EXPECT_FALSE(message.context.empty()) << "it lacks the members' ids";
       ++chunks_;
     }
     return true;

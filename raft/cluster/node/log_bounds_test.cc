@@ -115,6 +115,7 @@ TEST(LogBounds, NothingIsCompactedBehindASnapshotThatIsTooLarge) {
   }));
   const Glance glance = node.GetGlance();
   EXPECT_TRUE(glance.complaint.contains("has 106 bytes, and at most 100"));
+  EXPECT_FALSE(glance.complaint.ends_with("; "));
   EXPECT_EQ(glance.first, 4U);
   EXPECT_FALSE(glance.stopped);
 }

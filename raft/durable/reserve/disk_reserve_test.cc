@@ -338,6 +338,22 @@ TEST_F(DiskReserveTest, ReserveBytesOfZeroTurnsItOff) {
   EXPECT_FALSE(Write(1));
 }
 
+class UnmeasuredFiles : public PosixFileSystem {
+ public:
+  UnmeasuredFiles() : PosixFileSystem(/*syncs=*/false) {}
+  std::optional<DiskSpace> SpaceAt(std::string_view /*path*/) override {
+    return std::nullopt;
+  }
+};
+
+TEST_F(DiskReserveTest, AVolumeOfUnknownSizeTakesSnapshots) {
+  DiskReserve unmeasured(std::make_unique<UnmeasuredFiles>(), options);
+  EXPECT_TRUE(unmeasured.Save(*files, HeadAt(1), [](const Put& put) {
+    put("state");
+    return Result<void>();
+  }));
+}
+
 TEST_F(DiskReserveTest, AStartCountsTheLogSinceTheSnapshot) {
   Result<OpenedDisk> disk = StartWithReserve(*files, *reserve, options);
   ASSERT_TRUE(disk);

@@ -23,6 +23,7 @@
 #include "raft/durable/wal/read_entries.h"
 #include "raft/durable/wal/read_log.h"
 #include "raft/durable/wal/segment_name.h"
+#include "raft/durable/wal/segment_writer.h"
 #include "raft/types.h"
 
 namespace raft::wal {
@@ -96,6 +97,12 @@ class LogLimits : public ::testing::Test {
                         .number = 7,
                         .place_bytes = 0};
 };
+
+TEST(RecordLimit, LeavesRoomForTheOtherFields) {
+  EXPECT_TRUE(DataFits(kRecordBytesLimit - 1000));
+  EXPECT_FALSE(DataFits(kRecordBytesLimit - 1));
+  EXPECT_FALSE(DataFits(kUnlimited));
+}
 
 TEST_F(LogLimits, AnEntryAsLongAsATransportFrameIsWrittenAndRead) {
   constexpr size_t kFrameBytes = 64 << 20;
