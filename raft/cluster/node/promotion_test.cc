@@ -8,6 +8,8 @@
 #include "raft/raw_node.h"
 #include "raft/types.h"
 
+// clang-tidy 19 overlooks the calls that change these tests' variables.
+// NOLINTBEGIN(misc-const-correctness)
 namespace raft {
 namespace {
 
@@ -53,3 +55,4 @@ TEST(Promotion, NeedsTheLeadersStatusAndALearner) {
 
 }  // namespace
 }  // namespace raft
+// NOLINTEND(misc-const-correctness)
