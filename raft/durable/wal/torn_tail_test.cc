@@ -231,5 +231,16 @@ TEST_F(TornTailTest, WithoutMarksAChainUpToTheEndIsTakenForSynced) {
   EXPECT_EQ(Why(first), "") << "it does not reach the end";
 }
 
+TEST_F(TornTailTest, WithoutMarksAWholeRecordBetweenTwoHolesIsTorn) {
+  Start(std::nullopt);
+  const uint64_t first = Add(1200);
+  Add(40);
+  const uint64_t last = Add(1200);
+  bytes_.append(1000, '\0');
+  ZeroSector(1);
+  ZeroSector((last / kSectorBytes) + 1);
+  EXPECT_EQ(Why(first), "");
+}
+
 }  // namespace
 }  // namespace raft::wal
