@@ -238,7 +238,7 @@ TEST_F(TornTailTest, WithoutMarksAWholeRecordBetweenTwoHolesIsTorn) {
   const uint64_t last = Add(1200);
   bytes_.append(1000, '\0');
   ZeroSector(1);
-  ZeroSector((last / kSectorBytes) + 1);
+  Zero(last, ((last / kSectorBytes) + 1) * kSectorBytes);
   EXPECT_EQ(Why(first), "");
 }
 
