@@ -5,6 +5,7 @@
 
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
@@ -216,6 +217,25 @@ class StallingFiles : public durable::PosixFileSystem {
  private:
   Gate& gate_;
 };
+
+TEST(DiskLog, StopDoesNotSucceedWhileAnFsyncHangs) {
+  Gate gate;
+  const auto files = [&] { return std::make_unique<StallingFiles>(gate); };
+  TestCluster cluster(
+      1,
+      [](NodeOptions& options) {
+        options.stop_timeout = std::chrono::milliseconds(200);
+      },
+      [&](NodeId) {
+        return DiskLog::Open(OptionsFor("hanging_fsync"), files).value();
+      });
+  Node& node = cluster.node(cluster.Leader());
+  gate.Close();
+  node.Propose(Payload("x"), kElection, [](Answer&&) {});
+  gate.AwaitSomebody();
+  EXPECT_FALSE(node.Stop().has_value());
+  gate.Open();
+}
 
 TEST(DiskLog, ADiskThatStallsForElectionTimeoutsCausesNoElection) {
   std::array<Gate, 3> gates;
