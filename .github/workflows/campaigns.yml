@@ -110,16 +110,12 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      # ci/nightly runs fuzz targets in namespaces of their own.
-      options: --init --privileged
+      options: --init
     timeout-minutes: 350
     steps:
       - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
-        with:
-          # ci/upgrade builds release 0.3.0 from the history.
-          fetch-depth: 0
       - name: Trust the checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/download-artifact@v8
@@ -153,40 +149,8 @@ jobs:
         with:
           name: merged-store
           path: out/campaign
-      - uses: mamba-org/setup-micromamba@v3
-        if: always()
-        with:
-          micromamba-binary-path: out/bin/micromamba
-          init-shell: none
-          post-cleanup: none
-      - name: Run the nightly checks
-        if: always()
-        run: |
-          apt-get install -y --no-install-recommends afl++
-          PATH="$PWD/out/bin:$PATH" ci/nightly --only chaos,stress,interop,canary,subjects,other-bugs,life,afl,oss-fuzz,upgrade,slurm,package,fuzz-edges,models,reference,toolchains,conda --out report
       - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: report
           path: report
-
-  mutants:
-    if: github.event_name != 'pull_request'
-    runs-on: ubuntu-latest
-    container:
-      image: debian:12
-      options: --init --privileged
-    timeout-minutes: 350
-    steps:
-      - name: Install git and Python
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - uses: actions/checkout@v7
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Test random mutants and the subject protocol
-        run: ci/nightly --only control,mutants --out report
-      - uses: actions/upload-artifact@v7
-        if: always()
-        with:
-          name: mutants
-          path: out/hunt/random

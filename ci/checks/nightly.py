@@ -4,6 +4,8 @@
     ci/nightly --only chaos --for 8h    one part, for longer
     ci/nightly --only stress,fuzz
 
+CI runs each part every night, or every week if the list says so.
+
 Continues after a failure, and ends with each part's time and counts. The last
 line is `N passed, N failed`. Exit codes: 0 all passed, 1 a check failed, 2 bad
 usage, 130 interrupted.
@@ -162,27 +164,35 @@ class Part:
     run: typing.Callable  # With the seconds that it may take: passed, failed.
     minutes: int          # If nobody says how long.
     help: str
+    # For its job in CI.
+    weekly: bool = False            # Otherwise it runs every night.
+    packages: tuple[str, ...] = ()  # Debian's, which ci/setup does not install.
+    large: bool = False             # It may need more than 14 GB of disk.
+    output: str = ""                # A folder to keep as an artifact.
 
 
+# After a change, run `python3 -m ci.checks.nightly_workflows`.
 PARTS = {
-    "chaos": Part(chaos, 60, "chaos tests on real processes (ci/chaos)"),
+    "chaos": Part(chaos, 60, "chaos tests on real processes (ci/chaos)",
+                  output="out/chaos"),
     "chaos-asan": Part(lambda length: chaos(length, "--build", "asan"), 20,
-                       "chaos tests with AddressSanitizer"),
+                       "chaos tests with AddressSanitizer", output="out/chaos"),
     "chaos-tsan": Part(lambda length: chaos(length, "--build", "tsan"), 20,
-                       "chaos tests with ThreadSanitizer"),
+                       "chaos tests with ThreadSanitizer", output="out/chaos"),
     "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"), 10,
-                        "chaos tests with etcd's raftexample as members"),
+                        "chaos tests with etcd's raftexample as members",
+                        output="out/chaos"),
     "stress": Part(stress, 10, "repeat the node, transport and server tests "
                                "under ThreadSanitizer"),
     "fuzz": Part(lambda length: counted("ci/fuzz", "--share", f"{length:g}s"),
-                 60, "all fuzz targets (ci/fuzz)"),
+                 60, "all fuzz targets (ci/fuzz)", output="out/fuzz"),
     "fuzz-edges": Part(
         lambda _: counted("ci/fuzz", "--check-coverage", "--all-configs"), 90,
         "edge coverage grows for every fuzz target in every fuzz "
-        "configuration; ignores --for"),
+        "configuration; ignores --for", large=True),
     "campaign": Part(
         lambda length: counted("ci/campaign", "--for", f"{length:g}s"), 60,
-        "simulated clusters (ci/campaign)"),
+        "simulated clusters (ci/campaign)", weekly=True, output="out/campaign"),
     "canary": Part(lambda _: counted("ci/campaign", "canary"), 5,
                    "check that a campaign finds a mutant; ignores --for"),
     "subjects": Part(
@@ -190,7 +200,7 @@ PARTS = {
                                "ci.checks.subject_campaigns", "--for",
                                f"{length:g}s"), 20,
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
-        "micromamba"),
+        "micromamba", output="out/subject-campaigns"),
     "other-bugs": Part(subject_bugs, 10, "hashicorp/raft's stored traces, and "
                        "other libraries' bugs without the harness; needs "
                        "micromamba; ignores --for"),
@@ -201,30 +211,34 @@ PARTS = {
         "reintroduced"),
     "coverage": Part(
         lambda length: counted("ci/campaign", "coverage"), 30,
-        "code coverage of each engine; ignores --for"),
-    "afl": Part(afl, 1, "AFL++ on one target; needs afl++"),
+        "code coverage of each engine; ignores --for", weekly=True),
+    "afl": Part(afl, 1, "AFL++ on one target; needs afl++", packages=("afl++",)),
     "oss-fuzz": Part(
         lambda _: counted("ci/oss_fuzz_test.py"), 90, "build and run all fuzz "
                                                       "targets as OSS-Fuzz "
-                                                      "does; ignores --for"),
+                                                      "does; ignores --for",
+        large=True),
     "sanitizers": Part(sanitizers, 60, "all tests under asan and gcc, and "
                                        "threaded tests under tsan; ignores "
-                                       "--for"),
+                                       "--for", large=True),
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
-    "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
-                    "from release 0.3.0; ignores --for"),
+    "upgrade": Part(lambda _: counted("ci/upgrade"), 20, "a rolling upgrade "
+                    "from each release; ignores --for", output="out/upgrade"),
     "package": Part(package, 10, "build the tarball and the .deb, and test "
                     "them without the checkout; ignores --for"),
     "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
-                                        "12 GiB of memory; ignores --for"),
+                                        "12 GiB of memory; ignores --for",
+                        weekly=True),
     "store-size": Part(lambda _: counted("ci/store_size"), 20, "stores of a "
-                       "million keys and of up to 5 GiB; ignores --for"),
+                       "million keys and of up to 5 GiB; ignores --for",
+                       weekly=True, large=True),
     "slurm": Part(lambda _: counted("ci/run_module.sh",
                                     "ci.slurm.campaign_slurm_cluster_test"), 2,
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
     "strict": Part(lambda _: test("strict", "//..."), 20,
-                   "all tests with each file compiled alone; ignores --for"),
+                   "all tests with each file compiled alone; ignores --for",
+                   weekly=True),
     "models": Part(lambda _: counted("ci/explore", "--bugs"), 10,
                    "model checking finds each mutant that has a model; ignores "
                    "--for"),
@@ -237,11 +251,12 @@ PARTS = {
         10, "the build rules, and an embedder's workspace; ignores --for"),
     "conda": Part(lambda _: counted(*toolchain_test("conda")), 25,
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
-                  "modules and libc++; needs micromamba; ignores --for"),
+                  "modules and libc++; needs micromamba; ignores --for",
+                  large=True),
     "docs": Part(
         lambda _: counted("ci/run_module.sh", "ci.checks.manual.slow_commands"),
         90, "the manual's commands that build or run for long, in a fresh copy "
-        "of the checkout; ignores --for"),
+        "of the checkout; ignores --for", weekly=True, large=True),
     "control": Part(
         lambda _: counted("ci/subject_control", "--seed", str(int(time.time()))),
         20, "this library and its mutants through the subject protocol; ignores "
@@ -250,9 +265,10 @@ PARTS = {
         lambda _: each(*(("ci/hunt", "--random", "100", path) for path in (
             "raft/core", "raft/durable", "raft/cluster/node"))), 120,
         "100 random mutants of each of 3 modules, from a fresh seed; ignores "
-        "--for"),
+        "--for", output="out/hunt/random"),
     "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
-                 "chaos tests on mutants; ignores --for"),
+                 "chaos tests on mutants; ignores --for", weekly=True,
+                 output="out/chaos-bugs"),
 }
 
 
@@ -267,7 +283,8 @@ def part_names(text):
 
 def parse():
     parts = "".join("\n" + textwrap.fill(
-        part.help, 79, initial_indent=f"  {name:12}{part.minutes:3}m  ",
+        part.help + "; weekly" * part.weekly, 79,
+        initial_indent=f"  {name:12}{part.minutes:3}m  ",
         subsequent_indent=" " * 20) for name, part in PARTS.items())
     parser = argparse.ArgumentParser(
         prog="ci/nightly", description=__doc__, epilog=f"parts:{parts}",

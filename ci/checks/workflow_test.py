@@ -2,6 +2,7 @@
 should: all their steps run here, job after job, with programs that stand for
 Bazel's and folders for caches and artefacts."""
 
+import dataclasses
 import os
 import pathlib
 import re
@@ -12,7 +13,7 @@ import tempfile
 
 import yaml
 
-from ci.checks import nightly
+from ci.checks import nightly, nightly_workflows
 from ci.packaging.installed import version_of
 from harness.campaign.engines import targets
 from harness.campaign.merge import doubled
@@ -20,6 +21,7 @@ from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
+from harness.support.units import seconds
 
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
 CHECKS = ROOT / ".github/workflows/checks.yml"
@@ -30,7 +32,7 @@ KEYS = {  # What may stand where.
     "on": {"pull_request", "push", "schedule", "workflow_dispatch"},
     "job": {"if", "runs-on", "container", "timeout-minutes", "strategy",
             "needs", "steps"},
-    "container": {"image", "options"},
+    "container": {"image", "options", "volumes"},
     "strategy": {"fail-fast", "matrix"},
     "step": {"name", "id", "if", "uses", "with", "run", "env"},
     "actions/checkout@v7": {"fetch-depth"},
@@ -58,9 +60,10 @@ int main(int, char** words) {
 }
 """
 # It knows its parts, as the real one does.
-NIGHTLY = f"""#!/bin/sh
+NIGHTLY = f"""#!/bin/sh -e
 "{ROOT}/ci/nightly" --only "$2" --help >/dev/null || exit
-mkdir -p "$4" && echo "$2" >"$4/nightly.md"
+test "$(micromamba)" = "from the action"
+mkdir -p out/chaos && echo "$2" | tee out/chaos/part
 """
 # Stands in for a check, and logs the call.
 CHECK = '#!/bin/sh\necho "$0" >>"$HOME/checks"\n'
@@ -119,15 +122,13 @@ def check_python(workflow):
 
 
 def check_memory(workflow):
-    """Only a store that was merged is kept, and before time can run out."""
+    """Only a store that was merged is kept."""
     steps = workflow["jobs"]["morning"]["steps"]
-    merge, save, upload, nightly = (
+    merge, save, upload = (
         next(step for step in steps if word in str(step))
-        for word in ("ci/campaign merge", "cache/save", "merged-store",
-                     "ci/nightly"))
+        for word in ("ci/campaign merge", "cache/save", "merged-store"))
     for step in (save, upload):
         assert f"steps.{merge['id']}.outcome == 'success'" in step["if"], step
-        assert steps.index(step) < steps.index(nightly)
 
 
 def check_shell(script):
@@ -148,7 +149,7 @@ class Host:
         for name in ("bin", "home", "caches", "artefacts"):
             (folder / name).mkdir()
         self.write("bin/bazel", BAZEL.format(folder=folder))
-        self.write("bin/apt-get", "#!/bin/sh\n")
+        self.write("bin/apt-get", '#!/bin/sh\necho apt-get "$@"\n')
         self.build()
         self.origin = folder / "origin"
         self.make_origin()
@@ -254,7 +255,8 @@ class Host:
                     for key, value in step.get("env", {}).items()}
             done = subprocess.run(
                 ("sh", "-e", "-c", step["run"]), text=True,
-                env={**env, **more}, cwd=work if work.exists() else self.folder,
+                env={**env, **more, "SDKS": str(self.folder / "sdks")},
+                cwd=work if work.exists() else self.folder,
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT)
             assert done.returncode == 0, (
@@ -268,9 +270,6 @@ class Host:
 def check_pull_requests(host):
     """Each pull request runs the tests and the linters."""
     host.workflow = workflow = yaml.safe_load(CHECKS.read_text())
-    check_keys(workflow)
-    check_namespaces(workflow)
-    check_python(workflow)
     assert "pull_request" in workflow[True]
     for name, job in workflow["jobs"].items():
         assert not any("if" in part for part in (job, *job["steps"])), name
@@ -279,12 +278,55 @@ def check_pull_requests(host):
     assert called == ["ci/test", "ci/test", "ci/lint", "ci/lint_test.py"], called
 
 
+def check_workflows():
+    """All files are valid, each part of ci/nightly has one scheduled job, and
+    no job lists more time than its limit."""
+    for path, text in nightly_workflows.workflows(nightly.PARTS).items():
+        assert path.read_text() == text, (
+            f"{path} is not current: run python3 -m ci.checks.nightly_workflows")
+    scheduled = []
+    for path in WORKFLOW.parent.glob("*.yml"):
+        workflow = yaml.safe_load(path.read_text())
+        check_keys(workflow)
+        check_namespaces(workflow)
+        check_python(workflow)
+        for name, job in workflow["jobs"].items():
+            script = "\n".join(step.get("run", "") for step in job["steps"])
+            parts = [part for only in re.findall(r"nightly --only (\S+)", script)
+                     for part in only.split(",")]
+            minutes = sum(nightly.PARTS[part].minutes for part in parts) + sum(
+                seconds(workflow["env"][variable]) / 60
+                for variable in re.findall(r'--for "\$(\w+)"', script))
+            assert minutes < job["timeout-minutes"] <= 360, name
+            if "schedule" in workflow[True] and "if" not in job:
+                (cron,) = workflow[True]["schedule"]
+                scheduled += [(part, not cron["cron"].endswith("* * *"))
+                              for part in parts]
+    assert sorted(scheduled) == sorted(
+        (name, part.weekly) for name, part in nightly.PARTS.items()), scheduled
+    try:
+        nightly_workflows.job("long", dataclasses.replace(
+            nightly.PARTS["chaos"], minutes=300))
+    except ValueError as error:
+        assert "split the part" in str(error), error
+    else:
+        raise AssertionError("a part of 300 minutes got a job")
+
+
+def check_parts(host):
+    """A part's job provides its packages and disk space, and keeps its output."""
+    host.write("sdks/android/sdk/tool", "")
+    host.workflow = yaml.safe_load("jobs:" + nightly_workflows.job(
+        "chaos", dataclasses.replace(nightly.PARTS["chaos"], large=True,
+                                     packages=("afl++",))))
+    assert re.search(r"apt-get install .* afl\+\+$", host.job("chaos"), re.M)
+    assert not os.listdir(host.folder / "sdks/android")
+    assert (host.folder / "artefacts/chaos/part").read_text() == "chaos\n"
+
+
 def check_release(host):
     """A tag yields both packages, but only if it names their version."""
     host.workflow = workflow = yaml.safe_load(RELEASE.read_text())
-    check_keys(workflow)
-    check_namespaces(workflow)
-    check_python(workflow)
     assert workflow[True] == {"push": {"tags": ["v*"]}}, workflow[True]
     assert "package" in nightly.PARTS
     version = version_of(ROOT)
@@ -306,10 +348,8 @@ def check_release(host):
 
 
 def main():
+    check_workflows()
     workflow = yaml.safe_load(WORKFLOW.read_text())
-    check_keys(workflow)
-    check_namespaces(workflow)
-    check_python(workflow)
     check_memory(workflow)
     shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
     assert len(shards) == workflow["env"]["SHARDS"], shards
@@ -330,13 +370,14 @@ def main():
         assert len(store.runs()) == 3 and not list(doubled(store))
         reports = {path.name for path in
                    host.folder.glob("artefacts/report/*")}
-        assert {"report.html", "nightly.md"} <= reports, reports
+        assert "report.html" in reports, reports
         assert host.summary.read_text().count("## Passed") == 2
         # Only one shard of this night uploads its store.
         shutil.rmtree(host.folder / "artefacts/store-2")
         host.job("morning", until="merge")
         assert len(Store(host.folder / "morning-72/out/campaign").runs()) == 3
         check_pull_requests(host)
+        check_parts(host)
         check_release(host)
     print("all workflow tests passed")
 
