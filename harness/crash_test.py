@@ -193,7 +193,8 @@ class CrashTest(unittest.TestCase):
                 engines.Budget(100),
             )
         self.assertIn("killed by SIGABRT", hunted.death)
-        self.assertIn(command, hunted.death)
+        _, *arguments = shlex.split(command)
+        self.assertIn(shlex.join([str(PROGRAM.resolve()), *arguments]), hunted.death)
 
 
 if __name__ == "__main__":

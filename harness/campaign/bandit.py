@@ -5,6 +5,9 @@ grow again. The rest goes to those whose cover grew fastest in their last
 slices, in parts of itself, so that engines with small and large covers compare;
 and beside all others at that time, for in the first minutes all is new to
 whoever comes first.
+
+An engine may also have a reserved part of the time. It runs whenever another
+engine's slice would leave it with less.
 """
 
 FLOOR = 0.25   # Of the time, for all floors together.
@@ -14,14 +17,17 @@ PACE = 0.3     # What a slice counts for in the pace of all.
 
 
 class Shares:
-    """`floors_only` are engines that get no more than their floor."""
+    """`floors_only` are engines that get no more than their floor. `reserved`
+    has the parts of the time that some get in any case."""
 
-    def __init__(self, names, floors_only=()):
+    def __init__(self, names, floors_only=(), reserved=None):
         self.names, self.floors_only = list(names), set(floors_only)
+        self.reserved = reserved or {}
         self.pace = None  # How fast all grow now, per second.
         self.grown = dict.fromkeys(names, 0.0)
         self.seconds = dict.fromkeys(names, 0.0)
         self.owed = dict.fromkeys(names, 0.0)
+        self.spent = dict.fromkeys(names, 0.0)  # Running slices count in full.
 
     def rates(self):
         """How fast each grew lately, in parts of the pace of all. Whoever had
@@ -34,6 +40,16 @@ class Shares:
 
     def shares(self):
         """What part of the time each is to get; together 1."""
+        earned = self.earned()
+        raised = {name: part for name, part in self.reserved.items()
+                  if earned[name] < part}
+        scale = (1 - sum(raised.values())) / (
+            1 - sum(earned[name] for name in raised))
+        return {name: raised.get(name, share * scale)
+                for name, share in earned.items()}
+
+    def earned(self):
+        """The shares without the reserved parts."""
         rates, count = self.rates(), len(self.names)
         if not any(rates.values()):  # As is usual with an old store.
             rates = {name: int(name not in self.floors_only) for name in rates}
@@ -43,16 +59,23 @@ class Shares:
         return {name: FLOOR / count + (1 - FLOOR) * rate / whole
                 for name, rate in rates.items()}
 
-    def next(self, seconds, among=None):
-        """Whose slice is next, of all or of some; it will take so long."""
-        for name, share in self.shares().items():
-            self.owed[name] += share * seconds
-        name = max(among or self.names, key=lambda name: self.owed[name])
-        self.owed[name] -= seconds
+    def next(self, lengths):
+        """Whose slice is next. `lengths` has the seconds that a slice would
+        take, for each engine that can have one."""
+        name = max(lengths, key=lambda name: self.owed[name])
+        total = sum(self.spent.values()) + lengths[name]
+        name = next((other for other, part in self.reserved.items()
+                     if other in lengths and self.spent[other] < part * total),
+                    name)
+        for other, share in self.shares().items():
+            self.owed[other] += share * lengths[name]
+        self.owed[name] -= lengths[name]
+        self.spent[name] += lengths[name]
         return name
 
-    def add(self, name, seconds, grown, falls):
-        """What a slice has found."""
+    def add(self, name, seconds, grown, falls, planned=None):
+        """What a slice has found, and how long it took instead of `planned`."""
+        self.spent[name] += seconds - (planned or seconds)
         rate = (grown + FALL * falls) / max(seconds, 0.1)
         self.pace = rate if self.pace is None else (
             PACE * rate + (1 - PACE) * self.pace)

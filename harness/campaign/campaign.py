@@ -20,9 +20,10 @@ from harness.campaign.engines.engine import Budget
 from harness.campaign.signals import on_signals
 from harness.campaign.slices import Slice
 
-LOOK_SECONDS = 0.05  # Between two looks at the slices.
+LOOK_SECONDS = 0.02  # Between two looks at the slices.
 SAVE_SECONDS = 30    # Between two records of what was done so far.
-SHORTEST, LONGEST = 1, 60  # Of slices, in seconds.
+LONGEST = 60         # Of slices, in seconds.
+ROUND_MIN, ROUND_MAX = 4, 20  # Slices of a round, in which engines take turns.
 
 
 @dataclasses.dataclass
@@ -36,6 +37,7 @@ class Plan:
     until_violation: bool = False
     mode: str = "batch"
     options: tuple = ()  # As they were written, for the record.
+    offered: tuple = ()  # All engines that could have run, for the record.
 
 
 class Campaign:
@@ -59,10 +61,14 @@ class Campaign:
         self.note("begin", campaign=self.name, began=self.now(),
                   start=plan.start, shard=list(plan.shard), mode=plan.mode,
                   machine=platform.node(), cores=os.cpu_count(),
-                  jobs=plan.jobs, build=build, options=list(plan.options))
+                  jobs=plan.jobs, build=build, options=list(plan.options),
+                  offered=list(plan.offered))
         self.known = self.known_before = store.seen()
         self.shares = Shares(self.engines, [
-            engine.name for engine in engines if engine.floor_only])
+            engine.name for engine in engines if engine.floor_only], {
+            engine.name: engine.reserved for engine in engines
+            if engine.reserved})
+        self.round_slices = min(max(2 * len(engines), ROUND_MIN), ROUND_MAX)
         used = [interval for run in store.runs().values()
                 for interval in run["seeds"]]
         self.blocks = seeds.Blocks(store.path / "work/seeds" if named else None,
@@ -105,9 +111,16 @@ class Campaign:
             at_work.budget.seeds for at_work in self.slices.values()))
         return self.plan.runs - self.done["runs"] - claimed
 
-    def slice_seconds(self):
+    def slice_seconds(self, engine):
         """Short at first, so that there is something to see at once."""
-        return min(max(self.elapsed() / 4, SHORTEST), LONGEST, self.left())
+        return min(max(self.elapsed() / self.round_slices,
+                       engine.shortest_seconds), LONGEST, self.left())
+
+    def part_of(self, limit, left):
+        """A slice's part of a limit on runs or actions. No engine may use up
+        the limit before the others have had a turn."""
+        most = limit // self.round_slices if len(self.engines) > 1 else limit
+        return max(min(left // self.plan.jobs, most), 1)
 
     def claim(self, slot):
         """Seeds for a slice: those after the last one of its slot."""
@@ -117,8 +130,8 @@ class Campaign:
             end = first + seeds.BLOCK
         self.next_seed[slot] = first, end
         count = seeds.CLAIM
-        if self.plan.runs:  # A core's part of those that are left.
-            count = min(max(self.runs_left() // self.plan.jobs, 1), count)
+        if self.plan.runs:
+            count = min(self.part_of(self.plan.runs, self.runs_left()), count)
         self.note("claim", seeds=[first, first + count])
         return [first, first + count]
 
@@ -131,14 +144,14 @@ class Campaign:
                     at_work.count(name) < engine.at_a_time)]
 
     def start_slice(self, slot):
-        seconds = self.slice_seconds()
-        free = self.free_engines()
-        if not free:
+        lengths = {name: self.slice_seconds(self.engines[name])
+                   for name in self.free_engines()}
+        if not lengths:
             return
-        engine = self.engines[self.shares.next(seconds, free)]
-        actions = self.plan.actions and max(
-            (self.plan.actions - self.done["actions"]) // self.plan.jobs, 1)
-        budget = Budget(seconds, self.claim(slot), actions)
+        engine = self.engines[self.shares.next(lengths)]
+        actions = self.plan.actions and self.part_of(
+            self.plan.actions, self.plan.actions - self.done["actions"])
+        budget = Budget(lengths[engine.name], self.claim(slot), actions)
         self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")
 
     def end_slice(self, slot):
@@ -163,18 +176,20 @@ class Campaign:
             known=sightings.counts(self.known), looked=outcome.looked,
             seen=seen, first=saw_first, fell=names,
             milestones=outcome.milestones, could=outcome.could,
+            backend=ended.engine.backend, ignored=list(outcome.ignored),
             committed=outcome.committed, undecided=outcome.undecided,
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
-        self.shares.add(ended.engine.name, ended.seconds(), grown, news)
+        self.shares.add(ended.engine.name, ended.seconds(), grown, news,
+                        ended.budget.seconds)
         for what in self.done:
             self.done[what] += getattr(outcome, what)
         if outcome.died:
             self.failed.setdefault(
                 names[0] if names else "subject",
                 f"engine {ended.engine.name} failed: {outcome.died}")
+        self.watch.slice(self, ended, outcome)
         shutil.rmtree(ended.folder, ignore_errors=True)
-        self.watch.slice(self)
 
     def keep_falls(self, engine, fallen):
         """Returns their names, and how many of them are new here."""

@@ -5,7 +5,7 @@ import functools
 import pathlib
 import tempfile
 
-from harness.campaign import falls, runs
+from harness.campaign import falls, goals
 from harness.campaign.hexdump import hexdump
 from harness.campaign.store import era_of, story_of
 from harness.campaign.wording import count
@@ -69,5 +69,5 @@ def shorten_each(store, program, engines, red, say):
 def exit_code(red, run, failed):
     if red:
         return RED
-    return UNFIT if failed or runs.missing(run) else GOOD
+    return UNFIT if failed or goals.LeftOut([run]).required() else GOOD
 

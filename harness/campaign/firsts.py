@@ -10,6 +10,7 @@ import subprocess
 import tempfile
 
 from harness.campaign import records
+from harness.campaign.engines.strategies import NODE_DRIVES, drive_of
 
 MOST = 20  # Runs of one campaign.
 TARGET = "schedule_fuzz"
@@ -20,7 +21,9 @@ def first_runs(known, before):
     """The runs that saw what was not known before; first those that saw most of
     it."""
     count = collections.Counter(lowest[0] for feature, lowest in known.items()
-                                if feature not in before)
+                                if feature not in before and
+                                # The fuzzers' format cannot encode its runs.
+                                drive_of(lowest[0].split()) not in NODE_DRIVES)
     # Equally good ones in the order of their seeds.
     return sorted(count, key=lambda run: (-count[run], run))[:MOST]
 

@@ -9,7 +9,7 @@ import tempfile
 from harness.campaign import called, records
 from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
-from harness.support.stored_traces import stripped
+from harness.support.stored_traces import is_of_the_node, stripped
 
 CALLED = called.RAFTPROOF
 REPLAY_SECONDS = 60
@@ -89,5 +89,8 @@ class Program:
             return None
 
     def minimize(self, trace, out):
-        return self.ask("minimize", trace, "--out", out,
+        # A trace of the node would take minutes, and leave no result in time.
+        limit = (("--minimize-for", f"{MINIMIZE_SECONDS // 2}s")
+                 if is_of_the_node(trace.read_text(errors="replace")) else ())
+        return self.ask("minimize", trace, "--out", out, *limit,
                         seconds=MINIMIZE_SECONDS)

@@ -80,7 +80,7 @@ class Progress:
         self.clear()
         tell(self.out, text)
 
-    def slice(self, campaign):
+    def slice(self, campaign, _ended, _outcome):
         if self.shown is None:
             self.show(campaign)  # The first figures.
 

@@ -4,7 +4,8 @@ input the seeds of its target. Tests replay all that is there."""
 import re
 import shutil
 
-from harness.support.stored_traces import (KEPT_ACTIONS_MAX, TRACES, named,
+from harness.support.stored_traces import (KEPT_ACTIONS_MAX, NODE_TRACES,
+                                           TRACES, is_of_the_node, named,
                                            stripped)
 
 FALLS = "the violation still reproduces; fix it before using --promote"
@@ -14,7 +15,7 @@ class Unfit(Exception):
     """Why it cannot be a test."""
 
 
-def promote_trace(program, trace, as_name, folder=TRACES):
+def promote_trace(program, trace, as_name, folder=None):
     """Returns the file. Raises Unfit."""
     report = program.replay(trace)
     text = trace.read_text()
@@ -32,6 +33,7 @@ def promote_trace(program, trace, as_name, folder=TRACES):
     if report["no_ops"] * 2 >= length:
         raise Unfit(f"{report['no_ops']} of the trace's {length} actions have "
                     "no effect on the current build, so it tests too little")
+    folder = folder or (NODE_TRACES if is_of_the_node(text) else TRACES)
     to = folder / f"{as_name}.textproto"
     if to.exists():
         raise Unfit(f"{to.name} already exists; choose another name with --as")

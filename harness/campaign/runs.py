@@ -7,7 +7,7 @@ killed its journal is left, and the next one on the store makes the record.
 
 import itertools
 
-from harness.campaign import records, seeds
+from harness.campaign import goals, records, seeds
 
 POINTS = 60  # Of a curve: seconds, actions, milestones, and sightings.KINDS.
 DONE, INTERRUPTED = "done", "interrupted"
@@ -48,7 +48,7 @@ def fold(journal):
     run = {key: value for key, value in begin.items() if key != "is"}
     run.update(how=UNFINISHED, ended=begin["began"], slices=0, looked=0,
                engines={}, milestones={}, could={}, fell=[], committed=0,
-               undecided=0)
+               undecided=0, backends={})
     claimed, taken, curve, actions, known = {}, [], [], 0, []
     for line in lines:
         if line["is"] != "end":  # Until then it makes things short, and builds.
@@ -66,6 +66,8 @@ def fold(journal):
             add_engine(run["engines"], line)
             add_counts(run["milestones"], line["milestones"])
             add_could(run["could"], line["could"])
+            if backend := line.get("backend", goals.UNKNOWN):
+                goals.add(run["backends"], backend, line)
             run["fell"] = sorted({*run["fell"], *line["fell"]})
             actions += line["actions"]
             known = [max(pair) for pair in itertools.zip_longest(
@@ -85,12 +87,6 @@ def fold(journal):
 
 def total(run, what):
     return sum(row[what] for row in run["engines"].values())
-
-
-def missing(run):
-    """Milestones that enough actions could have reached, and none has."""
-    return [name for name, (actions, enough) in sorted(run["could"].items())
-            if actions >= enough and not run["milestones"].get(name)]
 
 
 def join(a, b):

@@ -8,6 +8,7 @@ import subprocess
 import time
 
 from harness.campaign.engines.engine import Outcome
+from harness.support import ran
 
 LATE_SECONDS = 30    # After its time a slice is asked to end,
 POLITE_SECONDS = 10  # and is killed if it does not.
@@ -27,12 +28,14 @@ class Slice:
         folder.mkdir(parents=True)
         self.began = time.monotonic()
         self.asked = None  # When it was asked to end.
+        self.killed = False
+        self.command = engine.command(budget, folder)
         with open(folder / "said", "wb") as said, \
                 open(folder / "errors", "wb") as errors:
             # In a session of its own: a key pressed is for the campaign, which
             # asks its engines.
             self.process = subprocess.Popen(
-                engine.command(budget, folder), stdin=subprocess.DEVNULL,
+                self.command, stdin=subprocess.DEVNULL,
                 stdout=said, stderr=errors, start_new_session=True,
                 cwd=engine.cwd or folder,
                 env=dict(os.environ, **engine.environment),
@@ -55,7 +58,28 @@ class Slice:
             self.stop()
         if self.asked and time.monotonic() - self.asked > POLITE_SECONDS:
             self.process.kill()
+            self.killed = True
         return False
+
+    def wait(self, watch=None):
+        """Waits for its end, and passes its last line to `watch` now and then.
+        An interrupt ends it. Returns a Ran."""
+        try:
+            with open(self.folder / "errors", "rb") as errors:
+                self.killed = ran.wait(
+                    self.process, self.budget.seconds + LATE_SECONDS,
+                    lambda: watch and watch(ran.last_line(errors)))
+        finally:
+            self.process.kill()
+            self.process.wait()
+        return self.result()
+
+    def result(self):
+        """The Ran of its process, which has ended."""
+        said, errors = ((self.folder / name).read_text(errors="replace")
+                        for name in ("said", "errors"))
+        return ran.Ran(list(self.command), said, errors,
+                       self.process.returncode, self.seconds(), self.killed)
 
     def outcome(self):
         if self.asked and self.process.returncode == -signal.SIGTERM:

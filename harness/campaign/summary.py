@@ -5,7 +5,7 @@ import shlex
 import shutil
 import textwrap
 
-from harness.campaign import called, falls, runs, wording
+from harness.campaign import called, falls, goals, runs, wording
 from harness.support import colours
 from harness.support.formatting import short
 
@@ -46,6 +46,22 @@ def reached(run, counters):
         yield f"`{called.RAFTPROOF} explain NAME` describes a coverage goal."
 
 
+def left_out(run):
+    """Yields what the campaign did not test."""
+    width = shutil.get_terminal_size().columns - 1
+    for title, items in goals.lists(goals.LeftOut([run]).facts()):
+        yield f"{title}:"
+        lines = [items[0]]
+        separator = goals.separator(items)
+        for item in items[1:]:  # No name is broken across lines.
+            if len(f"  {lines[-1]}{separator} {item}{separator}") > width:
+                lines[-1] += separator
+                lines.append(item)
+            else:
+                lines[-1] += f"{separator} {item}"
+        yield from (f"  {line}" for line in lines)
+
+
 def fall(store, name, record, campaign):
     yield (f"  {wording.STATES[falls.state(record, [campaign])]}, seen "
            f"{wording.count(falls.times(record), 'time')}: "
@@ -57,9 +73,10 @@ def fall(store, name, record, campaign):
 
 def verdict(store, run, red, failed):
     """Yields what decides the exit code, the gravest last."""
-    for name in runs.missing(run):
-        yield (f"{colours.bad('COVERAGE GOAL NOT REACHED')}: {name} (expected "
-               f"within {run['could'][name][1]:,} eligible actions)")
+    for gap in goals.LeftOut([run]).required():
+        yield (f"{colours.bad('COVERAGE GOAL NOT REACHED')}: {gap.goal} "
+               f"(expected within {gap.enough:,} eligible actions of the "
+               f"{gap.backend})")
     yield from failed.values()
     known = len(set(run["fell"]) - set(red))
     again = (f"; {wording.count(known, 'known violation')} seen again"
@@ -85,6 +102,8 @@ def words(store, run, red, failed, counters):
     yield from work(run)
     yield from reached(run, counters)
     yield ""
+    if gaps := list(left_out(run)):
+        yield from (*gaps, "")
     yield from verdict(store, run, red, failed)
     number, count = run["shard"]
     shard = f", shard {number} of {count}" if count > 1 else ""

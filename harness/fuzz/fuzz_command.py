@@ -14,23 +14,28 @@ Exit codes: 0 no failure, 1 a target failed or did not build, 2 bad usage,
 """
 
 import argparse
-import concurrent.futures
 import math
 import os
 import pathlib
 import random
 import re
+import shutil
+import signal
 import subprocess
 import sys
 import tempfile
 import time
 
 from harness.bench import profiles
-from harness.campaign.engines import fuzzers
+from harness.campaign.engines import table
+from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.fuzzers import INTERRUPTED
+from harness.campaign.seeds import fresh_start
+from harness.campaign.signals import on_signals
+from harness.campaign.slices import Slice
 from harness.support import building, children, fuzz_coverage, units
 from harness.support.paths import ROOT
 
-INTERRUPTED = 72  # The exit code of libFuzzer.
 SHOW_SECONDS = 10
 FAST = ("--config=fuzz-fast",)
 SANITIZED = ("--config=fuzz",)
@@ -39,12 +44,8 @@ CHECK_SECONDS = 60  # Ends a coverage check that makes no progress.
 # What a profile is made of: so many runs of each target, or so many seconds.
 PROFILE_RUNS = 20000
 PROFILE_SECONDS = 60
-ENVIRONMENT = dict(
-    os.environ,
-    UBSAN_OPTIONS="print_stacktrace=1",
-    # Who allocated what is dead needs no more to be found; unwinding takes time.
-    ASAN_OPTIONS="malloc_context_size=6",
-)
+LOOK_SECONDS = 0.05
+KEPT = ROOT / "out/fuzz"
 
 
 def bazel(*arguments, **options):
@@ -60,7 +61,8 @@ def output_of(*arguments):
 
 
 def all_targets():
-    return sorted(output_of("query", "attr(tags, '\\bfuzz\\b', //...)"))
+    rows = table.fuzz_rows()
+    return sorted(rows[name].label for name in table.members(rows, table.FUZZ))
 
 
 def matching(names):
@@ -92,42 +94,47 @@ def build(targets, config):
             for target in targets}
 
 
-def flags_of(name):
-    """Options of libFuzzer that suit a target."""
-    # Why: ci/oss-fuzz/schedule.options.
-    schedules = name.startswith("schedule")
-    return ["-entropic=0", "-reduce_inputs=0"] if schedules else []
+def start(name, binary, seeds, seconds, folder, flags, variables=None):
+    """Starts the target's engine on the inputs in `seeds`, if any. Returns the
+    slice."""
+    engine = table.libfuzzer(name, table.Context(binaries={name: binary},
+                                                 fuzz_flags=flags))
+    engine.seeds = seeds
+    engine.environment = {**engine.environment, **(variables or {})}
+    first = fresh_start()
+    return Slice(engine, Budget(seconds, [first, first + 1]), folder)
 
 
-def run_fuzzer(name, binary, seeds, seconds, *flags, **variables):
+def run_fuzzer(name, binary, seeds, seconds, *flags):
     """Returns the exit code of libFuzzer, and all that it said."""
-    with tempfile.TemporaryDirectory() as directory:
-        # A folder would be given every new input as a file, which takes longer
-        # than running it.
-        inputs = pathlib.Path(directory) / "inputs"
-        inputs.write_text(",".join(map(str, sorted(seeds.iterdir()))))
-        done = children.run(
-            [binary, f"-max_total_time={math.ceil(seconds)}", *flags_of(name),
-             f"-seed_inputs=@{inputs}", *flags],
-            cwd=directory, env=ENVIRONMENT | variables,
-            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT)
-    return done.returncode, done.stdout.decode(errors="replace")
+    with tempfile.TemporaryDirectory() as folder:
+        ran = start(name, binary, seeds, seconds, pathlib.Path(folder, name),
+                    flags).wait()
+    return ran.code, ran.output + ran.errors
 
 
-def fuzz(target, binary, seconds, *flags, **variables):
-    """Returns whether `target` lived, and what it said at the end. One that was
-    interrupted lived until then."""
+def start_on_corpus(target, binary, seconds, folder, *flags, **variables):
+    """Starts the target on its stored corpus, with a folder below `folder`."""
     name = target.split(":")[1]
-    seeds = ROOT / "corpus/fuzz" / name.removesuffix("_fuzz")
-    kept = ROOT / "out/fuzz"
-    kept.mkdir(parents=True, exist_ok=True)
-    code, said = run_fuzzer(name, binary, seeds, seconds, "-timeout=30",
-                            f"-artifact_prefix={kept}/{name}-", *flags,
-                            **variables)
-    lines = said.splitlines()
-    if code in (0, INTERRUPTED):
-        if fuzz_coverage.lacks_coverage(code, said):
+    KEPT.mkdir(parents=True, exist_ok=True)
+    return start(name, binary, ROOT / "corpus/fuzz" / name.removesuffix("_fuzz"),
+                 seconds, pathlib.Path(folder, name),
+                 [f"-artifact_prefix={KEPT}/{name}-", *flags], variables)
+
+
+def verdict(ended):
+    """Returns whether the target of a slice lived, and what it said at the end.
+    One that was interrupted lived until then."""
+    ran = ended.result()
+    said = ran.output + ran.errors
+    lines = [line for line in said.splitlines() if not line.startswith("stat::")]
+    for trace in ended.folder.glob("*.textproto"):
+        kept = shutil.copy(trace, KEPT / f"{ended.engine.name}-{trace.name}")
+        lines.append(f"the trace is kept as {kept}")
+    if ended.asked and ran.code == -signal.SIGTERM:
+        return True, "interrupted while it started"
+    if ran.code in (0, INTERRUPTED):
+        if fuzz_coverage.lacks_coverage(ran.code, said):
             return False, fuzz_coverage.NO_COVERAGE
         return True, lines[-1] if lines else ""
     return False, "\n".join(lines[-60:])
@@ -137,12 +144,15 @@ def profiled_for(targets):
     """Fuzzes them for a moment and counts their branches. Returns the flags
     that build for what was counted."""
     counting = build(targets, ("--config=fuzz-profiling",))
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, \
+            tempfile.TemporaryDirectory() as work:
         for target, binary in counting.items():
             print(f"profiling {target} ...", flush=True)
-            lives, said = fuzz(target, binary, PROFILE_SECONDS, "-seed=1",
-                               f"-runs={PROFILE_RUNS}",
-                               **profiles.counting_into(folder))
+            running = start_on_corpus(
+                target, binary, PROFILE_SECONDS, work, "-seed=1",
+                f"-runs={PROFILE_RUNS}", **profiles.counting_into(folder))
+            running.wait()
+            lives, said = verdict(running)
             if not lives:
                 sys.exit(f"ci/fuzz: {target} failed during profiling: {said}")
         try:
@@ -154,16 +164,8 @@ def profiled_for(targets):
 
 def coverage_grows(name, binary):
     """Returns whether coverage grows from an empty corpus, and the evidence."""
-    def run(*flags):
-        with tempfile.TemporaryDirectory() as directory:
-            done = children.run(
-                [binary, f"-max_total_time={CHECK_SECONDS}",
-                 *fuzzers.flags_of(name), *flags],
-                cwd=directory, env=ENVIRONMENT, stdin=subprocess.DEVNULL,
-                stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        return done.returncode, done.stdout.decode(errors="replace")
-
-    return fuzz_coverage.check_growth(run)
+    return fuzz_coverage.check_growth(
+        lambda *flags: run_fuzzer(name, binary, None, CHECK_SECONDS, *flags))
 
 
 def check_coverage(targets, configs):
@@ -205,7 +207,7 @@ def measure_speed(seconds, profiled):
                 sys.exit(f"ci/fuzz: cannot build {target} with {config[0]}")
             code, said = run_fuzzer(
                 name, binary, seeds, seconds, *flags, "-seed=1",
-                f"-max_len={size}", "-len_control=0", "-print_final_stats=1")
+                f"-max_len={size}", "-len_control=0")
             runs = re.search(r"stat::average_exec_per_sec: +(\d+)", said)
             if code or not runs:
                 sys.exit(f"ci/fuzz: {target} failed with {config[0]}:\n"
@@ -217,37 +219,30 @@ def measure_speed(seconds, profiled):
 def fuzz_all(binaries, seconds, jobs):
     """Fuzzes all. Returns those that lived, those that died, and whether it was
     interrupted: then some are neither."""
-    lived, died = [], []
-    began = time.monotonic()
-
-    def show(run, target):
-        lives, said = run.result()
-        (lived if lives else died).append(target)
-        print(f"{target}: passed: {said}" if lives else
-              f"failed: {target} crashed: {said}", flush=True)
-
-    with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-        runs = {pool.submit(fuzz, target, binary, seconds): target
-                for target, binary in binaries.items()}
-        waiting = set(runs)
-        try:
-            while waiting:
-                done, waiting = concurrent.futures.wait(
-                    waiting, SHOW_SECONDS,
-                    concurrent.futures.FIRST_COMPLETED)
-                for run in done:
-                    show(run, runs[run])
-                if not done and sys.stderr.isatty():
-                    print(f"  {time.monotonic() - began:.0f} s, "
-                          f"{len(waiting)} targets remaining",
-                          file=sys.stderr)
-            return lived, died, False
-        except KeyboardInterrupt:
-            children.end_all()
-            for run in waiting:
-                if not run.cancel() and not run.exception():
-                    show(run, runs[run])
-            return lived, died, True
+    lived, died, signals = [], [], []
+    waiting, running = list(binaries), {}
+    began = shown = time.monotonic()
+    with tempfile.TemporaryDirectory() as folder, on_signals(signals.append):
+        while running or (waiting and not signals):
+            while waiting and not signals and len(running) < jobs:
+                target = waiting.pop(0)
+                running[target] = start_on_corpus(target, binaries[target],
+                                                  seconds, folder)
+            time.sleep(LOOK_SECONDS)
+            for target, piece in list(running.items()):
+                if signals:
+                    piece.stop()
+                if not piece.over():
+                    continue
+                lives, said = verdict(running.pop(target))
+                (lived if lives else died).append(target)
+                print(f"{target}: passed: {said}" if lives else
+                      f"failed: {target} crashed: {said}", flush=True)
+            if sys.stderr.isatty() and time.monotonic() > shown + SHOW_SECONDS:
+                shown = time.monotonic()
+                print(f"  {shown - began:.0f} s, {len(waiting) + len(running)} "
+                      "targets remaining", file=sys.stderr)
+    return lived, died, bool(signals)
 
 
 def main():

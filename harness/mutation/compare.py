@@ -18,8 +18,8 @@ import subprocess
 import sys
 
 from harness.mutation import scoreboard, trials_report
-from harness.mutation.engines import (LIBFUZZER, OUT, REPORT, Budget,
-                                      engines_of, fuzz_options)
+from harness.mutation.engines import (LIBFUZZER, NODE, REPORT, Budget,
+                                      engines_of, run_fuzzer)
 from harness.mutation.hunt_tree import Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
 from harness.mutation.planted_bugs import planted_bugs
@@ -48,15 +48,11 @@ def built(config, target):
 
 def fuzz(fuzzer, engine, drive, seconds):
     """Prints a row of what libFuzzer sees, starting from nothing."""
-    OUT.mkdir(parents=True, exist_ok=True)
-    done = subprocess.run(
-        (fuzzer, "-seed=1", *fuzz_options(engine, Budget(seconds)),
-         "--only-set", "--set=spares=1", f"--set=drive={drive}"),
-        text=True, errors="replace", stdin=subprocess.DEVNULL,
-        stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
-    report = REPORT.search(done.stderr)
-    if done.returncode or not report:
-        sys.exit(f"ci/compare: {engine}: {done.stderr[-500:].strip()}")
+    done = run_fuzzer(fuzzer, engine, 1, Budget(seconds),
+                      ["--only-set", "--set=spares=1", f"--set=drive={drive}"])
+    report = REPORT.search(done.errors)
+    if done.code or not report:
+        sys.exit(f"ci/compare: {engine}: {done.errors[-500:].strip()}")
     print(ROW.format(engine, *report.groups()[:4]), flush=True)
 
 
@@ -116,7 +112,7 @@ def compare_by_trials(options):
         if hunt.plain.complaint:
             sys.exit(f"ci/compare: unmodified program: {hunt.plain.complaint}")
         chosen = [name for name in engines_of(hunt.plain.program)
-                  if name not in LIBFUZZER]
+                  if name not in (NODE, *LIBFUZZER)]
         for bug, built in build_each([(bug, False) for bug in hunt.bugs], say):
             hunt.bug(bug, built, chosen)
     found = {bug: {engine: trials_report.actions_of(hunts)

@@ -1,5 +1,6 @@
-"""The engines that hunt for a bug, all asked in the same way: campaigns of
-`raftproof run`, and libFuzzer on whole schedules.
+"""Searches for a mutant with the engines of campaigns
+(harness/campaign/engines/table.py): one of the simulator's, libFuzzer on whole
+schedules, or the default campaign with all its engines and shares.
 
 `libfuzzer` is told of the shapes of worlds beside the code that was reached,
 `libfuzzer_plain` of the code alone. Both start from nothing: the inputs that
@@ -12,14 +13,25 @@ import math
 import pathlib
 import re
 import shutil
+import tempfile
 
+from harness.campaign import seeds
+from harness.campaign.campaign import Campaign, Plan
+from harness.campaign.engines import choose, table
+from harness.campaign.engines.engine import Budget as SliceBudget
+from harness.campaign.engines.strategies import MIXED, NODE, why_not_the_node
+from harness.campaign.program import Program
+from harness.campaign.slices import Slice
+from harness.campaign.store import Store
 from harness.mutation import scoreboard
+from harness.mutation.scoreboard import CAMPAIGN
 from harness.support import crash_report
 from harness.support.paths import CACHE
-from harness.support.ran import Ran, call, ended
+from harness.support.ran import WATCH_SECONDS, Ran, call, ended
 
 OUT = CACHE / "out"
-MIXED = "mixed"
+SCHEDULES = "schedule_fuzz"
+UNTIL_VIOLATION = ["--until-violation"]
 LIBFUZZER = {"libfuzzer": [], "libfuzzer_plain": ["--no-shapes"]}
 FUZZ_ACTIONS = 200
 FUZZ_SIZE = 24 + 8 * FUZZ_ACTIONS  # A header and its actions.
@@ -62,16 +74,24 @@ class Hunted:
 
 
 def engines_of(program):
-    """The strategies that `raftproof explain` lists, and libFuzzer."""
-    terms = json.loads(call(program, "explain", "--json", seconds=10).output)
-    return [MIXED, *(row["name"] for row in terms["strategies"]), *LIBFUZZER]
+    """The simulator's engines, and libFuzzer."""
+    return [*table.simulator_rows(Program(program)), *LIBFUZZER]
+
+
+def why_not(built, bug, engine):
+    """Why the engine cannot run with the mutant's options, or None."""
+    if engine != NODE:
+        return None
+    return why_not_the_node(Program(built.program), bug.run_options())
 
 
 def hunt(built, bug, engine, seed, budget, watch=None):
     """Hunts until something falls or the program dies. Returns a Hunted."""
     shutil.rmtree(OUT, ignore_errors=True)
     OUT.mkdir(parents=True)
-    one = fuzz if engine in LIBFUZZER else campaign
+    if engine == CAMPAIGN:
+        return campaign(built, seed, budget, watch)
+    one = fuzz if engine in LIBFUZZER else simulate
     return one(built, bug, engine, seed, budget, watch)
 
 
@@ -80,29 +100,75 @@ def refused(ran, seed):
                     f"{ran.errors[-500:].strip()}")
 
 
-def campaign(built, bug, engine, seed, budget, watch=None):
-    strategy = [] if engine == MIXED else ["--strategy", engine]
-    actions = ["--actions", str(budget.actions)] if budget.actions else []
-    ran = call(
-        built.program, "run", "--until-violation", "--no-minimize", "--json",
-        "--for", f"{budget.seconds:.1f}s", *actions, "--jobs", "1", "--seed",
-        str(seed), "--out", OUT, *strategy, *bug.run_options(),
-        seconds=budget.seconds + 30, watch=watch)
-    try:
-        report = json.loads(ran.output.splitlines()[-1])
-    except (IndexError, ValueError):
+def simulate(built, bug, engine, seed, budget, watch=None):
+    """One slice of the engine, from this seed on."""
+    program = Program(built.program)
+    context = table.Context(program, run_options=[*bug.run_options(),
+                                                  *UNTIL_VIOLATION])
+    piece = Slice(
+        table.simulator_rows(program)[engine].make(context),
+        SliceBudget(budget.seconds, [seed, seed + seeds.BLOCK],
+                    budget.actions or 0),
+        OUT / "slice")
+    piece.wait(watch)
+    return result_of(piece, piece.outcome())
+
+
+def result_of(piece, outcome):
+    """The Hunted of a slice of the simulator that has ended."""
+    ran, seed = piece.result(), piece.budget.seeds[0]
+    if outcome.died:
         if ran.code == REFUSED:
             raise refused(ran, seed)
         crash = crash_report.parse(ran.errors)
         return died(ran, crash.seed if crash else seed, SO_FAR)
-    if not report["violations"]:
-        return Hunted(scoreboard.Miss(seed, report["runs"], report["actions"],
-                                      report["seconds"]), ran)
-    first = report["violations"][0]
-    found, = OUT.glob("*.textproto")
+    spent = outcome.runs, outcome.actions, ran.seconds
+    if not outcome.falls:
+        return Hunted(scoreboard.Miss(seed, *spent), ran)
+    first = outcome.falls[0]
+    found = pathlib.Path(shutil.copy(first.exhibit, OUT))
     return Hunted(scoreboard.Find(
-        first["seed"], first["runs"], first["actions"], first["seconds"],
-        first["invariant"], found.read_text().count("\nactions")), ran, found)
+        first.seed, *spent, first.signature.partition(":")[0],
+        found.read_text().count("\nactions")), ran, found)
+
+
+class Tally:
+    """Watches a campaign with one job, in the place of progress.Progress."""
+
+    def __init__(self, seed, watch):
+        self.hunted = Hunted(scoreboard.Miss(seed), None)
+        self.watch, self.watched = watch, 0
+
+    def slice(self, _campaign, piece, outcome):
+        spent, self.hunted = self.hunted.result, result_of(piece, outcome)
+        self.hunted.result.after(spent)
+
+    def fell(self, *_):
+        """`slice` gets the violation too."""
+
+    def tick(self, running):
+        if self.watch and running.elapsed() > self.watched + WATCH_SECONDS:
+            self.watched = running.elapsed()
+            self.watch(f"{running.done['actions']} actions")
+
+
+def campaign(built, seed, budget, watch=None):
+    """The default campaign on one core, with a new store."""
+    program, tally = Program(built.program), Tally(seed, watch)
+    with tempfile.TemporaryDirectory() as folder:
+        store = Store(folder)
+        chosen = choose.default_engines(
+            table.Context(program, store, UNTIL_VIOLATION), watch or print)
+        running = Campaign(store, Plan(
+            budget.seconds, start=seed, actions=budget.actions or 0,
+            until_violation=True), chosen, program.build, tally)
+        running.run()
+        running.close()
+    if running.failed.get("store"):
+        raise OSError(running.failed["store"])
+    if running.stopped:
+        raise KeyboardInterrupt
+    return tally.hunted
 
 
 def died(ran, seed, so_far, file=None):
@@ -113,22 +179,24 @@ def died(ran, seed, so_far, file=None):
     return Hunted(find, ran, file, ended(ran))
 
 
-def fuzz_options(engine, budget):
-    """What libFuzzer is told in every hunt and comparison."""
+def run_fuzzer(binary, engine, seed, budget, flags, watch=None):
+    """Fuzzes schedules from an empty corpus. Returns a Ran."""
     # Of actions it knows nothing: so many runs have no more of them.
     runs = [f"-runs={math.ceil(budget.actions / FUZZ_ACTIONS)}"
             ] if budget.actions else []
-    return (f"-max_len={FUZZ_SIZE}", "-entropic=0", "--report",
-            f"-max_total_time={math.ceil(budget.seconds)}", *runs,
-            f"-artifact_prefix={OUT}/", *LIBFUZZER[engine])
+    fuzzer = table.libfuzzer(SCHEDULES, table.Context(
+        binaries={SCHEDULES: binary}, fuzz_flags=[
+            f"-seed={seed % 2**32}", f"-max_len={FUZZ_SIZE}", "--report", *runs,
+            f"-artifact_prefix={OUT}/", *LIBFUZZER[engine], *flags]))
+    fuzzer.seeds = None
+    return Slice(fuzzer, SliceBudget(budget.seconds, [seed, seed + 1]),
+                 OUT / "slice").wait(watch)
 
 
 def fuzz(built, bug, engine, seed, budget, watch=None):
     options = [f"--set={option}" for option in bug.run_options()
                if option != "--set"]
-    ran = call(built.fuzzer, f"-seed={seed % 2**32}",
-               *fuzz_options(engine, budget), *options,
-               seconds=budget.seconds + 30, watch=watch)
+    ran = run_fuzzer(built.fuzzer, engine, seed, budget, options, watch)
     report = REPORT.search(ran.errors)
     fell = FELL.search(ran.errors)
     if not report or (ran.code and not fell):

@@ -2,8 +2,10 @@
 
 Applies each mutant in corpus/bugs/ to a copy of the project, builds the copy
 and searches for a violation. Prints one row per mutant and engine, then the
-mutation score. The default engine, `mixed`, picks a strategy for each run, as a
-campaign does.
+mutation score. The default engine, `mixed`, is a plain `raftproof run`: it
+picks a strategy for each run, and runs the threaded node for one seed in 16.
+With --no-options, each mutant meets the default campaign: its engines and
+their shares.
 
     ci/hunt votes_for_any_log --engines all
     ci/hunt --all      all mutants, 3 seeds, each mutant's 2 best engines on the
@@ -45,7 +47,7 @@ import tempfile
 import time
 
 from harness.mutation import engines, random_hunt, relink, scoreboard
-from harness.mutation.engines import LIBFUZZER, MIXED
+from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED
 from harness.mutation.hunt_tree import Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
 from harness.mutation.planted_bugs import planted_bugs
@@ -141,9 +143,7 @@ def hunt_all(hunt, listed, relinker=None):
         if bug.equivalent:
             print(f"  {bug.category}: {bug.equivalent}", flush=True)
         if options.store:  # Now: an interruption must not lose it.
-            entries = (scoreboard.as_campaigns(hunt.entries)
-                       if options.no_options else hunt.entries)
-            scoreboard.store(BOARD, entries, options.seconds,
+            scoreboard.store(BOARD, hunt.entries, options.seconds,
                              planted_bugs(ROOT))
 
 
@@ -212,16 +212,16 @@ def parse_options():
     parser.add_argument("--new", action="store_true",
                         help="test only mutants that are not on the scoreboard")
     parser.add_argument("--no-options", action="store_true",
-                        help="ignore the mutants' special options; the "
-                             "scoreboard\nlists these results as the engine "
-                             "`campaign`")
+                        help="run the default campaign, without the mutants' "
+                             "special\noptions; the results are those of the "
+                             "engine `campaign`")
     parser.add_argument("--json", metavar="FILE",
                         help="also write the results to FILE as JSON")
     parser.add_argument("--store", action="store_true",
                         help="update the tested rows of "
                              "corpus/bugs/scoreboard.json")
     parser.add_argument("--keep", action="store_true",
-                        help="save minimized traces in corpus/traces/")
+                        help="save minimized traces as regression tests")
     options = parser.parse_intermixed_args()
     if options.random is None and options.seed is not None:
         parser.error("--seed needs --random")
@@ -237,7 +237,7 @@ def parse_options():
         options.seed = int(time.time())
     if options.no_options and (options.full or options.all or
                                options.engines != MIXED):
-        parser.error("--no-options works only with the engine `mixed`")
+        parser.error("--no-options selects the engines of a default campaign")
     if (options.all or options.full) and options.engines != MIXED:
         parser.error("--engines cannot be combined with --all or --full")
     every = options.all or options.full
@@ -254,6 +254,9 @@ def parse_options():
 
 
 def choose_engines(options, listed):
+    if options.no_options:
+        options.engines = [CAMPAIGN]
+        return
     if options.engines == "all":
         options.engines = listed
         return

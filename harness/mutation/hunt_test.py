@@ -5,6 +5,8 @@ import contextlib
 import fcntl
 import io
 import pathlib
+import re
+import subprocess
 import tempfile
 import types
 from unittest import mock
@@ -14,22 +16,25 @@ from harness.mutation.engines import Budget
 from harness.mutation.hunt_tree import Built
 from harness.mutation.planted_bugs import PlantedBug
 from harness.support import ran
+from harness.support.paths import ROOT
 from harness.support.ran import call, ended
 
+# The start of every program.
+PRELUDE = r"""#!/usr/bin/env python3
+import json, os, sys
+words = sys.argv[1:]
+if words in (["--version"], ["explain", "--json"]):
+    print(json.dumps({"strategies": [{"name": "swarm"}, {"name": "pct"}]}))
+    sys.exit(0)
+"""
 # Takes --seed and --out as `raftproof run` does, and falls at seed 3; `replay`
 # shows the fall by a trace with the word "real" in it, or always.
-FINDER = r"""#!/usr/bin/env python3
-import json, sys
-words = sys.argv[1:]
+FINDER = r"""
 if words[0] == "replay":
     assert "--json" in words
-    fails = {always} or {falls_at} and "real" in open(words[-1]).read()
+    fails = {always} or {falls_at!r} and "real" in open(words[-1]).read()
     print(json.dumps(
         {{"violation": {{"invariant": "log_matching"}} if fails else None}}))
-    sys.exit(0)
-if words == ["explain", "--json"]:
-    print(json.dumps(
-        {{"strategies": [{{"name": "swarm"}}, {{"name": "pct"}}]}}))
     sys.exit(0)
 if words[0] == "minimize":
     short = words[words.index("--out") + 1]
@@ -37,25 +42,31 @@ if words[0] == "minimize":
     open(short.replace(".textproto", ".story.txt"), "w").write("It fell.")
     print(json.dumps({{"actions": 1}}))
     sys.exit(0)
+if "--seed" not in words:  # A check of the options.
+    sys.exit(0)
+print(*words, file=open(sys.argv[0] + ".log", "a"))
 seed = int(words[words.index("--seed") + 1])
-report = {{"runs": 4, "actions": 900, "seconds": 0.5, "violations": []}}
-if seed == {falls_at}:
+report = dict(runs=4, actions=900, violations=[], committed=0, milestones={{}},
+              undecided_histories=0, could_reach={{}},
+              discovery=dict(runs=0, seeds={{}}, settings=[]))
+if seed == {falls_at!r} or {falls_at!r} in words:
     out = words[words.index("--out") + 1]
     open(out + "/log_matching-3.textproto", "w").write(
         "real\nactions 1\nactions 2\n")
-    report["violations"] = [{{"invariant": "log_matching", "seed": seed,
-                             "runs": 4, "actions": 900, "seconds": 0.5}}]
+    report["violations"] = [dict(
+        signature="log_matching: differs", seed=seed, inside_atlas=True, times=1,
+        evidence="", replays=True, trace="log_matching-3.textproto")]
 print("said on the way", file=sys.stderr)
 print(json.dumps(report))
 """
-DIES = """#!/bin/sh
-echo '7 runs  21000 actions  9/s' >&2
-echo 'terminate called: no such entry' >&2
-kill -ABRT $$
+DIES = PRELUDE + """
+print("7 runs  21000 actions  9/s", file=sys.stderr)
+print("terminate called: no such entry", file=sys.stderr, flush=True)
+os.abort()
 """
-REFUSES = """#!/bin/sh
-echo 'raftproof run: --set: no such thing' >&2
-exit 2
+REFUSES = PRELUDE + """
+print("raftproof run: --set: no such thing", file=sys.stderr)
+sys.exit(2)
 """
 STUBBORN = """#!/bin/sh
 trap '' TERM
@@ -85,7 +96,7 @@ class Fake:
 
     @staticmethod
     def finder(falls_at, always=False):
-        return FINDER.format(falls_at=falls_at, always=always)
+        return PRELUDE + FINDER.format(falls_at=falls_at, always=always)
 
     def built(self, name, script):
         program = self.folder / name
@@ -93,12 +104,11 @@ class Fake:
         program.chmod(0o755)
         return Built(program=program, seconds=1)
 
-    def run(self, script):
+    def run(self, script, engine=engines.MIXED):
         """Hunts with one engine. Returns its row, and what was said."""
         with contextlib.redirect_stderr(io.StringIO()) as said:
-            self.hunt.bug(self.bug, self.built("bad", script),
-                          [engines.MIXED])
-        return self.rows.get(engines.MIXED), said.getvalue()
+            self.hunt.bug(self.bug, self.built("bad", script), [engine])
+        return self.rows.get(engine), said.getvalue()
 
     def kept(self):
         return {str(file.relative_to(self.folder / "kept"))
@@ -218,7 +228,49 @@ def test_the_score_separates_equivalent_from_unreachable_mutants():
 @with_fake
 def test_the_engines_include_the_programs_strategies(fake):
     assert engines.engines_of(fake.hunt.plain.program) == [
-        "mixed", "swarm", "pct", "libfuzzer", "libfuzzer_plain"]
+        "mixed", "swarm", "pct", "node", "libfuzzer", "libfuzzer_plain"]
+
+
+@with_fake
+def test_no_options_starts_what_a_default_campaign_starts(fake):
+    def started():
+        log = fake.folder / "bad.log"
+        lines = log.read_text().splitlines()
+        log.unlink()
+        return {re.sub(r"--(seed|for|actions|runs|out) \S+", "", line)
+                for line in lines if "--discovery" in line}
+
+    with mock.patch("sys.argv", ["ci/hunt", "--no-options"]):
+        options = hunt.parse_options()
+    hunt.choose_engines(options, [])
+    fake.hunt.options.seconds, fake.hunt.options.actions = 500, 18000
+    row, _ = fake.run(fake.finder(falls_at=0), *options.engines)
+    assert (row["found"], row["missed_actions"]) == (0, 18000), row
+    hunted = started()
+    subprocess.run(
+        (ROOT / "ci/campaign", "--program", fake.folder / "bad", "--store",
+         fake.folder / "store", "--actions", "18000", "--for", "500s",
+         "--until-violation"), check=True, capture_output=True)
+    assert hunted == started() and len(hunted) == 3, hunted
+
+
+@with_fake
+def test_the_default_campaign_finds_what_one_of_its_engines_finds(fake):
+    fake.hunt.options.seconds = 500
+    for word, later in (("drive=node", False), ("pct", True)):
+        row, _ = fake.run(fake.finder(falls_at=word), engines.CAMPAIGN)
+        assert (row["invariant"], row["minimized"]) == ("log_matching", 1), row
+        assert (row["actions"] > 900) == later, row
+        assert word in (fake.folder / "kept/bad/campaign-1.log").read_text()
+    row, _ = fake.run(DIES, engines.CAMPAIGN)
+    assert row["invariant"] == scoreboard.DIED and not fake.hunt.wrong, row
+
+
+@with_fake
+def test_the_node_is_left_out_where_a_mutant_needs_another_drive(fake):
+    fake.bug.run_options = lambda: ["--set", "drive=4"]
+    row, said = fake.run(fake.finder(falls_at=1), engines.NODE)
+    assert row is None and "not running the engine node: drive=4" in said, said
 
 
 def test_a_budget_is_of_both_seconds_and_actions():

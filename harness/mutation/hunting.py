@@ -7,11 +7,13 @@ import shutil
 import sys
 import time
 
+from harness.campaign.store import Refused
 from harness.mutation import engines, scoreboard
 from harness.mutation.engines import OUT, Budget, minimize, replay
 from harness.support.paths import ROOT
 from harness.support.ran import call, ended
-from harness.support.stored_traces import (KEPT_ACTIONS_MAX, TRACES, named,
+from harness.support.stored_traces import (KEPT_ACTIONS_MAX, NODE_TRACES,
+                                           TRACES, is_of_the_node, named,
                                            stripped)
 
 KEPT = ROOT / "out/hunt"
@@ -66,7 +68,7 @@ class Hunt:
                 hunted = engines.hunt(
                     built, bug, engine, spent.seed + 1, rest,
                     lambda line: say(f"  {engine}, seed {seed}: {line}"))
-            except engines.NoReport as why:
+            except (engines.NoReport, Refused) as why:
                 self.note(f"{bug.name}, {engine}: {why}")
                 return None
             result = hunted.result
@@ -105,8 +107,10 @@ class Hunt:
                 return None
         else:
             ran = hunted.ran
-            again = call(self.plain.program, *ran.command[1:],
-                         seconds=ran.seconds + 10)
+            # The campaign that made the folder after --out may have ended.
+            words = ran.command[1:]
+            words[words.index("--out") + 1] = OUT / "without_the_mutant"
+            again = call(self.plain.program, *words, seconds=ran.seconds + 10)
             if not again.hung and again.code in (0, 1, 3):
                 return None
         return f"the program also crashes without the mutant: it {hunted.death}"
@@ -157,6 +161,8 @@ class Hunt:
 
     def check_trace(self, program, bug):
         trace = TRACES / f"{bug.name}.textproto"
+        if not trace.exists():
+            trace = NODE_TRACES / trace.name
         if self.options.keep or not trace.exists():
             return None
         expected = expected_under(trace, bug)
@@ -192,6 +198,9 @@ class Hunt:
         rows, shortest = {}, []
         budget = self.budget_each(max(len(chosen), 1) * self.options.seeds)
         for engine in chosen:
+            if reason := engines.why_not(built, bug, engine):
+                say(f"{bug.name}: not running the engine {engine}: {reason}")
+                continue
             rows[engine], short = self.engine(built, bug, engine, budget)
             shortest += [short] if short else []
             self.show(bug, engine, rows[engine])
@@ -205,7 +214,8 @@ class Hunt:
     def keep(self, program, bug, length, trace):
         """Stores a trace, if it is better than the one that is there and says
         something of the plain library, too."""
-        old = TRACES / f"{bug.name}.textproto"
+        folder = NODE_TRACES if is_of_the_node(trace) else TRACES
+        old = folder / f"{bug.name}.textproto"
         if (old.exists() and old.read_text().count("\nactions") <= length
                 and replay(program, old) == expected_under(old, bug)):
             return

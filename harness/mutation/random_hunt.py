@@ -10,8 +10,8 @@ import tempfile
 import time
 from collections.abc import Sequence
 
-from harness.mutation import relink, token_mutants
-from harness.mutation.engines import MIXED, Budget
+from harness.mutation import relink, scoreboard, token_mutants
+from harness.mutation.engines import Budget
 from harness.mutation.hunt_tree import Built
 from harness.mutation.hunting import KEPT, Hunt, say
 from harness.mutation.planted_bugs import PlantedBug
@@ -113,7 +113,8 @@ class RandomHunt:
                         self.options.actions or DEFAULT_ACTIONS)
         hunted = self.hunt.hunt_once(
             Built(self.relinker.link(PROGRAM, objects)),
-            PlantedBug("random", pathlib.Path(), {}), MIXED, 1, budget)
+            PlantedBug("random", pathlib.Path(), {}), scoreboard.CAMPAIGN, 1,
+            budget)
         return hunted.result.invariant if hunted and hunted.result else None
 
     def time_limit(self, label: str) -> float:

@@ -76,20 +76,22 @@ SIMULATOR = r"""
 bool Simulated(int);
 int Other();
 int main(int count, char** words) {
-  if (Simulated(Other())) {
-    puts("{\"violation\":null,\"violations\":[],\"runs\":1,\"actions\":1,"
-         "\"seconds\":1}");
-    return 0;
-  }
-  for (int i = 1; i + 1 < count; ++i) {
+  const bool fails = !Simulated(Other());
+  // One object serves as the output of every subcommand.
+  printf("%s", R"({"strategies":[{"name":"random"}],"violation":null,"runs":1,)"
+               R"("actions":1,"committed":0,"undecided_histories":0,)"
+               R"("milestones":{},"could_reach":{},"violations":[)");
+  for (int i = 1; fails && i + 1 < count; ++i) {
     if (strcmp(words[i], "--out") != 0) continue;
     char path[4096];
     snprintf(path, sizeof path, "%s/found.textproto", words[i + 1]);
     fclose(fopen(path, "w"));
+    printf("%s", R"({"seed":1,"signature":"progress: none","evidence":"",)"
+                 R"("inside_atlas":true,"times":1,"replays":true,)"
+                 R"("trace":"found.textproto"})");
   }
-  puts("{\"violations\":[{\"seed\":1,\"runs\":1,\"actions\":1,\"seconds\":1,"
-       "\"invariant\":\"progress\"}]}");
-  return 1;
+  puts(R"(],"discovery":{"runs":0,"seeds":{},"settings":[]}})");
+  return fails && strcmp(words[1], "run") == 0;
 }
 """
 FILES = {

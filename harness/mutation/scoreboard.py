@@ -8,7 +8,8 @@ Stored as corpus/bugs/scoreboard.json, which `raftproof bugs` shows:
         "seconds": 0.2, "trace": 900, "minimized": 14, "missed_runs": null,
         "missed_actions": null, "missed_seconds": null}}}}}
 
-The engine `campaign` is `mixed` without the options that a patch names.
+The engine `campaign` is the default campaign, and `mixed_no_options` is `mixed`
+without the options that a patch names.
 `limit` and `limit_actions`: how many seconds and actions each hunt had; above
 all, the seconds of the rows that do not say it. Numbers to find are medians of
 the hunts, where a miss is worse than any find: null if that is what the median
@@ -20,7 +21,6 @@ import dataclasses
 import json
 
 DIED = "died"
-# `mixed` without the options that a patch names: how a campaign finds the bug.
 CAMPAIGN = "campaign"
 
 
@@ -156,13 +156,6 @@ def store(path, entries, seconds, known):
     board["bugs"] = {name: board["bugs"][name]
                      for name in sorted(board["bugs"]) if name in known}
     path.write_text(json.dumps(board, indent=1, sort_keys=True) + "\n")
-
-
-def as_campaigns(entries):
-    """The same of hunts with one engine, whose rows are those of `campaign`."""
-    return {name: {**entry, "engines": {
-                CAMPAIGN: row for row in entry["engines"].values()}}
-            for name, entry in entries.items()}
 
 
 def unhunted(board, names):

@@ -63,13 +63,6 @@ def test_storing_new_bugs_keeps_the_limits_of_the_others():
     assert board["a"]["engines"]["one"]["limit"] == 3, board
 
 
-def test_what_campaigns_find_has_rows_of_its_own():
-    row = row_of([find(1)])
-    entries = {"a": {"build_seconds": 2, "engines": {"mixed": row}}}
-    assert scoreboard.as_campaigns(entries) == {
-        "a": {"build_seconds": 2, "engines": {"campaign": row}}}
-
-
 def test_totals_leave_out_what_is_equivalent():
     entries = {
         "a": {"engines": {"one": row_of([find(1)]),

@@ -24,7 +24,7 @@ raft::Result<subject::Minimized> MinimizeSubjectAloud(
     subject::Session& session, const Trace& trace, double seconds,
     const std::atomic<bool>& interrupted);
 
-// The default campaign runs raft::Node for one seed in this many.
+// A plain `raftproof run` runs raft::Node for one seed in this many.
 inline constexpr uint64_t kNodeSeedsOneIn = 16;
 
 // Selects the built-in subject for all runs if `spec` sets drive=node, and for

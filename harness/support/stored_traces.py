@@ -5,7 +5,13 @@ import re
 from harness.support.paths import ROOT
 
 TRACES = ROOT / "corpus/traces"
+# The tests of corpus/traces run only the core.
+NODE_TRACES = ROOT / "harness/node_sim"
 KEPT_ACTIONS_MAX = 60
+
+
+def is_of_the_node(trace: str) -> bool:
+    return bool(re.search(r'^  name: "drive"\n  value: 5$', trace, re.MULTILINE))
 
 
 def stripped(trace):

@@ -2,16 +2,15 @@
 
 import json
 import shutil
-import subprocess
 import sys
-import tempfile
 
-from harness.campaign import finish, firsts, subject, summary
+from harness.campaign import finish, firsts, goals, subject, summary
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.options import parser_of_campaigns
-from harness.campaign.engines import choose, subjects
+from harness.campaign.engines import choose, subjects, table
+from harness.campaign.engines.strategies import refusal_of
 from harness.campaign.program import Program
 from harness.campaign.progress import Progress, tell
 from harness.campaign.signals import cut_short, on_signals
@@ -29,13 +28,8 @@ def run_options(options, rest):
 
 def check_run_options(program, words):
     """Raises Refused with what `raftproof run` says of them, if it does."""
-    with tempfile.TemporaryDirectory() as folder:
-        done = program.run(
-            "run", "--runs", "1", "--no-minimize", "--out", folder, *words,
-            text=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-            stderr=subprocess.PIPE)
-    if done.returncode == finish.REFUSED:
-        raise Refused(done.stderr.strip().removeprefix("raftproof run: "))
+    if refusal := refusal_of(program, words):
+        raise Refused(refusal)
 
 
 def without_command(words):
@@ -46,12 +40,12 @@ def without_command(words):
             for before, word in zip(["", *words], words)]
 
 
-def plan_of(options, words, mode):
+def plan_of(options, words, mode, rows):
     return Plan(seconds=options.seconds, jobs=options.jobs, start=options.seed,
                 shard=options.shard, runs=options.runs,
                 actions=options.actions, mode=mode,
                 until_violation=options.until_violation,
-                options=without_command(words))
+                options=without_command(words), offered=table.distinct(rows))
 
 
 def copy_out(store, red, folder):
@@ -82,8 +76,11 @@ def conclude(store, program, campaign, options, judge):
     if campaign.stopped:
         firsts.postpone(store, first, campaign.name)
     run = campaign.close(told=red, excused=set(before) - set(red))
-    lines = [json.dumps(run)] if options.json else summary.words(
-        store, run, red, campaign.failed, options.counters)
+    if options.json:
+        lines = [json.dumps({**run, **goals.LeftOut([run]).facts()})]
+    else:
+        lines = summary.words(store, run, red, campaign.failed,
+                              options.counters)
     tell(sys.stdout, *lines)
     return finish.exit_code(red, run, campaign.failed)
 
@@ -111,17 +108,18 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
         if options.out:
             usable_folder(options.out)
         if program:
-            pick = subjects.choose
+            pick, rows = subjects.choose, subjects.rows_of(program)
         else:
             subject.claim(store, None)
             program = Program(options.program or built_program())
+            rows = table.rows(program)
         check_run_options(program, rest)
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)
         early = []  # Signals.
         with cut_short(early.append):
             begin(store, program, engines, progress.say)
-        running = Campaign(store, plan_of(options, words, mode), engines,
+        running = Campaign(store, plan_of(options, words, mode, rows), engines,
                            program.build, progress)
     except (Refused, choose.Unknown, OSError) as refused:
         print(f"{parser.prog}: {refused}", file=sys.stderr)

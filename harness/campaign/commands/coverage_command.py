@@ -1,58 +1,56 @@
 """The mode `coverage`: what each engine reaches of the library's code."""
 
 import argparse
-import os
 import pathlib
-import subprocess
 import sys
 import tempfile
 import time
 
-from harness.campaign import build, called, coverage, program
+from harness.campaign import build, called, coverage, program, seeds
 from harness.campaign.commands.options import add_store, names
-from harness.campaign.engines import targets
-from harness.campaign.engines.strategies import strategies_of
+from harness.campaign.engines import table
+from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.fuzzers import CorpusReplay
+from harness.campaign.slices import Slice
 from harness.campaign.store import Refused, Store
 from harness.campaign.subject import claim
 from harness.support import units
-from harness.support.paths import ROOT
 
 CONFIG = "--config=cover"
 SECONDS = 10
 DESCRIPTION = """Measures which functions, lines and branches of the library
-each engine covers. Builds instrumented programs, runs each strategy for a short
-time, and replays the corpus of each fuzz target. `pr` uses the result to choose
-engines, and `report` lists the uncovered code."""
+each engine covers. Builds instrumented programs, runs each strategy and the
+threaded node for a short time, and replays the corpus of each fuzz target. `pr`
+uses the result to choose engines, and `report` lists the uncovered code."""
 EXIT_CODES = """Exit codes: 0 success, 2 bad usage or a failed build, 3 an engine
 wrote no coverage data."""
 
 
-def profile(folder, command, binary):
-    """Runs it. Returns what LLVM says of that, or None."""
-    for old in folder.glob("*.raw"):
-        old.unlink()
-    subprocess.run(list(map(str, command)), stdin=subprocess.DEVNULL,
-                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-                   env=dict(os.environ, LLVM_PROFILE_FILE=f"{folder}/%p.raw"))
-    raw = list(folder.glob("*.raw"))
+def profile(folder, engine, binary, seconds):
+    """Runs a slice of it. Returns what LLVM says of that, or None."""
+    work = folder / "slice"
+    engine.environment = {**engine.environment,
+                          "LLVM_PROFILE_FILE": f"{work}/%p.raw"}
+    Slice(engine, Budget(seconds, [1, seeds.BLOCK]), work).wait()
+    raw = list(work.glob("*.raw"))
     return coverage.export(binary, raw, folder) if raw else None
 
 
-def inputs_of(store, name):
-    folders = (store.path / "corpus" / name,
-               ROOT / "corpus/fuzz" / name.removesuffix("_fuzz"))
-    return [folder for folder in folders if folder.is_dir()]
-
-
-def commands(store, raftproof, binaries, seconds, chosen):
-    """Yields each engine with its binary and what it is to run."""
-    for name in strategies_of(program.Program(raftproof)):
-        if not chosen or name in chosen:
-            yield name, raftproof, [
-                raftproof, "run", "--strategy", name, "--for", f"{seconds}s",
-                "--no-minimize", "--out", store.path / "work/covered"]
-    for name, binary in binaries.items():
-        yield name, binary, [binary, *inputs_of(store, name)]
+def engines_of(store, chosen):
+    """Builds the programs. Returns each engine with its program."""
+    fuzzers = table.fuzz_rows()
+    labels = {name: fuzzers[name].label
+              for name in table.members(fuzzers, table.FUZZ)
+              if not chosen or {name, *fuzzers[name].groups} & set(chosen)}
+    raftproof, *binaries = build.built(CONFIG, build.RAFTPROOF,
+                                       *labels.values())
+    context = table.Context(program.Program(raftproof), store)
+    rows = table.simulator_rows(context.program)
+    return [*((rows[name].make(context), raftproof)
+              for name in table.distinct(rows)
+              if not chosen or {name, *rows[name].groups} & set(chosen)),
+            *((CorpusReplay(name, binary, store, None), binary)
+              for name, binary in zip(labels, binaries))]
 
 
 def main(words, _):
@@ -62,29 +60,28 @@ def main(words, _):
     add_store(parser)
     parser.add_argument("--for", dest="seconds", type=units.seconds,
                         default=SECONDS, metavar="TIME",
-                        help="how long each strategy runs (default: 10s)")
+                        help="how long each strategy and the node run "
+                        "(default: 10s)")
     parser.add_argument("--engines", type=names, default=[], metavar="A,B",
-                        help="measure only these strategies and fuzz targets")
+                        help="measure only these engines")
     options = parser.parse_args(words)
     try:
         build.require_checkout("this mode")
         store = Store(options.store)
         claim(store, None)
-        labels = {name: label for name, label in targets.targets().items()
-                  if not options.engines or name in options.engines}
-        raftproof, *binaries = build.built(CONFIG, build.RAFTPROOF,
-                                           *labels.values())
-        runs = list(commands(store, raftproof, dict(zip(labels, binaries)),
-                             options.seconds, options.engines))
+        runs = engines_of(store, options.engines)
         if not runs:
-            raise Refused("--engines names no strategy or fuzz target")
+            raise Refused("--engines names no strategy or fuzz target, and not "
+                          "the node")
     except (Refused, OSError) as refused:
         print(f"{called.CAMPAIGN} coverage: {refused}", file=sys.stderr)
         return 2
     found = coverage.Coverage()
     with tempfile.TemporaryDirectory() as folder:
-        for name, binary, command in runs:
-            data = profile(pathlib.Path(folder), command, binary)
+        for engine, binary in runs:
+            name = engine.name
+            data = profile(pathlib.Path(folder), engine, binary,
+                           options.seconds)
             if data is None:
                 print(f"{name}: wrote no coverage data", file=sys.stderr)
                 return 3

@@ -7,8 +7,7 @@ from harness.campaign import bisect, called, coverage
 from harness.campaign.bisect import git
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import parser_of_campaigns
-from harness.campaign.engines import choose, targets
-from harness.campaign.engines.fuzzers import Fuzzer
+from harness.campaign.engines import choose, table
 from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
@@ -18,7 +17,8 @@ SECONDS = 600
 DESCRIPTION = """\
 Tests the change since --base. The engines that cover the changed functions, as
 measured by the `coverage` mode, get most of the time. The other engines get a
-minimum share, and their fuzz targets are not built.
+minimum share, and their fuzz targets are not built. The threaded node keeps at
+least a quarter of the time.
 
 A violation fails the campaign only if it is not yet known and does not
 reproduce on the merge base. The merge base is built only for that check."""
@@ -58,13 +58,13 @@ def pick(store, program, options, run_options, say):
     near, touched = coverage.reached_by(record, changed)
     say(f"{count(len(touched), 'function')} changed; covered by: "
         f"{', '.join(sorted(near)) or 'no engine'}")
-    labels = targets.targets()
+    rows = table.fuzz_rows()
     there = {engine.target or engine.name for engine in engines}
-    wanted = [name for name in labels if name in near - there]
+    wanted = [name for name in rows if name in near - there]
     if wanted and not options.engines and options.strategy is None:
-        engines += [Fuzzer(name, path, store, program, options.flags)
-                    for name, path in targets.build_them(wanted,
-                                                         labels).items()]
+        context = table.Context(program, store, run_options, options.flags,
+                                table.build(rows, wanted))
+        engines += [rows[name].make(context) for name in wanted]
     for engine in engines:
         engine.floor_only = bool(near) and (
             engine.target or engine.name) not in near

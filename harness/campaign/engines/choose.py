@@ -1,82 +1,74 @@
-"""Which engines a campaign has: the strategies of the one binary, and what
-needs a build of its own if that is there, or asked for."""
+"""Selects a campaign's engines from the table, by its command line."""
 
-from harness.campaign.engines import afl, targets
-from harness.campaign.engines.fuzzers import Fuzzer
-from harness.campaign.engines.models import EXPLORE, Explorer
-from harness.campaign.engines.strategies import MIXED, Strategy, strategies_of
-from harness.support.installation import HAS_CHECKOUT, needs_checkout
+import dataclasses
 
-FUZZ = "fuzz"             # All targets, with sanitizers.
-STRATEGIES = "strategies"
-LIN = "lin"               # The check of histories alone.
-LIN_TARGETS = ("lin_fuzz", "conflict_fuzz", "history_fuzz")
+from harness.campaign.engines import table, targets
+from harness.campaign.engines.strategies import NODE, why_not_the_node
+from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
+from harness.support.installation import HAS_CHECKOUT
+
 LONG_SECONDS = 600        # Campaigns that take all they can get.
 
 
-class Unknown(Exception):
-    """A name that is no engine's."""
+def requested(rows, options):
+    """The engines that --strategy or --engines names. Raises Unknown."""
+    if options.strategy is None:
+        return table.expand(rows, options.engines or [])
+    strategies = table.members(rows, STRATEGIES)
+    if options.strategy not in strategies:
+        raise Unknown(f"--strategy: unknown strategy {options.strategy}; "
+                      f"choose from {', '.join(strategies)}")
+    return [options.strategy]
 
 
-def expand(names, strategies, labels):
-    """The engines that were asked for. Raises Unknown."""
-    for name in names:
-        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
-            raise Unknown(needs_checkout(f"--engines {name}"))
-    groups = {FUZZ: list(labels), STRATEGIES: strategies,
-              LIN: [name for name in LIN_TARGETS if name in labels]}
-    names = [one for name in names for one in groups.get(name, [name])]
-    known = [MIXED, *strategies, EXPLORE, *labels,
-             *(name + ending for name in labels
-               for ending in (targets.FAST, afl.SUFFIX))]
-    wrong = [name for name in names if name not in known]
-    if wrong:
-        choices = [*(groups if labels else [STRATEGIES]), MIXED, *strategies,
-                   EXPLORE, *labels]
-        suffixes = (f". A fuzz target may end in {targets.FAST} (no "
-                    f"sanitizers) or {afl.SUFFIX} (AFL++)" if labels else "")
-        raise Unknown(f"unknown engine {', '.join(wrong)}; choose from "
-                      f"{', '.join(choices)}{suffixes}")
-    return list(dict.fromkeys(names))
+def default_engines(context, say):
+    """The engines of the default campaign, without those of a long one."""
+    rows = table.simulator_rows(context.program)
+    names = table.with_use(rows, Use.ALWAYS)
+    if reason := why_not_the_node(context.program, context.run_options):
+        say(f"not running the engine {NODE}: {reason}")
+        names.remove(NODE)
+    return [rows[name].make(context) for name in names]
+
+
+def long_engines(rows, context):
+    """What a long campaign adds without building anything."""
+    labels = {name: rows[name].label for name in table.members(rows, FUZZ)}
+    built = targets.built_already(labels) if labels else {}
+    context = dataclasses.replace(context, binaries=built)
+    return [rows[name].make(context) for name in table.with_use(rows, Use.LONG)
+            if name in built or not rows[name].label]
+
+
+def advise(rows, engines, say):
+    """Prints how to run the engines that only a long campaign has."""
+    names = {engine.name for engine in engines}
+    out = [name for name in table.distinct(rows)
+           if rows[name].use is Use.LONG and name not in names]
+    fuzzers = table.members(rows, FUZZ)
+    everything = ",".join([STRATEGIES, *(
+        name for name in table.distinct(rows) if not rows[name].groups)])
+    if out and not HAS_CHECKOUT:
+        say(f"--engines {everything} also runs the model checker")
+    elif out:
+        if set(fuzzers) <= set(out):
+            out = [*(name for name in out if name not in fuzzers),
+                   f"all {len(fuzzers)} fuzz targets"]
+        say(f"to run all engines, use --engines {everything},{FUZZ} (the first "
+            f"build of the fuzz targets is slow); not running: {', '.join(out)}")
 
 
 def choose(store, program, options, run_options, say):
     """The engines of a campaign."""
-    strategies, labels = strategies_of(program), targets.targets()
-    if not HAS_CHECKOUT:
-        labels = {}
-    if options.strategy is not None:
-        if options.strategy not in strategies:
-            raise Unknown(f"--strategy: unknown strategy {options.strategy}; "
-                          f"choose from {', '.join(strategies)}")
-        return [Strategy(options.strategy, program, run_options)]
-    long = options.seconds >= LONG_SECONDS
-    others = []
-    if options.engines:
-        names = expand(options.engines, strategies, labels)
-        others = [afl.Afl(name, path, store) for name, path in afl.build(
-            [name for name in names if name.endswith(afl.SUFFIX)]).items()]
-        fuzzers = targets.build_them(
-            [name for name in names if name.removesuffix(targets.FAST)
-             in labels], labels)
-    else:
-        all_join = long and not run_options
-        names = strategies + [EXPLORE] * all_join
-        fuzzers = targets.built_already(labels) if all_join and labels else {}
-        out = [name for name in (EXPLORE, *labels)
-               if name not in names and name not in fuzzers]
-        if out and not HAS_CHECKOUT:
-            say(f"--engines {STRATEGIES},{EXPLORE} also runs the model checker")
-        elif out:
-            if set(labels) <= set(out):
-                out = [*(name for name in out if name not in labels),
-                       f"all {len(labels)} fuzz targets"]
-            say(f"to run all engines, use --engines {STRATEGIES},{EXPLORE},"
-                f"{FUZZ} (the first build of the fuzz targets is slow); not "
-                f"running: {', '.join(out)}")
-    engines = [Strategy(name, program, run_options) for name in names
-               if name in [MIXED, *strategies]]
-    if EXPLORE in names:
-        engines.append(Explorer(store, program))
-    return engines + others + [Fuzzer(name, path, store, program, options.flags)
-                      for name, path in fuzzers.items()]
+    rows = table.rows(program)
+    context = table.Context(program, store, run_options, options.flags)
+    if names := requested(rows, options):
+        if NODE in names and (reason := why_not_the_node(program, run_options)):
+            raise Unknown(f"--engines {NODE}: {reason}")
+        context.binaries = table.build(rows, names)
+        return [rows[name].make(context) for name in names]
+    engines = default_engines(context, say)
+    if options.seconds >= LONG_SECONDS and not run_options:
+        engines += long_engines(rows, context)
+    advise(rows, engines, say)
+    return engines

@@ -1,7 +1,7 @@
 """An engine: one way to look for falls, in slices of seconds.
 
-To add one: a class with `name`, `command` and `outcome` as here, and its place
-in choose.py. Its process writes what falls into its folder at once, where
+To add one: a class with `name`, `command` and `outcome` as here, and its row
+in table.py. Its process writes what falls into its folder at once, where
 recover.py knows it, ends in a second when it gets SIGTERM, and says then what it
 did.
 """
@@ -67,6 +67,7 @@ class Outcome:
     undecided: int = 0  # Histories.
     milestones: dict = dataclasses.field(default_factory=dict)
     could: dict = dataclasses.field(default_factory=dict)
+    ignored: list = ()  # Invariants and signatures that were not checked.
     looked: int = 0     # Runs that looked at what they saw:
     seen: dict = dataclasses.field(default_factory=dict)
     settings: list = ()  # All that its runs can have (harness/run/sights.h).
@@ -85,6 +86,9 @@ class Engine:
     environment = {}    # More than the campaign's own.
     cwd = ""            # Of its process; empty: the folder of the slice.
     floor_only = False  # It gets no more of the time than its floor.
+    reserved = 0        # The part of the time that it gets at least.
+    backend = ""        # What its runs test, if they count coverage goals.
+    shortest_seconds = 1  # Of a slice that is worth starting.
     at_a_time = None    # Slices of it, at most; None: any number.
 
     def is_done(self):

@@ -95,7 +95,8 @@ def flags_of(name, folder=ROOT / "ci/oss-fuzz"):
 
 
 class Fuzzer(Engine):
-    """`flags` are libFuzzer's, whoever wrote them."""
+    """`flags` are libFuzzer's, whoever wrote them. Without a store it keeps no
+    inputs, and without `seeds` it starts from an empty corpus."""
     environment = ENVIRONMENT
 
     def __init__(self, name, binary, store, program, flags=()):
@@ -113,14 +114,26 @@ class Fuzzer(Engine):
                  for folder in ("incubating", "corpus")]
         return [str(path) for path in (*known, self.seeds) if path.is_dir()]
 
+    def corpus(self, folder):
+        """The arguments that name its inputs."""
+        if self.store:
+            new = folder / f"new-{self.target}"
+            new.mkdir()
+            return [str(new), *self.folders()]
+        if not self.seeds:
+            return []
+        # libFuzzer would write every new input into a folder, which takes
+        # longer than running the input.
+        listed = folder / "inputs"
+        listed.write_text(",".join(map(str, sorted(self.seeds.iterdir()))))
+        return [f"-seed_inputs=@{listed}"]
+
     def command(self, budget, folder):
-        new = folder / f"new-{self.target}"
-        new.mkdir()
         return [str(self.binary), f"-seed={budget.small_seed()}",
                 f"-max_total_time={math.ceil(budget.seconds)}",
                 f"-timeout={TIMEOUT_SECONDS}", f"-rss_limit_mb={MEMORY_MB}",
                 "-print_final_stats=1", f"-artifact_prefix={folder}/fell-"
-                f"{self.target}-", *self.flags, str(new), *self.folders()]
+                f"{self.target}-", *self.flags, *self.corpus(folder)]
 
     def outcome(self, budget, folder, code):
         errors = (folder / "errors").read_text(errors="replace")
@@ -187,3 +200,12 @@ class Fuzzer(Engine):
         """What falls under an input now; None if nothing does."""
         ran = self.replay(path)
         return signature_of(self.target, ran.errors) if ran.code else None
+
+
+class CorpusReplay(Fuzzer):
+    """A fuzz target that was built without libFuzzer: it replays its corpus."""
+
+    def command(self, budget, folder):
+        folders = self.store.path / "corpus" / self.target, self.seeds
+        return [str(self.binary),
+                *(str(path) for path in folders if path.is_dir())]

@@ -4,6 +4,8 @@ import json
 import re
 import shlex
 import signal
+import subprocess
+import tempfile
 
 from harness.campaign import called, sightings
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
@@ -12,7 +14,11 @@ from harness.support import crash_report
 from harness.support.ran import call
 
 MIXED = "mixed"  # Each run draws one.
+NODE = "node"    # The same, on the threaded node.
+CORE = "core"
 BAD_USAGE = 2
+DRIVE = re.compile(r"(?:--set=)?drive=(.*)")
+NODE_DRIVES = ("node", "5")
 
 
 def strategies_of(program):
@@ -33,6 +39,31 @@ def strategies_of(program):
     return names
 
 
+def refusal_of(program, options):
+    """The error of `raftproof run` for these options, or None."""
+    with tempfile.TemporaryDirectory() as folder:
+        done = program.run(
+            "run", "--runs", "1", "--no-minimize", "--out", folder, *options,
+            text=True, errors="replace", stdin=subprocess.DEVNULL,
+            stdout=subprocess.DEVNULL, stderr=subprocess.PIPE)
+    if done.returncode != BAD_USAGE:
+        return None
+    return done.stderr.strip().removeprefix("raftproof run: ")
+
+
+def drive_of(options):
+    """The I/O mode that options of `raftproof run` select, or None."""
+    return next((found[1] for word in options
+                 if (found := DRIVE.fullmatch(word))), None)
+
+
+def why_not_the_node(program, options):
+    """Why the threaded node cannot run with these options, or None."""
+    if (drive := drive_of(options)) not in (None, *NODE_DRIVES):
+        return f"drive={drive} selects another I/O mode"
+    return refusal_of(program, NodeStrategy(program, options).options)
+
+
 def died(code, words):
     """The signature and the words for a program that ended without a report,
     saying these last."""
@@ -45,10 +76,12 @@ def died(code, words):
 
 class Strategy(Engine):
     """`options` are for `raftproof run`, whoever wrote them."""
+    shortest_seconds = 0.25
 
     def __init__(self, name, program, options=()):
         self.name, self.program = name, program
         self.options = list(options)
+        self.backend = NODE if drive_of(options) in NODE_DRIVES else CORE
         if name != MIXED:
             self.options = ["--strategy", name, *self.options]
 
@@ -87,6 +120,7 @@ class Strategy(Engine):
                         in report["milestones"].items() if count},
             could={name: [row["actions"], row["enough"]] for name, row
                    in report["could_reach"].items() if row["actions"]},
+            ignored=report.get("ignored", ()),  # Release 0.4.0 lacks it.
             looked=found["runs"], seen=self.seen(found["seeds"]),
             settings=found["settings"],
             falls=[self.fell(row, folder) for row in report["violations"]])
@@ -102,3 +136,14 @@ class Strategy(Engine):
                     row["seed"], self.again(row["seed"]), row["evidence"],
                     row["times"], row["replays"],
                     trace if trace.exists() else None)
+
+
+class NodeStrategy(Strategy):
+    """The threaded node. Each run draws its strategy."""
+    # More than a quarter, because the last slices may end early.
+    reserved = 0.3
+
+    def __init__(self, program, options=()):
+        drive = [] if drive_of(options) else ["--set", f"drive={NODE}"]
+        super().__init__(MIXED, program, [*drive, *options])
+        self.name = NODE

@@ -12,7 +12,7 @@ import random
 from collections.abc import Callable
 
 from harness.campaign import falls
-from harness.campaign.engines.choose import STRATEGIES, Unknown
+from harness.campaign.engines import table
 from harness.campaign.engines.engine import (
     Budget,
     Engine,
@@ -20,12 +20,8 @@ from harness.campaign.engines.engine import (
     Outcome,
     last_words,
 )
-from harness.campaign.engines.strategies import (
-    BAD_USAGE,
-    MIXED,
-    Strategy,
-    strategies_of,
-)
+from harness.campaign.engines.strategies import BAD_USAGE, Strategy
+from harness.campaign.engines.table import STRATEGIES, Unknown
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, Store
 from harness.campaign.subject import SubjectProgram, printable
 
@@ -63,6 +59,7 @@ class Search:
 
 class SubjectStrategy(Engine):
     cwd = "."  # The adapter's command may have relative paths.
+    backend = "subject"
 
     def __init__(self, name: str, search: Search, options: list[str]) -> None:
         self.name, self.search, self.options = name, search, options
@@ -93,7 +90,9 @@ class SubjectStrategy(Engine):
         if outcome.died:
             return outcome
         report = json.loads(lines[-1])
-        outcome.could = {}  # No coverage goal is required of a subject.
+        # No coverage goal is required of a subject.
+        outcome.could = {goal: [actions, 0]
+                         for goal, (actions, _) in outcome.could.items()}
         for violation, row in zip(outcome.falls, report["violations"]):
             add_details(violation, row, folder)
         if report["nondeterminism"]:
@@ -113,20 +112,23 @@ def add_details(violation: Fell, row: dict[str, str],
             printable(lines[-TRANSCRIPT_BYTES_MAX:].decode(errors="replace")))
 
 
+def rows_of(program: SubjectProgram) -> table.Table:
+    return {name: row for name, row in table.simulator_rows(program).items()
+            if row.tests_subjects}
+
+
 def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
            run_options: list[str], _: Callable[[str], None]) -> list[Engine]:
     """As choose.choose, for a subject. Raises Unknown or Refused."""
     if any(word.partition("=")[0] == "--transcript" for word in run_options):
         raise Refused("--transcript records one process; use it with `run` or "
                       "`replay`")
-    strategies = strategies_of(program)
+    rows = rows_of(program)
     requested = ([options.strategy] if options.strategy is not None
-                 else options.engines or [STRATEGIES])
-    names = [name for each in requested
-             for name in (strategies if each == STRATEGIES else [each])]
-    if wrong := [name for name in names if name not in (MIXED, *strategies)]:
+                 else options.engines or table.with_use(rows, table.Use.ALWAYS))
+    if wrong := [name for name in requested if name not in (STRATEGIES, *rows)]:
         raise Unknown(f"{', '.join(wrong)} cannot test a subject; choose from "
-                      f"{', '.join((STRATEGIES, MIXED, *strategies))}")
+                      f"{', '.join((STRATEGIES, *rows))}")
     search = Search(store, program, skips_known=not options.until_violation)
     return [SubjectStrategy(name, search, run_options)
-            for name in dict.fromkeys(names)]
+            for name in table.expand(rows, requested)]

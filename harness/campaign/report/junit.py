@@ -1,6 +1,7 @@
 """The report as JUnit's XML: a case per fall, which fails if the fall is red,
 one per milestone that must be reached, and one for the verdict. A known
-violation is skipped, and a campaign that could not do its job is an error."""
+violation is skipped, and so is what the campaign left out. A campaign that
+could not do its job is an error."""
 
 import re
 from xml.etree import ElementTree
@@ -38,9 +39,12 @@ def junit(view):
                  f"{wording.STATES[row['state']]}: {row['title']}",
                  told, "failure" if row["red"] else "skipped")
     for name, row in view["milestones"].items():
-        add_case(suite, name, "milestones", name in view["never"] and
+        add_case(suite, name, "milestones", name in view["not_reached"] and
                  f"coverage goal not reached in {row['actions']:,} eligible "
-                 "actions")
+                 "actions", tag="failure" if name in view["never"] else "skipped")
+    for name in view["ignored"]:
+        add_case(suite, name, "ignored", "ignored or not checked",
+                 tag="skipped")
     seconds = sum(run["seconds"] for run in view["night"])
     add_case(suite, "the campaign is conclusive", "verdict",
              view["verdict"] == "unfit" and view["sentence"], tag="error",

@@ -2,7 +2,7 @@
 
 import datetime
 
-from harness.campaign import called, falls, runs, sightings, wording
+from harness.campaign import called, falls, goals, runs, sightings, wording
 from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
@@ -167,8 +167,8 @@ def overview(store):
         row["state"] == falls.FIXED, not row["black_box"],
         ORDER.index(row["state"]), row["name"]))
     engines, milestones = engines_of(night), reached(night)
-    never = [name for name, row in milestones.items()
-             if not row["times"] and row["actions"] >= row["enough"]]
+    left_out = goals.LeftOut(night)
+    never = sorted({gap.goal for gap in left_out.required()})
     died = [name for name, row in engines.items() if row["died"]]
     word, sentence = verdict(night, [row for row in rows if row["red"]], never,
                              died)
@@ -185,6 +185,7 @@ def overview(store):
         "verdict": word, "sentence": sentence, "falls": rows,
         "subject": store.subject(),
         "engines": engines, "milestones": milestones, "never": never,
+        **left_out.facts(),
         "discovery": {kind: estimate.discovery(known, looked, is_counted)
                       for kind, known in sightings.by_kind(seen).items()},
         "inputs": [[target, len(rows), *map(sum, list(zip(*rows.values()))[:2]),

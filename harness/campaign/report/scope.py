@@ -1,10 +1,10 @@
-"""The opening of a report: what was tested, and for how long."""
+"""The opening of a report: what was tested, for how long, and what was not."""
 
 import collections
 import shlex
 from typing import Any
 
-from harness.campaign import called
+from harness.campaign import called, goals
 from harness.campaign.wording import count
 from harness.support.formatting import duration
 
@@ -37,4 +37,6 @@ def scope(view: dict[str, Any]) -> list[tuple[str, str]]:
                  f"{count(actions, 'simulated action')}"),
         ("Engines", ", ".join(sorted(view["engines"])) or "none"),
         ("Command",
-         f"{called.CAMPAIGN} {shlex.join([*mode, *last['options']])}".strip())]
+         f"{called.CAMPAIGN} {shlex.join([*mode, *last['options']])}".strip()),
+        *((title, f"{goals.separator(items)} ".join(items))
+          for title, items in goals.lists(view))]

@@ -81,7 +81,7 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
         tasks=options.slurm,
         seed=seeds.fresh_start() if options.seed is None else options.seed,
         words=options.words, flags=options.flags,
-        engines=[[type(engine).__name__, engine.name] for engine in engines],
+        engines=[engine.name for engine in engines],
         commit=program.build["commit"], earlier=list(store.runs()),
         minimize=not options.no_minimize,
         out=options.out and str(options.out.resolve()))

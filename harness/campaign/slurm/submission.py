@@ -29,7 +29,7 @@ class Plan:
     seed: int
     words: list[str]          # The user's command line, up to `--`.
     flags: list[str]          # For libFuzzer.
-    engines: list[list[str]]  # The kind and the name of each.
+    engines: list[str]
     commit: str               # Of the checkout when the programs were built.
     earlier: list[str]        # The campaigns that the store already had.
     minimize: bool

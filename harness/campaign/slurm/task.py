@@ -12,11 +12,8 @@ from collections.abc import Callable
 
 from harness.campaign import called, finish, records, runs
 from harness.campaign.commands import batch
-from harness.campaign.engines.afl import Afl
+from harness.campaign.engines import table
 from harness.campaign.engines.engine import Engine
-from harness.campaign.engines.fuzzers import Fuzzer
-from harness.campaign.engines.models import Explorer
-from harness.campaign.engines.strategies import Strategy
 from harness.campaign.merge import merge
 from harness.campaign.program import PINNED_COMMIT, Program
 from harness.campaign.recover import recover
@@ -61,14 +58,10 @@ def run(submission: Submission, task: int) -> int:
     def pick(store: Store, program: Program, options: argparse.Namespace,
              run_options: list[str], _: Callable[[str], None]) -> list[Engine]:
         """The submitter's engines: a compute node builds nothing."""
-        programs = submission.program.parent
-        make: dict[str, Callable[[str], Engine]] = {
-            "Strategy": lambda name: Strategy(name, program, run_options),
-            "Explorer": lambda _: Explorer(store, program),
-            "Afl": lambda name: Afl(name, programs / name, store),
-            "Fuzzer": lambda name: Fuzzer(name, programs / name, store, program,
-                                          options.flags)}
-        return [make[kind](name) for kind, name in plan.engines]
+        context = table.Context(program, store, run_options, options.flags, {
+            name: submission.program.with_name(name) for name in plan.engines})
+        rows = table.rows(program)
+        return [rows[name].make(context) for name in plan.engines]
 
     # The last value of an option counts.
     words = [*plan.words, *limits, f"--store={store.path}",

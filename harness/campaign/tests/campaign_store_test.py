@@ -8,8 +8,8 @@ import random
 import tempfile
 import time
 
-from harness.campaign import (bandit, falls, firsts, records, runs, seeds,
-                              sightings)
+from harness.campaign import (bandit, falls, firsts, goals, records, runs,
+                              seeds, sightings)
 from harness.campaign.commands import merge_command, prune_command
 from harness.campaign.engines.engine import Budget
 from harness.campaign.merge import doubled, merge
@@ -103,7 +103,7 @@ def test_who_finds_more_gets_more_and_nobody_starves():
     skill = {"good": 3, "fair": 1, "idle": 0, "proof": 9}
     shares, spent = bandit.Shares(skill, ["proof"]), dict.fromkeys(skill, 0)
     for i in range(400):
-        name = shares.next(10)
+        name = shares.next(dict.fromkeys(skill, 10))
         spent[name] += 1
         shares.add(name, 10, skill[name] / (i + 1), 0)
     assert spent["good"] > 1.5 * spent["fair"] > 3 * spent["idle"], spent
@@ -111,7 +111,7 @@ def test_who_finds_more_gets_more_and_nobody_starves():
     before = spent["idle"]
     shares.add("idle", 10, 0, 1)  # It found a fall, which nobody else does.
     for _ in range(10):
-        spent[name := shares.next(10)] += 1
+        spent[name := shares.next(dict.fromkeys(skill, 10))] += 1
         shares.add(name, 10, 0, 0)
     assert spent["idle"] >= before + 3, spent
 
@@ -141,7 +141,7 @@ def test_a_slice_that_was_killed_keeps_its_seeds():
                      {"is": "slice", "time": 3, **ended}])
     assert run["seeds"] == [[5, 9], [200, 300]] and run["twice"] == 0, run
     assert (run["how"], run["ended"]) == (runs.UNFINISHED, 3)
-    assert runs.missing(run) == ["cut"]
+    assert [gap.goal for gap in goals.LeftOut([run]).required()] == ["cut"]
     twice = runs.fold([{"is": "begin", **begin}, {"is": "slice", "time": 3,
                        **ended}, {"is": "slice", "time": 4, **ended}])
     assert twice["twice"] == 4

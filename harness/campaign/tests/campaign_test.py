@@ -162,7 +162,7 @@ def test_what_an_ended_campaign_had_no_time_for_is_done_by_the_next():
     for number in (signal.SIGTERM, signal.SIGKILL):
         store = Store(FOLDER / f"undone-{number}")
         process = start(store.path, "bad", runs=10**6)
-        wait_for(lambda: any(b'"is":"slice"' in path.read_bytes()
+        wait_for(lambda: any(b'"first":["' in path.read_bytes()
                              for path in store.path.glob("work/*/journal")))
         process.send_signal(number)
         process.communicate(timeout=60)

@@ -71,7 +71,7 @@ def run():
             fell[0]["times"] += 1
             if "--until-violation" in words:
                 break
-        if DIES and runs > 20:
+        if DIES and runs > 2:
             print("terminate called: no entry 7", file=sys.stderr)
             os.abort()
         time.sleep(0.001)

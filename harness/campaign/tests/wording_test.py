@@ -81,7 +81,8 @@ class WordingTest(unittest.TestCase):
             "Duration": "2m00s on 4 cores in 2 shards, started "
                         "2001-09-09 01:46 UTC",
             "Work": "3,000 runs and 3,000,000 simulated actions",
-            "Engines": "pct", "Command": "ci/campaign --for 1m"})
+            "Engines": "pct", "Command": "ci/campaign --for 1m",
+            "Coverage goals not reached (simulator)": "cut"})
 
     def test_estimates_are_in_one_collapsed_section(self):
         view = view_of(self.folder)

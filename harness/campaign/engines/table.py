@@ -1,0 +1,155 @@
+"""The table of engines, which campaigns, coverage, ci/hunt and ci/fuzz share.
+
+To add an engine, derive a class from engine.Engine and give it a row in `rows`.
+"""
+
+import dataclasses
+import enum
+import pathlib
+from collections.abc import Callable, Iterable, Mapping, Sequence
+
+from harness.campaign.engines import afl, targets
+from harness.campaign.engines.engine import Engine
+from harness.campaign.engines.fuzzers import Fuzzer
+from harness.campaign.engines.models import EXPLORE, Explorer
+from harness.campaign.engines.strategies import (
+    MIXED,
+    NODE,
+    NodeStrategy,
+    Strategy,
+    strategies_of,
+)
+from harness.campaign.program import Program
+from harness.campaign.store import Store
+from harness.support.installation import HAS_CHECKOUT, needs_checkout
+
+# Names of groups of engines.
+STRATEGIES = "strategies"
+FUZZ = "fuzz"  # All targets, with sanitizers.
+LIN = "lin"
+LIN_TARGETS = ("lin_fuzz", "conflict_fuzz", "history_fuzz")
+
+
+class Unknown(Exception):
+    """Why the requested engines cannot run, in one line."""
+
+
+class Use(enum.Enum):
+    """When a campaign without --engines runs an engine."""
+    ALWAYS = enum.auto()
+    LONG = enum.auto()  # In a long campaign, if its program is built.
+    NEVER = enum.auto()
+
+
+@dataclasses.dataclass
+class Context:
+    """The inputs of engines. An engine without a store keeps no results."""
+    program: Program | None = None
+    store: Store | None = None
+    run_options: Sequence[str] = ()  # For `raftproof run`.
+    fuzz_flags: Sequence[str] = ()  # For libFuzzer.
+    # By engine: the programs of those that do not run in `raftproof`.
+    binaries: Mapping[str, pathlib.Path] = dataclasses.field(
+        default_factory=dict)
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    name: str
+    factory: Callable[[str, Context], Engine]
+    use: Use
+    groups: tuple[str, ...] = ()
+    label: str = ""  # The Bazel label of a fuzz target.
+    tests_subjects: bool = False
+
+    def make(self, context: Context) -> Engine:
+        return self.factory(self.name, context)
+
+
+Table = dict[str, Row]
+
+
+def strategy(name: str, context: Context) -> Engine:
+    return Strategy(name, context.program, context.run_options)
+
+
+def node(_: str, context: Context) -> Engine:
+    return NodeStrategy(context.program, context.run_options)
+
+
+def explorer(_: str, context: Context) -> Engine:
+    return Explorer(context.store, context.program)
+
+
+def libfuzzer(name: str, context: Context) -> Engine:
+    return Fuzzer(name, context.binaries[name], context.store, context.program,
+                  context.fuzz_flags)
+
+
+def afl_fuzzer(name: str, context: Context) -> Engine:
+    return afl.Afl(name, context.binaries[name], context.store)
+
+
+def simulator_rows(program: Program) -> Table:
+    """The engines that are `raftproof run`. Raises Refused."""
+    return {row.name: row for row in (
+        Row(MIXED, strategy, Use.NEVER, tests_subjects=True),
+        *(Row(name, strategy, Use.ALWAYS, (STRATEGIES,), tests_subjects=True)
+          for name in strategies_of(program)),
+        Row(NODE, node, Use.ALWAYS))}
+
+
+def fuzz_rows() -> Table:
+    """Each fuzz target in its 3 builds. An installed copy has none."""
+    labels = targets.targets() if HAS_CHECKOUT else {}
+    return {row.name: row for name, label in labels.items() for row in (
+        Row(name, libfuzzer, Use.LONG,
+            (FUZZ, LIN) if name in LIN_TARGETS else (FUZZ,), label),
+        Row(name + targets.FAST, libfuzzer, Use.LONG, (), label),
+        Row(name + afl.SUFFIX, afl_fuzzer, Use.NEVER, (), label))}
+
+
+def rows(program: Program) -> Table:
+    """All engines, by name. Raises Refused."""
+    return {**simulator_rows(program),
+            EXPLORE: Row(EXPLORE, explorer, Use.LONG), **fuzz_rows()}
+
+
+def members(table: Table, group: str) -> list[str]:
+    return [row.name for row in table.values() if group in row.groups]
+
+
+def with_use(table: Table, use: Use) -> list[str]:
+    return [row.name for row in table.values() if row.use is use]
+
+
+def distinct(table: Table) -> list[str]:
+    """The engines of a complete campaign: one build of each fuzz target."""
+    return [row.name for row in table.values() if row.use is not Use.NEVER
+            and row.name == targets.target_of(row.name)]
+
+
+def expand(table: Table, names: Iterable[str]) -> list[str]:
+    """Replaces groups by their engines. Raises Unknown."""
+    found = [one for name in names for one in members(table, name) or [name]]
+    wrong = [name for name in found if name not in table]
+    if not wrong:
+        return list(dict.fromkeys(found))
+    for name in wrong:
+        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
+            raise Unknown(needs_checkout(f"--engines {name}"))
+    groups = [name for name in (FUZZ, STRATEGIES, LIN) if members(table, name)]
+    choices = [name for name in table if name == targets.target_of(name)]
+    builds = (f". A fuzz target may end in {targets.FAST} (no sanitizers) or "
+              f"{afl.SUFFIX} (AFL++)" if len(choices) < len(table) else "")
+    raise Unknown(f"unknown engine {', '.join(wrong)}; choose from "
+                  f"{', '.join([*groups, *choices])}{builds}")
+
+
+def build(table: Table, names: Iterable[str]) -> dict[str, pathlib.Path]:
+    """Builds the fuzz targets among the engines. Raises Refused."""
+    labels = {targets.target_of(name): table[name].label for name in table}
+    own = [name for name in names if table[name].label]
+    under_afl = [name for name in own if name.endswith(afl.SUFFIX)]
+    return {**afl.build(under_afl), **targets.build_them(
+        [name for name in own if name not in under_afl], labels)}

@@ -1,0 +1,99 @@
+"""What campaigns left out: coverage goals, invariants and engines.
+
+Goals and invariants are kept for each backend (the core, the threaded node or a
+subject), so that one backend's runs cannot hide a gap of another.
+"""
+
+import dataclasses
+from collections.abc import Iterable
+from typing import Any
+
+Record = dict[str, Any]
+# The backend of the records of releases 0.3.0 and 0.4.0.
+UNKNOWN = "simulator"
+
+
+def add(backends: Record, name: str, more: Record) -> None:
+    """Adds the counts of a slice, or of one backend of a campaign."""
+    total = backends.setdefault(name, {"milestones": {}, "could": {},
+                                       "ignored": []})
+    for goal, times in more["milestones"].items():
+        total["milestones"][goal] = total["milestones"].get(goal, 0) + times
+    for goal, (actions, enough) in more["could"].items():
+        before = total["could"].get(goal, [0])[0]
+        total["could"][goal] = [before + actions, enough]
+    total["ignored"] = sorted({*total["ignored"], *more.get("ignored", ())})
+
+
+@dataclasses.dataclass(frozen=True)
+class Gap:
+    """A goal that applied to a backend's runs, and that none of them reached."""
+    backend: str
+    goal: str
+    actions: int  # Of the runs that it applied to.
+    enough: int  # From this many actions on it is required; 0: never.
+
+    @property
+    def is_required(self) -> bool:
+        return 0 < self.enough <= self.actions
+
+
+class LeftOut:
+    """The gaps of one campaign, or of its shards together."""
+
+    def __init__(self, runs: Iterable[Record]) -> None:
+        self.backends: Record = {}
+        offered: dict[str, None] = {}
+        used: set[str] = set()
+        for run in runs:
+            for name, more in run.get("backends", {UNKNOWN: run}).items():
+                add(self.backends, name, more)
+            offered.update(dict.fromkeys(run.get("offered", ())))
+            # The builds of a fuzz target count as one engine.
+            used.update(name.partition("-")[0]
+                        for name, row in run["engines"].items()
+                        if row["runs"] or row["actions"] or row["died"])
+        self.engines = [name for name in offered if name not in used]
+        self.gaps = [
+            Gap(name, goal, *could)
+            for name, backend in sorted(self.backends.items())
+            for goal, could in sorted(backend["could"].items())
+            if not backend["milestones"].get(goal)]
+
+    def required(self) -> list[Gap]:
+        return [gap for gap in self.gaps if gap.is_required]
+
+    def facts(self) -> Record:
+        """The keys of the JSON summary and of report.json."""
+        by_backend = {name: {
+            "not_reached": [gap.goal for gap in self.gaps
+                            if gap.backend == name],
+            "ignored": backend["ignored"]}
+            for name, backend in sorted(self.backends.items())}
+        return {
+            **{key: sorted({item for row in by_backend.values()
+                            for item in row[key]})
+               for key in ("not_reached", "ignored")},
+            "left_out_by_backend": by_backend, "engines_not_run": self.engines}
+
+
+def lists(facts: Record) -> list[tuple[str, list[str]]]:
+    """The non-empty lists of `LeftOut.facts`, each with its title."""
+    backends = facts["left_out_by_backend"].items()
+    engines = facts["engines_not_run"]
+    fuzzers = [name for name in engines if name.endswith("_fuzz")]
+    if len(fuzzers) > 3:
+        engines = [*(name for name in engines if name not in fuzzers),
+                   f"{len(fuzzers)} fuzz targets"]
+    titled = [
+        *((f"Coverage goals not reached ({name})", row["not_reached"])
+          for name, row in backends),
+        *((f"Ignored or not checked ({name})", row["ignored"])
+          for name, row in backends),
+        ("Engines not run", engines)]
+    return [(title, items) for title, items in titled if items]
+
+
+def separator(items: list[str]) -> str:
+    """Goals and signatures may contain commas."""
+    return ";" if any("," in item for item in items) else ","

@@ -1,0 +1,117 @@
+"""`ci/campaign` runs the core and the node, and reports what it left out.
+
+default_campaign_test.py RAFTPROOF RAFTPROOF_WITH_A_MUTANT_OF_THE_NODE
+"""
+
+import json
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+from xml.etree import ElementTree
+
+from harness.campaign import falls, promote
+from harness.campaign.commands.canary_command import MUTANTS
+from harness.campaign.program import Program
+from harness.campaign.store import Store, story_of
+from harness.support.paths import ROOT
+
+PROGRAM, MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:3])
+INVARIANT = MUTANTS["//harness:planted_node_raftproof"]
+STRATEGIES = {"random", "swarm", "pct", "timed", "bytes", "turns", "episodes",
+              "novelty"}
+
+
+class DefaultCampaignTest(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.store = pathlib.Path(folder.name)
+
+    def command(self, *words, code=0, program=PROGRAM):
+        done = subprocess.run(
+            (ROOT / "ci/campaign", *words, "--program", program), text=True,
+            capture_output=True, check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def campaign(self, *words, **options):
+        return self.command("--store", self.store, "--for", "9m", "--seed", "1",
+                            "--jobs", "1", *words, **options)
+
+    def summary(self, *words):
+        return json.loads(self.campaign("--json", *words).stdout)
+
+    def test_a_limit_on_runs_or_actions_leaves_a_turn_for_core_and_node(self):
+        for limit in ("--runs=60", "--actions=120k"):
+            run = self.summary(limit)
+            self.assertGreater(run["engines"]["node"]["actions"], 0)
+            self.assertTrue(STRATEGIES & set(run["engines"]))
+            self.assertEqual(set(run["backends"]), {"core", "node"})
+
+    def test_it_finds_and_minimizes_a_bug_of_the_node(self):
+        done = self.campaign("--until-violation", program=MUTANT, code=1)
+        self.assertIn(f"new, seen 1 time: {INVARIANT}", done.stdout)
+        store = Store(self.store)
+        (name, record), = store.falls().items()
+        self.assertEqual(falls.sample(record)["engine"], "node")
+        shortest = store.exhibits(name)[0]
+        self.assertIn(INVARIANT, story_of(shortest).read_text())
+        done = self.command("trace", name, "--store", self.store, program=MUTANT)
+        self.assertIn(f"{INVARIANT} violated at action", done.stdout + done.stderr)
+
+    def test_a_promoted_trace_of_the_node_joins_the_tests_of_the_node(self):
+        trace = promote.NODE_TRACES / "learns_commit_while_winning.textproto"
+        with mock.patch.multiple(promote, NODE_TRACES=self.store, TRACES=None):
+            kept = promote.promote_trace(Program(PROGRAM), trace, "kept")
+        self.assertEqual(kept, self.store / "kept.textproto")
+
+    def test_the_canary_of_the_node_passes_only_with_its_mutant(self):
+        words = "canary", "--falls", INVARIANT
+        done = self.command(*words, "--for", "9m", program=MUTANT)
+        self.assertIn("Canary passed: node found", done.stdout)
+        self.command(*words, "--for", "1s", code=3)
+
+    def test_options_that_exclude_the_node_are_reported(self):
+        for option, reason in (("drive=async", "selects another I/O mode"),
+                               ("learners=1", "raft::Node runs only")):
+            words = "--runs", "9", "--set", option
+            done = self.campaign(*words)
+            self.assertRegex(done.stderr,
+                             f"not running the engine node: .*{reason}")
+            self.assertRegex(done.stdout, r"Engines not run:\n.*\bnode\b")
+            done = self.campaign(*words, "--engines", "node", code=2)
+            self.assertRegex(done.stderr, f"--engines node: .*{reason}")
+
+    def test_other_options_reach_the_node(self):
+        self.assertIn("node", self.summary("--runs=2", "--nodes=2")["engines"])
+        run = self.summary("--runs=12", "--set", "drive=node")
+        self.assertEqual(set(run["backends"]), {"node"})
+
+    def test_the_summary_and_each_report_name_the_goals_that_were_missed(self):
+        words = "--runs", "60", "--steps", "1", "--engines", "random,node"
+        goal = "snapshot installed"
+        run = self.summary(*words)
+        for backend in ("core",):
+            self.assertIn(goal, run["left_out_by_backend"][backend]["not_reached"])
+        self.assertIn(goal, run["not_reached"])
+        self.assertNotIn("leader elected", run["not_reached"])
+        self.assertIn("pct", run["engines_not_run"])
+        text = self.campaign(*words).stdout
+        self.assertRegex(
+            text, rf"Coverage goals not reached \(core\):\n(  .*\n)*  .*{goal}")
+        self.command("report", "--store", self.store)
+        report = self.store / "report"
+        view = json.loads((report / "report.json").read_text())
+        self.assertIn(goal, view["not_reached"])
+        for name in ("report.md", "report.html"):
+            self.assertRegex((report / name).read_text(),
+                             rf"Coverage goals not reached \(core\).*{goal}")
+        self.assertIsNotNone(ElementTree.parse(report / "report.xml").find(
+            f"testcase[@name='{goal}']/skipped"))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])

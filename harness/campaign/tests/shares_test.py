@@ -1,0 +1,67 @@
+"""The node's share of the time, and what a campaign reports as left out."""
+
+import random
+import unittest
+
+from harness.campaign import goals
+from harness.campaign.bandit import Shares
+from harness.campaign.engines.strategies import NodeStrategy
+
+
+def backend(reached=(), could=(), ignored=(), enough=100):
+    return {"milestones": dict.fromkeys(reached, 1),
+            "could": {goal: [60, enough] for goal in could},
+            "ignored": list(ignored)}
+
+
+def run(**backends):
+    return {"backends": backends, "engines": {}}
+
+
+class SharesTest(unittest.TestCase):
+    def spend(self, others, floors_only, seed):
+        """Yields the seconds of each engine, after every slice."""
+        draw = random.Random(seed)
+        names = [*(f"engine{i}" for i in range(others)), "node"]
+        shares = Shares(names, floors_only, {"node": NodeStrategy.reserved})
+        spent = dict.fromkeys(names, 0)
+        for _ in range(30 * len(names)):
+            lengths = {name: draw.choice((0.25, 1, 60)) for name in names}
+            name = shares.next(lengths)
+            seconds = lengths[name] * draw.uniform(0.9, 1.1)
+            # The node never finds anything.
+            shares.add(name, seconds, name != "node", 0, lengths[name])
+            spent[name] += seconds
+            self.assertAlmostEqual(sum(shares.shares().values()), 1)
+            yield spent
+
+    def test_the_node_has_a_quarter_whenever_the_campaign_ends(self):
+        for others, floors_only in ((1, ()), (8, ()), (8, ["node"]), (80, ())):
+            for spent in self.spend(others, floors_only, seed=others):
+                self.assertGreaterEqual(spent["node"], sum(spent.values()) / 4)
+            self.assertLess(spent["node"], 0.45 * sum(spent.values()))
+            self.assertTrue(all(spent.values()))
+
+
+class LeftOutTest(unittest.TestCase):
+    def test_one_backend_does_not_hide_a_gap_of_another(self):
+        facts = goals.LeftOut([run(core=backend(["a"], ["a"]),
+                                   node=backend([], ["a"], ["x"]))]).facts()
+        self.assertEqual(goals.lists(facts), [
+            ("Coverage goals not reached (node)", ["a"]),
+            ("Ignored or not checked (node)", ["x"])])
+
+    def test_only_a_backends_own_actions_make_a_goal_required(self):
+        shard = run(core=backend([], ["a"]), node=backend([], ["a"], enough=500))
+        self.assertEqual(goals.LeftOut([shard]).required(), [])
+        self.assertEqual(goals.LeftOut([shard, shard]).required(),
+                         [goals.Gap("core", "a", 120, 100)])
+
+    def test_a_goal_without_a_threshold_is_named_and_never_required(self):
+        left_out = goals.LeftOut([run(subject=backend([], ["a"], enough=0))])
+        self.assertEqual(left_out.facts()["not_reached"], ["a"])
+        self.assertEqual(left_out.required(), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
