@@ -1,0 +1,159 @@
+"""Checks the README's figures against the manual, and the manual's mutation
+scores against the stored results.
+
+claims_test.py RAFTPROOF
+"""
+
+import collections
+import csv
+import json
+import re
+import subprocess
+import sys
+import unittest
+
+from harness.support.paths import ROOT
+
+NUMBER = re.compile(r"\d+(?:[,.]\d+)*")
+LINK_TARGET = re.compile(r"\]\([^)]*\)")
+
+
+def section(page, title):
+    """The text below a heading, up to the next heading."""
+    text = (ROOT / page).read_text()
+    return re.split(r"^#+ ", re.split(f"^#+ {title}\n", text, flags=re.MULTILINE)[1],
+                    flags=re.MULTILINE)[0]
+
+
+def benchmark(title):
+    return section("docs/benchmarks.md", title)
+
+
+def table(text):
+    """The cells of each row, by the row's first cell."""
+    rows = [[cell.strip(" `") for cell in line.strip("|").split("|")]
+            for line in text.splitlines() if line.startswith("| ")]
+    return {row[0]: row[1:] for row in rows}
+
+
+def flat(text):
+    return " ".join(LINK_TARGET.sub("", text).replace("[", "").replace("**", "")
+                    .split())
+
+
+def percent(part, whole):
+    return f"{part / whole:.0%}"
+
+
+def bugs_by_origin():
+    """Counts the entries of docs/bugs-found.md by how their traces were made.
+    Only the trace of a search names a strategy."""
+    counts = collections.Counter()
+    for entry in (ROOT / "docs/bugs-found.md").read_text().split("\n### ")[1:]:
+        traces = re.findall(r"`(corpus/subjects/\S+\.textproto)`", entry)
+        searched, = {"\nstrategy: " in (ROOT / trace).read_text()
+                     for trace in traces}
+        assert searched != ("scripted" in entry), entry
+        counts["search" if searched else "script"] += 1
+    return counts
+
+
+class ManualTest(unittest.TestCase):
+    def test_the_mutation_score_is_that_of_the_scoreboard(self):
+        board = json.loads(subprocess.run(
+            (sys.argv[1], "bugs", "--json", "--folder", ROOT / "corpus/bugs"),
+            check=True, capture_output=True).stdout)
+        score = board["score"]
+        campaigns = [bug["engines"]["campaign"] for bug in board["bugs"]
+                     if bug["category"] == "scored" and "campaign" in bug["engines"]]
+        expected = {
+            "All": len(board["bugs"]),
+            "Not scored: no effect on safety or liveness": score["equivalent"],
+            "Not scored: out of the simulator's reach": score["unreachable"],
+            "Scored": score["scored"],
+            "Detected within 60 s by the best engine": score["within_60_s"],
+            "Detected within 10 s": score["within_10_s"],
+            "Scored mutants that are run with special options": score["need_options"],
+            "Scored mutants that have met the default campaign": len(campaigns),
+            "Of those, detected by it": sum(row["found"] > 0 for row in campaigns),
+        }
+        self.assertEqual(table(benchmark("Mutation score")), {
+            "Mutants": ["Number"],
+            **{name: [str(count)] for name, count in expected.items()}})
+
+    def test_the_random_score_agrees_with_the_list_of_survivors(self):
+        lines = (ROOT / "corpus/random_survivors.tsv").read_text().splitlines()
+        survivors = list(csv.DictReader(
+            (line for line in lines if not line.startswith("#")), delimiter="\t",
+            quoting=csv.QUOTE_NONE))
+        rows = table(benchmark("Random mutants"))
+        del rows["Folder"]
+        counts = {name: list(map(int, row[1:6])) for name, row in rows.items()}
+        for name, (search, tests, *survived) in counts.items():
+            classes = collections.Counter(
+                row["class"].split(",")[0] for row in survivors
+                if name == "All" or row["file"].startswith(name + "/"))
+            self.assertEqual(survived, [classes[kind] for kind in (
+                "equivalent", "slower only", "real")], name)
+            counted = search + tests + classes["real"]
+            self.assertEqual(rows[name][6:], [percent(search + tests, counted),
+                                              percent(search, counted)], name)
+        total = counts.pop("All")
+        self.assertEqual(total, list(map(sum, zip(*counts.values()))))
+        self.assertEqual({sum(row) for row in counts.values()}, {100})
+
+    def test_the_page_of_bugs_counts_searched_and_scripted_ones(self):
+        bugs = bugs_by_origin()
+        self.assertIn(
+            f"A search found {bugs['search']} of the {bugs.total()} bugs. The "
+            f"other {bugs['script']} ",
+            flat((ROOT / "docs/bugs-found.md").read_text()))
+
+
+class ReadmeTest(unittest.TestCase):
+    def test_every_figure_of_the_results_is_in_the_manual(self):
+        written = {name: row[0] for name, row
+                   in table(benchmark("Mutation score")).items()}
+        _, search, tests, _, _, real, score, share = table(
+            benchmark("Random mutants"))["All"]
+        bugs = bugs_by_origin()
+        differences = {
+            kind: len(re.findall(r"^### R\d+", text, re.MULTILINE))
+            for kind, _, text in (part.partition("\n") for part in (
+                ROOT / "docs/etcd-differences.md").read_text().split("\n## "))}
+        claims = [
+            f"{score} of {int(search) + int(tests) + int(real)} random mutants",
+            f"without unit tests, detects {share}",
+            (f"{written['Detected within 60 s by the best engine']} of "
+             f"{written['Scored']} written mutants within 60 s"),
+            (f"{written['Scored mutants that are run with special options']} of "
+             "them with special options"),
+            f"A search found {bugs['search']} bugs",
+            f"{bugs['script']} more were scripted",
+            f"in {sum(differences.values())} places",
+            f"{differences['Safety']} of them prevent lost commits or stale reads",
+            f"{differences['Liveness']} prevent stalls",
+            (table(benchmark("Library"))["A committed entry, one at a time"][0] +
+             " instructions on 3 nodes"),
+            "{} needs {} times as many".format(*next(
+                (name, row[1]) for name, row
+                in table(benchmark("Beside other libraries")).items()
+                if name.startswith("etcd/raft"))),
+            re.search(r"[\d.]+ million actions per CPU second",
+                      benchmark("Simulator"))[0],
+        ]
+        rest = flat(section("README.md", "Results"))
+        for claim in claims:
+            self.assertIn(claim, rest)
+            rest = rest.replace(claim, "")
+        self.assertEqual(NUMBER.findall(rest), [], "unchecked figures")
+
+    def test_the_time_of_the_first_build_is_in_the_manual(self):
+        elapsed = table(benchmark("Build time"))[
+            "The build of the first `ci/campaign"][1]
+        self.assertIn(f"The first build takes about {elapsed} on 2 cores",
+                      flat(section("README.md", "Quick start")))
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
