@@ -97,8 +97,8 @@ def build(targets, config):
 def start(name, binary, seeds, seconds, folder, flags, variables=None):
     """Starts the target's engine on the inputs in `seeds`, if any. Returns the
     slice."""
-    engine = table.libfuzzer(name, table.Context(binaries={name: binary},
-                                                 fuzz_flags=flags))
+    engine = table.libfuzzer(name, table.Context(
+        binaries={name: pathlib.Path(binary)}, fuzz_flags=flags))
     engine.seeds = seeds
     engine.environment = {**engine.environment, **(variables or {})}
     first = fresh_start()
