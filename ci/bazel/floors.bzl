@@ -90,7 +90,7 @@ ROOMS = {
     "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos": ["raft/example/kv_server"],
     "harness/compat": ["raft/example/kv_server"],
-    "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording"],
+    "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable"],
     "harness/interop": _STORED + _DURABLE,
     "harness/raftproof": _TESTED + ["harness/node_sim", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],

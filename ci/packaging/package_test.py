@@ -23,7 +23,7 @@ from ci.packaging import installed
 from ci.packaging.sandbox import TIMEOUT_SECONDS, Sandbox
 from ci.slurm.fake import FakeSlurm
 from harness.compat import campaign_store
-from harness.compat.programs import FIXTURES
+from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -140,7 +140,7 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(json.loads(done.stdout)["build"]["commit"], commit)
 
     def test_a_store_of_release_0_3_0_opens(self):
-        campaign_store.unpack(FIXTURES, self.work / "old")
+        campaign_store.unpack(FIXTURES["0.3.0"] / "campaign", self.work / "old")
         violations = len(list(self.work.glob("old/falls/*.json")))
         self.assertGreater(violations, 0)
         self.campaign(0, "report", "--store", "old")

@@ -57,7 +57,7 @@ def prepare(name: str, options: argparse.Namespace) -> Callable[[], None]:
         return lambda: store_size.check_limit(server)
     writer = server
     if name == "release":
-        writer = options.old or str(upgrade_command.build_release())
+        writer = options.old or str(upgrade_command.build_release("0.3.0"))
     return lambda: large_store.check_store(writer, server, size)
 
 

@@ -1,25 +1,30 @@
-"""Unpacks the campaign store fixture, and summarizes what a store holds."""
+"""Unpacks a campaign store fixture, and summarizes what a store holds."""
 
 import json
 import pathlib
 import shutil
+import typing
 
 from harness.compat.programs import Programs
 
 
-def unpack(fixtures: pathlib.Path, folder: pathlib.Path) -> None:
-    shutil.unpack_archive(fixtures / "campaign/store.tar.gz", folder)
+def unpack(fixture: pathlib.Path, folder: pathlib.Path) -> None:
+    shutil.unpack_archive(fixture / "store.tar.gz", folder)
+
+
+def report(programs: Programs, store: pathlib.Path) -> dict[str, typing.Any]:
+    programs.expect(0, "ci/campaign", "report", "--store", store, "--program",
+                    programs.path("raftproof"))
+    return json.loads((store / "report/report.json").read_text())
 
 
 def summary(programs: Programs, store: pathlib.Path) -> dict[str, object]:
     """The figures of `ci/campaign report` that come from each kind of file."""
-    programs.expect(0, "ci/campaign", "report", "--store", store, "--program",
-                    programs.path("raftproof"))
-    report = json.loads((store / "report/report.json").read_text())
+    found = report(programs, store)
     return {
         "violations": {row["name"]: [row["times"], row["seed"], row["exhibit"]]
-                       for row in report["falls"]},
+                       for row in found["falls"]},
         "campaigns": {row["campaign"]: [row["runs"], row["actions"]]
-                      for row in report["campaigns"]},
+                      for row in found["campaigns"]},
         "features": {kind: row["features"]
-                     for kind, row in report["discovery"].items()}}
+                     for kind, row in found["discovery"].items()}}

@@ -83,12 +83,17 @@ class Cluster(processes.Cluster):
             with socket.create_connection(("127.0.0.1", self.ports[member]),
                                           processes.AWAIT_SECONDS) as stream:
                 stream.sendall(message)
-                reply = http.client.HTTPResponse(stream)
+                reply = http.client.HTTPResponse(stream, method=method)
                 reply.begin()
                 response = Response(reply.status, reply.headers, reply.read())
             return None if response.status in (503, 504) else response
         return await_that(f"member {member} responds to {method} {target!r}",
                           attempt)
+
+    def json(self, member: int, target: str) -> typing.Any:
+        response = self.request(member, "GET", target.encode())
+        require(response.status == 200, f"GET {target}: {response.body!r}")
+        return json.loads(response.body)
 
     def change(self, method: str, target: str, body: str = "") -> None:
         """Sends a membership request until the leader accepts it."""
@@ -122,7 +127,7 @@ class Cluster(processes.Cluster):
         after = ""
         while True:
             target = f"/-/kv/?prefix=&level=stale&after={after}"
-            page = json.loads(self.request(member, "GET", target.encode()).body)
+            page = self.json(member, target)
             pairs += page["pairs"]
             if not page["more"]:
                 return pairs

@@ -1,9 +1,11 @@
 """Writes the data directory fixtures, and describes what they hold."""
 
+import hashlib
 import json
 import pathlib
 import shutil
 
+from harness.compat import releases
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,
@@ -30,12 +32,25 @@ BINARY_PAIRS = {b"\xff\xfe": bytes(range(256)), b"%FF%00": b"\x00"}
 # The client of each part. The first part is in the snapshots, the second only
 # in the logs.
 PARTS = {b"snapshot": 7, b"log": 8}
+LONG = b"too long to be its own tag " * 50
+# A key, its earlier value, and the method, condition and status of a write.
+CONDITIONAL_WRITES = (
+    (b"any", b"old", "PUT", "If-Match: *", 204),
+    (b"listed", b"old", "PUT", 'If-Match: "other", "old"', 204),
+    (b"excluded", b"old", "PUT", 'If-None-Match: "old"', 412),
+    (b"digest", LONG, "PUT",
+     f'If-Match: "%sha256-{hashlib.sha256(LONG).hexdigest()}"', 204),
+    (b"removed", b"old", "DELETE", "If-Match: *", 204),
+    (b"kept%2d", b"old", "DELETE", 'If-Match: "a", "b"', 412),
+)
 
 
-def pairs_of(part: bytes, raftexample: bool) -> dict[bytes, bytes]:
+def pairs_of(part: bytes, release: str, raftexample: bool) -> dict[bytes, bytes]:
     """Request targets and their values."""
     pairs = TEXT_PAIRS if raftexample else TEXT_PAIRS | BINARY_PAIRS
-    return {b"/-/kv/%s/%s" % (part, key): value for key, value in pairs.items()}
+    # Release 0.3.0 alone takes these two spellings for different keys.
+    return {b"/-/kv/%s/%s" % (part, key): value for key, value in pairs.items()
+            if key != b"a%2Fb" or release == "0.3.0"}
 
 
 def session_write(cluster: Cluster, member: int, part: bytes) -> int:
@@ -53,9 +68,21 @@ def put(cluster: Cluster, target: bytes, value: bytes, member: int = 2) -> int:
     return int(response.headers["Raft-Index"])
 
 
-def write_part(cluster: Cluster, part: bytes, raftexample: bool) -> None:
-    for target, value in pairs_of(part, raftexample).items():
+def write_conditionally(cluster: Cluster, part: bytes) -> None:
+    for key, old, method, condition, status in CONDITIONAL_WRITES:
+        path = b"/%s/%s" % (part, key)
+        put(cluster, path, old)  # This route stores the key as it is spelled.
+        response = cluster.request(2, method, b"/-/kv" + path,
+                                   b"new" if method == "PUT" else b"", (condition,))
+        require(response.status == status, f"{condition}: {response.body!r}")
+
+
+def write_part(cluster: Cluster, part: bytes, release: str,
+               raftexample: bool) -> None:
+    for target, value in pairs_of(part, release, raftexample).items():
         put(cluster, target, value)
+    if releases.has_ids(release):
+        write_conditionally(cluster, part)
     if not raftexample:
         require(session_write(cluster, 2, part) == 204, "the session's write "
                                                         "failed")
@@ -64,11 +91,13 @@ def write_part(cluster: Cluster, part: bytes, raftexample: bool) -> None:
                 "the delete failed")
 
 
-def fill(cluster: Cluster, raftexample: bool) -> None:
+def fill(cluster: Cluster, release: str, raftexample: bool) -> None:
     for member in INITIAL_MEMBERS:
         cluster.launch(member)
     cluster.transfer(2)
-    write_part(cluster, b"snapshot", raftexample)
+    if releases.has_ids(release):
+        cluster.json(2, "/-/identity")  # New kinds of entry need the ids.
+    write_part(cluster, b"snapshot", release, raftexample)
     cluster.add(4, learner=not raftexample)
     if not raftexample:
         cluster.change("POST", "/-/members/4/promote")
@@ -78,7 +107,9 @@ def fill(cluster: Cluster, raftexample: bool) -> None:
     while any(cluster.status(member)["snapshot"] < changed
               for member in MEMBERS):
         last = put(cluster, b"/-/kv/filler", b"x")
-    write_part(cluster, b"log", raftexample)
+    write_part(cluster, b"log", release, raftexample)
+    if releases.has_ids(release):
+        cluster.change("POST", "/-/members/3/address", "http://localhost:9023")
     # Later entries make the commit index of the earlier ones durable.
     for _ in range(2):
         put(cluster, b"/-/kv/filler", b"x")
@@ -88,17 +119,27 @@ def fill(cluster: Cluster, raftexample: bool) -> None:
                 for member in MEMBERS), "the second part is in a snapshot")
 
 
-def write(server: pathlib.Path, folder: pathlib.Path,
-          raftexample: bool) -> None:
-    """Writes the members' files and `contents.json` into `folder`."""
+def identity(cluster: Cluster, member: int) -> dict[str, object]:
+    """The ids that the member has stored, and the hash of its pairs."""
+    ids = cluster.json(member, "/-/identity")
+    return {"hash": cluster.json(member, "/-/hash")["hash"],
+            "members": [[one["id"], one["directory"]] for one in ids["members"]],
+            **{key: ids[key] for key in ("cluster", "history", "directory")}}
+
+
+def write(server: pathlib.Path, folder: pathlib.Path, release: str,
+          raftexample: bool = False) -> None:
+    """Writes the members' files, `contents.json` and any backup into `folder`."""
     flags = ("--snapshot-every", str(SNAPSHOT_EVERY),
              *(RAFTEXAMPLE if raftexample else ()))
     with Cluster(server, folder, flags) as cluster:
-        fill(cluster, raftexample)
-        contents = {
-            "pairs": cluster.pairs(2),
-            "members": json.loads(
-                cluster.request(2, "GET", b"/-/members").body)}
+        fill(cluster, release, raftexample)
+        contents = {"pairs": cluster.pairs(2),
+                    "members": cluster.json(2, "/-/members")}
+        if releases.has_ids(release):
+            contents["identities"] = [identity(cluster, one) for one in MEMBERS]
+            (folder / "backup").write_bytes(
+                cluster.request(2, "GET", b"/-/backup").body)
         cluster.kill(4)
         require(cluster.stop(3) == cluster.stop(2) == 0, "a member did not "
                                                          "stop cleanly")
@@ -106,6 +147,8 @@ def write(server: pathlib.Path, folder: pathlib.Path,
         cluster.log(member).unlink()
     for removed in folder.glob("*-1*"):
         shutil.rmtree(removed)
+    for reserve in folder.rglob("reserve"):  # It is large and holds no data.
+        reserve.unlink()
     (folder / "contents.json").write_text(json.dumps(contents, indent=1) + "\n")
 
 

@@ -1,4 +1,4 @@
-"""kv_server opens the data directories of release 0.3.0 with nothing lost."""
+"""kv_server opens the data directories of each release with nothing lost."""
 
 import json
 import pathlib
@@ -6,19 +6,22 @@ import tempfile
 import unittest
 
 from harness.compat import data_directories, namespace
+from harness.compat.cluster import INITIAL_MEMBERS, Cluster
 from harness.compat.data_directories import MEMBERS, PARTS, pairs_of
-from harness.compat.programs import FIXTURES, under_test
+from harness.compat.programs import under_test
+from harness.compat.releases import FIXTURES
 
 
-class DataTest(unittest.TestCase):
-    fixture = FIXTURES / "data"
+class Release030Test(unittest.TestCase):
+    release, folder = "0.3.0", "data"
     raftexample = False
 
     def setUp(self):
-        scratch = self.enterContext(tempfile.TemporaryDirectory())
+        self.fixture = FIXTURES[self.release] / self.folder
+        self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.cluster = self.enterContext(data_directories.open_copy(
             under_test().path("kv_server"), self.fixture,
-            pathlib.Path(scratch, "data"), self.raftexample))
+            self.scratch / "data", self.raftexample))
         self.contents = json.loads((self.fixture / "contents.json").read_text())
 
     def launch_all(self):
@@ -32,7 +35,8 @@ class DataTest(unittest.TestCase):
                          [(one["id"], one["peers"])
                           for one in self.contents["members"]])
         for part in PARTS:
-            for target, value in pairs_of(part, self.raftexample).items():
+            pairs = pairs_of(part, self.release, self.raftexample)
+            for target, value in pairs.items():
                 response = self.cluster.request(member, "GET", target)
                 self.assertEqual((response.status, response.body), (200, value),
                                  target)
@@ -45,6 +49,7 @@ class DataTest(unittest.TestCase):
             self.assertGreater(status["snapshot"], 0)
             self.assertEqual([one["id"] for one in status["members"]
                               if one.get("voter")], list(MEMBERS))
+            self.expect_identity(member)
             self.assertEqual(self.cluster.stop(member), 0)
 
     def test_the_cluster_writes_takes_snapshots_and_restarts(self):
@@ -67,6 +72,9 @@ class DataTest(unittest.TestCase):
                              b"value")
             self.expect_history(member)
 
+    def expect_identity(self, member):
+        """This release stored no ids."""
+
     def expect_history(self, member):
         """The client sessions and the removal of member 1 are remembered."""
         self.cluster.transfer(member)
@@ -78,12 +86,29 @@ class DataTest(unittest.TestCase):
         self.assertEqual(response.status, 409, response.body)
 
 
-class RaftexampleDataTest(DataTest):
-    fixture = FIXTURES / "data_raftexample"
+class Release030RaftexampleTest(Release030Test):
+    folder = "data_raftexample"
     raftexample = True
 
     def expect_history(self, member):
         """raftexample's format stores neither sessions nor removed ids."""
+
+
+class Release040Test(Release030Test):
+    release = "0.4.0"
+
+    def expect_identity(self, member):
+        self.assertEqual(data_directories.identity(self.cluster, member),
+                         self.contents["identities"][MEMBERS.index(member)])
+
+    def test_the_backup_restores_every_pair_and_session(self):
+        with Cluster(under_test().path("kv_server"), self.scratch / "new") as cluster:
+            for member in INITIAL_MEMBERS:
+                cluster.launch(member, "--restore", str(self.fixture / "backup"))
+            for member in INITIAL_MEMBERS:
+                self.assertEqual(cluster.pairs(member), self.contents["pairs"])
+            for part in PARTS:
+                self.assertEqual(data_directories.session_write(cluster, 1, part), 204)
 
 
 if __name__ == "__main__":

@@ -37,13 +37,21 @@ def of_json(value: object, path: str = "") -> Iterator[str]:
 
 
 def of_text(text: str) -> Iterator[str]:
-    """The keys of each line that is a JSON object or array."""
-    for line in text.splitlines():
-        if line.startswith(("{", "[")):
+    """The keys of each JSON object or array that starts a line."""
+    end = 0
+    for start in re.finditer(r"^[{[]", text, re.MULTILINE):
+        if start.start() >= end:
             try:
-                yield from of_json(json.loads(line))
+                value, end = json.JSONDecoder().raw_decode(text, start.start())
             except ValueError:
                 continue  # Plain text: the expected keys are then missing.
+            yield from of_json(value)
+
+
+def of_names(lists: dict[str, object]) -> set[str]:
+    """The names in `explain --json`, which options such as `--ignore` take."""
+    return {f"name {row['name']} in {key}" for key, rows in lists.items()
+            if isinstance(rows, list) for row in rows if isinstance(row, dict)}
 
 
 def of_result(done: Result) -> set[str]:

@@ -1,4 +1,4 @@
-"""raftproof and ci/campaign read the files of release 0.3.0 completely."""
+"""raftproof and ci/campaign read the files of each release completely."""
 
 import json
 import pathlib
@@ -6,13 +6,17 @@ import re
 import tempfile
 import unittest
 
-from harness.compat import campaign_store
-from harness.compat.generate import CAMPAIGN_SETTINGS
-from harness.compat.programs import FIXTURES, under_test
+from harness.compat import campaign_store, subjects
+from harness.compat.generate import CAMPAIGN_OPTIONS
+from harness.compat.programs import under_test
+from harness.compat.releases import FIXTURES
+from harness.support.paths import ROOT
+
+V3, V4 = FIXTURES["0.3.0"], FIXTURES["0.4.0"]
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
-# The violations of the stored campaign, before and after their migration.
+# The violations of the campaign of 0.3.0, before and after their migration.
 NEW_NAMES = {
     "acknowledged_writes_survive-33af8647": "acknowledged_writes_survive-6118b279",
     "match_is_durable-df930780": "match_is_durable-3b86a294",
@@ -39,25 +43,38 @@ class FilesTest(unittest.TestCase):
         return self.programs.expect(code, "raftproof", *arguments,
                                     cwd=self.scratch)
 
-    def files(self, pattern, count):
-        found = sorted(FIXTURES.glob(pattern))
+    def files(self, pattern, count, release=V3):
+        found = sorted(release.glob(pattern))
         self.assertEqual(len(found), count, pattern)
         return found
 
-    def expect_replay(self, trace):
-        """Every action runs, and the stored violation occurs."""
-        report = json.loads(self.raftproof(1, "replay", trace, "--json").stdout)
+    def expect_replay(self, trace, *options, program="raftproof", code=1):
+        """Every action runs, and with code 1 the stored violation occurs."""
+        report = json.loads(self.programs.expect(
+            code, program, "replay", trace, "--json", *options,
+            cwd=self.scratch).stdout)
         actions = len(re.findall(r"^actions? ", trace.read_text(), re.MULTILINE))
         self.assertEqual((report["actions"], report["fingerprints_agreed"]),
                          (actions, actions), trace)
+        return report
 
     def test_traces_replay_with_every_fingerprint(self):
         for trace in self.files("traces/*.textproto", 10):
             self.expect_replay(trace)
 
+    def test_traces_of_the_node_replay_with_every_fingerprint(self):
+        self.expect_replay(V4 / "traces/node.textproto", code=0)
+        for trace in self.files("traces/bank.*", 2, V4):
+            self.expect_replay(trace, program="broken_bank")
+
+    def test_traces_of_a_subject_replay_with_every_fingerprint(self):
+        subjects.install(ROOT, V4, self.scratch)
+        for trace in self.files("traces/tinyraft.*", 2, V4):
+            self.expect_replay(trace, "--subject", subjects.command("tinyraft"))
+
     def test_logs_are_intact(self):
-        for folder in ("data", "data_raftexample"):
-            done = self.raftproof(0, "wal", FIXTURES / folder, "--json")
+        for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data"):
+            done = self.raftproof(0, "wal", folder, "--json")
             logs = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([(log["verdict"], log["unread"]) for log in logs],
                              [("intact", [])] * 3)
@@ -65,7 +82,7 @@ class FilesTest(unittest.TestCase):
     def test_a_recording_shows_every_step(self):
         files = self.files("recording/*.recording", 3)
         done = self.raftproof(0, "view", *files, "--story")
-        stored = step_numbers((FIXTURES / "recording/story.txt").read_text())
+        stored = step_numbers((V3 / "recording/story.txt").read_text())
         self.assertGreater(len(stored), 20)
         self.assertEqual((step_numbers(done.stdout), done.stderr), (stored, ""))
 
@@ -87,52 +104,79 @@ class FilesTest(unittest.TestCase):
         self.assertEqual(explored, 3)
 
     def test_a_checkpoint_resumes(self):
-        model = FIXTURES / "models/elect.model"
+        model = V3 / "models/elect.model"
         done = self.raftproof(
             0, "explore", model, "--json", "--set", "semantics=1", "--resume",
-            FIXTURES / "models/elect.checkpoint", "--checkpoint", "next")
+            V3 / "models/elect.checkpoint", "--checkpoint", "next")
         self.assertEqual(json.loads(done.stdout)["states"], count_in(model))
 
-    def test_a_campaign_store_reports_merges_replays_and_grows(self):
-        store, merged = self.scratch / "store", self.scratch / "merged"
-        campaign_store.unpack(FIXTURES, store)
-        stored = json.loads((FIXTURES / "campaign/summary.json").read_text())
-        self.assertEqual(len(stored["violations"]), 3)
-        stored["violations"] = {
-            NEW_NAMES[name]: [times, seed, trace.replace(name, NEW_NAMES[name])]
-            for name, (times, seed, trace) in stored["violations"].items()
-        }
+    def campaign(self, code, store, *options):
+        return self.programs.expect(
+            code, "ci/campaign", *options, "--store", store, "--program",
+            self.programs.path("raftproof"), cwd=self.scratch)
+
+    def open_store(self, fixture):
+        """Unpacks a store. It and a merged copy must have the stored figures."""
+        store = self.scratch / f"{fixture.parent.name}-{fixture.name}"
+        merged = store.with_name(f"{store.name}-merged")
+        campaign_store.unpack(fixture, store)
+        stored = json.loads((fixture / "summary.json").read_text())
+        self.assertGreaterEqual(len(stored["violations"]), 3)
+        if fixture.parent == V3:
+            stored["violations"] = {
+                NEW_NAMES[name]: [times, seed, trace.replace(name, NEW_NAMES[name])]
+                for name, (times, seed, trace) in stored["violations"].items()}
         self.programs.expect(0, "ci/campaign", "merge", "--store", merged, store)
         for folder in (store, merged):
-            self.assertEqual(campaign_store.summary(self.programs, folder),
-                             stored)
-        for _, _, trace in stored["violations"].values():
-            self.expect_replay(store / trace)
-        self.programs.expect(
-            0, "ci/campaign", "--store", store, "--program",
-            self.programs.path("raftproof"), "--seed", 2, "--jobs", 1,
-            "--engines", "swarm", "--runs", 3)
-        grown = campaign_store.summary(self.programs, store)
-        self.assertEqual(grown["violations"], stored["violations"])
-        self.assertEqual(len(grown["campaigns"]), 2)
-        self.assertFalse((store / "damaged").exists())
+            self.assertEqual(campaign_store.summary(self.programs, folder), stored)
+        return store, stored["violations"]
 
-    def test_the_violations_of_a_campaign_store_stay_known(self):
+    def test_campaign_stores_report_merge_replay_and_grow(self):
+        for release, folder in FIXTURES.items():
+            with self.subTest(release):
+                store, violations = self.open_store(folder / "campaign")
+                for _, _, trace in violations.values():
+                    self.expect_replay(store / trace)
+                self.campaign(0, store, "--seed", 2, "--jobs", 1, "--engines",
+                              "swarm", "--runs", 3)
+                grown = campaign_store.summary(self.programs, store)
+                self.assertEqual(grown["violations"], violations)
+                self.assertEqual(len(grown["campaigns"]), 2)
+                self.assertFalse((store / "damaged").exists())
+
+    def test_the_violations_of_campaign_stores_stay_known(self):
         """More seeds of the stored campaign find them again, as known."""
-        store = self.scratch / "store"
-        campaign_store.unpack(FIXTURES, store)
-        self.programs.expect(
-            0, "ci/campaign", "--store", store, "--program",
-            self.programs.path("raftproof"), "--seed", 1, "--jobs", 1,
-            "--engines", "swarm", "--runs", 100, "--steps", 300,
-            *(f"--set={setting}" for setting in CAMPAIGN_SETTINGS))
-        campaign_store.summary(self.programs, store)
-        report = json.loads((store / "report/report.json").read_text())
-        self.assertEqual(
-            {row["name"]: row["state"] for row in report["falls"]},
-            dict.fromkeys(NEW_NAMES.values(), "known"))
-        # The store had 5 occurrences.
-        self.assertGreater(sum(row["times"] for row in report["falls"]), 5)
+        for release, folder in FIXTURES.items():
+            with self.subTest(release):
+                store = self.scratch / release
+                campaign_store.unpack(folder / "campaign", store)
+                self.campaign(0, store, "--seed", 1, "--jobs", 1, "--steps", 300,
+                              *CAMPAIGN_OPTIONS)
+                rows = campaign_store.report(self.programs, store)["falls"]
+                self.assertEqual({row["name"]: row["state"] for row in rows},
+                                 dict.fromkeys(NEW_NAMES.values(), "known"))
+                # Each store had 5 occurrences.
+                self.assertGreater(sum(row["times"] for row in rows), 5)
+
+    def test_the_violations_of_a_subject_stay_known(self):
+        """A campaign may give them other signatures and names."""
+        subjects.install(ROOT, V4, self.scratch)
+        subject = ("--subject", subjects.command("stalling"))
+        store, violations = self.open_store(V4 / "subject_campaign")
+        signatures = {self.expect_replay(trace, *subject)["violation"]["signature"]
+                      for trace in store.glob("falls/*/*.textproto")}
+        # A single node without crashes has neither of the subject's bugs.
+        self.campaign(0, store, *subject, "--jobs", 1, "--runs", 1, "--steps", 10,
+                      "--set=nodes=1", "--without=crash")
+        report = campaign_store.report(self.programs, store)
+        self.assertEqual({row["signature"]: row["state"] for row in report["falls"]},
+                         dict.fromkeys(signatures, "known"))
+        self.assertGreaterEqual(sum(row["times"] for row in report["falls"]),
+                                sum(times for times, _, _ in violations.values()))
+        self.assertEqual(len(report["campaigns"]), 2)
+        for name in violations:
+            self.campaign(0, store, "trace", name, *subject)
+        self.assertFalse((store / "damaged").exists())
 
 
 if __name__ == "__main__":

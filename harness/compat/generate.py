@@ -2,31 +2,57 @@
 
     python3 -m harness.compat.generate CHECKOUT PROGRAMS OUT
 
-CHECKOUT is a git checkout of the release. PROGRAMS is a folder with its
-kv_server, kv, raftproof and the three *_archive.headers of //raft/embed. OUT
-must not exist.
+CHECKOUT is a git checkout of a release in releases.py. PROGRAMS is a folder with
+its kv_server, kv, raftproof and *_archive.headers, and from 0.4.0 on with bank and
+broken_bank of //harness/node_sim/example. OUT must not exist.
+
+A release gets only the fixtures that the earlier ones lack.
 """
 
 import argparse
+import itertools
 import json
 import pathlib
 import re
 import shutil
 import subprocess
 import tempfile
+from collections.abc import Iterable
 
-from harness.compat import campaign_store, data_directories, namespace, probes
+from harness.compat import (
+    campaign_store,
+    data_directories,
+    namespace,
+    probes,
+    releases,
+    subjects,
+)
 from harness.compat.cluster import INITIAL_MEMBERS, Cluster, require
-from harness.compat.programs import Programs
+from harness.compat.programs import Programs, Word
 
 IO_MODES = range(5)
 MODELS = ("async_crash", "check_quorum_write", "disk_crash", "elect", "joint",
           "snapshot")
-CAMPAIGN_SETTINGS = ("reuse_ids=1", "nodes=3", "drive=0", "spares=0",
-                     "learners=0")
+CAMPAIGN_OPTIONS = ("--engines", "swarm", "--runs", "100", "--set=reuse_ids=1",
+                    "--set=nodes=3", "--set=drive=0", "--set=spares=0",
+                    "--set=learners=0")
 # The state counts of this commit's models are from an older semantics.
 OLDER_COMMIT = "5529d96"
 NOT_AN_EXAMPLE = re.compile(r"(kv|kv_server)/.*_(test|fuzz)\.cc$")
+# The examples that use the interfaces which release 0.4.0 added.
+KITS_AND_BANK = (
+    f"{subjects.KITS}/c/example.c",
+    f"{subjects.KITS}/go/example/main.go",
+    f"{subjects.KITS}/python/tinyraft.py",
+    f"{subjects.KITS}/python/tinyraft_adapter.py",
+    "harness/node_sim/example/bank.cc",
+    "harness/node_sim/example/mutants/applies_retries_twice.patch",
+)
+# `raftproof run` stores only failing runs, and the release's node has none.
+NODE_TRACE = "harness/node_sim/learns_commit_while_winning.textproto"
+# The key of a coverage goal, such as `.counters.leader elected number`. Which
+# goals a report lists is a result; `explain --json` has their names.
+GOAL_KEY = re.compile(r"key \S*(\.settled| (?!(object|array|string|boolean|number)$))")
 
 
 def refuse_local_paths(folder: pathlib.Path, programs: Programs,
@@ -52,29 +78,24 @@ def write_recording(programs: Programs, scratch: pathlib.Path,
     (folder / "story.txt").write_text(story.stdout)
 
 
-def write_traces(programs: Programs, scratch: pathlib.Path,
-                 folder: pathlib.Path) -> None:
-    """A violation in each I/O mode, as found and minimized."""
-    folder.mkdir()
-    for mode in IO_MODES:
-        out = scratch / f"traces_{mode}"
-        programs.expect(1, "raftproof", "run", "--set", "reuse_ids=1", "--set",
-                        f"drive={mode}", "--steps", 200, "--runs", 100_000,
-                        "--until-violation", "--out", out)
-        for trace in out.glob("*.textproto"):
-            shutil.copy(trace, folder / f"drive_{mode}{''.join(trace.suffixes)}")
+def write_violation(programs: Programs, scratch: pathlib.Path,
+                    stem: pathlib.Path, program: str, *options: Word) -> None:
+    """Writes the first violation of `run`, as found and minimized."""
+    stem.parent.mkdir(exist_ok=True)
+    out = scratch / f"traces_{stem.name}"
+    programs.expect(1, program, "run", *options, "--steps", 200, "--runs", 100_000,
+                    "--until-violation", "--out", out, cwd=scratch)
+    for trace in out.glob("*.textproto"):
+        shutil.copy(trace, stem.with_name(stem.name + "".join(trace.suffixes)))
 
 
 def write_campaign(programs: Programs, scratch: pathlib.Path,
-                   folder: pathlib.Path) -> None:
+                   folder: pathlib.Path, *options: Word) -> None:
     # The store records the command line, so the paths are relative.
-    (scratch / "raftproof").symlink_to(programs.path("raftproof"))
     programs.expect(1, "ci/campaign", "--program", "raftproof", "--store",
-                    "store", "--seed", 1, "--jobs", 1, "--engines", "swarm",
-                    "--runs", 100, "--steps", 300,
-                    *(f"--set={setting}" for setting in CAMPAIGN_SETTINGS),
-                    cwd=scratch)
-    store = scratch / "store"
+                    folder.name, "--seed", 1, "--jobs", 1, "--steps", 300,
+                    *options, cwd=scratch)
+    store = scratch / folder.name
     shutil.rmtree(store / "work")
     refuse_local_paths(store, programs, scratch)
     shutil.make_archive(str(folder / "store"), "gztar", store)
@@ -104,39 +125,75 @@ def write_models(programs: Programs, scratch: pathlib.Path,
                     folder / "elect.checkpoint", "--out", scratch)
 
 
-def copy_examples(programs: Programs, folder: pathlib.Path) -> None:
-    for path in git(programs, "ls-files", "raft/example").split():
-        if (path.endswith((".h", ".cc", ".html", ".sh"))
-                and not NOT_AN_EXAMPLE.search(path)):
-            (folder / path).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy(programs.checkout / path, folder / path)
+def copy_examples(programs: Programs, folder: pathlib.Path,
+                  paths: Iterable[str]) -> None:
+    for path in paths:
+        (folder / path).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(programs.checkout / path, folder / path)
 
 
 def write_interface(programs: Programs, scratch: pathlib.Path,
-                    out: pathlib.Path) -> None:
+                    out: pathlib.Path, release: str) -> None:
+    """Records the facts and headers that the earlier releases lack."""
     scratch.mkdir()
-    found = probes.probe(programs, out, scratch)
+    earlier = {name: releases.FIXTURES[name] for name in releases.up_to(release)[:-1]}
+    found = probes.probe(programs, earlier | {release: out}, scratch)
+    headers = [f"{component} {header}" for component in releases.COMPONENTS
+               for file in programs.folder.glob(f"{component}_archive.headers")
+               for header in sorted(file.read_text().split())]
+    for folder in earlier.values():
+        for name, facts in json.loads((folder / "interface.json").read_text()).items():
+            found[name] -= set(facts)
+        known = (folder / "headers.txt").read_text().splitlines()
+        headers = [line for line in headers if line not in known]
+    kept = {name: sorted(itertools.filterfalse(GOAL_KEY.match, facts))
+            for name, facts in found.items()}
     (out / "interface.json").write_text(json.dumps(
-        {name: sorted(facts) for name, facts in found.items()},
-        indent=1) + "\n")
-    (out / "headers.txt").write_text("".join(
-        f"{component} {header}\n"
-        for component in ("core", "durable", "cluster") for header in sorted(
-            programs.path(f"{component}_archive.headers").read_text().split())))
+        {name: facts for name, facts in kept.items() if facts}, indent=1) + "\n")
+    (out / "headers.txt").write_text("".join(f"{line}\n" for line in headers))
 
 
-def generate(programs: Programs, scratch: pathlib.Path,
-             out: pathlib.Path) -> None:
-    out.mkdir(parents=True)
-    server = programs.path("kv_server")
-    data_directories.write(server, out / "data", raftexample=False)
-    data_directories.write(server, out / "data_raftexample", raftexample=True)
+def write_0_3_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    data_directories.write(programs.path("kv_server"), out / "data_raftexample",
+                           "0.3.0", raftexample=True)
     write_recording(programs, scratch, out / "recording")
-    write_traces(programs, scratch, out / "traces")
-    write_campaign(programs, scratch, out / "campaign")
+    for mode in IO_MODES:
+        write_violation(programs, scratch, out / f"traces/drive_{mode}", "raftproof",
+                        "--set", "reuse_ids=1", "--set", f"drive={mode}")
     write_models(programs, scratch, out / "models")
-    copy_examples(programs, out / "examples")
-    write_interface(programs, scratch / "probes", out)
+    copy_examples(programs, out / "examples", (
+        path for path in git(programs, "ls-files", "raft/example").split()
+        if path.endswith((".h", ".cc", ".html", ".sh"))
+        and not NOT_AN_EXAMPLE.search(path)))
+
+
+def write_0_4_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    copy_examples(programs, out / "examples", KITS_AND_BANK)
+    subjects.install(programs.checkout, out, scratch)
+    write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3)
+    write_violation(programs, scratch, out / "traces/tinyraft", "raftproof",
+                    "--subject", subjects.command("tinyraft"))
+    programs.expect(0, "raftproof", "replay", programs.checkout / NODE_TRACE)
+    shutil.copy(programs.checkout / NODE_TRACE, out / "traces/node.textproto")
+    write_campaign(programs, scratch, out / "subject_campaign", "--subject",
+                   subjects.command("stalling"), "--runs", 100, "--for", "10m",
+                   "--set=nodes=3", "--minimize-for", "10s")
+    names = json.loads((out / "subject_campaign/summary.json").read_text())["violations"]
+    require({name.startswith("progress-") for name in names} == {True, False},
+            "the subject's store needs violations of both liveness and safety")
+
+
+WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0}
+
+
+def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
+             release: str) -> None:
+    out.mkdir(parents=True)
+    (scratch / "raftproof").symlink_to(programs.path("raftproof"))
+    data_directories.write(programs.path("kv_server"), out / "data", release)
+    write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
+    WRITERS[release](programs, scratch, out)
+    write_interface(programs, scratch / "probes", out, release)
     refuse_local_paths(out, programs, scratch)
 
 
@@ -149,10 +206,13 @@ def main() -> None:
     options = parser.parse_args()
     if options.out.exists():
         parser.error(f"{options.out} exists")
+    programs = Programs(options.programs, options.checkout)
+    release = programs.expect(0, "raftproof", "--version").stdout.split()[1]
+    if release not in WRITERS:
+        parser.error(f"{options.programs} has version {release}, which is no release")
     namespace.enter()
     with tempfile.TemporaryDirectory() as scratch:
-        generate(Programs(options.programs, options.checkout),
-                 pathlib.Path(scratch), options.out)
+        generate(programs, pathlib.Path(scratch), options.out, release)
 
 
 if __name__ == "__main__":

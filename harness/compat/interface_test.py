@@ -1,4 +1,4 @@
-"""The flags, routes, JSON keys and exit codes of release 0.3.0 still work."""
+"""The flags, routes, JSON keys and exit codes of each release still work."""
 
 import json
 import pathlib
@@ -7,23 +7,27 @@ import tempfile
 import unittest
 
 from harness.compat import facts, namespace, probes
-from harness.compat.programs import FIXTURES, under_test
+from harness.compat.programs import under_test
+from harness.compat.releases import COMPONENTS, FIXTURES
 
 
 class InterfaceTest(unittest.TestCase):
     maxDiff = None
 
     def test_every_recorded_fact_holds(self):
-        recorded = json.loads((FIXTURES / "interface.json").read_text())
         with tempfile.TemporaryDirectory() as scratch:
             found = probes.probe(under_test(), FIXTURES, pathlib.Path(scratch))
-        self.assertEqual(facts.missing(recorded, found), [])
+        for release, folder in FIXTURES.items():
+            with self.subTest(release):
+                recorded = json.loads((folder / "interface.json").read_text())
+                self.assertEqual(facts.missing(recorded, found), [])
 
     def test_every_installed_header_is_still_installed(self):
         """A header may move to a lower component, which is always installed."""
-        recorded = (FIXTURES / "headers.txt").read_text().splitlines()
+        recorded = [line for folder in FIXTURES.values()
+                    for line in (folder / "headers.txt").read_text().splitlines()]
         headers, installed = [], set()
-        for component in ("core", "durable", "cluster"):
+        for component in COMPONENTS:
             headers += under_test().path(
                 f"{component}_archive.headers").read_text().split()
             installed |= {f"{component} {header}" for header in headers}

@@ -5,8 +5,8 @@ import os
 import pathlib
 import subprocess
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-FIXTURES = ROOT / "corpus/compat/0.3.0"
+from harness.support.paths import ROOT
+
 TIMEOUT_SECONDS = 240
 
 Word = str | int | pathlib.Path

@@ -2,7 +2,7 @@
 
 ci/upgrade builds both versions of kv_server and then runs this module:
 
-    python3 -m harness.compat.upgrade OLD_SERVER NEW_SERVER FOLDER
+    python3 -m harness.compat.upgrade FOLDER NEW_SERVER RELEASE=SERVER...
 """
 
 import json
@@ -12,7 +12,7 @@ import shutil
 import sys
 from collections.abc import Callable, Iterator
 
-from harness.compat import data_directories, namespace, spellings
+from harness.compat import data_directories, namespace, releases, spellings
 from harness.compat.cluster import (
     INITIAL_MEMBERS,
     RAFTEXAMPLE,
@@ -32,10 +32,13 @@ class Upgrade:
     """The steps of the scenarios. A failed step raises AssertionError."""
 
     def __init__(self, cluster: Cluster, writers: Writers, old: pathlib.Path,
-                 new: pathlib.Path) -> None:
+                 new: pathlib.Path, old_has_ids: bool) -> None:
         self.cluster, self.writers = cluster, writers
         self.old, self.new = old, new
+        self.old_has_ids = old_has_ids
         self.members = list(INITIAL_MEMBERS)
+        self.first_ids: dict[str, object] = (
+            self.published_identity(1) if self.old_has_ids else {"cluster": "0x1000"})
 
     def on(self, server: pathlib.Path) -> list[int]:
         return [member for member in self.members
@@ -109,8 +112,12 @@ class Upgrade:
         answer = self.cluster.ask(member, "GET", "/-/identity")
         return (answer[0], answer[2].decode()) if answer else (0, "")
 
-    def expect_no_identity(self) -> None:
-        """Each upgraded member answers 503 and names exactly the old ones."""
+    def expect_mixed_identities(self) -> None:
+        """All have the same ids. If the old release has none, each upgraded
+        member answers 503 and names exactly the old ones."""
+        if self.old_has_ids:
+            self.published_identities()
+            return
         for member in self.on(self.new):
             def names_old_members(member: int = member) -> bool:
                 status, text = self.identity(member)
@@ -133,11 +140,19 @@ class Upgrade:
         return await_that(f"member {member} has the ids of all", published)
 
     def published_identities(self) -> list[dict[str, object]]:
-        """The members agree, and the cluster has kept its id on the wire."""
+        """The members agree, and the cluster has kept its first ids."""
         found = [self.published_identity(member) for member in self.members]
+        first = {"history": found[0]["history"]} | self.first_ids
         require({(one["cluster"], one["history"]) for one in found} ==
-                {("0x1000", found[0]["history"])}, f"unexpected ids: {found}")
+                {(first["cluster"], first["history"])}, f"unexpected ids: {found}")
         return found
+
+    def compare_members(self) -> None:
+        """All members have the same hash of their pairs at one index."""
+        index = self.committed()
+        hashes = {member: self.cluster.json(member, f"/-/hash?index={index}")["hash"]
+                  for member in self.members}
+        require(len(set(hashes.values())) == 1, f"the hashes differ: {hashes}")
 
     def crash_all(self) -> None:
         for member in self.members:
@@ -168,10 +183,17 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     for member in (1, 2):
         yield from upgrade.mixed_phase(member, old=3)
         cluster.transfer(member)
-        upgrade.expect_no_identity()
-        yield "/-/identity names the old members"
-    spellings.write_beside_old_members(cluster, upgraded=1, old=3)
-    yield "both versions agree on keys in other spellings"
+        upgrade.expect_mixed_identities()
+        yield "/-/identity has the ids, or names the members that lack them"
+    if upgrade.old_has_ids:
+        for member in (1, 3):
+            cluster.transfer(member)
+            data_directories.write_conditionally(cluster, b"%d" % member)
+        upgrade.compare_members()
+        yield "both versions agree on conditional writes and hashes"
+    else:
+        spellings.write_beside_old_members(cluster, upgraded=1, old=3)
+        yield "both versions agree on keys in other spellings"
     upgrade.pass_on_change(follower=1, leader=3)
     upgrade.pass_on_change(follower=3, leader=1)
     yield "each version passes membership changes on to the other"
@@ -182,13 +204,14 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.restart(3, new)
     upgrade.rotate_leader()
     upgrade.catch_up_by_snapshot(4, leader=3)
-    upgrade.expect_no_identity()
-    yield "one old learner is enough to hold back the ids"
+    upgrade.expect_mixed_identities()
+    yield "only one old learner is left"
     upgrade.restart(4, new)
     before = upgrade.published_identities()
     yield "the ids are published after the last upgrade"
-    spellings.write_after_upgrade(cluster, 1)
-    yield "keys of 0.3.0 keep their spellings"
+    if not upgrade.old_has_ids:
+        spellings.write_after_upgrade(cluster, 1)
+        yield "keys of 0.3.0 keep their spellings"
     upgrade.rotate_leader()
     upgrade.crash_all()
     after = upgrade.published_identities()
@@ -224,10 +247,11 @@ def operations(upgrade: Upgrade) -> Iterator[str]:
         value = cluster.request(member, "GET", b"/-/kv/large").body
         require(len(value) == 5 << 20, f"member {member} lacks the large value")
     yield "a snapshot of several chunks passes between the versions"
+    quota = 0 if upgrade.old_has_ids else 2012217343
     metrics = cluster.request(1, "GET", b"/-/metrics").body
-    require(b"\netcd_server_quota_backend_bytes 2012217343\n" in metrics,
-            "the size limit is lifted although old members are present")
-    yield "the size limit stays while old members are present"
+    require(b"\netcd_server_quota_backend_bytes %d\n" % quota in metrics,
+            f"the quota is not {quota}")
+    yield "the size limit is that of the old members"
     cluster.transfer(1)
     cluster.kill(3)
     cluster.peers[3] = "http://127.0.0.1:9033"
@@ -241,17 +265,18 @@ def operations(upgrade: Upgrade) -> Iterator[str]:
 
 
 def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
-        old: pathlib.Path, new: pathlib.Path,
+        release: str, old: pathlib.Path, new: pathlib.Path,
         folder: pathlib.Path) -> tuple[int, int]:
     """Returns the passed and failed steps. A failure keeps the files."""
-    name, passed = scenario.__name__, 0
+    name, passed = f"{release}/{scenario.__name__}", 0
     shutil.rmtree(folder / name, ignore_errors=True)
     try:
         with (Cluster(old, folder / name, (*FLAGS, *flags)) as cluster,
               Writers(cluster) as writers):
             for member in INITIAL_MEMBERS:
                 cluster.launch(member)
-            upgrade = Upgrade(cluster, writers, old, new)
+            upgrade = Upgrade(cluster, writers, old, new,
+                              releases.has_ids(release) and flags != RAFTEXAMPLE)
             upgrade.await_status(1, "snapshot", 0)
             for step in scenario(upgrade):
                 upgrade.check()
@@ -267,11 +292,13 @@ def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
 
 
 def main() -> None:
-    old, new, folder = map(pathlib.Path, sys.argv[1:])
+    folder, new = map(pathlib.Path, sys.argv[1:3])
+    servers = dict(word.split("=", 1) for word in sys.argv[3:])
     namespace.enter()
-    results = (run(native, (), old, new, folder),
-               run(operations, (), old, new, folder),
-               run(raftexample, RAFTEXAMPLE, old, new, folder))
+    results = [run(scenario, flags, release, pathlib.Path(old), new, folder)
+               for release, old in servers.items()
+               for scenario, flags in ((native, ()), (operations, ()),
+                                       (raftexample, RAFTEXAMPLE))]
     passed, failed = (sum(counts) for counts in zip(*results))
     print(f"{passed} passed, {failed} failed")
     sys.exit(1 if failed else 0)

@@ -1,7 +1,8 @@
-"""Upgrades running clusters member by member from release 0.3.0.
+"""Upgrades running clusters member by member from each release.
 
-    ci/upgrade              builds 0.3.0 from the git history, once
-    ci/upgrade --old DIR    takes the kv_server of 0.3.0 from a folder
+    ci/upgrade                 builds the releases from the git history, once
+    ci/upgrade --from 0.4.0    starts from only this release
+    ci/upgrade --old DIR       takes the kv_server of a release from a folder
 
 Clients write all the time. While the versions are mixed, members join, take
 snapshots, catch up from each other's snapshots, lead and crash. After each step
@@ -20,24 +21,25 @@ import subprocess
 import sys
 import tempfile
 
+from harness.compat.releases import COMMITS
 from harness.support import building, children
 from harness.support.paths import CACHE, ROOT
 
-RELEASE_COMMIT = "1a9e680"
 SERVER = "//raft/example/kv_server:kv_server"
 
 
-def build_release() -> pathlib.Path:
+def build_release(release: str) -> pathlib.Path:
     """Builds outside the workspace, where `//...` cannot find the sources."""
-    server = CACHE / f"releases/{RELEASE_COMMIT}/kv_server"
+    commit = COMMITS[release]
+    server = CACHE / f"releases/{commit}/kv_server"
     if server.exists():
         return server
-    archive = subprocess.run(("git", "archive", RELEASE_COMMIT), cwd=ROOT,
+    archive = subprocess.run(("git", "archive", commit), cwd=ROOT,
                              capture_output=True, check=False)
     if archive.returncode != 0:
-        raise building.Failed(f"the git history lacks commit {RELEASE_COMMIT}: "
+        raise building.Failed(f"the git history lacks commit {commit}: "
                               "run `git fetch --unshallow`, or pass --old DIR")
-    print(f"ci/upgrade: building {RELEASE_COMMIT}", flush=True)
+    print(f"ci/upgrade: building {commit}", flush=True)
     subprocess.run([ROOT / "ci/setup", "--build"], check=True)
     server.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=server.parent) as scratch:
@@ -48,7 +50,7 @@ def build_release() -> pathlib.Path:
             ("bazel", "--batch", f"--output_base={scratch}/output", "build",
              "--noshow_progress", SERVER), cwd=tree)
         if built.returncode != 0:
-            raise building.Failed(f"commit {RELEASE_COMMIT} does not build")
+            raise building.Failed(f"commit {commit} does not build")
         shutil.move(tree / "bazel-bin/raft/example/kv_server/kv_server", server)
     return server
 
@@ -65,24 +67,45 @@ def server_in(folder: str) -> pathlib.Path:
     return server
 
 
+def release_of(server: pathlib.Path) -> str:
+    """Raises building.Failed unless the server is that of a release."""
+    done = subprocess.run((server, "--version"), text=True, errors="replace",
+                          stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    # Release 0.3.0 refuses the flag.
+    version = ("0.3.0" if done.returncode == 2
+               else done.stdout.strip().removeprefix("kv_server "))
+    if version not in COMMITS:
+        raise building.Failed(f"{server} has version {version!r}; --old needs one "
+                              f"of {', '.join(COMMITS)}")
+    return version
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(
         prog="ci/upgrade", description=__doc__,
         formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--old", type=server_in, metavar="DIR",
-                        help="a folder with the kv_server of 0.3.0")
+    start = parser.add_mutually_exclusive_group()
+    start.add_argument("--from", dest="release", choices=COMMITS,
+                       help="the release to start from (default: each)")
+    start.add_argument("--old", type=server_in, metavar="DIR",
+                       help="a folder with the kv_server of a release")
     parser.add_argument("--new", type=server_in, metavar="DIR",
                         help="a folder with the kv_server to upgrade to")
     options = parser.parse_args()
     try:
-        old = options.old or build_release()
+        if options.old:
+            old = {release_of(options.old): options.old}
+        else:
+            old = {release: build_release(release) for release in COMMITS
+                   if options.release in (None, release)}
         new = options.new or build_current()
-    except (building.Failed, subprocess.CalledProcessError) as error:
+    except (building.Failed, OSError, subprocess.CalledProcessError) as error:
         print(f"ci/upgrade: {error}", file=sys.stderr)
         sys.exit(2)
     os.chdir(ROOT)
     os.execv(sys.executable, (sys.executable, "-m", "harness.compat.upgrade",
-                              old, new, ROOT / "out/upgrade"))
+                              ROOT / "out/upgrade", new,
+                              *(f"{name}={path}" for name, path in old.items())))
 
 
 if __name__ == "__main__":
