@@ -15,7 +15,7 @@ import yaml
 
 from ci.checks import nightly, nightly_workflows
 from ci.packaging.installed import version_of
-from harness.campaign.engines import targets
+from harness.campaign.engines import table, targets
 from harness.campaign.merge import doubled
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
@@ -353,6 +353,9 @@ def main():
     check_memory(workflow)
     shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
     assert len(shards) == workflow["env"]["SHARDS"], shards
+    # Naming the engines replaces the default ones.
+    engines, = re.findall(r"--engines (\S+)", WORKFLOW.read_text())
+    assert {table.STRATEGIES, table.NODE} <= set(engines.split(",")), engines
     with tempfile.TemporaryDirectory() as folder:
         host = Host(pathlib.Path(folder), workflow)
         for shard in shards[:2]:
