@@ -5,10 +5,12 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "harness/flags/called.h"
@@ -16,11 +18,13 @@
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
+#include "harness/run/action_printer.h"
 #include "harness/run/watchdog.h"
 #include "harness/run/watchdog_option.h"
 #include "harness/run/watched_trace.h"
 #include "harness/subject/flags.h"
 #include "harness/subject/printable.h"
+#include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 #include "invariants/subject_invariants.h"
@@ -39,6 +43,9 @@ struct Options {
   uint64_t step = 0;  // 0: none in particular.
   bool fingerprints = false;
   bool ignore_fingerprints = false;
+  bool regression = false;
+  bool accept = false;
+  uint64_t other_seeds = 100;
   bool json = false;
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
@@ -87,53 +94,16 @@ void ShowSubjectDifference(const Trace& trace, const ReplayResult& result) {
                   "{}. That is expected if the subject or its adapter has "
                   "changed; otherwise the subject is not deterministic. A "
                   "changed subject may have the same bug with other actions, "
-                  "so search again with `run`. With --ignore-fingerprints, the "
-                  "exit code depends only on the violation.",
+                  "so search again with `run`. To keep the trace as a test, "
+                  "replay it with --regression.",
                   result.differs_at, trace.actions.size()),
               TerminalWidth()));
 }
 
-// Shows each action with the nodes that it changed.
-class Changes {
- public:
-  void Show(uint64_t number, const Action& action, const World& world) {
-    const bool no_op = world.host != nullptr && world.record.no_ops > no_ops_;
-    no_ops_ = world.record.no_ops;
-    fmt::print("{} {}{}\n", number, Describe(action), no_op ? " (no-op)" : "");
-    const uint64_t nodes = world.setup().total();
-    shown_.resize(nodes);
-    for (uint64_t i = 0; i < nodes; ++i) {
-      std::string now = world.member(i + 1).Describe();
-      if (now == shown_[i]) continue;
-      fmt::print("{}\n", now);
-      shown_[i] = std::move(now);
-    }
-    if (world.host != nullptr) ShowSent(world);
-  }
-
- private:
-  // Prints the action that delivers each new message, for writing a script.
-  void ShowSent(const World& world) {
-    std::vector<MessageName> now;
-    for (size_t i = 0; i < world.network.in_flight(); ++i) {
-      now.push_back(world.network.NameOf(i));
-      if (std::ranges::find(in_flight_, now.back()) != in_flight_.end())
-        continue;
-      fmt::print("  possible: {}\n",
-                 Describe(Action::About(Verb::kDeliver, now.back())));
-    }
-    in_flight_ = std::move(now);
-  }
-
-  uint64_t no_ops_ = 0;
-  std::vector<MessageName> in_flight_;
-  std::vector<std::string> shown_;  // As each node was shown last.
-};
-
 // Nothing but the contradictions depends on why the trace was made.
 void ShowJson(const Trace& trace, const ReplayResult& result,
-              const std::vector<std::string>& contradictions) {
-  nlohmann::json report;
+              const std::vector<std::string>& contradictions,
+              nlohmann::json report = {}) {
   report["actions"] = result.actions;
   report["inside_atlas"] = InsideAtlas(trace.setup);
   report["outside_fault_model"] = OutsideFaultModel(trace.setup);
@@ -182,6 +152,9 @@ void ShowText(const Trace& trace, const ReplayResult& result,
     fmt::print("{} at action {}: {}\n",
                Bad(result.violation->invariant + " violated"), result.actions,
                result.violation->evidence);
+    if (trace.subject) {
+      fmt::print("signature: {}\n", SignatureOf(*result.violation));
+    }
   } else {
     fmt::print("{} actions, {}\n", result.actions, Good("no violation"));
   }
@@ -210,27 +183,74 @@ int CodeOf(const Trace& trace, const ReplayResult& result,
   return result.violation ? kFalls : kSilent;
 }
 
+int Refuse(const raft::Error& error) {
+  fmt::print(stderr, "raftproof replay: {}\n", error.Text());
+  return 2;
+}
+
+int RunRegression(const Options& options, const Trace& trace,
+                  const subject::Session* session) {
+  using Verdict = Regression::Verdict;
+  const auto failed = [&] { return session != nullptr && session->error(); };
+  Regression regression =
+      TestRegression(trace, options.other_seeds, [&] { return !failed(); });
+  if (failed()) return Refuse(*session->error());
+  const bool accepts = options.accept && !regression.result.violation;
+  if (accepts) {
+    const auto written = AcceptNoOps(options.path, regression.result.no_ops);
+    if (!written) return Refuse(written.error());
+    regression.accepted_no_ops = regression.result.no_ops;
+    regression.verdict = Verdict::kPassed;
+  }
+  if (options.json) {
+    ShowJson(trace, regression.result, {},
+             {{"regression",
+               {{"verdict", NameOf(regression.verdict)},
+                {"seeds", regression.seeds},
+                {"jitter_seed", regression.jitter_seed},
+                {"accepted_no_ops", regression.accepted_no_ops},
+                {"inapplicable", regression.inapplicable}}}});
+  } else {
+    fmt::print("{}", Describe(trace, regression));
+    if (accepts) fmt::print("updated {}\n", options.path);
+    if (options.accept && !accepts) fmt::print("the trace is not accepted\n");
+    if (regression.verdict == Verdict::kInapplicable) {
+      fmt::print(
+          "The bug may remain. If a search with `run` does not find it, "
+          "use --accept.\n");
+    }
+  }
+  if (regression.verdict == Verdict::kPassed) return kSilent;
+  return regression.verdict == Verdict::kReproduced ? kFalls : kOtherwise;
+}
+
 int Replay(Options& options) {
+  std::error_code ignored;
+  if (options.accept &&
+      !std::filesystem::is_regular_file(options.path, ignored)) {
+    return Refuse({raft::ErrorCode::kBadConfig,
+                   "--accept: " + options.path + " is not a file"});
+  }
   Watchdog watchdog;
   auto trace = ReadWatchedTrace(options.path, watchdog, "the replay",
                                 options.command, options.watchdog_seconds);
-  if (!trace) {
-    fmt::print(stderr, "raftproof replay: {}\n", trace.error().Text());
-    return 2;
-  }
+  if (!trace) return Refuse(trace.error());
   if (options.step > trace->actions.size()) {
     fmt::print(stderr, "raftproof replay: --step: {} has only {} actions\n",
                options.path, trace->actions.size());
     return 2;
   }
+  const std::optional<invariants::Violation> recorded = trace->violation;
   const auto session = options.subject.Attach(*trace);
-  if (!session) {
-    fmt::print(stderr, "raftproof replay: {}\n", session.error().Text());
-    return 2;
+  if (!session) return Refuse(session.error());
+  if (options.regression || options.accept) {
+    trace->violation = recorded;  // Also with other options, such as --ignore.
+    trace->fingerprints.clear();
+    return RunRegression(options, *trace, session->get());
   }
   if (options.ignore_fingerprints) trace->fingerprints.clear();
   Watcher watch;
-  Changes changes;
+  ActionPrinter printer;
   if (options.step != 0) {
     watch = [&options](uint64_t number, const Action& action,
                        const World& world) {
@@ -238,9 +258,9 @@ int Replay(Options& options) {
       fmt::print("{} {}\n{}", number, Describe(action), world.Describe());
     };
   } else if (options.verbose) {
-    watch = [&changes](uint64_t number, const Action& action,
+    watch = [&printer](uint64_t number, const Action& action,
                        const World& world) {
-      changes.Show(number, action, world);
+      printer.Show(number, action, world);
     };
   } else if (options.fingerprints) {
     watch = [](uint64_t number, const Action&, const World& world) {
@@ -250,8 +270,7 @@ int Replay(Options& options) {
   const ReplayResult result =
       trace->subject ? ReplaySubject(*trace, watch) : Replay(*trace, watch);
   if (*session != nullptr && (*session)->error()) {
-    fmt::print(stderr, "raftproof replay: {}\n", (*session)->error()->Text());
-    return 2;
+    return Refuse(*(*session)->error());
   }
   const auto contradictions = Contradictions(*trace, result);
   if (options.json) {
@@ -260,6 +279,26 @@ int Replay(Options& options) {
     ShowText(*trace, result, contradictions);
   }
   return CodeOf(*trace, result, contradictions);
+}
+
+void AddRegressionOptions(CLI::App& replay, Options& options) {
+  CLI::Option* regression = replay.add_flag(
+      "--regression", options.regression,
+      "test changed code: ignore the fingerprints, also try other seeds of the "
+      "nodes, and count the actions that are not applicable");
+  CLI::Option* accept = replay.add_flag(
+      "--accept", options.accept,
+      "as --regression; without a violation, store that count in the trace");
+  replay
+      .add_option("--other-seeds", options.other_seeds,
+                  "how many other seeds --regression tries")
+      ->capture_default_str()
+      ->check(CLI::Range(uint64_t{0}, uint64_t{1'000'000}))
+      ->needs(regression);
+  for (const char* name : {"--verbose", "--step", "--fingerprints"}) {
+    regression->excludes(name);
+    accept->excludes(name);
+  }
 }
 
 }  // namespace
@@ -272,7 +311,9 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
   replay->footer(
       "Exit codes: 0 no violation, 1 a violation, 2 bad usage or input, 3 the "
       "replay diverged: the violation, a state or a counter differs from the "
-      "recorded one.");
+      "recorded one. With --regression: 1 the recorded invariant is violated, "
+      "3 another one is, or more actions are not applicable than were "
+      "accepted.");
   replay
       ->add_option(
           "trace", options->path,
@@ -296,8 +337,8 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
       ->excludes(verbose)
       ->excludes(fingerprints);
   replay->add_flag("--ignore-fingerprints", options->ignore_fingerprints,
-                   "do not compare the states with the recorded ones, for a "
-                   "regression test of code that has changed");
+                   "do not compare the states with the recorded ones");
+  AddRegressionOptions(*replay, *options);
   AddWatchdogOption(*replay, options->watchdog_seconds);
   options->subject.AddForTrace(*replay, built_in);
   replay->callback([options, replay, &exit_code] {

@@ -144,6 +144,7 @@ void Complete(Trace& trace) {
   trace.actions.resize(result.actions);
   trace.violation = result.violation;
   trace.no_ops = result.no_ops;
+  trace.accepted_no_ops.reset();
   trace.milestones = Reached(result);
 }
 

@@ -34,6 +34,7 @@ struct Trace {
   std::optional<invariants::Violation> violation;
   std::vector<std::pair<std::string, uint64_t>> milestones;
   uint64_t no_ops = 0;
+  std::optional<uint64_t> accepted_no_ops;  // See regression.h.
   std::optional<SubjectSettings> subject;  // Absent in a run of this library.
   // Not stored. A subject's trace needs it in order to be replayed.
   std::shared_ptr<WorldFactory> factory;

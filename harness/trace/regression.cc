@@ -1,0 +1,125 @@
+#include "harness/trace/regression.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+
+#include "harness/trace/files.h"
+
+namespace harness {
+namespace {
+
+using Verdict = Regression::Verdict;
+
+// Keeps the replay if its violation matters more than the earlier ones.
+void Judge(const Trace& trace, ReplayResult result, Regression& regression) {
+  ++regression.seeds;
+  if (!result.violation) return;
+  const bool same = !trace.violation ||
+                    trace.violation->invariant == result.violation->invariant;
+  if (!same && regression.verdict == Verdict::kOtherViolation) return;
+  regression.verdict = same ? Verdict::kReproduced : Verdict::kOtherViolation;
+  regression.result = std::move(result);
+  regression.jitter_seed = trace.setup.jitter_seed;
+}
+
+ReplayResult ReplayAndList(const Trace& trace, std::vector<uint64_t>& no_ops) {
+  uint64_t counted = 0;
+  return Replay(trace, [&](uint64_t number, const Action&, const World& world) {
+    if (trace.actions[number - 1].verb == Verb::kSettle) return;
+    if (world.record.no_ops > counted) no_ops.push_back(number);
+    counted = world.record.no_ops;
+  });
+}
+
+bool IsDecided(const Regression& regression) {
+  // Each further hang would take the whole reply timeout.
+  const auto& violation = regression.result.violation;
+  return regression.verdict == Verdict::kReproduced ||
+         (violation && violation->invariant == "no_hang");
+}
+
+}  // namespace
+
+Regression TestRegression(Trace trace, uint64_t other_seeds,
+                          const std::function<bool()>& proceed) {
+  trace.fingerprints.clear();
+  const uint64_t recorded = trace.setup.jitter_seed;
+  Regression regression;
+  regression.jitter_seed = recorded;
+  regression.accepted_no_ops = trace.accepted_no_ops.value_or(trace.no_ops);
+  regression.result = ReplayAndList(trace, regression.inapplicable);
+  Judge(trace, regression.result, regression);
+  for (uint64_t seed = 1;
+       regression.seeds <= other_seeds && !IsDecided(regression) && proceed();
+       ++seed) {
+    if (seed == recorded) continue;
+    trace.setup.jitter_seed = seed;
+    Judge(trace, Replay(trace), regression);
+  }
+  if (regression.verdict == Verdict::kPassed &&
+      regression.result.no_ops > regression.accepted_no_ops) {
+    regression.verdict = Verdict::kInapplicable;
+  }
+  return regression;
+}
+
+std::string_view NameOf(Verdict verdict) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"passed", "reproduced", "other_violation", "inapplicable"});
+  return kNames[static_cast<size_t>(verdict)];
+}
+
+std::string Describe(const Trace& trace, const Regression& regression) {
+  if (const auto& violation = regression.result.violation) {
+    return fmt::format(
+        "{} occurs with jitter_seed={}{}\n{} violated at action {}: {}\n",
+        !trace.violation                             ? "a violation"
+        : regression.verdict == Verdict::kReproduced ? "the recorded violation"
+                                                     : "another violation",
+        regression.jitter_seed,
+        regression.jitter_seed == trace.setup.jitter_seed ? ", as recorded"
+                                                          : "",
+        violation->invariant, regression.result.actions, violation->evidence);
+  }
+  constexpr size_t kListedMax = 10;
+  std::string text = fmt::format(
+      "no violation with {} seed{}\n{} of {} actions are not applicable; {} "
+      "accepted\n",
+      regression.seeds, regression.seeds == 1 ? "" : "s",
+      regression.result.no_ops, trace.actions.size(),
+      regression.accepted_no_ops);
+  if (regression.verdict != Verdict::kInapplicable) return text;
+  for (size_t i = 0; i < regression.inapplicable.size(); ++i) {
+    if (i == kListedMax) return text + "  ...\n";
+    const uint64_t number = regression.inapplicable[i];
+    text +=
+        fmt::format("  {} {}\n", number, Describe(trace.actions[number - 1]));
+  }
+  return text;
+}
+
+raft::Result<void> AcceptNoOps(const std::string& path, uint64_t no_ops) {
+  constexpr std::string_view kField = "accepted_no_ops:";
+  const raft::Result<std::string> old = ReadFile(path);
+  if (!old) return std::unexpected(old.error());
+  std::string text;
+  for (std::string_view rest = *old; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    if (!line.starts_with(kField)) text += fmt::format("{}\n", line);
+  }
+  text += fmt::format("{} {}\n", kField, no_ops);
+  if (const raft::Result<Trace> parsed = ParseTrace(text); !parsed) {
+    return raft::Fail(raft::ErrorCode::kBadBytes,
+                      fmt::format("{}: cannot add `{}`: {}", path, kField,
+                                  parsed.error().Text()));
+  }
+  return WriteFile(path, text);
+}
+
+}  // namespace harness

@@ -1,0 +1,52 @@
+// A trace as a regression test of code that has changed since its recording.
+//
+// Changed code may send other messages, so that the trace's actions miss them
+// and the replay passes although the bug remains. The test therefore also
+// tries other seeds of the nodes, and counts the actions that do not apply.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/trace/replay.h"
+#include "harness/trace/trace.h"
+#include "raft/base/error.h"
+
+namespace harness {
+
+struct Regression {
+  enum class Verdict : uint8_t {
+    kPassed,
+    kReproduced,      // The recorded invariant, or any if none is recorded.
+    kOtherViolation,  // Of another invariant.
+    kInapplicable,    // More actions than `accepted_no_ops` did not apply.
+  };
+  Verdict verdict = Verdict::kPassed;
+  // The replay that decided, and its jitter_seed. Without a violation, that is
+  // the recorded seed.
+  ReplayResult result;
+  uint64_t jitter_seed = 0;
+  uint64_t seeds = 0;  // How many were tried, including the recorded one.
+  uint64_t accepted_no_ops = 0;
+  // The actions that did not apply with the recorded seed, numbered from 1.
+  std::vector<uint64_t> inapplicable;
+};
+
+// Replays `trace` without its fingerprints: with its own seed, and then with
+// up to `other_seeds` others, as long as `proceed` returns true.
+Regression TestRegression(Trace trace, uint64_t other_seeds,
+                          const std::function<bool()>& proceed);
+
+// `passed`, `reproduced`, `other_violation` or `inapplicable`.
+std::string_view NameOf(Regression::Verdict verdict);
+// Lines that give the reason for the verdict.
+std::string Describe(const Trace& trace, const Regression& regression);
+
+// Records `no_ops` as accepted in the trace file at `path`, and keeps all its
+// other text. kIo, or kBadBytes if the file is not a trace in text form.
+raft::Result<void> AcceptNoOps(const std::string& path, uint64_t no_ops);
+
+}  // namespace harness
