@@ -233,6 +233,9 @@ int ExplainSubject(subject::Flags& flags, bool json) {
                            {"can", can},
                            {"network", network},
                            {"options", nlohmann::json::object()}};
+  if (!hello.implementation.empty()) {
+    report["implementation"] = hello.implementation;
+  }
   std::string text =
       fmt::format("subject: {}\ncapabilities and faults: {}\nnetwork: {}\n",
                   hello.name, fmt::join(can, ", "), network);

@@ -197,10 +197,15 @@ raft::Result<Hello> ParseHello(std::string_view line) {
       Names(kCapabilityNames).first(static_cast<size_t>(Capability::kCrash));
   JsonReader in(line);
   Hello hello;
+  std::string version;
   std::optional<size_t> network;
   in.Object([&](std::string_view field) {
     if (field == "name") {
       hello.name = Printable(in.String(), kNameBytesMax);
+    } else if (field == "version") {
+      // A value of another type is an adapter's own field.
+      JsonReader value(in.Skip());
+      version = Printable(value.String(), kNameBytesMax);
     } else if (field == "can") {
       in.Array([&] {
         const std::optional<size_t> one = ReadName(in, offered);
@@ -219,6 +224,10 @@ raft::Result<Hello> ParseHello(std::string_view line) {
   in.End();
   if (!in.ok()) return Invalid(in.error());
   if (hello.name.empty()) return Invalid("`name` is missing");
+  if (!version.empty()) {
+    hello.implementation = hello.name;
+    hello.name += " " + version;
+  }
   if (!network) return Invalid("`network` is missing");
   hello.network = static_cast<NetworkKind>(*network);
   if (hello.can.Has(Capability::kLearners) &&

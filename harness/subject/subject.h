@@ -58,6 +58,8 @@ struct Option {
 
 struct Hello {
   std::string name;  // With the version.
+  // If the hello has a `version`, its `name` without that; otherwise empty.
+  std::string implementation = {};
   Capabilities can;
   NetworkKind network = NetworkKind::kDatagrams;
   std::vector<Option> options;

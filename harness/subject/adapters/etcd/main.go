@@ -170,7 +170,8 @@ func (n *node) Status(s *subject.Status) {
 
 func main() {
 	subject.Main(subject.Adapter{
-		Name:    "etcd/raft " + version,
+		Name:    "etcd/raft",
+		Version: version,
 		Can:     []string{"log", "disk", "read", "compact", "change", "learners", "transfer"},
 		Network: "datagrams",
 		Options: map[string][]int{"pre_vote": {0, 1}, "check_quorum": {0, 1}, "lease_reads": {0, 1},

@@ -158,7 +158,8 @@ func must[T any](value T, err error) T {
 
 func main() {
 	subject.Main(subject.Adapter{
-		Name:    "hashicorp/raft " + version,
+		Name:    "hashicorp/raft",
+		Version: version,
 		Can:     []string{"log", "disk", "read", "compact", "change", "learners", "transfer"},
 		Network: "calls",
 		Options: map[string][]int{"trailing_logs": {4, 1, 2}, "max_append_entries": {64, 1},

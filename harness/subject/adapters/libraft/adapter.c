@@ -14,7 +14,7 @@
 #endif
 
 static const char kHello[] =
-    "{\"name\":\"libraft " LIBRAFT_VERSION
+    "{\"name\":\"libraft\",\"version\":\"" LIBRAFT_VERSION
     "\",\"network\":\"datagrams\","
     "\"can\":[\"log\",\"disk\",\"compact\",\"change\",\"learners\","
     "\"transfer\"],\"options\":{\"pre_vote\":[0,1],"

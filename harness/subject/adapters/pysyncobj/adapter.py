@@ -145,5 +145,5 @@ class SyncObjNode(kit.Node):
                        raft._SyncObj__raftNextIndex[peer]) for peer in peers]}
 
 
-kit.serve(SyncObjNode, f"pysyncobj {syncobj.VERSION}",
+kit.serve(SyncObjNode, "pysyncobj", version=syncobj.VERSION,
           can=["log", "compact", "change"], network="connections")

@@ -9,7 +9,7 @@ package subject
 
 // Adapter describes an implementation and creates its nodes.
 type Adapter struct {
-	// Name is the implementation's name and version.
+	// Name is the implementation. Without Version, it ends with the version.
 	Name string `json:"name"`
 	// Can lists the capabilities: "log", "disk", "read", "compact", "change",
 	// "learners" and "transfer".
@@ -21,6 +21,8 @@ type Adapter struct {
 	// New creates a node at each start and restart. The node's first request is
 	// "start".
 	New func(*Host) Node `json:"-"`
+	// Version is any text, such as a release number or a commit hash.
+	Version string `json:"version,omitempty"`
 }
 
 // Node is one member of the cluster, from a start until the next crash. It must

@@ -65,6 +65,12 @@ func TestHelloDescribesTheAdapter(t *testing.T) {
 		[]string{`{"name":"fake 1","can":["log"],"network":"calls","options":{"x":[0,3]}}`})
 }
 
+func TestHelloHasTheVersion(t *testing.T) {
+	adapter := Adapter{Name: "fake", Version: "e428eeb", Network: "calls"}
+	expect(t, talk(t, adapter, `{"do":"hello","protocol":1}`),
+		[]string{`{"name":"fake","can":null,"network":"calls","version":"e428eeb"}`})
+}
+
 func TestAHostHasTheClusterAndTheDisk(t *testing.T) {
 	var hosts []*Host
 	f := fake{handle: func(h *Host, r Request) {

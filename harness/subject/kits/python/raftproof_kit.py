@@ -259,17 +259,20 @@ def _stop(node: Node) -> None:
 
 def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
           network: str = "datagrams",
-          options: Mapping[str, Sequence[int]] | None = None) -> None:
+          options: Mapping[str, Sequence[int]] | None = None,
+          version: str = "") -> None:
     """Replies to requests until the input ends.
 
-    `name` is the implementation followed by its version. `can` lists its
-    capabilities. `network` is "datagrams", "calls" or "connections". `options`
-    has the values that the harness may choose for Node.options, the plainest
-    first.
+    `name` is the implementation; without `version`, it ends with the version.
+    `can` lists its capabilities. `network` is "datagrams", "calls" or
+    "connections". `options` has the values that the harness may choose for
+    Node.options, the plainest first.
     """
     _check_handlers(node_class, can, network)
     hello = {"name": name, "can": list(can), "network": network,
              "options": dict(options or {})}
+    if version:
+        hello["version"] = str(version)
     try:
         _reply_to_requests(node_class, hello)
     except _UsageError as error:

@@ -63,6 +63,10 @@ class KitTest(unittest.TestCase):
             "name": "puppet 1", "can": ["log"], "network": "calls",
             "options": {"pre_vote": [0, 1]}})
 
+    def test_hello_has_the_version(self):
+        done = run([HELLO], "version='e428eeb'")
+        self.assertEqual(json.loads(done.stdout)["version"], "e428eeb")
+
     def test_stray_output_goes_to_standard_error(self):
         self.replies(does("print('a print')"),
                      does("os.write(1, b'a descriptor')"),
