@@ -25,6 +25,8 @@ class CommandLedger {
 
   // The longest list so far. Every node's list must be a prefix of it.
   const std::vector<uint64_t>& list() const { return list_; }
+  // The highest position in any answer; at most list().size().
+  uint64_t answered() const { return freshest_; }
   const Call* FindCall(uint64_t call) const;
 
   void Called(uint64_t call, uint64_t command, bool is_read);

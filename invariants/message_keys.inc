@@ -90,6 +90,9 @@
 // harness/trace/replay.cc
 {"replay-1", "the trace needs its subject"},
 
+// harness/trace/signature.cc
+{"signature-1", "a violation of {} has no key"},
+
 // harness/trace/trace_fuzz.cc
 {"trace_fuzz-1", "the error message is empty"},
 {"trace_fuzz-2", "the error message has several lines"},

@@ -38,7 +38,7 @@ class Host {
   // only the oldest message can be delivered.
   virtual void Fit(const World& world, Action& action) const = 0;
 
-  // False if the user has switched the invariant off.
+  // False if the user ignores the invariant. It may also be a signature.
   virtual bool Checks(std::string_view invariant) const = 0;
   // The commands that a node has applied, in order.
   virtual std::span<const uint64_t> ListOf(const World& world,

@@ -5,7 +5,7 @@ sees them."""
 import os
 import time
 
-from harness.campaign import falls, records
+from harness.campaign import falls, migration, occurrences, records
 from harness.campaign.engines.engine import fell_in
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.recover import recover
@@ -49,6 +49,8 @@ def identify_input(store, program, engines, path):
 
 
 def keep(store, fell, engine, build):
+    if store.subject():
+        fell.signature = occurrences.numbered(fell.signature, store.falls())
     name = falls.name_of(fell.signature)
     ending = ".textproto" if fell.exhibit.parent.name == SCHEDULES else ""
     exhibit = store.add_exhibit(name, fell.exhibit.read_bytes(), ending)
@@ -69,6 +71,9 @@ def still_falls(store, program, engines, name, record):
     none that can be asked: an input needs its target."""
     target = falls.who_asks(record, engines)
     answers = []
+    signature = record["signature"]
+    if store.subject():
+        signature = occurrences.reported(signature)
     for path in store.exhibits(name):
         if record["kind"] == "schedule":
             report = program.replay(path)
@@ -79,9 +84,12 @@ def still_falls(store, program, engines, name, record):
             now = target.signature_under(path)
         else:
             return None
-        if now == record["signature"]:
+        if now == signature:
             return True
         answers.append(now)
+    if answers and store.subject():
+        shortest = store.exhibits(name)[0]
+        return program.signature_with_other_seeds(shortest) == signature
     return False if answers else None
 
 
@@ -121,6 +129,8 @@ def begin(store, program, engines, say):
     with records.locked(store.path / "work/begins"):
         for campaign in recover(store):
             say(f"recovered the results of killed campaign {campaign}")
+        if store.subject():
+            migration.refine_liveness(store, program, say)
         identify(store, program, engines, say)
     look_at_known(store, program,
                   {engine.name: engine for engine in engines}, say)

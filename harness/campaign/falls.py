@@ -9,7 +9,8 @@
     told         by campaign: when its report named the fall
     black_box    only if the violation of a subject is visible to its users
     former       only after a migration (migration.py): the signatures under
-                 which 0.3.0 stored it, each with its passing replays by build
+                 which an earlier release stored it, each with its passing
+                 replays by build
 """
 
 from harness.campaign import records

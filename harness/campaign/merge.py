@@ -9,9 +9,9 @@ from harness.campaign import (coverage, falls, inputs, migration, records,
                               seeds, subject, wording)
 from harness.campaign.recover import recover
 from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
-                                    era_of, exhibits_in, has_results,
-                                    join_settings, story_of, subject_of,
+                                    exhibits_in, has_results, join_settings,
                                     whole_files)
+from harness.campaign.subject_name import is_exact, subject_of
 
 
 def merge_records(store, other):
@@ -50,10 +50,8 @@ def left_out(store):
 def merge_exhibits(store, other, renamed):
     for folder in sorted((other / "falls").glob("*")):
         for path, data in exhibits_in(folder, left_out(store)):
-            story = story_of(path)
-            told = story.read_text(errors="replace") if story.exists() else None
-            store.add_exhibit(renamed.get(folder.name, folder.name), data,
-                              path.suffix, told, era_of(path))
+            store.copy_exhibit(renamed.get(folder.name, folder.name), path,
+                               data)
 
 
 def merge_inputs(store, other):
@@ -76,7 +74,7 @@ def merge(store, other):
         raise Refused(f"{other}: a store cannot be merged with itself")
     check_format(other)
     if subject_of(other) or has_results(other):
-        subject.claim(store, subject_of(other))
+        subject.claim(store, subject_of(other), is_exact(other))
     recover(store, other)
     merge_exhibits(store, other, merge_records(store, other))
     merge_inputs(store, other)

@@ -2,6 +2,7 @@
 
     format                  which version of this it is
     subject                 the implementation, unless it is ours (subject.py)
+    subject.exact           see subject_name.py
     falls/NAME.json         a record per signature (falls.py)
     falls/NAME/             its shortest traces or inputs, with their stories
     runs/CAMPAIGN.json      a line per campaign (runs.py)
@@ -30,6 +31,7 @@ import shutil
 import time
 
 from harness.campaign import falls, migration, records, runs, sightings
+from harness.campaign.subject_name import subject_of
 from harness.support.installation import DEFAULT_STORE
 
 USUAL = DEFAULT_STORE
@@ -43,7 +45,6 @@ INPUTS = ("corpus", "incubating", "quarantine", UNSORTED)
 
 
 SETTINGS = "settings.json"
-SUBJECT = "subject"
 # Stored commands have this in place of the adapter's command.
 SUBJECT_PLACEHOLDER = "--subject COMMAND"
 
@@ -75,15 +76,6 @@ def check_format(path):
                     for version in (FORMAT, *OLDER_FORMATS)]:
         raise Refused(f"{path}: expected a store of version {FORMAT} or older, "
                       f"not '{' '.join(said)[:60]}'")
-
-
-def subject_of(path):
-    """The implementation that the store there tests; None for our library."""
-    try:
-        text = (path / SUBJECT).read_text(errors="replace").strip()
-    except FileNotFoundError:
-        return None
-    return "".join(filter(str.isprintable, text)) or "unnamed"
 
 
 def has_results(path):
@@ -234,6 +226,12 @@ class Store:
                 story_of(path).unlink(missing_ok=True)
         kept = folder / f"{stem}{ending}"
         return kept if kept.exists() else None
+
+    def copy_exhibit(self, name, path, data):
+        """Adds a trace or input of any store, with its story and its era."""
+        story = story_of(path)
+        told = story.read_text(errors="replace") if story.exists() else None
+        self.add_exhibit(name, data, path.suffix, told, era_of(path))
 
     def quarantine(self, target, data):
         """Takes an input that falls from those that slices begin with, if it is

@@ -14,16 +14,17 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from harness.campaign import records
+from harness.campaign import records, subject_name
 from harness.campaign.build import built_program
 from harness.campaign.program import Program
-from harness.campaign.store import SUBJECT, USUAL, Refused, Store, has_results
+from harness.campaign.store import USUAL, Refused, Store, has_results
 
 MINIMIZE_SECONDS = 30
 # Minimization ends with a replay in a new process, after its time limit.
 MINIMIZE_MARGIN_SECONDS = 120
+OTHER_SEEDS = 30
+OTHER_SEEDS_SECONDS = 10
 TAKES_SUBJECT = ("run", "replay", "minimize", "view")
-VERSION = re.compile(r"[ /@]v?\d.*")
 
 
 def add_subject(parser: argparse.ArgumentParser, purpose: str) -> None:
@@ -42,6 +43,10 @@ def printable(text: str) -> str:
                    for c in text)
 
 
+def one_line(text: str) -> str:
+    return printable(" ".join(text.split()))
+
+
 class SubjectProgram(Program):
     """`raftproof` with a subject. Raises Refused if the adapter fails."""
 
@@ -58,9 +63,14 @@ class SubjectProgram(Program):
         if done.returncode != 0:
             raise Refused(f"cannot start the subject '{self.command}'")
         facts = json.loads(done.stdout)
-        name = printable(" ".join(facts["subject"].split()))
-        self.implementation = VERSION.sub("", name)
-        self.invariants = {row["name"] for row in facts["invariants"]}
+        name = one_line(facts["subject"])
+        self.guessed = subject_name.without_version(name)
+        self.is_exact = "implementation" in facts
+        self.implementation = (one_line(facts["implementation"])
+                               if self.is_exact else self.guessed)
+        # --program may name that release. It has no `replay --regression`, and
+        # cannot ignore a signature.
+        self.is_040 = bool(re.search(r"\b0\.4\.0\b", self.build["version"]))
         # Nothing shows whether the subject's code has changed, so each campaign
         # counts as a new build. A stored trace that passes is then "fixed".
         self.build = {"sum": secrets.token_hex(8), "commit": "",
@@ -75,6 +85,13 @@ class SubjectProgram(Program):
             words = (*words, *self.subject_options())
         return super().run(*words, **options)
 
+    def signature_with_other_seeds(self, trace: pathlib.Path) -> str | None:
+        """A changed subject may need other timing for the same bug."""
+        report = self.ask("replay", trace, "--regression", "--other-seeds",
+                          OTHER_SEEDS, seconds=OTHER_SEEDS_SECONDS)
+        violation = report and report["violation"]
+        return str(violation["signature"]) if violation else None
+
     def minimize(self, trace: pathlib.Path, out: pathlib.Path) -> Any:
         return self.ask(
             "minimize", trace, "--out", out, "--minimize-for",
@@ -87,18 +104,41 @@ def describe(implementation: str | None) -> str:
             else "Raftproof's own library")
 
 
-def claim(store: Store, implementation: str | None) -> None:
+def claim(store: Store, implementation: str | None, is_exact: bool = False,
+          guessed: str | None = None) -> None:
     """Gives an unused store to the implementation; None is Raftproof's own
-    library. Raises Refused if the store belongs to another one."""
+    library. `guessed` is its name from before its adapter gave the version
+    separately. Raises Refused if the store belongs to another one."""
     with store.locked():
         owner = store.subject()
+        if owner and owner == guessed and not subject_name.is_exact(store.path):
+            owner = implementation
         if owner != implementation and (owner or has_results(store.path)):
             raise Refused(f"{store.path} has results of {describe(owner)}, not "
                           f"of {describe(implementation)}; use one store for "
                           "each")
         # Written each time: the files that a shard wrote form a valid store.
         if implementation:
-            records.write_whole(store.path / SUBJECT, implementation + "\n")
+            records.write_whole(store.path / subject_name.SUBJECT,
+                                implementation + "\n")
+        if is_exact:
+            records.write_whole(store.path / subject_name.EXACT, "")
+
+
+def open_default_store(program: SubjectProgram, say: Callable[[str], None],
+                       read: bool) -> Store:
+    """Adds the results that release 0.4.0 kept in a store for each hash."""
+    from harness.campaign.merge import merge  # It imports this module.
+
+    earlier = subject_name.stores_with_hashes(USUAL, program.implementation)
+    store = Store(subject_name.default_store(USUAL, program.implementation),
+                  say, read and not earlier)
+    for other in earlier:
+        if any(not (store.path / "runs" / run.name).exists()
+               for run in other.glob("runs/*.json")):
+            merge(store, other)
+            say(f"merged {other} into {store.path}")
+    return store
 
 
 def open_store(options: argparse.Namespace, say: Callable[[str], None],
@@ -111,11 +151,8 @@ def open_store(options: argparse.Namespace, say: Callable[[str], None],
                 raise Refused(f"--{name.replace('_', '-')} needs --subject")
         return Store(options.store, say, read), None
     program = SubjectProgram(options.program or built_program(), options)
-    path = options.store
-    if path is USUAL:
-        name = re.sub(r"[^a-z0-9]+", "-", program.implementation.lower())
-        path = USUAL.with_name(f"{USUAL.name}-{name.strip('-')[:60]}")
-    store = Store(path, say, read)
-    claim(store, program.implementation)
+    store = (open_default_store(program, say, read) if options.store is USUAL
+             else Store(options.store, say, read))
+    claim(store, program.implementation, program.is_exact, program.guessed)
     store.subject_command = program.command
     return store, program

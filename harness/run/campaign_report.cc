@@ -163,6 +163,9 @@ std::string Fell(const CampaignReport& report) {
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
     text += WhatFell(fallen);
+    if (report.subject) {
+      text += fmt::format("    signature: {}\n", fallen.signature);
+    }
     if (!fallen.transcript.empty()) {
       text += fmt::format("    not reproducible; transcript: {}\n",
                           TranscriptPathOf(report.folder, fallen));

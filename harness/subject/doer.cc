@@ -7,6 +7,7 @@
 #include "harness/action/work.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/liveness.h"
+#include "harness/subject/stall.h"
 #include "invariants/progress.h"
 
 namespace harness::subject {
@@ -56,6 +57,7 @@ SubjectDoer::SubjectDoer(std::shared_ptr<Session> session,
     : session_(std::move(session)),
       rules_(std::make_shared<Rules>(session_->hello(), cluster.settings)),
       holds_events_(cluster.setup.drive != 0 && rules_->Can(Capability::kDisk)),
+      resumed_term_(cluster.setup.total()),
       connected_(cluster.setup.total() + 1),
       overflowed_(cluster.setup.total() + 1) {}
 
@@ -118,18 +120,24 @@ void SubjectDoer::ApplyOne(World& world, const Action& action) {
 void SubjectDoer::Settle(World& world, const SettleWatch& watch) {
   const uint64_t no_ops = world.record.no_ops;
   bool interrupted = false;
+  std::optional<Stall> stall;
   FairScheduler scheduler(world, [&](const Action& action) {
+    if (stall) stall->Observe(action);
     ApplyOne(world, action);
     if (watch.each) watch.each(world, action);
     interrupted = watch.interrupted != nullptr && watch.interrupted->load();
     return !stopped() && !interrupted;
   });
+  if (!rules_->in_process()) stall.emplace(scheduler);
   scheduler.Do(
       {.verb = Verb::kMend, .option = rules_->in_process() ? kHealSubject : 0});
-  const invariants::Settled settled =
+  invariants::Settled settled =
       RunLivenessPhase(scheduler, ledger_.list(), session_->liveness_rounds());
   world.record.no_ops = no_ops;
   if (stopped() || interrupted) return;
+  if (stall && !settled.missing.empty()) {
+    settled.key = stall->Key(settled.key, ledger_.list());
+  }
   invariants::Step step;
   step.settled = &settled;
   Report(invariants::Progress(step, world.ghost));

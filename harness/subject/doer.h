@@ -12,7 +12,9 @@
 
 #include "harness/action/host.h"
 #include "harness/subject/guest.h"
+#include "harness/subject/known_violations.h"
 #include "harness/subject/protocol.h"
+#include "harness/subject/resumed_term.h"
 #include "harness/subject/rules.h"
 #include "harness/subject/session.h"
 #include "harness/world/world.h"
@@ -41,7 +43,7 @@ class SubjectDoer final : public Host {
   std::optional<invariants::Violation> Finish(World& world) override;
   void Fit(const World& world, Action& action) const override;
   bool Checks(std::string_view invariant) const override {
-    return rules_->Checks(invariant);
+    return rules_->Checks(invariant) && !known_.MayCause(invariant);
   }
   std::span<const uint64_t> ListOf(const World& world,
                                    raft::NodeId id) const override {
@@ -84,6 +86,7 @@ class SubjectDoer final : public Host {
   void Append(World& world, Guest& guest, uint64_t command);
   void Answer(World& world, raft::NodeId id, const Event& event);
   void Report(std::optional<invariants::Violation> violation);
+  void SkipKnown(std::string_view invariant);
 
   // observe.cc
   void Observe(World& world, Guest& guest, const Reply* finished);
@@ -96,6 +99,7 @@ class SubjectDoer final : public Host {
   Cursor cursor_;
   bool holds_events_;  // Syncs and flushes wait for the action `sync`.
   invariants::CommandLedger ledger_;
+  ResumedTerm resumed_term_;
   // By position in the ledger's list: the key-value store after the command,
   // and the command's result.
   std::vector<kv::Store> stores_ = {kv::Store()};
@@ -107,6 +111,7 @@ class SubjectDoer final : public Host {
   std::optional<invariants::Violation> violation_;
   // The run cannot continue, but the user ignores the invariant.
   bool abandoned_ = false;
+  KnownViolations known_;
   std::string panic_;  // The first panic or hang, even if it is ignored.
 
   // Of the current action.

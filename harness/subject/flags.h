@@ -59,6 +59,7 @@ class Flags {
   std::shared_ptr<Usage> usage_ = std::make_shared<Usage>();
   std::string transcript_path_;
   SubjectSettings settings_;
+  std::vector<std::string> ignored_;  // As given, before they are split.
   std::string level_;
   std::vector<std::string> assignments_;
 };

@@ -77,8 +77,13 @@ CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names,
   add_names("--without", settings_.without,
             "switch off a capability of the subject or a fault: log, disk, "
             "read, compact, change, learners, transfer, crash or duplicate");
-  add_names("--ignore", settings_.ignore,
-            "do not check this invariant on the subject");
+  command
+      .add_option("--ignore", ignored_,
+                  "do not check this invariant on the subject; or skip a known "
+                  "violation and its consequences, given its signature, such "
+                  "as 'election_safety: two_leaders'")
+      ->allow_extra_args(false)
+      ->needs(subject_);
   add_names("--with", settings_.with,
             "also check this optional invariant on the subject");
   command
@@ -118,7 +123,9 @@ std::string Flags::AsArguments() const {
 
 void Flags::ApplyTo(SubjectSettings& settings) const {
   AddMissing(settings_.without, settings.without);
-  AddMissing(settings_.ignore, settings.ignore);
+  for (const std::string& value : ignored_) {
+    AddMissing(SplitIgnored(value), settings.ignore);
+  }
   AddMissing(settings_.with, settings.with);
   if (!level_.empty()) settings.black_box = level_ == "black-box";
 }

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,7 @@ class Guest final : public Member {
   std::vector<uint64_t>& list() { return list_; }
   const std::vector<uint64_t>& list() const { return list_; }
   // The log as last reported, also while the node is down.
+  std::span<const LogEntry> log() const { return log_; }
   raft::Index first_index() const { return first_; }
   raft::Index last_index() const { return first_ + log_.size() - 1; }
 

@@ -60,7 +60,7 @@ class LivenessPhase {
       }
     }
     scheduler_.Drain();
-    if (wrote_ || WaitingClient() != 0) return;
+    if (wrote_ || scheduler_.WaitingClient() != 0) return;
     scheduler_.Do({.verb = Verb::kPropose, .node = leader, .client = 1});
     wrote_ = world_.member(leader).up();
     retry_round_ = scheduler_.rounds() + timeout;
@@ -70,7 +70,7 @@ class LivenessPhase {
   invariants::Reason Unmet() const {
     const raft::NodeId leader = scheduler_.Leader();
     if (leader == raft::kNone) return {"no_leader", "there is no leader"};
-    if (const uint64_t client = WaitingClient(); client != 0) {
+    if (const uint64_t client = scheduler_.WaitingClient(); client != 0) {
       const bool reads = world_.clients.OpenCall(client)->is_read;
       return {reads ? "read_unanswered" : "write_unanswered",
               fmt::format("client {} has no response to its {}", client,
@@ -83,25 +83,14 @@ class LivenessPhase {
               fmt::format("leader {} has last index {}, but commit index {}",
                           leader, view.last_index, view.commit)};
     }
-    for (const raft::NodeId id : world_.member(leader).membership().voters) {
-      const Guest& voter = GuestOf(world_, id);
-      if (!voter.up() || voter.list().size() == list_.size()) continue;
-      return {"member_behind",
-              fmt::format("node {} has applied {} of {} commands", id,
-                          voter.list().size(), list_.size())};
-    }
-    return {};
+    const raft::NodeId id = scheduler_.LaggingVoter(list_.size());
+    if (id == raft::kNone) return {};
+    return {"member_behind",
+            fmt::format("node {} has applied {} of {} commands", id,
+                        GuestOf(world_, id).list().size(), list_.size())};
   }
 
  private:
-  // 0 if no client waits for a response.
-  uint64_t WaitingClient() const {
-    for (uint64_t client = 1; client <= world_.clients.count(); ++client) {
-      if (world_.clients.OpenCall(client) != nullptr) return client;
-    }
-    return 0;
-  }
-
   FairScheduler& scheduler_;
   const World& world_;
   const std::vector<uint64_t>& list_;
@@ -168,6 +157,21 @@ raft::NodeId FairScheduler::Leader() const {
     }
   }
   return leader;
+}
+
+uint64_t FairScheduler::WaitingClient() const {
+  for (uint64_t client = 1; client <= world_.clients.count(); ++client) {
+    if (world_.clients.OpenCall(client) != nullptr) return client;
+  }
+  return 0;
+}
+
+raft::NodeId FairScheduler::LaggingVoter(size_t commands) const {
+  for (const raft::NodeId id : world_.member(Leader()).membership().voters) {
+    const Guest& voter = GuestOf(world_, id);
+    if (voter.up() && voter.list().size() != commands) return id;
+  }
+  return raft::kNone;
 }
 
 invariants::Settled RunLivenessPhase(FairScheduler& scheduler,

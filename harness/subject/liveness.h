@@ -1,6 +1,7 @@
 // The liveness phase of a subject, and the fair scheduler that it runs on.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <utility>
@@ -34,6 +35,11 @@ class FairScheduler {
   void Round();
   // The leader of the highest term that has one, or kNone.
   raft::NodeId Leader() const;
+  // The first client that waits for a response, or 0.
+  uint64_t WaitingClient() const;
+  // The first of the leader's voters that is up and has not applied `commands`
+  // commands, or kNone. REQUIRES: there is a leader.
+  raft::NodeId LaggingVoter(size_t commands) const;
 
  private:
   bool Pass();

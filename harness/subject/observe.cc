@@ -1,5 +1,6 @@
 // The part of SubjectDoer that shows a status to the protocol invariants.
 #include <algorithm>
+#include <utility>
 
 #include "harness/subject/doer.h"
 #include "invariants/commits_own_term.h"
@@ -73,6 +74,21 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
   }
   step.after = guest.View();
   if (guest.leads()) ObserveLeader(world, guest, membership_before, step);
+  if (!rules_->in_process()) {
+    resumed_term_.Observe(step, guest, ledger_, world.ghost);
+    // The ghost state is in the fingerprints, so it changes only to avoid a
+    // violation.
+    if (rules_->Checks("log_matching")) {
+      resumed_term_.ForgetRewritten(step, world.ghost);
+    }
+  }
+  if (!rules_->Checks(kMissingEntry) && CommitsAfterElection(step, world)) {
+    // The node has applied the entry earlier in this step.
+    if (violation_ && violation_->invariant == "state_machine_safety") {
+      violation_.reset();
+    }
+    SkipKnown("leader_completeness");
+  }
   Check(world, step);
 }
 
@@ -121,7 +137,10 @@ void SubjectDoer::Check(World& world, const invariants::Step& step) {
         (commit_unclear && invariant->check == invariants::CommitsOwnTerm)) {
       continue;
     }
-    Report(invariant->check(step, world.ghost));
+    auto violation = invariant->check(step, world.ghost);
+    if (violation && !resumed_term_.Excuses(*violation)) {
+      Report(std::move(violation));
+    }
   }
   if (invariants::BecameLeader(step)) {
     world.record.milestones.Add(invariants::Milestone::kLeaderElected);

@@ -9,6 +9,7 @@
 #include "harness/subject/doer.h"
 #include "harness/subject/printable.h"
 #include "harness/subject/validate.h"
+#include "harness/trace/signature.h"
 #include "invariants/message_key.h"
 
 namespace harness::subject {
@@ -192,6 +193,7 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
 void SubjectDoer::Transmit(World& world, raft::NodeId from,
                            const Event& event) {
   ++sends_;
+  resumed_term_.Sent(GuestOf(world, from), event.term);
   raft::Message message = {.type = event.type,
                            .reject = event.reject,
                            .to = event.to,
@@ -260,9 +262,17 @@ void SubjectDoer::Report(std::optional<invariants::Violation> violation) {
     if (panic_.empty()) panic_ = violation->evidence;
     abandoned_ = true;
   }
-  if (!violation_ && rules_->Checks(violation->invariant)) {
+  if (violation_ || !rules_->Checks(violation->invariant)) return;
+  if (Checks(violation->invariant) && Checks(SignatureOf(*violation))) {
     violation_ = std::move(violation);
+  } else {
+    SkipKnown(violation->invariant);
   }
+}
+
+void SubjectDoer::SkipKnown(std::string_view invariant) {
+  known_.Add(invariant);
+  abandoned_ |= known_.diverged();
 }
 
 }  // namespace harness::subject

@@ -46,6 +46,27 @@ std::vector<std::string_view> ValuesOf(const Option& option) {
   return values;
 }
 
+raft::Result<void> CheckIgnored(std::string_view ignored) {
+  const std::string_view name = ignored.substr(0, ignored.find(':'));
+  if (invariants::FindInvariant(name) == nullptr) {
+    return BadConfig(fmt::format(
+        "--ignore: unknown invariant '{}'; `raftproof explain` lists them",
+        Printable(name)));
+  }
+  const std::string_view rest = ignored.substr(name.size());
+  if (rest.empty()) return {};
+  if (!rest.starts_with(": ") || rest == ": ") {
+    return BadConfig(
+        fmt::format("--ignore: '{}' is not a signature; expected '{}: KEY'",
+                    Printable(ignored), name));
+  }
+  // Only the key of a panic is free text.
+  if (name == "no_panic" || !rest.contains(',')) return {};
+  return BadConfig(fmt::format(
+      "--ignore: '{}' is not a signature; give each one its own --ignore",
+      Printable(ignored)));
+}
+
 raft::Result<void> CheckNames(const Hello& hello,
                               const SubjectSettings& settings) {
   for (const std::string& name : settings.without) {
@@ -54,15 +75,10 @@ raft::Result<void> CheckNames(const Hello& hello,
                                  Printable(name),
                                  fmt::join(kCapabilityNames, ", ")));
   }
-  for (const std::string& name : settings.ignore) {
+  for (const std::string& ignored : settings.ignore) {
     // An in-process subject has invariants of its own.
-    if (invariants::FindInvariant(name) != nullptr ||
-        hello.can.Has(Capability::kActions)) {
-      continue;
-    }
-    return BadConfig(fmt::format(
-        "--ignore: unknown invariant '{}'; `raftproof explain` lists them",
-        Printable(name)));
+    if (hello.can.Has(Capability::kActions)) break;
+    if (auto valid = CheckIgnored(ignored); !valid) return valid;
   }
   std::vector<std::string_view> optional;
   for (const Invariant& invariant : invariants::All()) {
@@ -153,6 +169,22 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
 
 bool Rules::Checks(std::string_view invariant) const {
   return !Lists(unchecked_, invariant);
+}
+
+std::vector<std::string> SplitIgnored(std::string_view value) {
+  std::vector<std::string> parts;
+  while (!value.empty()) {
+    const size_t end = std::min(value.find_first_of(",:"), value.size());
+    if (value.substr(end).starts_with(':')) {
+      std::string_view key = value.substr(end + 1);
+      if (key.starts_with(' ')) key.remove_prefix(1);
+      parts.push_back(fmt::format("{}: {}", value.substr(0, end), key));
+      break;
+    }
+    if (end != 0) parts.emplace_back(value.substr(0, end));
+    value.remove_prefix(std::min(end + 1, value.size()));
+  }
+  return parts;
 }
 
 std::span<const std::string_view> SettingNames() { return kSettingNames; }

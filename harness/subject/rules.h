@@ -30,7 +30,8 @@ class Rules {
   bool in_process() const { return Can(Capability::kActions); }
   bool has_connections() const { return has_connections_; }
 
-  // True for a name that is in no table: a subject's own invariant.
+  // Also takes a signature. True for a name that is in no table: a subject's
+  // own invariant.
   bool Checks(std::string_view invariant) const;
   // The checked invariants that judge a Step, in the order of their table.
   std::span<const invariants::Invariant* const> step_invariants() const {
@@ -44,6 +45,10 @@ class Rules {
   std::vector<std::string> unchecked_;
   std::vector<const invariants::Invariant*> step_invariants_;
 };
+
+// Splits a value of --ignore: invariants between commas, of which the last may
+// be a signature. A signature has a colon, and extends to the end of the value.
+std::vector<std::string> SplitIgnored(std::string_view value);
 
 // The settings of Setup that apply to a child process.
 std::span<const std::string_view> SettingNames();

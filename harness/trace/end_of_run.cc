@@ -10,6 +10,7 @@
 
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
+#include "harness/trace/signature.h"
 #include "invariants/all.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/explain.h"
@@ -167,8 +168,11 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     invariants::Step step;
     step.no_order = why;
     auto violation = invariants::CheckAll(step, world.ghost);
-    if (violation) violation->key = KeyOfConflict(told, part);
-    return violation;
+    if (!violation) return std::nullopt;
+    violation->key = KeyOfConflict(told, part);
+    if (world.host == nullptr || world.host->Checks(SignatureOf(*violation))) {
+      return violation;
+    }
   }
   return std::nullopt;
 }

@@ -17,7 +17,7 @@ struct SubjectSettings {
   // The subject's options, as names and values. Others have their first value.
   std::vector<std::pair<std::string, std::string>> options;
   std::vector<std::string> without;  // Capabilities and faults that are off.
-  std::vector<std::string> ignore;   // Invariants that are not checked.
+  std::vector<std::string> ignore;   // Invariants and signatures.
   std::vector<std::string> with;     // Optional invariants that are checked.
   bool black_box = false;            // Protocol invariants are not checked.
   // Opaque inputs that an in-process subject drew for this run.

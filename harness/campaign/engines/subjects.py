@@ -1,17 +1,15 @@
 """The strategies as engines on a subject.
 
 A run ends at its first violation, so a frequent violation hides rarer ones.
-Each slice therefore ignores the invariants that are known to be violated. Half
-of the slices keep one of them, which may still be violated in a new way.
+Each slice therefore ignores the signatures of the known violations.
 """
 
 import argparse
 import json
 import pathlib
-import random
 from collections.abc import Callable
 
-from harness.campaign import falls
+from harness.campaign import falls, occurrences
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import (
     Budget,
@@ -40,21 +38,18 @@ class Search:
     def __init__(self, store: Store, program: SubjectProgram,
                  skips_known: bool) -> None:
         self.store, self.program = store, program
-        self.skips_known = skips_known
+        self.skips_known = skips_known and not program.is_040
         self.is_broken = False  # The adapter's results cannot be trusted.
 
-    def ignored(self, seed: int) -> list[str]:
-        """The invariants that the slice with this first seed ignores."""
+    def ignored(self) -> list[str]:
+        """The signatures that the next slice ignores."""
         if not self.skips_known:
             return []
-        violated = {invariant_of(record["signature"])
-                    for record in self.store.falls().values()
-                    if falls.state(record) != falls.FIXED}
-        known = sorted(violated & self.program.invariants - FATAL)
-        generator = random.Random(seed)
-        if known and generator.randrange(2):
-            known.remove(generator.choice(known))
-        return known
+        return sorted({occurrences.reported(record["signature"])
+                       for record in self.store.falls().values()
+                       if record["kind"] == "schedule"
+                       and invariant_of(record["signature"]) not in FATAL
+                       and falls.state(record) != falls.FIXED})
 
 
 class SubjectStrategy(Engine):
@@ -70,9 +65,9 @@ class SubjectStrategy(Engine):
 
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
         program = self.search.program
-        ignored = self.search.ignored(budget.seeds[0])
-        options = [*self.options, *["--ignore", ",".join(ignored)] *
-                   bool(ignored)]
+        options = list(self.options)
+        for signature in self.search.ignored():
+            options += "--ignore", signature
         self.slices[folder] = Strategy(self.name, program,
                                        [*SUBJECT_PLACEHOLDER.split(), *options])
         return Strategy(self.name, program, [
@@ -95,6 +90,8 @@ class SubjectStrategy(Engine):
                          for goal, (actions, _) in outcome.could.items()}
         for violation, row in zip(outcome.falls, report["violations"]):
             add_details(violation, row, folder)
+            violation.signature = occurrences.numbered(
+                violation.signature, self.search.store.falls())
         if report["nondeterminism"]:
             self.search.is_broken = True
             outcome.died = printable(report["nondeterminism"])

@@ -3,8 +3,10 @@
     subject_test.py RAFTPROOF [UNITTEST ARGUMENT...]
 """
 
+import argparse
 import json
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -12,10 +14,11 @@ import sys
 import tempfile
 import time
 import unittest
+from unittest import mock
 from xml.etree import ElementTree
 
 from ci.checks import subject_traces
-from harness.campaign import firsts
+from harness.campaign import falls, firsts, records, subject, subject_name
 from harness.campaign.store import Store
 from harness.support.paths import ROOT
 
@@ -28,11 +31,21 @@ REPLY = '        self.send(sender, "append_reply", ok=True'
 FIX = REPLY, "        self.host.fsync()\n" + REPLY
 TERM_GOES_BACK = '"term": raft.term,', '"term": raft.term or 9,'
 APPLY = "self.apply(command)"
+# Liveness bugs, each in clusters of one size. All leave no leader.
+CAMPAIGN = "        else:\n            self.campaign()"
+IDLE_ALONE = CAMPAIGN, "        elif self.peers:\n            self.campaign()"
+IDLE_IN_PAIRS = ("        self.timer -= 1\n",
+                 "        self.timer -= len(self.peers) != 1\n")
+UNCOUNTED = ">= self.quorum:", ">= self.quorum + (len(self.peers) == 1):"
+IDLE, GRANTED = (f"progress: no_leader.{key}"
+                 for key in ("no_candidate", "votes_granted"))
+SHORT = ("--jobs", "1", "--for", "9m", "--strategy", "random", "--steps", "5",
+         "--no-minimize", "--set", "election_tick=4")
 MARKUP = "<script>x</script> ![a](b) `c` | \x1b[2J"
 PROGRAM = None
 
 
-class SubjectTest(unittest.TestCase):
+class CampaignCase(unittest.TestCase):
     def setUp(self):
         self.work = pathlib.Path(
             self.enterContext(tempfile.TemporaryDirectory())).resolve()
@@ -62,6 +75,8 @@ class SubjectTest(unittest.TestCase):
         self.campaign(0, "report", *words)
         return json.loads((self.work / "store/report/report.json").read_text())
 
+
+class SubjectTest(CampaignCase):
     def test_the_deliberate_bug_is_new_known_fixed_and_a_regression(self):
         self.assertIn("1 new violation", self.campaign(
             1, *SUBJECT, *SEARCH, "--until-violation"))
@@ -228,6 +243,147 @@ class SubjectTest(unittest.TestCase):
                 (("--minimize-for", "1s"), "needs --subject")):
             with self.subTest(words):
                 self.assertIn(error, self.campaign(2, *words))
+
+
+class SignatureTest(CampaignCase):
+    def setUp(self):
+        super().setUp()
+        self.edit(RAFT, *FIX)
+
+    def search(self, code, seed=1, nodes=None, store="store"):
+        runs = ("--runs", "1", "--nodes", nodes) if nodes else ("--runs", "40")
+        return self.campaign(code, *SUBJECT, *SHORT, "--seed", str(seed), *runs,
+                             store=store)
+
+    def states(self):
+        return {record["signature"]: falls.state(record)
+                for record in Store(self.work / "store").falls().values()}
+
+    def test_a_known_violation_hides_no_other_bug_of_its_invariant(self):
+        self.edit(RAFT, *IDLE_ALONE)
+        self.assertIn("1 new violation", self.search(1))
+        self.search(0, seed=2)
+        self.edit(RAFT, *UNCOUNTED)
+        self.assertIn("1 new violation", self.search(1, seed=3))
+        self.search(0, seed=4)
+        self.assertEqual(self.states(), {IDLE: "known", GRANTED: "known"})
+        command, = (row["command"] for row in self.report()["falls"]
+                    if row["signature"] == GRANTED)
+        self.assertIn(f"--ignore '{IDLE}'", command)
+
+    def test_only_a_stored_trace_shows_a_regression(self):
+        self.edit(RAFT, *IDLE_ALONE)
+        self.search(1, nodes="1")
+        self.edit(RAFT, *reversed(IDLE_ALONE))
+        self.edit(RAFT, *IDLE_IN_PAIRS)
+        output = self.search(1, nodes="2")
+        self.assertIn("1 new violation", output)
+        self.assertNotIn("regression", output)
+        self.search(0, nodes="2")
+        self.assertEqual(self.states(), {IDLE: "fixed", f"{IDLE} (2)": "known"})
+        self.edit(RAFT, *IDLE_ALONE)
+        self.assertIn("1 regression", self.search(1, nodes="3"))
+
+    def test_a_bug_that_needs_another_seed_is_not_fixed(self):
+        self.edit(RAFT, *IDLE_ALONE)
+        self.search(1, nodes="1")
+        trace, = (self.work / "store").glob("falls/*/*.textproto")
+        replay = PROGRAM, "replay", trace, *SUBJECT, "--ignore-fingerprints"
+        subprocess.run((*replay, "--transcript", "lines"), cwd=self.work,
+                       capture_output=True, check=False)
+        seeds = re.findall(r'"seed":(\d+)', (self.work / "lines").read_text())
+        self.edit(RAFT, "elif self.peers:", "elif self.peers or self.lucky:")
+        self.edit(RAFT, "        self.random =", f"        self.lucky = "
+                  f"str(seed) in {seeds}\n        self.random =")
+        subprocess.run(replay, cwd=self.work, check=True, capture_output=True)
+        self.assertIn("still reproduces", self.search(0, nodes="3"))
+
+    def store_of_040(self):
+        """One record with the traces of two causes. Returns its name."""
+        self.edit(RAFT, *IDLE_ALONE)
+        self.edit(RAFT, *UNCOUNTED)
+        for nodes in "12":
+            self.search(1, nodes=nodes, store="new")
+        new, old = Store(self.work / "new"), Store(self.work / "store")
+        subject.claim(old, "tinyraft")
+        name = falls.name_of("progress: no_leader")
+        for new_name, record in new.falls().items():
+            old.add_fall(dict(record, signature="progress: no_leader"))
+            for path in new.exhibits(new_name):
+                old.copy_exhibit(name, path, path.read_bytes())
+        return name
+
+    def test_liveness_violations_of_040_stay_known(self):
+        name = self.store_of_040()
+        shutil.copytree(self.work / "store", self.work / "copy")
+        for _ in range(2):
+            self.assertIn(f"{name} is now", self.search(0, nodes="3"))
+            self.assertEqual(self.states(), {IDLE: "known", GRANTED: "known"})
+            self.assertEqual(sum(row["times"] for row in self.report()["falls"]),
+                             3)
+            self.assertIn("no_leader.",
+                          self.campaign(0, "trace", name, *SUBJECT))
+            self.campaign(0, "merge", "copy")
+
+    def test_a_fixed_violation_of_040_can_be_a_regression(self):
+        self.store_of_040()
+        for bug in IDLE_ALONE, UNCOUNTED:
+            self.edit(RAFT, *reversed(bug))
+        self.search(0, nodes="3")
+        self.assertEqual(self.states(), {"progress: no_leader": "fixed"})
+        self.edit(RAFT, *UNCOUNTED)
+        self.assertIn("1 regression", self.search(1, nodes="3"))
+
+
+class VersionTest(CampaignCase):
+    def run_as(self, code, name, version="", store="store"):
+        adapter = self.work / "kit" / ADAPTER
+        adapter.write_text(adapter.read_text().partition("kit.serve(")[0] +
+                           f"kit.serve(TinyNode, {name!r}, can=['disk'], "
+                           f"version={version!r})")
+        return self.campaign(code, *SUBJECT, *SHORT, "--runs", "1", store=store)
+
+    def test_hashes_are_versions_and_words_are_not(self):
+        for version in (" 1.0", " v2", " 2d8dfe8", " e428eeb", "@e428eeb-dirty",
+                        " ge428eeb", " e428eeb 1.0", "/" + "ab" * 20):
+            self.assertEqual(subject_name.without_version("toy" + version), "toy")
+        for name in ("toy defaced", "toy deadbeef", "toy b2", "toy ed25519",
+                     "e428eeb", "toy e428eebx", "toy-e428eeb"):
+            self.assertEqual(subject_name.without_version(name), name)
+
+    def test_a_store_of_040_survives_another_hash(self):
+        self.run_as(0, "toy 2d8dfe8")
+        (self.work / "store/subject").write_text("toy e428eeb\n")
+        self.run_as(0, "toy f00ba47")
+        self.run_as(0, "toy", "nightly")
+        self.assertIn("one store for each", self.run_as(2, "toy facade"))
+
+    def test_a_name_with_a_separate_version_is_taken_whole(self):
+        self.run_as(0, "lab a1b2c3d 1.0")
+        self.run_as(0, "lab a1b2c3d", "1.0")
+        self.run_as(0, "lab a1b2c3d", "beta")
+        self.campaign(0, "merge", "store", store="merged")
+        for store in "store", "merged":
+            for other in ("lab a1b2c3e", "1.0"), ("lab 1.0",):
+                self.assertIn("one store for each",
+                              self.run_as(2, *other, store=store))
+
+    def test_the_default_store_takes_over_those_with_a_hash(self):
+        for folder, name in (("toy-e428eeb", "toy e428eeb"),
+                             ("toy-f00ba47", "toy f00ba47"),
+                             ("toy-facade", "toy facade"),
+                             ("mine", "toy e428eeb")):
+            self.run_as(0, name, store=f"campaign-{folder}")
+            records.write_whole(self.work / f"campaign-{folder}/subject", name)
+        usual, said = self.work / "campaign", []
+        options = argparse.Namespace(
+            subject=f"python3 -B '{self.work}/kit/{ADAPTER}'", store=usual,
+            program=PROGRAM, reply_timeout=None)
+        with mock.patch.object(subject, "USUAL", usual):
+            for _ in range(2):
+                store, _ = subject.open_store(options, said.append, read=True)
+        self.assertEqual((store.path.name, len(store.runs()), len(said)),
+                         ("campaign-toy", 2, 2))
 
 
 if __name__ == "__main__":

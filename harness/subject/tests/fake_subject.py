@@ -6,7 +6,8 @@ RULES is a JSON object. Its keys are `do` values, optionally with a node, as in
 "tick" or "tick 2". Each value is a list with one entry per such request in a
 run; the last entry repeats. An entry is a reply, or the name of a function in
 MISBEHAVIOURS, or "lead_unless_compacted", where only a `compact` before the
-first tick counts. In a reply, "$NAME" stands for a field of the request, and
+first tick counts, or "abort_if_unlucky", which aborts if the node's last seed
+is a multiple of 10. In a reply, "$NAME" stands for a field of the request, and
 "$pid" for the process id.
 
 Without rules, this is a correct cluster of one node.
@@ -104,6 +105,7 @@ class Fake:
         self.counts: collections.Counter[str] = collections.Counter()
         self.commands: list[int] = []
         self.compacted = False
+        self.seeds: dict[int, int] = {}
 
     def correct(self, request: Json) -> Json:
         events: list[Json] = []
@@ -130,6 +132,8 @@ class Fake:
         return {"events": events, "status": LEADER}
 
     def reply(self, request: Json) -> str:
+        if request["do"] == "start":
+            self.seeds[request["node"]] = request["seed"]
         keys = (f"{request['do']} {request.get('node')}", request["do"])
         key = next((key for key in keys if key in self.rules), None)
         if key is None:
@@ -140,6 +144,8 @@ class Fake:
         if entry == "lead_unless_compacted":
             role = "follower" if self.compacted else "leader"
             entry = {"status": {**LEADER, "role": role}}
+        if entry == "abort_if_unlucky":
+            entry = "behave" if self.seeds[request["node"]] % 10 else "abort"
         if isinstance(entry, str):
             MISBEHAVIOURS[entry]()
             return json.dumps(self.correct(request))

@@ -26,12 +26,13 @@ def write(data):
 
 class InvariantTest(SubjectCase):
     def caught(self, signature, rules, *actions, can=("read",), **setup):
-        """The fault is caught, unless its invariant is ignored."""
+        """The fault is caught, unless it or its invariant is ignored."""
         command = fake(rules, can=can)
         trace = self.script(*actions, **setup)
         self.assertEqual(self.signature(command, trace), signature)
         name = signature.partition(":")[0]
         self.assertNotIn(name, self.signature(command, trace, "--ignore", name))
+        self.assertEqual(self.signature(command, trace, "--ignore", signature), "")
 
     def test_a_correct_subject_passes_a_search_with_several_jobs(self):
         done = self.search(fake({}, can=["read"]), "--runs=20", "--jobs=3")
@@ -123,10 +124,12 @@ class InvariantTest(SubjectCase):
 
     def test_progress(self):
         follower = {"start": [status()], "tick": [status()]}
-        self.caught("progress: no_leader", follower, "SETTLE")
-        self.caught("progress: write_unanswered", {"call": [{}]}, "SETTLE")
+        self.caught("progress: no_leader.no_candidate", follower, "SETTLE")
+        unanswered = "progress: write_unanswered.not_appended"
+        self.caught(unanswered, {"call": [{}]}, "SETTLE")
         behind = {"start 2": [status()], "tick 2": [status()]}
-        self.caught("progress: member_behind", behind, "SETTLE", nodes=2)
+        signature = "progress: member_behind.not_replicated.leader_silent"
+        self.caught(signature, behind, "SETTLE", nodes=2)
 
     def test_a_storm_is_explained_by_the_repeating_messages(self):
         snapshot = {**send(2, ""), "kind": "snapshot", "last": 9}
@@ -308,6 +311,20 @@ class OptionTest(SubjectCase):
         self.assertEqual(report["options"]["mode"], ["slow", "fast"])
         levels = [row["level"] for row in report["invariants"]]
         self.assertEqual(sorted(levels), ["black-box"] * 9 + ["protocol"] * 12)
+
+    def test_hello_may_have_a_version(self):
+        for version, name, implementation in (
+            ("beta", "fake 1 beta", "fake 1"),
+            ("", "fake 1", None),
+            ({"major": 2}, "fake 1", None),
+        ):
+            command = fake({}, version=version)
+            done = self.raftproof("explain", "--subject", command, "--json")
+            report = json.loads(done.stdout)
+            self.assertEqual(
+                (report["subject"], report.get("implementation")),
+                (name, implementation),
+            )
 
     def test_a_trace_keeps_its_settings_and_replays_on_a_fixed_version(self):
         shrinks = events({"is": "restore", "commands": []})

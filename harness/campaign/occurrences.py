@@ -1,0 +1,32 @@
+"""Keeps a new bug of a subject apart from a fixed one with the same signature.
+
+A subject's violation is a regression only if one of its stored traces fails
+again. If they all pass and the search finds the signature anyway, the cause may
+be another bug. That violation gets a record of its own, with a number after
+the signature, as in `progress: no_leader.no_candidate (2)`. The keys of
+subjects have no digits, so the number cannot be a part of one.
+"""
+
+import re
+from typing import Any
+
+from harness.campaign import falls
+
+NUMBER = re.compile(r" \(\d+\)$")
+
+
+def numbered(signature: str, known: dict[str, dict[str, Any]]) -> str:
+    """The signature of the record that a violation belongs to. `known` has the
+    store's records by name."""
+    candidate, number = signature, 1
+    while (record := known.get(falls.name_of(candidate))) and (
+        falls.state(record) == falls.FIXED
+    ):
+        number += 1
+        candidate = f"{signature} ({number})"
+    return candidate
+
+
+def reported(signature: str) -> str:
+    """A record's signature as `raftproof` reports it."""
+    return NUMBER.sub("", signature)

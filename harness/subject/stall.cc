@@ -1,0 +1,212 @@
+#include "harness/subject/stall.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "harness/action/host.h"
+#include "harness/subject/guest.h"
+
+namespace harness::subject {
+namespace {
+
+bool Campaigns(const invariants::NodeView& view) {
+  return view.role == raft::Role::kCandidate ||
+         view.role == raft::Role::kPreCandidate;
+}
+
+// True if a node that counts itself as a voter has a voter with other voters.
+bool VotersDiffer(const World& world) {
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    const raft::IdList& voters = world.member(id).membership().voters;
+    if (!raft::Contains(voters, id)) continue;
+    for (const raft::NodeId voter : voters) {
+      if (world.member(voter).membership().voters != voters) return true;
+    }
+  }
+  return false;
+}
+
+// A compacted entry counts, because only committed entries are compacted.
+bool HasEntry(const Guest& node, const Guest& leader, raft::Index index) {
+  if (index < node.first_index()) return true;
+  if (index < leader.first_index()) return node.View().commit >= index;
+  return node.TermAt(index) == leader.TermAt(index);
+}
+
+}  // namespace
+
+Stall::Stall(const FairScheduler& scheduler)
+    : scheduler_(scheduler),
+      world_(scheduler.world()),
+      links_(world_.setup().total() * world_.setup().total()) {}
+
+Stall::Kind Stall::KindOf(const raft::Message& message) {
+  using raft::MessageType;
+  switch (message.type) {
+    case MessageType::kVote:
+    case MessageType::kPreVote:
+      return Kind::kVoteRequest;
+    case MessageType::kVoteResp:
+    case MessageType::kPreVoteResp:
+      return message.reject ? Kind::kVoteRefusal : Kind::kVoteGrant;
+    case MessageType::kSnap:
+      return Kind::kSnapshot;
+    case MessageType::kApp:
+      return Kind::kAppend;
+    default:
+      return message.reject ? Kind::kRejection : Kind::kOther;
+  }
+}
+
+size_t Stall::LinkOf(raft::NodeId from, raft::NodeId to) const {
+  return (from - 1) * world_.setup().total() + (to - 1);
+}
+
+void Stall::Observe(const Action& action) {
+  now_ = {.round = scheduler_.rounds(), .action = now_.action + 1};
+  if (action.verb == Verb::kDeliver) {
+    // The scheduler delivers the oldest message of a link.
+    const Kind kind = KindOf(world_.network.On(action.node, action.peer)[0]);
+    links_[LinkOf(action.node, action.peer)][static_cast<size_t>(kind)] = now_;
+  }
+  invariants::Ghost::Leader leader = {.node = scheduler_.Leader()};
+  for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
+    const invariants::NodeView view = world_.member(id).View();
+    if (id == leader.node) leader.term = view.term;
+    if (Campaigns(view)) campaigned_ = now_;
+    if (view.term <= highest_term_) continue;
+    highest_term_ = view.term;
+    term_rose_ = now_;
+  }
+  if (leader == leader_) return;
+  leader_ = leader;
+  leader_changed_ = now_;
+}
+
+// In the second half of the storm, or else of the phase.
+bool Stall::IsRecent(Moment moment) const {
+  if (scheduler_.storm() != 0) {
+    return moment.action > now_.action - scheduler_.storm() / 2;
+  }
+  return moment.round > now_.round / 2;
+}
+
+bool Stall::Delivered(Kind kind, raft::NodeId from, raft::NodeId to) const {
+  return IsRecent(links_[LinkOf(from, to)][static_cast<size_t>(kind)]);
+}
+
+bool Stall::DeliveredAnywhere(Kind kind) const {
+  return std::ranges::any_of(links_, [&](const Link& link) {
+    return IsRecent(link[static_cast<size_t>(kind)]);
+  });
+}
+
+std::string Stall::Key(std::string_view symptom,
+                       std::span<const uint64_t> list) const {
+  std::string details;
+  if (symptom == "message_storm") {
+    details = Storm();
+  } else if (IsRecent(leader_changed_)) {
+    // The symptom then depends on the moment at which the phase ends.
+    return "no_leader.leaders_change";
+  } else if (symptom == "no_leader") {
+    details = Election();
+    if (VotersDiffer(world_)) details += ".voters_differ";
+  } else if (symptom == "write_unanswered") {
+    details = Write(list);
+  } else if (symptom == "member_behind") {
+    details = Member(list.size());
+  } else {
+    const Guest& leader = GuestOf(world_, scheduler_.Leader());
+    const raft::Index commit = leader.View().commit;
+    if (commit < leader.last_index()) {
+      details = Commitment();
+    } else {
+      const bool own = leader.TermAt(commit) == leader.View().term;
+      details = own || commit == 0 ? "all_committed" : "no_commit_in_term";
+    }
+  }
+  return fmt::format("{}.{}", symptom, details);
+}
+
+std::string_view Stall::Storm() const {
+  if (DeliveredAnywhere(Kind::kSnapshot)) return "snapshots";
+  if (DeliveredAnywhere(Kind::kRejection)) return "rejections";
+  if (DeliveredAnywhere(Kind::kVoteRequest)) return "votes";
+  return DeliveredAnywhere(Kind::kAppend) ? "appends" : "other";
+}
+
+// How far the elections get.
+std::string_view Stall::Election() const {
+  if (DeliveredAnywhere(Kind::kVoteGrant)) return "votes_granted";
+  if (DeliveredAnywhere(Kind::kVoteRefusal)) return "votes_refused";
+  if (DeliveredAnywhere(Kind::kVoteRequest)) return "votes_unanswered";
+  if (IsRecent(term_rose_)) return "terms_rise";
+  return IsRecent(campaigned_) ? "candidate_waits" : "no_candidate";
+}
+
+// What the leader and a peer that lacks entries send each other.
+std::string_view Stall::Exchange(raft::NodeId peer) const {
+  const raft::NodeId leader = scheduler_.Leader();
+  const auto sends = [this](raft::NodeId from, raft::NodeId to) {
+    return std::ranges::any_of(links_[LinkOf(from, to)],
+                               [this](Moment last) { return IsRecent(last); });
+  };
+  if (!sends(leader, peer)) return "leader_silent";
+  if (Delivered(Kind::kSnapshot, leader, peer)) return "snapshots";
+  if (Delivered(Kind::kRejection, peer, leader)) return "rejections";
+  return sends(peer, leader) ? "responses" : "peer_silent";
+}
+
+// Why the leader does not commit the next entry of its own term.
+std::string Stall::Commitment() const {
+  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  raft::Index index = leader.View().commit + 1;
+  while (index < leader.last_index() &&
+         leader.TermAt(index) != leader.View().term) {
+    ++index;
+  }
+  const raft::IdList& voters = leader.membership().voters;
+  std::vector<std::string_view> lacking;
+  for (const raft::NodeId id : voters) {
+    if (HasEntry(GuestOf(world_, id), leader, index)) continue;
+    lacking.push_back(Exchange(id));
+  }
+  if (lacking.empty() || 2 * lacking.size() < voters.size()) {
+    return "not_committed";
+  }
+  return fmt::format("not_replicated.{}", std::ranges::min(lacking));
+}
+
+// How far the write of the first waiting client gets.
+std::string Stall::Write(std::span<const uint64_t> list) const {
+  const uint64_t client = scheduler_.WaitingClient();
+  const uint64_t command =
+      CommandNumber(client, world_.clients.OpenCall(client)->command.sequence);
+  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  if (leader.View().commit < leader.last_index()) return Commitment();
+  if (std::ranges::find(list, command) != list.end()) return "applied";
+  const bool appended =
+      std::ranges::find(leader.log(), static_cast<int64_t>(command),
+                        &LogEntry::command) != leader.log().end();
+  return appended ? "not_applied" : "not_appended";
+}
+
+// How far the commands get on the first voter that lacks some.
+std::string Stall::Member(size_t commands) const {
+  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  const Guest& member = GuestOf(world_, scheduler_.LaggingVoter(commands));
+  const raft::Index commit = leader.View().commit;
+  if (member.View().term != leader.View().term) {
+    return member.View().term < leader.View().term ? "lower_term"
+                                                   : "higher_term";
+  }
+  // Without the capability `log`, the commit index is always 0.
+  if (commit == 0 || !HasEntry(member, leader, commit)) {
+    return fmt::format("not_replicated.{}", Exchange(member.id()));
+  }
+  return member.View().commit < commit ? "not_committed" : "not_applied";
+}
+
+}  // namespace harness::subject
