@@ -460,6 +460,35 @@ def a_count_of_other_semantics_is_only_a_warning():
     assert "warning" not in explore("states=109\n")[1]
 
 
+def a_count_is_compared_only_for_the_search_that_it_describes():
+    model, file = TEMPORARY / "described.model", TEMPORARY / "described"
+
+    def explore(lines, more):
+        model.write_text("timeouts=1\nterms=1\n" + lines)
+        return raftproof("explore", model, "--out", TEMPORARY, *more.split())
+
+    now = json.loads(explore("", "--json")[1])["semantics"]
+    wrong = f"states=1\nsemantics={now}\n"
+    for other in ("--order depth --set depth=5", "--set depth=5",
+                  "--set deviations=1", "--set node_symmetry=0",
+                  "--set in_flight=2", "--set nodes=2", "--set beats=1"):
+        for lines in (wrong, "states=1\n"):
+            said = explore(lines, other)
+            expect(said, 0, "states=1 is not compared")
+            assert "warning" not in said[1], said
+        expect(explore(wrong, other + " --set states=2"), 1, "not 2")
+    expect(explore(wrong + "depth=5\n", "--set depth=0"), 0, "not compared")
+    expect(explore(wrong + "depth=5\n", "--order depth"), 1, "not 1")
+    for same in ("--set terms=1", "--set partial_order=0", "--set settle=50",
+                 "--order depth --set depth=99", "--jobs 2 --without-memo"):
+        expect(explore(wrong, same), 1, "109 states, not 1")
+    for more, code, text in (("", 1, "not 1"),
+                             ("--set depth=7", 0, "not compared")):
+        expect(explore(wrong, f"{more} --states 9 --checkpoint {file}"), 3,
+               "undecided")
+        expect(explore(wrong, f"{more} --resume {file}"), code, text)
+
+
 # What it counts, with a checkpoint in the middle or without.
 def goes_on_with_an_exploration_from_its_checkpoint():
     file, cut = TEMPORARY / "checkpoint", TEMPORARY / "cut"
@@ -527,7 +556,8 @@ def needs_only_what_a_campaign_installs():
 
 
 def main():
-    tests = (a_count_of_other_semantics_is_only_a_warning,
+    tests = (a_count_is_compared_only_for_the_search_that_it_describes,
+             a_count_of_other_semantics_is_only_a_warning,
              each_help_lists_its_own_exit_codes,
              every_report_states_that_a_run_is_outside_the_fault_model,
              explains_to_programs,

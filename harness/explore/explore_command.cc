@@ -17,6 +17,7 @@
 
 #include "harness/explore/explore.h"
 #include "harness/explore/model.h"
+#include "harness/explore/state_count.h"
 #include "harness/explore/state_set.h"
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
@@ -190,50 +191,6 @@ int Refuse(const std::string& why) {
   return 2;
 }
 
-raft::Result<Model> ModelOf(const Options& options) {
-  auto model = options.model.empty() ? raft::Result<Model>(DefaultModel())
-                                     : ReadModel(options.model);
-  if (!model) return model;
-  const Model stored = *model;
-  model->states.reset();
-  model->semantics.reset();
-  for (const std::string& assignment : options.set) {
-    if (auto set = Set(*model, assignment); !set) {
-      set.error().detail = "--set: " + set.error().detail;
-      return std::unexpected(set.error());
-    }
-  }
-  // A count on the command line is a claim about this build.
-  if (!model->semantics) {
-    model->semantics = model->states ? kCountSemantics : stored.semantics;
-  }
-  if (!model->states) model->states = stored.states;
-  return model;
-}
-
-// Returns the exit code. Counts of different semantics are not comparable, so
-// a difference between them is only a warning.
-int CompareCount(const Model& model, uint64_t states) {
-  if (!model.states || *model.states == states) return 0;
-  if (model.semantics == kCountSemantics) {
-    fmt::print(stderr,
-               "raftproof explore: the model has {} states, not {} as "
-               "specified by states=\n",
-               states, *model.states);
-    return 1;
-  }
-  fmt::print(stderr,
-             "raftproof explore: warning: the model has {0} states, and its "
-             "file has {1} from {2}; to update the file, write states={0} and "
-             "semantics={3}\n",
-             states, *model.states,
-             model.semantics
-                 ? fmt::format("semantics version {}", *model.semantics)
-                 : "an unknown semantics version",
-             kCountSemantics);
-  return 0;
-}
-
 // How to go on with what is unfinished.
 void ShowCheckpoint(const Options& options, const Exploration& found) {
   const std::string& path = options.explore.checkpoint;
@@ -247,8 +204,9 @@ void ShowCheckpoint(const Options& options, const Exploration& found) {
 }
 
 // What is stored, and the trace; then the exit code.
-int Finish(const Options& options, const Model& model,
+int Finish(const Options& options, const CountedModel& counted,
            const Exploration& found) {
+  const Model& model = counted.searched;
   std::string path;
   if (found.trace) {
     path = fmt::format("{}/explored-{}.textproto", options.folder,
@@ -279,7 +237,11 @@ int Finish(const Options& options, const Model& model,
   }
   if (found.end == Exploration::End::kFell) return 1;
   if (found.end == Exploration::End::kUndecided) return 3;
-  return CompareCount(model, found.counts.states);
+  const CountComparison comparison = CompareCount(counted, found);
+  if (!comparison.message.empty()) {
+    fmt::print(stderr, "raftproof explore: {}\n", comparison.message);
+  }
+  return comparison.fails ? 1 : 0;
 }
 
 // What is wrong with the names of --set, in a line.
@@ -295,7 +257,7 @@ int Run(Options& options) {
   if (const std::string wrong = WrongSetting(options); !wrong.empty()) {
     return Refuse("--set: " + wrong);
   }
-  const auto model = ModelOf(options);
+  const auto model = ReadCountedModel(options.model, options.set);
   if (!model) return Refuse(std::string(model.error().Text()));
   options.explore.time = Milliseconds(options.seconds);
   options.explore.remembers = !options.without_memo;
@@ -319,9 +281,10 @@ int Run(Options& options) {
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   const auto found =
-      Explore(*model, options.explore, [&](const ExploreCounts& counts) {
-        ShowProgress(counts, options.shown_at);
-      });
+      Explore(model->searched, options.explore,
+              [&](const ExploreCounts& counts) {
+                ShowProgress(counts, options.shown_at);
+              });
   if (isatty(STDERR_FILENO) != 0) fmt::print(stderr, "\n");
   if (!found) return Refuse(std::string(found.error().Text()));
   return Finish(options, *model, *found);
@@ -347,7 +310,8 @@ void AddExploreCommand(CLI::App& app, int& exit_code) {
       "Exit codes: 0 no violation, 1 a violation or a state count that differs "
       "from states=, 2 bad usage or input, 3 stopped by a limit or "
       "interrupted. A differing count is only a warning if the file's "
-      "semantics= is missing or from another version.");
+      "semantics= is missing or from another version. The file's count is "
+      "not compared if --set changes the states that are searched.");
   explore->add_option("model", options->model,
                       "a model file, as in corpus/models; optional");
   explore->add_option("--set", options->set, SetHelp());

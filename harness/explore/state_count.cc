@@ -1,0 +1,80 @@
+#include "harness/explore/state_count.h"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+
+namespace harness {
+namespace {
+
+// Returns the parts of `model` that determine its states.
+Model StateSpaceOf(Model model) {
+  model.settle = 0;
+  model.partial_order = 0;
+  model.states.reset();
+  model.semantics.reset();
+  model.fall_depth.reset();
+  model.falls.clear();
+  model.bug.clear();
+  return model;
+}
+
+// The order, the threads, the memo and a checkpoint change no count.
+bool DescribesSearch(const CountedModel& model, const Exploration& found) {
+  Model searched = StateSpaceOf(model.searched);
+  if (model.described.depth == 0 && !found.depth_bound) searched.depth = 0;
+  return searched == StateSpaceOf(model.described);
+}
+
+}  // namespace
+
+raft::Result<CountedModel> ReadCountedModel(
+    const std::string& path, std::span<const std::string> assignments) {
+  const auto stored =
+      path.empty() ? raft::Result<Model>(DefaultModel()) : ReadModel(path);
+  if (!stored) return std::unexpected(stored.error());
+  Model searched = *stored;
+  searched.states.reset();
+  searched.semantics.reset();
+  for (const std::string& assignment : assignments) {
+    if (auto set = Set(searched, assignment); !set) {
+      set.error().detail = "--set: " + set.error().detail;
+      return std::unexpected(set.error());
+    }
+  }
+  // A count on the command line is a claim about this search and this build.
+  Model described = searched.states ? searched : *stored;
+  if (searched.states) described.semantics = kCountSemantics;
+  if (searched.semantics) described.semantics = searched.semantics;
+  return CountedModel{.searched = searched, .described = described};
+}
+
+CountComparison CompareCount(const CountedModel& model,
+                             const Exploration& found) {
+  const Model& described = model.described;
+  const uint64_t states = found.counts.states;
+  if (!described.states) return {};
+  if (!DescribesSearch(model, found)) {
+    return {.message = fmt::format(
+                "the file's states={} is not compared, because --set has "
+                "changed the search",
+                *described.states)};
+  }
+  if (*described.states == states) return {};
+  if (described.semantics == kCountSemantics) {
+    return {.fails = true,
+            .message = fmt::format(
+                "the model has {} states, not {} as specified by states=",
+                states, *described.states)};
+  }
+  return {.message = fmt::format(
+              "warning: the model has {0} states, and its file has {1} from "
+              "{2}; to update the file, write states={0} and semantics={3}",
+              states, *described.states,
+              described.semantics
+                  ? fmt::format("semantics version {}", *described.semantics)
+                  : "an unknown semantics version",
+              kCountSemantics)};
+}
+
+}  // namespace harness
