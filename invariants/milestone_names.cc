@@ -148,6 +148,27 @@ constexpr auto kRows = std::to_array<Row>({
     {"restarted from an older snapshot",
      "A restarting node could not use its newest snapshot and loaded an older "
      "one."},
+    {"chunked snapshot finished",
+     "A threaded node installed a snapshot that it had received in several "
+     "chunks."},
+    {"chunked snapshot resumed",
+     "A leader began a snapshot again, and skipped chunks that the follower "
+     "already had."},
+    {"chunked snapshot met a restart",
+     "A threaded node restarted after it had acknowledged a part of a snapshot "
+     "that it still needed."},
+    {"chunked snapshot met a new leader",
+     "A threaded node that had acknowledged a part of a snapshot received a "
+     "message from the leader of a later term."},
+    {"proposals batched",
+     "A leader wrote several proposals that had reached its loop as one batch "
+     "(batch_delay_max)."},
+    {"proposal forwarded again",
+     "A follower forwarded an idempotent proposal a second time, without a new "
+     "call."},
+    {"ids published",
+     "A leader applied the entry in which it had published the ids of the "
+     "cluster and its members."},
 });
 static_assert(kRows.size() == kMilestones);
 

@@ -202,25 +202,14 @@ void NoteMembership(const Step& step, const Ghost& ghost,
   if (step.membership == nullptr || step.membership_before == nullptr) return;
   const raft::ConfState& before = *step.membership_before;
   const raft::ConfState& after = *step.membership;
-  const bool was_joint = !before.voters_outgoing.empty();
-  const bool is_joint = !after.voters_outgoing.empty();
-  if (!was_joint && is_joint) milestones.Add(Milestone::kJointEntered);
-  if (was_joint && !is_joint) {
-    milestones.Add(Milestone::kJointLeft);
+  NoteMembers(before, after, milestones);
+  if (!before.voters_outgoing.empty() && after.voters_outgoing.empty()) {
     // The entry that left it is of a later term than the one that entered it.
     const Ghost::Membership* entered = ghost.MembershipAt(step.after.applied);
     if (entered != nullptr && entered->index < ghost.applied.size() &&
         !step.applied.empty() &&
         ghost.applied[entered->index].term < step.applied.back().term) {
       milestones.Add(Milestone::kJointLeftByAnother);
-    }
-  }
-  for (const raft::NodeId id : after.voters) {
-    if (Has(before.learners, id)) milestones.Add(Milestone::kLearnerPromoted);
-  }
-  for (const raft::IdList* learners : {&after.learners, &after.learners_next}) {
-    for (const raft::NodeId id : *learners) {
-      if (Has(before.voters, id)) milestones.Add(Milestone::kVoterDemoted);
     }
   }
 }
@@ -276,6 +265,22 @@ constexpr OfEvent kOfEvents[] = {
 Milestones& Milestones::operator+=(const Milestones& other) {
   for (size_t i = 0; i < kMilestones; ++i) counts_[i] += other.counts_[i];
   return *this;
+}
+
+void NoteMembers(const raft::ConfState& before, const raft::ConfState& after,
+                 Milestones& milestones) {
+  const bool was_joint = !before.voters_outgoing.empty();
+  const bool is_joint = !after.voters_outgoing.empty();
+  if (!was_joint && is_joint) milestones.Add(Milestone::kJointEntered);
+  if (was_joint && !is_joint) milestones.Add(Milestone::kJointLeft);
+  for (const raft::NodeId id : after.voters) {
+    if (Has(before.learners, id)) milestones.Add(Milestone::kLearnerPromoted);
+  }
+  for (const raft::IdList* learners : {&after.learners, &after.learners_next}) {
+    for (const raft::NodeId id : *learners) {
+      if (Has(before.voters, id)) milestones.Add(Milestone::kVoterDemoted);
+    }
+  }
 }
 
 RAFT_INLINE void Note(const Step& step, const Ghost& ghost,

@@ -1,6 +1,8 @@
 // Milestones: what a run must have reached to have tested anything. To add one:
-// an enumerator, its name and meaning in milestone_names.cc, and its condition
-// in milestones.cc.
+// an enumerator, its name and meaning in milestone_names.cc, its row in
+// goal_needs.cc, and its condition in milestones.cc. Subjects and the threaded
+// node have further conditions, in harness/subject/goal_counter.cc and
+// harness/node_sim/node_goals.cc.
 #pragma once
 
 #include <array>
@@ -76,8 +78,15 @@ enum class Milestone : uint8_t {
   kKillSurvived,
   kTailCut,
   kOlderSnapshotServed,
+  kChunksFinished,
+  kChunksResumed,
+  kChunksMetRestart,
+  kChunksMetNewLeader,
+  kProposalsBatched,
+  kProposalForwardedAgain,
+  kIdsPublished,
 };
-inline constexpr size_t kMilestones = 62;
+inline constexpr size_t kMilestones = 69;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.
@@ -101,5 +110,8 @@ class Milestones {
 
 // Counts what the step reached; `ghost` is as it was before the step.
 void Note(const Step& step, const Ghost& ghost, Milestones& milestones);
+// The part of Note that compares a node's membership before and after a step.
+void NoteMembers(const raft::ConfState& before, const raft::ConfState& after,
+                 Milestones& milestones);
 
 }  // namespace invariants

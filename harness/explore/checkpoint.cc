@@ -65,14 +65,20 @@ void Read(CheckedReader& in, ExploreCounts& counts) {
   }
 }
 
+// The format stores so many coverage goals. The others are those of the threaded
+// node, which the model checker does not run.
+constexpr size_t kStoredGoals = 62;
+static_assert(kStoredGoals ==
+              static_cast<size_t>(invariants::Milestone::kChunksFinished));
+
 void Write(CheckedWriter& out, const invariants::Milestones& milestones) {
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+  for (size_t i = 0; i < kStoredGoals; ++i) {
     out.U64(milestones.Count(static_cast<invariants::Milestone>(i)));
   }
 }
 
 void Read(CheckedReader& in, invariants::Milestones& milestones) {
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+  for (size_t i = 0; i < kStoredGoals; ++i) {
     milestones.Add(static_cast<invariants::Milestone>(i), in.U64());
   }
 }

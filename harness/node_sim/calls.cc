@@ -91,14 +91,20 @@ void Calls::Begin(Call call) {
   switch (open.kind) {
     case Kind::kCommand: {
       raft::Payload command(Operations::Wrap(*open.operation));
+      const size_t tasks = process_.executor().queued(WorkerId::kLoop);
+      goals_.Proposing(*open.operation);
       if (run_.workload.retries && run_.settings.idempotent != 0) {
         node.ProposeIdempotent(std::move(command), ticks, done);
       } else {
         node.Propose(std::move(command), ticks, done);
       }
+      if (!open.ended && process_.executor().queued(WorkerId::kLoop) == tasks) {
+        goals_.JoinedBatch(*open.operation);
+      }
       break;
     }
     case Kind::kRead:
+      goals_.Reading(*open.operation);
       node.Read(Operations::Wrap(*open.operation), ticks, done);
       break;
     case Kind::kChange:
@@ -113,6 +119,7 @@ void Calls::Begin(Call call) {
 void Calls::End(Call& call, const raft::Answer& answer) {
   Events& events = run_.events;
   const auto worker = process_.executor().current();
+  if (call.operation != nullptr) goals_.Ended(*call.operation, answer);
   if (std::exchange(call.ended, true)) {
     events.Violate(kCallsEndOnce, "twice", "node {} ends a call twice", node_);
   } else if (depth_ > kCallbackDepthMax) {

@@ -8,6 +8,7 @@
 #include <map>
 #include <vector>
 
+#include "harness/node_sim/call_goals.h"
 #include "harness/node_sim/checked_machine.h"
 #include "harness/node_sim/log_watcher.h"
 #include "harness/node_sim/operations.h"
@@ -23,12 +24,13 @@ class Calls {
  public:
   // The references outlive it, and it outlives the node.
   Calls(RunState& run, raft::NodeId node, Process& process,
-        CheckedMachine& machine, LogWatcher& watcher)
+        CheckedMachine& machine, LogWatcher& watcher, CallGoals& goals)
       : run_(run),
         node_(node),
         process_(process),
         machine_(machine),
-        watcher_(watcher) {}
+        watcher_(watcher),
+        goals_(goals) {}
 
   // Proposes the command of a kCall, or runs the query of a kRead.
   void Send(const subject::Request& request);
@@ -77,6 +79,7 @@ class Calls {
   Process& process_;
   CheckedMachine& machine_;
   LogWatcher& watcher_;
+  CallGoals& goals_;
   std::deque<Call> calls_;
   std::vector<Call*> open_;  // May also hold calls that have just ended.
   // For each of the harness's calls, its invocations that were not refused.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/subject/protocol.h"
+#include "invariants/milestones.h"
 
 namespace harness::node_sim {
 
@@ -61,6 +62,11 @@ class Events {
     violated_ = true;
   }
 
+  void Reach(invariants::Milestone goal) { goals_.push_back(goal); }
+  std::vector<invariants::Milestone> TakeGoals() {
+    return std::exchange(goals_, {});
+  }
+
   bool violated() const { return violated_; }
   std::vector<Event> Take() {
     violated_ = false;
@@ -69,6 +75,7 @@ class Events {
 
  private:
   std::vector<Event> events_;
+  std::vector<invariants::Milestone> goals_;
   bool violated_ = false;
 };
 

@@ -11,6 +11,7 @@
 
 #include "harness/action/node_fault.h"
 #include "harness/node_sim/settings.h"
+#include "invariants/milestones.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/tracker/tracker.h"
@@ -18,6 +19,7 @@
 namespace harness::node_sim {
 namespace {
 
+using invariants::Milestone;
 using raft::ConfChangeType;
 using subject::Event;
 using Kind = subject::Request::Kind;
@@ -78,7 +80,8 @@ Host::Life::Life(Host& host, uint64_t seed)
     : process(std::make_unique<Process>(host.disk_, seed)),
       machine(host.run_, host.id_, process->executor(), host.machine_faults_),
       watcher(host.run_, host.id_, process->executor()),
-      calls(host.run_, host.id_, *process, machine, watcher),
+      goals(host.run_, host.id_, watcher, host.chunks_),
+      calls(host.run_, host.id_, *process, machine, watcher, goals.calls()),
       bounds(host.run_, host.id_, host.disk_, *process, machine) {}
 
 Host::Life::~Life() {
@@ -97,6 +100,8 @@ subject::Reply Host::Handle(const subject::Request& request) {
     run_.events.Panic(exception.what());
   }
   if (run_.events.violated()) life_.reset();
+  CountCommitted(run_);
+  reply.goals = run_.events.TakeGoals();
   reply.events = run_.events.Take();
   return reply;
 }
@@ -163,6 +168,8 @@ bool Host::Act(const Action& action) {
       return true;
     case Verb::kKill:
       Crash(std::nullopt);
+      killed_ = true;
+      run_.events.Reach(Milestone::kCrashed);
       run_.events.Add({.kind = Event::Kind::kHalt});
       return true;
     case Verb::kReconfigure:
@@ -171,6 +178,9 @@ bool Host::Act(const Action& action) {
     case Verb::kUnreachable:
       if (action.peer == raft::kNone || action.peer > hosts_.size()) break;
       life_->process->receiver().Unreachable(action.peer);
+      if (life_->status.soft_state.role == raft::Role::kLeader) {
+        run_.events.Reach(Milestone::kPeerUnreachable);
+      }
       return true;
     case Verb::kReport:
       return ReportShipments(action.peer);
@@ -190,9 +200,10 @@ void Host::Start(uint64_t seed, uint64_t fault) {
                .nth = 1 + (fault / 2 % kOperationsMax)});
     power_cut_ = fault / 2 % NodeDisk::kPowerCuts;
   }
+  const raft::Index newest_snapshot = disk_.NewestSnapshot();
   life_ = std::make_unique<Life>(*this, seed);
   raft::NodeOptions options = NodeOptionsOf(run_.settings, id_);
-  options.watcher = &life_->watcher;
+  options.watcher = &life_->goals;
   Process& process = *life_->process;
   const raft::Result<void> started = process.Launch(
       std::move(options), DiskOptionsOf(run_.settings), life_->machine);
@@ -212,6 +223,7 @@ void Host::Start(uint64_t seed, uint64_t fault) {
   const raft::Status status = process.GetStatus().value();
   promises_.Check(id_, status.hard_state, process.log(), run_.events);
   life_->watcher.Loaded(status.applied);
+  if (starts_ > 0) CountRestart(status.applied, newest_snapshot);
   backup_ = disk_.Backup();
   // A compaction here would hide entries from the protocol invariants.
   if (starts_++ == 0 && run_.settings.cold_start == 0) {
@@ -231,6 +243,9 @@ bool Host::Run(WorkerId worker) {
   const uint64_t queries = life.machine.queries();
   executor.Run(worker, run_.healed ? SIZE_MAX : run_.settings.round_tasks);
   life.bounds.CheckQueries(life.machine.queries() - queries);
+  if (worker == WorkerId::kAppend && executor.queued(worker) == 0) {
+    life.goals.Synced();
+  }
   if (worker != WorkerId::kLoop) return true;
   life.stepped = true;
   if (executor.queued(worker) == 0) {
@@ -285,6 +300,7 @@ void Host::Deliver(const subject::Request& request) {
   }
   if (life_->process->Receive(packet)) {
     packet.arrived = true;
+    chunks_.Received(message);
   } else {
     run_.events.Note("Node {} refuses the message.", id_);
   }
@@ -307,6 +323,7 @@ void Host::Flush() {
                           "node {} sends a message after it has failed", id_);
     }
     promises_.Sent(message);
+    chunks_.Sent(message);
     run_.events.Add(SendEvent(message, number));
     if (message.type == raft::MessageType::kSnap) {
       life_->shipments.push_back({number, life_->watcher.now()});
@@ -329,6 +346,7 @@ bool Host::ReportShipments(raft::NodeId lost_to) {
       return false;
     }
     life.process->receiver().SnapshotEnded(packet.message.to, packet.arrived);
+    if (!packet.arrived) run_.events.Reach(Milestone::kSnapshotFailed);
     return true;
   };
   return std::erase_if(life.shipments, report) > 0;

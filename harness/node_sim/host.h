@@ -14,8 +14,10 @@
 #include "harness/node_sim/bounds.h"
 #include "harness/node_sim/calls.h"
 #include "harness/node_sim/checked_machine.h"
+#include "harness/node_sim/chunk_goals.h"
 #include "harness/node_sim/log_watcher.h"
 #include "harness/node_sim/node_disk.h"
+#include "harness/node_sim/node_goals.h"
 #include "harness/node_sim/process.h"
 #include "harness/node_sim/promises.h"
 #include "harness/node_sim/run_state.h"
@@ -33,7 +35,7 @@ class Host {
 
   // The references outlive it.
   Host(RunState& run, const All& hosts, raft::NodeId id)
-      : run_(run), hosts_(hosts), id_(id) {}
+      : run_(run), hosts_(hosts), id_(id), chunks_(run.events) {}
 
   // Carries out a request for this node.
   subject::Reply Handle(const subject::Request& request);
@@ -47,6 +49,7 @@ class Host {
     std::unique_ptr<Process> process;
     CheckedMachine machine;
     LogWatcher watcher;
+    NodeGoals goals;
     Calls calls;
     Bounds bounds;
     raft::Status status;  // After the last round of the loop.
@@ -80,6 +83,7 @@ class Host {
   Process* PeerProcess(uint64_t parameter) const;
   bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
   void Heal();
+  void CountRestart(raft::Index loaded, raft::Index newest);
   void Drain(std::optional<WorkerId> skipped = std::nullopt);
   void Inspect();
   void ExpectNoException();
@@ -93,11 +97,13 @@ class Host {
   NodeDisk disk_;
   MachineFaults machine_faults_;
   Promises promises_;
+  ChunkGoals chunks_;
   std::optional<SimFileSystem> backup_;   // From the last start.
   std::optional<size_t> last_heartbeat_;  // The last packet of one to it.
   uint64_t starts_ = 0;
   uint64_t power_cut_ = 0;  // The choice for an injected power cut.
   bool unsynced_ = false;   // The process has ended without a power cut.
+  bool killed_ = false;     // The same, and it was killed.
   std::unique_ptr<Life> life_;
 };
 

@@ -11,9 +11,12 @@
 #include "harness/node_sim/host.h"
 #include "harness/node_sim/impostors.h"
 #include "harness/node_sim/settings.h"
+#include "invariants/milestones.h"
 #include "raft/base/error.h"
 
 namespace harness::node_sim {
+
+using invariants::Milestone;
 
 bool Host::Inject(uint64_t option) {
   if (option >= kNodeFaults * kNodeFaultParameters) return false;
@@ -114,6 +117,17 @@ void Host::Heal() {
   }
 }
 
+// `loaded` is the index of the snapshot that the node has started from, and
+// `newest` that of the newest snapshot file that it found.
+void Host::CountRestart(raft::Index loaded, raft::Index newest) {
+  Events& events = run_.events;
+  chunks_.Restarted();
+  if (loaded > 0) events.Reach(Milestone::kRestartedFromSnapshot);
+  if (loaded < newest) events.Reach(Milestone::kOlderSnapshotServed);
+  if (life_->process->cut_tail()) events.Reach(Milestone::kTailCut);
+  if (std::exchange(killed_, false)) events.Reach(Milestone::kKillSurvived);
+}
+
 void Host::Drain(std::optional<WorkerId> skipped) {
   life_->stalls = {};
   life_->process->Drain([this](WorkerId worker) { Run(worker); }, skipped);
@@ -123,6 +137,9 @@ void Host::Inspect() {
   if (const std::string note = disk_.TakeNote(); !note.empty()) {
     run_.events.Note("{}", note);
   }
+  for (uint64_t cuts = disk_.TakeSegmentCuts(); cuts > 0; --cuts) {
+    run_.events.Reach(Milestone::kSegmentCut);
+  }
   if (life_ == nullptr) return;
   Life& life = *life_;
   Process& process = *life.process;
@@ -130,6 +147,7 @@ void Host::Inspect() {
   Flush();
   if (run_.events.violated()) return;
   if (disk_.damage().power_is_off) {
+    run_.events.Reach(Milestone::kCrashed);
     Crash(power_cut_);
     run_.events.Add({.kind = subject::Event::Kind::kHalt});
     return;
@@ -144,11 +162,13 @@ void Host::Inspect() {
       return;
     }
     life.bounds.CheckCompaction(life.status.applied, life.watcher.loaded());
+    life.goals.Stepped(life.status, *status);
     life.status = *std::move(status);
   }
   ReportShipments(raft::kNone);
   life.bounds.CheckQueues();
   if (!process.IsIdle()) return;
+  life.goals.Idle();
   if (life.machine.failed() || disk_.damage().must_stop) {
     run_.events.Violate(kFailuresStopTheNode, "keeps_running",
                         "node {} keeps running after its {} has failed", id_,
@@ -172,6 +192,10 @@ void Host::InspectFailure() {
     return;
   }
   run_.events.Note("Node {} stops and reports: {}.", id_, reason);
+  if (!life.machine.failed()) {
+    run_.events.Reach(Milestone::kDiskFailed);
+    if (disk_.damage().full) run_.events.Reach(Milestone::kDiskFull);
+  }
   Drain();
   life.calls.ExpectAllEnded();
   Tick(1);
@@ -210,9 +234,15 @@ void Host::Exit() {
 }
 
 void Host::Crash(std::optional<uint64_t> power_cut) {
+  bool loses = life_ != nullptr && life_->goals.has_unsynced_entries() &&
+               life_->process->executor().queued(WorkerId::kAppend) > 0;
   life_.reset();
   unsynced_ = !power_cut.has_value();
-  if (power_cut) disk_.CutPower(*power_cut);
+  if (power_cut) {
+    killed_ = false;
+    loses |= disk_.CutPower(*power_cut);
+  }
+  if (loses) run_.events.Reach(Milestone::kUnsyncedLost);
 }
 
 }  // namespace harness::node_sim

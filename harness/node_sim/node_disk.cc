@@ -7,6 +7,8 @@
 
 #include "harness/strategy/random.h"
 #include "raft/base/error.h"
+#include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/wal/segment_name.h"
 
 namespace harness::node_sim {
 namespace {
@@ -57,6 +59,7 @@ class NodeDisk::View final : public raft::durable::FileSystem {
     if (ChangesNames(call)) ++disk_.name_changes_;
     if (result || !(strikes || files.space())) return result;
     damage.any = true;
+    damage.full |= !strikes && ChangesDisk(call);
     damage.may_stop |= worker != WorkerId::kSnapshot;
     damage.must_stop |= strikes && worker == WorkerId::kAppend &&
                         (IsSync(call) || call == FileCall::kWrite);
@@ -110,8 +113,12 @@ class NodeDisk::View final : public raft::durable::FileSystem {
     return Call(FileCall::kKind, [&](auto& files) { return files.Kind(path); });
   }
   Result<void> Rename(std::string_view from, std::string_view to) override {
-    return Call(FileCall::kRename,
-                [&](auto& files) { return files.Rename(from, to); });
+    auto renamed = Call(FileCall::kRename,
+                        [&](auto& files) { return files.Rename(from, to); });
+    const auto segment =
+        raft::wal::ParseSegmentName(to.substr(to.rfind('/') + 1));
+    if (renamed && segment && segment->sequence > 0) ++disk_.segment_cuts_;
+    return renamed;
   }
   Result<void> Remove(std::string_view path) override {
     return Call(FileCall::kRemove,
@@ -189,10 +196,11 @@ void NodeDisk::EndProcess() {
   open_files_ = 0;
 }
 
-void NodeDisk::CutPower(uint64_t choice) {
+bool NodeDisk::CutPower(uint64_t choice) {
+  const std::vector<uint32_t> seen = files_.SeenChoices();
   if (choice == 1 || choice >= kPowerCuts) {
-    files_.Crash(files_.SeenChoices());
-    return;
+    files_.Crash(seen);
+    return false;
   }
   std::vector<uint32_t> ways = files_.CrashChoices();
   Random random(choice);
@@ -200,6 +208,17 @@ void NodeDisk::CutPower(uint64_t choice) {
     way = choice == 0 ? 0 : static_cast<uint32_t>(random.Below(way));
   }
   files_.Crash(ways);
+  return ways != seen;
+}
+
+raft::Index NodeDisk::NewestSnapshot() {
+  raft::Index newest = 0;
+  for (const std::string& name : List(kSnapshotDirectory)) {
+    if (const auto end = raft::durable::ParseSnapshotFileName(name)) {
+      newest = std::max(newest, end->index);
+    }
+  }
+  return newest;
 }
 
 std::vector<std::string> NodeDisk::List(std::string_view directory) {

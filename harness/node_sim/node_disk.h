@@ -13,6 +13,7 @@
 #include "harness/node_sim/sim_executor.h"
 #include "harness/world/sim_file_system.h"
 #include "raft/durable/file_system/file_system.h"
+#include "raft/types.h"
 
 namespace harness::node_sim {
 
@@ -36,6 +37,7 @@ struct DiskDamage {
   bool power_is_off = false;  // Every operation fails and changes nothing.
   bool may_stop = false;      // An operation failed, other than for a snapshot.
   bool must_stop = false;     // A write or fsync of the log failed.
+  bool full = false;          // An operation found no free space.
   bool any = false;
 };
 
@@ -62,8 +64,8 @@ class NodeDisk {
   // Closes all files and heals the disk. Unsynced writes stay visible.
   void EndProcess();
   // Loses all unsynced writes (0), none (1), or a subset that `choice` selects.
-  // REQUIRES: no process runs.
-  void CutPower(uint64_t choice);
+  // Returns true if a write was lost. REQUIRES: no process runs.
+  bool CutPower(uint64_t choice);
 
   const DiskDamage& damage() const { return damage_; }
   // Returns and forgets a sentence about the last fault that took effect.
@@ -71,6 +73,10 @@ class NodeDisk {
   size_t open_files() const { return open_files_; }
   // Counts the files that were created, renamed or removed.
   uint64_t name_changes() const { return name_changes_; }
+  // Returns how many segments the log has added since the last call.
+  uint64_t TakeSegmentCuts() { return std::exchange(segment_cuts_, 0); }
+  // The index of the newest snapshot file; 0 if there is none.
+  raft::Index NewestSnapshot();
   // The names in `directory`, sorted; none if it is missing.
   std::vector<std::string> List(std::string_view directory);
   // Returns a copy of the files as they are visible.
@@ -87,6 +93,7 @@ class NodeDisk {
   std::string note_;
   size_t open_files_ = 0;
   uint64_t name_changes_ = 0;
+  uint64_t segment_cuts_ = 0;
 };
 
 }  // namespace harness::node_sim

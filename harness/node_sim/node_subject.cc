@@ -17,6 +17,7 @@
 #include "harness/strategy/random.h"
 #include "harness/subject/protocol.h"
 #include "harness/world/setup.h"
+#include "invariants/goal_needs.h"
 #include "raft/base/error.h"
 
 namespace harness::node_sim {
@@ -106,6 +107,11 @@ class NodeSubject final : public subject::Subject {
   std::vector<std::string> Inputs() const override {
     if (run_ == nullptr) return {};
     return run_->operations.Store();
+  }
+
+  invariants::Mechanisms OwnMechanisms() const override {
+    if (run_ == nullptr) return 0;
+    return MechanismsOf(run_->settings, run_->workload.retries);
   }
 
  private:

@@ -27,6 +27,9 @@ raft::Result<void> Process::Launch(
       executor_);
   if (!log) return std::unexpected(log.error());
   log_ = &(*log)->view();
+  cut_tail_ = std::ranges::any_of((*log)->warnings(), [](const auto& line) {
+    return line.starts_with("cut ");
+  });
   auto node =
       raft::Node::Start(std::move(options), *std::move(log), *this, machine);
   if (!node) return std::unexpected(node.error());

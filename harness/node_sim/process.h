@@ -70,6 +70,8 @@ class Process final : private raft::PeerTransport {
   std::vector<Packet>& sent() { return sent_; }
   // The arguments of the calls of `on_failure`.
   const std::vector<raft::Error>& failures() const { return failures_; }
+  // True if Launch has cut a torn tail off the log.
+  bool cut_tail() const { return cut_tail_; }
 
  private:
   raft::Result<void> Start(raft::Receiver& receiver) override;
@@ -89,6 +91,7 @@ class Process final : private raft::PeerTransport {
   raft::Receiver* receiver_ = nullptr;
   raft::IdentityGate* gate_ = nullptr;  // Null: no ids are exchanged.
   const raft::Storage* log_ = nullptr;
+  bool cut_tail_ = false;
   std::vector<Packet> sent_;
   std::vector<raft::Error> failures_;
   std::unique_ptr<raft::Node> node_;

@@ -1,6 +1,7 @@
 // RunState: what the simulated nodes of one run share.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -50,7 +51,8 @@ struct RunState {
   std::map<uint64_t, uint64_t> read_requests;
   uint64_t changes = 0;                   // How many were proposed.
   std::set<std::string> refused_changes;  // Their contexts.
-  bool healed = false;                    // The liveness phase is running.
+  size_t counted = 0;   // Entries of the oracle's log, for the coverage goals.
+  bool healed = false;  // The liveness phase is running.
 };
 
 }  // namespace harness::node_sim

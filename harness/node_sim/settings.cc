@@ -123,6 +123,26 @@ Settings SettingsOf(const subject::Cluster& cluster) {
   return settings;
 }
 
+invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
+  namespace has = invariants::has;
+  invariants::Mechanisms mechanisms =
+      has::kCauses | has::kUnsyncedWrites | has::kAsyncWrites | has::kFiles;
+  const bool has_ids =
+      settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
+  if (has_ids) mechanisms |= has::kIds;
+  if (settings.snapshot_every != 0) mechanisms |= has::kSnapshots;
+  // Peers announce with their ids that they take chunks.
+  if (settings.snapshot_chunk_bytes != kWholeSnapshots && has_ids) {
+    mechanisms |= has::kChunks;
+  }
+  if (settings.batch_delay != 0 && settings.calls_max > 1) {
+    mechanisms |= has::kBatching;
+  }
+  if (retries) mechanisms |= has::kSessions;
+  if (retries && settings.idempotent != 0) mechanisms |= has::kIdempotentCalls;
+  return mechanisms;
+}
+
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
   raft::NodeOptions options;
   options.config = ConfigOf(settings.setup.Of(id), id);

@@ -8,6 +8,7 @@
 #include "harness/subject/protocol.h"
 #include "harness/subject/subject.h"
 #include "harness/world/setup.h"
+#include "invariants/goal_needs.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/types.h"
@@ -52,6 +53,10 @@ struct Settings {
 std::vector<subject::Option> SettingsOptions();
 // An option that `cluster` does not set has its first value.
 Settings SettingsOf(const subject::Cluster& cluster);
+
+// Returns what the nodes have besides the mechanisms that their Setup selects.
+// `retries` is that of the workload.
+invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries);
 
 // The caller sets the executor, the watcher and `on_failure`.
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id);

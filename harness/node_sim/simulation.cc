@@ -10,8 +10,10 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/flags/terminal.h"
 #include "harness/node_sim/node_subject.h"
 #include "harness/node_sim/schedule.h"
+#include "harness/run/coverage_tally.h"
 #include "harness/run/minimized.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
@@ -123,6 +125,7 @@ SimulationResult Simulate(const Workload& workload,
   const SubjectSpec spec = {.open = [&] { return session; }, .settings = {}};
   SubjectRunner runner(spec);
   Watchdog watchdog;
+  CoverageTally coverage;
   RunSpec run;
   run.steps = options.steps;
   run.pinned = options.set;
@@ -136,6 +139,7 @@ SimulationResult Simulate(const Workload& workload,
     const raft::Result<RunResult> done = runner.Run(run);
     if (!done) return WithError(result, done.error());
     result.actions += done->record.actions;
+    coverage.Add(*done);
     const auto& violation = done->violation;
     if (!violation) continue;
     ++result.runs;
@@ -146,6 +150,8 @@ SimulationResult Simulate(const Workload& workload,
                     result);
     break;
   }
+  result.not_reached = coverage.NotReached();
+  if (result) fmt::print(stderr, "{}", TextOf(coverage, TerminalWidth()));
   if (result.undecided != 0) {
     fmt::print(stderr, "raftproof: the model left {} histories undecided\n",
                result.undecided);

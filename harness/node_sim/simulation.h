@@ -46,13 +46,16 @@ struct SimulationResult {
   std::string trace_path = {};   // Empty if the trace could not be written.
   std::string explanation = {};  // Of each action of that trace.
 
+  // The coverage goals that applied to some run and that no run reached.
+  std::vector<std::string> not_reached = {};
+
   // True if the simulation ran and found no violation.
   explicit operator bool() const { return error.empty() && invariant.empty(); }
 };
 
 // Runs until the first violation, minimizes it, and prints its explanation to
-// stderr. If the state machine crashes or loops, it prints the seed and the
-// process ends.
+// stderr. Without one, it prints the coverage goals that were not reached. If
+// the state machine crashes or loops, it prints the seed and the process ends.
 [[nodiscard]] SimulationResult Simulate(const Workload& workload,
                                         const SimulationOptions& options = {});
 

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <csignal>
 #include <cstdint>
@@ -115,6 +116,17 @@ TEST(Simulate, PassesACorrectStateMachineAndItsModel) {
   EXPECT_TRUE(result);
   EXPECT_EQ(result.runs, 10);
   EXPECT_GE(result.actions, 6000);
+}
+
+TEST(Simulate, NamesTheGoalsThatItDidNotReach) {
+  SimulationOptions options = Quickly();
+  options.steps = 1;
+  options.set = {"nodes=3", "batch_delay=0"};
+  const SimulationResult result = Simulate(Counting(), options);
+  EXPECT_TRUE(result);
+  EXPECT_EQ(std::ranges::count(result.not_reached, "leader removed"), 1);
+  EXPECT_EQ(std::ranges::count(result.not_reached, "leader elected"), 0);
+  EXPECT_EQ(std::ranges::count(result.not_reached, "proposals batched"), 0);
 }
 
 TEST(Simulate, NeedsNoQueries) {

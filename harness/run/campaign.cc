@@ -113,17 +113,25 @@ class Campaign {
     const auto reasons = OutsideFaultModel(done.setup);
     if (!reasons.empty()) ++result_.runs_outside_fault_model;
     result_.outside_fault_model.insert(reasons.begin(), reasons.end());
-    if (spec_.subject.Runs(run.seed)) {
-      AddSubject(run, done.subject);
-    } else {
-      result_.expected.Add(done.setup, done.strategy, done.record.actions);
-    }
+    result_.coverage.Add(done);
+    if (spec_.subject.Runs(run.seed)) AddSubject(run, done.subject);
+    if (spec_.requires_goals) AddExpected(run, done);
     if (run.looks) result_.discovery.Add(run.seed, done.features);
     result_.seconds = Since(started_);
     if (done.violation) AddViolation(run, done);
     if (result_.seconds - reported_ < 0.5) return;
     reported_ = result_.seconds;
     on_progress_(result_);
+  }
+
+  void AddExpected(const RunSpec& run, const RunResult& done) {
+    if (!spec_.subject.Runs(run.seed)) {
+      result_.expected.Add(done.setup, done.strategy, done.record.actions);
+    } else if (run.pinned.size() <= 1) {  // One assignment selects the node.
+      result_.expected.AddNode(done.setup, done.coverage.mechanisms,
+                               done.strategy,
+                               std::min(done.record.actions, run.steps));
+    }
   }
 
   void AddSubject(const RunSpec& run, const SubjectResult& done) {

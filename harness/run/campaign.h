@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/run/coverage_tally.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/run/run.h"
@@ -36,6 +37,8 @@ struct CampaignSpec {
   bool watched = false;
   std::optional<double> watchdog_seconds;  // Empty: the default limit.
   SubjectSpec subject;
+  // False for another Raft or state machine, whose rates nobody has measured.
+  bool requires_goals = true;
 };
 
 // A campaign stops after this many runs in a row in which its subject hung.
@@ -72,7 +75,8 @@ struct CampaignResult {
   Setup largest;           // Of the setups, the one with the most nodes.
   uint64_t committed = 0;  // The highest commit index of each run, added up.
   invariants::Milestones milestones;
-  Expected expected;    // What could have been reached.
+  Expected expected;    // What should have been reached.
+  CoverageTally coverage;
   Discovery discovery;  // Empty if no run looks.
   double seconds = 0;
   std::vector<Fallen> fallen;  // The first of each signature, by time.

@@ -1,6 +1,7 @@
 #include "harness/run/campaign_report.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -10,6 +11,7 @@
 #include "harness/flags/plural.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
+#include "harness/run/coverage_tally.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/run/sights.h"
@@ -268,6 +270,31 @@ nlohmann::json JsonOf(const Discovery& discovery) {
           {"settings", Settings()}};
 }
 
+// Campaigns in many parts add up `actions`, and fail if the sum is `enough` for
+// a goal that no part has reached. So a goal that applied without being required
+// has 1 action, unless no goal is required.
+void AddGoals(const CampaignReport& report, nlohmann::json& json) {
+  const CampaignResult& result = report.result;
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    const auto milestone = static_cast<Milestone>(i);
+    const std::string name(invariants::Name(milestone));
+    uint64_t actions = result.coverage.ActionsOf(milestone);
+    if (actions != 0 && report.spec.requires_goals) {
+      actions = std::max<uint64_t>(result.expected.ActionsOf(milestone), 1);
+    }
+    json["milestones"][name] = result.milestones.Count(milestone);
+    json["could_reach"][name] = {{"actions", actions},
+                                 {"enough", ActionsFor(milestone)}};
+  }
+  json["never_reached"] = nlohmann::json::array();
+  for (const Milestone milestone : result.missing) {
+    json["never_reached"].push_back(std::string(invariants::Name(milestone)));
+  }
+  json["not_reached"] = result.coverage.NotReached();
+  json["ignored"] = result.coverage.ignored();
+  json["without"] = report.spec.subject.settings.without;
+}
+
 void AddSubject(const SubjectStats& subject, const CampaignResult& result,
                 nlohmann::json& json) {
   json["subject"] = subject.name;
@@ -304,6 +331,10 @@ std::string TextOf(const CampaignReport& report) {
   if (report.spec.first.strategy == "pct") {
     text += TextOf(GuaranteeOf(report), report.result.runs);
   }
+  text += TextOf(report.result.coverage, TerminalWidth());
+  if (const auto& off = report.spec.subject.settings.without; !off.empty()) {
+    text += fmt::format("\nSwitched off: {}\n", fmt::join(off, ", "));
+  }
   return text + "\n" + Verdict(report) + FaultModelParagraph(report.result);
 }
 
@@ -332,25 +363,13 @@ std::string JsonOf(const CampaignReport& report) {
                                                  {"actions", spent.actions},
                                                  {"seconds", spent.seconds}};
   }
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    const auto milestone = static_cast<Milestone>(i);
-    const std::string name(invariants::Name(milestone));
-    json["milestones"][name] = result.milestones.Count(milestone);
-    // Campaigns in many parts add these up, and miss what none has reached.
-    json["could_reach"][name] = {
-        {"actions", result.expected.ActionsOf(milestone)},
-        {"enough", ActionsFor(milestone)}};
-  }
+  AddGoals(report, json);
   if (report.spec.first.strategy == "pct") {
     json["guarantee"] = JsonOf(GuaranteeOf(report));
   }
   if (report.spec.first.looks) json["discovery"] = JsonOf(result.discovery);
   if (report.subject) AddSubject(*report.subject, result, json);
   json["undecided_histories"] = result.undecided;
-  json["never_reached"] = nlohmann::json::array();
-  for (const Milestone milestone : result.missing) {
-    json["never_reached"].push_back(std::string(invariants::Name(milestone)));
-  }
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 

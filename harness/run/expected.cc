@@ -1,5 +1,8 @@
 #include "harness/run/expected.h"
 
+#include "harness/run/node_demands.h"
+#include "harness/run/run_coverage.h"
+
 namespace harness {
 namespace {
 
@@ -42,8 +45,9 @@ bool Allows(const Setup& setup, std::string_view strategy,
            milestone == Milestone::kReadAnswered ||
            milestone == Milestone::kCrashed;
   }
-  // Some are seen only where an input and what follows from it are one step.
-  const bool atomic = setup.drive == static_cast<uint64_t>(Drive::kAtomic);
+  if (!invariants::Applies(milestone, CoverageOf(setup).mechanisms)) {
+    return false;
+  }
   const bool limited = (setup.unlimited & all) == 0;
   switch (milestone) {
     case Milestone::kLeaderLostQuorum:
@@ -53,12 +57,7 @@ bool Allows(const Setup& setup, std::string_view strategy,
     case Milestone::kPreVoteRefused:
       return (setup.pre_vote & all) == all;
     case Milestone::kReadByLease:
-      return setup.lease_reads != 0 &&
-             setup.lease_margin + setup.heartbeat_tick < setup.election_tick;
-    case Milestone::kLeaderForgotten:
-      return setup.lease_reads == 0;
-    case Milestone::kReadByQuorum:
-      return setup.lease_reads == 0 && atomic;
+      return setup.lease_margin + setup.heartbeat_tick < setup.election_tick;
     case Milestone::kProposalForwarded:
       return (setup.no_proposal_forwarding & all) == 0;
     case Milestone::kInflightsFull:
@@ -67,36 +66,14 @@ bool Allows(const Setup& setup, std::string_view strategy,
       return limited && setup.max_size_per_message < kSmall;
     case Milestone::kApplicationPaged:
       return limited && setup.max_committed_size != 0 &&
-             setup.max_committed_size < kSmall && !atomic;
-    case Milestone::kUnsyncedLost:
-      return !atomic;
-    case Milestone::kTermLost:
-      // Crashes are rare there, and of files it shows in the restart only.
-      return !atomic && strategy != "timed" &&
-             setup.drive != static_cast<uint64_t>(Drive::kDisk);
-    case Milestone::kChangeRefused:
-      return strategy != "timed";  // And operators ask one after the other.
-    case Milestone::kStragglerTold:
-      return atomic;
-    case Milestone::kOlderWriteIgnored:
-    case Milestone::kVoteForAnotherLog:
-      return setup.drive >= static_cast<uint64_t>(Drive::kAsync);
-    case Milestone::kSegmentCut:
-    case Milestone::kDiskFull:
-    case Milestone::kKillSurvived:
-    case Milestone::kTailCut:
-    case Milestone::kOlderSnapshotServed:
-      return setup.drive == static_cast<uint64_t>(Drive::kDisk);
+             setup.max_committed_size < kSmall;
+    case Milestone::kTermLost:       // Crashes are rare there,
+    case Milestone::kChangeRefused:  // and operators ask one after the other.
+      return strategy != "timed";
     case Milestone::kInflightsFullOfBytes:
-      return limited && setup.max_inflight_bytes != 0 &&
-             setup.max_inflight_bytes < kSmall;
+      return limited && setup.max_inflight_bytes < kSmall;
     case Milestone::kProposalTooLarge:
-      return limited && setup.max_uncommitted_size != 0 &&
-             setup.max_uncommitted_size < kSmall;
-    case Milestone::kLinkFull:
-      return setup.link_capacity <= 64;
-    case Milestone::kNodeJoined:
-      return setup.spares != 0 && atomic;
+      return limited && setup.max_uncommitted_size < kSmall;
     default:
       return true;
   }
@@ -109,6 +86,18 @@ void Expected::Add(const Setup& setup, std::string_view strategy,
     if (Allows(setup, strategy, static_cast<Milestone>(i))) {
       actions_[i] += actions;
     }
+  }
+}
+
+void Expected::AddNode(const Setup& setup, invariants::Mechanisms mechanisms,
+                       std::string_view strategy, uint64_t steps) {
+  if (steps < kMeasuredNodeSteps || setup.nodes < 3) return;
+  for (size_t i = 0; i < actions_.size(); ++i) {
+    const auto milestone = static_cast<Milestone>(i);
+    const uint64_t needed = NodeActionsFor(milestone, strategy);
+    if (needed == 0 || !invariants::Applies(milestone, mechanisms)) continue;
+    // A longer run has no other options, so it counts for no more.
+    actions_[i] += kMeasuredNodeSteps * ActionsFor(milestone) / needed;
   }
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/world/setup.h"
+#include "invariants/goal_needs.h"
 #include "invariants/milestones.h"
 
 namespace harness {
@@ -28,7 +29,12 @@ class Expected {
  public:
   // Of one run. Short ones count for nothing.
   void Add(const Setup& setup, std::string_view strategy, uint64_t actions);
-  // Actions of runs that could have reached it.
+  // Of one run of the threaded node that has drawn all its options. `steps` are
+  // the actions before the liveness phase.
+  void AddNode(const Setup& setup, invariants::Mechanisms mechanisms,
+               std::string_view strategy, uint64_t steps);
+  // Actions of runs that could have reached it. Those of the node count for
+  // less if the node needs more of them than ActionsFor.
   uint64_t ActionsOf(invariants::Milestone milestone) const {
     return actions_[static_cast<size_t>(milestone)];
   }

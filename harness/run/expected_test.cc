@@ -3,6 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <string_view>
+
+#include "invariants/goal_needs.h"
 
 namespace harness {
 namespace {
@@ -56,6 +59,9 @@ TEST(Expected, EveryMilestoneIsMissedInSomeSetup) {
   for (const harness::Setup& setup : {limited, leases, late, disk}) {
     expected.Add(setup, "swarm", 1'000'000'000);
   }
+  for (int run = 0; run < 10000; ++run) {
+    expected.AddNode({}, ~invariants::Mechanisms{0}, "novelty", 2000);
+  }
   EXPECT_EQ(expected.Missing({}).size(), invariants::kMilestones);
 }
 
@@ -92,6 +98,27 @@ TEST(Expected, OfUnusualSetupsAsksOnlyWhatEveryClusterDoes) {
     EXPECT_FALSE(AllowsWalk(setup, Milestone::kChangeRefused));
     EXPECT_TRUE(AllowsWalk(setup, Milestone::kLeaderElected));
   }
+}
+
+TEST(Expected, OfTheNodeAsksOnlyWhatAppliesAndWasMeasured) {
+  namespace has = invariants::has;
+  const auto misses = [](Milestone goal, invariants::Mechanisms mechanisms,
+                         std::string_view strategy, int runs, uint64_t steps) {
+    Expected expected;
+    while (runs-- > 0) expected.AddNode({}, mechanisms, strategy, steps);
+    return Misses(expected, {}, goal);
+  };
+  const invariants::Mechanisms whole = has::kPeers | has::kSnapshots;
+  const invariants::Mechanisms chunks = whole | has::kChunks;
+  const Milestone common = Milestone::kChunksFinished;
+  EXPECT_TRUE(misses(common, chunks, "pct", 5000, 2000));
+  EXPECT_FALSE(misses(common, chunks, "pct", 4999, 9000));
+  EXPECT_FALSE(misses(common, chunks, "pct", 9000, 1999));
+  EXPECT_FALSE(misses(common, whole, "pct", 5000, 2000));
+  const Milestone rare = Milestone::kChunksResumed;
+  EXPECT_TRUE(misses(rare, chunks, "episodes", 10000, 2000));
+  EXPECT_FALSE(misses(rare, chunks, "episodes", 9999, 2000));
+  EXPECT_FALSE(misses(rare, chunks, "pct", 10000, 2000));
 }
 
 TEST(Expected, DependsOnTheStrategy) {

@@ -91,6 +91,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   RunResult result;
   result.strategy = row.name;
   result.setup = setup;
+  if (world.host == nullptr) result.coverage = CoverageOf(setup);
   actions_.clear();
   seen_.clear();
   FeatureWatch watch;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/action/apply.h"
+#include "harness/run/run_coverage.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
@@ -50,6 +51,7 @@ struct RunResult {
   Setup setup;
   std::string_view strategy;
   Record record;
+  RunCoverage coverage;
   std::optional<invariants::Violation> violation;
   // Up to the violation; without one only if they are kept.
   std::vector<Action> actions;

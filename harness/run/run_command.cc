@@ -244,6 +244,8 @@ int Run(Options& options) {
   }
   spec.interrupted = &interrupted;
   spec.watched = !options.subject.given();
+  spec.requires_goals =
+      !options.subject.given() && !options.subject.built_in().is_only_subject;
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   std::signal(SIGHUP, [](int) { interrupted = true; });

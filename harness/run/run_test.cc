@@ -11,6 +11,7 @@
 #include "harness/run/draw_setup.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/trace/replay.h"
+#include "invariants/goal_needs.h"
 
 namespace harness {
 namespace {
@@ -149,6 +150,7 @@ TEST(Run, ADepthIsForANamedStrategyThatHasOne) {
 TEST(Run, AllDrivesAndSizesElectCommitAndSurviveCrashes) {
   Runner runner;
   invariants::Milestones reached;
+  invariants::Mechanisms mechanisms = 0;
   for (uint64_t seed = 1; seed <= 200; ++seed) {
     RunSpec spec;
     spec.seed = seed;
@@ -157,9 +159,11 @@ TEST(Run, AllDrivesAndSizesElectCommitAndSurviveCrashes) {
     EXPECT_FALSE(result->violation.has_value())
         << "seed " << seed << ": " << result->violation->evidence;
     reached += result->record.milestones;
+    mechanisms |= result->coverage.mechanisms;
   }
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
+    if (!invariants::Applies(milestone, mechanisms)) continue;
     // Once in some hundred thousand actions, or more.
     if (milestone == invariants::Milestone::kChangeRefused ||
         milestone == invariants::Milestone::kCommitClaimHeard ||

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/run/run_coverage.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"
 #include "harness/trace/replay.h"
@@ -27,6 +28,7 @@ raft::Result<RunResult> SubjectRunner::Run(
   raft::Result<RunResult> result = RunOnce(spec, interrupted);
   if (result && !session_->error()) {
     result->subject.hung = Hung(*session_->history());
+    result->coverage = CoverageOf(result->setup, settings_, *session_);
     ++runs_;
     bool repeats = !result->cut_short && !result->subject.hung &&
                    !session_->hello().can.Has(subject::Capability::kActions) &&

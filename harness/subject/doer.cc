@@ -141,8 +141,8 @@ void SubjectDoer::Settle(World& world, const SettleWatch& watch) {
   invariants::Step step;
   step.settled = &settled;
   Report(invariants::Progress(step, world.ghost));
-  if (!settled.missing.empty()) return;
   world.record.milestones.Add(Milestone::kSettled);
+  if (!settled.missing.empty()) return;
   AskAll(world, Kind::kSettled);
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/subject/goal_counter.h"
 #include "harness/subject/guest.h"
 #include "harness/subject/known_violations.h"
 #include "harness/subject/protocol.h"
@@ -100,6 +101,7 @@ class SubjectDoer final : public Host {
   bool holds_events_;  // Syncs and flushes wait for the action `sync`.
   invariants::CommandLedger ledger_;
   ResumedTerm resumed_term_;
+  GoalCounter goals_;
   // By position in the ledger's list: the key-value store after the command,
   // and the command's result.
   std::vector<kv::Store> stores_ = {kv::Store()};

@@ -89,6 +89,8 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
     }
     SkipKnown("leader_completeness");
   }
+  goals_.Stepped(world, *rules_, step, membership_before,
+                 has_status ? &*finished->status : nullptr);
   Check(world, step);
 }
 
@@ -141,12 +143,6 @@ void SubjectDoer::Check(World& world, const invariants::Step& step) {
     if (violation && !resumed_term_.Excuses(*violation)) {
       Report(std::move(violation));
     }
-  }
-  if (invariants::BecameLeader(step)) {
-    world.record.milestones.Add(invariants::Milestone::kLeaderElected);
-  }
-  if (step.truncated_from != 0) {
-    world.record.milestones.Add(invariants::Milestone::kConflictTruncated);
   }
   world.record.highest_commit =
       std::max(world.record.highest_commit, step.after.commit);

@@ -13,6 +13,7 @@
 #include "harness/action/action.h"
 #include "harness/trace/subject_settings.h"
 #include "harness/world/setup.h"
+#include "invariants/milestones.h"
 #include "raft/base/payload.h"
 #include "raft/types.h"
 
@@ -161,6 +162,8 @@ struct Reply {
   bool no_op = false;  // In-process: the kAction was not applicable.
   // The subject died or hung. The only event is the kViolation.
   bool gone = false;
+  // In-process: the coverage goals that events and status do not show.
+  std::vector<invariants::Milestone> goals = {};
 };
 
 // Hashes of the parts that have a JSON form. They leave out free text, which

@@ -60,9 +60,11 @@ bool SubjectDoer::AskOnce(World& world, Request request) {
   const bool starts = request.kind == Request::Kind::kStart;
   // A node takes new input only after its sync has completed.
   Release(world, id, /*stop_at_sync=*/false);
+  goals_.Requested(world, request, action_);
   std::shared_ptr<const Reply> reply = Send(world, std::move(request));
   if (reply == nullptr) return true;
   if (reply->no_op) return false;
+  goals_.Replied(world, id, *reply);
   Guest& guest = world.TouchAs<Guest>(id);
   if (const std::optional<Status>& status = reply->status) {
     guest.SetChoices(status->choices);
@@ -137,6 +139,7 @@ void SubjectDoer::Release(World& world, raft::NodeId id, bool stop_at_sync) {
     }
     guest.PopEvent();
     halts |= event->kind == Event::Kind::kHalt;
+    goals_.Emitted(world, id, *event, ledger_);
     Play(world, guest, *event);
   }
   const bool finished = guest.NextEvent() == nullptr;

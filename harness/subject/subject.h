@@ -11,6 +11,7 @@
 
 #include "harness/strategy/random.h"
 #include "harness/subject/protocol.h"
+#include "invariants/goal_needs.h"
 #include "raft/base/error.h"
 
 namespace harness::subject {
@@ -86,6 +87,8 @@ class Subject {
                     Cluster& /*cluster*/) const {}
   // Returns what a trace of the last run stores as SubjectSettings::inputs.
   virtual std::vector<std::string> Inputs() const { return {}; }
+  // Returns what an in-process subject had in the last run, beyond its hello.
+  virtual invariants::Mechanisms OwnMechanisms() const { return 0; }
 };
 
 }  // namespace harness::subject

@@ -107,7 +107,11 @@ std::vector<std::string> Contradictions(const Trace& trace,
         fmt::format("the trace records {} no-ops, but the replay had {}",
                     trace.no_ops, result.no_ops));
   }
-  if (trace.fingerprint_version != kFingerprintVersion) return lines;
+  // A subject's fingerprints cover all its replies, and each release may derive
+  // more coverage goals from those.
+  if (trace.fingerprint_version != kFingerprintVersion || trace.subject) {
+    return lines;
+  }
   std::map<std::string, std::pair<uint64_t, uint64_t>> counts;
   for (const auto& [name, count] : trace.milestones) {
     counts[name].first += count;

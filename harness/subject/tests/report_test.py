@@ -8,6 +8,16 @@ from harness.subject.tests.case import SubjectCase, events, fake, status
 PANIC = events({"is": "panic", "text": "broken"})
 
 
+class IgnoredTest(SubjectCase):
+    def test_an_ignored_panic_also_skips_the_liveness_check(self):
+        for rules, skips in (({"call": [PANIC]}, True), ({}, False)):
+            done = self.search(fake(rules), "--runs=2", "--ignore=no_panic")
+            self.assertEqual(done.returncode, 0, done.stderr + done.stdout)
+            ignored = done.stdout.split("Ignored or not checked:")[1]
+            self.assertIn("no_panic", ignored)
+            self.assertEqual("progress" in ignored, skips, ignored)
+
+
 class ChangedSubjectTest(SubjectCase):
     def replayed(self, rules, *flags):
         """Replays a trace whose second call panics. Returns code and text."""

@@ -1,0 +1,82 @@
+#include "harness/run/coverage_tally.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "harness/subject/printable.h"
+#include "harness/subject/protocol.h"
+#include "invariants/goal_needs.h"
+
+namespace harness {
+namespace {
+
+using invariants::Milestone;
+
+// Breaks lines only between items, so that a search finds each of them.
+template <typename Items>
+std::string ListParagraph(std::string_view title, const Items& items,
+                          size_t width) {
+  if (items.empty()) return "";
+  std::string text = fmt::format("\n{}:", title);
+  size_t column = width;
+  size_t left = items.size();
+  for (const std::string& item : items) {
+    const std::string shown = subject::Printable(item, subject::kLineBytesMax) +
+                              (--left == 0 ? "\n" : ",");
+    if (column + 1 + shown.size() > width) {
+      text += "\n ";
+      column = 1;
+    }
+    text += " " + shown;
+    column += 1 + shown.size();
+  }
+  return text;
+}
+
+}  // namespace
+
+void CoverageTally::Add(const RunResult& run) {
+  const invariants::Milestones& reached = run.record.milestones;
+  reached_ += reached;
+  for (size_t i = 0; i < actions_.size(); ++i) {
+    const auto goal = static_cast<Milestone>(i);
+    // A subject may have mechanisms that its hello cannot declare.
+    if (invariants::Applies(goal, run.coverage.mechanisms) ||
+        reached.Count(goal) != 0) {
+      actions_[i] += run.record.actions;
+    }
+  }
+  ignored_.insert(run.coverage.ignored.begin(), run.coverage.ignored.end());
+  // An ignored violation, such as a panic, may end its run early.
+  if (!run.violation && !run.cut_short &&
+      reached.Count(Milestone::kSettled) == 0) {
+    ignored_.emplace("progress");
+  }
+}
+
+std::vector<std::string> CoverageTally::NotReached() const {
+  std::vector<std::string> names;
+  for (size_t i = 0; i < actions_.size(); ++i) {
+    const auto goal = static_cast<Milestone>(i);
+    if (actions_[i] != 0 && reached_.Count(goal) == 0) {
+      names.emplace_back(invariants::Name(goal));
+    }
+  }
+  return names;
+}
+
+size_t CoverageTally::Applicable() const {
+  return actions_.size() - static_cast<size_t>(std::ranges::count(actions_, 0));
+}
+
+std::string TextOf(const CoverageTally& tally, size_t width) {
+  const std::vector<std::string> names = tally.NotReached();
+  return ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
+                                   names.size(), tally.Applicable()),
+                       names, width) +
+         ListParagraph("Ignored or not checked", tally.ignored(), width);
+}
+
+}  // namespace harness

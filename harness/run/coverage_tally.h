@@ -1,0 +1,42 @@
+// CoverageTally: what many runs could have reached, and what they did not
+// check.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/run/run.h"
+#include "invariants/milestones.h"
+
+namespace harness {
+
+class CoverageTally {
+ public:
+  void Add(const RunResult& run);
+
+  // The actions of the runs to which `goal` applied.
+  uint64_t ActionsOf(invariants::Milestone goal) const {
+    return actions_[static_cast<size_t>(goal)];
+  }
+  // The names of the goals that applied to some run and that no run reached.
+  std::vector<std::string> NotReached() const;
+  // The number of goals that applied to some run.
+  size_t Applicable() const;
+  // The invariants and signatures that some run did not check or report.
+  const std::set<std::string>& ignored() const { return ignored_; }
+
+ private:
+  std::array<uint64_t, invariants::kMilestones> actions_ = {};
+  invariants::Milestones reached_;
+  std::set<std::string> ignored_;
+};
+
+// Returns a paragraph for the goals that were not reached, and one for the
+// ignored checks. Empty if there are neither.
+std::string TextOf(const CoverageTally& tally, size_t width);
+
+}  // namespace harness

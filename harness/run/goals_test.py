@@ -1,0 +1,216 @@
+#!/usr/bin/env python3
+"""`raftproof run` counts the coverage goals of each backend, and reports what
+it did not reach or check."""
+
+import json
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+RAFTPROOF = os.path.abspath(os.environ["RAFTPROOF"])
+SUBJECT = f"--subject={os.path.abspath(os.environ['ADAPTER'])}"
+
+CHUNK_GOALS = {
+    "chunked snapshot finished",
+    "chunked snapshot resumed",
+    "chunked snapshot met a restart",
+    "chunked snapshot met a new leader",
+}
+NODE_GOALS = CHUNK_GOALS | {
+    "proposals batched",
+    "proposal forwarded again",
+    "ids published",
+}
+# All of the node's own mechanisms are busy.
+BUSY_NODE = (
+    "--strategy=random --runs=8 --steps=8000 drive=node nodes=3 clients=4 "
+    "election_tick=3 max_skew=0 lease_reads=0 unlimited=all round_tasks=all "
+    "messages_max=4096 calls_max=8192 deadline_ticks=100 workload=kv_server "
+    "no_proposal_forwarding=none snapshot_every=1 log_kept=0 log_kept_max=0 "
+    "snapshot_chunk_bytes=40 identity=checked idempotent=1 batch_delay=1"
+)
+# Node 2 asks for votes with an entry that it then loses in a crash.
+VOTE_FOR_A_LOST_LOG = """
+TIMEOUT node: 1
+DELIVER node: 1 peer: 2 type: "MsgVote" term: 2 index: 3
+READY node: 2; SYNC node: 2; READY node: 2
+DELIVER node: 2 peer: 1 type: "MsgVoteResp" term: 2
+SYNC node: 1; READY node: 1
+DELIVER node: 1 peer: 2 type: "MsgApp" term: 2 index: 3
+READY node: 2; TIMEOUT node: 2
+DELIVER node: 2 peer: 3 type: "MsgVote" term: 3 index: 4
+READY node: 3; SYNC node: 3; READY node: 3
+CRASH node: 2; RESTART node: 2; READY node: 2
+APPLY node: 2; READY node: 2; APPLY node: 2; READY node: 2
+APPLY node: 2; READY node: 2; TIMEOUT node: 2
+DELIVER node: 3 peer: 2 type: "MsgVoteResp" term: 3
+READY node: 2
+"""
+
+
+def reached(report):
+    return {name for name, count in report["milestones"].items() if count}
+
+
+def applicable(report):
+    rows = report["could_reach"]
+    return {name for name, row in rows.items() if row["actions"]}
+
+
+class GoalsTest(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = pathlib.Path(folder.name)
+
+    def raftproof(self, *arguments):
+        done = subprocess.run(
+            [RAFTPROOF, *arguments],
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        self.assertEqual(done.returncode, 0, done.stderr + done.stdout)
+        return done.stdout
+
+    def text(self, words, *more):
+        """`words` has options and assignments. The last assignment wins."""
+        options = [word for word in words.split() if word.startswith("--")]
+        values = dict(w.split("=") for w in words.split() if w not in options)
+        for name, value in values.items():
+            options += ["--set", f"{name}={value}"]
+        return self.raftproof("run", *options, *more)
+
+    def report(self, words, *more):
+        report = json.loads(self.text(words, "--json", *more))
+        self.assertLessEqual(reached(report), applicable(report))
+        self.assertEqual(
+            set(report["not_reached"]), applicable(report) - reached(report)
+        )
+        self.assertEqual(report["never_reached"], [])
+        return report
+
+    def replay(self, actions):
+        lines = ["format: 1", "subject {}", 'setup { name: "drive" value: 5 }']
+        for action in re.split("[;\n]", actions.strip()):
+            lines.append(f"actions {{ verb: {action} }}")
+        (self.folder / "trace").write_text("\n".join(lines))
+        return json.loads(self.raftproof("replay", "trace", "--json"))
+
+    def test_the_node_reaches_every_goal_that_applies_to_it(self):
+        drawn = self.report("--runs=400 drive=node")
+        self.assertEqual(
+            set(drawn["milestones"]) - applicable(drawn),
+            {
+                "campaign forced",
+                "leader forgotten",
+                "entries kept without their term",
+            },
+        )
+        busy = self.report(BUSY_NODE)
+        self.assertLessEqual(NODE_GOALS, reached(busy))
+        scripted = self.replay(VOTE_FOR_A_LOST_LOG)
+        self.assertEqual(
+            applicable(drawn),
+            reached(drawn) | reached(busy) | reached(scripted),
+        )
+
+    def test_a_mechanism_that_is_off_has_no_goal_and_no_count(self):
+        for off, goals in (
+            ("snapshot_chunk_bytes=4194304", CHUNK_GOALS),
+            ("identity=off", CHUNK_GOALS | {"ids published"}),
+            ("snapshot_every=0", CHUNK_GOALS | {"snapshot installed"}),
+            ("batch_delay=0 burst=20", {"proposals batched"}),
+            ("idempotent=0 callback_retries=5", {"proposal forwarded again"}),
+            ("no_proposal_forwarding=all", {"proposal forwarded"}),
+            ("workload=eviction", {"repeated command applied once"}),
+            ("pre_vote=none", {"pre-vote granted", "pre-vote refused"}),
+            ("check_quorum=none", {"leader stepped down by check-quorum"}),
+        ):
+            with self.subTest(off):
+                words = f"{BUSY_NODE} {off}".replace("--runs=8", "--runs=3")
+                self.assertEqual(goals & applicable(self.report(words)), set())
+
+    def test_starting_a_node_is_no_membership_change(self):
+        report = self.report("--runs=5 --steps=1 drive=node cold_start=1")
+        self.assertIn("membership entry applied", report["not_reached"])
+
+    def test_the_core_has_none_of_the_nodes_goals(self):
+        report = self.report("--runs=100 --strategy=swarm")
+        self.assertEqual(
+            set(report["milestones"]) - applicable(report), NODE_GOALS
+        )
+
+    def test_a_subject_reaches_every_goal_that_applies_to_it(self):
+        report = self.report("--runs=200", SUBJECT)
+        self.assertEqual(report["not_reached"], [])
+        self.assertEqual(report["ignored"], [])
+        self.assertLessEqual(
+            {"snapshot installed", "learner promoted", "transfer done"},
+            reached(report),
+        )
+        self.assertGreaterEqual(len(applicable(report)), 32)
+
+    def test_a_subjects_goals_follow_its_capabilities(self):
+        for without, goals in (
+            ("compact", {"snapshot sent", "restarted from a snapshot"}),
+            ("change", {"membership entry applied", "leader removed"}),
+            ("learners", {"learner promoted", "voter demoted"}),
+            ("transfer", {"transfer done"}),
+            ("crash", {"node crashed", "unsynced writes lost"}),
+            ("log", {"log conflict truncated", "vote refused for a stale log"}),
+        ):
+            with self.subTest(without):
+                report = self.report(f"--runs=8 --without={without}", SUBJECT)
+                self.assertEqual(goals & applicable(report), set())
+                self.assertEqual(report["without"], [without])
+
+    def test_a_short_run_passes_and_names_the_goals_that_it_missed(self):
+        short = "--runs=2 --steps=3 nodes=3"
+        for backend in (["--set=drive=sync"], ["--set=drive=node"], [SUBJECT]):
+            with self.subTest(backend):
+                missed = self.report(short, *backend)["not_reached"]
+                self.assertIn("leader removed", missed)
+                text = self.text(short, *backend)
+                self.assertIn(f"not reached ({len(missed)} of ", text)
+                for name in missed:
+                    self.assertRegex(text, f" {name}[,\n]")
+                self.assertTrue(text.endswith("\nno violation\n"), text)
+
+    def test_actions_count_towards_a_failure_only_where_rates_are_known(self):
+        def actions(words):
+            rows = self.report(f"--runs=20 {words}")["could_reach"]
+            return rows["append rejected"]["actions"]
+
+        self.assertGreater(actions("drive=node"), 10_000)
+        self.assertEqual(actions("drive=node calls_max=1"), 1)
+        self.assertEqual(actions("drive=node --steps=50"), 1)
+        self.assertEqual(actions("--strategy=episodes"), 1)
+
+    def test_reports_name_everything_that_was_not_checked(self):
+        protocol = {"log_matching", "election_safety"}
+        for words, more, names in (
+            ("--ignore=no_panic,progress", [SUBJECT], {"no_panic", "progress"}),
+            ("--level=black-box", [SUBJECT], protocol | {"lists_never_shrink"}),
+            ("--without=log", [SUBJECT], protocol),
+            ("--without=read", [SUBJECT], {"reads_are_fresh"}),
+            ("reuse_ids=1", [], {"progress"}),
+        ):
+            with self.subTest(words):
+                short = f"--runs=1 --steps=3 {words}"
+                ignored = set(self.report(short, *more)["ignored"])
+                self.assertLessEqual(names, ignored)
+                self.assertNotIn("linearizability", ignored)
+                text = self.text(short, *more).split("not checked:")[1]
+                self.assertLessEqual(ignored, set(re.findall(r"\w+", text)))
+        for words in ("--runs=16", "--runs=1 drive=node"):
+            self.assertEqual(self.report(words)["ignored"], [])
+            self.assertNotIn("not checked", self.text(words))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,51 @@
+#include "harness/run/node_demands.h"
+
+#include <algorithm>
+#include <array>
+
+namespace harness {
+namespace {
+
+using invariants::Milestone;
+
+constexpr uint64_t kMillion = 1'000'000;
+
+struct RareGoal {
+  Milestone goal = Milestone::kLeaderElected;
+  uint64_t actions = 0;
+  std::array<std::string_view, 6> exempt_strategies = {};
+};
+
+// From 2,000 runs of each strategy. At the lower 95% bound of its rate, each
+// goal is reached by 15 runs within its actions, or 10 million if it has no
+// row.
+constexpr auto kRareGoals = std::to_array<RareGoal>({
+    {Milestone::kSnapshotRefused, 20 * kMillion, {"bytes"}},
+    {Milestone::kJointLeft, 30 * kMillion},
+    {Milestone::kJointLeftByAnother,
+     20 * kMillion,
+     {"timed", "episodes", "novelty"}},
+    {Milestone::kLearnerPromoted, 20 * kMillion, {"pct"}},
+    {Milestone::kCommitClaimHeard, 20 * kMillion, {"timed", "episodes"}},
+    {Milestone::kOlderWriteIgnored, 20 * kMillion},
+    {Milestone::kVoteForAnotherLog, 0},
+    {Milestone::kDiskFull, 10 * kMillion, {"episodes"}},
+    {Milestone::kChunksResumed,
+     20 * kMillion,
+     {"random", "swarm", "pct", "timed", "bytes", "turns"}},
+    {Milestone::kChunksMetRestart, 20 * kMillion, {"swarm", "pct", "timed"}},
+    {Milestone::kChunksMetNewLeader, 20 * kMillion, {"swarm", "pct", "bytes"}},
+    {Milestone::kProposalForwardedAgain, 10 * kMillion, {"bytes"}},
+});
+
+}  // namespace
+
+uint64_t NodeActionsFor(Milestone goal, std::string_view strategy) {
+  const auto* const row = std::ranges::find(kRareGoals, goal, &RareGoal::goal);
+  if (row == kRareGoals.end()) return 10 * kMillion;
+  return std::ranges::count(row->exempt_strategies, strategy) > 0
+             ? 0
+             : row->actions;
+}
+
+}  // namespace harness
