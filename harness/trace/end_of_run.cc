@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/leader_check.h"
 #include "harness/action/look_at.h"
 #include "harness/trace/signature.h"
 #include "invariants/all.h"
@@ -187,10 +188,11 @@ std::optional<invariants::Violation> CheckEndOfRun(World& world,
     if (!world.host->Checks("linearizability")) return std::nullopt;
   }
   try {
-    return CheckHistory(world, budget);
+    if (auto violation = CheckHistory(world, budget)) return violation;
   } catch (const std::exception& thrown) {
     return Thrown(raft::kNone, thrown.what(), "the linearizability check");
   }
+  return CheckLeaders(world);
 }
 
 }  // namespace harness

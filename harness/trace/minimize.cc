@@ -8,6 +8,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/lasting.h"
+#include "harness/action/leader_check.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/renaming.h"
 #include "harness/trace/replay.h"
@@ -99,7 +100,7 @@ class Minimizer {
       Keep(setup);
       return true;
     }
-    if (falls_at_the_end_) {
+    if (falls_at_the_end_ || CheckLeaders(world)) {
       const auto violation = CheckEndOfRun(world);
       if (violation && SignatureOf(*violation) == signature_) {
         Keep(setup);

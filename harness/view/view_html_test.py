@@ -101,6 +101,7 @@ class ViewTest(page_case.PageCase):
         told = view(trace, "--story").stdout.splitlines()
         *steps, fall, note = told
         self.assertTrue(fall.startswith(f"Violation of {invariant}: "), fall)
+        self.assertIn("is wiped", steps[-1])
         self.open(self.written(trace))
         self.assertEqual(self.chosen(), len(steps) - 1)
         self.assertEqual(self.count(".row.bad"), 1)
