@@ -75,15 +75,19 @@ void ReportViolation(const SessionPtr& session, Trace trace,
                      const SimulationOptions& options,
                      SimulationResult& result) {
   trace.factory = session;
+  MinimizationEnd end = MinimizationEnd::kComplete;
   if (trace.violation) {
     auto minimized =
         subject::Minimize(*session, trace, options.minimize_seconds);
-    if (minimized) trace = std::move(minimized->trace);
+    if (minimized) {
+      trace = std::move(minimized->trace);
+      end = EndOf(minimized->minimal, /*interrupted=*/false);
+    }
     session->ClearError();
   }
   if (trace.violation) {
     result.evidence = trace.violation->evidence;
-    result.explanation = StoryText(FramesOf(trace, ""));
+    result.explanation = ExplainMinimized(trace, end);
   }
   result.trace_actions = trace.actions.size();
   fmt::print(stderr, "{}\n{} violated with seed {}: {}\n", result.explanation,
@@ -97,8 +101,10 @@ void ReportViolation(const SessionPtr& session, Trace trace,
   std::error_code ignored;  // Writing the trace then fails with a reason.
   std::filesystem::create_directories(directory, ignored);
   const raft::Result<Kept> kept =
-      Keep(trace, fmt::format("{}/{}-{}.min.textproto", directory,
-                              result.invariant, result.seed));
+      Keep(trace,
+           fmt::format("{}/{}-{}.min.textproto", directory, result.invariant,
+                       result.seed),
+           end);
   if (!kept) {
     fmt::print(stderr, "  cannot write the trace: {}\n", kept.error().Text());
     return;

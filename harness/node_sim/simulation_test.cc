@@ -170,6 +170,14 @@ TEST(Simulate, ReportsStateThatInstancesShare) {
             "replicas_match_reference", "not deterministic"));
 }
 
+TEST(Simulate, ReportsThatMinimizationRanOutOfTime) {
+  SimulationOptions options = Quickly();
+  options.minimize_seconds = 1e-9;
+  const SimulationResult result =
+      Simulate(CountingUntil([] { throw std::range_error("full"); }), options);
+  EXPECT_TRUE(result.explanation.contains("Minimization ran out of time"));
+}
+
 TEST(Simulate, ATraceReplaysAfterTheGeneratorHasChanged) {
   Workload workload = CountingUntil([] { throw std::range_error("full"); });
   const SimulationResult found = Simulate(workload, Quickly());

@@ -179,10 +179,10 @@ std::string Fell(const CampaignReport& report) {
     const Shortened& shortened = report.shortened[i];
     if (shortened.kept.trace.empty()) continue;
     text += fmt::format(
-        "    minimized from {} to {}: {}\n"
+        "    minimized from {} to {}{}: {}\n"
         "    explanation: {}\n",
         fallen.trace.actions.size(), Plural(shortened.actions, "action"),
-        shortened.kept.trace, shortened.kept.story);
+        Caveat(shortened.kept.end), shortened.kept.trace, shortened.kept.story);
   }
   return text;
 }
@@ -254,6 +254,8 @@ nlohmann::json ViolationsOf(const CampaignReport& report) {
     violations.back()["minimized"] = {{"actions", shortened.actions},
                                       {"trace", shortened.kept.trace},
                                       {"story", shortened.kept.story}};
+    violations.back()["minimized"]["minimal"] =
+        shortened.kept.end == MinimizationEnd::kComplete;
   }
   return violations;
 }

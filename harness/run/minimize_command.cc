@@ -101,7 +101,7 @@ int KeepAndReport(const Options& options, const Trace& trace,
                   const Trace& minimized, const std::string& certified,
                   bool minimal) {
   const bool cut_short = interrupted;
-  const auto kept = Keep(minimized, OutOf(options));
+  const auto kept = Keep(minimized, OutOf(options), EndOf(minimal, cut_short));
   if (!kept) {
     fmt::print(stderr, "raftproof minimize: {}\n", kept.error().Text());
     return 2;
@@ -122,10 +122,7 @@ int KeepAndReport(const Options& options, const Trace& trace,
     return cut_short ? 3 : 0;
   }
   fmt::print("minimized from {} to {} actions{}: {}\n  {}\n",
-             trace.actions.size(), minimized.actions.size(),
-             cut_short ? " (interrupted; may not be minimal)"
-             : minimal ? ""
-                       : " (out of time; may not be minimal)",
+             trace.actions.size(), minimized.actions.size(), Caveat(kept->end),
              kept->trace, minimized.violation->evidence);
   if (options.certify) fmt::print("{}\n", certified);
   fmt::print("\n{}", kept->story_text);

@@ -39,14 +39,33 @@ Trace MinimizeAloud(const Trace& trace, const std::atomic<bool>& interrupted) {
   return minimized;
 }
 
-raft::Result<Kept> Keep(const Trace& minimized, const std::string& path) {
+std::string_view Caveat(MinimizationEnd end) {
+  if (end == MinimizationEnd::kComplete) return "";
+  return end == MinimizationEnd::kOutOfTime
+             ? " (out of time; may not be minimal)"
+             : " (interrupted; may not be minimal)";
+}
+
+std::string ExplainMinimized(const Trace& minimized, MinimizationEnd end) {
+  const std::string text = StoryText(FramesOf(minimized, ""));
+  if (end == MinimizationEnd::kComplete) return text;
+  return fmt::format(
+      "{}Minimization {}, so some steps may be irrelevant. The command "
+      "`minimize` continues it.\n",
+      text,
+      end == MinimizationEnd::kOutOfTime ? "ran out of time"
+                                         : "was interrupted");
+}
+
+raft::Result<Kept> Keep(const Trace& minimized, const std::string& path,
+                        MinimizationEnd end) {
   if (auto written = WriteTrace(path, minimized); !written) {
     return std::unexpected(written.error());
   }
   Kept kept{.trace = path,
             .story = {},
-            .story_text = StoryText(
-                FramesOf(minimized, std::filesystem::path(path).filename()))};
+            .story_text = ExplainMinimized(minimized, end),
+            .end = end};
   // Beside a device or a pipe nobody would look for it.
   std::error_code error;
   if (!std::filesystem::is_regular_file(path, error)) return kept;

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"
@@ -14,16 +16,33 @@ namespace harness {
 // with what it has when `interrupted` becomes true.
 Trace MinimizeAloud(const Trace& trace, const std::atomic<bool>& interrupted);
 
+enum class MinimizationEnd : uint8_t { kComplete, kOutOfTime, kInterrupted };
+
+// `minimal` is false if the minimization ended early.
+constexpr MinimizationEnd EndOf(bool minimal, bool interrupted) {
+  if (interrupted) return MinimizationEnd::kInterrupted;
+  return minimal ? MinimizationEnd::kComplete : MinimizationEnd::kOutOfTime;
+}
+
+// Follows a minimized trace's length in a report: ` (out of time; may not be
+// minimal)`. Empty for kComplete.
+std::string_view Caveat(MinimizationEnd end);
+
 // What was written.
 struct Kept {
   std::string trace;       // The file's path.
   std::string story;       // The same; it lies beside the trace. Empty if that
                            // went to a device or a pipe: then there is none.
   std::string story_text;  // What is in it.
+  MinimizationEnd end = MinimizationEnd::kComplete;
 };
 
 // Writes a minimized trace to `path`, and its story. kIo.
-raft::Result<Kept> Keep(const Trace& minimized, const std::string& path);
+raft::Result<Kept> Keep(const Trace& minimized, const std::string& path,
+                        MinimizationEnd end);
+
+// The explanation of a minimized trace. It reports an early end.
+std::string ExplainMinimized(const Trace& minimized, MinimizationEnd end);
 
 // Where the minimized trace goes if nobody says so: `a.min.textproto` for
 // `a.textproto`; what fuzzers write has no ending.

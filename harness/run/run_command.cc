@@ -127,7 +127,8 @@ std::vector<Shortened> MinimizeEach(const Options& options,
     Trace exact = fallen.trace;
     exact.fingerprints.clear();
     const Trace minimized = MinimizeAloud(exact, interrupted);
-    auto kept = Keep(minimized, MinimizedPath(PathOf(options.folder, fallen)));
+    auto kept = Keep(minimized, MinimizedPath(PathOf(options.folder, fallen)),
+                     EndOf(/*minimal=*/true, interrupted));
     if (!kept) {
       fmt::print(stderr, "raftproof run: {}\n", kept.error().Text());
       break;

@@ -41,7 +41,8 @@ raft::Result<Shortened> MinimizeViolation(const CampaignSpec& spec,
   const auto minimized =
       MinimizeSubjectAloud(**session, trace, seconds, *spec.interrupted);
   if (!minimized) return std::unexpected(minimized.error());
-  auto kept = Keep(minimized->trace, MinimizedPath(PathOf(folder, fallen)));
+  auto kept = Keep(minimized->trace, MinimizedPath(PathOf(folder, fallen)),
+                   EndOf(minimized->minimal, *spec.interrupted));
   if (!kept) return std::unexpected(kept.error());
   return Shortened{.actions = minimized->trace.actions.size(),
                    .kept = *std::move(kept)};

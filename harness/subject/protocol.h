@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/action/action.h"
@@ -100,6 +101,7 @@ struct Event {
   std::string text = {};
   std::string invariant = {};
   std::string key = {};
+  bool hashed = true;  // In-process: false keeps a kNote out of fingerprints.
 };
 
 // In-process: a kNote with this prefix is no sentence. It has the subject's
@@ -107,6 +109,9 @@ struct Event {
 inline std::string TextPrefix(uint64_t command) {
   return "[" + std::to_string(command) + "] ";
 }
+
+// In-process: starts a kNote about a call of the node's state machine.
+inline constexpr std::string_view kMachineCallPrefix = "(machine) ";
 
 inline constexpr int64_t kMembershipCommand = -1;
 

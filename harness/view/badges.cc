@@ -71,6 +71,9 @@ std::vector<Badge> BadgesOf(const Frames& frames, uint64_t step,
   const ShownNode& after = frames.At(step, node);
   const invariants::NodeView& was = before.view;
   const invariants::NodeView& is = after.view;
+  if (frames.steps[step].failed == node) {
+    return {{std::string(frames.steps[step].failure), "bad"}};
+  }
   if (!is.up) {
     if (was.up) return {{"down", "down"}};
     return {};
@@ -100,6 +103,11 @@ std::vector<Badge> BadgesOf(const Frames& frames, uint64_t step,
   if (after.configuration != before.configuration) {
     badges.push_back({"config", "other"});
   }
+  if (const uint64_t earlier = frames.steps[step].resumes; earlier != 0) {
+    badges.insert(badges.begin(),
+                  {"resumes " + NumberOf(frames.steps[earlier]), "other"});
+  }
+  if (after.awaits_sync) badges.push_back({"awaits fsync", "other"});
   return badges;
 }
 

@@ -36,12 +36,22 @@ class Deeds {
   }
 
   std::vector<std::string> All(bool with_messages) {
-    if (was_.up && !is_.up) {
-      const bool said = step_.action.verb == Verb::kCrash ||
-                        step_.action.verb == Verb::kKill;
-      if (!said) Say("stops");
-      return std::move(deeds_);
+    const bool stops = was_.up && !is_.up;
+    if (!stops) TellChanges();
+    if (with_messages) TellSent();
+    if (step_.failed == id_) {
+      Say("{}", step_.failure);
+    } else if (stops && step_.action.verb != Verb::kCrash &&
+               step_.action.verb != Verb::kKill) {
+      Say("stops");
+    } else if (after_.awaits_sync) {
+      Say("waits for {} fsync", before_.awaits_sync ? "another" : "an");
     }
+    return std::move(deeds_);
+  }
+
+ private:
+  void TellChanges() {
     if (!was_.up) {
       if (is_.up && step_.action.verb != Verb::kWipe) TellStart();
     } else {
@@ -54,11 +64,8 @@ class Deeds {
         !list.empty() && !frames_.of_node) {
       deeds_.push_back(std::move(list));
     }
-    if (with_messages) TellSent();
-    return std::move(deeds_);
   }
 
- private:
   template <typename... Arguments>
   void Say(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
     deeds_.push_back(
@@ -162,7 +169,7 @@ class Deeds {
     if (is_.applied > was_.applied && !frames_.of_subject) {
       Say("applies {}", Entries(was_.applied + 1, is_.applied));
     }
-    if (after_.unsynced > before_.unsynced) {
+    if (after_.unsynced > before_.unsynced && !after_.awaits_sync) {
       Say("has {} unsynced write{}", after_.unsynced,
           after_.unsynced == 1 ? "" : "s");
     }
@@ -216,8 +223,9 @@ class Deeds {
 
   // With `@` for the receivers; empty for what was told before.
   std::string Deed(const ShownMessage& message) const {
-    if (frames_.of_subject) {
-      const std::string phrase = SubjectPhrase(message);
+    if (frames_.of_subject || IsOfChunk(message, frames_) ||
+        IsTermNotice(message)) {
+      const std::string phrase = Phrase(message, frames_);
       return fmt::format("sends {} {} to @", phrase[0] == 'a' ? "an" : "a",
                          phrase);
     }

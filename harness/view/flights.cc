@@ -44,11 +44,6 @@ Network Widened(const Network& network) {
   return wide;
 }
 
-bool IsOneAction(const ShownStep& step) {
-  return step.action.verb != Verb::kSettle &&
-         !(step.place && step.place->quiet);
-}
-
 bool LooksTheSame(const World& a, const World& b) {
   for (raft::NodeId id = 1; id <= a.setup().total(); ++id) {
     if (a.member(id).View() != b.member(id).View()) return false;
@@ -66,7 +61,8 @@ void Flights::Follow(const World& before, const World& after) {
     }
   }
   ShownStep& step = frames_.steps.back();
-  step.lost = after.record.lost - before.record.lost;
+  step.lost =
+      after.record.lost - std::min(before.record.lost, after.record.lost);
   if (step.lost != 0) FollowLost(before, after);
 }
 
@@ -102,7 +98,10 @@ void Flights::FollowLink(const World& before, const World& after,
     } else if (frames_.of_subject && named != i && IsOneAction(step)) {
       End(link[i], Fate::kLost);  // Its connection broke.
     } else {
-      End(link[i], drops ? Fate::kDropped : FateAt(to, after));
+      const bool arrives = named == i && before.member(to).up();
+      End(link[i], drops     ? Fate::kDropped
+                   : arrives ? Fate::kDelivered
+                             : FateAt(to, after));
       // The explanation takes the first one for the action's message.
       std::vector<size_t>& ended = frames_.steps.back().ended;
       if (frames_.of_subject && named == i)
@@ -121,14 +120,7 @@ void Flights::FollowLink(const World& before, const World& after,
 void Flights::FollowLost(const World& before, const World& after) {
   // A beginning of a settle phase cannot be made once more without its end.
   if (frames_.steps.back().left_out) return;
-  if (after.host != nullptr) {
-    for (const raft::Message& message : after.host->lost()) {
-      const bool cut = after.network.IsCut(message.from, message.to);
-      End(Add(message, message.from, message.to),
-          cut ? Fate::kCut : Fate::kLost);
-    }
-    return;
-  }
+  if (after.host != nullptr) return FollowLostOfSubject(after);
   World wide = before;
   wide.network = Widened(before.network);
   Applier().Apply(wide, frames_.steps.back().action);
@@ -150,6 +142,35 @@ void Flights::FollowLost(const World& before, const World& after) {
       }
     }
   }
+}
+
+void Flights::FollowLostOfSubject(const World& after) {
+  // The action's messages include those of the fsyncs that it implies.
+  std::vector<size_t> shown;
+  if (!frames_.steps.back().implied) {
+    for (size_t i = frames_.steps.size() - 2; frames_.steps[i].implied; --i) {
+      const std::vector<size_t>& sent = frames_.steps[i].sent;
+      shown.insert(shown.end(), sent.begin(), sent.end());
+    }
+  }
+  const bool has_implied = !shown.empty();
+  uint64_t added = 0;
+  for (const raft::Message& message : after.host->lost()) {
+    const auto same = std::ranges::find_if(shown, [&](size_t position) {
+      const ShownMessage& other = frames_.messages[position];
+      return other.from == message.from && other.to == message.to &&
+             other.type == message.type && other.term == message.term &&
+             other.index == message.index;
+    });
+    if (same != shown.end()) {
+      shown.erase(same);
+      continue;
+    }
+    const bool cut = after.network.IsCut(message.from, message.to);
+    End(Add(message, message.from, message.to), cut ? Fate::kCut : Fate::kLost);
+    ++added;
+  }
+  if (has_implied) frames_.steps.back().lost = added;
 }
 
 size_t Flights::Add(const raft::Message& message, raft::NodeId from,

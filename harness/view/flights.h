@@ -32,6 +32,7 @@ class Flights {
   void FollowLink(const World& before, const World& after, raft::NodeId from,
                   raft::NodeId to);
   void FollowLost(const World& before, const World& after);
+  void FollowLostOfSubject(const World& after);
   size_t Add(const raft::Message& message, raft::NodeId from, raft::NodeId to);
   void End(size_t message, Fate fate);
   Fate FateAt(raft::NodeId to, const World& after) const;

@@ -1,24 +1,28 @@
 #include "harness/view/frames.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <charconv>
 #include <exception>
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
+#include "harness/action/leader_check.h"
 #include "harness/action/look_at.h"
+#include "harness/subject/protocol.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
+#include "harness/view/deferred_work.h"
 #include "harness/view/flights.h"
 #include "harness/view/settle_parts.h"
+#include "harness/view/shown_calls.h"
 #include "harness/view/shown_entries.h"
+#include "harness/view/shown_node.h"
 #include "harness/view/stall.h"
 #include "harness/view/subject_words.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
-#include "raft/tracker/tracker.h"
 
 namespace harness {
 namespace {
@@ -31,33 +35,17 @@ std::string OriginOf(const Trace& trace) {
   return origin;
 }
 
-std::string DescribeIds(const raft::IdList& ids) {
-  return fmt::format("({})", fmt::join(ids, " "));
-}
-
-// As raft::Describe, but with the ids as they are written everywhere else here:
-// there node 10 is a, as in the reference.
-std::string DescribeMembers(const raft::Configuration& members) {
-  std::string text = "voters=" + DescribeIds(members.voters.incoming);
-  if (members.voters.joint()) {
-    text += "&&" + DescribeIds(members.voters.outgoing);
+// The node that a violation of no_panic or no_hang names, or kNone.
+raft::NodeId FailedNode(const invariants::Violation& violation) {
+  constexpr std::string_view kPrefix = "node ";
+  const std::string_view text = violation.evidence;
+  raft::NodeId id = raft::kNone;
+  if ((violation.invariant == "no_panic" || violation.invariant == "no_hang") &&
+      text.starts_with(kPrefix)) {
+    std::from_chars(text.data() + kPrefix.size(), text.data() + text.size(),
+                    id);
   }
-  if (!members.learners.empty()) {
-    text += " learners=" + DescribeIds(members.learners);
-  }
-  if (!members.learners_next.empty()) {
-    text += " learners_next=" + DescribeIds(members.learners_next);
-  }
-  if (members.auto_leave) text += " autoleave";
-  return text;
-}
-
-MemberKind KindOf(raft::NodeId id, const raft::Configuration& members) {
-  if (members.voters.incoming.empty()) return MemberKind::kEmpty;
-  if (raft::Contains(members.learners, id)) return MemberKind::kLearner;
-  const bool votes = raft::Contains(members.voters.incoming, id) ||
-                     raft::Contains(members.voters.outgoing, id);
-  return votes ? MemberKind::kVoter : MemberKind::kNonMember;
+  return id;
 }
 
 // Builds the frames step by step.
@@ -71,7 +59,7 @@ class Filmer {
         flights_(trace.setup.total(), frames, entries_) {
     ShownStep& start = frames_.steps.emplace_back();
     for (raft::NodeId id = 1; id <= trace.setup.total(); ++id) {
-      start.nodes.push_back(AddNode(id));
+      start.nodes.push_back(AddNode(world_, id));
     }
     flights_.FollowStart(world_);
   }
@@ -80,23 +68,25 @@ class Filmer {
   std::optional<invariants::Violation> Take(const Action& action) {
     const World before = world_;
     SettleNotes notes(before);
-    std::optional<StallNotes> stall;
-    if (frames_.of_subject && action.verb == Verb::kSettle)
-      stall.emplace(before);
+    StallNotes stall(before);
     applier_.watch_settle = [&](const World& now, const Action& part) {
       notes.Note(now, part);
-      if (stall) stall->Note(now, part);
+      stall.Note(now, part);
+      NoteMachineCalls();
     };
     auto violation = applier_.Apply(world_, action);
     ++number_;
     if (violation && action.verb == Verb::kSettle) {
       const bool fell_within = violation->invariant != "progress";
       if (fell_within) notes.ShowLast();
-      if (!fell_within && stall) frames_.stall = stall->Explain(world_);
+      if (!fell_within) frames_.stall = stall.Explain(world_, frames_);
       world_ = before;
-      TakeParts(action, notes);
+      machine_calls_.clear();
+      call_texts_.clear();
+      TakeParts(action, notes, fell_within ? &*violation : nullptr);
     } else {
-      Film(before, StepBy(action));
+      if (action.verb != Verb::kSettle) NoteMachineCalls();
+      FilmAction(before, StepBy(action), violation ? &*violation : nullptr);
     }
     applier_.watch_settle = nullptr;
     Compare();
@@ -111,39 +101,15 @@ class Filmer {
   // What is asked after the last action. Returns what fell, if something did.
   std::optional<invariants::Violation> End() { return CheckEndOfRun(world_); }
 
-  // Adds what clients saw.
-  void AddCalls() {
-    for (const HistoryEvent& event : world_.record.history) {
-      const size_t position = frames_.calls.size();
-      ShownCall& call = frames_.calls.emplace_back();
-      call.client = event.client;
-      call.sequence = event.sequence;
-      call.text = DescribeCommand(event.command);
-      if (frames_.of_subject) {
-        call.text +=
-            fmt::format(" [{}]", CommandNumber(event.client, event.sequence));
-      }
-      call.called_at = StepOf(event.called_at);
-      frames_.steps[call.called_at].began.push_back(position);
-      if (event.answered_at == 0) continue;
-      call.answered_at = StepOf(event.answered_at);
-      call.answer = DescribeOutcome(event.command, event.outcome);
-      frames_.steps[call.answered_at].answered.push_back(position);
+  // Returns `violation` with the step that made it true.
+  ShownViolation Locate(const invariants::Violation& violation) const {
+    if (latent_ && latent_->what.invariant == violation.invariant) {
+      return *latent_;
     }
-    if (frames_.of_node) UseSubjectTexts(frames_);
-    for (uint64_t number = 1; number < frames_.steps.size(); ++number) {
-      const ShownStep& step = frames_.steps[number];
-      if (step.action.verb != Verb::kAbandon || step.no_op) continue;
-      for (size_t i = frames_.calls.size(); i-- > 0;) {
-        ShownCall& call = frames_.calls[i];
-        if (call.client != step.action.client || call.called_at > number) {
-          continue;
-        }
-        call.left_at = number;
-        break;
-      }
-    }
+    return {violation, frames_.steps.size() - 1, false};
   }
+
+  void AddCalls() { calls_.AddTo(frames_, world_); }
 
  private:
   static ShownStep StepBy(const Action& action) {
@@ -153,35 +119,104 @@ class Filmer {
     return step;
   }
 
-  // Completes and adds a step that led from `before` to the world as it is.
-  void Film(const World& before, ShownStep step) {
+  // Keeps the last action's calls, and the texts of its requests and responses,
+  // for the next step.
+  void NoteMachineCalls() {
+    if (!frames_.of_node) return;
+    for (const std::string& note : world_.host->notes()) {
+      if (note.starts_with('[')) call_texts_.push_back(note);
+      if (!note.starts_with(subject::kMachineCallPrefix)) continue;
+      machine_calls_.push_back(note.substr(subject::kMachineCallPrefix.size()));
+    }
+  }
+
+  // Adds a step that led from `before` to the world as it is, after the fsyncs
+  // that it implies. `violation` is the one that it caused, or null.
+  void FilmAction(const World& before, ShownStep step,
+                  const invariants::Violation* violation) {
+    std::vector<ImpliedSync> syncs;
+    if (IsOneAction(step)) syncs = ImpliedSyncs(before, world_, step.action);
+    const World* last = &before;
+    size_t notes = 0;
+    for (const ImpliedSync& sync : syncs) {
+      ShownStep implied = StepBy(sync.action);
+      implied.implied = true;
+      implied.place = step.place.value_or(SettlePlace());
+      implied.number = frames_.steps.back().number;
+      Film(*last, sync.after, std::move(implied));
+      // The node never got the action's input.
+      if (sync.violates && violation != nullptr) return;
+      notes += frames_.steps.back().notes.size();
+      last = &sync.after;
+    }
     step.number = number_;
-    step.no_op = !step.left_out && world_.record.no_ops != before.record.no_ops;
-    step.nodes = frames_.steps.back().nodes;
+    if (violation != nullptr && IsOneAction(step)) {
+      NoteFailure(*last, *violation, step);
+    }
+    Film(*last, world_, std::move(step));
+    std::vector<std::string>& all = frames_.steps.back().notes;
+    all.erase(all.begin(), all.begin() + static_cast<ptrdiff_t>(
+                                             std::min(notes, all.size())));
+  }
+
+  void NoteFailure(const World& before, const invariants::Violation& violation,
+                   ShownStep& step) const {
+    const raft::NodeId id = FailedNode(violation);
+    if (!before.Knows(id) || before.member(id).broken()) return;
+    step.failed = id;
+    step.failure = violation.invariant == "no_hang"         ? "hangs"
+                   : frames_.of_subject && !frames_.of_node ? "dies"
+                                                            : "panics";
+  }
+
+  // Completes and adds a step that led from `before` to `after`.
+  void Film(const World& before, const World& after, ShownStep step) {
+    const ShownStep& previous = frames_.steps.back();
+    if (step.place) {
+      const bool goes_on = previous.place && previous.number == step.number;
+      step.place->part = goes_on ? previous.place->part + 1 : 1;
+    }
+    step.no_op = !step.left_out && after.record.no_ops != before.record.no_ops;
+    step.nodes = previous.nodes;
     // Copies share replicas until one is touched: that is how one sees which.
     for (raft::NodeId id = 1; id <= step.nodes.size(); ++id) {
-      if (&before.member(id) == &world_.member(id)) continue;
+      const bool shared = &before.member(id) == &after.member(id);
+      if (shared && id != step.failed) continue;
       step.touched.push_back(id);
-      step.nodes[id - 1] = AddNode(id);
+      step.nodes[id - 1] = AddNode(after, id);
     }
     for (raft::NodeId from = 1; from <= step.nodes.size(); ++from) {
       for (raft::NodeId to = 1; to <= step.nodes.size(); ++to) {
-        if (from == to || !world_.network.IsCut(from, to)) continue;
+        if (from == to || !after.network.IsCut(from, to)) continue;
         step.cut.emplace_back(from, to);
       }
     }
-    if (world_.host != nullptr && !step.left_out) {
-      step.notes.assign(world_.host->notes().begin(),
-                        world_.host->notes().end());
+    step.notes = std::exchange(call_texts_, {});
+    if (after.host != nullptr && IsOneAction(step)) {
+      step.notes.assign(after.host->notes().begin(), after.host->notes().end());
     }
+    step.machine_calls = std::exchange(machine_calls_, {});
     frames_.steps.push_back(std::move(step));
-    actions_.push_back(world_.record.actions);
-    flights_.Follow(before, world_);
+    calls_.Note(after);
+    flights_.Follow(before, after);
+    if (const auto violation = CheckLeaders(after); !violation) {
+      latent_.reset();
+    } else if (!latent_ || latent_->what.invariant != violation->invariant) {
+      latent_ = {*violation, frames_.steps.size() - 1, false};
+    }
+  }
+
+  // A copy that the rest of a running liveness phase does not change.
+  World Copy() const {
+    World copy = world_;
+    if (copy.host != nullptr) copy.host = copy.host->Clone();
+    return copy;
   }
 
   // Makes a settle phase happen that fails, and shows its last actions. Those
   // in a row that show nothing but heartbeats are one step.
-  void TakeParts(const Action& settle, const SettleNotes& notes) {
+  void TakeParts(const Action& settle, const SettleNotes& notes,
+                 const invariants::Violation* in_last) {
     const std::vector<SettlePart>& parts = notes.parts();
     const size_t first = notes.FirstShown();
     LeftOut left_out{.low = LatestTerm()};
@@ -195,8 +230,9 @@ class Filmer {
     bool beats = false;
     size_t done = 0;
     const auto film = [&](ShownStep step) {
-      Film(filmed, std::move(step));
-      filmed = world_;
+      FilmAction(filmed, std::move(step),
+                 done == parts.size() ? in_last : nullptr);
+      filmed = Copy();
       beats = false;
     };
     const auto begin = [&] {
@@ -208,6 +244,7 @@ class Filmer {
     if (first == 0) begin();
     applier_.watch_settle = [&](const World&, const Action& action) {
       const SettlePart& now = parts[done++];
+      NoteMachineCalls();
       if (done < first) return;
       if (done == first) return begin();
       place.round = now.round;
@@ -218,11 +255,10 @@ class Filmer {
         // Not yet all that is one step?
         if (!is_last && parts[done].shows != Shows::kMuch) return;
         if (!beats && (!is_last || now.round == shown_round)) {
-          filmed = world_;
+          filmed = Copy();
           return;
         }
       }
-      ++place.part;
       ShownStep step = StepBy(place.quiet ? Action() : action);
       step.place = place;
       if (place.quiet) {
@@ -256,37 +292,8 @@ class Filmer {
     return term;
   }
 
-  // The step in which an action happened: a settle phase is many in one.
-  uint64_t StepOf(uint64_t action) const {
-    const auto step =
-        std::lower_bound(actions_.begin(), actions_.end(), action);
-    return static_cast<uint64_t>(step - actions_.begin()) + 1;
-  }
-
-  size_t AddNode(raft::NodeId id) {
-    const Member& replica = world_.member(id);
-    ShownNode node;
-    node.view = replica.View();
-    node.unsynced = replica.unsynced();
-    if (replica.on_files()) node.loses_below = replica.crash_options() - 1;
-    node.unsure = replica.unsure();
-    if (world_.host != nullptr) {
-      const auto list = world_.host->ListOf(world_, id);
-      node.list.assign(list.begin(), list.end());
-    }
-    if (replica.up()) {
-      node.configuration = DescribeMembers(replica.configuration());
-      node.kind = KindOf(id, replica.configuration());
-      const raft::Index end = node.view.last_index + 1;
-      const raft::Index low = std::max<raft::Index>(
-          node.view.first_index, end > kShownEntries ? end - kShownEntries : 0);
-      raft::EntryList entries;
-      replica.Entries(low, end, entries);
-      for (const raft::Entry& entry : entries) {
-        node.log.push_back(entries_.PositionOf(entry));
-      }
-    }
-    frames_.states.push_back(std::move(node));
+  size_t AddNode(const World& world, raft::NodeId id) {
+    frames_.states.push_back(ShowNode(world, id, entries_));
     return frames_.states.size() - 1;
   }
 
@@ -303,8 +310,12 @@ class Filmer {
   World world_;
   Applier applier_;
   Flights flights_;
-  uint64_t number_ = 0;            // Of the action that happened last.
-  std::vector<uint64_t> actions_;  // By step: how many there were by its end.
+  ShownCalls calls_;
+  uint64_t number_ = 0;                     // Of the action that happened last.
+  std::vector<std::string> machine_calls_;  // Since the last step.
+  std::vector<std::string> call_texts_;     // The same.
+  // What CheckLeaders has found in every step since the one that it names.
+  std::optional<ShownViolation> latent_;
 };
 
 }  // namespace
@@ -349,15 +360,16 @@ Frames FramesOf(const Trace& trace, std::string title) {
       violation = filmer.Fell(thrown.what());
     }
     if (!violation) continue;
-    frames.violation = {*violation, frames.steps.size() - 1, false};
+    frames.violation = filmer.Locate(*violation);
     break;
   }
   if (!frames.violation) {
     if (auto violation = filmer.End()) {
-      frames.violation = {*violation, frames.steps.size() - 1, false};
+      frames.violation = filmer.Locate(*violation);
     }
   }
   filmer.AddCalls();
+  LinkDeferredWork(frames);
   if (!frames.violation && trace.violation) {
     frames.violation = {*trace.violation, frames.steps.size() - 1, true};
   }

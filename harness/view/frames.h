@@ -45,6 +45,8 @@ struct ShownNode {
   size_t unsure = 0;  // And how many sectors and names it may lose.
   std::vector<size_t> log;  // Positions in Frames::entries, oldest first.
   std::vector<uint64_t> list;  // Of a subject: the applied commands.
+  bool awaits_sync = false;    // A subject holds back effects until an fsync.
+  bool has_input = false;      // The loop of a raft::Node has queued work.
   friend bool operator==(const ShownNode&, const ShownNode&) = default;
 };
 
@@ -90,7 +92,8 @@ struct ShownCall {
   std::string answer;
 };
 
-// Where a step belongs that is a part of a settle phase.
+// Where a step belongs that is a part of a settle phase, or an implied fsync
+// after an action (deferred_work.h).
 struct SettlePlace {
   uint64_t part = 0;   // From 1 on.
   uint64_t round = 0;  // 0: before the first one.
@@ -125,11 +128,24 @@ struct ShownStep {
   // The links between nodes that are cut after it, as (from, to).
   std::vector<std::pair<raft::NodeId, raft::NodeId>> cut;
   std::vector<std::string> notes;  // Sentences from a subject.
+  // Sentences about raft::Node's state machines, also from omitted actions.
+  std::vector<std::string> machine_calls;
+  bool implied = false;  // An fsync that the next action completes first.
+  // The earlier step whose deferred work this one carries out; 0: none.
+  uint64_t resumes = 0;
+  raft::NodeId failed = raft::kNone;  // The node that this step kills or hangs,
+  std::string_view failure;           // and a verb for that: `dies`.
 };
+
+// False for a step that stands for several actions of a liveness phase.
+inline bool IsOneAction(const ShownStep& step) {
+  return step.action.verb != Verb::kSettle &&
+         !(step.place && step.place->quiet);
+}
 
 struct ShownViolation {
   invariants::Violation what;
-  uint64_t step = 0;
+  uint64_t step = 0;    // That makes it true; it may be detected later.
   bool stored = false;  // The trace says so, but it did not happen here.
 };
 
@@ -145,7 +161,7 @@ struct Frames {
   std::string beginning;
   bool of_subject = false;
   bool of_node = false;  // The subject is raft::Node.
-  // Lines that explain a subject's liveness violation (stall.h).
+  // Lines that explain a liveness violation (stall.h).
   std::vector<std::string> stall;
   size_t nodes = 0;
   size_t members = 0;  // Those with ids above are spares.
@@ -153,9 +169,9 @@ struct Frames {
   std::vector<ShownNode> states;
   std::vector<ShownMessage> messages;
   std::vector<ShownCall> calls;
-  // Step 0 is the beginning, and others stand at their numbers; parts of a
-  // settle phase, if there are any, come last. What names a step above says
-  // where it stands.
+  // Step 0 is the beginning, and others stand at their numbers unless fsyncs
+  // are implied; parts of a settle phase, if there are any, come last. What
+  // names a step above says where it stands.
   std::vector<ShownStep> steps;
   std::optional<ShownViolation> violation;
   uint64_t differs_at = 0;  // As in ReplayResult.

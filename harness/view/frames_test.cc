@@ -328,7 +328,7 @@ TEST(Frames, ShowWhatFallsWithinASettlePhaseWhereItFell) {
                "");
   ASSERT_TRUE(frames.violation.has_value());
   EXPECT_EQ(frames.violation->what.invariant, "match_is_durable");
-  EXPECT_EQ(frames.violation->step, frames.steps.size() - 1);
+  EXPECT_EQ(frames.steps[frames.violation->step].action.verb, Verb::kWipe);
   const ShownStep& fell = frames.steps.back();
   EXPECT_EQ(fell.number, 9u);
   ASSERT_TRUE(fell.place.has_value());

@@ -42,12 +42,17 @@ json ToJson(const ShownMessage& message, const Frames& frames) {
                 {"sent", message.sent},
                 {"ended", message.ended},
                 {"fate", Name(message.fate)}};
+  if (message.copy_of) shown["copyOf"] = *message.copy_of;
+  if (IsOfChunk(message, frames)) {
+    // The other fields of a chunk do not have their usual meanings.
+    shown["chunk"] = true;
+    return shown;
+  }
   if (message.log_term != 0) shown["logTerm"] = message.log_term;
   if (message.commit != 0) shown["commit"] = message.commit;
   if (message.reject) shown["reject"] = true;
   if (!message.entries.empty()) shown["entries"] = message.entries;
   if (message.snapshot != 0) shown["snapshot"] = message.snapshot;
-  if (message.copy_of) shown["copyOf"] = *message.copy_of;
   return shown;
 }
 

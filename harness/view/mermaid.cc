@@ -70,16 +70,21 @@ std::string MermaidOf(const Frames& frames) {
   for (raft::NodeId id = 1; id <= frames.nodes; ++id) {
     text += fmt::format("  participant n{} as node {}\n", id, id);
   }
-  for (uint64_t step = 1; step < frames.steps.size(); ++step) {
-    AddStep(frames, step, text);
-  }
-  for (const std::string& note : {FallOf(frames), frames.fault_model_note}) {
-    if (note.empty()) continue;
+  const auto add_note = [&](const std::string& note) {
+    if (note.empty()) return;
     text += frames.nodes == 1
                 ? fmt::format("  Note over n1: {}\n", Escaped(note))
                 : fmt::format("  Note over n1,n{}: {}\n", frames.nodes,
                               Escaped(note));
+  };
+  for (uint64_t step = 0; step < frames.steps.size(); ++step) {
+    if (step != 0) AddStep(frames, step, text);
+    if (frames.violation && frames.violation->step == step) {
+      add_note(FallOf(frames));
+    }
   }
+  for (const std::string& line : frames.stall) add_note(line);
+  add_note(frames.fault_model_note);
   return text;
 }
 

@@ -11,6 +11,7 @@
 #include "harness/flags/plural.h"
 #include "harness/view/frames.h"
 #include "harness/view/subject_words.h"
+#include "harness/view/waits.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -36,10 +37,29 @@ std::string FinalStateOf(const World& world, raft::NodeId id) {
   const raft::IdList& voters = member.membership().voters;
   return fmt::format(
       "{}. It has applied {}, and {}.", text,
-      Plural(world.host->ListOf(world, id).size(), "command"),
+      world.host == nullptr
+          ? fmt::format("index {}", view.applied)
+          : Plural(world.host->ListOf(world, id).size(), "command"),
       voters.empty()
           ? "knows no voters"
           : "counts as voters " + Nodes({voters.begin(), voters.end()}));
+}
+
+// As a subject labels its messages.
+ShownMessage LabelsOf(const raft::Message& message, bool of_subject) {
+  ShownMessage labels;
+  labels.type = message.type;
+  labels.term = message.term;
+  labels.index = message.index;
+  labels.reject = message.reject;
+  if (of_subject) {
+    labels.last = message.reject_hint;
+  } else if (message.snapshot != nullptr) {
+    labels.last = message.snapshot->index;
+  } else if (message.type == raft::MessageType::kApp) {
+    labels.last = message.index + message.entries.size();
+  }
+  return labels;
 }
 
 }  // namespace
@@ -49,7 +69,8 @@ void StallNotes::Remember(const World& now) {
   oldest_.resize(nodes * nodes);
   for (size_t link = 0; link < oldest_.size(); ++link) {
     const auto messages = now.network.On(link / nodes + 1, link % nodes + 1);
-    if (!messages.empty()) oldest_[link] = messages.front();
+    if (messages.empty()) continue;
+    oldest_[link] = LabelsOf(messages.front(), now.host != nullptr);
   }
 }
 
@@ -86,10 +107,15 @@ size_t StallNotes::Period() const {
   return 0;
 }
 
-std::vector<std::string> StallNotes::Explain(const World& end) const {
+std::vector<std::string> StallNotes::Explain(const World& end,
+                                             const Frames& frames) const {
   std::vector<std::string> lines = {"The final state:"};
   for (raft::NodeId id = 1; id <= end.setup().total(); ++id) {
     lines.push_back(FinalStateOf(end, id));
+    if (end.member(id).up()) lines.back() += " " + WaitsOfNode(end, id);
+  }
+  for (const std::string& wait : WaitsOfClients(end)) {
+    lines.push_back("  " + wait);
   }
   // Random timeouts have no exact period, but every node times out in this
   // time.
@@ -98,7 +124,7 @@ std::vector<std::string> StallNotes::Explain(const World& end) const {
       deliveries_,
       [&](const Delivery& one) { return one.round > round_ - window; }));
   if (recent == 0) {
-    lines.push_back(fmt::format("No message is sent in the last {}.",
+    lines.push_back(fmt::format("No message is delivered in the last {}.",
                                 Plural(window, "round")));
     return lines;
   }
@@ -124,15 +150,10 @@ std::vector<std::string> StallNotes::Explain(const World& end) const {
   }
   for (const auto& [one, count] :
        std::span(kinds).first(std::min(kinds.size(), kShownLinesMax))) {
-    ShownMessage shown;
-    shown.type = one->labels.type;
-    shown.term = one->labels.term;
-    shown.index = one->labels.index;
-    shown.last = one->labels.reject_hint;
-    shown.reject = one->labels.reject;
-    lines.push_back(fmt::format(
-        "  Node {} to node {}: {}{}.", one->from, one->to, SubjectPhrase(shown),
-        count == 1 ? "" : fmt::format(", {} times", count)));
+    lines.push_back(
+        fmt::format("  Node {} to node {}: {}{}.", one->from, one->to,
+                    SubjectPhrase(one->labels, frames),
+                    count == 1 ? "" : fmt::format(", {} times", count)));
   }
   if (kinds.size() > kShownLinesMax) {
     lines.push_back(

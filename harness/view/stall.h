@@ -1,5 +1,5 @@
-// Explains a subject's liveness violation: the final state, and the exchange
-// that keeps repeating.
+// Explains a liveness violation: the final state, what each node waits for, and
+// the exchange that keeps repeating.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/view/frames.h"
 #include "harness/world/world.h"
 #include "raft/types.h"
 
@@ -20,14 +21,15 @@ class StallNotes {
   // To be called after each action of the phase.
   void Note(const World& now, const Action& action);
   // Lines of text. `end` is the world after the phase.
-  std::vector<std::string> Explain(const World& end) const;
+  std::vector<std::string> Explain(const World& end,
+                                   const Frames& frames) const;
 
  private:
   struct Delivery {
     uint64_t round = 0;
     raft::NodeId from = raft::kNone;
     raft::NodeId to = raft::kNone;
-    raft::Message labels;
+    ShownMessage labels;
   };
 
   void Remember(const World& now);
@@ -35,7 +37,7 @@ class StallNotes {
 
   std::vector<Delivery> deliveries_;
   // By link, the oldest message after the previous action.
-  std::vector<raft::Message> oldest_;
+  std::vector<ShownMessage> oldest_;
   uint64_t round_ = 0;
   raft::NodeId ticked_ = raft::kNone;
 };

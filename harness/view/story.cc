@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/action/lasting.h"
+#include "harness/action/work.h"
 #include "harness/view/batch_words.h"
 #include "harness/view/deeds.h"
 #include "harness/view/subject_words.h"
@@ -23,8 +24,11 @@ std::string Sentence(std::string text) {
 
 class Teller {
  public:
-  Teller(const Frames& frames, uint64_t number)
-      : frames_(frames), number_(number), step_(frames.steps[number]) {}
+  Teller(const Frames& frames, uint64_t number, bool names_threads)
+      : frames_(frames),
+        number_(number),
+        step_(frames.steps[number]),
+        hides_thread_(!names_threads && IsWork(step_.action.verb)) {}
 
   std::string Tell() {
     if (!step_.place) return TellIt();
@@ -33,7 +37,8 @@ class Teller {
     const auto& before = frames_.steps[number_ - 1].place;
     // Said where it begins.
     if (round == (before ? before->round : 0)) return TellIt();
-    return fmt::format("Round {}: {}", round, TellIt());
+    const std::string text = TellIt();
+    return fmt::format("Round {}{}{}", round, text.empty() ? "." : ": ", text);
   }
 
  private:
@@ -50,7 +55,7 @@ class Teller {
       text += fmt::format(" Client {} gets the response to “{}”: {}.",
                           call.client, call.text, call.answer);
     }
-    return text;
+    return text.starts_with(' ') ? text.substr(1) : text;
   }
 
   // How a step begins, and whose deeds follow: `node 2 times out` is about 2.
@@ -65,16 +70,27 @@ class Teller {
     if (step_.touched.empty()) return Sentence(opening.text);
     const auto deeds =
         DeedsOf(frames_, number_, step_.touched.front(), /*all=*/true);
+    const raft::NodeId node = step_.touched.front();
+    if (hides_thread_) {
+      return deeds.empty() ? ""
+                           : fmt::format("Node {} {}.", node, Listed(deeds));
+    }
     std::string text = opening.text;
-    if (deeds.empty()) {
+    if (step_.resumes != 0 && frames_.of_node) {
+      text += fmt::format(
+          ". The loop of node {} handles this and the input queued since step "
+          "{}{}{}",
+          node, NumberOf(frames_.steps[step_.resumes]),
+          deeds.empty() ? "" : ": the node ", Listed(deeds));
+    } else if (deeds.empty()) {
       text += NothingSeen();
     } else if (!opening.has_words) {
-      text += fmt::format(": node {} {}", step_.touched.front(), Listed(deeds));
+      text += fmt::format(": node {} {}", node, Listed(deeds));
     } else if (opening.about_node) {
       text += deeds.size() == 1 ? " and " : ", ";
       text += Listed(deeds);
     } else {
-      text += fmt::format(". Node {} {}", step_.touched.front(), Listed(deeds));
+      text += fmt::format(". Node {} {}", node, Listed(deeds));
     }
     return Sentence(std::move(text));
   }
@@ -82,7 +98,9 @@ class Teller {
   // What follows when no deed shows: much of what a node notes does not.
   std::string_view NothingSeen() const {
     if (frames_.of_node) return "";  // An input waits for the loop.
-    if (!step_.notes.empty()) return "";
+    const bool violates = frames_.violation && !frames_.violation->stored &&
+                          frames_.violation->step == number_;
+    if (violates || !step_.notes.empty()) return "";
     switch (step_.action.verb) {
       case Verb::kDeliver:
         return !frames_.of_subject &&
@@ -126,7 +144,7 @@ class Teller {
 
   Opening Open() const {
     const Action& action = step_.action;
-    if (std::string words = SubjectOpening(frames_, action); !words.empty()) {
+    if (std::string words = SubjectOpening(frames_, number_); !words.empty()) {
       return {std::move(words), action.verb != Verb::kFail};
     }
     switch (action.verb) {
@@ -335,6 +353,7 @@ class Teller {
           before.unsure - kept, before.unsure);
     }
     if (before.loses_below != 0) {
+      if (before.unsure == 0) return "";
       return step_.action.option == 0 ? " and loses all unsynced data"
              : step_.action.option < before.loses_below
                  ? " and loses some unsynced data"
@@ -354,6 +373,7 @@ class Teller {
   const Frames& frames_;
   const uint64_t number_;
   const ShownStep& step_;
+  const bool hides_thread_;
 };
 
 std::string Beginning(const Frames& frames) {
@@ -363,38 +383,12 @@ std::string Beginning(const Frames& frames) {
 
 }  // namespace
 
-std::vector<std::string> StoryOf(const Frames& frames) {
+std::vector<std::string> StoryOf(const Frames& frames, bool names_threads) {
   std::vector<std::string> story = {Beginning(frames)};
   for (uint64_t step = 1; step < frames.steps.size(); ++step) {
-    story.push_back(Teller(frames, step).Tell());
+    story.push_back(Teller(frames, step, names_threads).Tell());
   }
   return story;
-}
-
-std::string FallOf(const Frames& frames) {
-  if (!frames.violation) return "";
-  const ShownViolation& fall = *frames.violation;
-  if (fall.stored) {
-    return fmt::format(
-        "The trace records a violation of {} that did not occur in this "
-        "replay: {}",
-        fall.what.invariant, fall.what.evidence);
-  }
-  return fmt::format("Violation of {}: {}", fall.what.invariant,
-                     fall.what.evidence);
-}
-
-std::string StoryText(const Frames& frames) {
-  std::string text;
-  const std::vector<std::string> story = StoryOf(frames);
-  for (size_t step = 0; step < story.size(); ++step) {
-    text += fmt::format("{}. {}\n", NumberOf(frames.steps[step]), story[step]);
-  }
-  const std::string fall = FallOf(frames);
-  if (!fall.empty()) text += fall + "\n";
-  for (const std::string& line : frames.stall) text += line + "\n";
-  const std::string& note = frames.fault_model_note;
-  return note.empty() ? text : text + note + "\n";
 }
 
 }  // namespace harness

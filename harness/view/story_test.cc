@@ -185,11 +185,36 @@ TEST(Story, TellsWhyNobodyLeads) {
       << story;
   EXPECT_TRUE(story.contains(", advances to term 82 and steps down.\n"))
       << story;
-  EXPECT_TRUE(story.ends_with(
+  EXPECT_TRUE(story.contains(
       "\nViolation of progress: after 800 rounds of the liveness phase, there "
-      "is no leader\n" +
-      frames.fault_model_note + "\n"))
+      "is no leader\nThe final state:\n  Node 1 is a follower in term 82"))
       << story;
+  EXPECT_TRUE(story.contains("nodes 3 and 4. It waits for a leader.\n"))
+      << story;
+  EXPECT_TRUE(story.ends_with(frames.fault_model_note + "\n")) << story;
+}
+
+TEST(Story, AResponseToAnOlderTermAcknowledgesNothing) {
+  const std::string story = StoryText(FramesOf(TraceInWhichNobodyLeads(), ""));
+  EXPECT_TRUE(story.contains("sends a notice of term 77 to node 4")) << story;
+  EXPECT_FALSE(story.contains("up to entry 0")) << story;
+}
+
+TEST(Story, MarksTheWipeThatMakesALeadersBeliefFalse) {
+  Trace trace =
+      TraceOf({"reuse_ids=on"},
+              {"timeout node=1", kVote, kVoteResp,
+               "deliver node=1 peer=2 type=MsgApp term=2 index=1",
+               "deliver node=2 peer=1 type=MsgAppResp term=2 index=2",
+               "crash node=2", "wipe node=2", "tick node=3", "beat node=1"});
+  EXPECT_TRUE(FallOf(FramesOf(trace, ""))
+                  .starts_with("Violation of match_is_durable at step 7 "
+                               "(detected at step 9): leader 1"));
+  trace.actions.resize(7);
+  EXPECT_TRUE(FallOf(FramesOf(trace, ""))
+                  .starts_with("Violation of match_is_durable: leader 1"));
+  trace.actions.resize(6);
+  EXPECT_EQ(FallOf(FramesOf(trace, "")), "");
 }
 
 TEST(Story, EndsWithWhatFell) {

@@ -19,6 +19,47 @@
 namespace harness {
 namespace {
 
+// Subjects label every other message as kProp.
+bool IsUnlabelled(const ShownMessage& message, const Frames& frames) {
+  return message.type == raft::MessageType::kProp && frames.of_subject &&
+         !frames.of_node;
+}
+
+// False if the node's clock only advanced, or if it did something else first.
+bool Campaigns(const Frames& frames, uint64_t number) {
+  const ShownStep& step = frames.steps[number];
+  const ShownNode& after = frames.At(number, step.action.node);
+  return after.awaits_sync ||
+         after.view.term > frames.At(number - 1, step.action.node).view.term ||
+         after.view.role == raft::Role::kCandidate ||
+         after.view.role == raft::Role::kPreCandidate;
+}
+
+std::string TickOpening(const Frames& frames, uint64_t number) {
+  const Action& action = frames.steps[number].action;
+  if (action.verb == Verb::kTick && action.option > 1) {
+    return fmt::format("node {} ticks {} times", action.node, action.option);
+  }
+  if (action.verb != Verb::kTimeout) return {};
+  const bool led =
+      frames.At(number - 1, action.node).view.role == raft::Role::kLeader;
+  const ShownStep& step = frames.steps[number];
+  if (step.resumes == 0 && (led || Campaigns(frames, number))) return {};
+  return fmt::format("node {} ticks", action.node);
+}
+
+// See NodeDisk::CutPower. Whether any data was unsynced is not known.
+std::string PowerCutOpening(const ShownNode& before, const Action& action) {
+  const bool keeps_all =
+      action.option == 1 || action.option > before.loses_below;
+  return fmt::format(
+      "node {} {}{}", action.node,
+      before.view.up ? "crashes" : "loses power while it is down",
+      action.option == 0 ? " (no unsynced data survives)"
+      : keeps_all        ? ""
+                         : " (unsynced data may be lost)");
+}
+
 std::string_view KindWords(const ShownMessage& message) {
   const bool rejects = message.reject;
   switch (message.type) {
@@ -46,6 +87,10 @@ std::string_view KindWords(const ShownMessage& message) {
       return "snapshot";
     case raft::MessageType::kTimeoutNow:
       return "TimeoutNow request";
+    case raft::MessageType::kProp:
+      return "forwarded proposal";
+    case raft::MessageType::kTransferLeader:
+      return "leadership transfer request";
     default:
       return "message";
   }
@@ -85,27 +130,43 @@ void UseSubjectTexts(Frames& frames) {
   for (ShownCall& call : frames.calls) {
     const std::string prefix =
         subject::TextPrefix(CommandNumber(call.client, call.sequence));
-    const auto text_in = [&](uint64_t step, std::string_view otherwise) {
+    const auto texts_in = [&](uint64_t step) {
+      std::vector<std::string> texts;
       for (const std::string& note : frames.steps[step].notes) {
-        if (note.starts_with(prefix)) return note.substr(prefix.size());
+        if (note.starts_with(prefix))
+          texts.push_back(note.substr(prefix.size()));
       }
-      return std::string(otherwise);
+      return texts;
     };
-    call.text = text_in(call.called_at, "a request");
-    if (call.answered_at != 0) call.answer = text_in(call.answered_at, "ok");
+    // A step of the liveness phase may have the request and then the response.
+    const std::vector<std::string> called = texts_in(call.called_at);
+    call.text = called.empty() ? "a request" : called.front();
+    if (call.answered_at == 0) continue;
+    const std::vector<std::string> answered = texts_in(call.answered_at);
+    const size_t first = call.answered_at == call.called_at ? 1 : 0;
+    call.answer = first < answered.size() ? answered[first] : "ok";
   }
   for (ShownStep& step : frames.steps) {
     std::erase_if(step.notes, [](const std::string& note) {
       return note.starts_with('[');
     });
+    for (std::string& note : step.notes) {
+      if (note.starts_with(subject::kMachineCallPrefix)) {
+        note.erase(0, subject::kMachineCallPrefix.size());
+      }
+    }
   }
 }
 
-std::string SubjectOpening(const Frames& frames, const Action& action) {
-  if (frames.of_subject && action.verb == Verb::kTick && action.option > 1) {
-    return fmt::format("node {} ticks {} times", action.node, action.option);
+std::string SubjectOpening(const Frames& frames, uint64_t number) {
+  if (!frames.of_subject) return {};
+  const ShownStep& step = frames.steps[number];
+  const Action& action = step.action;
+  if (action.verb == Verb::kSync && step.resumes != 0) {
+    return fmt::format("node {} completes its fsync from step {}", action.node,
+                       NumberOf(frames.steps[step.resumes]));
   }
-  if (!frames.of_node) return {};
+  if (!frames.of_node) return TickOpening(frames, number);
   switch (action.verb) {
     case Verb::kReady:
       return fmt::format("node {} runs its loop", action.node);
@@ -116,14 +177,19 @@ std::string SubjectOpening(const Frames& frames, const Action& action) {
     case Verb::kHear:
       return fmt::format("node {} runs its snapshot or read thread",
                          action.node);
+    case Verb::kCrash:
+      return PowerCutOpening(frames.At(number - 1, action.node), action);
     case Verb::kFail:
       return fmt::format("a fault is injected at node {}", action.node);
     default:
-      return {};
+      return TickOpening(frames, number);
   }
 }
 
-std::string SubjectPhrase(const ShownMessage& message) {
+std::string SubjectPhrase(const ShownMessage& message, const Frames& frames) {
+  if (IsOfChunk(message, frames)) return ChunkPhrase(message);
+  const std::string_view kind =
+      IsUnlabelled(message, frames) ? "message" : KindWords(message);
   std::vector<std::string> labels;
   if (message.term != 0) labels.push_back(fmt::format("term {}", message.term));
   if (message.type == raft::MessageType::kApp && message.index != 0 &&
@@ -140,12 +206,12 @@ std::string SubjectPhrase(const ShownMessage& message) {
                                    message.last));
     }
   }
-  if (labels.empty()) return std::string(KindWords(message));
-  return fmt::format("{} ({})", KindWords(message), fmt::join(labels, ", "));
+  if (labels.empty()) return std::string(kind);
+  return fmt::format("{} ({})", kind, fmt::join(labels, ", "));
 }
 
-std::string SubjectLabel(const ShownMessage& message) {
-  if (message.type == raft::MessageType::kProp) return "message";
+std::string SubjectLabel(const ShownMessage& message, const Frames& frames) {
+  if (IsUnlabelled(message, frames)) return "message";
   std::string text(raft::Name(message.type).substr(3));
   const bool is_request = message.type == raft::MessageType::kVote ||
                           message.type == raft::MessageType::kPreVote;

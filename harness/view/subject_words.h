@@ -1,9 +1,9 @@
 // Words for a subject's runs. They use only what the subject has reported.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
-#include "harness/action/action.h"
 #include "harness/trace/trace.h"
 #include "harness/view/frames.h"
 
@@ -13,17 +13,17 @@ namespace harness {
 std::string DescribeSubjectRun(const Trace& trace);
 
 // As Phrase and Label in words.h, from the labels of a subject's message.
-std::string SubjectPhrase(const ShownMessage& message);
-std::string SubjectLabel(const ShownMessage& message);
+std::string SubjectPhrase(const ShownMessage& message, const Frames& frames);
+std::string SubjectLabel(const ShownMessage& message, const Frames& frames);
 
 // How a node's list changed, like `applies command 101`. Empty if it did not.
 std::string ListChange(const ShownNode& before, const ShownNode& after);
 
 // Replaces the texts of the calls by those in the steps' notes (see
-// subject::TextPrefix), and removes these notes.
+// subject::TextPrefix), and removes these notes and the prefixes of others.
 void UseSubjectTexts(Frames& frames);
 
-// The start of an action's sentence, if it differs from that for this library.
-std::string SubjectOpening(const Frames& frames, const Action& action);
+// The start of a step's sentence, if it differs from that for this library.
+std::string SubjectOpening(const Frames& frames, uint64_t number);
 
 }  // namespace harness

@@ -79,6 +79,7 @@ class Drawer {
     }
     const std::string fall = FallOf(frames_);
     if (!fall.empty()) text += "\n" + fall + "\n";
+    for (const std::string& line : frames_.stall) text += line + "\n";
     if (frames_.differs_at != 0) {
       text += fmt::format(
           "\n"
@@ -137,7 +138,10 @@ class Drawer {
     }
     if (frames_.violation && frames_.violation->step == number &&
         !frames_.violation->stored) {
-      cell(step.touched.empty() ? 1 : step.touched.front()).push_back("✗");
+      cell(step.failed != raft::kNone ? step.failed
+           : step.touched.empty()     ? step.action.node
+                                      : step.touched.front())
+          .push_back("✗");
     }
     Cells cells;
     for (const auto& part : parts) cells.push_back(Wrapped(part, width_ - 3));

@@ -133,13 +133,35 @@ std::string InitialRoles(const Frames& frames) {
   return text;
 }
 
+bool IsTermNotice(const ShownMessage& message) {
+  return message.type == MessageType::kAppResp && !message.reject &&
+         message.index == 0;
+}
+
+bool IsOfChunk(const ShownMessage& message, const Frames& frames) {
+  if (frames.of_subject && !frames.of_node) return false;
+  return message.type == MessageType::kSnapStatus ||
+         (message.type == MessageType::kSnap && message.snapshot == 0 &&
+          message.last == 0);
+}
+
+std::string ChunkPhrase(const ShownMessage& message) {
+  return fmt::format("{}snapshot chunk at byte offset {} (term {})",
+                     message.type == MessageType::kSnap ? "" : "reply to the ",
+                     message.index, message.term);
+}
+
 std::string Phrase(const ShownMessage& message, const Frames& frames) {
-  if (frames.of_subject) return SubjectPhrase(message);
+  if (frames.of_subject) return SubjectPhrase(message, frames);
+  if (IsOfChunk(message, frames)) return ChunkPhrase(message);
   const bool no = message.reject;
   switch (message.type) {
     case MessageType::kApp:
       return AppendPhrase(message, frames);
     case MessageType::kAppResp:
+      if (IsTermNotice(message)) {
+        return fmt::format("notice of term {}", message.term);
+      }
       return no ? fmt::format("rejection of the append after entry {}",
                               message.index)
                 : fmt::format("acknowledgement up to entry {}", message.index);
@@ -175,7 +197,12 @@ std::string Phrase(const ShownMessage& message, const Frames& frames) {
 }
 
 std::string Label(const ShownMessage& message, const Frames& frames) {
-  if (frames.of_subject) return SubjectLabel(message);
+  if (IsOfChunk(message, frames)) {
+    return fmt::format("Chunk{} byte {}",
+                       message.type == MessageType::kSnap ? "" : "Resp",
+                       message.index);
+  }
+  if (frames.of_subject) return SubjectLabel(message, frames);
   std::string text(raft::Name(message.type));
   if (text.starts_with("Msg")) text.erase(0, 3);
   if (!message.entries.empty() && message.type == MessageType::kApp) {

@@ -37,6 +37,14 @@ std::string_view RoleWord(const ShownNode& node);
 // Sentences that give the role of each node at step 0 of a simulated run.
 std::string InitialRoles(const Frames& frames);
 
+// True for the library's response to a leader of an older term.
+bool IsTermNotice(const ShownMessage& message);
+// True for a chunk of a snapshot file, and for the reply to one. Their `index`
+// is a byte offset (raft/cluster/node/snapshot_chunk.h).
+bool IsOfChunk(const ShownMessage& message, const Frames& frames);
+// REQUIRES: IsOfChunk.
+std::string ChunkPhrase(const ShownMessage& message);
+
 // What a message is, without an article: `append of entries 4..5`.
 std::string Phrase(const ShownMessage& message, const Frames& frames);
 // The same for a narrow place: `App 4..5`, `Vote T3`, `VoteResp no`.

@@ -7,7 +7,8 @@ const FAMILIES = {
   append: {name: 'appends', dashes: 'none', types: ['MsgApp', 'MsgAppResp']},
   beat: {name: 'heartbeats', dashes: '2 3',
          types: ['MsgHeartbeat', 'MsgHeartbeatResp']},
-  snapshot: {name: 'snapshots', dashes: '14 3 3 3', types: ['MsgSnap']},
+  snapshot: {name: 'snapshots', dashes: '14 3 3 3',
+             types: ['MsgSnap', 'MsgSnapStatus']},
   ask: {name: 'forwarded', dashes: '5 4',
         types: ['MsgProp', 'MsgReadIndex', 'MsgReadIndexResp']},
   other: {name: 'other', dashes: '10 3 2 3 2 3', types: []},
@@ -21,5 +22,5 @@ function familyOf(message) {
 }
 
 function isAnswer(message) {
-  return message.type.endsWith('Resp');
+  return message.type.endsWith('Resp') || message.type === 'MsgSnapStatus';
 }

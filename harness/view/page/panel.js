@@ -28,7 +28,7 @@ function showHead(step) {
     element(box, 'span', '', fall.evidence);
     for (const line of fall.stall || []) element(box, 'div', '', line);
   }
-  if (frames.differsAt && step >= frames.differsAt) {
+  if (frames.differsAt && parseInt(numberOf(step), 10) >= frames.differsAt) {
     element(
         panel, 'p', 'note',
         `From step ${frames.differsAt} on, the state differs from the ` +

@@ -6,7 +6,7 @@ function showMessage(list, message, step) {
   link.style.color = `var(--${message.family})`;
   item.append(`${message.phrase} `);
   const parts = [message.type, `term ${message.term}`];
-  if (message.index) parts.push(`index ${message.index}`);
+  if (message.index && !message.chunk) parts.push(`index ${message.index}`);
   if (message.logTerm) parts.push(`log term ${message.logTerm}`);
   if (message.commit) parts.push(`commit ${message.commit}`);
   if (message.reject) parts.push('reject');
