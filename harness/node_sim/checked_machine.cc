@@ -52,8 +52,8 @@ bool CheckedMachine::MayRun(std::string_view method, WorkerId worker) {
 
 bool CheckedMachine::Fails(bool& fault, std::string_view method) {
   if (!std::exchange(fault, false)) return false;
-  run_.events.Note("An injected fault makes {} fail on node {}.", method,
-                   instance_.node);
+  run_.events.NoteCall("An injected fault makes {} fail on node {}.", method,
+                       instance_.node);
   return true;
 }
 
@@ -137,28 +137,28 @@ raft::StateMachine::Picture CheckedMachine::TakePicture() {
   if (!MayRun("TakePicture", WorkerId::kApply)) return Observed({}, "");
   MaybeThrow("TakePicture");
   snapshot_position_ = instance_.position;
-  run_.events.Note("Node {} calls TakePicture.", instance_.node);
-  std::string at_once = Guarded("TakePicture", [&] { return BytesNow(); });
+  run_.events.NoteCall("Node {} calls TakePicture.", instance_.node);
+  std::string at_once = Guarded("TakePicture or its function", [&] {
+    return BytesOf(instance_.machine->TakePicture()).value_or("");
+  });
   return Observed(
       Guarded("TakePicture", [&] { return instance_.machine->TakePicture(); }),
       std::move(at_once));
 }
 
-std::string CheckedMachine::BytesNow() const {
-  return BytesOf(instance_.machine->TakePicture()).value_or("");
-}
-
-// `at_once` was written at `position`, and `later` from a picture taken there.
-// A state machine that writes different bytes for one state is not judged here.
-void CheckedMachine::CheckNotAliased(size_t position,
+// `at_once` was written at TakePicture, and `later` from the picture taken
+// then. A state machine that writes different bytes for one state is not judged
+// here.
+void CheckedMachine::CheckNotAliased(const WrittenSnapshot& written,
                                      const std::string& at_once,
                                      const std::string& later) {
-  if (later == at_once || position == instance_.position) return;
-  const std::string current = BytesNow();
-  if (current != BytesNow()) return;
+  if (later == at_once || written.position == instance_.position ||
+      !AliasesState(run_.workload, run_.oracle.log(), written)) {
+    return;
+  }
   run_.events.Violate(kReplicasMatchReference, kAliasedSnapshot.key,
                       "node {} writes the snapshot {}, but its state at "
-                      "TakePicture was {}. Cause: {}",
+                      "TakePicture was {}. {}",
                       instance_.node, Excerpt(later), Excerpt(at_once),
                       kAliasedSnapshot.text);
 }
@@ -188,10 +188,10 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
       *first = *bytes;
       snapshot_bytes_ = std::max<uint64_t>(snapshot_bytes_, bytes->size());
       run_.oracle.Wrote(written, *bytes);
-      run_.events.Note("Node {} writes its snapshot: {}.", instance_.node,
-                       Excerpt(*bytes));
+      run_.events.NoteCall("Node {} writes its snapshot: {}.", instance_.node,
+                           Excerpt(*bytes));
       Guarded("TakePicture",
-              [&] { CheckNotAliased(written.position, at_once, *bytes); });
+              [&] { CheckNotAliased(written, at_once, *bytes); });
     } else if (*first != *bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_varies",
                           "a snapshot's function on node {} writes other bytes "

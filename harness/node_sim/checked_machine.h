@@ -79,9 +79,8 @@ class CheckedMachine final : public raft::StateMachine {
   void MaybeThrow(std::string_view method);
   template <typename Call>
   auto Guarded(std::string_view method, const Call& call);
-  std::string BytesNow() const;
-  void CheckNotAliased(size_t position, const std::string& at_once,
-                       const std::string& later);
+  void CheckNotAliased(const WrittenSnapshot& written,
+                       const std::string& at_once, const std::string& later);
   Picture Observed(Picture picture, std::string at_once);
   raft::Result<void> Load(const raft::Snapshot& snapshot, bool in_pieces);
 

@@ -2,99 +2,145 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <exception>
 #include <memory>
 #include <span>
 #include <utility>
+#include <vector>
 
 #include "raft/base/payload.h"
 
 namespace harness::node_sim {
 namespace {
 
-constexpr Cause kNondeterministic = {
+constexpr Finding kNondeterministic = {
     "nondeterministic",
-    "the state machine is not deterministic: instances that apply the same "
-    "commands disagree. Look for clocks, random numbers, addresses and shared "
-    "or uninitialized variables"};
-constexpr Cause kCommandsAlone = {
+    "Cause: the state machine is not deterministic: instances that get the "
+    "same calls disagree. Look for clocks, random numbers, addresses and "
+    "shared or uninitialized variables"};
+constexpr Finding kCommandsAlone = {
     "commands_alone",
-    "these commands have this effect on a single instance, without any fault"};
-constexpr Cause kRetry = {
+    "Cause: these commands have this effect on a single instance, without any "
+    "fault"};
+constexpr Finding kRetry = {
     "retry_applied_twice",
-    "a retried command took effect twice. Apply must recognize a repeat, for "
-    "example by its client and sequence number"};
-constexpr Cause kQueryWrites = {
+    "Cause: a retried command took effect twice. Apply must recognize a "
+    "repeat, for example by its client and sequence number"};
+constexpr Finding kQueryWrites = {
     "query_writes",
-    "Query changes the state: without its earlier queries this replica agrees "
-    "with the reference"};
-constexpr Cause kRestoreKeepsState = {
+    "Cause: Query changes the state: without its earlier queries the instance "
+    "agrees with the reference"};
+constexpr Finding kRestoreKeepsState = {
     "restore_keeps_state",
-    "Restore keeps part of the old state: a new instance that restores the "
-    "same snapshot agrees with the reference"};
-constexpr Cause kRestoreKeepsInitialState = {
+    "Cause: Restore keeps part of the old state: a new instance that restores "
+    "the same snapshot agrees with the reference"};
+constexpr Finding kRestoreKeepsInitialState = {
     "restore_keeps_state",
-    "Restore keeps part of the old state: a new instance that restores the "
-    "snapshot then writes a different one"};
-constexpr Cause kIterationOrder = {
-    "iteration_order",
-    "the result depends on iteration order: a restored instance has the same "
-    "data in another order, as a hash container does"};
-constexpr Cause kIncompleteSnapshot = {
+    "Cause: Restore keeps part of the old state: a new and a used instance "
+    "that restore the snapshot then write different ones, and a longer one "
+    "than they read. Look for a container that is not cleared, or a field "
+    "that is not assigned"};
+constexpr Finding kRestoreSkipsState = {
+    "restore_keeps_state",
+    "Cause: Restore does not replace the whole state: a new and a used "
+    "instance that restore the snapshot then write different ones. Look for a "
+    "field that is saved but not restored"};
+constexpr Finding kRestoreLosesState = {
+    "restore_loses_state",
+    "Cause: Restore loses or alters state: a new and a used instance that "
+    "restore the snapshot then write the same one, but not the one that they "
+    "read. Look for a field that is reset, misread or wrongly derived"};
+constexpr Finding kIncompleteSnapshot = {
     "incomplete_snapshot",
-    "state is missing from the snapshot: an instance that restores it differs "
-    "from the instance that wrote it. Look for a field that is not saved or "
-    "not restored, or for the iteration order of a hash container"};
-constexpr Cause kUnrepeatable = {
+    "Cause: state is missing from the snapshot: instances that write the same "
+    "snapshot behave differently. Look for a field that is neither saved nor "
+    "rebuilt, or for the iteration order of a hash container"};
+constexpr Finding kReorderedResult = {
+    "iteration_order",
+    "Observation: after Restore, the result has the same items in another "
+    "order. Look for a result that depends on iteration order, as that of a "
+    "hash container, or for fields that Restore swaps"};
+constexpr Finding kReorderedSnapshot = {
+    "iteration_order",
+    "Observation: a restored instance behaves differently, and writes the "
+    "snapshot's bytes in another order. Look for a result that depends on "
+    "iteration order, or for a field that is swapped or not saved"};
+constexpr Finding kRestoredDiffers = {
+    "incomplete_snapshot",
+    "Observation: an instance that restores the snapshot differs from the "
+    "instance that wrote it. The snapshots of equal instances differ too, so "
+    "their bytes do not show whether saving or restoring is wrong"};
+constexpr Finding kUnrepeatable = {
     "unrepeatable",
-    "a new instance that gets the same calls agrees with the reference, so "
-    "TakePicture, Accepts or the check changes the state, or the state depends "
-    "on something other than the log"};
+    "Observation: a new instance that gets the same calls of Apply, Query and "
+    "Restore agrees with the reference. Look for state that TakePicture, "
+    "Accepts or the check changes, or that does not come from the log"};
 
-bool IsReordering(std::string a, std::string b) {
-  if (a == b) return false;
+// An experiment runs on so many instances, so that chance rarely decides it.
+constexpr size_t kInstances = 4;
+
+using Machine = std::unique_ptr<raft::StateMachine>;
+using CallSpan = std::span<const MachineCall>;
+
+bool HasSameBytes(std::string a, std::string b) {
   std::ranges::sort(a);
   std::ranges::sort(b);
   return a == b;
 }
 
-class Experiments {
+std::vector<std::string_view> SortedNumbers(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789";
+  std::vector<std::string_view> numbers;
+  for (size_t at = text.find_first_of(kDigits); at < text.size();) {
+    const size_t end = text.find_first_not_of(kDigits, at);
+    numbers.push_back(text.substr(at, end - at));
+    at = text.find_first_of(kDigits, end);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+// "1 2" is a reordering of "2 1", but 12 is not one of 21.
+bool IsReordering(const std::string& a, const std::string& b) {
+  return HasSameBytes(a, b) && SortedNumbers(a) == SortedNumbers(b);
+}
+
+MachineHistory Joined(CallSpan first, CallSpan second) {
+  MachineHistory calls(first.begin(), first.end());
+  calls.insert(calls.end(), second.begin(), second.end());
+  return calls;
+}
+
+CallSpan CallsBefore(const WrittenSnapshot& written) {
+  return std::span(*written.writer).first(written.calls);
+}
+
+// An experiment may make calls that the run did not. Their exceptions are
+// results, and must not replace the violation.
+template <typename Function>
+std::string ResultOf(const Function& function) {
+  try {
+    return function();
+  } catch (const std::exception& exception) {
+    return std::string("exception: ") + exception.what();
+  }
+}
+
+// Makes new instances and repeats calls on them.
+class Repeater {
  public:
-  Experiments(const Workload& workload, const CommittedLog& log,
-              const Mismatch& mismatch)
-      : workload_(workload), log_(log), mismatch_(mismatch) {}
+  // The bytes of three pictures of one state.
+  struct Pictures {
+    std::string first;
+    std::string second;
+    std::string late;  // Written after the writer's remaining calls.
+  };
 
-  Cause Run() const {
-    const MachineHistory& history = mismatch_.history;
-    const size_t end = history.empty() ? 0 : history.back().position;
-    const std::string plain = Observe(Applies(0, end, /*repeats=*/false));
-    if (plain != Observe(Applies(0, end, /*repeats=*/false))) {
-      return kNondeterministic;
-    }
-    if (plain != mismatch_.expected) {
-      return plain == mismatch_.actual && AllResultsRecur(end)
-                 ? kCommandsAlone
-                 : kNondeterministic;
-    }
-    if (!Agrees(Applies(0, end, /*repeats=*/true))) return kRetry;
-    if (Agrees(history)) return kUnrepeatable;
-    return Explain(history);
-  }
-
- private:
-  using Machine = std::unique_ptr<raft::StateMachine>;
-
-  // The calls that lead from position `from` to `to`.
-  MachineHistory Applies(size_t from, size_t to, bool repeats) const {
-    MachineHistory calls;
-    for (size_t at = from; at < to; ++at) {
-      if (repeats || !log_[at].is_repeat) calls.push_back({.position = at + 1});
-    }
-    return calls;
-  }
+  Repeater(const Workload& workload, const CommittedLog& log)
+      : workload_(workload), log_(log) {}
 
   // Errors are ignored: they show as a different observation.
-  void Repeat(raft::StateMachine& machine,
-              std::span<const MachineCall> calls) const {
+  void Repeat(raft::StateMachine& machine, CallSpan calls) const {
     for (const MachineCall& call : calls) {
       if (call.query != nullptr) {
         machine.Query(call.query->bytes);
@@ -106,30 +152,109 @@ class Experiments {
     }
   }
 
-  Machine After(std::span<const MachineCall> calls) const {
-    Machine machine = workload_.make();
-    Repeat(*machine, calls);
-    return machine;
-  }
-  std::string Observe(std::span<const MachineCall> calls) const {
-    return mismatch_.observe(*After(calls));
-  }
-  bool Agrees(std::span<const MachineCall> calls) const {
-    return Observe(calls) == mismatch_.expected;
+  // Returns what `observe` returns after `calls`, or nothing if instances
+  // disagree. They exist at the same time, so their addresses differ.
+  std::optional<std::string> Agreed(CallSpan calls,
+                                    const Observer& observe) const {
+    std::vector<Machine> machines;
+    std::optional<std::string> agreed;
+    while (machines.size() < kInstances) {
+      raft::StateMachine& machine = *machines.emplace_back(workload_.make());
+      std::string seen = ResultOf([&] {
+        Repeat(machine, calls);
+        return observe(machine);
+      });
+      if (agreed && *agreed != seen) return std::nullopt;
+      agreed = std::move(seen);
+    }
+    return agreed;
   }
 
-  bool AllResultsRecur(size_t end) const {
+  std::optional<std::string> SnapshotAfter(CallSpan calls) const {
+    return Agreed(calls, SnapshotOf);
+  }
+
+  Pictures PicturesOf(const WrittenSnapshot& written) const {
+    const Machine machine = workload_.make();
+    Pictures pictures;
+    pictures.late = ResultOf([&] {
+      Repeat(*machine, CallsBefore(written));
+      pictures.first = SnapshotOf(*machine);
+      pictures.second = SnapshotOf(*machine);
+      const raft::StateMachine::Picture picture = machine->TakePicture();
+      Repeat(*machine, std::span(*written.writer).subspan(written.calls));
+      return BytesOf(picture).value_or("");
+    });
+    return pictures;
+  }
+
+  // True if a new instance returns the reference's results up to `position`.
+  bool ResultsRecur(size_t position) const {
     const Machine machine = workload_.make();
     return std::ranges::all_of(
-        std::span(log_).first(std::min(end + 1, log_.size())),
-        [&](const Committed& committed) {
+        std::span(log_).first(position), [&](const Committed& committed) {
           return committed.is_repeat ||
                  ApplyTo(*machine, committed) == committed.result;
         });
   }
 
-  // REQUIRES: `history` reproduces the mismatch.
-  Cause Explain(MachineHistory history) const {
+  // The calls that lead to `position` without a fault.
+  MachineHistory Applies(size_t position, bool repeats) const {
+    MachineHistory calls;
+    for (size_t at = 0; at < position; ++at) {
+      if (repeats || !log_[at].is_repeat) calls.push_back({.position = at + 1});
+    }
+    return calls;
+  }
+
+ private:
+  static std::string SnapshotOf(raft::StateMachine& machine) {
+    return BytesOf(machine.TakePicture()).value_or("");
+  }
+
+  const Workload& workload_;
+  const CommittedLog& log_;
+};
+
+class Experiments {
+ public:
+  Experiments(const Repeater& repeater, const Mismatch& mismatch)
+      : repeater_(repeater), mismatch_(mismatch) {}
+
+  Finding Run() {
+    const Finding finding = Compare();
+    return disagreed_ ? kNondeterministic : finding;
+  }
+
+ private:
+  std::string Observe(CallSpan calls) {
+    const auto agreed = repeater_.Agreed(calls, mismatch_.observe);
+    disagreed_ |= !agreed;
+    return agreed.value_or("");
+  }
+  bool Agrees(CallSpan calls) { return Observe(calls) == correct_; }
+
+  Finding Compare() {
+    const MachineHistory& history = mismatch_.history;
+    const size_t end = history.empty() ? 0 : history.back().position;
+    correct_ = Observe(repeater_.Applies(end, /*repeats=*/false));
+    if (disagreed_ || !repeater_.ResultsRecur(end)) return kNondeterministic;
+    const bool as_expected = correct_ == mismatch_.expected;
+    const auto& other = mismatch_.expected_after;
+    if (!as_expected && !other) {
+      return mismatch_.expected_is_claim && correct_ == mismatch_.actual
+                 ? kCommandsAlone
+                 : kNondeterministic;
+    }
+    if (!Agrees(repeater_.Applies(end, /*repeats=*/true))) return kRetry;
+    return Explain(as_expected || !other ? history : *other);
+  }
+
+  // Removes parts of the wrong instance's history until it agrees.
+  Finding Explain(MachineHistory history) {
+    const std::string wrong = Observe(history);
+    if (wrong == correct_) return kUnrepeatable;
+    const bool reordered = IsReordering(wrong, correct_);
     for (;;) {
       std::erase_if(history, [](const MachineCall& call) {
         return call.query != nullptr;
@@ -139,53 +264,90 @@ class Experiments {
           history.rbegin(), history.rend(),
           [](const MachineCall& call) { return call.restored != nullptr; });
       if (last == history.rend()) return kNondeterministic;
-      const std::span<const MachineCall> since(last.base() - 1, history.end());
-      if (Agrees(since)) return kRestoreKeepsState;
-      const WrittenSnapshot& written = *last->restored;
-      if (IsAliased(written.position)) return kAliasedSnapshot;
+      const CallSpan since(last.base() - 1, history.end());
+      if (Agrees(since))
+        return reordered ? kReorderedResult : kRestoreKeepsState;
       // The writer of the snapshot may have been wrong already.
-      MachineHistory inherited(
-          written.writer->begin(),
-          written.writer->begin() + static_cast<ptrdiff_t>(written.calls));
-      inherited.insert(inherited.end(), since.begin() + 1, since.end());
-      if (Agrees(inherited)) return ExplainRoundTrip(written, last->in_pieces);
+      MachineHistory inherited =
+          Joined(CallsBefore(*last->restored), since.subspan(1));
+      if (Agrees(inherited)) return ExplainSnapshot(since, reordered);
       history = std::move(inherited);
     }
   }
 
-  bool IsAliased(size_t position) const {
-    const Machine machine = After(Applies(0, position, /*repeats=*/true));
-    const auto at_once = BytesOf(machine->TakePicture());
-    for (size_t end = position + 1; end <= log_.size(); ++end) {
-      const Machine busy = After(Applies(0, position, /*repeats=*/true));
-      const raft::StateMachine::Picture picture = busy->TakePicture();
-      Repeat(*busy, Applies(position, end, /*repeats=*/true));
-      if (BytesOf(picture) != at_once) return true;
+  // `since` starts with the Restore of a snapshot whose writer was right.
+  Finding ExplainSnapshot(CallSpan since, bool reordered) {
+    const WrittenSnapshot& written = *since.front().restored;
+    const Repeater::Pictures pictures = repeater_.PicturesOf(written);
+    if (AgreesWith(pictures.first, since)) {
+      const bool aliased = AgreesWith(pictures.second, since) &&
+                           !AgreesWith(pictures.late, since);
+      return aliased ? kAliasedSnapshot : kUnrepeatable;
     }
-    return false;
+    return reordered ? kReorderedResult : ExplainRestore(since);
   }
 
-  Cause ExplainRoundTrip(const WrittenSnapshot& written, bool in_pieces) const {
-    const Machine restored = workload_.make();
-    (void)RestoreTo(*restored, written.snapshot, in_pieces);
-    const std::string before(written.snapshot.data.view());
-    const std::string after = BytesOf(restored->TakePicture()).value_or("");
-    const bool reordered = IsReordering(before, after) ||
-                           IsReordering(mismatch_.expected, mismatch_.actual);
-    if (reordered) return kIterationOrder;
-    return before == after ? kIncompleteSnapshot : kRestoreKeepsInitialState;
+  // As Agrees(since), with other data in the snapshot.
+  bool AgreesWith(std::string_view data, CallSpan since) {
+    WrittenSnapshot other = *since.front().restored;
+    other.snapshot.data = raft::Payload(data);
+    MachineHistory calls(since.begin(), since.end());
+    calls.front().restored = &other;
+    return Agrees(calls);
   }
 
-  const Workload& workload_;
-  const CommittedLog& log_;
+  // Restores the snapshot into a new instance and into a used one, which is in
+  // the writer's state, and compares the snapshots that they then write.
+  Finding ExplainRestore(CallSpan since) {
+    const WrittenSnapshot& written = *since.front().restored;
+    const CallSpan before = CallsBefore(written);
+    const std::string read(written.snapshot.data.view());
+    const auto of_new = repeater_.SnapshotAfter(since.first(1));
+    const auto of_used =
+        repeater_.SnapshotAfter(Joined(before, since.first(1)));
+    if (!of_new || !of_used || repeater_.SnapshotAfter(before) != read) {
+      return kRestoredDiffers;
+    }
+    if (!HasSameBytes(*of_new, *of_used)) {
+      return std::max(of_new->size(), of_used->size()) > read.size()
+                 ? kRestoreKeepsInitialState
+                 : kRestoreSkipsState;
+    }
+    if (*of_new == read ||
+        (*of_new == *of_used && Agrees(Joined(before, since)))) {
+      return kIncompleteSnapshot;
+    }
+    return IsReordering(*of_new, read) ? kReorderedSnapshot
+                                       : kRestoreLosesState;
+  }
+
+  const Repeater& repeater_;
   const Mismatch& mismatch_;
+  std::string correct_;     // The observation without any fault.
+  bool disagreed_ = false;  // Instances with the same calls did.
 };
 
 }  // namespace
 
-Cause Diagnose(const Workload& workload, const CommittedLog& log,
-               const Mismatch& mismatch) {
-  return Experiments(workload, log, mismatch).Run();
+Finding Diagnose(const Workload& workload, const CommittedLog& log,
+                 const Mismatch& mismatch) {
+  const Repeater repeater(workload, log);
+  return Experiments(repeater, mismatch).Run();
+}
+
+std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
+                         const MachineHistory& history,
+                         const Observer& observe) {
+  const Machine machine = workload.make();
+  Repeater(workload, log).Repeat(*machine, history);
+  return observe(*machine);
+}
+
+bool AliasesState(const Workload& workload, const CommittedLog& log,
+                  const WrittenSnapshot& written) {
+  const Repeater::Pictures pictures =
+      Repeater(workload, log).PicturesOf(written);
+  return pictures.first == pictures.second && pictures.late != pictures.first;
 }
 
 }  // namespace harness::node_sim

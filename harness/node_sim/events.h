@@ -46,6 +46,20 @@ class Events {
          .text = fmt::format(format, std::forward<Args>(args)...)});
   }
 
+  // As Note, about a call of the workload's state machine.
+  template <typename... Args>
+  void NoteCall(fmt::format_string<Args...> format, Args&&... args) {
+    Note("{}{}", subject::kMachineCallPrefix,
+         fmt::format(format, std::forward<Args>(args)...));
+  }
+
+  // As NoteCall, without an effect on the fingerprints.
+  void NoteUnhashedCall(std::string_view text) {
+    Add({.kind = Event::Kind::kNote,
+         .text = fmt::format("{}{}", subject::kMachineCallPrefix, text),
+         .hashed = false});
+  }
+
   // `key` names the kind of evidence. Campaign stores keep it.
   template <typename... Args>
   void Violate(std::string_view invariant, std::string_view key,

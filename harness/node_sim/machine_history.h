@@ -14,20 +14,6 @@
 
 namespace harness::node_sim {
 
-// A command or membership change. Other entries never reach a state machine.
-struct Committed {
-  raft::Entry entry;                     // A command has the workload's bytes.
-  const Operation* operation = nullptr;  // Of a command.
-  std::optional<raft::MembershipChange> change = std::nullopt;
-  bool is_repeat = false;  // An earlier entry has the same operation.
-  // The reference's result. It skips repeats, which have the first replica's.
-  std::string result = {};
-  uint64_t commands = 0;  // In the log up to and including this entry.
-};
-
-// A state machine's *position* is the number of these that it has applied.
-using CommittedLog = std::vector<Committed>;
-
 struct WrittenSnapshot;
 
 // One call of Apply, Changed, Query or Restore.
@@ -39,6 +25,23 @@ struct MachineCall {
 };
 
 using MachineHistory = std::vector<MachineCall>;
+
+// A command or membership change. Other entries never reach a state machine.
+struct Committed {
+  raft::Entry entry;                     // A command has the workload's bytes.
+  const Operation* operation = nullptr;  // Of a command.
+  std::optional<raft::MembershipChange> change = std::nullopt;
+  bool is_repeat = false;  // An earlier entry has the same operation.
+  // The reference's result. It skips repeats, which have the first replica's.
+  std::string result = {};
+  uint64_t commands = 0;  // In the log up to and including this entry.
+  // The first replica that applied it had made `calls` of this history.
+  const MachineHistory* first_replica = nullptr;
+  size_t calls = 0;
+};
+
+// A state machine's *position* is the number of these that it has applied.
+using CommittedLog = std::vector<Committed>;
 
 struct WrittenSnapshot {
   raft::Snapshot snapshot;

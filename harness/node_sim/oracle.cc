@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <exception>
 #include <optional>
 #include <ranges>
 #include <utility>
@@ -18,6 +19,8 @@ namespace {
 // A query may change a shadow as it changes the replica, and so hide the bug.
 // Shadows are therefore rebuilt, at a cost of this many applies per query.
 constexpr size_t kAppliesPerQuery = 16;
+// The term of the entries that list the initial members.
+constexpr raft::Term kInitialMembersTerm = 1;
 
 std::string TextOf(const raft::Result<std::string>& result) {
   return result ? *result : fmt::format("error: {}", result.error().Text());
@@ -28,9 +31,25 @@ bool IsSameEntry(const Committed& a, const Committed& b) {
          a.operation == b.operation && a.entry.data == b.entry.data;
 }
 
-bool IsSameOutcome(const std::optional<raft::MembershipChange>& a,
-                   const std::optional<raft::MembershipChange>& b) {
-  return !a || !b || (a->made == b->made && a->members == b->members);
+std::string ChangeText(const raft::ConfChangeV2& change) {
+  if (change.changes.empty()) return "leave the joint configuration";
+  std::string text;
+  for (const raft::ConfChangeSingle& one : change.changes) {
+    using enum raft::ConfChangeType;
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ",
+                        one.type == kAddNode          ? "add voter"
+                        : one.type == kAddLearnerNode ? "add learner"
+                        : one.type == kRemoveNode     ? "remove node"
+                                                      : "update node",
+                        one.node_id);
+  }
+  return text;
+}
+
+// The calls of the first replica that applied `committed`, before it did.
+MachineHistory CallsOfFirstReplica(const Committed& committed) {
+  const auto begin = committed.first_replica->begin();
+  return {begin, begin + static_cast<ptrdiff_t>(committed.calls)};
 }
 
 }  // namespace
@@ -40,6 +59,10 @@ Instance Oracle::NewInstance(raft::NodeId node) {
                        .machine = workload_.make(),
                        .history = &histories_.emplace_back()};
   RAFT_CHECK(instance.machine != nullptr, "Workload::make returned null");
+  if (!started_.insert(node).second) {
+    events_.NoteUnhashedCall(
+        fmt::format("Node {} gets a new state machine.", node));
+  }
   return instance;
 }
 
@@ -51,8 +74,8 @@ size_t Oracle::PositionAt(raft::Index index) const {
 
 std::string Oracle::Describe(const Committed& committed) const {
   return fmt::format("entry {} ({})", committed.entry.index,
-                     committed.operation == nullptr
-                         ? "a membership change"
+                     committed.change
+                         ? ChangeText(committed.change->change)
                          : operations_.Describe(*committed.operation));
 }
 
@@ -64,18 +87,28 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
       events_.Violate("state_machine_safety", "node.other_entry",
                       "node {} applies {} where another node applied {}",
                       instance.node, Describe(committed), Describe(known));
-    } else if (!IsSameOutcome(known.change, committed.change)) {
-      events_.Violate("membership_agrees", "node.other_outcome",
-                      "the membership change in entry {} has another outcome "
-                      "on node {} than on an earlier node",
-                      known.entry.index, instance.node);
+    } else if (committed.change) {
+      CheckOutcome(instance, known, *committed.change);
     }
     return !events_.violated();
   }
   committed.commands = log_.empty() ? 0 : log_.back().commands;
+  committed.first_replica = instance.history;
+  committed.calls = instance.history->size();
   if (committed.operation != nullptr) {
     ++committed.commands;
-    committed.is_repeat = !applied_.insert(committed.operation->number).second;
+    const auto [first, is_new] =
+        applied_.emplace(committed.operation->number, committed.entry.index);
+    committed.is_repeat = !is_new;
+    // Without retries, neither a client nor the network repeats a proposal.
+    if (committed.is_repeat && !workload_.retries) {
+      events_.Violate("only_calls_are_applied", "node.applied_twice",
+                      "node {} applies {}, a copy of entry {}. Cause: the "
+                      "library duplicated the command, since no client resent "
+                      "it and the network did not duplicate it",
+                      instance.node, Describe(committed), first->second);
+      return false;
+    }
   }
   if (reference_ == nullptr) reference_ = workload_.make();
   if (!committed.is_repeat) {
@@ -83,6 +116,49 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
   }
   log_.push_back(std::move(committed));
   return true;
+}
+
+// The library decides on a change, after it has asked the state machine.
+void Oracle::CheckOutcome(const Instance& instance, const Committed& known,
+                          const raft::MembershipChange& change) {
+  if (!known.change || (known.change->made == change.made &&
+                        known.change->members == change.members)) {
+    return;
+  }
+  const auto observe = [&](raft::StateMachine& machine) {
+    return std::string(machine.Accepts(known.entry, change.change) ? "accepts"
+                                                                   : "refuses");
+  };
+  const MachineHistory earlier = CallsOfFirstReplica(known);
+  const std::string expected = ObserveAfter(workload_, log_, earlier, observe);
+  const std::string actual = observe(*instance.machine);
+  std::string finding =
+      "Observation: Accepts returns the same for the two state machines";
+  if (actual != expected) {
+    finding = fmt::format(
+        "Its state machine {} the change, and the other {} it. {}", actual,
+        expected,
+        Diagnose(workload_, log_,
+                 {*instance.history, observe, expected, actual, earlier})
+            .text);
+  }
+  events_.Violate("membership_agrees", "node.other_outcome",
+                  "{} has another outcome on node {} than on an earlier node. "
+                  "{}",
+                  Describe(known), instance.node, finding);
+}
+
+void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
+                         std::string_view result) {
+  if (!committed.change) {
+    events_.NoteCall("Node {} applies {}{} and gets {}.", instance.node,
+                     Describe(committed),
+                     committed.is_repeat ? ", a repeat," : "", Excerpt(result));
+  } else if (committed.entry.term > kInitialMembersTerm) {
+    events_.NoteUnhashedCall(fmt::format(
+        "Node {} applies {}{}.", instance.node, Describe(committed),
+        committed.change->made ? "" : ", a change that is not made"));
+  }
 }
 
 std::string Oracle::Apply(Instance& instance, Committed committed) {
@@ -97,22 +173,19 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
     return {};
   }
   if (known.is_repeat && is_first) known.result = *result;
-  if (known.operation != nullptr) {
-    events_.Note("Node {} applies {}{} and gets {}.", instance.node,
-                 Describe(known), known.is_repeat ? ", a repeat," : "",
-                 Excerpt(*result));
-  }
+  NoteApplied(instance, known, *result);
   if (*result != known.result) {
     const auto observe = [&](raft::StateMachine& machine) {
       return TextOf(ApplyTo(machine, known));
     };
-    const Cause cause = Diagnose(
-        workload_, log_, {*instance.history, observe, known.result, *result});
+    Mismatch mismatch = {*instance.history, observe, known.result, *result};
+    if (known.is_repeat) mismatch.expected_after = CallsOfFirstReplica(known);
+    const Finding finding = Diagnose(workload_, log_, mismatch);
     events_.Violate(
-        kReplicasMatchReference, cause.key,
-        "{} returns {} on node {}, but {} on {}. Cause: {}", Describe(known),
+        kReplicasMatchReference, finding.key,
+        "{} returns {} on node {}, but {} on {}. {}", Describe(known),
         Excerpt(*result), instance.node, Excerpt(known.result),
-        known.is_repeat ? "the first replica" : "the reference", cause.text);
+        known.is_repeat ? "the first replica" : "the reference", finding.text);
   }
   instance.history->push_back({.position = ++instance.position});
   if (workload_.check != nullptr) RunCheck(instance, Describe(known));
@@ -123,12 +196,15 @@ std::string Oracle::ExpectedResult(Instance& instance, const Operation& query) {
   if (instance.shadow == nullptr ||
       instance.shadow_queries * kAppliesPerQuery >= instance.position) {
     instance.shadow = workload_.make();
+    instance.shadow_history.clear();
     instance.shadow_position = 0;
     instance.shadow_queries = 0;
   }
   while (instance.shadow_position < instance.position) {
     const Committed& next = log_[instance.shadow_position++];
-    if (!next.is_repeat) (void)ApplyTo(*instance.shadow, next);
+    if (next.is_repeat) continue;
+    (void)ApplyTo(*instance.shadow, next);
+    instance.shadow_history.push_back({.position = instance.shadow_position});
   }
   ++instance.shadow_queries;
   return instance.shadow->Query(query.bytes);
@@ -139,21 +215,26 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
   std::string result = instance.machine->Query(query.bytes);
   const std::string expected = ExpectedResult(instance, query);
   const std::string text = operations_.Describe(query);
-  events_.Note("Node {} runs the query {} and gets {}.", instance.node, text,
-               Excerpt(result));
+  events_.NoteCall("Node {} runs the query {} and gets {}.", instance.node,
+                   text, Excerpt(result));
   if (result != expected) {
     const auto observe = [&](raft::StateMachine& machine) {
       return machine.Query(query.bytes);
     };
-    const Cause cause = Diagnose(
-        workload_, log_, {*instance.history, observe, expected, result});
-    events_.Violate(kReplicasMatchReference, cause.key,
+    Mismatch mismatch = {*instance.history, observe, expected, result};
+    if (instance.shadow_queries > 1) {
+      mismatch.expected_after = instance.shadow_history;
+    }
+    const Finding finding = Diagnose(workload_, log_, mismatch);
+    events_.Violate(kReplicasMatchReference, finding.key,
                     "the query {} returns {} on node {}, but {} on the "
-                    "reference after the same commands. Cause: {}",
+                    "reference after the same commands. {}",
                     text, Excerpt(result), instance.node, Excerpt(expected),
-                    cause.text);
+                    finding.text);
   }
-  instance.history->push_back({.position = instance.position, .query = &query});
+  const MachineCall call = {.position = instance.position, .query = &query};
+  instance.history->push_back(call);
+  instance.shadow_history.push_back(call);
   return result;
 }
 
@@ -199,8 +280,9 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
                      bool in_pieces) {
   const WrittenSnapshot* const written = Find(instance, snapshot);
   if (written == nullptr) return;
-  events_.Note("Node {} restores the snapshot at index {}: {}.", instance.node,
-               snapshot.index, Excerpt(snapshot.data.view()));
+  events_.NoteCall("Node {} restores the snapshot at index {}: {}.",
+                   instance.node, snapshot.index,
+                   Excerpt(snapshot.data.view()));
   const raft::Result<void> restored =
       RestoreTo(*instance.machine, snapshot, in_pieces);
   if (!restored) {
@@ -221,15 +303,26 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
 }
 
 void Oracle::RunCheck(Instance& instance, std::string_view after) {
-  if (events_.violated() || workload_.check(*instance.machine)) return;
+  try {
+    if (events_.violated() || workload_.check(*instance.machine)) return;
+  } catch (const std::exception& exception) {
+    events_.Violate(kNoMachineFailure, "exception",
+                    "the check throws on node {} after {}: {}", instance.node,
+                    after, Excerpt(exception.what()));
+    return;
+  }
   const auto observe = [this](raft::StateMachine& machine) {
     return std::string(workload_.check(machine) ? "holds" : "fails");
   };
-  const Cause cause =
-      Diagnose(workload_, log_, {*instance.history, observe, "holds", "fails"});
-  events_.Violate(kWorkloadCheck, cause.key,
-                  "the check fails on node {} after {}. Cause: {}",
-                  instance.node, after, cause.text);
+  const Finding finding = Diagnose(workload_, log_,
+                                   {.history = *instance.history,
+                                    .observe = observe,
+                                    .expected = "holds",
+                                    .actual = "fails",
+                                    .expected_is_claim = true});
+  events_.Violate(kWorkloadCheck, finding.key,
+                  "the check fails on node {} after {}. {}", instance.node,
+                  after, finding.text);
 }
 
 }  // namespace harness::node_sim

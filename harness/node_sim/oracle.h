@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -27,6 +28,7 @@ struct Instance {
   size_t position = 0;
   // Gives the expected results of queries at this instance's position.
   std::unique_ptr<raft::StateMachine> shadow = nullptr;
+  MachineHistory shadow_history = {};
   size_t shadow_position = 0;
   size_t shadow_queries = 0;
 };
@@ -56,6 +58,10 @@ class Oracle {
 
  private:
   bool Append(const Instance& instance, Committed committed);
+  void CheckOutcome(const Instance& instance, const Committed& known,
+                    const raft::MembershipChange& change);
+  void NoteApplied(const Instance& instance, const Committed& committed,
+                   std::string_view result);
   const WrittenSnapshot* Find(const Instance& instance,
                               const raft::Snapshot& snapshot);
   std::string ExpectedResult(Instance& instance, const Operation& query);
@@ -67,7 +73,8 @@ class Oracle {
   Events& events_;
   std::unique_ptr<raft::StateMachine> reference_;
   CommittedLog log_;
-  std::set<uint32_t> applied_;  // Numbers of operations.
+  std::map<uint32_t, raft::Index> applied_;  // By operation, its first entry.
+  std::set<raft::NodeId> started_;
   std::deque<MachineHistory> histories_;
   std::deque<WrittenSnapshot> snapshots_;
 };

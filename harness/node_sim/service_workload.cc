@@ -78,9 +78,17 @@ std::string DrawQuery(Draw& draw) {
 std::string DescribeCommand(std::string_view bytes) {
   const raft::Result<kv::Command> command = kv::Decode(bytes);
   if (!command) return Excerpt(bytes);
-  return fmt::format("{} {} {:.8}",
-                     kCommandNames.at(static_cast<size_t>(command->kind)),
-                     command->key, command->value);
+  using enum kv::Command::Kind;
+  const kv::Command::Kind kind = command->kind;
+  std::string text = fmt::format(
+      "{} {}", kCommandNames.at(static_cast<size_t>(kind)), command->key);
+  if (kind != kDelete && kind != kGet && kind != kDeleteEqual) {
+    text += fmt::format(" {:.8}", command->value);
+  }
+  if (kind == kCompareAndSet || kind == kReplace || kind == kDeleteEqual) {
+    text += fmt::format(" if it is {:.8}", command->expected);
+  }
+  return text;
 }
 
 std::string DescribeQuery(std::string_view bytes) {

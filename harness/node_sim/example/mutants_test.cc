@@ -12,6 +12,7 @@ harness::Workload AliasesLiveState();
 harness::Workload AppliesRetriesTwice();
 harness::Workload IteratesInHashOrder();
 harness::Workload KeepsOldState();
+harness::Workload LosesAField();
 harness::Workload OmitsAField();
 harness::Workload WritesInAQuery();
 
@@ -26,6 +27,9 @@ void ExpectCause(const Workload& mutant, std::string_view cause) {
   EXPECT_TRUE(result.evidence.contains(cause)) << result.evidence;
   EXPECT_TRUE(result.explanation.contains("transfer ") ||
               result.explanation.contains("runs the query"));
+  EXPECT_TRUE(
+      result.explanation.starts_with("The calls of the state machines"));
+  EXPECT_FALSE(result.explanation.contains("runs its")) << result.explanation;
   EXPECT_EQ(ReplayTrace(mutant, result.trace_path).evidence, result.evidence);
   EXPECT_TRUE(ReplayTrace(SimulatedWorkload(), result.trace_path));
 }
@@ -36,6 +40,10 @@ TEST(BankMutant, IteratesInHashOrder) {
 
 TEST(BankMutant, OmitsAField) {
   ExpectCause(OmitsAField(), "state is missing from the snapshot");
+}
+
+TEST(BankMutant, LosesAField) {
+  ExpectCause(LosesAField(), "Restore loses or alters state");
 }
 
 TEST(BankMutant, KeepsOldState) {
