@@ -22,7 +22,7 @@ bool CompletesSync(const World& before, const World& after,
 
 // The step since which `waits` is set without a break, before step `number`.
 uint64_t Since(const Frames& frames, uint64_t number, raft::NodeId id,
-               bool ShownNode::*waits) {
+               bool ShownNode::* waits) {
   uint64_t since = number - 1;
   while (since > 1 && frames.At(since - 1, id).*waits) --since;
   return since;

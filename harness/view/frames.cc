@@ -62,6 +62,8 @@ class Filmer {
       start.nodes.push_back(AddNode(world_, id));
     }
     flights_.FollowStart(world_);
+    NoteMachineCalls();
+    start.machine_calls = std::exchange(machine_calls_, {});
   }
 
   // Makes the next action happen. Returns what fell, if something did.

@@ -40,21 +40,22 @@ TEST(Waits, DuringAnElection) {
 }
 
 TEST(Waits, DuringReplication) {
-  EXPECT_EQ(
-      WaitsAfter({"timeout node=1",
-                  "deliver node=1 peer=2 type=MsgVote term=2 index=1",
-                  "deliver node=2 peer=1 type=MsgVoteResp term=2",
-                  "deliver node=1 peer=2 type=MsgApp term=2 index=1",
-                  "deliver node=2 peer=1 type=MsgAppResp term=2 index=2",
-                  "propose node=1 client=1"}),
-      (Sentences{
-          "It waits for the commit of entry 3, and for node 2 to "
-          "acknowledge entry 3, and for node 3 to acknowledge entries 1..3.",
-          "It waits for entry 3 from the leader.",
-          "It waits for contact with leader 1 of term 2, and for entries "
-          "2..3 from the leader.",
-          "It is not in the configuration of leader 1.",
-          "Client 1 waits for the response to its write."}));
+  const Sentences waits = WaitsAfter(
+      {"timeout node=1", "deliver node=1 peer=2 type=MsgVote term=2 index=1",
+       "deliver node=2 peer=1 type=MsgVoteResp term=2",
+       "deliver node=1 peer=2 type=MsgApp term=2 index=1",
+       "deliver node=2 peer=1 type=MsgAppResp term=2 index=2",
+       "propose node=1 client=1"});
+  ASSERT_EQ(waits.size(), 5);
+  EXPECT_EQ(waits[0],
+            "It waits for the commit of entry 3, and for node 2 to acknowledge "
+            "entry 3, and for node 3 to acknowledge entries 1..3.");
+  EXPECT_EQ(waits[1], "It waits for entry 3 from the leader.");
+  EXPECT_EQ(waits[2],
+            "It waits for contact with leader 1 of term 2, and for entries "
+            "2..3 from the leader.");
+  EXPECT_EQ(waits[3], "It is not in the configuration of leader 1.");
+  EXPECT_EQ(waits[4], "Client 1 waits for the response to its write.");
 }
 
 }  // namespace
