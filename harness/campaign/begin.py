@@ -87,7 +87,7 @@ def still_falls(store, program, engines, name, record):
         if now == signature:
             return True
         answers.append(now)
-    if answers and store.subject():
+    if answers and store.subject() and falls.state(record) != falls.FIXED:
         shortest = store.exhibits(name)[0]
         return program.signature_with_other_seeds(shortest) == signature
     return False if answers else None

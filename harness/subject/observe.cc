@@ -82,7 +82,8 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
       resumed_term_.ForgetRewritten(step, world.ghost);
     }
   }
-  if (!rules_->Checks(kMissingEntry) && CommitsAfterElection(step, world)) {
+  if (!rules_->Checks(kMissingEntry) && rules_->Checks("leader_completeness") &&
+      CommitsAfterElection(step, world)) {
     // The node has applied the entry earlier in this step.
     if (violation_ && violation_->invariant == "state_machine_safety") {
       violation_.reset();

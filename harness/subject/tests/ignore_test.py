@@ -111,6 +111,8 @@ class IgnoreTest(SubjectCase):
             command = fake(rules, can=["log"])
             self.assertEqual(self.signature(command, trace), diverged)
             self.assertEqual(self.signature(command, trace, flag), expected)
+            unchecked = flag, "--level=black-box"
+            self.assertEqual(self.signature(command, trace, *unchecked), diverged)
 
     def test_linearizability_is_ignored_by_signature(self):
         stale = {"read": [events({"is": "answer", "call": "$call"})]}
