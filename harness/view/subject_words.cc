@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/flags/shell_word.h"
 #include "harness/subject/printable.h"
 #include "harness/subject/protocol.h"
 #include "harness/view/words.h"
@@ -119,7 +120,9 @@ std::string DescribeSubjectRun(const Trace& trace) {
     text += fmt::format(" {}={}", name, value);
   }
   for (const std::string& name : settings.without) text += " --without " + name;
-  for (const std::string& name : settings.ignore) text += " --ignore " + name;
+  for (const std::string& name : settings.ignore) {
+    text += " --ignore " + ShellWord(name);
+  }
   for (const std::string& name : settings.with) text += " --with " + name;
   if (settings.black_box) text += " --level black-box";
   if (text.ends_with(':')) text.pop_back();

@@ -43,6 +43,8 @@ class IgnoreTest(SubjectCase):
             report = self.replay(fake(BOTH), trace)
             self.assertEqual(report["violation"]["signature"], SECOND)
             self.assertEqual(report["fingerprints_agreed"], report["actions"])
+        view = self.raftproof("view", trace, "--subject", fake(BOTH))
+        self.assertIn(f"--ignore '{FIRST}'", view.stdout)
 
     def test_the_signature_of_a_panic_may_hold_any_text(self):
         trace = self.script(TICK)
