@@ -24,8 +24,12 @@ Reader = Callable[[pathlib.Path], Record | None]  # Store.read
 
 # In release 0.4.0, the key of a subject's liveness violation had no details.
 SYMPTOM_ONLY = re.compile(r"progress: \w+")
-# The only key that replaces its symptom (harness/subject/stall.cc).
-LEADERS_CHANGE = "progress: no_leader.leaders_change"
+# These stand for several symptoms (harness/subject/stall.cc).
+OF_SEVERAL_SYMPTOMS = (
+    "progress: no_leader.leaders_change",
+    "progress: member_behind.not_replicated.",
+    "progress: leader_behind.not_committed",
+)
 
 
 def upgraded_record(record: Record) -> Record:
@@ -111,9 +115,8 @@ def refine_one(
     for path in (traces := store.exhibits(name)):
         violation = (program.replay(path) or {}).get("violation") or {}
         signature = violation.get("signature", "")
-        if signature == LEADERS_CHANGE or signature.startswith(
-            record["signature"] + "."
-        ):
+        prefixes = (record["signature"] + ".", *OF_SEVERAL_SYMPTOMS)
+        if signature.startswith(prefixes):
             shown[path] = violation
     if not shown:
         return []

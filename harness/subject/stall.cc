@@ -104,30 +104,23 @@ bool Stall::DeliveredAnywhere(Kind kind) const {
 
 std::string Stall::Key(std::string_view symptom,
                        std::span<const uint64_t> list) const {
-  std::string details;
-  if (symptom == "message_storm") {
-    details = Storm();
-  } else if (IsRecent(leader_changed_)) {
-    // The symptom then depends on the moment at which the phase ends.
-    return "no_leader.leaders_change";
-  } else if (symptom == "no_leader") {
-    details = Election();
-    if (VotersDiffer(world_)) details += ".voters_differ";
-  } else if (symptom == "write_unanswered") {
-    details = Write(list);
-  } else if (symptom == "member_behind") {
-    details = Member(list.size());
-  } else {
-    const Guest& leader = GuestOf(world_, scheduler_.Leader());
-    const raft::Index commit = leader.View().commit;
-    if (commit < leader.last_index()) {
-      details = Commitment();
-    } else {
-      const bool own = leader.TermAt(commit) == leader.View().term;
-      details = own || commit == 0 ? "all_committed" : "no_commit_in_term";
-    }
+  const auto with = [symptom](std::string_view details) {
+    return fmt::format("{}.{}", symptom, details);
+  };
+  if (symptom == "message_storm") return with(Storm());
+  // The symptom then depends on the moment at which the phase ends.
+  if (IsRecent(leader_changed_)) return "no_leader.leaders_change";
+  if (symptom == "no_leader") {
+    return with(Election()) + (VotersDiffer(world_) ? ".voters_differ" : "");
   }
-  return fmt::format("{}.{}", symptom, details);
+  if (symptom == "member_behind") return with(Member(list.size()));
+  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  const raft::Index commit = leader.View().commit;
+  // The symptom then depends on which calls are open.
+  if (commit < leader.last_index()) return Uncommitted();
+  if (symptom == "write_unanswered") return with(Write(list));
+  const bool own = commit == 0 || leader.TermAt(commit) == leader.View().term;
+  return with(own ? "all_committed" : "no_commit_in_term");
 }
 
 std::string_view Stall::Storm() const {
@@ -159,24 +152,20 @@ std::string_view Stall::Exchange(raft::NodeId peer) const {
   return sends(peer, leader) ? "responses" : "peer_silent";
 }
 
-// Why the leader does not commit the next entry of its own term.
-std::string Stall::Commitment() const {
+// The whole key, if the leader's last entry is not committed.
+std::string Stall::Uncommitted() const {
   const Guest& leader = GuestOf(world_, scheduler_.Leader());
-  raft::Index index = leader.View().commit + 1;
-  while (index < leader.last_index() &&
-         leader.TermAt(index) != leader.View().term) {
-    ++index;
-  }
   const raft::IdList& voters = leader.membership().voters;
   std::vector<std::string_view> lacking;
   for (const raft::NodeId id : voters) {
-    if (HasEntry(GuestOf(world_, id), leader, index)) continue;
+    if (HasEntry(GuestOf(world_, id), leader, leader.last_index())) continue;
     lacking.push_back(Exchange(id));
   }
   if (lacking.empty() || 2 * lacking.size() < voters.size()) {
-    return "not_committed";
+    return "leader_behind.not_committed";
   }
-  return fmt::format("not_replicated.{}", std::ranges::min(lacking));
+  return fmt::format("member_behind.not_replicated.{}",
+                     std::ranges::min(lacking));
 }
 
 // How far the write of the first waiting client gets.
@@ -185,7 +174,6 @@ std::string Stall::Write(std::span<const uint64_t> list) const {
   const uint64_t command =
       CommandNumber(client, world_.clients.OpenCall(client)->command.sequence);
   const Guest& leader = GuestOf(world_, scheduler_.Leader());
-  if (leader.View().commit < leader.last_index()) return Commitment();
   if (std::ranges::find(list, command) != list.end()) return "applied";
   const bool appended =
       std::ranges::find(leader.log(), static_cast<int64_t>(command),

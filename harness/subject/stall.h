@@ -28,8 +28,9 @@ class Stall {
 
   // Must precede each action of the phase.
   void Observe(const Action& action);
-  // Returns `symptom`, the key of the failed phase, with its details after
-  // dots. `list` has the commands that any node has applied.
+  // Returns a symptom and its details, separated by dots. That is `symptom`,
+  // the key of the failed phase, unless chance decides among several. `list`
+  // has the commands that any node has applied.
   std::string Key(std::string_view symptom,
                   std::span<const uint64_t> list) const;
 
@@ -60,7 +61,7 @@ class Stall {
   std::string_view Storm() const;
   std::string_view Election() const;
   std::string_view Exchange(raft::NodeId peer) const;
-  std::string Commitment() const;
+  std::string Uncommitted() const;
   std::string Write(std::span<const uint64_t> list) const;
   std::string Member(size_t commands) const;
 

@@ -27,8 +27,9 @@ def stays(node, state, tick=None, deliver=None):
 
 
 class StallTest(SubjectCase):
-    def assert_key(self, key, rules):
-        trace = self.script("SETTLE", nodes=2, election_tick=3, heartbeat_tick=1)
+    def assert_key(self, key, rules, *actions):
+        setup = {"nodes": 2, "election_tick": 3, "heartbeat_tick": 1}
+        trace = self.script(*actions, "SETTLE", **setup)
         flag = "--level=black-box"
         signature = self.signature(fake(rules, can=["log"]), trace, flag)
         self.assertEqual(signature, f"progress: {key}")
@@ -59,16 +60,26 @@ class StallTest(SubjectCase):
     def test_how_far_a_write_gets(self):
         apply = events({"is": "apply", "command": "$command"})
         for key, log, commit, peer_log, reply in (
-            ("not_appended", [], 0, [], {}),
-            ("not_replicated.leader_silent", LOG, 0, [], {}),
-            ("not_committed", LOG, 0, LOG, {}),
-            ("not_applied", LOG, 1, LOG, {}),
-            ("applied", LOG, 1, LOG, apply),
+            ("write_unanswered.not_appended", [], 0, [], {}),
+            ("member_behind.not_replicated.leader_silent", LOG, 0, [], {}),
+            ("leader_behind.not_committed", LOG, 0, LOG, {}),
+            ("write_unanswered.not_applied", LOG, 1, LOG, {}),
+            ("write_unanswered.applied", LOG, 1, LOG, apply),
         ):
             leader = status("leader", log=log, commit=commit)
             rules = stays(1, leader) | stays(2, status(log=peer_log))
             rules["call"] = [{**leader, **reply}]
-            self.assert_key(f"write_unanswered.{key}", rules)
+            self.assert_key(key, rules)
+
+    def test_a_read_waits_for_the_same_causes_or_by_itself(self):
+        for key, term, commit in (
+            ("leader_behind.not_committed", 1, 0),
+            ("read_unanswered.all_committed", 1, 1),
+            ("read_unanswered.no_commit_in_term", 2, 1),
+        ):
+            leader = status("leader", term, log=LOG, commit=commit)
+            rules = stays(1, leader) | stays(2, status(log=LOG))
+            self.assert_key(key, rules | {"call": [leader]}, "READ node:1 client:1")
 
     def test_how_far_the_commands_get_on_a_member(self):
         leader = status("leader", log=LOG, commit=1)
