@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <iostream>
+#include <locale>
 #include <set>
 #include <string>
 #include <vector>
@@ -34,6 +35,22 @@ std::vector<TestCase> RegisteredTestCases() {
   return cases;
 }
 
+// Writes 1234.5 as "1 234,5", as French and Swedish locales do.
+class GroupedDigits : public std::numpunct<char> {
+  char do_decimal_point() const override { return ','; }
+  char do_thousands_sep() const override { return ' '; }
+  std::string do_grouping() const override { return "\3"; }
+};
+
+// A program that embeds the library may set any global locale. GoogleTest's own
+// reports are written outside of it.
+class ForeignLocale : public testing::Environment {
+  void SetUp() override {
+    std::locale::global({std::locale::classic(), new GroupedDigits});
+  }
+  void TearDown() override { std::locale::global(std::locale::classic()); }
+};
+
 int Refuse(const std::string& reason) {
   std::cerr << reason << "; see `unit = False` in docs/build-time.md\n";
   return 1;
@@ -61,6 +78,9 @@ int main(int argc, char** argv) {
     }
   }
   if (!has_cases) return Refuse(file + ".cc defines no test case");
+  if (std::string(kUnitTestFiles).starts_with(" raft/")) {
+    testing::AddGlobalTestEnvironment(new ForeignLocale);
+  }
   // The patterns after a filter's dash are excluded.
   const std::string filter = GTEST_FLAG_GET(filter);
   GTEST_FLAG_SET(filter, filter + (filter.contains('-') ? "" : "-") + others);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <locale>
 #include <sstream>
 
 #include "raft/base/payload.h"
@@ -35,6 +36,8 @@ IdentityRecord ParseLines(std::string_view text) {
   std::istringstream lines{std::string(text)};
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
+    // The global locale may take a space for a separator of digits.
+    words.imbue(std::locale::classic());
     std::string key;
     words >> key >> std::hex;
     if (key == "cluster") words >> record.cluster.emplace();
