@@ -33,11 +33,11 @@ Result<void> Prepare(const TlsFiles& files, ssl::context& context) {
                       ssl::context::no_tlsv1 | ssl::context::no_tlsv1_1);
   // Throws only where the callback cannot be stored.
   context.set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert);
-  // Without a name of its own for sessions, a server that wants certificates
-  // ends the connection of each client that comes back with one.
-  constexpr unsigned char kSessions[] = "raft";
-  SSL_CTX_set_session_id_context(context.native_handle(), kSessions,
-                                 sizeof kSessions);
+  // A resumed session skips the check of the certificate, which may have
+  // expired since.
+  SSL_CTX_set_session_cache_mode(context.native_handle(), SSL_SESS_CACHE_OFF);
+  SSL_CTX_set_options(context.native_handle(), SSL_OP_NO_TICKET);
+  SSL_CTX_set_num_tickets(context.native_handle(), 0);
   error = UseCertificateChain(context.native_handle(), files.certificate);
   if (error) return Bad("the TLS certificate", files.certificate, error);
   bool encrypted = false;

@@ -118,8 +118,9 @@ TEST_F(TlsTest, TellsNothingToWhoHasNoCertificate) {
   EXPECT_FALSE(opened_.Take());
 }
 
-// Browsers, and clients that keep many connections, come back with it.
-TEST_F(TlsTest, LetsAClientGoOnWithItsSession) {
+// Browsers, and clients that keep many connections, come back with their
+// session. Its certificate may have expired since.
+TEST_F(TlsTest, AClientWithASessionGetsAFullHandshake) {
   Listen(authority_.Sign({.name = "a"}));
   const TlsFiles own = authority_.Sign({.name = "b"});
   SSL_CTX* context = SSL_CTX_new(TLS_client_method());
@@ -127,7 +128,9 @@ TEST_F(TlsTest, LetsAClientGoOnWithItsSession) {
   SSL_CTX_use_PrivateKey_file(context, own.key.c_str(), SSL_FILETYPE_PEM);
   const std::string address = "127.0.0.1:" + std::to_string(listener_->port());
   SSL_SESSION* session = nullptr;
-  for (int visit = 0; visit < 2; ++visit) {
+  for (int visit = 0; visit < 4; ++visit) {
+    SSL_CTX_set_max_proto_version(context,
+                                  visit < 2 ? TLS1_2_VERSION : TLS1_3_VERSION);
     BIO* bio = BIO_new_ssl_connect(context);
     SSL* ssl = nullptr;
     BIO_get_ssl(bio, &ssl);
@@ -138,6 +141,7 @@ TEST_F(TlsTest, LetsAClientGoOnWithItsSession) {
     EXPECT_EQ(BIO_read(bio, bytes, sizeof bytes), 5) << "visit " << visit;
     const auto opened = opened_.Take();
     EXPECT_TRUE(opened.has_value()) << opened.error().Text();
+    EXPECT_EQ(SSL_session_reused(ssl), 0) << "visit " << visit;
     SSL_SESSION_free(session);
     session = SSL_get1_session(ssl);
     BIO_free_all(bio);
