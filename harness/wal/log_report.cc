@@ -80,6 +80,7 @@ void Conclude(const LogReading& reading, bool snapshots_known,
   const raft::wal::Contents& contents = reading.contents;
   report.first = contents.base().index + 1;
   report.last = contents.last_index();
+  report.last_term = contents.terms().At(report.last);
   report.state = contents.state();
   if (reading.damage) {
     report.verdict = LogVerdict::kDamaged;
@@ -172,8 +173,9 @@ std::string SnapshotWarnings(const LogReport& report) {
 }
 
 std::string Conclusion(const LogReport& report) {
-  std::string text = fmt::format("entries {}..{}, {}: ", report.first,
-                                 report.last, TextOf(report.state));
+  std::string text =
+      fmt::format("entries {}..{}, the last of term {}; {}: ", report.first,
+                  report.last, report.last_term, TextOf(report.state));
   switch (report.verdict) {
     case LogVerdict::kIntact:
       return text + "intact";

@@ -38,6 +38,7 @@ struct LogReport {
   // From the record after which the log begins up to its end or the damage.
   raft::Index first = 1;
   raft::Index last = 0;
+  raft::Term last_term = 0;  // Of the entry `last`.
   raft::HardState state;
   LogVerdict verdict = LogVerdict::kIntact;
   // Unless it is intact: where it is not, and why.
@@ -57,9 +58,9 @@ raft::Result<LogReport> ReportOn(raft::durable::FileSystem& files,
                                  std::string_view directory,
                                  std::string_view snapshots);
 
-// `entries 1..7, commit 5, term 2, vote 1: intact`, `...: torn tail at
-// FILE:OFFSET`, or `...: before the damage` and on a line of its own `damaged
-// at FILE:OFFSET: why`.
+// `entries 1..7, the last of term 1; commit 5, term 2, vote 1: intact`,
+// `...: torn tail at FILE:OFFSET`, or `...: before the damage` and on a line of
+// its own `damaged at FILE:OFFSET: why`.
 std::string Conclusion(const LogReport& report);
 
 // A line for each damaged snapshot file.

@@ -91,8 +91,9 @@ class LogReportTest : public ::testing::Test {
 TEST_F(LogReportTest, ASoundLogIsShownRecordByRecord) {
   const LogReport report = Report();
   EXPECT_EQ(report.directory, node_ + "/wal") << "where the node has its log";
-  EXPECT_EQ(Conclusion(report),
-            "entries 1..3, commit 2, term 2, vote 1: intact");
+  EXPECT_EQ(
+      Conclusion(report),
+      "entries 1..3, the last of term 2; commit 2, term 2, vote 1: intact");
   const std::string text = Text();
   EXPECT_THAT(text, HasSubstr("         0  checksum  00000000, log "
                               "000000000000004d\n"));
@@ -113,7 +114,8 @@ TEST_F(LogReportTest, AWriteThatWasCutShortIsATornTail) {
   const LogReport report = Report();
   EXPECT_EQ(report.verdict, LogVerdict::kTorn);
   EXPECT_EQ(Conclusion(report),
-            "entries 1..3, commit 2, term 2, vote 1: torn tail at " +
+            "entries 1..3, the last of term 2; commit 2, term 2, vote 1: torn "
+            "tail at " +
                 std::string(kFirst) + ":" + std::to_string(end));
 }
 
@@ -124,11 +126,12 @@ TEST_F(LogReportTest, AFlippedBitIsDamageAndWhatStandsBeforeItIsShown) {
   EXPECT_EQ(report.verdict, LogVerdict::kDamaged);
   EXPECT_EQ(report.offset, second);
   EXPECT_EQ(report.last, 1u);
-  EXPECT_THAT(Conclusion(report),
-              HasSubstr("entries 1..1, commit 0, term 0, vote 0: before the "
-                        "damage\ndamaged at " +
-                        std::string(kFirst) + ":" + std::to_string(second) +
-                        ": "));
+  EXPECT_THAT(
+      Conclusion(report),
+      HasSubstr("entries 1..1, the last of term 2; commit 0, term 0, vote 0: "
+                "before the "
+                "damage\ndamaged at " +
+                std::string(kFirst) + ":" + std::to_string(second) + ": "));
   EXPECT_THAT(Text(), HasSubstr("entry     1 of term 2"));
   const nlohmann::json json = Json();
   EXPECT_EQ(json["at"]["offset"], second);
@@ -153,8 +156,9 @@ TEST_F(LogReportTest, ALogThatANodeHasLockedIsShown) {
   raft::durable::PosixFileSystem node;
   auto opened = raft::wal::Log::Open(node, node_ + "/wal", {}, 0);
   ASSERT_TRUE(opened.has_value()) << opened.error().detail;
-  EXPECT_EQ(Conclusion(Report()),
-            "entries 1..3, commit 2, term 2, vote 1: intact");
+  EXPECT_EQ(
+      Conclusion(Report()),
+      "entries 1..3, the last of term 2; commit 2, term 2, vote 1: intact");
   opened->log.Abandon();
 }
 

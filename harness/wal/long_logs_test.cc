@@ -75,7 +75,8 @@ TEST_F(LongLogsTest, AreCopiedInLittleMemory) {
   const auto copy = ReportOn(files_, folder_ + "/copy", "");
   ASSERT_TRUE(copy.has_value()) << copy.error().detail;
   EXPECT_EQ(Conclusion(*copy),
-            "entries 1..1199, commit 1199, term 1, vote 0: intact");
+            "entries 1..1199, the last of term 1; commit 1199, term 1, vote 0: "
+            "intact");
 }
 
 }  // namespace

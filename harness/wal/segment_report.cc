@@ -44,6 +44,7 @@ void ReadRecords(raft::wal::SegmentReader& reader, LogReport& report) {
       report.first =
           has_entry ? std::min(report.first, entry->index) : entry->index;
       report.last = entry->index;
+      report.last_term = entry->term;
       has_entry = true;
     } else if (const auto* state =
                    std::get_if<raft::HardState>(&record->content)) {

@@ -73,6 +73,7 @@ Json HeadOf(const LogReport& report) {
                {"verdict", VerdictOf(report)},
                {"first", report.first},
                {"last", report.last},
+               {"last_term", report.last_term},
                {"commit", report.state.commit},
                {"term", report.state.term},
                {"vote", report.state.vote},

@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <tuple>
 #include <vector>
 
 #include "harness/wal/find_log.h"
@@ -65,6 +66,25 @@ std::string InShort(const LogReport& report, bool is_named) {
   return which + Conclusion(report) + "\n" + SnapshotWarnings(report);
 }
 
+// Names the most up-to-date log (Raft paper §5.4.1), from which a forced
+// cluster loses least. Of equal ones it prefers the first that is not damaged.
+std::string BestOf(const std::vector<LogReport>& reports) {
+  const LogReport& best =
+      *std::ranges::max_element(reports, {}, [](const LogReport& report) {
+        return std::tuple(report.last_term, report.last,
+                          report.verdict != LogVerdict::kDamaged);
+      });
+  std::string text =
+      fmt::format("The most up-to-date log is {}, up to entry {} of term {}.\n",
+                  best.directory, best.last, best.last_term);
+  for (const LogReport& report : reports) {
+    if (&report == &best || report.verdict != LogVerdict::kDamaged) continue;
+    text += fmt::format("Warning: the damage in {} may hide newer entries.\n",
+                        report.directory);
+  }
+  return text;
+}
+
 int RefuseSeveral(std::string_view what,
                   const std::vector<std::string>& nodes) {
   return Refuse(fmt::format(
@@ -108,6 +128,7 @@ int Run(const Options& options, bool verify) {
   const bool is_named =
       options.paths.size() == 1 && nodes.size() == 1 &&
       nodes[0] == raft::durable::WithoutLastSlashes(options.paths[0]);
+  std::vector<LogReport> logs;
   for (const std::string& node : nodes) {
     const auto report = files.Kind(node) == raft::durable::PathKind::kFile
                             ? ReportOnSegment(files, node)
@@ -126,7 +147,9 @@ int Run(const Options& options, bool verify) {
     }
     if (!shown) worst = Refuse(shown.error().Text());
     if (report->verdict == LogVerdict::kDamaged) worst = std::max(worst, 1);
+    if (report->only_file.empty()) logs.push_back(*report);
   }
+  if (verify && !options.json && logs.size() > 1) Print(BestOf(logs));
   return worst;
 }
 
@@ -154,7 +177,9 @@ int Cut(CutRequest request) {
         cut->committed, count, count == 1 ? "entry" : "entries",
         request.after + 1);
   }
-  fmt::print("Use the copy only for a learner with a new node ID.\n");
+  fmt::print(
+      "Use the copy only for a learner with a new node ID, or to force a new "
+      "cluster.\n");
   return 0;
 }
 
