@@ -89,9 +89,7 @@ int PrintPythonHelp(std::string_view name) {
   return harness::LaunchPythonCommand(name, kArguments);
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
+int Run(int argc, char** argv) {
   if (argc > 1 && harness::IsPythonCommand(argv[1])) {
     return harness::LaunchPythonCommand(argv[1],
                                         std::span(argv + 2, argv + argc));
@@ -165,11 +163,17 @@ int main(int argc, char** argv) {
     return 2;
   } catch (const std::system_error& error) {  // From fmt::print.
     fmt::print(stderr, "raftproof: {}\n", error.what());
-    return 2;
-  }
-  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) {
-    fmt::print(stderr, "raftproof: cannot write to standard output\n");
+    std::clearerr(stdout);  // It is reported.
     return 2;
   }
   return exit_code;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  const int exit_code = Run(argc, argv);
+  if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return exit_code;
+  fmt::print(stderr, "raftproof: cannot write to standard output\n");
+  return 2;
 }

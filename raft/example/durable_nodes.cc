@@ -130,5 +130,5 @@ int main(int argc, char** argv) {
   Cluster again(argv[1]);
   const std::string color = again.Read(put.key);
   std::cout << "after a restart: " << put.key << " = " << color << '\n';
-  return color == put.value ? 0 : 1;
+  return color == put.value && std::cout.flush() ? 0 : 1;
 }

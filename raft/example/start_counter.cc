@@ -89,5 +89,5 @@ int main(int argc, char** argv) {
     return 2;
   }
   std::cout << "started " << Counter(disk->storage).Count() << " times\n";
-  return disk->storage.Close() ? 0 : 1;
+  return disk->storage.Close() && std::cout.flush() ? 0 : 1;
 }

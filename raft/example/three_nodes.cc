@@ -173,5 +173,5 @@ int main() {
     if (cluster.at(id).store() != cluster.at(leader).store()) return 1;
   }
   std::cout << "all three stores agree\n";
-  return reader.answer() == "blue" ? 0 : 1;
+  return reader.answer() == "blue" && std::cout.flush() ? 0 : 1;
 }

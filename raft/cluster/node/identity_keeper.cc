@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace raft {
@@ -273,7 +274,9 @@ void IdentityKeeper::SetMembers(const ConfState& members, Index index) {
     if (!members_.contains(id)) peers_.erase(id);
   }
   // A member of 0.3.0 that is still started as a joiner has nothing to learn.
-  if (record_.joining && members_.contains(self_)) {
+  // A learner may run on a copy of another member's log, and still has to.
+  if (record_.joining && members_.contains(self_) &&
+      std::ranges::count(members.learners, self_) == 0) {
     record_.joining = false;
     unsaved_ = true;
   }

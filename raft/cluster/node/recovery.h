@@ -27,6 +27,9 @@ namespace raft {
 // is a snapshot file. The state is read once for its checksum before the first
 // call, so this takes long: do not call it in the node's loop.
 Result<void> WriteBackup(const PictureAt& state, const StateMachine::Put& put);
+// The same, and sets `bytes` to the backup's size before the first call.
+Result<void> WriteBackup(const PictureAt& state, const StateMachine::Put& put,
+                         uint64_t& bytes);
 
 // One member of the new cluster. The cluster has new ids, so its members and
 // those of the old cluster refuse each other.
@@ -53,7 +56,8 @@ Result<LoadedState> RestoreBackup(durable::FileSystem& files,
 
 // Makes the member in `cluster.disk` the only member of a new cluster. It keeps
 // every entry of its log, committed or not. Entries that only other members
-// have are lost. kBadState if there is no log. REQUIRES: one member.
+// have are lost. kBadState if there is no log. On a full disk it gives up the
+// member's reserve, which the next start fills again. REQUIRES: one member.
 Result<LoadedState> ForceNewCluster(durable::FileSystem& files,
                                     const NewCluster& cluster,
                                     StateMachine& machine);

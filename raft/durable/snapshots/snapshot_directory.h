@@ -55,6 +55,9 @@ Result<void> SaveSnapshotOfAnySize(FileSystem& files,
 // Reads `data` once, and returns the bytes of its snapshot file, which read it
 // again. `data` outlives them. They fail with kBadBytes if it has changed.
 Result<Pieces> SnapshotFileOf(const Snapshot& head, const Pieces& data);
+// The same, and sets `file_bytes` to the size of the file.
+Result<Pieces> SnapshotFileOf(const Snapshot& head, const Pieces& data,
+                              uint64_t& file_bytes);
 
 // Reads the snapshot that ends at `end`. kIo, or kBadBytes if it is damaged;
 // both name the file.

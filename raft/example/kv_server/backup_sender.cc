@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <future>
 #include <string>
 #include <string_view>
@@ -39,10 +40,12 @@ class BodyWriter {
   BodyWriter(const BodyWriter&) = delete;
   BodyWriter& operator=(const BodyWriter&) = delete;
 
-  void Put(std::string_view piece) {
-    if (lost_) return;
-    chunk_ += piece;
-    if (chunk_.size() >= kBackupChunkBytes) Flush();
+  // `bytes` is the size of the whole body. Its last piece waits for Finish, so
+  // that a failed backup is never complete.
+  void Put(std::string_view piece, uint64_t bytes) {
+    bytes_ = bytes;
+    if (!piece.empty() && chunk_.size() >= kBackupChunkBytes) Flush();
+    if (!lost_) chunk_ += piece;
   }
   void Finish() {
     if (!chunk_.empty()) Flush();
@@ -57,7 +60,7 @@ class BodyWriter {
     const auto written = std::make_shared<std::promise<bool>>();
     std::future<bool> outcome = written->get_future();
     loop_.RunAndWait([&] {
-      if (!std::exchange(begun_, true)) body_ = answer_.Begin(head_);
+      if (!std::exchange(begun_, true)) body_ = answer_.Begin(head_, bytes_);
       if (body_ == nullptr) return written->set_value(false);
       auto done = [written](const raft::Result<void>& result) {
         written->set_value(result.has_value());
@@ -77,6 +80,7 @@ class BodyWriter {
   const std::atomic<bool>& stopping_;
   std::unique_ptr<raft::http::OpenAnswer> body_;  // The loop's.
   std::string chunk_;
+  uint64_t bytes_ = 0;
   bool begun_ = false;
   bool lost_ = false;
 };
@@ -103,8 +107,9 @@ void BackupSender::Send(raft::PictureAt state,
   }
   worker_.Post([this, state = std::move(state), answer = std::move(answer)] {
     BodyWriter body(loop_, *answer, BackupHead(state.place), stopping_);
+    uint64_t bytes = 0;
     const raft::Result<void> written = raft::WriteBackup(
-        state, [&body](std::string_view piece) { body.Put(piece); });
+        state, [&](std::string_view piece) { body.Put(piece, bytes); }, bytes);
     // A client that has the whole response may ask again at once.
     busy_ = false;
     if (written) return body.Finish();

@@ -262,12 +262,9 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
     return Refuse(400, "a member id must be a positive integer");
   }
   Call call{.kind = Kind::kAdd, .member = *number};
-  if (verb.empty() && puts) {
-    call.learner = query.contains("learner");
-  } else if (verb.empty() && request.method == "DELETE") {
-    call.kind = Kind::kRemove;
-  } else if (verb.empty()) {
-    return WrongMethod("PUT, DELETE");
+  if (verb.empty()) {
+    if (!puts && request.method != "DELETE") return WrongMethod("PUT, DELETE");
+    if (!puts) call.kind = Kind::kRemove;
   } else if (request.method != "POST") {
     return WrongMethod("POST");
   } else if (verb == "lead") {
@@ -280,11 +277,13 @@ CallOrRefusal MemberCall(const Request& request, std::string_view path,
     return Refuse(404,
                   "unknown member action: expected promote, lead or address");
   }
-  if (const auto force = query.find("force"); force != query.end()) {
-    call.force = force->second.empty() || force->second == "true";
-    if (!call.force && force->second != "false") {
-      return Refuse(400, "force must be true, false or without a value");
+  for (const auto& [name, value] : query) {  // Only `force` or `learner`.
+    const bool on = value.empty() || value == "true";
+    if (!on && value != "false") {
+      return Refuse(
+          400, fmt::format("{} must be true, false or without a value", name));
     }
+    (name == "force" ? call.force : call.learner) = on;
   }
   if (compatible && call.kind == Kind::kUpdate) {
     return Refuse(422, "--compat=raftexample does not support address updates");

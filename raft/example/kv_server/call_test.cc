@@ -140,6 +140,15 @@ TEST(Call, MembersAreAddedPromotedRemovedAndToldToLead) {
   EXPECT_EQ(StatusOf(Read("PUT", "/-/members/4")), 400u);  // Where is it?
   EXPECT_EQ(StatusOf(Read("POST", "/-/members/4/jump")), 404u);
   EXPECT_EQ(StatusOf(Read("GET", "/-/members/four")), 400u);
+  for (const auto& [value, learner] :
+       {std::pair("true", true), {"false", false}}) {
+    EXPECT_EQ(Read("PUT", std::string("/-/members/4?learner=") + value, {},
+                   "http://a:1")
+                  ->learner,
+              learner);
+  }
+  EXPECT_EQ(StatusOf(Read("PUT", "/-/members/4?learner=0", {}, "http://a:1")),
+            400u);
   // What is misspelt must not make a voter of a learner.
   EXPECT_EQ(StatusOf(Read("PUT", "/-/members/4?learnr", {}, "http://a:1")),
             400u);

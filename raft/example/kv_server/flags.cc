@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <filesystem>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "raft/base/version.h"
@@ -151,8 +153,17 @@ raft::Result<uint64_t> SnapshotEveryIn(const std::string& text) {
 }  // namespace
 
 std::string LogDirectory(const Flags& flags, bool compatible) {
-  return compatible ? fmt::format("{}/raftexample-{}", flags.data, flags.id)
-                    : fmt::format("{}/kv-{}/log", flags.data, flags.id);
+  if (compatible) return fmt::format("{}/raftexample-{}", flags.data, flags.id);
+  const std::string usual = fmt::format("{}/kv-{}/log", flags.data, flags.id);
+  std::error_code error;
+  const bool is_copy =
+      !std::filesystem::exists(usual, error) &&
+      std::filesystem::exists(CopiedLogDirectory(flags), error);
+  return is_copy ? CopiedLogDirectory(flags) : usual;
+}
+
+std::string CopiedLogDirectory(const Flags& flags) {
+  return fmt::format("{}/kv-{}/wal", flags.data, flags.id);
 }
 
 raft::Result<Flags> ParseFlags(int argc, const char* const* argv,

@@ -59,6 +59,9 @@ struct Flags {
 
 // The directory of the member's log, with or without --compat.
 std::string LogDirectory(const Flags& flags, bool compatible);
+// Where `raftproof wal cut` puts the log. A member that starts from such a copy
+// keeps its log there.
+std::string CopiedLogDirectory(const Flags& flags);
 
 // What the command line says. kBadConfig, with a line that names the flag and
 // what was expected. For --help or --version, which are no errors, `help` has

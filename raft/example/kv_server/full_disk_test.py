@@ -112,6 +112,17 @@ class FullDiskTest(unittest.TestCase):
     def fill_all(self):
         return [fill(self.home(member)) for member in self.cluster.processes]
 
+    def test_force_uses_the_room_of_the_reserve(self):
+        cluster = self.start(1, 32, *SMALL_SEGMENTS)
+        for number in range(4):
+            self.assertEqual(self.put(f"/{number}", value_of(number, MIB)), 204)
+        reserve = self.home(1) / "snap/reserve"
+        await_that("the reserve", lambda: reserve.stat().st_size > 4 * MIB)
+        self.assertEqual(cluster.stop(1), 0)
+        self.fill_all()
+        cluster.start(1, "--force-new-cluster")
+        self.assert_value("/3", value_of(3, MIB))
+
     def test_a_follower_reports_that_the_leaders_disk_is_full(self):
         cluster = self.start(2, 16, *SMALL_SEGMENTS, "--election-ticks", "100")
         self.await_put(204)

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <functional>
@@ -10,6 +11,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -173,16 +175,14 @@ int WatchLeader(KvClient& client, const Arguments&) {
                                   status.value("term", uint64_t{0}));
     if (line != last) {
       fmt::print("{}\n", line);
-      std::fflush(stdout);
+      if (std::fflush(stdout) != 0) return kNotDone;
     }
     last = line;
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
   }
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
+int Run(int argc, char** argv) {
   CLI::App app("Command-line client for a kv_server cluster");
   app.name("kv")->fallthrough()->require_subcommand(0, 1);
   app.option_defaults()->always_capture_default();
@@ -295,4 +295,18 @@ int main(int argc, char** argv) {
   const auto client = KvClient::Make(std::move(options));
   if (!client) return Say(std::string(client.error().Text())), kBadInput;
   return chosen(**client, given);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  int code = kNotDone;
+  try {
+    code = Run(argc, argv);
+  } catch (const std::system_error&) {  // From fmt::print.
+    if (std::ferror(stdout) == 0) throw;
+  }
+  if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return code;
+  Say("cannot write to standard output");
+  return std::max(code, kNotDone);
 }

@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <cstdio>
 #include <future>
@@ -21,6 +23,8 @@ using CheckJson = nlohmann::ordered_json;
 
 // A member that takes a snapshot from the leader skips the chosen index.
 constexpr int kCheckRounds = 3;
+// --servers may list addresses that are not in use.
+constexpr std::chrono::milliseconds kProbePatience{1000};
 
 struct JsonResponse {
   unsigned status = 0;  // 0: no response.
@@ -82,6 +86,41 @@ CheckJson HashOf(KvClientOptions options, const CheckJson& member,
   return result;
 }
 
+// Two clusters may have the same member ids, but not the same history id.
+// Members that have published no ids have none.
+std::string HistoryAt(const KvClientOptions& options) {
+  const JsonResponse identity = GetJson(options, "/-/identity");
+  return identity.error.empty() ? identity.body.value("history", "") : "";
+}
+
+// Returns the addresses of --servers at which another cluster serves than the
+// one with `members`. An address without a leader is not counted.
+CheckJson OtherClusters(KvClientOptions options, const CheckJson& members) {
+  options.patience = std::min(options.patience, kProbePatience);
+  const auto at = [&options](const std::string& server) {
+    KvClientOptions one = options;
+    one.servers = {server};
+    return one;
+  };
+  std::set<uint64_t> ids;
+  for (const CheckJson& member : members)
+    ids.insert(member.at("id").get<uint64_t>());
+  CheckJson others = CheckJson::array();
+  std::string history;
+  for (const std::string& server : options.servers) {
+    const JsonResponse status = GetJson(at(server), "/-/status");
+    if (!status.error.empty() || status.body.at("leader") == 0) continue;
+    const std::string its_history = HistoryAt(at(server));
+    const bool is_member = ids.contains(status.body.at("id").get<uint64_t>());
+    if (is_member && history.empty()) history = its_history;
+    if (its_history.empty() || history.empty() ? !is_member
+                                               : its_history != history) {
+      others.push_back(server);
+    }
+  }
+  return others;
+}
+
 // Asks all members at once, because each keeps the hash for a limited time.
 raft::Result<CheckJson> CompareOnce(const KvClientOptions& options) {
   const JsonResponse members = GetJson(options, "/-/members");
@@ -103,11 +142,13 @@ raft::Result<CheckJson> CompareOnce(const KvClientOptions& options) {
       distinct.insert(hashes.back().value("hash", ""));
     }
   }
+  CheckJson others = OtherClusters(options, members.body);
+  const bool differs = distinct.size() > 1 || !others.empty();
   const char* const equal_or_unknown = complete ? "equal" : "unknown";
-  return CheckJson{
-      {"result", distinct.size() > 1 ? "different" : equal_or_unknown},
-      {"index", members.index},
-      {"members", std::move(hashes)}};
+  return CheckJson{{"result", differs ? "different" : equal_or_unknown},
+                   {"index", members.index},
+                   {"members", std::move(hashes)},
+                   {"other_clusters", std::move(others)}};
 }
 
 raft::Result<CheckJson> Compare(const KvClientOptions& options) {
@@ -134,6 +175,9 @@ void PrintCheck(const CheckJson& report) {
     } else {
       fmt::print("member {}: not checked: {}\n", id, member.value("error", ""));
     }
+  }
+  for (const CheckJson& server : report.at("other_clusters")) {
+    fmt::print("{} belongs to another cluster\n", server.get<std::string>());
   }
   const CheckJson& result = report.at("result");
   fmt::print("{} at entry {}\n",

@@ -1,6 +1,7 @@
 // kv_server: a member of a replicated key-value store.
 #include <fmt/format.h>
 #include <signal.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <ctime>
@@ -10,6 +11,7 @@
 #include "raft/base/logger.h"
 #include "raft/example/kv_server/flags.h"
 #include "raft/example/kv_server/log_lines.h"
+#include "raft/example/kv_server/log_output.h"
 #include "raft/example/kv_server/server.h"
 
 namespace {
@@ -17,8 +19,8 @@ namespace {
 constexpr timespec kBetweenLooks = {.tv_sec = 0, .tv_nsec = 100'000'000};
 
 // Says why, as the last line, whatever form the lines before it have.
-int Fail(int code, std::string_view why) {
-  fmt::print(stderr, "kv_server: {}\n", why);
+int Fail(kv::LogOutput& output, int code, std::string_view why) {
+  output.Write(fmt::format("kv_server: {}\n", why));
   return code;
 }
 
@@ -38,19 +40,23 @@ sigset_t BlockSignals() {
 int main(int argc, char** argv) {
   // A file that may not grow any longer is as a full disk: an error.
   signal(SIGXFSZ, SIG_IGN);
+  signal(SIGPIPE, SIG_IGN);  // The reader of the log may exit.
   const sigset_t signals = BlockSignals();
+  kv::LogOutput output(STDERR_FILENO);
   std::string help;
   const auto flags = kv::ParseFlags(argc, argv, help);
-  if (!flags) return Fail(2, flags.error().Text());
+  if (!flags) return Fail(output, 2, flags.error().Text());
   if (!help.empty()) {
-    std::fputs(help.c_str(), stdout);
-    return 0;
+    if (std::fputs(help.c_str(), stdout) >= 0 && std::fflush(stdout) == 0) {
+      return 0;
+    }
+    return Fail(output, 2, "cannot write to standard output");
   }
   kv::LogLines logger(
-      stderr, flags->log_debug ? raft::LogLevel::kDebug : raft::LogLevel::kInfo,
+      output, flags->log_debug ? raft::LogLevel::kDebug : raft::LogLevel::kInfo,
       flags->log_json);
   auto server = kv::Server::Start(*flags, logger);
-  if (!server) return Fail(2, server.error().Text());
+  if (!server) return Fail(output, 2, server.error().Text());
   raft::Log(&logger, raft::LogLevel::kInfo, "member {} serves clients at {}",
             flags->id, (*server)->address());
 
@@ -61,7 +67,7 @@ int main(int argc, char** argv) {
     if (received == SIGHUP) (*server)->ReloadCertificates();
     if (const auto failure = (*server)->Look(removed)) {
       server->reset();  // It may have something to say, too.
-      return Fail(1, *failure);
+      return Fail(output, 1, *failure);
     }
   }
   if (removed) {
@@ -69,7 +75,7 @@ int main(int argc, char** argv) {
               "member {} was removed from the cluster", flags->id);
   }
   if (const auto stopped = (*server)->Stop(); !stopped) {
-    return Fail(1, stopped.error().Text());
+    return Fail(output, 1, stopped.error().Text());
   }
   raft::Log(&logger, raft::LogLevel::kInfo, "member {} has stopped", flags->id);
   return 0;

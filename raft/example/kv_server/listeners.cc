@@ -81,7 +81,9 @@ raft::http::ServerOptions ClientListener(const Flags& flags,
       .origin_policy = {.check_origin = true,
                         .own_hosts = {flags.host},
                         .origins = flags.allowed_origins,
-                        .allowed_hosts = flags.allowed_hosts}};
+                        .allowed_hosts = flags.allowed_hosts},
+      // A cached response would be a stale read.
+      .cache_control = "no-store"};
   const size_t files = OpenFilesMax();
   options.limits.connections_max =
       std::min(options.limits.connections_max,

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <utility>
 
 namespace kv {
 namespace {
@@ -43,6 +44,23 @@ void LogLines::Write(raft::LogLevel level, std::string_view line) {
     level = raft::LogLevel::kDebug;
   }
   if (!Wants(level)) return;
+  const uint64_t dropped = output_.Dropped();
+  if (dropped != reported_drops_ && output_.HasRoom() &&
+      reported_drops_.exchange(dropped) != dropped) {
+    Put(raft::LogLevel::kWarn,
+        fmt::format("{} log lines were dropped so far", dropped));
+  }
+  Put(level, line);
+}
+
+std::string LogLines::Metrics() const {
+  return fmt::format(
+      "# HELP {0} Log lines that could not be written.\n"
+      "# TYPE {0} counter\n{0} {1}\n",
+      "raftproof_log_lines_dropped_total", output_.Dropped());
+}
+
+void LogLines::Put(raft::LogLevel level, std::string_view line) {
   std::string text;
   if (json_) {
     const nlohmann::ordered_json json = {
@@ -52,9 +70,7 @@ void LogLines::Write(raft::LogLevel level, std::string_view line) {
   } else {
     text = fmt::format("{} {} {}\n", TimeText(), NameOf(level), line);
   }
-  // One call, so that lines of several threads do not mix.
-  std::fwrite(text.data(), 1, text.size(), file_);
-  std::fflush(file_);
+  output_.Write(std::move(text));
 }
 
 }  // namespace kv

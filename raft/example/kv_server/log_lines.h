@@ -1,10 +1,13 @@
 // LogLines: what a server says of itself, a line for each event.
 #pragma once
 
-#include <cstdio>
+#include <atomic>
+#include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "raft/base/logger.h"
+#include "raft/example/kv_server/log_output.h"
 
 namespace kv {
 
@@ -13,14 +16,20 @@ namespace kv {
 // May be written to from several threads.
 class LogLines : public raft::Logger {
  public:
-  LogLines(std::FILE* file, raft::LogLevel lowest, bool json)
-      : file_(file), lowest_(lowest), json_(json) {}
+  // `output` outlives it.
+  LogLines(LogOutput& output, raft::LogLevel lowest, bool json)
+      : output_(output), lowest_(lowest), json_(json) {}
 
   bool Wants(raft::LogLevel level) const override { return level >= lowest_; }
   void Write(raft::LogLevel level, std::string_view line) override;
+  // The count of dropped lines, in Prometheus's format.
+  std::string Metrics() const;
 
  private:
-  std::FILE* const file_;
+  void Put(raft::LogLevel level, std::string_view line);
+
+  LogOutput& output_;
+  std::atomic<uint64_t> reported_drops_ = 0;
   const raft::LogLevel lowest_;
   const bool json_;
 };

@@ -31,8 +31,8 @@ std::string MemberDirectory(const Flags& flags) {
   return raft::durable::ParentOf(LogDirectory(flags, /*compatible=*/false));
 }
 
-// The file exists from a forced start until the next start without the flag. A
-// supervisor that repeats the flag must not split the cluster once it has
+// The file exists from a forced start until a start without the flag succeeds.
+// A supervisor that repeats the flag must not split the cluster once it has
 // grown.
 std::string ForcedPath(const Flags& flags) {
   return raft::durable::Join(MemberDirectory(flags), "forced");
@@ -111,9 +111,7 @@ raft::Result<void> PrepareNewCluster(const Flags& flags,
         "too; to force another cluster, first start once without it");
     return {};
   }
-  if (!flags.force_new_cluster && flags.restore.empty()) {
-    return was_forced ? files.Remove(ForcedPath(flags)) : raft::Result<void>();
-  }
+  if (!flags.force_new_cluster && flags.restore.empty()) return {};
   NoRoster roster;
   Machine machine({.addresses = flags.cluster, .digest = Sha256Of}, roster);
   const raft::NewCluster cluster = {
@@ -125,6 +123,15 @@ raft::Result<void> PrepareNewCluster(const Flags& flags,
   return flags.force_new_cluster
              ? ForceMember(files, flags, cluster, machine, logger)
              : RestoreMember(files, flags, cluster, machine, logger);
+}
+
+raft::Result<void> AllowNextForce(const Flags& flags) {
+  raft::durable::PosixFileSystem files;
+  if (flags.force_new_cluster ||
+      files.Kind(ForcedPath(flags)) != PathKind::kFile) {
+    return {};
+  }
+  return files.Remove(ForcedPath(flags));
 }
 
 }  // namespace kv

@@ -14,4 +14,8 @@ raft::Result<void> PrepareNewCluster(const Flags& flags,
                                      const raft::NodeOptions& node,
                                      raft::Logger& logger);
 
+// Called when a start has succeeded. If it was not forced, the next start with
+// --force-new-cluster takes effect again.
+raft::Result<void> AllowNextForce(const Flags& flags);
+
 }  // namespace kv

@@ -21,6 +21,32 @@ bool HasLog(const std::string& directory) {
 
 }  // namespace
 
+raft::Result<void> CheckCopiedLog(const Flags& flags) {
+  const std::string copy = CopiedLogDirectory(flags);
+  if (flags.compatible || !HasLog(copy)) return {};
+  const std::string selected = LogDirectory(flags, /*compatible=*/false);
+  if (selected != copy) {
+    if (!flags.force_new_cluster) return {};
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        fmt::format("--force-new-cluster: member {} has two logs, {} and {}: "
+                    "use a directory with only one",
+                    flags.id, selected, copy));
+  }
+  // The identity is empty or absent until the member's first start.
+  std::error_code error;
+  const auto identity_bytes = std::filesystem::file_size(
+      std::filesystem::path(copy).parent_path() / "snap/identity", error);
+  if (flags.join || flags.force_new_cluster || (!error && identity_bytes > 0)) {
+    return {};
+  }
+  return raft::Fail(
+      raft::ErrorCode::kBadConfig,
+      fmt::format("{} is a copy without votes: start it with --join under a "
+                  "new id, or with --force-new-cluster",
+                  copy));
+}
+
 raft::Result<void> CheckForOtherStore(const Flags& flags) {
   const std::string selected = LogDirectory(flags, flags.compatible);
   const std::string other = LogDirectory(flags, !flags.compatible);

@@ -10,4 +10,9 @@ namespace kv {
 // of the same member, because --compat was added or dropped. Changes nothing.
 raft::Result<void> CheckForOtherStore(const Flags& flags);
 
+// kBadConfig if this start would run a copy from `raftproof wal cut` as an
+// ordinary member, or force a cluster from another log beside the copy. Changes
+// nothing.
+raft::Result<void> CheckCopiedLog(const Flags& flags);
+
 }  // namespace kv

@@ -66,7 +66,8 @@ std::string StatusJson(const Report& report) {
                      {"version", raft::kVersion},
                      {"keys", report.keys},
                      {"bytes", report.pair_bytes}};
-  return json.dump() + "\n";
+  // The complaint may quote a path that is not UTF-8.
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
 std::string MetricsText(const Report& report, const Counters& counters) {

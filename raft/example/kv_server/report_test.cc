@@ -86,5 +86,11 @@ TEST(Report, MetricsHaveTheNamesThatPeopleKnow) {
   }
 }
 
+TEST(Report, TheStatusQuotesAPathThatIsNotUtf8) {
+  Report report;
+  report.complaint = "cannot write caf\xe9/snap";
+  EXPECT_TRUE(StatusJson(report).contains("cannot write caf\uFFFD/snap"));
+}
+
 }  // namespace
 }  // namespace kv

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <exception>
 #include <random>
 #include <set>
 #include <thread>
@@ -12,6 +13,7 @@
 #include "raft/cluster/http/net/socket.h"
 #include "raft/cluster/http/net/tls.h"
 #include "raft/cluster/node/name_thread.h"
+#include "raft/example/kv_server/await_stop.h"
 #include "raft/example/kv_server/disk.h"
 #include "raft/example/kv_server/entity_tag.h"
 #include "raft/example/kv_server/exchange.h"
@@ -99,19 +101,28 @@ raft::Result<void> TryAddresses(const Flags& flags, raft::http::Loop& loop,
                   (peers ? clients : peers).error().Text()));
 }
 
+// A request whose handler throws gets 500, and the others go on.
+auto LogException(raft::Logger& logger) {
+  return [&logger](const std::exception& thrown) {
+    Log(&logger, LogLevel::kError, "an HTTP request failed: {}", thrown.what());
+  };
+}
+
 }  // namespace
 
-Server::Server(const Flags& flags, raft::Logger& logger)
+Server::Server(const Flags& flags, LogLines& logger)
     : id_(flags.id),
       compatible_(flags.compatible),
       patience_ticks_(TicksIn(flags.patience_ms, flags)),
       logger_(logger),
-      certificates_(logger) {}
+      certificates_(logger),
+      peer_loop_(LogException(logger)),
+      client_loop_(LogException(logger)) {}
 
 Server::~Server() { (void)Stop(); }
 
 raft::Result<std::unique_ptr<Server>> Server::Start(const Flags& flags,
-                                                    raft::Logger& logger) {
+                                                    LogLines& logger) {
   std::unique_ptr<Server> server(new Server(flags, logger));
   const raft::Result<void> begun = server->Begin(flags);
   if (!begun) return std::unexpected(begun.error());
@@ -126,6 +137,7 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   peer_loop_.RunAndWait(
       [&] { tried = TryAddresses(flags, peer_loop_, logger_); });
   if (!tried) return tried;
+  if (auto usable = CheckCopiedLog(flags); !usable) return usable;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
   if (auto ready = PrepareNewCluster(flags, options, logger_); !ready) {
     return ready;
@@ -177,11 +189,13 @@ raft::Result<void> Server::Begin(const Flags& flags) {
           .quota_bytes = flags.quota_bytes,
           .pair_bytes = [this] { return machine_->pair_bytes(); },
           .admin_names = flags.admin_names,
-          .more_metrics = [this] { return certificates_.Metrics(); },
+          .more_metrics =
+              [this] { return certificates_.Metrics() + logger_.Metrics(); },
           .summary = &machine_->summary(),
           .raftexample_member_routes = flags.raftexample_member_routes},
       *node_, *transport_, counters_, client_loop_);
-  return ServeClients(flags);
+  if (auto serving = ServeClients(flags); !serving) return serving;
+  return AllowNextForce(flags);
 }
 
 raft::Result<void> Server::ServeClients(const Flags& flags) {
@@ -318,7 +332,8 @@ raft::Result<void> Server::Stop() {
   if (node_ == nullptr) return {};
   if (!std::exchange(stopped_, true)) HandOver();
   // First the node, which answers all who wait, then the connections.
-  const raft::Result<void> stopped = node_->Stop();
+  const raft::Result<void> stopped =
+      AwaitStop(*node_, raft::NodeOptions().stop_timeout, logger_);
   if (service_ != nullptr) service_->Stop();
   if (clients_ != nullptr) clients_->Close();
   return stopped;

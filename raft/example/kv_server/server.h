@@ -16,6 +16,7 @@
 #include "raft/cluster/recording/recorder.h"
 #include "raft/example/kv_server/certificates.h"
 #include "raft/example/kv_server/flags.h"
+#include "raft/example/kv_server/log_lines.h"
 #include "raft/example/kv_server/machine.h"
 #include "raft/example/kv_server/peers.h"
 #include "raft/example/kv_server/report.h"
@@ -28,7 +29,7 @@ class Server {
  public:
   // Runs from now on; `logger` outlives it. An error names what is in the way.
   static raft::Result<std::unique_ptr<Server>> Start(const Flags& flags,
-                                                     raft::Logger& logger);
+                                                     LogLines& logger);
   ~Server();
 
   // Where it listens for clients.
@@ -43,7 +44,7 @@ class Server {
   raft::Result<void> Stop();
 
  private:
-  Server(const Flags& flags, raft::Logger& logger);
+  Server(const Flags& flags, LogLines& logger);
   raft::Result<void> Begin(const Flags& flags);
   raft::Result<void> ServeClients(const Flags& flags);
   void AwaitWhatWasShown(raft::Index last);
@@ -55,7 +56,7 @@ class Server {
   const raft::NodeId id_;
   const bool compatible_;
   const uint64_t patience_ticks_;
-  raft::Logger& logger_;
+  LogLines& logger_;
   Counters counters_;
   Certificates certificates_;
   std::string address_;

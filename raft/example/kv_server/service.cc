@@ -24,6 +24,7 @@ using raft::http::Request;
 using raft::http::Response;
 using Kind = Call::Kind;
 
+constexpr std::string_view kLoopIsStuck = "the node's loop does not respond";
 constexpr uint64_t kAddressBytesMax = 4096;
 // A longer result is turned into a response outside the node's loop.
 constexpr size_t kQuickResultBytes = 16 << 10;
@@ -285,7 +286,7 @@ void Service::WeighAgain() {
 }
 
 raft::Result<Report> Service::GetReport() const {
-  auto status = node_.GetStatus();
+  auto status = loop_watch_.Await([this] { return node_.GetStatus(); });
   if (!status) return std::unexpected(std::move(status.error()));
   const raft::Glance glance = node_.GetGlance();
   Report report{.status = *std::move(status),
@@ -301,6 +302,8 @@ raft::Result<Report> Service::GetReport() const {
 }
 
 void Service::Show(Kind kind, AnswerPtr answer) {
+  // A report would block this thread, and with it the health checks.
+  if (loop_watch_.IsStuck()) return answer->Send(Refusal(503, kLoopIsStuck));
   auto report = GetReport();
   if (!report) return answer->Send(Unavailable(report.error().Text()));
   Response response =
@@ -319,6 +322,7 @@ void Service::Health(Kind kind, AnswerPtr answer) {
   if (glance.stopped) {
     return answer->Send(Refusal(503, "stopped: " + glance.complaint));
   }
+  if (loop_watch_.IsStuck()) return answer->Send(Refusal(503, kLoopIsStuck));
   if (kind == Kind::kLive) return answer->Send(Refusal(200, "ok"));
   if (glance.soft_state.lead == raft::kNone) {
     return answer->Send(Unavailable("no leader is known"));

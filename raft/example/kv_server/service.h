@@ -19,6 +19,7 @@
 #include "raft/example/kv_server/backup_sender.h"
 #include "raft/example/kv_server/call.h"
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/loop_watch.h"
 #include "raft/example/kv_server/quorum_watch.h"
 #include "raft/example/kv_server/quota.h"
 #include "raft/example/kv_server/report.h"
@@ -123,6 +124,7 @@ class Service : public raft::http::Handler {
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
   QuorumWatch quorum_;
+  mutable LoopWatch loop_watch_;  // Of the waits in GetReport.
   BackupSender backups_{loop_};
 };
 

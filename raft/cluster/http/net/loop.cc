@@ -20,14 +20,37 @@ bool LoopDoor::Post(Task task) {
   return true;
 }
 
-Loop::Loop()
+namespace {
+
+void RunUntilStopped(
+    asio::io_context& context,
+    const std::function<void(const std::exception&)>& on_exception) {
+  while (on_exception != nullptr) {
+    try {
+      context.run();
+      return;
+    } catch (const Panic&) {
+      throw;
+    } catch (const std::exception& thrown) {
+      on_exception(thrown);
+    }
+  }
+  context.run();
+}
+
+}  // namespace
+
+Loop::Loop() : Loop(nullptr) {}
+
+Loop::Loop(std::function<void(const std::exception&)> on_exception)
     : context_(std::make_unique<asio::io_context>(1)),
       door_(std::make_shared<LoopDoor>()) {
   door_->context_ = context_.get();
-  thread_ = std::thread(
-      [context = context_.get(), work = asio::make_work_guard(*context_)] {
-        context->run();
-      });
+  thread_ = std::thread([context = context_.get(),
+                         work = asio::make_work_guard(*context_),
+                         on_exception = std::move(on_exception)] {
+    RunUntilStopped(*context, on_exception);
+  });
   thread_id_ = thread_.get_id();
 }
 
@@ -37,7 +60,11 @@ void Loop::RunAndWait(const std::function<void()>& task) {
   if (IsCurrent()) return task();
   std::promise<void> done;
   const auto run = [&] {
-    task();
+    try {
+      task();
+    } catch (...) {
+      return done.set_exception(std::current_exception());
+    }
     done.set_value();
   };
   if (door_->Post(run)) return done.get_future().get();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -37,7 +38,11 @@ class LoopDoor {
 // application, which makes it before whatever uses it and destroys it after.
 class Loop {
  public:
+  // An exception in a task or callback ends the process.
   Loop();
+  // Passes such an exception to `on_exception`, on the thread, and goes on. A
+  // Panic still ends the process.
+  explicit Loop(std::function<void(const std::exception&)> on_exception);
   // Stops first.
   ~Loop();
 
@@ -45,7 +50,8 @@ class Loop {
   // thread; dropped after Stop.
   void Post(Task task) { door_->Post(std::move(task)); }
   // Runs `task` on the thread and returns when it has run; in the caller's if
-  // that is the loop's own or the loop has stopped. From any thread.
+  // that is the loop's own or the loop has stopped. From any thread. Rethrows
+  // what the task throws.
   void RunAndWait(const std::function<void()>& task);
   // True in the loop's thread.
   bool IsCurrent() const;

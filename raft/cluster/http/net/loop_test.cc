@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <future>
+#include <stdexcept>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -18,6 +20,16 @@ TEST(Loop, RunsTasksInOrderInItsOwnThread) {
   EXPECT_NE(thread, std::this_thread::get_id());
   ASSERT_EQ(seen.size(), 100u);
   for (int i = 0; i < 100; ++i) EXPECT_EQ(seen[i], i);
+}
+
+TEST(Loop, ReportsAnExceptionAndGoesOn) {
+  std::string reported;
+  Loop loop([&](const std::exception& thrown) { reported += thrown.what(); });
+  loop.Post([] { throw std::runtime_error("posted"); });
+  EXPECT_THROW(loop.RunAndWait([] { throw std::runtime_error("awaited"); }),
+               std::runtime_error);
+  loop.RunAndWait([&] { reported += ", and later"; });
+  EXPECT_EQ(reported, "posted, and later");
 }
 
 TEST(Loop, RunsWhatWasPostedBeforeAStopAndNothingAfter) {

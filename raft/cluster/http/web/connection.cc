@@ -41,6 +41,7 @@ Connection::Connection(SocketPtr socket, std::shared_ptr<LoopDoor> door,
       handler_(handler),
       limits_(options.limits),
       origin_policy_(options.origin_policy),
+      cache_control_(options.cache_control),
       parser_(Parser::Of::kRequests, limits_.head_bytes_max) {}
 
 void Connection::Begin(Connections& waiting, Connections& busy,
@@ -243,6 +244,13 @@ void Connection::Respond(Response response) {
   Write(std::move(response), parser_.keep_alive());
 }
 
+void Connection::AddCacheControl(Response& response) const {
+  if (waiting_ != nullptr && (repeatable_ || head_only_) &&
+      !cache_control_.empty()) {
+    response.headers.Set("Cache-Control", cache_control_);
+  }
+}
+
 void Connection::Write(Response response, bool keep_alive) {
   phase_ = Phase::kAnswering;
   if (response.status == 204 || response.status == 304) {
@@ -253,6 +261,7 @@ void Connection::Write(Response response, bool keep_alive) {
     Hold(0);
     response = Overloaded();
   }
+  AddCacheControl(response);
   keep_alive &= !SameWord(response.headers.Get("Connection"), "close");
   std::vector<Piece> pieces(2);
   pieces[0].text = DatedHeadOf(response, response.body.size(), keep_alive,
@@ -292,11 +301,12 @@ void Connection::Linger() {
   Read();
 }
 
-bool Connection::BeginOpen(const Response& head) {
+bool Connection::BeginOpen(Response head, uint64_t bytes) {
   if (waiting_ == nullptr) return false;
   const bool http10 = parser_.is_http10();
-  std::string text =
-      DatedHeadOf(head, kEndless, !http10 && !head_only_, http10);
+  AddCacheControl(head);
+  std::string text = DatedHeadOf(head, http10 ? bytes : kEndless,
+                                 !http10 && !head_only_, http10);
   if (head_only_) {
     WriteOpen({{std::move(text), {}}},
               [self = shared_from_this()](const Result<void>& written) {

@@ -46,7 +46,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void Respond(Response response);
 
   // For OpenAnswer. False if the client has gone.
-  bool BeginOpen(const Response& head);
+  bool BeginOpen(Response head, uint64_t bytes);
   // Empty `bytes` end the response.
   void WriteChunk(std::string bytes, Socket::OnWritten done);
   void OnLost(Task lost) { lost_ = std::move(lost); }
@@ -72,6 +72,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool BodyFits();
   void Refuse(Response response);
   void RefuseAndClose(Response response);
+  void AddCacheControl(Response& response) const;
   void Write(Response response, bool keep_alive);
   void NextRequest();
   void Linger();
@@ -85,6 +86,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Handler& handler_;  // Not called once closed.
   ServerLimits limits_;
   const OriginPolicy& origin_policy_;  // Not used once closed.
+  const std::string& cache_control_;   // The same.
   std::shared_ptr<const Certificate> certificate_;
   Phase phase_ = Phase::kOpening;
   bool reading_ = false;            // The socket has a read in progress.

@@ -121,10 +121,15 @@ void Answer::Send(Response response) {
 }
 
 std::unique_ptr<OpenAnswer> Answer::Begin(const Response& head) {
+  return Begin(head, kEndless);
+}
+
+std::unique_ptr<OpenAnswer> Answer::Begin(const Response& head,
+                                          uint64_t bytes) {
   RAFT_CHECK(door_ != nullptr, "two responses to one request");
   door_ = nullptr;
   auto client = connection_.lock();
-  if (client == nullptr || !client->BeginOpen(head)) return nullptr;
+  if (client == nullptr || !client->BeginOpen(head, bytes)) return nullptr;
   return std::make_unique<OpenAnswer>(std::move(client));
 }
 

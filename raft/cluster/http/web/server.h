@@ -82,6 +82,9 @@ class Answer {
   // Sends the head of an answer without end. REQUIRES: the loop's thread. Null
   // if the client has gone, or has asked for the head only.
   std::unique_ptr<OpenAnswer> Begin(const Response& head);
+  // The same for a body of exactly `bytes`. HTTP/1.0 has no chunks, so such a
+  // client needs the length to notice that the body was cut off.
+  std::unique_ptr<OpenAnswer> Begin(const Response& head, uint64_t bytes);
 
  private:
   std::shared_ptr<LoopDoor> door_;  // Null: answered.
@@ -114,6 +117,8 @@ struct ServerOptions {
   std::shared_ptr<Tls> tls = nullptr;  // Null: plain HTTP.
   ServerLimits limits = {};
   OriginPolicy origin_policy = {};
+  // The Cache-Control of every response to GET or HEAD. Empty: none.
+  std::string cache_control = {};
 };
 
 class Server {
