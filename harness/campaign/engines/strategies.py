@@ -120,7 +120,9 @@ class Strategy(Engine):
                         in report["milestones"].items() if count},
             could={name: [row["actions"], row["enough"]] for name, row
                    in report["could_reach"].items() if row["actions"]},
-            ignored=report.get("ignored", ()),  # Release 0.4.0 lacks it.
+            # Release 0.4.0 lacks these two.
+            ignored=[*report.get("ignored", ()), *(
+                f"--without {name}" for name in report.get("without", ()))],
             looked=found["runs"], seen=self.seen(found["seeds"]),
             settings=found["settings"],
             falls=[self.fell(row, folder) for row in report["violations"]])

@@ -94,21 +94,21 @@ class DefaultCampaignTest(unittest.TestCase):
         words = "--runs", "60", "--steps", "1", "--engines", "random,node"
         goal = "snapshot installed"
         run = self.summary(*words)
-        for backend in ("core",):
+        for backend in ("core", "node"):
             self.assertIn(goal, run["left_out_by_backend"][backend]["not_reached"])
         self.assertIn(goal, run["not_reached"])
         self.assertNotIn("leader elected", run["not_reached"])
         self.assertIn("pct", run["engines_not_run"])
         text = self.campaign(*words).stdout
         self.assertRegex(
-            text, rf"Coverage goals not reached \(core\):\n(  .*\n)*  .*{goal}")
+            text, rf"Coverage goals not reached \(node\):\n(  .*\n)*  .*{goal}")
         self.command("report", "--store", self.store)
         report = self.store / "report"
         view = json.loads((report / "report.json").read_text())
         self.assertIn(goal, view["not_reached"])
         for name in ("report.md", "report.html"):
             self.assertRegex((report / name).read_text(),
-                             rf"Coverage goals not reached \(core\).*{goal}")
+                             rf"Coverage goals not reached \(node\).*{goal}")
         self.assertIsNotNone(ElementTree.parse(report / "report.xml").find(
             f"testcase[@name='{goal}']/skipped"))
 

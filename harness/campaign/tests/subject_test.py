@@ -98,6 +98,18 @@ class SubjectTest(CampaignCase):
         self.assertIn("1 regression", self.campaign(
             1, *SUBJECT, *FIRST, "--runs", "1", "--without", "crash"))
 
+    def test_the_summary_and_the_report_name_what_was_left_out(self):
+        signature = "election_safety: two_leaders"
+        output = self.campaign(
+            0, *SUBJECT, *SHORT, "--runs", "1", "--without", "crash",
+            "--ignore", "log_matching", "--ignore", signature)
+        self.assertIn("Coverage goals not reached (subject):", output)
+        view = self.report()
+        self.assertTrue(view["not_reached"])
+        for ignored in ("--without crash", "log_matching", signature):
+            self.assertIn(ignored, view["ignored"])
+            self.assertIn(ignored, output.partition("Ignored or not checked")[2])
+
     def check_traces(self, traces, invariant):
         """ci/subject_traces accepts the minimized trace, and nothing less."""
         shortest = traces[0]
