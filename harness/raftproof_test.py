@@ -398,8 +398,9 @@ def says_where_a_replay_contradicts_the_trace():
     head, _, last = text.rpartition("actions {")
     changed.write_text(head + "actions {\n")
     expect(raftproof("replay", changed), 2, "the trace is truncated")
-    shorter = head + last[last.index("}\n") + 2:]
-    shorter = re.sub(r", \d+\]\n", "]\n", shorter)
+    # The action before the last one is the wipe, which is a violation by itself.
+    shorter = head.rpartition("actions {")[0] + last[last.index("}\n") + 2:]
+    shorter = re.sub(r", \d+, \d+\]\n", "]\n", shorter)
     changed.write_text(shorter)
     expect(raftproof("replay", changed), 2, "is truncated or was edited")
     shorter = re.sub(r"action_count: .*\n", "", shorter)
