@@ -50,9 +50,9 @@ void CoverageTally::Add(const RunResult& run) {
   }
   ignored_.insert(run.coverage.ignored.begin(), run.coverage.ignored.end());
   // An ignored violation, such as a panic, may end its run early.
-  if (!run.violation && !run.cut_short &&
+  if (!run.violation && !run.cut_short && !ignored_.contains("progress") &&
       reached.Count(Milestone::kSettled) == 0) {
-    ignored_.emplace("progress");
+    ignored_.emplace("progress (in some runs)");
   }
 }
 

@@ -309,11 +309,12 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
   CLI::App* replay =
       app.add_subcommand("replay", "replay a trace and check the invariants");
   replay->footer(
+      "With --regression, a replay diverges if another invariant is violated "
+      "than the recorded one, or if more actions are not applicable than were "
+      "accepted.\n\n"
       "Exit codes: 0 no violation, 1 a violation, 2 bad usage or input, 3 the "
       "replay diverged: the violation, a state or a counter differs from the "
-      "recorded one. With --regression: 1 the recorded invariant is violated, "
-      "3 another one is, or more actions are not applicable than were "
-      "accepted.");
+      "recorded one.");
   replay
       ->add_option(
           "trace", options->path,
