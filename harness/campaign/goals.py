@@ -13,15 +13,24 @@ Record = dict[str, Any]
 UNKNOWN = "simulator"
 
 
+def add_counts(total: Record, more: Record) -> None:
+    for name, count in more.items():
+        total[name] = total.get(name, 0) + count
+
+
+def add_could(total: Record, more: Record) -> None:
+    """Adds the actions that could have reached each goal, and keeps the latest
+    number of actions that is enough."""
+    for name, (actions, enough) in more.items():
+        total[name] = [total.get(name, [0])[0] + actions, enough]
+
+
 def add(backends: Record, name: str, more: Record) -> None:
     """Adds the counts of a slice, or of one backend of a campaign."""
     total = backends.setdefault(name, {"milestones": {}, "could": {},
                                        "ignored": []})
-    for goal, times in more["milestones"].items():
-        total["milestones"][goal] = total["milestones"].get(goal, 0) + times
-    for goal, (actions, enough) in more["could"].items():
-        before = total["could"].get(goal, [0])[0]
-        total["could"][goal] = [before + actions, enough]
+    add_counts(total["milestones"], more["milestones"])
+    add_could(total["could"], more["could"])
     total["ignored"] = sorted({*total["ignored"], *more.get("ignored", ())})
 
 

@@ -14,11 +14,6 @@ DONE, INTERRUPTED = "done", "interrupted"
 UNFINISHED = "unfinished"  # It runs still, or was killed.
 
 
-def add_counts(total, more):
-    for name, count in more.items():
-        total[name] = total.get(name, 0) + count
-
-
 def add_engine(engines, line):
     row = engines.setdefault(line["engine"], {
         "slices": 0, "seconds": 0, "runs": 0, "actions": 0, "new": 0,
@@ -28,12 +23,6 @@ def add_engine(engines, line):
     row["falls"] += len(line["fell"])
     for name in ("runs", "actions", "new", "died"):
         row[name] += line[name]
-
-
-def add_could(total, more):
-    """Actions that could have reached a milestone, and how many are enough."""
-    for name, (actions, enough) in more.items():
-        total[name] = [total.get(name, [0])[0] + actions, enough]
 
 
 def thinned(points, most=POINTS):
@@ -64,8 +53,8 @@ def fold(journal):
                 claimed.pop(line["seeds"][0], None)
                 taken.append(line["seeds"])
             add_engine(run["engines"], line)
-            add_counts(run["milestones"], line["milestones"])
-            add_could(run["could"], line["could"])
+            goals.add_counts(run["milestones"], line["milestones"])
+            goals.add_could(run["could"], line["could"])
             if backend := line.get("backend", goals.UNKNOWN):
                 goals.add(run["backends"], backend, line)
             run["fell"] = sorted({*run["fell"], *line["fell"]})

@@ -79,7 +79,7 @@ def engines_of(night):
     total = {}
     for run in night:
         for name, row in run["engines"].items():
-            runs.add_counts(total.setdefault(name, {}), row)
+            goals.add_counts(total.setdefault(name, {}), row)
     return total
 
 
@@ -88,8 +88,8 @@ def reached(night):
     have."""
     counts, could = {}, {}
     for run in night:
-        runs.add_counts(counts, run["milestones"])
-        runs.add_could(could, run["could"])
+        goals.add_counts(counts, run["milestones"])
+        goals.add_could(could, run["could"])
     return {name: {"times": counts.get(name, 0), "actions": could[name][0],
                    "enough": could[name][1]} for name in sorted(could)}
 
@@ -179,8 +179,8 @@ def overview(store):
     seen, coverage = store.seen(), store.coverage()
     times, could = {}, {}
     for run in all_runs.values():
-        runs.add_counts(times, run["milestones"])
-        runs.add_could(could, run["could"])
+        goals.add_counts(times, run["milestones"])
+        goals.add_could(could, run["could"])
     return {
         "verdict": word, "sentence": sentence, "falls": rows,
         "subject": store.subject(),
