@@ -308,6 +308,20 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ci/setup
       - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only slurm
 
+  strict:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init --privileged
+    timeout-minutes: 180
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {micromamba-binary-path: out/bin/micromamba, init-shell: none, post-cleanup: none}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ci/setup
+      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only strict
+
   models:
     runs-on: ubuntu-latest
     container:

@@ -82,20 +82,6 @@ jobs:
         run: find "${SDKS:?}" -mindepth 2 -delete
       - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only store-size
 
-  strict:
-    runs-on: ubuntu-latest
-    container:
-      image: debian:12
-      options: --init --privileged
-    timeout-minutes: 130
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
-      - uses: mamba-org/setup-micromamba@v3
-        with: {micromamba-binary-path: out/bin/micromamba, init-shell: none, post-cleanup: none}
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ci/setup
-      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only strict
-
   docs:
     runs-on: ubuntu-latest
     container:

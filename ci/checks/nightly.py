@@ -236,9 +236,9 @@ PARTS = {
                                     "ci.slurm.campaign_slurm_cluster_test"), 2,
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
-    "strict": Part(lambda _: test("strict", "//..."), 20,
-                   "all tests with each file compiled alone; ignores --for",
-                   weekly=True),
+    "strict": Part(lambda _: test("strict", "//..."), 45,
+                   "the mutant tests, the layering check, and all other tests "
+                   "with each file compiled alone; ignores --for"),
     "models": Part(lambda _: counted("ci/explore", "--bugs"), 10,
                    "model checking finds each mutant that has a model; ignores "
                    "--for"),
