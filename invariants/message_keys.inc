@@ -300,8 +300,6 @@
 {"loop-5", "node {:x} wrote {} entries {}"},
 {"loop-6", "after it stopped"},
 {"loop-7", "before it started"},
-{"loop-8", "node {:x} applied index {} beyond commit index {}"},
-{"loop-9", "node {:x} regressed from term {}, applied {} to term {}, applied {}"},
 
 // raft/cluster/node/loop_applying.cc
 {"loop_applying-1", "entry {} {} a membership change"},
@@ -316,8 +314,14 @@
 {"loop_applying-10", "snapshot index {} exceeds applied index {}"},
 {"loop_applying-11", "first log index {} does not fit the snapshot at {}"},
 
+// raft/cluster/node/loop_status.cc
+{"loop-8", "node {:x} applied index {} beyond commit index {}"},
+{"loop-9", "node {:x} regressed from term {}, applied {} to term {}, applied {}"},
+
 // raft/cluster/node/node.cc
 {"node-1", "a request completed twice"},
+
+// raft/cluster/node/node_start.cc
 {"node-2", "node {:x} has no log"},
 
 // raft/cluster/node/open_calls.cc

@@ -22,6 +22,7 @@ KNOWN = {
     "kUsualWriteBytes": "what ReplaceFile takes unless it is told",
     "kPieceBytes": "at most DiskOptions::page_bytes are read",
     "kPagesMax": "a number of pages, which small ones soon pass",
+    "kPageExcessBytes": "only halves the number of cached pages",
     "kPlacesMax": "a number of places, which near ones soon pass",
     "kLongRecordBytes": "longer records are accepted too, after one more check",
 }

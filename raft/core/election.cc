@@ -134,7 +134,7 @@ bool Raft::BreaksPromise(const Message& message) const {
     return false;
   }
   RAFT_CHECK(
-      promise_ <= config_.election_tick,
+      promise_ <= config_.election_tick || promise_ <= config_.earlier_promise,
       "{:x} granted a lease of {} ticks, above the election timeout of {}",
       id(), promise_, config_.election_tick);
   if (message.context.view() == kTransferContext) return false;

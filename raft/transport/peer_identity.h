@@ -16,6 +16,10 @@ namespace raft {
 // only after every member has announced a version that can apply it.
 inline constexpr uint64_t kPeerVersion = 1;
 
+// Whether a member's log has an entry of an elected leader. Release 0.4.0 does
+// not report it, nor does a member whose store keeps no ids.
+enum class LogUse : uint8_t { kUnknown = 0, kUnused = 1, kUsed = 2 };
+
 // What member `from` tells member `to`. An id that is 0 is not known yet.
 struct PeerIdentity {
   NodeId from = kNone;
@@ -36,6 +40,9 @@ struct PeerIdentity {
   // Set by the receiving transport if the ids came in a response. Otherwise the
   // sender has this member's address on record for the id `to`.
   bool in_response = false;
+  // True if the sender's cluster was restored from a backup, or forced.
+  bool recovered = false;
+  LogUse log = LogUse::kUnknown;
 
   friend bool operator==(const PeerIdentity&, const PeerIdentity&) = default;
 };

@@ -1,5 +1,6 @@
 #include "raft/cluster/node/applier.h"
 
+#include <span>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -23,10 +24,14 @@ Result<void> RestoreChecked(StateMachine& machine, const Snapshot& head,
 
 }  // namespace
 
-Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
+Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
+                                                size_t first,
+                                                uint64_t bytes_max) {
   if (failure_) return std::unexpected(*failure_);
   std::vector<std::string> answers;
-  for (const Entry& entry : batch.entries) {
+  uint64_t bytes = 0;
+  for (const Entry& entry : std::span(batch.entries).subspan(first)) {
+    if (bytes >= bytes_max) break;
     RAFT_CHECK(entry.index == place_.index + 1,
                "cannot apply entry {} after entry {}", entry.index,
                place_.index);
@@ -47,6 +52,7 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch) {
                          " cannot be applied: " + std::string(failure_->Text());
       return std::unexpected(*failure_);
     }
+    bytes += answer->size();
     answers.push_back(std::move(*answer));
     place_ = {entry.term, entry.index};
     members_ = batch.members;

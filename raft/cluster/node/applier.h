@@ -1,6 +1,8 @@
 // Applier: a state machine and its place in the log.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,7 +36,13 @@ class Applier {
 
   // Returns an answer for each entry. After an error, of this or of Install,
   // there is no state that anything could follow on: each call says it again.
-  Result<std::vector<std::string>> Apply(const Batch& batch);
+  Result<std::vector<std::string>> Apply(const Batch& batch) {
+    return Apply(batch, 0, kUnlimited);
+  }
+  // The same from the entry at position `first` on, until the answers have at
+  // least `bytes_max` together.
+  Result<std::vector<std::string>> Apply(const Batch& batch, size_t first,
+                                         uint64_t bytes_max);
   // Restores a snapshot that is newer than the state.
   // `data`, if any, stands in for the snapshot's own.
   Result<void> Install(const Snapshot& snapshot,

@@ -96,7 +96,7 @@ Result<void> DiskLog::OpenStore(std::unique_ptr<durable::FileSystem> files,
   const Result<SnapshotFilePtr> file = store_->Open(end);
   if (!file) return std::unexpected(file.error());
   files_.reserve->Installed(end.index, (*file)->size());
-  low_on_space_ = files_.reserve->Refill();
+  SetSpace(files_.reserve->Refill());
   view_.LoadFirstBy([this, end] { return store_->Load(end); });
   return {};
 }
@@ -117,7 +117,6 @@ DiskLog::DiskLog(Files files, std::string snapshot_directory,
       identity_(std::move(identity)),
       view_(std::move(halves.view)),
       appender_(std::move(halves.writer)),
-      low_on_space_(files_.reserve->Refill()),
       append_(
           executor, kAppendWorker,
           [this] {
@@ -131,7 +130,9 @@ DiskLog::DiskLog(Files files, std::string snapshot_directory,
           }),
       reader_(
           executor, kReadWorker, [] {},
-          [this](const Error& error) { ReportFailure(error); }) {}
+          [this](const Error& error) { ReportFailure(error); }) {
+  SetSpace(files_.reserve->Refill());
+}
 
 DiskLog::~DiskLog() {
   reader_.Close();
@@ -159,7 +160,8 @@ Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
   const std::optional<uint64_t> received_bytes =
       write.snapshot == nullptr ? std::nullopt
                                 : store_->AcceptedBytes(*write.snapshot);
-  append_.Post([this, received_bytes, write = std::move(write)]() mutable {
+  append_.Post([this, received_bytes, total = room_.Add(entries),
+                write = std::move(write)]() mutable {
     if (write.snapshot != nullptr) {
       if (received_bytes) AdoptReceived(write);
       files_.reserve->Installed(
@@ -169,6 +171,7 @@ Result<void> DiskLog::Write(const SnapshotPtr& snapshot,
     }
     files_.reserve->Logged(write.entries);
     appender_.Add(std::move(write));
+    added_bytes_ = total;
   });
   return {};
 }
@@ -212,7 +215,15 @@ void DiskLog::CheckSpace() {
     loop_->Post([this] { DropKeptLog(); });  // Which checks again.
     return;
   }
+  SetSpace(low);
+}
+
+// The disk does not show the writes that the appender still holds.
+void DiskLog::SetSpace(bool low) {
   low_on_space_ = low;
+  if (!appender_.empty()) return;
+  const durable::DiskReserve::Room room = files_.reserve->room();
+  room_.Measured(added_bytes_, {room.until_low, room.until_full});
 }
 
 void DiskLog::ReportFailure(const Error& error) {

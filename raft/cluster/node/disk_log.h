@@ -17,6 +17,7 @@
 #include "raft/cluster/node/executor.h"
 #include "raft/cluster/node/lean_view.h"
 #include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/room_meter.h"
 #include "raft/cluster/node/snapshot_store.h"
 #include "raft/cluster/node/worker.h"
 #include "raft/cluster/state_machine.h"
@@ -70,6 +71,7 @@ class DiskLog : public LogStore {
   void Compact(const SnapshotPtr& snapshot, uint64_t keep) override;
   SnapshotStore* StreamSnapshots() override;
   bool low_on_space() const override { return low_on_space_; }
+  LogRoom room() const override { return room_.room(); }
   bool keeps_identity() const override { return true; }
   std::optional<std::string> identity() const override { return identity_; }
   Result<void> SaveIdentity(std::string bytes) override;
@@ -101,6 +103,7 @@ class DiskLog : public LogStore {
   void Answer(durable::DiskAnswer answer);
   // In the append thread: refills the reserve and sets `low_on_space_`.
   void CheckSpace();
+  void SetSpace(bool low);
   // In the loop: forgets the entries that were kept before the snapshot.
   void DropKeptLog();
   void Record(durable::DiskRecord record, bool may_drop_kept_log);
@@ -121,6 +124,8 @@ class DiskLog : public LogStore {
   Worker* loop_ = nullptr;
   Written written_;
   std::atomic<bool> low_on_space_ = false;
+  RoomMeter room_;
+  uint64_t added_bytes_ = 0;  // The append thread's total of `room_`.
   std::atomic<bool> space_check_posted_ = false;
   std::chrono::nanoseconds next_space_check_{0};  // The loop's.
   Index applied_ = 0;                             // The loop's.

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "raft/types.h"
 
@@ -12,7 +13,9 @@ namespace raft {
 struct LogLoad {
   // About the size of the entries that are in the log but not applied yet.
   uint64_t unapplied_bytes = 0;
-  bool low_on_space = false;  // See LogStore::low_on_space.
+  // Space is low (LogStore::low_on_space), or will be after the writes in
+  // flight, or the command in question would not fit.
+  bool low_on_space = false;
   // True if NodeOptions::snapshot_bytes_max does not apply.
   bool large_snapshots = false;
 };
@@ -37,14 +40,16 @@ struct Glance {
   // A peer says that this node was removed from the cluster. The log need not:
   // who was away at that time hears it from nobody else.
   bool removed = false;
-  // Why it has failed, why the last snapshot was not made, or why peers are
-  // refused; else empty.
+  // Why it has failed, why the last snapshot was not made or sent, why peers
+  // are refused, or what is wrong with its disk; else empty.
   std::string complaint;
   LogLoad load = {};
   Index last = 0;               // The last entry in the log.
   uint64_t log_bytes = 0;       // About the size of the entries in the log.
   uint64_t snapshot_bytes = 0;  // Of the newest snapshot's data.
   SnapshotCounts snapshot_counts = {};
+  // On a leader: the peers whose disks are slow or full, or lately were.
+  std::vector<NodeId> sick_peers = {};
 };
 
 }  // namespace raft

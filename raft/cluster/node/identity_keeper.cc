@@ -5,15 +5,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft/cluster/node/cluster_mismatch.h"
+
 namespace raft {
 namespace {
 
 // Any process that reaches the peer port can add to these two lists.
 constexpr size_t kRefusalsMax = 8;
 constexpr size_t kPeersMax = 256;
-
-// True if both ids are known and differ.
-bool Conflict(uint64_t a, uint64_t b) { return a != 0 && b != 0 && a != b; }
 
 bool IsFromLeader(const Message& message) {
   return message.type == MessageType::kApp ||
@@ -22,7 +21,8 @@ bool IsFromLeader(const Message& message) {
 }
 
 Result<IdentityRecord> StoredIdentity(const NodeOptions& options,
-                                      const std::string& stored) {
+                                      const std::string& stored,
+                                      uint64_t directory) {
   Result<IdentityRecord> record = DecodeIdentityRecord(stored);
   if (!record) {
     return Fail(
@@ -34,6 +34,7 @@ Result<IdentityRecord> StoredIdentity(const NodeOptions& options,
   if (!record->stop_reason.empty()) {
     return Fail(ErrorCode::kBadState, record->stop_reason);
   }
+  if (record->directory == 0) record->directory = directory;  // Of a copy.
   // A copy of a log that was first started without joining can still join.
   if (options.identity == IdentityMode::kDerivedClusterId &&
       options.founders.empty() && !record->cluster &&
@@ -48,7 +49,8 @@ Result<IdentityRecord> StoredIdentity(const NodeOptions& options,
 Result<IdentityRecord> InitialIdentity(const NodeOptions& options,
                                        const std::optional<std::string>& stored,
                                        bool fresh_log, uint64_t directory) {
-  if (stored && !stored->empty()) return StoredIdentity(options, *stored);
+  if (stored && !stored->empty())
+    return StoredIdentity(options, *stored, directory);
   IdentityRecord record;
   record.directory = directory;
   if (options.identity == IdentityMode::kOff) return record;
@@ -101,6 +103,11 @@ Index IdentityKeeper::PublishedAt() const {
 
 PeerIdentity IdentityKeeper::IdentityFor(NodeId to) const {
   const std::lock_guard lock(mutex_);
+  return IdentityForLocked(to);
+}
+
+PeerIdentity IdentityKeeper::IdentityForLocked(NodeId to) const {
+  const LogUse log = unused_ ? LogUse::kUnused : LogUse::kUsed;
   const auto& directories = record_.registry.directories;
   const auto known = directories.find(to);
   return {
@@ -113,36 +120,9 @@ PeerIdentity IdentityKeeper::IdentityFor(NodeId to) const {
       .history = record_.registry.history,
       .directory = record_.directory,
       .published_at = PublishedAt(),
-      .receiver_directory = known == directories.end() ? 0 : known->second.id};
-}
-
-std::string IdentityKeeper::ClusterMismatch(const PeerIdentity& peer) const {
-  constexpr std::string_view kAdvice =
-      "Either a peer address is wrong, or a new member was started as an "
-      "initial member; such a member must join with an empty data directory";
-  if (!record_.joining && !peer.joining && peer.cluster != ClusterId()) {
-    return fmt::format(
-        "it belongs to another cluster (its cluster id is {:#x}, this member's "
-        "is {:#x}). {}",
-        peer.cluster, ClusterId(), kAdvice);
-  }
-  if (Conflict(peer.founders, record_.founders)) {
-    return fmt::format(
-        "it belongs to another cluster (it has other initial members). {}",
-        kAdvice);
-  }
-  if (Conflict(peer.history, record_.registry.history)) {
-    return fmt::format(
-        "it belongs to another cluster with the same initial members (its "
-        "history id is {:#x}, this member's is {:#x}). The cluster was created "
-        "again while a member kept its old data directory",
-        peer.history, record_.registry.history);
-  }
-  if (peer.version == 0 && record_.registry.history != 0) {
-    return "it sends no ids, so it belongs to another cluster or runs a "
-           "version older than 0.4.0, which cannot apply this cluster's log";
-  }
-  return {};
+      .receiver_directory = known == directories.end() ? 0 : known->second.id,
+      .recovered = record_.recovered,
+      .log = record_.directory == 0 ? LogUse::kUnknown : log};
 }
 
 // A later publication wins: this member has missed that the id was removed and
@@ -171,7 +151,11 @@ bool IdentityKeeper::ShowsWipe(const PeerIdentity& peer,
 }
 
 Result<void> IdentityKeeper::CheckLocked(const PeerIdentity& peer) {
-  std::string reason = ClusterMismatch(peer);
+  std::string reason = ClusterMismatch(IdentityForLocked(peer.from), peer);
+  if (!reason.empty() && unused_ && members_.contains(peer.from) &&
+      IsRecovered(peer)) {
+    defer_ticks_ = refusal_ticks_;
+  }
   if (ShowsWipe(peer, reason.empty())) {
     StopLocked(fmt::format(
         "member {} knows it by another data directory, so this one is empty or "
@@ -209,7 +193,11 @@ Result<void> IdentityKeeper::Admit(const PeerIdentity& peer,
   const std::lock_guard lock(mutex_);
   Result<void> checked = CheckLocked(peer);
   if (!checked || message.to != self_) return checked;
-  if (record_.joining && peer.joining && IsFromLeader(message)) {
+  // An empty member must learn the leader's ids before it stores entries.
+  const bool has_no_ids = (record_.joining && peer.joining) ||
+                          (unused_ && peer.log == LogUse::kUnused &&
+                           record_.founders == 0 && peer.founders == 0);
+  if (has_no_ids && IsFromLeader(message)) {
     return Fail(ErrorCode::kUnavailable,
                 "the leader's ids date from before it joined: connect again");
   }
@@ -231,6 +219,7 @@ void IdentityKeeper::Learn(const PeerIdentity& peer, const Message& message) {
       record_.cluster = peer.cluster;
       unsaved_ = true;
     }
+    if (record_.founders == 0) record_.recovered = peer.recovered;
     learn(record_.founders, peer.founders);
   }
   const auto contact = peers_.find(peer.from);
@@ -367,8 +356,19 @@ std::optional<std::string> IdentityKeeper::TakeUnsaved() {
   return EncodeIdentityRecord(record_);
 }
 
+void IdentityKeeper::SetPromise(const LeasePromise& promise) {
+  const std::lock_guard lock(mutex_);
+  unsaved_ |= std::exchange(record_.promise, promise) != promise;
+}
+
+bool IdentityKeeper::DefersToRecovery() const {
+  const std::lock_guard lock(mutex_);
+  return unused_ && defer_ticks_ > 0;
+}
+
 void IdentityKeeper::Tick() {
   const std::lock_guard lock(mutex_);
+  if (defer_ticks_ > 0) --defer_ticks_;
   for (auto& [reason, ticks] : refusals_) --ticks;
   std::erase_if(refusals_, [](const auto& one) { return one.second == 0; });
 }

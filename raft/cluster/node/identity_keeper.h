@@ -12,6 +12,7 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/identity_record.h"
+#include "raft/cluster/node/lease_promise.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/transport/peer_identity.h"
 #include "raft/types.h"
@@ -67,6 +68,13 @@ class IdentityKeeper : public IdentityGate {
   // the random id for a cluster that has none.
   std::optional<std::string> Proposal(uint64_t history) const;
 
+  // Replaces the lease promise that the identity file holds.
+  void SetPromise(const LeasePromise& promise);
+  // True while this member is unused, and a member on its list reports a
+  // restored or forced cluster. An election would start an empty cluster beside
+  // the one that has the data.
+  bool DefersToRecovery() const;
+
   // Stops the member for good, because of `evidence`.
   void StopForGood(const std::string& evidence);
   // Empty unless the member must stop.
@@ -93,7 +101,7 @@ class IdentityKeeper : public IdentityGate {
 
   // REQUIRES for all of these: mutex_ is held.
   Result<void> CheckLocked(const PeerIdentity& peer);
-  std::string ClusterMismatch(const PeerIdentity& peer) const;
+  PeerIdentity IdentityForLocked(NodeId to) const;
   std::string DirectoryMismatch(const PeerIdentity& peer) const;
   void StopLocked(const std::string& evidence);
   void Learn(const PeerIdentity& peer, const Message& message);
@@ -109,6 +117,7 @@ class IdentityKeeper : public IdentityGate {
   IdentityRecord record_;
   bool unsaved_ = false;
   bool unused_ = false;
+  uint64_t defer_ticks_ = 0;
   std::optional<uint64_t> transport_cluster_;  // None: not enabled.
   std::set<NodeId> members_;
   std::map<NodeId, Contact> peers_;  // Members, and peers that may become one.

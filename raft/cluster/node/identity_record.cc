@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <locale>
 #include <sstream>
 
@@ -42,6 +43,11 @@ IdentityRecord ParseLines(std::string_view text) {
     words >> key >> std::hex;
     if (key == "cluster") words >> record.cluster.emplace();
     if (key == "joining") record.joining = true;
+    if (key == "recovered") record.recovered = true;
+    if (int64_t tick = 0;
+        key == "promise" && words >> record.promise.ticks >> tick) {
+      record.promise.tick = std::chrono::milliseconds(tick);
+    }
     if (key == "founders") words >> record.founders;
     if (key == "directory") words >> record.directory;
     if (key == "stopped") std::getline(words >> std::ws, record.stop_reason);
@@ -62,9 +68,14 @@ std::string EncodeIdentityRecord(const IdentityRecord& record) {
   std::string text(kFileHeader);
   if (record.cluster) text += fmt::format("cluster {:x}\n", *record.cluster);
   if (record.joining) text += "joining\n";
+  if (record.recovered) text += "recovered\n";
   text += fmt::format("founders {:x}\ndirectory {:x}\n", record.founders,
                       record.directory);
   text += RegistryLines(record.registry);
+  if (record.promise.ticks != 0) {
+    text += fmt::format("promise {:x} {:x}\n", record.promise.ticks,
+                        record.promise.tick.count());
+  }
   if (!record.stop_reason.empty()) {
     text += fmt::format("stopped {}\n", record.stop_reason);
   }
@@ -75,6 +86,13 @@ Result<IdentityRecord> DecodeIdentityRecord(std::string_view bytes) {
   IdentityRecord record = ParseLines(bytes);
   if (EncodeIdentityRecord(record) != bytes) return Corrupt();
   return record;
+}
+
+IdentityRecord IdentityOfCopy(const IdentityRecord& source) {
+  return {.cluster = source.cluster,
+          .founders = source.founders,
+          .registry = {.history = source.registry.history},
+          .recovered = source.recovered};
 }
 
 bool IsLibraryEntry(std::string_view data) {
@@ -101,6 +119,10 @@ uint64_t HashOfFounders(std::span<const Peer> founders, bool with_contexts) {
     text += fmt::format(" {:x} {}:{}", id, context.size(), context);
   }
   return Payload(text).Hash();
+}
+
+uint64_t DerivedId(std::string_view purpose, uint64_t from) {
+  return Payload(fmt::format("{} {:x}", purpose, from)).Hash();
 }
 
 }  // namespace raft

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/lease_promise.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"
 
@@ -38,6 +39,8 @@ struct IdentityRecord {
   uint64_t directory = 0;
   IdRegistry registry = {};
   std::string stop_reason = {};  // One line. Not empty: the member never runs.
+  bool recovered = false;
+  LeasePromise promise = {};  // The longest that a peer may still rely on.
   friend bool operator==(const IdentityRecord&,
                          const IdentityRecord&) = default;
 };
@@ -45,6 +48,10 @@ struct IdentityRecord {
 std::string EncodeIdentityRecord(const IdentityRecord& record);
 // kBadBytes if `bytes` are corrupt or have a newer format.
 Result<IdentityRecord> DecodeIdentityRecord(std::string_view bytes);
+
+// Returns the record for a copy of the log of `source`. It names the cluster
+// but no member, and gets a directory id at its first start.
+IdentityRecord IdentityOfCopy(const IdentityRecord& source);
 
 // True if `data` has the prefix that is reserved for the library's entries.
 bool IsLibraryEntry(std::string_view data);
@@ -56,5 +63,8 @@ Result<IdRegistry> DecodeRegistryEntry(std::string_view data);
 // Returns a hash of the founders' ids and, if `with_contexts`, their contexts.
 // It is never 0, ignores their order, and is the same in every release.
 uint64_t HashOfFounders(std::span<const Peer> founders, bool with_contexts);
+// Returns an id for `purpose`. It is the same in every release, because the
+// members of one cluster may restore separately.
+uint64_t DerivedId(std::string_view purpose, uint64_t from);
 
 }  // namespace raft

@@ -20,6 +20,13 @@ namespace raft {
 
 class SnapshotStore;
 
+// How many bytes of entries may follow all that a store was given so far,
+// including the writes that are still in flight.
+struct LogRoom {
+  uint64_t until_low = kUnlimited;   // See LogStore::low_on_space.
+  uint64_t until_full = kUnlimited;  // More could stop the node.
+};
+
 // Called from the node's loop, except where it says otherwise, and never waits
 // there for a disk.
 class LogStore {
@@ -64,6 +71,8 @@ class LogStore {
   // True while the disk is nearly full. The node then compacts as early and as
   // far as it can, and NodeOptions::admit should refuse what can wait.
   virtual bool low_on_space() const { return false; }
+  // A wrapper forwards this call.
+  virtual LogRoom room() const { return {}; }
 
   // True if the store keeps what SaveIdentity is given. A member without that
   // has no directory id, and its peers cannot tell when it was wiped.
@@ -74,6 +83,9 @@ class LogStore {
   // Replaces that. Before Start it is durable on return. Afterwards it becomes
   // durable before any later Write or Compact, and `written` reports a failure.
   virtual Result<void> SaveIdentity(std::string /*bytes*/) { return {}; }
+  // True if no node restarts on this store. A member stores its lease promise
+  // with its identity, so it makes none unless this or keeps_identity is true.
+  virtual bool is_volatile() const { return false; }
 
   // Writes what it has, and closes. Called from any thread, after all else.
   // kIo if a write has failed, or if that is not done before `deadline`: then

@@ -26,7 +26,7 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
       batcher_(options.messages_max / 2,
                std::min(options.config.max_size_per_message,
                         options.message_bytes_max / 2)) {
-  life_ = options.executor->Random();
+  identity_.SetUnused(core().log().LastEntryId().term <= 1);
 }
 
 void Loop::Begin() {
@@ -45,9 +45,7 @@ void Loop::Stop() { End("the node has stopped"); }
 void Loop::End(const std::string& why) {
   if (ended_) return;
   ended_ = true;
-  new_reads_.clear();
-  reads_.clear();
-  answerable_.clear();
+  reads_.Clear();
   transfers_.clear();
   calls_.FailAll(Reason::kStopped, why);
   batcher_.Close();
@@ -85,7 +83,7 @@ void Loop::Work() {
   if (ended_) return;
   RunBatch(/*early=*/false);
   PublishIds();
-  AskForReads();
+  reads_.RequestConfirmation();
   do {
     while (driver_.CanHear()) driver_.Hear();
     while (driver_.CanTake()) driver_.Take(*this);
@@ -97,7 +95,7 @@ void Loop::Work() {
   }
   if (ended_) return;
   proposed_bytes_ = 0;
-  Query();
+  reads_.StartQueries();
   EndTransfers();
   MakeSnapshot();
   // Who joins may ask for a snapshot before the one for it can be begun.
@@ -118,6 +116,7 @@ void Loop::Tick(uint64_t missed) {
        leased && missed > 0 && core().role() == Role::kLeader; --missed) {
     driver_.node().Tick();
   }
+  TickHealthAndPromise();
   driver_.node().Tick();
   calls_.Expire(now_);
   EndSupersededCalls();
@@ -125,7 +124,7 @@ void Loop::Tick(uint64_t missed) {
   commits_.Tick();
   sender_.Tick();
   receiver_.Tick();
-  AskAgain();
+  reads_.Tick();
 }
 
 void Loop::Deliver(Message&& message) {
@@ -151,20 +150,26 @@ void Loop::Deliver(Message&& message) {
   }
   if (options_.watcher != nullptr) options_.watcher->Heard(message);
   if (ShowsLostData(message)) return SaveIdentity();
+  if (message.type == MessageType::kHeartbeatResp) {
+    TakeHeartbeatResponse(message);
+  }
   // An error means that the node has no use for it.
   (void)driver_.node().Step(std::move(message));
 }
 
-LogLoad Loop::Load() const {
+LogLoad Loop::Load(uint64_t command_bytes) const {
+  const LogRoom room = log_.room();
   return {.unapplied_bytes =
               unapplied_sizes_.BytesAfter(driver_.applied()) + proposed_bytes_,
-          .low_on_space = log_.low_on_space(),
+          .low_on_space = log_.low_on_space() ||
+                          proposed_bytes_ >= room.until_low ||
+                          proposed_bytes_ + command_bytes > room.until_full,
           .large_snapshots = AllowsLargeSnapshots()};
 }
 
 Result<void> Loop::Admit(const Payload& command) {
   if (options_.admit == nullptr || command.empty()) return {};
-  Result<void> admitted = options_.admit(command.view(), Load());
+  Result<void> admitted = options_.admit(command.view(), Load(command.size()));
   if (admitted) proposed_bytes_ += command.size() + LogSizes::kOverheadBytes;
   return admitted;
 }
@@ -189,7 +194,10 @@ void Loop::Written(const Result<size_t>& writes) {
   RAFT_CHECK(*writes <= driver_.unsynced(),
              "{} writes completed, but {} were pending", *writes,
              driver_.unsynced());
-  for (size_t i = 0; i < *writes; ++i) driver_.Durable(*this);
+  for (size_t i = 0; i < *writes; ++i) {
+    health_.OnWriteDurable();
+    driver_.Durable(*this);
+  }
 }
 
 CallId Loop::Open(uint64_t ticks, Reply reply) {
@@ -264,7 +272,7 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
   }
   ConfChange old;
   if (options_.old_changes) {
-    old = {.id = life_ + ++asked_,
+    old = {.id = life_ + ++old_changes_,
            .type = change.changes[0].type,
            .node_id = change.changes[0].node_id,
            .context = change.context};
@@ -291,6 +299,16 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
   } else {
     Await(data, ticks, std::move(reply));
   }
+}
+
+void Loop::Read(std::string question, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  reads_.AddLinearizable({Open(ticks, std::move(reply)), std::move(question)});
+}
+
+void Loop::ReadLocally(std::string question, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  reads_.AddLocal({Open(ticks, std::move(reply)), std::move(question)});
 }
 
 void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
@@ -337,49 +355,10 @@ Result<void> Loop::Write(const SnapshotPtr& snapshot,
     options_.watcher->Wrote(snapshot, entries, hard_state);
   }
   unapplied_sizes_.Add(entries);
+  if (waits) health_.OnWriteBegan();
   Result<void> written = log_.Write(snapshot, entries, hard_state, waits);
   if (!written) write_failure_ = written.error();
   return written;
-}
-
-void Loop::Publish() {
-  Glance glance;
-  glance.term = core().term();
-  glance.soft_state = core().soft_state();
-  glance.commit = core().log().committed();
-  glance.applied = driver_.applied();
-  glance.snapshot = snapshot_;
-  glance.first = log_.view().FirstIndex();
-  glance.stopped = ended_;
-  glance.last = log_.view().LastIndex();
-  glance.log_bytes = applied_sizes_.BytesAfter(glance.first - 1) +
-                     unapplied_sizes_.BytesAfter(glance.applied);
-  glance.snapshot_bytes = snapshot_bytes_;
-  glance.snapshot_counts = snapshot_counts_;
-  glance.complaint =
-      complaint_.empty() && !ended_ ? sender_.error() : complaint_;
-  if (const std::string refusals = identity_.Refusals();
-      !refusals.empty() && !ended_) {
-    glance.complaint += (glance.complaint.empty() ? "" : "; ") + refusals;
-  }
-  if (!ended_) glance.load = Load();
-  RAFT_CHECK(glance.applied <= glance.commit,
-             "node {:x} applied index {} beyond commit index {}", core().id(),
-             glance.applied, glance.commit);
-  if (options_.watcher != nullptr) {
-    options_.watcher->Rested(glance, driver_.conf_state());
-  }
-  const std::lock_guard lock(glance_mutex_);
-  RAFT_CHECK(
-      glance.term >= glance_.term && glance.applied >= glance_.applied,
-      "node {:x} regressed from term {}, applied {} to term {}, applied {}",
-      core().id(), glance_.term, glance_.applied, glance.term, glance.applied);
-  glance_ = std::move(glance);
-}
-
-Glance Loop::GetGlance() const {
-  const std::lock_guard lock(glance_mutex_);
-  return glance_;
 }
 
 }  // namespace raft

@@ -14,7 +14,10 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/apply_queue.h"
+#include "raft/cluster/node/campaign_timer.h"
 #include "raft/cluster/node/deferred_commits.h"
+#include "raft/cluster/node/disk_health.h"
 #include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/log_sizes.h"
@@ -23,6 +26,7 @@
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
 #include "raft/cluster/node/proposal_batcher.h"
+#include "raft/cluster/node/read_queue.h"
 #include "raft/cluster/node/reply.h"
 #include "raft/cluster/node/save_picture.h"
 #include "raft/cluster/node/snapshot_receiver.h"
@@ -80,9 +84,6 @@ class Loop : private Effects {
   void RunBatch(bool early);
 
  private:
-  using Question = loop_state::Question;
-  using Reads = loop_state::Reads;
-
   Result<void> Write(const SnapshotPtr& snapshot,
                      std::span<const Entry> entries,
                      const HardState* hard_state, bool waits) override;
@@ -92,7 +93,7 @@ class Loop : private Effects {
   bool Accepts(const Entry& entry, const ConfChangeV2& change) override;
   void ChangeFailed(const Entry& entry, const Error& error) override;
   void Install(const Snapshot& snapshot) override;
-  void Read(const Payload& context) override;
+  void Read(const Payload& context) override { reads_.OnConfirmed(context); }
 
   const Raft& core() const { return driver_.node().core(); }
   void End(const std::string& why);
@@ -101,7 +102,7 @@ class Loop : private Effects {
   void Await(const Payload& data, uint64_t ticks, Reply reply);
   void Refuse(Reply reply, const Error& error) const;
   Result<void> Admit(const Payload& command);
-  LogLoad Load() const;
+  LogLoad Load(uint64_t command_bytes) const;
   void ReportUnnamed();
   void SendOrDefer(Message&& message);  // In loop_batching.cc.
   // loop_forwarding.cc
@@ -113,15 +114,16 @@ class Loop : private Effects {
   void SaveIdentity();
   void PublishIds();
   Result<void> ApplyToIdentity(const Batch& batch);
-  // loop_reads.cc
-  void AskForReads();
-  void AskAgain();
-  bool MayAskForReads();
-  void Query();
+  // loop_heartbeats.cc
+  void AddToHeartbeatResponse(Message& response) const;
+  void TakeHeartbeatResponse(Message& response);
+  void TickHealthAndPromise();
   // loop_applying.cc
   bool ChangeMustWait() const;
   void HandOut();
-  void Applied(const Batch& batch, Result<std::vector<std::string>> answers);
+  void Applied(const Batch& batch, size_t first,
+               Result<std::vector<std::string>> answers);
+  void FinishBatch(const Batch& batch);
   void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
   bool IsSnapshotDue() const;
   void MakeSnapshot();
@@ -143,6 +145,7 @@ class Loop : private Effects {
   StateMachine& machine_;
   Workers workers_;
   Applier applier_;  // Only the apply thread uses it.
+  ApplyQueue apply_{workers_.loop, workers_.apply, options_.result_bytes_max};
   IdentityKeeper no_identity_;
   IdentityKeeper& identity_;
   EntryId publishing_;  // The last entry with ids that this node proposed.
@@ -155,14 +158,11 @@ class Loop : private Effects {
   ProposalBatcher batcher_;
   DeferredCommits commits_{transport_};
 
-  std::vector<Question> new_reads_;     // Not asked for yet.
-  std::map<std::string, Reads> reads_;  // By their context.
-  std::vector<Question> answerable_;    // They wait for the apply thread.
-  bool querying_ = false;               // The apply thread has queries.
-  uint64_t life_;  // In contexts: answers to an earlier life mean nothing here.
-  uint64_t asked_ = 0;       // How often reads were asked for.
-  NodeId asked_of_ = kNone;  // The leader then.
-  size_t asked_while_behind_ = 0;  // Since the state machine last advanced.
+  const uint64_t life_ = options_.executor->Random();  // Names this run.
+  uint64_t old_changes_ = 0;  // How many were proposed.
+  ReadQueue reads_{options_, driver_, calls_, apply_, applier_, life_};
+  DiskHealth health_{options_, driver_.node(), log_};
+  CampaignTimer campaign_timer_{driver_.node()};
 
   std::vector<loop_state::Handover> transfers_;
   std::map<NodeId, loop_state::Contact> contacts_;
@@ -189,7 +189,6 @@ class Loop : private Effects {
   SnapshotStore* const store_ = log_.StreamSnapshots();  // May be null.
   SnapshotSender sender_{MakeTransferContext(), options_.snapshot_bytes_max};
   SnapshotReceiver receiver_{MakeTransferContext()};
-  std::map<CallId, std::shared_ptr<PictureAt>> captures_;  // In `answerable_`.
   std::string complaint_;
   std::optional<Error> write_failure_;
 

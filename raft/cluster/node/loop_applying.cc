@@ -27,12 +27,18 @@ bool NamesAll(const Storage& log, const ConfState& members) {
          std::ranges::all_of(members.learners, named);
 }
 
+uint64_t BytesOfResults(const std::vector<std::string>& results) {
+  uint64_t bytes = 0;
+  for (const std::string& result : results) bytes += result.size();
+  return bytes;
+}
+
 }  // namespace
 
 // StateMachine::Accepts runs in the loop and reads the state, so a membership
 // change waits until the apply thread is idle. The driver sees to its batches.
 bool Loop::ChangeMustWait() const {
-  if (batches_out_ > 0 || !(querying_ || taking_picture_)) return false;
+  if (batches_out_ > 0 || !(reads_.querying() || taking_picture_)) return false;
   const EntryList& entries = driver_.applying().front().entries;
   const auto next =
       std::ranges::upper_bound(entries, driver_.applied(), {}, &Entry::index);
@@ -56,12 +62,18 @@ void Loop::HandOut() {
     if (change_) last_change_ = entries.front().index;
     batch.change = std::move(change_);
     ++batches_out_;
-    workers_.apply.Post([this, batch = std::move(batch)]() mutable {
-      auto answers = applier_.Apply(batch);
-      workers_.loop.Post([this, batch = std::move(batch),
-                          answers = std::move(answers)]() mutable {
-        Applied(batch, std::move(answers));
-      });
+    apply_.PostInSteps([this, next = size_t{0},
+                        whole = std::make_shared<const Batch>(
+                            std::move(batch))](uint64_t room) mutable {
+      const size_t first = next;
+      auto answers = applier_.Apply(*whole, first, room);
+      next = answers ? first + answers->size() : whole->entries.size();
+      const uint64_t bytes = answers ? BytesOfResults(*answers) : 0;
+      apply_.Deliver(
+          bytes, [this, whole, first, answers = std::move(answers)]() mutable {
+            Applied(*whole, first, std::move(answers));
+          });
+      return next == whole->entries.size();
     });
   }
 }
@@ -78,36 +90,25 @@ void Loop::ChangeFailed(const Entry& /*entry*/, const Error& error) {
   change_->refusal = error.Text();
 }
 
-void Loop::Applied(const Batch& batch,
+// `answers` are those of the entries from position `first` on. A result that no
+// call waits for is dropped here.
+void Loop::Applied(const Batch& batch, size_t first,
                    Result<std::vector<std::string>> answers) {
   RAFT_CHECK(batches_out_ > 0, "apply completed with no batch pending");
-  --batches_out_;
   if (ended_) return;
   if (!answers) {
     Halt(answers.error());
     return;
   }
-  RAFT_CHECK(answers->size() == batch.entries.size(),
-             "{} results for {} entries", answers->size(),
+  const size_t end = first + answers->size();
+  RAFT_CHECK(end <= batch.entries.size(), "{} results for {} entries", end,
              batch.entries.size());
-  if (const Result<void> applied = ApplyToIdentity(batch); !applied) {
-    Halt(applied.error());
-    return;
-  }
-  driver_.FinishApplying(*this);
-  asked_while_behind_ = 0;
-  applied_sizes_.Add(batch.entries);
-  unapplied_sizes_.DropThrough(driver_.applied());
-  // Who joins has nothing: where the log has lost its beginning it needs a
-  // snapshot, and one that names it.
-  snapshot_wanted_ |= batch.change && core().role() == Role::kLeader &&
-                      log_.view().FirstIndex() > 1 &&
-                      !NamesAll(log_.view(), batch.members);
-  for (size_t i = 0; i < batch.entries.size(); ++i) {
+  if (end == batch.entries.size()) FinishBatch(batch);
+  for (size_t i = first; i < end && !ended_; ++i) {
     const Entry& entry = batch.entries[i];
     Answer answer = {.outcome = Outcome::kApplied,
                      .place = {entry.term, entry.index},
-                     .value = std::move((*answers)[i])};
+                     .value = std::move((*answers)[i - first])};
     if (i == 0 && batch.change && !batch.change->made) {
       answer.outcome = Outcome::kRefused;
       answer.reason = Reason::kRejected;
@@ -115,6 +116,23 @@ void Loop::Applied(const Batch& batch,
     }
     calls_.Meet(entry, answer);
   }
+}
+
+void Loop::FinishBatch(const Batch& batch) {
+  --batches_out_;
+  if (const Result<void> applied = ApplyToIdentity(batch); !applied) {
+    Halt(applied.error());
+    return;
+  }
+  driver_.FinishApplying(*this);
+  reads_.OnApplied();
+  applied_sizes_.Add(batch.entries);
+  unapplied_sizes_.DropThrough(driver_.applied());
+  // Who joins has nothing: where the log has lost its beginning it needs a
+  // snapshot, and one that names it.
+  snapshot_wanted_ |= batch.change && core().role() == Role::kLeader &&
+                      log_.view().FirstIndex() > 1 &&
+                      !NamesAll(log_.view(), batch.members);
 }
 
 void Loop::Install(const Snapshot& snapshot) {
@@ -134,7 +152,7 @@ void Loop::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
   identity_.SetMembers(snapshot->conf_state, snapshot_);
   ++restoring_;
   calls_.SkipTo(snapshot->index);
-  workers_.apply.Post([this, snapshot, file = std::move(file)] {
+  apply_.Post([this, snapshot, file = std::move(file)] {
     auto restored = applier_.Install(*snapshot, file.get());
     workers_.loop.Post([this, restored = std::move(restored)] {
       RAFT_CHECK(restoring_ > 0, "restore completed with no snapshot pending");
@@ -156,6 +174,9 @@ void Loop::Send(Message&& message) {
   }
   if (message.type == MessageType::kSnap) {
     contacts_[message.to].snapshot = message.snapshot->index;
+  }
+  if (message.type == MessageType::kHeartbeatResp) {
+    AddToHeartbeatResponse(message);
   }
   if (options_.watcher != nullptr) options_.watcher->Said(message);
   if (message.type == MessageType::kSnap) {
@@ -209,7 +230,7 @@ void Loop::MakeSnapshot() {
   tried_tick_ = now_;
   const uint64_t bytes_max =
       AllowsLargeSnapshots() ? kUnlimited : options_.snapshot_bytes_max;
-  workers_.apply.Post([this, bytes_max] {
+  apply_.Post([this, bytes_max] {
     if (applier_.failed()) return;
     PictureAt taken = applier_.TakePicture();
     workers_.loop.Post([this] { taking_picture_ = false; });

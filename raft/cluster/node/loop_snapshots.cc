@@ -48,9 +48,7 @@ void Loop::RestoreAtStart(const SnapshotPtr& snapshot) {
 void Loop::Capture(std::shared_ptr<PictureAt> state, uint64_t ticks,
                    Reply reply) {
   if (ended_) return;
-  const CallId call = Open(ticks, std::move(reply));
-  answerable_.emplace_back(call, "");
-  captures_[call] = std::move(state);
+  reads_.AddCapture(Open(ticks, std::move(reply)), std::move(state));
 }
 
 }  // namespace raft

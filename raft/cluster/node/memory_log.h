@@ -36,6 +36,7 @@ class MemoryLog : public LogStore {
   Result<SnapshotPtr> Save(Snapshot head,
                            const StateMachine::Pieces& data) override;
   void Compact(const SnapshotPtr& snapshot, uint64_t keep) override;
+  bool is_volatile() const override { return true; }
   Result<void> Stop(
       std::chrono::steady_clock::time_point /*deadline*/) override {
     return {};

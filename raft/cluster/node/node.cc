@@ -33,50 +33,6 @@ class Mailbox {
   std::optional<T> value_;
 };
 
-Result<Driver> MakeDriver(NodeOptions& options, LogStore& log) {
-  const Result<SnapshotPtr> snapshot = log.view().Snapshot();
-  if (!snapshot) return std::unexpected(snapshot.error());
-  options.config.async_storage_writes = true;
-  options.config.applied = (*snapshot)->index;
-  Result<RawNode> node = RawNode::Create(options.config, log.view());
-  if (!node) return std::unexpected(std::move(node.error()));
-  if (!options.founders.empty() && log.view().LastIndex() == 0) {
-    const Result<void> founded = node->Bootstrap(options.founders);
-    if (!founded) return std::unexpected(founded.error());
-  }
-  return Driver(std::move(*node));
-}
-
-// A message that its receiver refuses would be sent again for ever.
-void FitToTransport(NodeOptions& options, const TransportLimits& limits) {
-  const auto less = [](uint64_t bytes, uint64_t overhead) {
-    return std::min(bytes - std::min(bytes, overhead), kSnapshotDataBytesMax);
-  };
-  options.command_bytes_max =
-      std::min<uint64_t>(options.command_bytes_max,
-                         less(limits.message_bytes_max, kCommandOverheadBytes));
-  options.snapshot_bytes_max =
-      std::min(options.snapshot_bytes_max,
-               less(limits.snapshot_bytes_max, kSnapshotOverheadBytes));
-  options.delivers_at_most_once |= limits.delivers_at_most_once;
-  // The framing of very small entries can be as large as the entries.
-  options.config.max_size_per_message = std::min(
-      options.config.max_size_per_message, limits.message_bytes_max / 4);
-}
-
-// A new directory id is durable before any peer sees it.
-Result<IdentityRecord> LoadIdentity(const NodeOptions& options, LogStore& log) {
-  const uint64_t directory = options.executor->Random() | 1;
-  const std::optional<std::string> stored = log.identity();
-  Result<IdentityRecord> record =
-      InitialIdentity(options, stored, log.view().LastIndex() == 0,
-                      log.keeps_identity() ? directory : 0);
-  if (!record || record->directory != directory) return record;
-  const Result<void> saved = log.SaveIdentity(EncodeIdentityRecord(*record));
-  if (!saved) return std::unexpected(saved.error());
-  return record;
-}
-
 // Longer than a transport waits before it connects to a refused peer again.
 uint64_t RefusalTicks(const NodeOptions& options) {
   const uint64_t ticks =
@@ -93,45 +49,6 @@ uint64_t PayloadBytes(const Message& message) {
 }
 
 }  // namespace
-
-Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
-                                          std::unique_ptr<LogStore> log,
-                                          PeerTransport& transport,
-                                          StateMachine& machine) {
-  RAFT_CHECK(log != nullptr, "node {:x} has no log", options.config.id);
-  if (options.executor == nullptr) {
-    return raft::Fail(ErrorCode::kBadConfig, "the executor is null");
-  }
-  if (options.clock == nullptr) {
-    options.clock = [executor = options.executor] { return executor->Now(); };
-  }
-  FitToTransport(options, transport.limits());
-  if (options.old_changes) options.identity = IdentityMode::kOff;
-  log->StreamSnapshots();  // Before anything asks for the snapshot.
-  if (options.watcher != nullptr) {
-    options.watcher->Began(log->view());
-  }
-  Result<Driver> driver = MakeDriver(options, *log);
-  if (!driver) return std::unexpected(std::move(driver.error()));
-  Result<IdentityRecord> identity = LoadIdentity(options, *log);
-  if (!identity) return std::unexpected(std::move(identity.error()));
-  std::unique_ptr<Node> node(new Node(std::move(options), std::move(log),
-                                      transport, machine, std::move(*driver),
-                                      *std::move(identity)));
-  if (node->options_.identity != IdentityMode::kOff) {
-    const auto cluster = transport.CarryIdentity(node->identity_);
-    const bool is_explicit =
-        node->options_.identity == IdentityMode::kExplicitClusterId;
-    const Result<void> enabled =
-        cluster ? node->identity_.Enable(*cluster, is_explicit)
-                : Result<void>();
-    if (!enabled) return std::unexpected(enabled.error());
-  }
-  const Result<void> started = transport.Start(*node);
-  if (!started) return std::unexpected(started.error());
-  node->Run();
-  return node;
-}
 
 Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
            PeerTransport& transport, StateMachine& machine, Driver driver,

@@ -133,6 +133,14 @@ struct NodeOptions {
   // GetStatus does not show proposals that do. 0: off. Use it with
   // config.batch_appends.
   std::chrono::microseconds batch_delay_max{0};
+
+  // The state machine gets no more work while its results that the loop has not
+  // handed out or dropped have this many bytes.
+  uint64_t result_bytes_max = 16 << 20;
+  // A leader whose disk is stalled or full transfers leadership to a healthy
+  // member, and a follower with such a disk lets the others campaign first
+  // (disk_health.h). Glance::complaint reports the disk in either case.
+  bool yields_when_sick = true;
 };
 
 }  // namespace raft

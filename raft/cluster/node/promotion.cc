@@ -27,4 +27,13 @@ Result<void> CheckPromotion(const Status& status, NodeId learner,
                   std::max(committed, status.hard_state.commit)));
 }
 
+Result<void> CheckPromotion(const Status& status, NodeId learner,
+                            Index committed, bool can_dial) {
+  Result<void> caught_up = CheckPromotion(status, learner, committed);
+  if (!caught_up || can_dial) return caught_up;
+  return Fail(
+      ErrorCode::kUnavailable,
+      fmt::format("learner {} is not reachable at its address", learner));
+}
+
 }  // namespace raft

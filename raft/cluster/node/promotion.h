@@ -16,5 +16,10 @@ namespace raft {
 // kBadState if the status is not a leader's, or `learner` is not a learner.
 Result<void> CheckPromotion(const Status& status, NodeId learner,
                             Index committed);
+// The same, and kUnavailable unless the leader `can_dial` the learner. A
+// learner that only dials out catches up from the log, but never receives a
+// snapshot. With HttpTransport, pass PeerStatus::heard.
+Result<void> CheckPromotion(const Status& status, NodeId learner,
+                            Index committed, bool can_dial);
 
 }  // namespace raft

@@ -16,6 +16,8 @@ namespace {
 
 // For the reply to a chunk that has arrived, in election timeouts.
 constexpr uint64_t kReplyTimeouts = 3;
+// A peer that restarts can make fewer attempts fail.
+constexpr uint64_t kReportedFailures = 3;
 
 EntryId SnapshotEndOf(const Message& message) {
   return {.term = message.snapshot->term, .index = message.snapshot->index};
@@ -98,12 +100,10 @@ void SnapshotSender::SendChunk(Transfer& next, uint64_t offset) {
 void SnapshotSender::SendWhole(Transfer& next) {
   const NodeId to = next.message.to;
   if (next.file->size() > message_bytes_max_) {
-    error_ = fmt::format(
+    SetError(fmt::format(
         "member {} needs a snapshot of {} bytes, but accepts at most {}, "
         "because it is older than version 0.4.0 or has no snapshot files",
-        to, next.file->size(), message_bytes_max_);
-    error_ticks_ =
-        kReplyTimeouts * context_.driver.node().core().config().election_tick;
+        to, next.file->size(), message_bytes_max_));
     return End(to, /*arrived=*/false);
   }
   OnDisk(
@@ -158,7 +158,29 @@ void SnapshotSender::OnReply(NodeId from, const ChunkReply& reply) {
   }
 }
 
+void SnapshotSender::SetError(std::string error) {
+  error_ = std::move(error);
+  error_ticks_ =
+      kReplyTimeouts * context_.driver.node().core().config().election_tick;
+}
+
+// A transport may deliver a peer's messages although it cannot dial that peer.
+void SnapshotSender::CountOutcome(NodeId to, bool arrived) {
+  const Progress* const progress =
+      context_.driver.node().core().tracker().progress().Find(to);
+  if (arrived || progress == nullptr) {
+    failures_.erase(to);
+  } else if (progress->state == ProgressState::kSnapshot &&
+             ++failures_[to] >= kReportedFailures) {
+    SetError(fmt::format(
+        "member {} needs a snapshot, but repeated attempts to send it have "
+        "failed: check its address",
+        to));
+  }
+}
+
 bool SnapshotSender::OnSent(NodeId to, bool arrived) {
+  CountOutcome(to, arrived);
   const auto found = transfers_.find(to);
   if (found == transfers_.end()) return false;
   if (found->second.in_transport > 0) --found->second.in_transport;

@@ -47,6 +47,8 @@ class SnapshotSender {
   bool IsWanted(const Transfer& transfer) const;
   void SendChunk(Transfer& transfer, uint64_t offset);
   void SendWhole(Transfer& transfer);
+  void SetError(std::string error);
+  void CountOutcome(NodeId to, bool arrived);
   void DiskFailed(const Transfer& transfer, const Error& error);
   void End(NodeId to, bool arrived);
   void Drop(NodeId to);
@@ -55,6 +57,7 @@ class SnapshotSender {
   const uint64_t message_bytes_max_;
   std::map<NodeId, Transfer> transfers_;
   uint64_t last_number_ = 0;
+  std::map<NodeId, uint64_t> failures_;  // Of the transport, in a row.
   std::string error_;
   uint64_t error_ticks_ = 0;  // For which `error_` stays.
 };

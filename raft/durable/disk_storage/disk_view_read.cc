@@ -12,6 +12,9 @@ namespace {
 
 // So many pages are in memory, for as many followers that are far behind.
 constexpr size_t kPagesMax = 8;
+// A page holds at least one entry, however long. Of pages that are this much
+// longer than intended, half as many stay.
+constexpr uint64_t kPageExcessBytes = 1 << 20;
 // So many places are enough for a page, unless many entries were overwritten.
 constexpr size_t kPlacesMax = 32;
 
@@ -43,7 +46,12 @@ void DiskView::KeepPage(EntryList entries) const {
   RAFT_CHECK(entries.back().index - entries.front().index == entries.size() - 1,
              "{} entries read from disk span indexes {} to {}", entries.size(),
              entries.front().index, entries.back().index);
-  if (pages_.size() == kPagesMax) pages_.erase(pages_.begin());
+  const uint64_t bytes = entries.front().data.size();
+  const bool is_long =
+      bytes - std::min(bytes, kPageExcessBytes) > options_.page_bytes;
+  while (pages_.size() >= (is_long ? kPagesMax / 2 : kPagesMax)) {
+    pages_.erase(pages_.begin());
+  }
   pages_.push_back(std::make_shared<const EntryList>(std::move(entries)));
 }
 

@@ -63,13 +63,17 @@ Result<void> ForgetfulDisk::Lock(FileHandle file) {
   return locked;
 }
 
+bool ForgetfulDisk::HasFault(std::string_view fault) {
+  if (options_.faults.empty()) return false;
+  const Result<PathKind> kind = machine_.Kind(options_.faults);
+  if (!kind || *kind != PathKind::kFile) return false;
+  const Result<std::string> now = ReadFile(machine_, options_.faults);
+  return now && now->starts_with(fault);
+}
+
 Result<void> ForgetfulDisk::Try(std::string_view fault, std::string_view verb,
                                 std::string_view what) {
-  if (options_.faults.empty()) return {};
-  const Result<PathKind> kind = machine_.Kind(options_.faults);
-  if (!kind || *kind != PathKind::kFile) return {};
-  const Result<std::string> now = ReadFile(machine_, options_.faults);
-  if (!now || !now->starts_with(fault)) return {};
+  if (!HasFault(fault)) return {};
   return Fail(ErrorCode::kIo,
               fmt::format("cannot {} {}: {}", verb, what,
                           fault == "space" ? "No space left on device"
@@ -97,8 +101,17 @@ void ForgetfulDisk::Pause(std::unique_lock<std::mutex>& lock, uint64_t parts) {
   lock.lock();
 }
 
+void ForgetfulDisk::PauseWhileHung(std::unique_lock<std::mutex>& lock) {
+  while (HasFault("hang")) {
+    lock.unlock();
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    lock.lock();
+  }
+}
+
 Result<void> ForgetfulDisk::Sync(ForgetfulFile& file, std::string_view path,
                                  std::unique_lock<std::mutex>& lock) {
+  PauseWhileHung(lock);
   std::vector<uint64_t> sectors = file.Dirty();
   // Fisher-Yates. The result of std::shuffle depends on the standard library.
   for (size_t left = sectors.size(); left > 1; --left) {
@@ -126,6 +139,7 @@ Result<void> ForgetfulDisk::Sync(ForgetfulFile& file, std::string_view path,
 Result<void> ForgetfulDisk::Sync(ForgetfulNode& directory,
                                  std::string_view path,
                                  std::unique_lock<std::mutex>& lock) {
+  PauseWhileHung(lock);
   const uint64_t parts = directory.changes.size() + 1;
   Pause(lock, parts);
   const Result<void> tried = Try("sync", "sync the directory", path);

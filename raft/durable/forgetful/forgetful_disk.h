@@ -43,6 +43,7 @@ class ForgetfulDisk {
   ForgetfulFile& FileOf(FileHandle file) { return *At(file).node->file; }
   Result<void> Lock(FileHandle file);
 
+  bool HasFault(std::string_view fault);
   // Fails if the disk has this fault now.
   Result<void> Try(std::string_view fault, std::string_view verb,
                    std::string_view what);
@@ -59,6 +60,7 @@ class ForgetfulDisk {
  private:
   // Lets others work for a part of the time that a sync takes.
   void Pause(std::unique_lock<std::mutex>& lock, uint64_t parts);
+  void PauseWhileHung(std::unique_lock<std::mutex>& lock);
 
   const ForgetfulOptions options_;
   PosixFileSystem machine_;

@@ -202,4 +202,11 @@ Result<void> ForgetfulFileSystem::SyncDirectory(std::string_view path) {
   return disk_->Sync(*place->node, path, lock);
 }
 
+std::optional<DiskSpace> ForgetfulFileSystem::SpaceAt(
+    std::string_view /*path*/) {
+  const std::lock_guard lock(disk_->mutex);
+  if (!disk_->HasFault("low")) return std::nullopt;
+  return DiskSpace{.device = 0, .total = 1 << 30, .free = 0, .allocated = 0};
+}
+
 }  // namespace raft::durable

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,7 +27,8 @@ struct ForgetfulOptions {
   uint64_t sync_us_max = 20'000;
   // A file that says how the disk fails, as long as it is there, with one of
   // these words: `sync` (no sync succeeds), `write` (no write does), `space`
-  // (no file becomes longer and none is made).
+  // (no file becomes longer and none is made), `hang` (syncs wait), `low` (the
+  // volume reports no free space, but writes succeed, as from a reserve).
   std::string faults;
 };
 
@@ -65,6 +67,7 @@ class ForgetfulFileSystem : public FileSystem {
   Result<std::vector<std::string>> List(std::string_view directory) override;
   Result<void> MakeDirectory(std::string_view path) override;
   Result<void> SyncDirectory(std::string_view path) override;
+  std::optional<DiskSpace> SpaceAt(std::string_view path) override;
 
  private:
   std::shared_ptr<ForgetfulDisk> disk_;

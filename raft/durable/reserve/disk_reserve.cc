@@ -74,11 +74,23 @@ uint64_t DiskReserve::Target(const Volume& volume,
   return LogPart(space) + (&volume == &snapshots_ ? estimate_.Needed() : 0);
 }
 
+// On a shared volume an entry takes room twice: in the log, and in the next
+// snapshot.
+void DiskReserve::LimitRoom(const Volume& volume, const DiskSpace& space) {
+  const bool shared = shares_volume_.value_or(true);
+  const uint64_t target = Target(volume, space);
+  const uint64_t spare = Minus(Available(space), target + Margin(space));
+  room_.until_low = std::min(room_.until_low, shared ? spare / 2 : spare);
+  if (!shared && &volume != &log_) return;
+  room_.until_full = Minus(Available(space), target - (LogPart(space) / 2));
+}
+
 bool DiskReserve::Refill(Volume& volume) {
   std::optional<DiskSpace> space = volume.file.Measure();
   if (!space) return false;
   const uint64_t target = Target(volume, *space);
   const bool low = Available(*space) < target + Margin(*space);
+  LimitRoom(volume, *space);
   if (space->allocated < target) {
     // Grows in steps, and never takes the last free space from other programs.
     const uint64_t bytes =
@@ -102,9 +114,15 @@ bool DiskReserve::Refill(Volume& volume) {
 bool DiskReserve::Refill() {
   const std::lock_guard lock(mutex_);
   logged_since_refill_ = 0;
+  room_ = {};
   if (reserve_bytes_ == 0) return false;
   const bool log_is_low = !SharesVolume() && Refill(log_);
   return Refill(snapshots_) || log_is_low;
+}
+
+DiskReserve::Room DiskReserve::room() {
+  const std::lock_guard lock(mutex_);
+  return room_;
 }
 
 bool DiskReserve::IsRefillDue() {

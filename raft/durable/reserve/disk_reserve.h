@@ -34,6 +34,13 @@ class DiskReserve {
   // true if space is low: the reserve and a margin do not both fit. REQUIRES:
   // the caller has the log open, and so locked.
   bool Refill();
+  // As of the last Refill: the bytes of further entries that would make space
+  // low, and that would leave too little for a snapshot and a restart.
+  struct Room {
+    uint64_t until_low = kUnlimited;
+    uint64_t until_full = kUnlimited;
+  };
+  Room room();
   // True if so much was logged since the last Refill that another one is due.
   bool IsRefillDue();
 
@@ -69,6 +76,7 @@ class DiskReserve {
   Volume& VolumeOf(std::string_view path);
   uint64_t LogPart(const DiskSpace& space) const;
   uint64_t Target(const Volume& volume, const DiskSpace& space) const;
+  void LimitRoom(const Volume& volume, const DiskSpace& space);
   bool Refill(Volume& volume);
   Result<void> BeginSnapshot(Index index, uint64_t bytes);
 
@@ -83,6 +91,7 @@ class DiskReserve {
   std::optional<bool> shares_volume_;  // Known once both directories exist.
   SnapshotEstimate estimate_;
   uint64_t logged_since_refill_ = 0;
+  Room room_;
 };
 
 }  // namespace raft::durable

@@ -36,6 +36,12 @@ Error NetworkError(std::string_view what, const error_code& error) {
   return {ErrorCode::kIo, fmt::format("{}: {}", what, error.message())};
 }
 
+constexpr std::string_view kHandshake = "TLS";
+
+bool IsHandshakeFailure(const Error& error) {
+  return error.Text().starts_with(fmt::format("{}: ", kHandshake));
+}
+
 namespace {
 
 constexpr size_t kReadBytesMin = 4 << 10;
@@ -157,7 +163,7 @@ class SocketOf : public Socket,
               [self = this->shared_from_this(), shared](error_code error) {
                 self->patience_.EndRead();
                 if (!error) return (*shared)({});
-                (*shared)(std::unexpected(self->ErrorOf("TLS", error)));
+                (*shared)(std::unexpected(self->ErrorOf(kHandshake, error)));
               });
   }
 

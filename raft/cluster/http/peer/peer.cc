@@ -71,7 +71,8 @@ PeerStatus Peer::Status() const {
                         quick_posts_.sent_bytes() + large_posts_.sent_bytes() +
                         snapshot_posts_.sent_bytes(),
           .received_bytes = heard_messages_.heard_bytes() +
-                            heard_appends_.heard_bytes() + posted_bytes_};
+                            heard_appends_.heard_bytes() + posted_bytes_,
+          .rejection = heard_messages_.rejection()};
 }
 
 std::optional<Message> Peer::NextOnMessageStream() {

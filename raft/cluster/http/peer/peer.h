@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "raft/base/histogram.h"
 #include "raft/cluster/http/net/address.h"
@@ -32,6 +33,9 @@ struct PeerStatus {
   // Of messages, since the peer has this address; over streams and posted.
   uint64_t sent_bytes = 0;
   uint64_t received_bytes = 0;
+  // Why the peer is not heard although its address accepts connections, such as
+  // a TLS or identity error; otherwise empty.
+  std::string rejection = {};
 };
 
 // Chooses a way for each message when there is room on it:

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <string>
+#include <utility>
 
 namespace raft::http {
 namespace {
@@ -13,10 +14,11 @@ namespace {
 constexpr std::string_view kClusterHeader = "X-Etcd-Cluster-ID";
 
 std::string HeaderValue(const PeerIdentity& ids) {
-  return fmt::format("{:x} {:x} {:x} {:x} {:x} {:x} {:x} {:x} {:x}",
+  return fmt::format("{:x} {:x} {:x} {:x} {:x} {:x} {:x} {:x} {:x} {:x} {:x}",
                      ids.version, ids.from, ids.to, ids.joining ? 1 : 0,
                      ids.founders, ids.history, ids.directory, ids.published_at,
-                     ids.receiver_directory);
+                     ids.receiver_directory, ids.recovered ? 1 : 0,
+                     std::to_underlying(ids.log));
 }
 
 // `from` and `to` stand in for those of a peer that sends no ids. Later
@@ -33,14 +35,23 @@ std::optional<PeerIdentity> IdentityIn(const Headers& headers, NodeId from,
       &ids.version,   &ids.from,         &ids.to,
       &joining,       &ids.founders,     &ids.history,
       &ids.directory, &ids.published_at, &ids.receiver_directory};
-  for (uint64_t* const field : fields) {
+  const auto next = [&rest] {
     const std::string_view word = rest.substr(0, rest.find(' '));
     rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-    const std::optional<uint64_t> value = IdFrom(word);
+    return IdFrom(word);
+  };
+  for (uint64_t* const field : fields) {
+    const std::optional<uint64_t> value = next();
     if (!value) return std::nullopt;
     *field = *value;
   }
   ids.joining = joining != 0;
+  // The header of release 0.4.0 ends here.
+  ids.recovered = next() == 1;
+  const uint64_t log = next().value_or(0);
+  if (log <= std::to_underlying(LogUse::kUsed)) {
+    ids.log = static_cast<LogUse>(log);
+  }
   return ids;
 }
 

@@ -9,6 +9,7 @@
 #include "raft/base/check.h"
 #include "raft/cluster/http/append_stream.h"
 #include "raft/cluster/http/message_stream.h"
+#include "raft/cluster/http/net/socket.h"
 #include "raft/cluster/http/peer/peer_checks.h"
 
 namespace raft::http {
@@ -50,6 +51,7 @@ Result<void> StreamReceiver::Look(const Response& head) {
   speaker_ = *speaker;
   hears_ = true;
   last_problem_.clear();
+  rejection_.clear();
   Log(context_.options.logger, LogLevel::kInfo,
       "connected to node {}'s {} stream", IdText(peer_), NameOf(kind_));
   return {};
@@ -92,6 +94,9 @@ void StreamReceiver::HasEnded(const Result<Response>& answer) {
   hears_ = false;
   const std::string problem(answer ? "closed by the peer"
                                    : answer.error().Text());
+  const bool listens =
+      answer || client_.has_sent() || IsHandshakeFailure(answer.error());
+  rejection_ = listens ? problem : "";
   if (problem != last_problem_) {
     Log(context_.options.logger, LogLevel::kWarn,
         "no connection to node {}'s {} stream: {}", IdText(peer_),

@@ -24,6 +24,8 @@ class StreamReceiver {
 
   // True while the peer speaks.
   bool hears() const { return hears_; }
+  // Why the last stream has failed although the peer listens; otherwise empty.
+  const std::string& rejection() const { return rejection_; }
   uint64_t heard_bytes() const { return heard_bytes_; }
 
  private:
@@ -41,6 +43,7 @@ class StreamReceiver {
   bool hears_ = false;
   PeerIdentity speaker_;      // As it was when the stream began.
   uint64_t heard_bytes_ = 0;  // On all streams.
+  std::string rejection_;
   std::string last_problem_;  // Logged already.
 };
 

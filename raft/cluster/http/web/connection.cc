@@ -95,7 +95,7 @@ void Connection::MoveTo(Connections& connections) {
 
 // So many bytes of a body or an answer are in memory now. As many as a head may
 // have are what any connection costs.
-void Connection::Hold(size_t bytes) {
+void Connection::Hold(size_t bytes, bool of_request) {
   if (bytes <= limits_.head_bytes_max) bytes = 0;
   auto& all = holders_->connections;
   if (held_ == 0 && bytes != 0) {
@@ -103,6 +103,9 @@ void Connection::Hold(size_t bytes) {
     held_since_ = Clock::now();
   }
   if (held_ != 0 && bytes == 0) all.erase(std::ranges::find(all, this));
+  if (std::exchange(holds_request_, of_request))
+    holders_->request_bytes -= held_;
+  if (of_request) holders_->request_bytes += bytes;
   holders_->bytes += bytes - std::exchange(held_, bytes);
 }
 
@@ -110,8 +113,17 @@ void Connection::Hold(size_t bytes) {
 // bytes of this connection are `optional` and still too many.
 bool Connection::MakeRoom(bool optional) {
   const auto& all = holders_->connections;
-  while (held_ != 0 && holders_->bytes > limits_.bytes_max && all.size() > 1) {
-    Connection* const oldest = all.front();
+  while (held_ != 0 && all.size() > 1) {
+    const bool too_many = holders_->bytes > limits_.bytes_max;
+    if (!too_many && (!holds_request_ ||
+                      holders_->request_bytes <= limits_.request_bytes_max)) {
+      break;
+    }
+    // A client that waits for the handler is not slow.
+    Connection* const oldest =
+        *std::ranges::find_if(all, [too_many](const Connection* one) {
+          return !one->handled_ && (too_many || one->holds_request_);
+        });
     if (oldest == this || Clock::now() <= oldest->held_since_ + limits_.head) {
       return !optional;
     }
@@ -172,13 +184,15 @@ void Connection::GoOn() {
   if (shed_ && parser_.has_head()) return RefuseAndClose(Overloaded());
   if (parser_.has_head() && !head_taken_ && !TakeHead()) return;
   if (head_taken_ && !BodyFits()) return Refuse(TooLong(body_bytes_max_));
-  Hold(head_taken_ && !parser_.done() ? parser_.body().size() : 0);
+  Hold(head_taken_ ? parser_.body().size() : 0, /*of_request=*/true);
   if (!MakeRoom(true)) return Shed();
   if (!parser_.done()) return Read();
   MoveTo(*busy_);
   phase_ = Phase::kAnswering;
+  handled_ = true;
   handler_.Handle(std::move(parser_.message()),
                   Answer(door_, weak_from_this()));
+  if (held_ != 0) ByteString().swap(parser_.body());
 }
 
 // False if the request was refused, or goes on when it was told to.
@@ -253,6 +267,7 @@ void Connection::AddCacheControl(Response& response) const {
 
 void Connection::Write(Response response, bool keep_alive) {
   phase_ = Phase::kAnswering;
+  handled_ = false;
   if (response.status == 204 || response.status == 304) {
     response.body.clear();  // By definition.
   }
@@ -303,6 +318,8 @@ void Connection::Linger() {
 
 bool Connection::BeginOpen(Response head, uint64_t bytes) {
   if (waiting_ == nullptr) return false;
+  handled_ = false;
+  Hold(0);
   const bool http10 = parser_.is_http10();
   AddCacheControl(head);
   std::string text = DatedHeadOf(head, http10 ? bytes : kEndless,

@@ -23,6 +23,7 @@ using Connections = std::list<std::shared_ptr<Connection>>;
 struct Holders {
   std::list<Connection*> connections;
   size_t bytes = 0;
+  size_t request_bytes = 0;  // The part of `bytes` in request bodies.
 };
 
 // Belongs to the loop's thread. Kept by what is under way of it and by its
@@ -62,7 +63,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   };
 
   void MoveTo(Connections& connections);
-  void Hold(size_t bytes);
+  void Hold(size_t bytes, bool of_request = false);
   bool MakeRoom(bool optional);
   void Shed();
   void Read();
@@ -91,6 +92,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Phase phase_ = Phase::kOpening;
   bool reading_ = false;            // The socket has a read in progress.
   bool answered_ = false;           // An earlier request has had its response.
+  bool handled_ = false;            // The handler has the request.
   bool shed_ = false;               // The request is to get 503.
   bool turned_away_ = false;        // It stays in the list that it is in.
   Connections* waiting_ = nullptr;  // The lists of its server, null if closed,
@@ -99,6 +101,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connections::iterator place_;  // and where.
   Holders* holders_ = nullptr;
   size_t held_ = 0;  // Its share of their bytes; 0: it is none of them.
+  bool holds_request_ = false;
   Clock::time_point held_since_;
   Parser parser_;
   Clock::time_point

@@ -120,6 +120,14 @@ void Answer::Send(Response response) {
       });
 }
 
+void Answer::SendNow(Response response) {
+  RAFT_CHECK(door_ != nullptr, "two responses to one request");
+  door_ = nullptr;
+  if (const auto client = std::exchange(connection_, {}).lock()) {
+    client->Respond(std::move(response));
+  }
+}
+
 std::unique_ptr<OpenAnswer> Answer::Begin(const Response& head) {
   return Begin(head, kEndless);
 }

@@ -30,7 +30,8 @@ struct ServerLimits {
   // never more than three quarters of the files that the process may have open
   // (ulimit -n).
   size_t connections_max = 16384;
-  // Of long bodies and answers that are on their way, together. Beyond it a
+  // Of long bodies and answers that are on their way, together; a body counts
+  // until its request is answered. Beyond it a
   // client is sent away: who has taken longer than `head`, or else the latest.
   // That client gets 503, unless its response has begun.
   size_t bytes_max = SIZE_MAX;
@@ -40,6 +41,8 @@ struct ServerLimits {
   // How long the rest of a refused request is read and discarded. Many clients
   // read no response until they have sent everything.
   Milliseconds linger{30'000};
+  // As `bytes_max`, for the bodies of requests alone.
+  size_t request_bytes_max = SIZE_MAX;
 };
 
 // An answer whose end is open: bytes go out as they are written. Belongs to the
@@ -79,6 +82,9 @@ class Answer {
 
   // A response with `Connection: close` ends the connection.
   void Send(Response response);
+  // The same, and the body counts against ServerLimits::bytes_max on return.
+  // REQUIRES: a task of the loop other than the call of the handler.
+  void SendNow(Response response);
   // Sends the head of an answer without end. REQUIRES: the loop's thread. Null
   // if the client has gone, or has asked for the head only.
   std::unique_ptr<OpenAnswer> Begin(const Response& head);

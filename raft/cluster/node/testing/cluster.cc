@@ -58,6 +58,8 @@ TestCluster::TestCluster(size_t size, Adapt adapt, MakeLog make_log)
 void TestCluster::Start(NodeId id, bool founds) {
   Member& member = members_[id];
   NodeOptions options = TestOptions(id, founds ? founders_ : 0);
+  // Ticks pass as fast as they can, so any real disk would seem stalled.
+  options.yields_when_sick = make_log_ == nullptr;
   adapt_(options);
   member.machine = std::make_unique<ListMachine>();
   member.transport = network_.Connect(id);

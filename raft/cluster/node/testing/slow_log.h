@@ -1,6 +1,7 @@
 // SlowLog: a log in memory whose disk can stall and fail.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
@@ -37,6 +38,8 @@ class SlowDisk {
     ReleaseOneLocked();
     return true;
   }
+  void SetFull(bool full) { full_ = full; }
+  bool full() const { return full_; }
   // The next write fails.
   void Break() {
     const std::lock_guard lock(mutex_);
@@ -90,6 +93,7 @@ class SlowDisk {
   size_t waiting_ = 0;  // Writes that are held.
   bool held_ = false;
   bool broken_ = false;
+  std::atomic<bool> full_ = false;
 };
 
 class SlowLog : public MemoryLog {
@@ -104,6 +108,7 @@ class SlowLog : public MemoryLog {
       disk_->Written(*writes);
     });
   }
+  bool low_on_space() const override { return disk_->full(); }
   Result<void> Stop(std::chrono::steady_clock::time_point deadline) override {
     return disk_->Stop(deadline);
   }

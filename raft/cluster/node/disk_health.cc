@@ -1,0 +1,152 @@
+#include "raft/cluster/node/disk_health.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "raft/base/logger.h"
+#include "raft/quorum/joint.h"
+#include "raft/tracker/progress.h"
+
+namespace raft {
+namespace {
+
+// All in election timeouts. A member is stalled later than it is slow, so that
+// leadership does not move between disks that are about equally slow.
+constexpr uint64_t kSlowTimeouts = 1;
+constexpr uint64_t kStalledTimeouts = 3;
+constexpr uint64_t kUnfitTimeouts = 10;
+// An unfit member may be the only one whose log can win an election.
+constexpr uint64_t kUnfitCampaignTimeouts = 5;
+// A leader accepts no proposals during a transfer, so it repeats failed ones
+// ever less often, at most this many doublings apart.
+constexpr uint64_t kBackoffDoublingsMax = 5;
+
+}  // namespace
+
+bool DiskHealth::HasWriteOlderThan(uint64_t timeouts) const {
+  return !write_ticks_.empty() &&
+         (now_ - write_ticks_.front()) > timeouts * timeout();
+}
+
+bool DiskHealth::IsStalled() const {
+  return HasWriteOlderThan(kStalledTimeouts);
+}
+
+DiskHealth::Condition DiskHealth::OwnCondition() const {
+  if (!options_.yields_when_sick) return Condition::kHealthy;
+  if (HasWriteOlderThan(kSlowTimeouts)) return Condition::kSlow;
+  return now_ < unfit_until_ ? Condition::kUnfit : Condition::kHealthy;
+}
+
+// Beside members of etcd, messages stay exactly as theirs.
+void DiskHealth::ReportIn(Message& heartbeat_response) const {
+  if (options_.old_changes) return;
+  heartbeat_response.commit = std::to_underlying(OwnCondition());
+}
+
+// A later version may have more conditions.
+void DiskHealth::OnHeartbeatResponse(const Message& response) {
+  if (core().role() != Role::kLeader || response.term != core().term() ||
+      core().tracker().progress().Find(response.from) == nullptr) {
+    return;
+  }
+  const uint64_t known =
+      std::min<uint64_t>(response.commit, std::to_underlying(Condition::kSlow));
+  reports_[response.from] = {static_cast<Condition>(known), now_};
+}
+
+void DiskHealth::Tick() {
+  ++now_;
+  full_ticks_ = log_.low_on_space() ? full_ticks_ + 1 : 0;
+  if (full_ticks_ > 0 || HasWriteOlderThan(kSlowTimeouts)) {
+    unfit_until_ = now_ + (kUnfitTimeouts * timeout());
+  }
+  std::erase_if(reports_, [this](const auto& report) {
+    return now_ - report.second.tick > timeout();
+  });
+  const bool leads = core().role() == Role::kLeader;
+  if (leads && options_.yields_when_sick && (IsStalled() || IsFull())) {
+    TransferLeadership();
+  } else {
+    attempts_ = 0;
+  }
+}
+
+uint64_t DiskHealth::TimeoutsBeforeCampaign() const {
+  const Condition condition = OwnCondition();
+  // A slow member would depose a leader, and could not store its own vote.
+  if (condition == Condition::kSlow) return kUnlimited;
+  const bool defers =
+      condition == Condition::kUnfit && !core().tracker().IsSingleton();
+  return defers ? kUnfitCampaignTimeouts : 1;
+}
+
+// The other voters must be able to elect the successor without this member.
+NodeId DiskHealth::Successor() const {
+  const Tracker& tracker = core().tracker();
+  const auto can_vote = [this](NodeId id) -> uint64_t {
+    const auto report = reports_.find(id);
+    return report != reports_.end() &&
+           report->second.condition != Condition::kSlow;
+  };
+  if (CommittedIndex(tracker.voters(), can_vote) != 1) return kNone;
+  // A peer of an older version reports nothing, but it has to show a faster
+  // disk as well.
+  const Progress* const own = tracker.progress().Find(core().id());
+  const Index match_min = IsStalled() && own != nullptr ? own->match + 1 : 0;
+  NodeId best = kNone;
+  std::pair<bool, Index> best_rank;
+  for (const auto& [id, report] : reports_) {
+    const Progress* const progress = tracker.progress().Find(id);
+    if (report.condition != Condition::kHealthy ||
+        !tracker.voters().Contains(id) || progress == nullptr ||
+        progress->state != ProgressState::kReplicate ||
+        progress->match < match_min) {
+      continue;
+    }
+    const std::pair rank(attempts_ == 0 || id != last_successor_,
+                         progress->match);
+    if (best != kNone && rank <= best_rank) continue;
+    best = id;
+    best_rank = rank;
+  }
+  return best;
+}
+
+void DiskHealth::TransferLeadership() {
+  if (core().lead_transferee() != kNone ||
+      (attempts_ > 0 && now_ < next_attempt_)) {
+    return;
+  }
+  const NodeId successor = Successor();
+  if (successor == kNone) return;
+  Log(options_.config.logger, LogLevel::kWarn,
+      "transferring leadership to member {}, because {}", successor, Problem());
+  last_successor_ = successor;
+  ++attempts_;
+  next_attempt_ =
+      now_ + (timeout() << std::min(attempts_, kBackoffDoublingsMax));
+  node_.TransferLeader(successor);
+}
+
+std::string DiskHealth::Problem() const {
+  if (IsStalled()) {
+    return fmt::format(
+        "the disk of this member has not completed a write for more than {} "
+        "election timeouts",
+        kStalledTimeouts);
+  }
+  return IsFull() ? "the disk of this member is nearly full" : "";
+}
+
+std::vector<NodeId> DiskHealth::SickPeers() const {
+  std::vector<NodeId> ids;
+  for (const auto& [id, report] : reports_) {
+    if (report.condition != Condition::kHealthy) ids.push_back(id);
+  }
+  return ids;
+}
+
+}  // namespace raft

@@ -1,0 +1,81 @@
+// DiskHealth: notices that a member's disk is stalled or full, and keeps such a
+// member from leading while another can (docs/kv-server.md, "A sick member").
+//
+// Followers report their condition in the field `commit` of their heartbeat
+// responses, which older versions and etcd neither set nor read.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/raw_node.h"
+#include "raft/types.h"
+
+namespace raft {
+
+// Belongs to the node's loop.
+class DiskHealth {
+ public:
+  // The references outlive it.
+  DiskHealth(const NodeOptions& options, RawNode& node, const LogStore& log)
+      : options_(options), node_(node), log_(log) {}
+
+  // Writes become durable in the order in which they began.
+  void OnWriteBegan() { write_ticks_.push_back(now_); }
+  void OnWriteDurable() { write_ticks_.pop_front(); }
+
+  void ReportIn(Message& heartbeat_response) const;
+  void OnHeartbeatResponse(const Message& response);
+
+  // Called before each tick of the core.
+  void Tick();
+  // For CampaignTimer::Tick.
+  uint64_t TimeoutsBeforeCampaign() const;
+
+  // Empty unless this member is sick.
+  std::string Problem() const;
+  // On a leader, the peers that have reported that they should not lead.
+  std::vector<NodeId> SickPeers() const;
+
+ private:
+  // The values are sent to peers.
+  enum class Condition : uint8_t {
+    kHealthy = 0,
+    kUnfit = 1,  // It can vote, but was slow or full a short while ago.
+    kSlow = 2,   // A write has taken an election timeout, and is not done.
+  };
+  struct Report {
+    Condition condition = Condition::kHealthy;
+    uint64_t tick = 0;
+  };
+
+  const Raft& core() const { return node_.core(); }
+  uint64_t timeout() const { return options_.config.election_tick; }
+  bool HasWriteOlderThan(uint64_t timeouts) const;
+  bool IsStalled() const;
+  bool IsFull() const { return full_ticks_ > timeout(); }
+  Condition OwnCondition() const;
+  NodeId Successor() const;
+  void TransferLeadership();
+
+  const NodeOptions& options_;
+  RawNode& node_;
+  const LogStore& log_;
+  uint64_t now_ = 0;                  // All times are in ticks.
+  std::deque<uint64_t> write_ticks_;  // When each pending write began.
+  uint64_t full_ticks_ = 0;           // For how long space has been low.
+  uint64_t unfit_until_ = 0;
+  std::map<NodeId, Report> reports_;  // Of the last election timeout.
+  // Of transfers since this member was last healthy or a follower.
+  uint64_t attempts_ = 0;
+  uint64_t next_attempt_ = 0;
+  NodeId last_successor_ = kNone;
+};
+
+}  // namespace raft

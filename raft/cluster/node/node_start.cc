@@ -1,0 +1,122 @@
+// Node::Start: checks the options, and loads what the log holds.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "raft/base/check.h"
+#include "raft/base/logger.h"
+#include "raft/cluster/node/identity_record.h"
+#include "raft/cluster/node/lease_promise.h"
+#include "raft/cluster/node/node.h"
+
+namespace raft {
+namespace {
+
+Result<Driver> MakeDriver(NodeOptions& options, LogStore& log) {
+  const Result<SnapshotPtr> snapshot = log.view().Snapshot();
+  if (!snapshot) return std::unexpected(snapshot.error());
+  options.config.async_storage_writes = true;
+  options.config.applied = (*snapshot)->index;
+  Result<RawNode> node = RawNode::Create(options.config, log.view());
+  if (!node) return std::unexpected(std::move(node.error()));
+  if (!options.founders.empty() && log.view().LastIndex() == 0) {
+    const Result<void> founded = node->Bootstrap(options.founders);
+    if (!founded) return std::unexpected(founded.error());
+  }
+  return Driver(std::move(*node));
+}
+
+// A message that its receiver refuses would be sent again for ever.
+void FitToTransport(NodeOptions& options, const TransportLimits& limits) {
+  const auto less = [](uint64_t bytes, uint64_t overhead) {
+    return std::min(bytes - std::min(bytes, overhead), kSnapshotDataBytesMax);
+  };
+  options.command_bytes_max =
+      std::min<uint64_t>(options.command_bytes_max,
+                         less(limits.message_bytes_max, kCommandOverheadBytes));
+  options.snapshot_bytes_max =
+      std::min(options.snapshot_bytes_max,
+               less(limits.snapshot_bytes_max, kSnapshotOverheadBytes));
+  options.delivers_at_most_once |= limits.delivers_at_most_once;
+  // The framing of very small entries can be as large as the entries.
+  options.config.max_size_per_message = std::min(
+      options.config.max_size_per_message, limits.message_bytes_max / 4);
+}
+
+struct StartIdentity {
+  IdentityRecord record;
+  // A new directory id or a longer promise is durable before any peer sees it.
+  bool must_save = false;
+};
+
+// Sets `options.config.earlier_promise` from the stored promise.
+Result<StartIdentity> LoadIdentity(NodeOptions& options, const LogStore& log) {
+  const uint64_t directory = options.executor->Random() | 1;
+  Result<IdentityRecord> record =
+      InitialIdentity(options, log.identity(), log.view().LastIndex() == 0,
+                      log.keeps_identity() ? directory : 0);
+  if (!record) return std::unexpected(std::move(record.error()));
+  const LeasePromise own = OwnPromise(options, log);
+  const uint64_t earlier = TicksCovering(record->promise, options.tick);
+  Config& config = options.config;
+  config.earlier_promise = std::max(config.earlier_promise, earlier);
+  const bool promises_more = own.ticks >= earlier && own != record->promise;
+  if (promises_more) record->promise = own;
+  if (own.ticks == 0 &&
+      config.read_only_option == ReadOnlyOption::kLeaseBased) {
+    Log(config.logger, LogLevel::kWarn,
+        "the log store keeps no identity, so this member grants no leases");
+  }
+  const bool must_save = promises_more || record->directory == directory;
+  return StartIdentity{*std::move(record), must_save};
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
+                                          std::unique_ptr<LogStore> log,
+                                          PeerTransport& transport,
+                                          StateMachine& machine) {
+  RAFT_CHECK(log != nullptr, "node {:x} has no log", options.config.id);
+  if (options.executor == nullptr) {
+    return raft::Fail(ErrorCode::kBadConfig, "the executor is null");
+  }
+  if (options.clock == nullptr) {
+    options.clock = [executor = options.executor] { return executor->Now(); };
+  }
+  FitToTransport(options, transport.limits());
+  if (options.old_changes) options.identity = IdentityMode::kOff;
+  log->StreamSnapshots();  // Before anything asks for the snapshot.
+  if (options.watcher != nullptr) {
+    options.watcher->Began(log->view());
+  }
+  Result<StartIdentity> identity = LoadIdentity(options, *log);
+  if (!identity) return std::unexpected(std::move(identity.error()));
+  Result<Driver> driver = MakeDriver(options, *log);
+  if (!driver) return std::unexpected(std::move(driver.error()));
+  if (identity->must_save) {
+    const Result<void> saved =
+        log->SaveIdentity(EncodeIdentityRecord(identity->record));
+    if (!saved) return std::unexpected(saved.error());
+  }
+  std::unique_ptr<Node> node(new Node(std::move(options), std::move(log),
+                                      transport, machine, std::move(*driver),
+                                      std::move(identity->record)));
+  if (node->options_.identity != IdentityMode::kOff) {
+    const auto cluster = transport.CarryIdentity(node->identity_);
+    const bool is_explicit =
+        node->options_.identity == IdentityMode::kExplicitClusterId;
+    const Result<void> enabled =
+        cluster ? node->identity_.Enable(*cluster, is_explicit)
+                : Result<void>();
+    if (!enabled) return std::unexpected(enabled.error());
+  }
+  const Result<void> started = transport.Start(*node);
+  if (!started) return std::unexpected(started.error());
+  node->Run();
+  return node;
+}
+
+}  // namespace raft
