@@ -123,7 +123,7 @@ class BadDirectoriesTest(unittest.TestCase):
     def test_a_first_start_on_a_full_disk_leaves_nothing(self):
         for _ in range(2):
             self.assertIn("cannot write", self.refusal(first=have_no_space))
-        self.assertEqual([path.name for path in self.own.iterdir()], ["snap"])
+        self.assertFalse(self.own.exists())
 
     def test_files_of_others_are_left_alone(self):
         self.be_born()

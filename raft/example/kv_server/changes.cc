@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 
 #include "raft/cluster/node/promotion.h"
@@ -54,13 +55,16 @@ std::string WhyNotPromoted(const Call& call, const Report& report,
       report.members.there.contains(call.member) &&
       !report.status.configuration.voters.Contains(call.member);
   if (!is_learner || call.force) return {};
-  const raft::Result<void> caught_up =
-      raft::CheckPromotion(report.status, call.member, committed);
-  if (caught_up && Reaches(report, call.member)) return {};
-  return fmt::format(
-      "{}; wait, or use 'kv promote --force'",
-      caught_up ? fmt::format("learner {} is not reachable", call.member)
-                : std::string(caught_up.error().Text()));
+  const bool can_dial =
+      Reaches(report, call.member) &&
+      std::ranges::any_of(report.peers, [&](const auto& peer) {
+        return peer.id == call.member && peer.heard;
+      });
+  const raft::Result<void> ready =
+      raft::CheckPromotion(report.status, call.member, committed, can_dial);
+  if (ready) return {};
+  return fmt::format("{}; wait, or use 'kv promote --force'",
+                     ready.error().Text());
 }
 
 // The new address may be wrong, so the other voters must be a quorum.

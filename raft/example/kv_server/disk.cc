@@ -114,6 +114,7 @@ raft::durable::DiskOptions DiskOptionsOf(const Flags& flags, bool compatible) {
   }
   options.log.segment_bytes = flags.segment_bytes;
   options.snapshot_chunk_bytes = flags.snapshot_chunk_bytes;
+  options.cache_bytes = 16 << 20;  // As much as is kept behind a snapshot.
   // One segment instead of two, so that a new member takes little room.
   options.reserve_bytes =
       std::clamp<uint64_t>(flags.segment_bytes, 1 << 20, 64 << 20);

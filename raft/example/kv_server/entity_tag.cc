@@ -25,7 +25,11 @@ std::string Sha256Of(std::string_view value) {
 std::string EntityTagOf(std::string_view value) {
   return value.size() <= kTaggedBytesMax
              ? fmt::format("\"{}\"", PercentEncode(value))
-             : fmt::format("\"{}{}\"", kDigestPrefix, Sha256Of(value));
+             : EntityTagOfDigest(Sha256Of(value));
+}
+
+std::string EntityTagOfDigest(std::string_view digest) {
+  return fmt::format("\"{}{}\"", kDigestPrefix, digest);
 }
 
 }  // namespace kv

@@ -11,5 +11,7 @@ std::string Sha256Of(std::string_view value);
 
 // Returns the ETag field of a value, with its quotes.
 std::string EntityTagOf(std::string_view value);
+// The same for a long value, from its Sha256Of.
+std::string EntityTagOfDigest(std::string_view digest);
 
 }  // namespace kv

@@ -9,6 +9,8 @@ namespace {
 constexpr uint64_t kOk = 1;
 constexpr uint64_t kFound = 2;
 constexpr uint64_t kStale = 4;
+constexpr uint64_t kHoldsDigest = 8;
+constexpr char kTooLongByte = '!';
 
 // These strings never leave the process.
 void CheckRead(const Reader& reader) {
@@ -60,6 +62,17 @@ Outcome DecodeOutcome(std::string_view bytes) {
   return outcome;
 }
 
+std::string EncodeRefusalWithDigest(std::string_view digest) {
+  std::string bytes;
+  AppendNumber(bytes, kFound | kHoldsDigest);
+  bytes += digest;
+  return bytes;
+}
+
+bool HoldsDigest(std::string_view outcome) {
+  return (static_cast<uint8_t>(outcome.at(0)) & kHoldsDigest) != 0;
+}
+
 std::string EncodeQuestion(const Question& question) {
   std::string bytes;
   AppendNumber(bytes, static_cast<uint64_t>(question.kind));
@@ -67,6 +80,8 @@ std::string EncodeQuestion(const Question& question) {
   AppendString(bytes, question.text);
   AppendString(bytes, question.after);
   AppendNumber(bytes, question.resolves ? 1 : 0);
+  // Stored traces hold questions that end here.
+  if (question.bytes_max != 0) AppendNumber(bytes, question.bytes_max);
   return bytes;
 }
 
@@ -78,6 +93,7 @@ Question DecodeQuestion(std::string_view bytes) {
   question.text = reader.String();
   question.after = reader.String();
   question.resolves = reader.Number() != 0;
+  if (!reader.Done()) question.bytes_max = reader.Number();
   CheckRead(reader);
   return question;
 }
@@ -94,6 +110,20 @@ std::string EncodeValue(const std::optional<raft::Payload>& value) {
 std::optional<std::string_view> DecodeValue(std::string_view bytes) {
   if (bytes.empty()) return std::nullopt;
   return bytes.substr(1);
+}
+
+std::string EncodeTooLong(uint64_t bytes) {
+  std::string answer(1, kTooLongByte);
+  AppendNumber(answer, bytes);
+  return answer;
+}
+
+std::optional<uint64_t> DecodeTooLong(std::string_view answer) {
+  if (!answer.starts_with(kTooLongByte)) return std::nullopt;
+  Reader reader(answer.substr(1));
+  const uint64_t bytes = reader.Number();
+  CheckRead(reader);
+  return bytes;
 }
 
 std::string EncodePairs(const Pairs& pairs) {

@@ -35,6 +35,10 @@ raft::Result<Announcement> DecodeAnnouncement(std::string_view bytes);
 // the way.
 std::string EncodeOutcome(const Outcome& outcome);
 Outcome DecodeOutcome(std::string_view bytes);
+// The outcome of a write that a long value was in the way of. DecodeOutcome
+// returns `digest` as the value, and HoldsDigest tells the two forms apart.
+std::string EncodeRefusalWithDigest(std::string_view digest);
+bool HoldsDigest(std::string_view outcome);
 
 struct Question {
   enum class Kind : uint8_t { kValue, kPairs, kStoredKey, kMembers };
@@ -43,6 +47,8 @@ struct Question {
   uint64_t limit = 0;     // kPairs: how many at most,
   std::string after = {};  // of the keys above this.
   bool resolves = false;   // `text` is any spelling of the key.
+  // Not 0: keys and values of more bytes get EncodeTooLong as the answer.
+  uint64_t bytes_max = 0;
   friend bool operator==(const Question&, const Question&) = default;
 };
 std::string EncodeQuestion(const Question& question);
@@ -52,6 +58,10 @@ Question DecodeQuestion(std::string_view bytes);
 // is stored in place of the value.
 std::string EncodeValue(const std::optional<raft::Payload>& value);
 std::optional<std::string_view> DecodeValue(std::string_view bytes);
+
+std::string EncodeTooLong(uint64_t bytes);
+// Returns nothing for any other answer to kValue or kPairs.
+std::optional<uint64_t> DecodeTooLong(std::string_view answer);
 
 struct Pairs {
   std::vector<std::pair<std::string, std::string>> pairs;

@@ -93,22 +93,30 @@ std::string WithPlusSignsRead(const Store& store, const std::string& prefix) {
   return read;
 }
 
-Pairs ListPairs(const Store& store, const Question& question) {
+bool Exceeds(size_t bytes, const Question& question) {
+  return question.bytes_max != 0 && bytes > question.bytes_max;
+}
+
+std::string ListPairs(const Store& store, const Question& question) {
   Pairs found;
+  size_t count = 0;
   size_t listed_bytes = 0;
   ForEachMatch(store, WithPlusSignsRead(store, question.text), question.after,
                [&](const std::string& key, const raft::Payload& value) {
                  if (!question.after.empty() && key <= question.after) {
                    return true;
                  }
-                 found.more = found.pairs.size() == question.limit ||
-                              listed_bytes >= kListedBytes;
+                 found.more =
+                     count++ == question.limit || listed_bytes >= kListedBytes;
                  if (found.more) return false;
-                 found.pairs.emplace_back(key, value.view());
                  listed_bytes += key.size() + value.size();
+                 if (!Exceeds(listed_bytes, question)) {
+                   found.pairs.emplace_back(key, value.view());
+                 }
                  return true;
                });
-  return found;
+  return Exceeds(listed_bytes, question) ? EncodeTooLong(listed_bytes)
+                                         : EncodePairs(found);
 }
 
 }  // namespace
@@ -120,11 +128,14 @@ std::string ResolveKey(const Store& store, std::string_view spelling) {
 
 std::string QueryKeys(const Store& store, const Question& question) {
   if (question.kind == Question::Kind::kPairs) {
-    return EncodePairs(ListPairs(store, question));
+    return ListPairs(store, question);
   }
   const std::string key =
       question.resolves ? ResolveKey(store, question.text) : question.text;
   const std::optional<raft::Payload> value = store.Get(key);
+  if (value && Exceeds(value->size(), question)) {
+    return EncodeTooLong(value->size());
+  }
   if (question.kind == Question::Kind::kValue || !value) {
     return EncodeValue(value);
   }

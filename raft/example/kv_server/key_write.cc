@@ -48,8 +48,7 @@ std::string EncodeKeyWrite(const KeyWrite& write) {
   AppendNumber(bytes, write.resolves ? 1 : 0);
   AppendTagList(bytes, write.conditions.if_match);
   AppendTagList(bytes, write.conditions.if_none_match);
-  bytes += Encode(write.command);
-  return bytes;
+  return std::move(bytes) + Encode(write.command);  // In place, if it fits.
 }
 
 raft::Result<KeyWrite> DecodeKeyWrite(std::string_view data) {

@@ -281,6 +281,9 @@ int Run(int argc, char** argv) {
   kv::KvClientOptions options;
   options.servers = CLI::detail::split(servers, ',');
   options.patience = std::chrono::milliseconds(patience_ms);
+  options.on_refusal = [](const std::string& refusal) {
+    Say(refusal + "; trying the next member");
+  };
   if (!(tls.certificate + tls.key + tls.authority).empty()) {
     auto loaded = raft::http::Tls::Load(tls);
     if (!loaded) return Say(std::string(loaded.error().Text())), kBadInput;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <future>
 #include <random>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -74,6 +75,7 @@ raft::Result<Response> KvClient::Call(Request request) {
   const auto deadline = Clock::now() + options_.patience;
   std::string heard = "timed out before contacting a server";
   std::string leader;  // Where a redirection led to.
+  std::set<std::string> full;  // The servers that had no room.
   auto failure = raft::ErrorCode::kUnavailable;
   for (size_t tries = 0, redirects = 0;;) {
     const auto left =
@@ -94,10 +96,19 @@ raft::Result<Response> KvClient::Call(Request request) {
           "not following {} to '{}': check the leader's --advertise",
           redirects > kRedirectsMax ? "further redirects" : "the redirect",
           std::exchange(leader, {}));
-    } else if (answer && answer->status == 507 &&
-               failure == raft::ErrorCode::kIo) {
-      // The refusal is about this attempt only; an earlier one may take effect.
-      return raft::Fail(failure, heard);
+    } else if (answer && answer->status == 507) {
+      answer->body = fmt::format("{}: {}", server, answer->body);
+      while (answer->body.ends_with('\n')) answer->body.pop_back();
+      if (!full.insert(server).second || options_.servers.size() == 1) {
+        // The refusal is about this attempt only; an earlier one may take
+        // effect.
+        if (failure == raft::ErrorCode::kIo) return raft::Fail(failure, heard);
+        return answer;
+      }
+      if (options_.on_refusal != nullptr) options_.on_refusal(answer->body);
+      server_ = (server_ + 1) % options_.servers.size();
+      if (failure != raft::ErrorCode::kIo) heard = answer->body;
+      continue;
     } else if (answer && !IsOpen(answer->status)) {
       return answer;
     }

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -20,6 +21,9 @@ struct KvClientOptions {
   std::vector<std::string> servers;  // Where they listen for clients.
   std::chrono::milliseconds patience{10'000};
   std::shared_ptr<raft::http::Tls> tls = nullptr;
+  // Called with the server and its reason when a write finds no room there,
+  // before the next server is tried.
+  std::function<void(const std::string&)> on_refusal = nullptr;
 };
 
 // A request goes to one server after the other until one knows what became of

@@ -1,5 +1,6 @@
 // kv_server: a member of a replicated key-value store.
 #include <fmt/format.h>
+#include <malloc.h>
 #include <signal.h>
 #include <unistd.h>
 
@@ -41,6 +42,11 @@ int main(int argc, char** argv) {
   // A file that may not grow any longer is as a full disk: an error.
   signal(SIGXFSZ, SIG_IGN);
   signal(SIGPIPE, SIG_IGN);  // The reader of the log may exit.
+#ifdef M_MMAP_THRESHOLD
+  // By default glibc raises this, and then keeps freed values in its arenas.
+  mallopt(M_MMAP_THRESHOLD, 128 << 10);
+  mallopt(M_TRIM_THRESHOLD, 8 << 20);
+#endif
   const sigset_t signals = BlockSignals();
   kv::LogOutput output(STDERR_FILENO);
   std::string help;

@@ -19,6 +19,8 @@ constexpr size_t kPeerConnectionsMax = 100;
 // For both kinds of peer connections, the log, and clients that read a 503.
 constexpr size_t kReservedFiles = 384;
 constexpr size_t kClientsBytesMax = 128 << 20;
+// A value is copied several times on its way to the log and the store.
+constexpr size_t kRequestBytesMax = 48 << 20;
 
 size_t OpenFilesMax() {
   rlimit files{};
@@ -77,7 +79,8 @@ raft::http::ServerOptions ClientListener(const Flags& flags,
       .host = HostToListenAt(flags.host),
       .port = flags.port,
       .tls = std::move(tls),
-      .limits = {.bytes_max = kClientsBytesMax},
+      .limits = {.bytes_max = kClientsBytesMax,
+                 .request_bytes_max = kRequestBytesMax},
       .origin_policy = {.check_origin = true,
                         .own_hosts = {flags.host},
                         .origins = flags.allowed_origins,

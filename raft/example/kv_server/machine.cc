@@ -53,10 +53,8 @@ raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
       return raft::Fail(raft::ErrorCode::kBadConfig,
                         "a conditional write needs MachineOptions::digest");
     }
-    raft::Entry plain = entry;
-    plain.data = raft::Payload(
-        Encode(CommandFor(*std::move(write), store_, options_.digest)));
-    return Apply(plain);
+    return Execute(entry.index,
+                   CommandFor(*std::move(write), store_, options_.digest));
   }
   if (data.front() == kAnnouncementByte) {
     raft::Result<Announcement> said = DecodeAnnouncement(data);
@@ -70,10 +68,29 @@ raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
   }
   const raft::Result<Command> command = CommandIn(data);
   if (!command) return std::unexpected(command.error());
-  const std::optional<raft::Payload> before = store_.Get(command->key);
-  const Outcome outcome = store_.Apply(*command);
-  summary_.Changed(entry.index, command->key, before, store_.Get(command->key));
-  return EncodeOutcome(outcome);
+  return Execute(entry.index, *command);
+}
+
+std::string Machine::Execute(raft::Index index, const Command& command) {
+  const std::optional<raft::Payload> before = store_.Get(command.key);
+  const Outcome outcome = store_.Apply(command);
+  summary_.Changed(index, command.key, before, store_.Get(command.key));
+  return EncodeResult(outcome);
+}
+
+// The client of a refused write gets only the value's tag. A client that
+// retries meets the same value again.
+std::string Machine::EncodeResult(const Outcome& outcome) {
+  constexpr size_t kCopiedBytesMax = 2048;
+  if (outcome.ok || outcome.value.size() <= kCopiedBytesMax ||
+      options_.digest == nullptr) {
+    return EncodeOutcome(outcome);
+  }
+  if (digested_.view().data() != outcome.value.view().data()) {
+    digested_ = outcome.value;
+    digest_ = options_.digest(digested_.view());
+  }
+  return EncodeRefusalWithDigest(digest_);
 }
 
 bool Machine::Accepts(const raft::Entry& /*entry*/,

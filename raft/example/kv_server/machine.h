@@ -77,6 +77,8 @@ class Machine : public raft::StateMachine {
 
  private:
   raft::Result<void> Load(const raft::Snapshot& snapshot, SnapshotInput& data);
+  std::string Execute(raft::Index index, const Command& command);
+  std::string EncodeResult(const Outcome& outcome);
   void Add(raft::NodeId id, std::string_view address);
   void Remove(raft::NodeId id);
 
@@ -85,6 +87,9 @@ class Machine : public raft::StateMachine {
   Store store_;
   Members members_;
   StateSummary summary_{options_.compatible};
+  // The last long value that was in the way of a write.
+  raft::Payload digested_;
+  std::string digest_;
 };
 
 }  // namespace kv

@@ -6,6 +6,10 @@
 #include <string>
 #include <system_error>
 
+#include "raft/cluster/node/identity_record.h"
+#include "raft/durable/file_system/paths.h"
+#include "raft/durable/file_system/posix_file_system.h"
+
 namespace kv {
 namespace {
 
@@ -17,6 +21,17 @@ bool HasLog(const std::string& directory) {
     if (file->path().extension() == ".wal") return true;
   }
   return false;
+}
+
+// A copy gets its directory id at its first start. An identity that cannot be
+// decoded is reported when the node starts.
+bool WasStarted(const std::filesystem::path& log_directory) {
+  raft::durable::PosixFileSystem files;
+  const auto bytes = raft::durable::ReadFile(
+      files, (log_directory.parent_path() / "snap/identity").string());
+  if (!bytes || bytes->empty()) return false;
+  const auto record = raft::DecodeIdentityRecord(*bytes);
+  return !record || record->directory != 0;
 }
 
 }  // namespace
@@ -33,13 +48,7 @@ raft::Result<void> CheckCopiedLog(const Flags& flags) {
                     "use a directory with only one",
                     flags.id, selected, copy));
   }
-  // The identity is empty or absent until the member's first start.
-  std::error_code error;
-  const auto identity_bytes = std::filesystem::file_size(
-      std::filesystem::path(copy).parent_path() / "snap/identity", error);
-  if (flags.join || flags.force_new_cluster || (!error && identity_bytes > 0)) {
-    return {};
-  }
+  if (flags.join || flags.force_new_cluster || WasStarted(copy)) return {};
   return raft::Fail(
       raft::ErrorCode::kBadConfig,
       fmt::format("{} is a copy without votes: start it with --join under a "

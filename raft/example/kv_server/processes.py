@@ -71,7 +71,7 @@ class Cluster:
         """The members, with their addresses, of which one is told at a start."""
         return self.peers
 
-    def start(self, member, *flags):
+    def start(self, member, *flags, stderr=None):
         cluster = ",".join(f"{i}={url}"
                            for i, url in self.known_to(member).items())
         with open(self.log(member), "ab") as log:
@@ -79,7 +79,7 @@ class Cluster:
                 [self.server, "--id", str(member), "--cluster", cluster,
                  "--port", str(self.ports[member]), "--data",
                  str(self.directory), *self.flags, *flags],
-                stderr=log, stdin=subprocess.DEVNULL)
+                stderr=stderr or log, stdin=subprocess.DEVNULL)
 
     def kill(self, member):
         self.processes[member].kill()

@@ -1,5 +1,5 @@
-// QuorumWatch: notices that a member cannot reach a quorum, and says what an
-// operator can do about it.
+// QuorumWatch: notices that a member cannot reach a quorum, or cannot dial a
+// peer, and says what an operator can do about it.
 #pragma once
 
 #include <chrono>
@@ -22,11 +22,19 @@ class QuorumWatch {
   void Observe(const Report& report, Clock::time_point now);
   // Empty unless too few voters were connected for the grace period.
   std::string advice() const;
+  // Empty unless a peer was connected in one direction only for that long.
+  std::string dial_advice() const;
 
  private:
+  struct Problem {
+    void Observe(std::string current, Clock::time_point now);
+    std::optional<Clock::time_point> since;
+    std::string advice;  // Once the problem has lasted.
+  };
+
   mutable std::mutex mutex_;  // Guards everything below.
-  std::optional<Clock::time_point> lost_since_;
-  std::string advice_;
+  Problem quorum_;
+  Problem dialing_;
 };
 
 }  // namespace kv

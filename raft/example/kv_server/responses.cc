@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -43,26 +44,39 @@ Response ToGet(const Call& call, const std::string& answer) {
 
 // JSON holds text only: other bytes are written as a path would have them.
 void AddText(nlohmann::ordered_json& pair, const std::string& name,
-             const std::string& text) {
+             std::string text) {
   if (IsUtf8(text)) {
-    pair[name] = text;
+    pair[name] = std::move(text);
   } else {
     pair[name + "_percent_encoded"] = PercentEncode(text);
   }
 }
 
+// A string that grows is in memory twice while it is moved, so a long one gets
+// room for the longest escapes at once.
+std::string JsonLine(const nlohmann::ordered_json& json, size_t text_bytes) {
+  constexpr size_t kLongBytes = 2 << 20;
+  constexpr size_t kEscapeBytes = 6;
+  if (text_bytes < kLongBytes) return json.dump() + "\n";
+  std::string room;
+  room.reserve((kEscapeBytes * text_bytes) + kLongBytes);
+  std::ostringstream line(std::move(room));
+  line << json << '\n';
+  return std::move(line).str();
+}
+
 Response ToList(const std::string& answer) {
-  const Pairs found = DecodePairs(answer);
+  Pairs found = DecodePairs(answer);
   auto pairs = nlohmann::ordered_json::array();
-  for (const auto& [key, value] : found.pairs) {
+  for (auto& [key, value] : found.pairs) {
     nlohmann::ordered_json pair;
-    AddText(pair, "key", key);
-    AddText(pair, "value", value);
+    AddText(pair, "key", std::move(key));
+    AddText(pair, "value", std::move(value));
     pairs.push_back(std::move(pair));
   }
   const nlohmann::ordered_json list = {{"pairs", std::move(pairs)},
                                        {"more", found.more}};
-  Response response{.status = 200, .body = list.dump() + "\n"};
+  Response response{.status = 200, .body = JsonLine(list, answer.size())};
   response.headers.Add("Content-Type", "application/json");
   return response;
 }
@@ -92,8 +106,10 @@ Response ToWrite(const Call& call, const std::string& answer) {
   if (!outcome.ok) {
     Response response =
         Refusal(412, "the key does not have the expected value");
-    if (call.command.sequence == 0 ||
-        outcome.value.size() < kRememberedBytesMax) {
+    if (HoldsDigest(answer)) {
+      response.headers.Add("ETag", EntityTagOfDigest(outcome.value.view()));
+    } else if (call.command.sequence == 0 ||
+               outcome.value.size() < kRememberedBytesMax) {
       response.headers.Add("ETag", EntityTagOf(outcome.value.view()));
     }
     return response;

@@ -21,6 +21,7 @@
 #include "raft/example/kv_server/new_cluster.h"
 #include "raft/example/kv_server/other_store.h"
 #include "raft/example/kv_server/quota.h"
+#include "raft/example/kv_server/refused_start.h"
 
 namespace kv {
 namespace {
@@ -43,7 +44,9 @@ raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
   config.heartbeat_tick = 1;
   config.max_size_per_message = 1 << 20;
   config.max_inflight_messages = 256;
-  config.max_uncommitted_entries_size = 1 << 30;
+  // These two bound the memory of a leader and of a follower with a slow disk.
+  config.max_uncommitted_entries_size = 56 << 20;
+  config.max_inflight_bytes = 16 << 20;
   config.check_quorum = true;
   config.pre_vote = true;
   config.batch_appends = true;
@@ -124,9 +127,12 @@ Server::~Server() { (void)Stop(); }
 raft::Result<std::unique_ptr<Server>> Server::Start(const Flags& flags,
                                                     LogLines& logger) {
   std::unique_ptr<Server> server(new Server(flags, logger));
+  const NewDirectories directories(flags);
   const raft::Result<void> begun = server->Begin(flags);
-  if (!begun) return std::unexpected(begun.error());
-  return server;
+  if (begun) return server;
+  server.reset();
+  directories.RemoveEmpty();
+  return std::unexpected(begun.error());
 }
 
 raft::Result<void> Server::Begin(const Flags& flags) {
@@ -138,22 +144,24 @@ raft::Result<void> Server::Begin(const Flags& flags) {
       [&] { tried = TryAddresses(flags, peer_loop_, logger_); });
   if (!tried) return tried;
   if (auto usable = CheckCopiedLog(flags); !usable) return usable;
+  if (auto writable = CheckRecordingPath(flags); !writable) return writable;
   raft::NodeOptions options = NodeOptionsOf(flags, logger_);
   if (auto ready = PrepareNewCluster(flags, options, logger_); !ready) {
     return ready;
   }
   if (auto alone = CheckForOtherStore(flags); !alone) return alone;
+  if (auto own = CheckStoredIdentity(flags, options); !own) return own;
+  // Only now: a new log founds the cluster as these flags have it, for good.
+  auto log = OpenLog(flags, options.founders, counters_, logger_);
+  if (!log) return std::unexpected(std::move(log.error()));
+  const raft::Index last = (*log)->view().LastIndex();
+  // The log's lock shows that no other process of this member is recording.
   if (!flags.record.empty()) {
-    if (auto made = MakeDirectories(flags.data); !made) return made;
     auto recorder = raft::Recorder::Open(flags.record, id_, &logger_);
     if (!recorder) return std::unexpected(std::move(recorder.error()));
     recorder_ = *std::move(recorder);
     options.watcher = recorder_.get();
   }
-  // Only now: a new log founds the cluster as these flags have it, for good.
-  auto log = OpenLog(flags, options.founders, counters_, logger_);
-  if (!log) return std::unexpected(std::move(log.error()));
-  const raft::Index last = (*log)->view().LastIndex();
 
   raft::http::PeerOptions peer_options;
   peer_options.own = {.cluster = flags.cluster_id,
@@ -192,7 +200,8 @@ raft::Result<void> Server::Begin(const Flags& flags) {
           .more_metrics =
               [this] { return certificates_.Metrics() + logger_.Metrics(); },
           .summary = &machine_->summary(),
-          .raftexample_member_routes = flags.raftexample_member_routes},
+          .raftexample_member_routes = flags.raftexample_member_routes,
+          .patience = std::chrono::milliseconds(flags.patience_ms)},
       *node_, *transport_, counters_, client_loop_);
   if (auto serving = ServeClients(flags); !serving) return serving;
   return AllowNextForce(flags);
@@ -305,18 +314,21 @@ std::optional<std::string> Server::Look(bool& removed) {
   return std::nullopt;
 }
 
-// To the voter that knows most, so that nobody has to wait for an election.
+// To the healthy voter that knows most, so that nobody has to wait for an
+// election.
 void Server::HandOver() {
   if (service_ == nullptr) return;
   const auto report = service_->GetReport();
   if (!report || report->status.soft_state.role != raft::Role::kLeader) return;
   raft::NodeId to = raft::kNone;
-  raft::Index most = 0;
+  std::pair<bool, raft::Index> best;
   for (const auto& [id, progress] : report->status.progress) {
     if (id == id_ || progress.is_learner || !Reaches(*report, id)) continue;
-    if (to != raft::kNone && progress.match <= most) continue;
+    const std::pair rank(std::ranges::count(report->node.sick_peers, id) == 0,
+                         progress.match);
+    if (to != raft::kNone && rank <= best) continue;
     to = id;
-    most = progress.match;
+    best = rank;
   }
   if (to == raft::kNone) return;
   const raft::Answer answer = node_->Transfer(to, patience_ticks_);

@@ -8,6 +8,7 @@
 #include <random>
 #include <utility>
 
+#include "raft/base/byte_string.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/web/request_checks.h"
 #include "raft/example/kv_server/access.h"
@@ -26,8 +27,6 @@ using Kind = Call::Kind;
 
 constexpr std::string_view kLoopIsStuck = "the node's loop does not respond";
 constexpr uint64_t kAddressBytesMax = 4096;
-// A longer result is turned into a response outside the node's loop.
-constexpr size_t kQuickResultBytes = 16 << 10;
 // Who has just been added or started, or has not answered since the last check
 // of the quorum, is reached a moment later: a change is not refused at once.
 constexpr int kLooksMax = 10;
@@ -105,7 +104,9 @@ void Service::Stop() {
   loop_.RunAndWait([this] {
     pause_.reset();
     WeighAgain();
+    long_reads_.Close();
   });
+  loop_.RunAndWait([] {});  // For the long reads that had started.
 }
 
 std::optional<Response> Service::Refuse(const Request& request) {
@@ -153,6 +154,7 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
     case Kind::kMembers:
       return Ask(*std::move(call), shared);
     case Kind::kWrite:
+      raft::ByteString().swap(request.body);  // `call` has a copy.
       return Write(*std::move(call), shared);
     case Kind::kAdd:
     case Kind::kPromote:
@@ -183,47 +185,13 @@ void Service::Handle(Request&& request, raft::http::Answer answer) {
 }
 
 raft::Done Service::Finish(Call call, AnswerPtr answer) {
-  const bool proposes = call.kind != Kind::kGet && call.kind != Kind::kList &&
-                        call.kind != Kind::kMembers;
-  if (proposes) ++counters_.pending;
-  return [this, proposes, call = std::move(call),
+  ++counters_.pending;
+  return [this, call = std::move(call),
           answer = std::move(answer)](raft::Answer&& came) {
-    if (proposes) --counters_.pending;
-    if (came.outcome != raft::Outcome::kApplied) {
-      ++(proposes ? counters_.proposals_failed : counters_.reads_failed);
-    }
-    if (call.kind == Kind::kMembers) {
-      return answer->Send(MemberList(call, came));
-    }
-    if (call.kind != Kind::kList && came.value.size() <= kQuickResultBytes) {
-      return answer->Send(ResponseTo(call, came));
-    }
-    // No heartbeat is to wait for so much JSON, or for a digest.
-    loop_.Post([call, answer, came = std::move(came)] {
-      answer->Send(ResponseTo(call, came));
-    });
+    --counters_.pending;
+    if (came.outcome != raft::Outcome::kApplied) ++counters_.proposals_failed;
+    answer->Send(ResponseTo(call, came));
   };
-}
-
-void Service::Ask(Call call, AnswerPtr answer) {
-  const bool trusts_no_lease =
-      options_.lease_reads && call.level == Call::Level::kLinearizable;
-  Question question{.after = call.after, .resolves = call.resolves};
-  if (call.kind == Kind::kMembers) question.kind = Question::Kind::kMembers;
-  if (call.kind == Kind::kList) question.kind = Question::Kind::kPairs;
-  question.text = call.command.key;
-  question.limit = call.limit;
-  const bool stale = call.level == Call::Level::kStale;
-  raft::Done done = Finish(std::move(call), std::move(answer));
-  if (stale) {
-    node_.ReadLocally(EncodeQuestion(question), options_.patience_ticks,
-                      std::move(done));
-  } else if (trusts_no_lease) {
-    ReadBehindAnEntry(EncodeQuestion(question), std::move(done));
-  } else {
-    node_.Read(EncodeQuestion(question), options_.patience_ticks,
-               std::move(done));
-  }
 }
 
 // A node that has leases confirms all reads by them. What holds whatever clocks

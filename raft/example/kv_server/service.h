@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -19,6 +20,7 @@
 #include "raft/example/kv_server/backup_sender.h"
 #include "raft/example/kv_server/call.h"
 #include "raft/example/kv_server/exchange.h"
+#include "raft/example/kv_server/long_reads.h"
 #include "raft/example/kv_server/loop_watch.h"
 #include "raft/example/kv_server/quorum_watch.h"
 #include "raft/example/kv_server/quota.h"
@@ -42,6 +44,7 @@ struct ServiceOptions {
   std::function<std::string()> more_metrics = [] { return std::string(); };
   const StateSummary* summary = nullptr;  // Machine::summary. Required.
   bool raftexample_member_routes = true;
+  std::chrono::milliseconds patience{5000};  // `patience_ticks` as a duration.
 };
 
 // Called on the thread of `loop`, which is its server's. Each request is asked of the node
@@ -81,8 +84,12 @@ class Service : public raft::http::Handler {
     raft::Index since = 0;  // Who lacks this entry is not reached.
   };
 
-  void Ask(Call call, AnswerPtr answer);
   void ReadBehindAnEntry(std::string question, raft::Done done);
+  // service_reads.cc
+  void Ask(Call call, AnswerPtr answer);
+  void FinishRead(const Call& call, const AnswerPtr& answer,
+                  const raft::Answer& came);
+  void ReadAgain(const Call& call, const AnswerPtr& answer, uint64_t bytes);
   // service_operations.cc
   std::optional<raft::http::Response> RefuseToOperate(const Call& call) const;
   std::string QuorumAdvice() const;
@@ -112,7 +119,7 @@ class Service : public raft::http::Handler {
   void WeighAgain();
   void Show(Call::Kind kind, AnswerPtr answer);
   void Health(Call::Kind kind, AnswerPtr answer);
-  // What a node is to call when it has an answer to `call`.
+  // What a node is to call when it has an answer to `call`, which is no read.
   raft::Done Finish(Call call, AnswerPtr answer);
 
   const ServiceOptions options_;
@@ -123,6 +130,7 @@ class Service : public raft::http::Handler {
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
+  LongReads long_reads_{32 << 20};
   QuorumWatch quorum_;
   mutable LoopWatch loop_watch_;  // Of the waits in GetReport.
   BackupSender backups_{loop_};

@@ -140,7 +140,8 @@ void Service::AddStorageTo(Report& report) const {
   report.keys = totals.keys;
   report.pair_bytes = totals.bytes;
   report.quota_bytes = quota == kNoQuota ? 0 : quota;
-  if (const std::string advice = QuorumAdvice(); !advice.empty()) {
+  for (const std::string& advice : {QuorumAdvice(), quorum_.dial_advice()}) {
+    if (advice.empty()) continue;
     report.complaint += (report.complaint.empty() ? "" : "; ") + advice;
   }
 }

@@ -22,6 +22,19 @@ bool NeedsKeyWrite(const Call& call) {
   return call.resolves || !call.conditions.empty();
 }
 
+// Takes the value out of `call`, so that a long one is not held twice.
+std::string TakeEntry(Call& call, bool compatible) {
+  std::string value = std::exchange(call.command.value, {});
+  KeyWrite write = {call.command, call.resolves, call.conditions};
+  Command& command = write.command;
+  command.value = std::move(value);
+  if (compatible) {
+    return EncodeGob(
+        {std::move(command.key), std::move(command.value), command.client, 0});
+  }
+  return NeedsKeyWrite(call) ? EncodeKeyWrite(write) : Encode(command);
+}
+
 raft::http::Response NeedsUpgrade(const std::vector<raft::NodeId>& old) {
   return FailureOf(
       {.outcome = raft::Outcome::kRefused,
@@ -121,13 +134,7 @@ void Service::ProposeUnlessGrowing(Call call, AnswerPtr answer) {
 void Service::Propose(Call call, AnswerPtr answer) {
   Command& command = call.command;
   if (command.sequence == 0) command.client = number_++;
-  const raft::Payload data(
-      options_.compatible
-          ? EncodeGob({command.key, command.value, command.client, 0})
-      : NeedsKeyWrite(call)
-          ? EncodeKeyWrite({command, call.resolves, call.conditions})
-          : Encode(command));
-  command.value.clear();  // Who writes much need not hold it twice.
+  const raft::Payload data(TakeEntry(call, options_.compatible));
   const bool has_session = command.sequence != 0;
   raft::Done done = Finish(std::move(call), std::move(answer));
   if (has_session) {

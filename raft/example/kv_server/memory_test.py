@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+"""Small requests with large effects stay within 256 MiB above the store.
+
+memory_test.py KV_SERVER KV
+"""
+
+import collections
+import concurrent.futures
+import hashlib
+import json
+import pathlib
+import re
+import resource
+import socket
+
+from server_case import ServerCase, main
+
+MIB = 1 << 20
+VALUE = b"x" * (8 * MIB)
+PEAK_BYTES = len(VALUE) + 256 * MIB
+# The cap also counts memory that is mapped and never used.
+CAP_BYTES = 1024 * MIB
+CLIENTS = 150
+
+
+class MemoryTest(ServerCase):
+    def setUp(self):
+        super().setUp()
+        if re.search(rb"__[at]san_init", pathlib.Path(self.kv_server).read_bytes()):
+            self.skipTest("a sanitizer maps terabytes, and keeps freed memory")
+        self.members = self.capped(lambda: self.cluster(1, "--timeout", "60000"))
+        self.assertEqual(self.members.retry("PUT", "/-/kv/big", VALUE)[0], 204)
+
+    @staticmethod
+    def capped(start):
+        limits = resource.getrlimit(resource.RLIMIT_DATA)
+        resource.setrlimit(resource.RLIMIT_DATA, (CAP_BYTES, limits[1]))
+        try:
+            return start()
+        finally:
+            resource.setrlimit(resource.RLIMIT_DATA, limits)
+
+    def tearDown(self):
+        self.assertTrue(self.members.runs(1), self.members.log(1).read_text()[-500:])
+        status = pathlib.Path(f"/proc/{self.members.processes[1].pid}/status")
+        peak = int(re.search(r"VmHWM:\s*(\d+)", status.read_text())[1]) << 10
+        print(f"{self.id()}: peak of {peak // MIB} MiB")
+        self.assertLess(peak, PEAK_BYTES)
+
+    def at_once(self, count, method, target, body=None, headers=None):
+        """Counts the statuses, each with its ETag."""
+        def ask(_):
+            answer = self.members.ask(1, method, target, body, headers, patience=60)
+            return answer and (answer[0], answer[1]["ETag"])
+        with concurrent.futures.ThreadPoolExecutor(min(count, CLIENTS)) as pool:
+            return collections.Counter(pool.map(ask, range(count)))
+
+    def without_reading(self, count, target):
+        """Counts the statuses of clients that read nothing else."""
+        address = ("127.0.0.1", self.members.ports[1])
+        streams = [self.enterContext(socket.create_connection(address, timeout=60))
+                   for _ in range(count)]
+        for stream in streams:
+            stream.sendall(f"GET {target} HTTP/1.1\r\n\r\n".encode())
+        return collections.Counter(int(stream.recv(12)[9:]) for stream in streams)
+
+    def test_refused_writes_and_their_replay(self):
+        tag = f'"%sha256-{hashlib.sha256(VALUE).hexdigest()}"'
+        self.assertEqual(
+            self.at_once(1000, "PUT", "/-/kv/big", b"y", {"If-None-Match": "*"}),
+            {(412, tag): 1000})
+        self.members.kill(1)
+        self.capped(lambda: self.members.start(1))
+        self.assertTrue(self.members.retry("GET", "/-/kv/big")[2] == VALUE)
+
+    def test_concurrent_head_requests_all_succeed(self):
+        (status, _), = self.at_once(CLIENTS, "HEAD", "/-/kv/big")
+        self.assertEqual(status, 200)
+
+    def test_clients_that_do_not_read_their_values(self):
+        self.assertEqual(set(self.without_reading(CLIENTS, "/-/kv/big")), {200, 503})
+
+    def test_lists_that_grow_sixfold_as_json(self):
+        self.members.retry("PUT", "/-/kv/big", b"\x01" * len(VALUE))
+        listed = json.loads(self.members.retry("GET", "/-/kv/?prefix=b")[2])
+        self.assertTrue(listed["pairs"][0]["value"] == "\x01" * len(VALUE))
+        self.assertEqual(set(self.without_reading(4, "/-/kv/?prefix=b")), {200, 503})
+
+    def test_concurrent_overwrites(self):
+        statuses = self.at_once(60, "PUT", "/-/kv/big", VALUE)
+        self.assertIn((204, None), statuses)
+        self.assertLessEqual(set(statuses), {(204, None), (503, None)})
+
+
+if __name__ == "__main__":
+    main()
