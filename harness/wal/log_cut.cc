@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/wal/find_log.h"
+#include "raft/cluster/node/identity_record.h"
 #include "raft/durable/disk_storage/disk_view.h"
 #include "raft/durable/file_system/in_order.h"
 #include "raft/durable/file_system/paths.h"
@@ -82,6 +83,25 @@ Result<void> CopySnapshots(FileSystem& files, const std::string& from,
         [&](const raft::durable::Put& put) { return (*file)->ReadAll(put); });
   }
   return copied;
+}
+
+// The copy keeps the ids of its cluster, so that another cluster refuses it. It
+// has none if the source's are missing or damaged.
+Result<void> CopyClusterIds(FileSystem& files, const std::string& from,
+                            const std::string& to) {
+  if (from.empty()) return {};
+  const std::string path = Join(from, raft::durable::kIdentityFile);
+  const auto kind = files.Kind(path);
+  if (!kind) return std::unexpected(kind.error());
+  if (*kind != raft::durable::PathKind::kFile) return {};
+  const Result<std::string> bytes = raft::durable::ReadFile(files, path);
+  if (!bytes) return std::unexpected(bytes.error());
+  const Result<raft::IdentityRecord> record =
+      raft::DecodeIdentityRecord(*bytes);
+  if (!record) return {};
+  return raft::durable::ReplaceFile(
+      files, Join(to, raft::durable::kIdentityFile),
+      raft::EncodeIdentityRecord(raft::IdentityOfCopy(*record)));
 }
 
 // What is read of the log that is copied, as a node would read it.
@@ -236,6 +256,10 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
       [&] {
         return CopySnapshots(files, request.snapshots, Join(unfinished, "snap"),
                              cut->snapshots, snapshots);
+      },
+      [&] {
+        return CopyClusterIds(files, request.snapshots,
+                              Join(unfinished, "snap"));
       },
       [&] {
         return WriteLog(files, Join(unfinished, "wal"), request, *cut,

@@ -1,0 +1,307 @@
+#!/usr/bin/env python3
+"""Follows each procedure of docs/operations.md step by step, with real processes.
+
+procedures_test.py RAFTPROOF KV_SERVER KV
+
+Each test starts from members with unequal logs, and ends by reading every
+acknowledged key through every member.
+"""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+from harness.support.paths import ROOT
+from raft.example.kv_server.processes import Cluster, await_that
+
+RAFTPROOF, KV_SERVER, KV = map(os.path.abspath, sys.argv[1:4])
+QUICK = ("--tick", "20", "--election-ticks", "15", "--segment-bytes", "100000")
+FORCE = "--force-new-cluster"
+COMPAT = ("--compat", "raftexample")
+OLD_ID = ("--cluster-id", "0x1000")
+# The headings that are no procedure, or whose procedure another test follows.
+OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring", "Metrics",
+                  "Interruptions"}
+FOLLOWED = set()
+
+
+def follows(*headings):
+    FOLLOWED.update(headings)
+    return lambda test: test
+
+
+class ProceduresTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.acknowledged = {}
+
+    def start(self, size, *flags):
+        self.cluster = self.enterContext(
+            Cluster(KV_SERVER, self.folder, size, (*QUICK, *flags)))
+        self.write()
+        return self.cluster
+
+    def start_unequal(self, *flags):
+        """Member 1 is down, and lacks the last acknowledged writes."""
+        cluster = self.start(3, *flags)
+        self.assert_all_keys()
+        cluster.kill(1)
+        self.write()
+        return cluster
+
+    def running(self):
+        return [member for member in self.cluster.processes if self.cluster.runs(member)]
+
+    def stop_all(self):
+        for member in self.running():
+            self.cluster.kill(member)
+
+    def wipe(self, *members):
+        for member in members:
+            shutil.rmtree(self.folder / f"kv-{member}")
+
+    def kv(self, *words, code=0):
+        servers = ",".join(f"http://127.0.0.1:{self.cluster.ports[member]}"
+                           for member in self.running())
+        done = subprocess.run(
+            (KV, "--servers", servers, "--timeout", "60000", *map(str, words)),
+            text=True, capture_output=True, check=False)
+        if code is not None:
+            self.assertEqual(done.returncode, code, (words, done.stderr))
+        return done
+
+    def write(self):
+        for _ in range(3):
+            key = f"/key{len(self.acknowledged)}"
+            self.assertEqual(self.cluster.retry("PUT", key, key.encode())[0], 204)
+            self.acknowledged[key] = key.encode()
+
+    def assert_all_keys(self):
+        for member in self.running():
+            self.assertEqual({key: self.cluster.retry("GET", key, members=[member])[2]
+                              for key in self.acknowledged}, self.acknowledged)
+
+    def assert_cluster(self, *members):
+        """The members are voters, take a write, and have all keys."""
+        self.write()
+        self.assert_all_keys()
+        listed = json.loads(self.kv("members").stdout)
+        self.assertEqual({one["id"]: (one["peers"], one.get("learner")) for one in listed},
+                         {one: (self.cluster.peers[one], None) for one in members})
+        self.assertEqual(sorted(self.running()), sorted(members))
+
+    def add(self, member):
+        """Steps 2 to 4 of "Replacing a member"."""
+        self.kv("add", member, self.cluster.add_ports(member), "--learner")
+        self.cluster.start(member, "--join")
+        await_that("the promotion",
+                   lambda: self.kv("promote", member, code=None).returncode == 0)
+
+    def best_log(self):
+        report = subprocess.run(
+            (RAFTPROOF, "wal", "verify", *self.folder.glob("kv-?")),
+            text=True, capture_output=True, check=True).stdout
+        return int(re.search(r"most up-to-date log is .*/kv-(\d)/log", report)[1])
+
+    def complaint(self, member, text):
+        return await_that(f"member {member} reports '{text}'", lambda: (
+            text in (said := self.cluster.status(member).get("complaint", "")) and said))
+
+    def test_every_section_has_a_test(self):
+        page = (ROOT / "docs/operations.md").read_text()
+        self.assertEqual(set(re.findall(r"^###? (.*)", page, re.MULTILINE)),
+                         FOLLOWED | OTHER_SECTIONS)
+
+    @follows("Backups", "Restoring a backup", "Comparing members")
+    def test_restore(self):
+        cluster = self.start_unequal()
+        cluster.start(1)  # The backup comes from the member that lags.
+        self.kv("backup", self.folder / "backup")
+        self.stop_all()
+        self.wipe(1, 2, 3)
+        for member in cluster.ports:
+            cluster.start(member, "--restore", self.folder / "backup")
+        self.assert_cluster(1, 2, 3)
+        self.stop_all()
+        for member in cluster.ports:
+            cluster.start(member)
+        self.assert_cluster(1, 2, 3)
+        await_that("kv check", lambda: self.kv("check", code=None).returncode == 0)
+
+    @follows("Forcing a new cluster")
+    def test_force(self):
+        cluster = self.start_unequal()
+        self.stop_all()
+        self.wipe(3)
+        self.assertEqual(self.best_log(), 2)
+        cluster.start(2, FORCE)
+        self.assert_all_keys()
+        self.assertEqual(cluster.stop(2), 0)
+        del cluster.peers[1], cluster.peers[3]
+        cluster.start(2)
+        self.add(4)
+        self.add(5)
+        self.assert_cluster(2, 4, 5)
+
+    @follows("Leaving raftexample")
+    def test_leave_raftexample_by_a_backup(self):
+        cluster = self.start_unequal(*COMPAT)
+        self.kv("backup", self.folder / "backup")
+        self.stop_all()
+        cluster.flags = list(QUICK)
+        for member in cluster.ports:
+            cluster.start(member, "--restore", self.folder / "backup")
+        self.assert_cluster(1, 2, 3)
+
+    def test_leave_raftexample_by_force(self):
+        cluster = self.start_unequal(*COMPAT)
+        self.stop_all()
+        cluster.flags = list(QUICK)
+        cluster.start(3, FORCE)
+        self.assert_cluster(3)
+
+    @follows("Replacing a member")
+    def test_replace(self):
+        cluster = self.start_unequal()
+        self.kv("remove", 1)
+        del cluster.peers[1]
+        self.add(4)
+        self.assert_cluster(2, 3, 4)
+
+    @follows("Changing addresses")
+    def test_change_one_address(self):
+        cluster = self.start_unequal()
+        self.kv("update", 1, cluster.add_ports(1))
+        cluster.start(1)
+        self.assert_cluster(1, 2, 3)
+
+    def test_change_all_addresses(self):
+        cluster = self.start_unequal()
+        self.stop_all()
+        urls = {member: cluster.add_ports(member) for member in (1, 2, 3)}
+        for member in urls:
+            cluster.start(member)
+        for member, url in urls.items():
+            await_that("the update", lambda member=member, url=url: self.kv(
+                "update", member, url, code=None).returncode == 0)
+        self.assert_cluster(1, 2, 3)
+
+    def mistype_second_member(self):
+        cluster = self.start(1)
+        self.kv("add", 2, cluster.add_ports(2))
+        self.complaint(1, "missing: member 2")
+        self.assertEqual(cluster.ask(1, "PUT", "/refused", b"")[0], 503)
+        cluster.kill(1)
+        return cluster
+
+    @follows("A mistyped second member")
+    def test_correct_a_mistyped_member(self):
+        cluster = self.mistype_second_member()
+        url = cluster.add_ports(2)
+        cluster.start(1)
+        cluster.start(2, "--join")
+        self.assert_all_keys()
+        self.kv("update", 2, url, "--force")
+        self.assert_cluster(1, 2)
+
+    def test_force_a_mistyped_member_out(self):
+        self.mistype_second_member().start(1, FORCE)
+        self.assert_cluster(1)
+
+    def assert_no_empty_cluster(self):
+        """Member 2 has the data, and 1 and 3 start with their usual flags."""
+        cluster = self.cluster
+        await_that("member 2", lambda: cluster.status(2))
+        for member in (1, 3):
+            cluster.start(member)
+        self.assertIn("keep its directory", self.complaint(2, "The peer is empty"))
+        for member in (1, 3):
+            self.assertIn("The peer has the restored or forced data",
+                          self.complaint(member, "starts no election"))
+
+    @follows("Empty members after a recovery")
+    def test_empty_members_beside_a_restore(self):
+        cluster = self.start_unequal()
+        backup = self.folder / "backup"
+        self.kv("backup", backup)
+        self.stop_all()
+        self.wipe(1, 2, 3)
+        cluster.start(2, "--restore", backup)
+        self.assert_no_empty_cluster()
+        # This takes several election timeouts.
+        self.assertNotIn(FORCE, self.complaint(2, "only 1 of 3 voters"))
+        for member in (1, 3):
+            self.assertEqual(cluster.status(member)["term"], 1)
+            cluster.kill(member)
+            self.wipe(member)
+            cluster.start(member, "--restore", backup)
+        self.assert_cluster(1, 2, 3)
+
+    def test_empty_members_beside_a_forced_cluster(self):
+        cluster = self.start_unequal()
+        self.stop_all()
+        self.wipe(1, 3)
+        cluster.start(2, FORCE, "--timeout", "2000")
+        self.assert_all_keys()
+        for member in (1, 3):
+            cluster.start(member)
+        for member in (1, 3):
+            self.complaint(member, "starts no election")
+        self.assertEqual(cluster.ask(1, "GET", "/key0")[0], 503)
+        self.assertEqual([cluster.status(member)["term"] for member in (1, 3)], [1, 1])
+
+    def assert_refuses_old_member(self, old, new):
+        self.cluster.start(old)
+        self.complaint(old, "The peer has the restored or forced data")
+        self.complaint(new, "This member has the restored or forced data")
+        self.assertEqual(self.cluster.status(old)["leader"], 0)
+        self.cluster.kill(old)
+
+    def copy_release_3(self):
+        """Members 2, 3 and 4 as release 0.3.0 has left them."""
+        data = ROOT / "corpus/compat/0.3.0/data"
+        self.cluster = self.enterContext(
+            Cluster(KV_SERVER, self.folder, 0, (*QUICK, *OLD_ID)))
+        for member in (2, 3, 4):
+            shutil.copytree(data / f"kv-{member}", self.folder / f"kv-{member}",
+                            copy_function=shutil.copyfile)
+            self.cluster.add_ports(member)
+        for directory, _, _ in os.walk(self.folder):
+            os.chmod(directory, 0o700)
+        return self.cluster
+
+    def test_a_restore_under_the_old_id_refuses_an_old_member(self):
+        cluster = self.copy_release_3()
+        backup = shutil.copy(max(self.folder.glob("kv-2/snap/*.snap")), self.folder)
+        self.wipe(2, 3)
+        for member in (2, 3):
+            cluster.start(member, "--restore", backup)
+        self.write()
+        self.assert_refuses_old_member(4, cluster.leader())
+        self.assert_all_keys()
+
+    def test_a_forced_cluster_refuses_an_old_member_but_takes_a_copy(self):
+        cluster = self.copy_release_3()
+        cluster.start(2, FORCE)
+        self.write()
+        self.kv("add", 4, cluster.peers[4], "--learner")
+        self.assert_refuses_old_member(4, 2)
+        self.kv("remove", 4)
+        del cluster.peers[3], cluster.peers[4]
+        last = str(cluster.status(2)["commit"])
+        self.assertEqual(cluster.stop(2), 0)
+        subprocess.run((RAFTPROOF, "wal", "cut", self.folder / "kv-2", "--after", last,
+                        "--to", self.folder / "kv-5"), capture_output=True, check=True)
+        cluster.start(2)
+        self.add(5)
+        self.assert_cluster(2, 5)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[4:])
