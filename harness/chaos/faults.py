@@ -9,7 +9,7 @@ import random
 import signal
 import typing
 
-from harness.chaos import aimed, lease, operations
+from harness.chaos import aimed, lease, operations, sick
 
 
 def some(draw, members, most=None):
@@ -189,6 +189,7 @@ class Fault:
     weight: int     # How often it is drawn.
     seconds: float  # How long it lasts at most; an election takes one or two.
     help: str
+    alone: bool = False  # All other faults are healed first.
 
     def strike(self, cluster, seed):
         return self.deed(cluster, random.Random(seed))
@@ -221,6 +222,11 @@ FAULTS = {
     "wipe": Fault(operations.wipe, 1, 0,
                   "restart a member on an empty directory, then replace it"),
     "renew": Fault(operations.renew, 4, 0, "renew a member's TLS certificate"),
+    "hang": Fault(sick.hung_disk, 1, 0, "hang the leader's fsyncs", alone=True),
+    "full": Fault(sick.full_disk, 1, 0, "fill only the leader's disk",
+                  alone=True),
+    "log": Fault(sick.stalled_log_reader, 1, 0,
+                 "stall the reader of the leader's log", alone=True),
 }
 # These need to read or forge what members send, which TLS prevents.
 PLAINTEXT_FAULTS = {"cut", "oneway", "delay", "slow", "close", "vote",

@@ -8,6 +8,7 @@ import json
 import time
 
 from harness.chaos.values import name_of, value_of
+from raft.example.kv_server.processes import await_that
 
 GIVE_UP_SECONDS = 8  # After this a client takes what it does not know as so.
 PATIENCE_SECONDS = 3
@@ -77,7 +78,7 @@ class KvStore:
                                       headers, patience=PATIENCE_SECONDS)
             if answer and answer[0] in (200, 204, 404, 412):
                 return answer
-            if answer and answer[0] not in (503, 504):
+            if answer and answer[0] not in (503, 504, 507):
                 raise AssertionError(f"{method} {key} returned status "
                                      f"{answer[0]}: {answer[2]!r}")
             if not again and (answer is None or answer[0] == 504):
@@ -87,8 +88,11 @@ class KvStore:
 
     def write(self, member, key):
         """Through that member, until it is acknowledged."""
-        status, _, body = self.members.retry("PUT", f"/-/kv/{key}", b"calm",
-                                             members=[member])
+        def put():
+            answer = self.members.retry("PUT", f"/-/kv/{key}", b"calm",
+                                        members=[member])
+            return answer[0] != 507 and answer  # Its disk was just healed.
+        status, _, body = await_that(f"member {member} has room", put)
         if status != 204:
             raise AssertionError(f"PUT {key} returned status {status}: "
                                  f"{body!r}")

@@ -108,9 +108,9 @@ class Members(Cluster):
         # A founder that was killed before it had a log founds the same again.
         return self.founders if member in self.founders else self.peers
 
-    def start(self, member):
+    def start(self, member, **options):
         with self.lock:
-            self.start_process(member)
+            self.start_process(member, **options)
             self.wanted.add(member)
 
     def start_again(self, member):
@@ -119,7 +119,7 @@ class Members(Cluster):
             if member in self.ports and not self.runs(member):
                 self.start(member)
 
-    def start_process(self, member):
+    def start_process(self, member, seed=None, stderr=None):
         flags = ()
         if member not in self.founders:
             flags += ("--join",)
@@ -128,13 +128,14 @@ class Members(Cluster):
         if self.authority:
             flags += self.authority.flags(member)
         self.leftovers.look(member)
-        seed = self.seeds[member] = self.forgets()
+        seed = self.seeds[member] = self.forgets() if seed is None else seed
         if seed is not None:
             flags += ("--unsynced-in-memory", str(seed))
         if not self.fault_file(member).exists():
             self.faulty.discard(member)
         super().start(member, "--listen-peers",
-                      f"{self.scheme}://127.0.0.1:{self.listens[member]}", *flags)
+                      f"{self.scheme}://127.0.0.1:{self.listens[member]}", *flags,
+                      stderr=stderr)
 
     def kill(self, *members):
         """All at once, as when the power fails."""

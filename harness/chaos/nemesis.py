@@ -38,6 +38,8 @@ class Nemesis:
     def strike(self, step):
         fault = FAULTS[step.fault]
         lasts = step.lasts * fault.seconds
+        if fault.alone:
+            self.calm()
         done = fault.strike(self.cluster, step.seed)
         if done is None:
             return

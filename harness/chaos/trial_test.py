@@ -68,6 +68,10 @@ class TrialTest(unittest.TestCase):
         with mock.patch.object(operations, "erase"):
             self.assertIn("follows leader", fell("wipe", *UNTIL_STRUCK))
 
+    def test_writes_resume_beside_a_sick_member(self):
+        for fault in ("hang", "full", "log"):
+            self.assertEqual(fell(fault, "--for", "1s", "--pace", "4"), "", fault)
+
     def test_a_member_that_keeps_its_old_certificate_is_a_violation(self):
         flags = Authority.flags
 
