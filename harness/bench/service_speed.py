@@ -1,7 +1,6 @@
 """Our key-value service beside etcd: three processes each on one machine and
-one disk, asked in turns by the same clients."""
+one disk, loaded in turns. Each is driven by its own client."""
 
-import base64
 import collections
 import contextlib
 import dataclasses
@@ -15,6 +14,8 @@ from harness.bench import log_speed
 from harness.interop.mixed_clusters import Cluster, await_that
 
 CLIENTS = (1, 8, 64, 512)
+ETCD_CONNECTIONS = (1, 2, 8, 64)
+TUNING_SECONDS = 1
 VALUE = "v" * 100
 TICK = os.sysconf("SC_CLK_TCK")
 SYNC = "etcd_disk_wal_fsync_duration_seconds"
@@ -26,13 +27,13 @@ def request(method, target, body):
             f"Content-Length: {len(body)}\r\n\r\n{body}")
 
 
-def text64(text):
-    return base64.b64encode(text.encode()).decode()
-
-
 class Ours(Cluster):
     put = request("PUT", "/########", VALUE)
     get = request("GET", "/########", "")
+
+    def load_command(self, deed):
+        """The client's last arguments, and its input."""
+        return (), getattr(self, deed)
 
     def syncs(self):
         """How many its leader has made, and how many seconds they took."""
@@ -42,10 +43,10 @@ class Ours(Cluster):
 
 
 class Etcds(Cluster):
-    # Digits are base 64, too.
-    put = request("POST", "/v3/kv/put", json.dumps(
-        {"key": "########", "value": text64(VALUE)}))
-    get = request("POST", "/v3/kv/range", json.dumps({"key": "########"}))
+    connections = 1  # That the clients share.
+
+    def load_command(self, deed):
+        return (deed, str(self.connections)), ""
 
     def start(self, member):
         url = f"http://127.0.0.1:{self.ports[member]}"
@@ -105,10 +106,10 @@ class Side:
     def load(self, deed, clients, seconds):
         port = self.cluster.ports[self.cluster.leader()]
         before = cpu_seconds(self.cluster)
+        arguments, text = self.cluster.load_command(deed)
         done = subprocess.run(
-            (self.program, str(port), str(clients), str(seconds)), check=True,
-            input=getattr(self.cluster, deed), text=True,
-            stdout=subprocess.PIPE)
+            (self.program, str(port), str(clients), str(seconds), *arguments),
+            check=True, input=text, text=True, stdout=subprocess.PIPE)
         used = {name: now - before.get(name, 0)
                 for name, now in cpu_seconds(self.cluster).items()}
         self.threads.update(used)
@@ -125,6 +126,19 @@ class Side:
         total = sum(self.threads.values()) or 1
         return ", ".join(f"{name} {used / total:.0%}" for name, used
                          in self.threads.most_common(5))
+
+
+def tune_etcd(side, deed, clients):
+    """Selects the number of connections that costs etcd the least CPU time."""
+    costs = {}
+    for connections in ETCD_CONNECTIONS:
+        if connections <= clients:
+            side.cluster.connections = connections
+            side.load(deed, clients, TUNING_SECONDS)
+            costs[connections] = side.loads[-1].cpu
+    side.cluster.connections = min(costs, key=costs.get)
+    print(f"etcd's client uses {side.cluster.connections} of up to "
+          f"{max(costs)} connections")
 
 
 def aims(clients, ours, etcds, bare):
@@ -166,19 +180,22 @@ def measure(sides, deed, clients, rounds, seconds):
 
 def compare(programs, folder, rounds, seconds):
     """Prints the medians of so many rounds, in which both take turns, and then
-    what was wanted. `programs`: kv_server, etcd, kv_load and wal_bench."""
-    server, etcd, client, wal = programs
+    what was wanted. `programs`: kv_server, etcd, kv_load, etcd_load and
+    wal_bench."""
+    server, etcd, our_client, etcds_client, wal = programs
     judged = []
     print(ROW.format("", "kv_server", "etcd", "ratio", "CPU by thread"))
     with contextlib.ExitStack() as stack:
         sides = []
-        for kind, program in (Ours, server), (Etcds, etcd):
+        for kind, program, client in ((Ours, server, our_client),
+                                      (Etcds, etcd, etcds_client)):
             place = folder / kind.__name__
             place.mkdir()
             sides.append(Side(stack.enter_context(kind(program, place, 3)),
                               client))
         for clients in CLIENTS:
             bare, = log_speed.run(wal, folder / "bare", "bare", 1, 100, 1)
+            tune_etcd(sides[1], "put", clients)
             count, took = sides[0].cluster.syncs()
             ours, etcds = measure(sides, "put", clients, rounds, seconds)
             now, spent = sides[0].cluster.syncs()
@@ -186,10 +203,14 @@ def compare(programs, folder, rounds, seconds):
             print(f"  kv_server: {puts / (now - count):.1f} puts per fsync, "
                   f"{(spent - took) / (now - count) * 1e3:.2f} ms per fsync; "
                   f"raw fsync: {1e3 / bare:.2f} ms")
-            judged += [(clients, *aim)
+            judged += [("puts", clients, *aim)
                        for aim in aims(clients, ours, etcds, bare)]
         for clients in CLIENTS:
-            measure(sides, "get", clients, rounds, seconds)
-    for clients, what, reached, ratio in judged:
-        print(f"target {'met' if reached else 'MISSED':<7} puts, {clients} "
+            tune_etcd(sides[1], "get", clients)
+            ours, etcds = measure(sides, "get", clients, rounds, seconds)
+            cpu = ours.cpu / etcds.cpu
+            judged.append(("gets", clients, "at most 1/5 of etcd's CPU time",
+                           cpu <= 1 / 5, cpu))
+    for deeds, clients, what, reached, ratio in judged:
+        print(f"target {'met' if reached else 'MISSED':<7} {deeds}, {clients} "
               f"clients: {what} (ratio {ratio:.2f})")

@@ -118,7 +118,9 @@ def bench(options):
             log_speed.compare(wal, etcds, folder, options.rounds,
                               options.megabytes)
         if options.only != "log":
-            service_speed.compare((server, "etcd", load, wal),
+            etcd_load = build_go(OUT / "etcd_load",
+                                 "harness/interop/etcd_load.go")
+            service_speed.compare((server, "etcd", load, etcd_load, wal),
                                   pathlib.Path(folder), options.rounds,
                                   options.seconds)
 
