@@ -122,6 +122,15 @@ Mechanisms NeedsOf(Milestone goal) {
       return kPeers | kForwarding | kIdempotentCalls;
     case kIdsPublished:
       return kIds;
+    case kLeaseLimited:
+    case kPromiseOutlivedTimeout:
+      return kPeers | kLeaseReads | kUnequalTimeouts;
+    case kSickLeaderYielded:
+      return kPeers | kYielding;
+    case kResultsAtLimit:
+      return kResultLimit;
+    case kProposalRefusedForSpace:
+      return kAdmission;
   }
   return 0;
 }

@@ -60,6 +60,10 @@ inline constexpr Mechanisms kChunks = kOne << 29;
 inline constexpr Mechanisms kBatching = kOne << 30;
 inline constexpr Mechanisms kIdempotentCalls = kOne << 31;
 inline constexpr Mechanisms kIds = kOne << 32;
+inline constexpr Mechanisms kUnequalTimeouts = kOne << 33;
+inline constexpr Mechanisms kYielding = kOne << 34;
+inline constexpr Mechanisms kResultLimit = kOne << 35;
+inline constexpr Mechanisms kAdmission = kOne << 36;
 
 }  // namespace has
 

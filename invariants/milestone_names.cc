@@ -169,6 +169,19 @@ constexpr auto kRows = std::to_array<Row>({
     {"ids published",
      "A leader applied the entry in which it had published the ids of the "
      "cluster and its members."},
+    {"lease limited by a voter",
+     "A leader received a lease promise that was shorter than its own election "
+     "timeout."},
+    {"restarted with a shorter timeout",
+     "A node that had promised a lease restarted with a shorter election "
+     "timeout."},
+    {"sick leader yielded",
+     "A leader began a leadership transfer while it reported a stalled or full "
+     "disk."},
+    {"results at their limit",
+     "The results that waited for a node's loop reached result_bytes_max."},
+    {"proposal refused for space",
+     "NodeOptions::admit refused a proposal because of low disk space."},
 });
 static_assert(kRows.size() == kMilestones);
 

@@ -85,8 +85,13 @@ enum class Milestone : uint8_t {
   kProposalsBatched,
   kProposalForwardedAgain,
   kIdsPublished,
+  kLeaseLimited,
+  kPromiseOutlivedTimeout,
+  kSickLeaderYielded,
+  kResultsAtLimit,
+  kProposalRefusedForSpace,
 };
-inline constexpr size_t kMilestones = 69;
+inline constexpr size_t kMilestones = 74;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

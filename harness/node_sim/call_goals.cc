@@ -27,6 +27,9 @@ void CallGoals::Ended(const Operation& operation, const raft::Answer& answer) {
   if (!operation.is_query) {
     batched_.erase(operation.number);
     ended_.push_back(operation.number);
+    if (answer.reason == raft::Reason::kNoSpace) {
+      run_.events.Reach(Milestone::kProposalRefusedForSpace);
+    }
     // A transfer of leadership gives the same refusal.
     if (leads_ && !transfers_ && answer.reason == raft::Reason::kBusy &&
         run_.settings.setup.Of(node_).max_uncommitted_size != 0 &&

@@ -50,6 +50,23 @@ bool CheckedMachine::MayRun(std::string_view method, WorkerId worker) {
   return !run_.events.violated();
 }
 
+// Only the loop can hand out or drop a result.
+void CheckedMachine::CountResult(const std::string& result) {
+  const uint64_t round = executor_.rounds(WorkerId::kLoop);
+  if (std::exchange(loop_round_, round) != round) result_bytes_ = 0;
+  const uint64_t bytes_max = run_.settings.result_bytes_max;
+  if (result_bytes_ >= bytes_max) {
+    run_.events.Violate(kResourcesAreBounded, "result_bytes",
+                        "node {} runs its state machine while it holds {} "
+                        "bytes of results, but result_bytes_max is {}",
+                        instance_.node, result_bytes_, bytes_max);
+  }
+  result_bytes_ += result.size();
+  if (result_bytes_ >= bytes_max) {
+    run_.events.Reach(invariants::Milestone::kResultsAtLimit);
+  }
+}
+
 bool CheckedMachine::Fails(bool& fault, std::string_view method) {
   if (!std::exchange(fault, false)) return false;
   run_.events.NoteCall("An injected fault makes {} fail on node {}.", method,
@@ -83,6 +100,7 @@ raft::Result<std::string> CheckedMachine::Apply(const raft::Entry& entry) {
   });
   run_.events.Add(
       {.kind = subject::Event::Kind::kApply, .command = operation->command});
+  CountResult(result);
   return result;
 }
 
@@ -122,6 +140,7 @@ std::string CheckedMachine::Query(std::string_view question) {
   ++queries_;
   std::string value =
       Guarded("Query", [&] { return run_.oracle.Query(instance_, *query); });
+  CountResult(value);
   results_[query->number] = {instance_.position, value};
   return value;
 }

@@ -75,6 +75,7 @@ class CheckedMachine final : public raft::StateMachine {
  private:
   // Returns false if the call is a violation.
   bool MayRun(std::string_view method, WorkerId worker);
+  void CountResult(const std::string& result);
   bool Fails(bool& fault, std::string_view method);
   void MaybeThrow(std::string_view method);
   template <typename Call>
@@ -92,6 +93,9 @@ class CheckedMachine final : public raft::StateMachine {
   size_t snapshot_position_ = 0;
   uint64_t snapshot_bytes_ = 0;
   uint64_t queries_ = 0;
+  // The bytes of the results since the loop ran last, in this round.
+  uint64_t result_bytes_ = 0;
+  uint64_t loop_round_ = 0;
   std::map<uint32_t, QueryResult> results_;  // By operation.
 };
 

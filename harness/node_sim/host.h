@@ -69,7 +69,6 @@ class Host {
   // host.cc
   bool Dispatch(const subject::Request& request);
   bool Act(const Action& action);
-  void Start(uint64_t seed, uint64_t fault);
   bool CanRun(WorkerId worker) const;
   bool Run(WorkerId worker);
   void Tick(uint64_t ticks);
@@ -79,6 +78,7 @@ class Host {
   bool ReportShipments(raft::NodeId lost_to);
   subject::Status Status();
   // host_faults.cc
+  void Start(uint64_t seed, uint64_t fault);
   bool Inject(uint64_t option);
   Process* PeerProcess(uint64_t parameter) const;
   bool Stall(std::span<const WorkerId> workers, uint64_t parameter);

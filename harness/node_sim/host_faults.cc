@@ -1,4 +1,5 @@
-// The part of Host that injects faults and checks how the node reacts to them.
+// The part of Host that starts and ends processes, injects faults, and checks
+// how the node reacts to them.
 #include <fmt/format.h>
 
 #include <array>
@@ -13,10 +14,58 @@
 #include "harness/node_sim/settings.h"
 #include "invariants/milestones.h"
 #include "raft/base/error.h"
+#include "raft/cluster/node/node_options.h"
 
 namespace harness::node_sim {
 
 using invariants::Milestone;
+
+// `fault`, if not 0, selects a file operation of the start and what happens.
+void Host::Start(uint64_t seed, uint64_t fault) {
+  constexpr uint64_t kOperationsMax = 24;
+  life_.reset();
+  if (fault != 0) {
+    disk_.Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
+                                      : DiskFault::Kind::kPowerCut,
+               .nth = 1 + (fault / 2 % kOperationsMax)});
+    power_cut_ = fault / 2 % NodeDisk::kPowerCuts;
+  }
+  const raft::Index newest_snapshot = disk_.NewestSnapshot();
+  life_ = std::make_unique<Life>(*this, seed);
+  raft::NodeOptions options = NodeOptionsOf(run_.settings, id_);
+  if (!run_.healed && seed % 2 == 1) {
+    options.config.election_tick = LongestTimeout(run_.settings);
+  }
+  const uint64_t timeout = options.config.election_tick;
+  life_->goals.SetElectionTimeout(timeout);
+  options.watcher = &life_->goals;
+  Process& process = *life_->process;
+  const raft::Result<void> started = process.Launch(
+      std::move(options), DiskOptionsOf(run_.settings), life_->machine);
+  disk_.Disarm();
+  if (disk_.damage().power_is_off) return;
+  if (!started) {
+    if (!disk_.damage().any) {
+      run_.events.Panic(
+          fmt::format("cannot start: {}", started.error().Text()));
+    }
+    run_.events.Note("Node {} cannot start: {}.", id_, started.error().Text());
+    (void)disk_.TakeNote();
+    Crash(std::nullopt);
+    run_.events.Add({.kind = subject::Event::Kind::kHalt});
+    return;
+  }
+  const raft::Status status = process.GetStatus().value();
+  promises_.Check(id_, status.hard_state, process.log(), run_.events);
+  promises_.Restarted(timeout, run_.events);
+  life_->watcher.Loaded(status.applied);
+  if (starts_ > 0) CountRestart(status.applied, newest_snapshot);
+  backup_ = disk_.Backup();
+  // A compaction here would hide entries from the protocol invariants.
+  if (starts_++ == 0 && run_.settings.cold_start == 0) {
+    Drain(WorkerId::kSnapshot);
+  }
+}
 
 bool Host::Inject(uint64_t option) {
   if (option >= kNodeFaults * kNodeFaultParameters) return false;

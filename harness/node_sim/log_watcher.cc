@@ -65,7 +65,8 @@ void LogWatcher::Said(const raft::Message& message) {
 
 void LogWatcher::CheckReadContact(uint64_t began) {
   const Setup& setup = run_.settings.setup;
-  const uint64_t lease = setup.lease_reads != 0 ? setup.election_tick : 0;
+  const uint64_t lease =
+      setup.lease_reads != 0 ? LongestTimeout(run_.settings) : 0;
   if (is_alone_ || contact_tick_ + lease >= began) return;
   run_.events.Violate(
       "reads_are_fresh", "node.no_contact",

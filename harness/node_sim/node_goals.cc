@@ -43,6 +43,12 @@ void NodeGoals::Heard(const raft::Message& message) {
     case MessageType::kVoteResp:
     case MessageType::kPreVoteResp:
       return HeardVote(message);
+    case MessageType::kHeartbeatResp:
+      if (soft_state_.role == raft::Role::kLeader && message.reject_hint != 0 &&
+          message.reject_hint < election_timeout_) {
+        events_.Reach(Milestone::kLeaseLimited);
+      }
+      return;
     case MessageType::kSnap:
       if (message.snapshot != nullptr && message.term >= term_ &&
           message.snapshot->index <= commit_) {
@@ -135,6 +141,7 @@ void NodeGoals::Rested(const raft::Glance& glance,
   soft_state_ = glance.soft_state;
   commit_ = glance.commit;
   applied_ = glance.applied;
+  reports_disk_ = glance.complaint.contains("the disk of this member");
 }
 
 void NodeGoals::Stepped(const raft::Status& before, const raft::Status& after) {
@@ -142,6 +149,9 @@ void NodeGoals::Stepped(const raft::Status& before, const raft::Status& after) {
   const bool transfers = after.lead_transferee != raft::kNone;
   calls_.Rested(leads, after.configuration.voters.incoming.size() > 1,
                 transfers);
+  if (transfers && before.lead_transferee == raft::kNone && reports_disk_) {
+    events_.Reach(Milestone::kSickLeaderYielded);
+  }
   if (leads && !transfers && before.lead_transferee != raft::kNone &&
       before.hard_state.term == after.hard_state.term) {
     events_.Reach(Milestone::kTransferAborted);

@@ -41,6 +41,7 @@ class NodeGoals final : public raft::Watcher {
   void Rested(const raft::Glance& glance,
               const raft::ConfState& members) override;
 
+  void SetElectionTimeout(uint64_t ticks) { election_timeout_ = ticks; }
   // The loop has run between the two statuses.
   void Stepped(const raft::Status& before, const raft::Status& after);
   // The append worker has completed all writes.
@@ -60,11 +61,13 @@ class NodeGoals final : public raft::Watcher {
   ChunkGoals& chunks_;
   CallGoals calls_;
   const raft::Storage* log_ = nullptr;
+  uint64_t election_timeout_ = 0;
   // After the last round of the loop.
   raft::Term term_ = 0;
   raft::SoftState soft_state_;
   raft::Index commit_ = 0;
   raft::Index applied_ = 0;
+  bool reports_disk_ = false;
   // In this round.
   raft::Index claimed_ = 0;  // A refused vote reports it as committed.
   bool wrote_entries_ = false;

@@ -2,10 +2,14 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 namespace harness::node_sim {
 
 void Promises::Sent(const raft::Message& message) {
+  if (message.type == raft::MessageType::kHeartbeatResp) {
+    lease_ticks_ = message.reject_hint;
+  }
   const bool votes = message.type == raft::MessageType::kVoteResp;
   // An acknowledgement of index 0 only tells an old leader the term.
   const bool acknowledges =
@@ -13,10 +17,19 @@ void Promises::Sent(const raft::Message& message) {
   if (!(votes || acknowledges) || message.reject || message.term < term_) {
     return;
   }
-  if (message.term > term_) *this = {};
+  if (message.term > term_) {
+    vote_ = raft::kNone;
+    acknowledged_ = 0;
+  }
   term_ = message.term;
   if (votes) vote_ = message.to;
   if (acknowledges) acknowledged_ = std::max(acknowledged_, message.index);
+}
+
+void Promises::Restarted(uint64_t timeout, Events& events) {
+  if (std::exchange(lease_ticks_, 0) > timeout) {
+    events.Reach(invariants::Milestone::kPromiseOutlivedTimeout);
+  }
 }
 
 void Promises::Check(raft::NodeId id, const raft::HardState& state,

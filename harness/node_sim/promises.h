@@ -2,6 +2,8 @@
 // survive its crashes (Raft paper, figure 2).
 #pragma once
 
+#include <cstdint>
+
 #include "harness/node_sim/events.h"
 #include "raft/storage/storage.h"
 #include "raft/types.h"
@@ -14,11 +16,14 @@ class Promises {
   // Reports a violation if the restarted node `id` has lost one of them.
   void Check(raft::NodeId id, const raft::HardState& state,
              const raft::Storage& log, Events& events) const;
+  // Counts the goal of a restart with a `timeout` below the last lease promise.
+  void Restarted(uint64_t timeout, Events& events);
 
  private:
   raft::Term term_ = 0;  // Of the last promise. The others were made in it.
   raft::NodeId vote_ = raft::kNone;
   raft::Index acknowledged_ = 0;
+  uint64_t lease_ticks_ = 0;  // Since the last start.
 };
 
 }  // namespace harness::node_sim

@@ -64,6 +64,10 @@ const std::vector<Row>& Rows() {
       {"snapshot_chunk_bytes",
        &Settings::snapshot_chunk_bytes,
        {{kWholeSnapshots}, {40}}},
+      {"unequal_timeouts", &Settings::unequal_timeouts, {{0}, {1}}},
+      {"yields_when_sick", &Settings::yields_when_sick, {{0}, {1}}},
+      {"result_bytes_max", &Settings::result_bytes_max, {{kAnyResults}, {2}}},
+      {"admit", &Settings::admit, {{0}, {1}}},
   };
   return rows;
 }
@@ -94,6 +98,12 @@ raft::Config ConfigOf(const Setup& setup, raft::NodeId id) {
   config.jitter_seed = setup.jitter_seed;
   config.jitter = setup.jitter != 0 ? raft::HashJitter : raft::NoJitter;
   return config;
+}
+
+raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
+                                  const raft::LogLoad& load) {
+  if (!load.low_on_space) return {};
+  return raft::Fail(raft::ErrorCode::kIo, "its disk is nearly full");
 }
 
 }  // namespace
@@ -140,7 +150,20 @@ invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
   }
   if (retries) mechanisms |= has::kSessions;
   if (retries && settings.idempotent != 0) mechanisms |= has::kIdempotentCalls;
+  if (settings.unequal_timeouts != 0) mechanisms |= has::kUnequalTimeouts;
+  if (settings.yields_when_sick != 0) mechanisms |= has::kYielding;
+  if (settings.result_bytes_max != kAnyResults) mechanisms |= has::kResultLimit;
+  if (settings.admit != 0 && settings.reserve_bytes != 0) {
+    mechanisms |= has::kAdmission;
+  }
   return mechanisms;
+}
+
+// Without leases, a longer timeout only makes a node slower.
+uint64_t LongestTimeout(const Settings& settings) {
+  const bool differ =
+      settings.unequal_timeouts != 0 && settings.setup.lease_reads != 0;
+  return settings.setup.election_tick * (differ ? 3 : 1);
 }
 
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
@@ -163,6 +186,9 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
   options.snapshot_log_bytes_min = kSnapshotLogBytes;
   options.log_kept = settings.log_kept;
   options.log_kept_max = settings.log_kept_max;
+  options.yields_when_sick = settings.yields_when_sick != 0;
+  options.result_bytes_max = settings.result_bytes_max;
+  if (settings.admit != 0) options.admit = AdmitUnlessLow;
   return options;
 }
 

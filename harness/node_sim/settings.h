@@ -21,6 +21,8 @@ inline constexpr uint64_t kSnapshotLogBytes = 400;
 inline constexpr uint64_t kOpenSegmentsMax = 2;
 // The `snapshot_chunk_bytes` with which a snapshot is one chunk.
 inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
+// The `result_bytes_max` that no run reaches.
+inline constexpr uint64_t kAnyResults = uint64_t{16} << 20U;
 
 // docs/node-simulation.md describes each option. Most have the name of the
 // field of NodeOptions or DiskOptions that they set.
@@ -47,6 +49,10 @@ struct Settings {
   uint64_t cache_bytes = 0;
   uint64_t reserve_bytes = 0;
   uint64_t snapshot_chunk_bytes = 0;
+  uint64_t unequal_timeouts = 0;
+  uint64_t yields_when_sick = 0;
+  uint64_t result_bytes_max = 0;
+  uint64_t admit = 0;
 };
 
 // Returns all options with the values that a run may draw.
@@ -57,6 +63,9 @@ Settings SettingsOf(const subject::Cluster& cluster);
 // Returns what the nodes have besides the mechanisms that their Setup selects.
 // `retries` is that of the workload.
 invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries);
+
+// The longest election timeout of any node, in ticks.
+uint64_t LongestTimeout(const Settings& settings);
 
 // The caller sets the executor, the watcher and `on_failure`.
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id);

@@ -56,6 +56,7 @@ class SimExecutor::Queue final : public raft::TaskQueue {
 
   void Run(size_t tasks_max) {
     if (tasks_.empty()) return;
+    ++executor_.rounds_[static_cast<size_t>(id_)];
     if (tasks_max >= tasks_.size()) {
       std::swap(round_, tasks_);
     } else {

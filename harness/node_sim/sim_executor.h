@@ -42,6 +42,10 @@ class SimExecutor final : public raft::Executor {
   uint64_t Random() override { return random_.Next(); }
 
   size_t queued(WorkerId worker) const;
+  // How many rounds `worker` has run.
+  uint64_t rounds(WorkerId worker) const {
+    return rounds_[static_cast<size_t>(worker)];
+  }
   // Runs one round of at most `tasks_max` tasks. Does nothing without a task.
   void Run(WorkerId worker, size_t tasks_max = SIZE_MAX);
   void Advance(std::chrono::nanoseconds time) { now_ += time; }
@@ -69,6 +73,7 @@ class SimExecutor final : public raft::Executor {
   harness::Random random_;
   std::chrono::nanoseconds now_{0};
   std::array<Queue*, kWorkers.size()> queues_ = {};
+  std::array<uint64_t, kWorkers.size()> rounds_ = {};
   Timer* timer_ = nullptr;
   std::optional<WorkerId> current_;
   std::string exception_;

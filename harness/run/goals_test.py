@@ -24,6 +24,14 @@ NODE_GOALS = CHUNK_GOALS | {
     "proposal forwarded again",
     "ids published",
 }
+# These need options that BUSY_NODE leaves to chance.
+LIMIT_GOALS = {
+    "lease limited by a voter",
+    "restarted with a shorter timeout",
+    "sick leader yielded",
+    "results at their limit",
+    "proposal refused for space",
+}
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
     "--strategy=random --runs=8 --steps=8000 drive=node nodes=3 clients=4 "
@@ -142,7 +150,8 @@ class GoalsTest(unittest.TestCase):
     def test_the_core_has_none_of_the_nodes_goals(self):
         report = self.report("--runs=100 --strategy=swarm")
         self.assertEqual(
-            set(report["milestones"]) - applicable(report), NODE_GOALS
+            set(report["milestones"]) - applicable(report),
+            NODE_GOALS | LIMIT_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

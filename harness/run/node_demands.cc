@@ -36,6 +36,13 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kChunksMetRestart, 20 * kMillion, {"swarm", "pct", "timed"}},
     {Milestone::kChunksMetNewLeader, 20 * kMillion, {"swarm", "pct", "bytes"}},
     {Milestone::kProposalForwardedAgain, 10 * kMillion, {"bytes"}},
+    {Milestone::kPromiseOutlivedTimeout, 20 * kMillion, {"bytes"}},
+    {Milestone::kSickLeaderYielded,
+     20 * kMillion,
+     {"random", "timed", "episodes", "novelty"}},
+    {Milestone::kProposalRefusedForSpace,
+     10 * kMillion,
+     {"episodes", "novelty"}},
 });
 
 }  // namespace
