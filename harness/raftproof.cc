@@ -14,6 +14,7 @@
 #include "harness/bugs/bugs_command.h"
 #include "harness/explore/explore_command.h"
 #include "harness/flags/called.h"
+#include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
@@ -172,8 +173,5 @@ int Run(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const int exit_code = Run(argc, argv);
-  if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return exit_code;
-  fmt::print(stderr, "raftproof: cannot write to standard output\n");
-  return 2;
+  return harness::WithOutputChecked(Run(argc, argv));
 }

@@ -11,6 +11,7 @@
 #include "harness/bench/scaling.h"
 #include "harness/explore/explore.h"
 #include "harness/explore/model.h"
+#include "harness/flags/checked_output.h"
 
 namespace harness {
 namespace {
@@ -90,6 +91,7 @@ int Measure(const Wishes& wishes) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app("Measures the speed of the model checker", "explore_bench");
   harness::Wishes wishes;
   app.add_option("model", wishes.path, "a model file, as in corpus/models/")

@@ -1,6 +1,6 @@
 // kv_load: as many clients of one HTTP server as are wanted, each of which
 // sends the same request again as soon as it is answered. ci/interop bench runs
-// it against kv_server and against etcd.
+// it against kv_server.
 #include <arpa/inet.h>
 #include <fmt/format.h>
 #include <netinet/tcp.h>
@@ -22,6 +22,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "harness/flags/checked_output.h"
 
 namespace {
 
@@ -154,6 +156,7 @@ std::string Input() {
 }  // namespace
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app(
       "Reads an HTTP request from standard input and sends it repeatedly to a "
       "server on this machine. Each client replaces ######## with its number. "

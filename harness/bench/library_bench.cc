@@ -9,6 +9,7 @@
 
 #include "harness/bench/instructions.h"
 #include "harness/bench/library_workload.h"
+#include "harness/flags/checked_output.h"
 
 namespace harness {
 namespace {
@@ -89,6 +90,7 @@ int PrintAll(bool by_valgrind) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app("Measures the library alone: all workloads, or one",
                "library_bench");
   harness::Workload own;

@@ -20,6 +20,7 @@
 #include "harness/bench/lin_engines.h"
 #include "harness/bench/lin_reading.h"
 #include "harness/bench/lin_samples.h"
+#include "harness/flags/checked_output.h"
 #include "harness/lin/read_history.h"
 #include "invariants/linearizability/check.h"
 
@@ -75,6 +76,7 @@ int PrintInstructions() {
 }  // namespace
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   CLI::App app("Measures the linearizability checker", "lin_bench");
   std::string logs;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/bench/counters.h"
+#include "harness/flags/checked_output.h"
 #include "harness/trace/minimize.h"
 #include "harness/trace/replay.h"
 
@@ -57,6 +58,7 @@ bool Measure(const std::string& path) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app("Measures the minimization of failing traces", "minimize_bench");
   std::vector<std::string> paths;
   app.add_option("traces", paths,

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/action/apply.h"
+#include "harness/flags/checked_output.h"
 #include "harness/flags/units.h"
 #include "harness/fuzz/mutate.h"
 #include "harness/fuzz/schedule.h"
@@ -193,6 +194,7 @@ void MeasureTarget(double seconds) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app(
       "Counts the abstract states that each search method reaches in equal "
       "time",

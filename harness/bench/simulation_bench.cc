@@ -10,6 +10,7 @@
 
 #include "harness/bench/counters.h"
 #include "harness/bench/instructions.h"
+#include "harness/flags/checked_output.h"
 #include "harness/run/run.h"
 
 namespace harness {
@@ -81,6 +82,7 @@ void PrintRow(size_t row, uint64_t seeds, bool by_valgrind) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app("Measures the speed of the simulator", "simulation_bench");
   size_t only = 0;
   uint64_t seeds = 1000;

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/flags/checked_output.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
 #include "raft/durable/disk_storage/disk_storage.h"
@@ -212,6 +213,7 @@ void ReadAll(const Request& request) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app("Measures a write-ahead log, one part at a time");
   app.require_subcommand(1);
   Request request;

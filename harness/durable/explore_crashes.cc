@@ -16,6 +16,7 @@
 #include "harness/durable/disk_crashes.h"
 #include "harness/durable/log_crashes.h"
 #include "harness/durable/log_steps.h"
+#include "harness/flags/checked_output.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/wal/log.h"
 
@@ -71,6 +72,7 @@ bool ExploreStorage(int length, uint64_t segment_bytes) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   const auto length = argc == 3 ? NumberOf(argv[1]) : std::nullopt;
   const auto segment_bytes = argc == 3 ? NumberOf(argv[2]) : std::nullopt;
   if (!length || !segment_bytes || *length < 2 || *length > 9) {

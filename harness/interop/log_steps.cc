@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/flags/checked_output.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
 #include "raft/durable/disk_storage/disk_storage.h"
@@ -212,6 +213,7 @@ Result<void> Node::Do(const std::string& line) {
 }  // namespace
 
 int main() {
+  harness::CheckOutputAtExit();
   Node node;
   std::string line;
   while (std::getline(std::cin, line)) {

@@ -15,6 +15,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/flags/checked_output.h"
 #include "harness/lin/check_history.h"
 #include "harness/lin/etcd_report_generator.h"
 
@@ -135,6 +136,7 @@ bool MeasureMemory(const fs::path& folder) {
 }  // namespace harness
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   const std::string_view part = argc > 1 ? argv[1] : "";
   if (argc > 2 || (!part.empty() && part != "etcd" && part != "memory")) {
     std::fputs("usage: lin_files_bench [etcd | memory]\n", stderr);

@@ -5,8 +5,10 @@
 #include <cstdio>
 #include <memory>
 #include <string>
+#include <system_error>
 
 #include "harness/flags/called.h"
+#include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
 #include "harness/node_sim/node_subject.h"
 #include "harness/node_sim/simulation.h"
@@ -41,11 +43,14 @@ int SimulationMain(const Workload& workload, int argc, char** argv) {
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
-    if (error.get_exit_code() == 0) return app.exit(error);
+    if (error.get_exit_code() == 0) return WithOutputChecked(app.exit(error));
     fmt::print(stderr, "{}: {}; see --help\n", Called(), error.what());
     return 2;
+  } catch (const std::system_error& error) {  // From fmt::print.
+    fmt::print(stderr, "{}: {}\n", Called(), error.what());
+    return 2;
   }
-  return exit_code;
+  return WithOutputChecked(exit_code);
 }
 
 }  // namespace harness

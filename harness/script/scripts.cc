@@ -5,9 +5,11 @@
 #include <CLI/CLI.hpp>
 #include <cstdio>
 
+#include "harness/flags/checked_output.h"
 #include "harness/script/script_command.h"
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   CLI::App app("Runs scripts: scripts script PATH...");
   app.name("scripts");
   app.require_subcommand(1);

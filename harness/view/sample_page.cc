@@ -6,11 +6,13 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "harness/flags/checked_output.h"
 #include "harness/view/frames.h"
 #include "harness/view/html.h"
 #include "harness/view/sample.h"
 
 int main(int argc, char** argv) {
+  harness::CheckOutputAtExit();
   if (argc != 3) return 2;
   const size_t actions = std::strtoull(argv[2], nullptr, 10);
   harness::Frames frames =

@@ -68,6 +68,13 @@ class ProgramTest(unittest.TestCase):
         self.assertIn("discovery", self.report(0, BANK, "--runs", "1",
                                                "--discovery"))
 
+    def test_output_that_cannot_be_written_is_a_failure(self):
+        for words in ("--help", "run --runs 1", "run --runs 1 --json"):
+            with open("/dev/full", "wb") as full:
+                done = subprocess.run((BANK, *words.split()), cwd=self.folder,
+                                      stdout=full, stderr=subprocess.PIPE, check=False)
+            self.assertEqual(done.returncode, 2, words)
+
     def test_invalid_usage(self):
         self.assertIn("see --help", self.call(2, BANK))
         self.assertIn("only its own state machine",
