@@ -222,6 +222,7 @@ void Host::Tick(uint64_t ticks) {
       life.status.soft_state.role != raft::Role::kLeader;
   for (uint64_t tick = 0; tick < ticks; ++tick) {
     process.executor().Advance(kTickLength);
+    promises_.Tick();
     for (uint64_t& stall : life.stalls) stall -= std::min<uint64_t>(stall, 1);
     if (life.paused && life.stalls[static_cast<size_t>(WorkerId::kLoop)] == 0) {
       life.paused = false;
@@ -280,7 +281,7 @@ void Host::Flush() {
       run_.events.Violate(kFailuresStopTheNode, "sends",
                           "node {} sends a message after it has failed", id_);
     }
-    promises_.Sent(message);
+    promises_.Sent(message, run_.events);
     chunks_.Sent(message);
     run_.events.Add(SendEvent(message, number));
     if (message.type == raft::MessageType::kSnap) {

@@ -46,6 +46,9 @@ void LogWatcher::Heard(const raft::Message& message) {
   } else if (SupportsReads(message.type)) {
     contact_tick_ = now();
   }
+  if (message.type == raft::MessageType::kHeartbeatResp) {
+    promised_until_ = std::max(promised_until_, now() + message.reject_hint);
+  }
   if (message.type != raft::MessageType::kReadIndexResp) return;
   const auto request = run_.read_requests.find(ReadContextOf(message));
   if (request != run_.read_requests.end()) {
@@ -64,10 +67,7 @@ void LogWatcher::Said(const raft::Message& message) {
 }
 
 void LogWatcher::CheckReadContact(uint64_t began) {
-  const Setup& setup = run_.settings.setup;
-  const uint64_t lease =
-      setup.lease_reads != 0 ? LongestTimeout(run_.settings) : 0;
-  if (is_alone_ || contact_tick_ + lease >= began) return;
+  if (is_alone_ || std::max(contact_tick_, promised_until_) >= began) return;
   run_.events.Violate(
       "reads_are_fresh", "node.no_contact",
       "node {} confirms a read that began at tick {} of its "

@@ -36,8 +36,9 @@ class LogWatcher final : public raft::Watcher {
   void Report(const raft::Storage& log, subject::Status& status);
   // The node's clock, in ticks.
   uint64_t now() const;
-  // Reports a violation unless the node has had a peer's response, or was the
-  // only voter, since one lease before the tick `began` at which a read began.
+  // Reports a violation unless the node has had a peer's response or lease
+  // promise, or was the only voter, since the tick `began` at which a read
+  // began.
   void CheckReadContact(uint64_t began);
   // Reports a violation unless the node has led since `read` began, or has
   // received a confirmation that it can only have requested since then.
@@ -55,6 +56,7 @@ class LogWatcher final : public raft::Watcher {
   raft::Index loaded_ = 0;
   bool is_alone_ = false;
   uint64_t contact_tick_ = 0;
+  uint64_t promised_until_ = 0;  // The last tick of any peer's promise.
   std::map<uint64_t, uint64_t> read_ticks_;  // Of peers' reads, by context.
   std::vector<uint64_t> confirmed_ticks_;  // Of those confirmed in this round.
   bool leads_ = false;

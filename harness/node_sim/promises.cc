@@ -6,9 +6,22 @@
 
 namespace harness::node_sim {
 
-void Promises::Sent(const raft::Message& message) {
+void Promises::Sent(const raft::Message& message, Events& events) {
   if (message.type == raft::MessageType::kHeartbeatResp) {
     lease_ticks_ = message.reject_hint;
+    lease_term_ = message.term;
+    lease_end_ = ticks_ + lease_ticks_;
+  }
+  // Only a campaign for a leadership transfer has a context.
+  const bool campaigns = (message.type == raft::MessageType::kVote ||
+                          message.type == raft::MessageType::kPreVote) &&
+                         message.context.empty();
+  if (campaigns && lease_ticks_ == 0 && message.term == lease_term_ + 1 &&
+      ticks_ < lease_end_) {
+    events.Violate("persists_before_sending", "node.lease",
+                   "node {} has restarted, and campaigns {} ticks before the "
+                   "end of its lease promise",
+                   message.from, lease_end_ - ticks_);
   }
   const bool votes = message.type == raft::MessageType::kVoteResp;
   // An acknowledgement of index 0 only tells an old leader the term.
