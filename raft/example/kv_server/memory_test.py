@@ -91,6 +91,10 @@ class MemoryTest(ServerCase):
         self.assertIn((204, None), statuses)
         self.assertLessEqual(set(statuses), {(204, None), (503, None)})
 
+    def test_entries_that_have_left_the_cache_are_freed(self):
+        for _ in range(40):
+            self.assertEqual(self.members.retry("PUT", "/-/kv/big", VALUE)[0], 204)
+
 
 if __name__ == "__main__":
     main()
