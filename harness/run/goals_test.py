@@ -122,9 +122,12 @@ class GoalsTest(unittest.TestCase):
         busy = self.report(BUSY_NODE)
         self.assertLessEqual(NODE_GOALS, reached(busy))
         scripted = self.replay(VOTE_FOR_A_LOST_LOG)
+        leases = self.report(
+            "--strategy=random --runs=20 drive=node lease_reads=1 unequal_timeouts=1"
+        )
         self.assertEqual(
             applicable(drawn),
-            reached(drawn) | reached(busy) | reached(scripted),
+            reached(drawn) | reached(busy) | reached(scripted) | reached(leases),
         )
 
     def test_a_mechanism_that_is_off_has_no_goal_and_no_count(self):
