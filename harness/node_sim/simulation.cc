@@ -20,6 +20,7 @@
 #include "harness/run/watchdog.h"
 #include "harness/subject/minimize.h"
 #include "harness/subject/session.h"
+#include "harness/trace/minimize/budget.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 #include "harness/trace/trace.h"
@@ -31,6 +32,9 @@ namespace harness {
 namespace {
 
 using SessionPtr = std::shared_ptr<subject::Session>;
+
+// A test has less time than a command.
+constexpr uint64_t kReplaysInATest = 5'000;
 
 SimulationResult WithError(SimulationResult result, const raft::Error& error) {
   result.error = error.Text();
@@ -77,11 +81,10 @@ void ReportViolation(const SessionPtr& session, Trace trace,
   trace.factory = session;
   MinimizationEnd end = MinimizationEnd::kComplete;
   if (trace.violation) {
-    auto minimized =
-        subject::Minimize(*session, trace, options.minimize_seconds);
-    if (minimized) {
-      trace = std::move(minimized->trace);
-      end = EndOf(minimized->minimal, /*interrupted=*/false);
+    minimize::Budget budget(kReplaysInATest, options.minimize_seconds, nullptr);
+    if (auto minimized = subject::Minimize(*session, trace, budget)) {
+      trace = *std::move(minimized);
+      end = budget.end();
     }
     session->ClearError();
   }

@@ -22,7 +22,8 @@ struct SimulationOptions {
   uint64_t steps = 2000;  // Actions per run, before the liveness phase.
   // `name=value`, as for `raftproof run --set`. Each run draws the others.
   std::vector<std::string> set = {};
-  double minimize_seconds = 5;  // The time limit for minimizing a failing run.
+  // A time limit for minimizing a failing run. 0: a fixed number of replays.
+  double minimize_seconds = 0;
   // The CPU time after which one action counts as an endless loop. Absent: 10
   // seconds, or more for long runs and under sanitizers.
   std::optional<double> watchdog_seconds = std::nullopt;

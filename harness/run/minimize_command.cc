@@ -48,7 +48,7 @@ struct Options {
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
   subject::Flags subject;
-  double minimize_seconds = subject::kMinimizeSeconds;
+  double minimize_seconds = 0;
 };
 
 // Looks for a shorter trace, and puts it into `trace` if there is one. Returns
@@ -99,9 +99,10 @@ std::string OutOf(const Options& options) {
 
 int KeepAndReport(const Options& options, const Trace& trace,
                   const Trace& minimized, const std::string& certified,
-                  bool minimal) {
+                  MinimizationEnd end) {
   const bool cut_short = interrupted;
-  const auto kept = Keep(minimized, OutOf(options), EndOf(minimal, cut_short));
+  const auto kept = Keep(minimized, OutOf(options),
+                         cut_short ? MinimizationEnd::kInterrupted : end);
   if (!kept) {
     fmt::print(stderr, "raftproof minimize: {}\n", kept.error().Text());
     return 2;
@@ -116,7 +117,7 @@ int KeepAndReport(const Options& options, const Trace& trace,
                              {"story", kept->story}};
     report["outside_fault_model"] = OutsideFaultModel(minimized.setup);
     if (options.certify) report["certified"] = certified;
-    if (trace.subject) report["minimal"] = minimal;
+    report["minimal"] = end == MinimizationEnd::kComplete;
     fmt::print("{}\n", report.dump(-1, ' ', false,
                                    nlohmann::json::error_handler_t::replace));
     return cut_short ? 3 : 0;
@@ -134,19 +135,6 @@ int KeepAndReport(const Options& options, const Trace& trace,
         kept->story, Called(), kept->trace, options.subject.AsArguments());
   }
   return cut_short ? 3 : 0;
-}
-
-int MinimizeSubject(const Options& options, subject::Session& session,
-                    const Trace& trace) {
-  const auto minimized = MinimizeSubjectAloud(
-      session, trace, options.minimize_seconds, interrupted);
-  if (!minimized) {
-    fmt::print(stderr, "raftproof minimize: {}: {}\n", options.path,
-               minimized.error().Text());
-    return minimized.error().code == raft::ErrorCode::kStopped ? 3 : 2;
-  }
-  return KeepAndReport(options, trace, minimized->trace, "",
-                       minimized->minimal);
 }
 
 int Run(Options& options) {
@@ -175,27 +163,32 @@ int Run(Options& options) {
                "raftproof minimize: --certify does not work with drive=node\n");
     return 2;
   }
-  if (*session != nullptr) {
-    CatchInterruptions();
-    return MinimizeSubject(options, **session, *trace);
+  if (*session == nullptr) {
+    Trace exact = *trace;
+    exact.fingerprints.clear();
+    if (!Replay(exact).violation) {
+      fmt::print(stderr, "raftproof minimize: {}: the trace has no violation\n",
+                 options.path);
+      return 2;
+    }
+    WarnOfAnotherOutcome(options, *trace);
   }
-  Trace exact = *trace;
-  exact.fingerprints.clear();
-  if (!Replay(exact).violation) {
-    fmt::print(stderr, "raftproof minimize: {}: the trace has no violation\n",
-               options.path);
-    return 2;
-  }
-  WarnOfAnotherOutcome(options, *trace);
   CatchInterruptions();
-  Trace minimized = MinimizeAloud(exact, interrupted);
+  auto minimized = MinimizeAloud(session->get(), *trace,
+                                 options.minimize_seconds, interrupted);
+  if (!minimized) {
+    fmt::print(stderr, "raftproof minimize: {}: {}\n", options.path,
+               minimized.error().Text());
+    return minimized.error().code == raft::ErrorCode::kStopped ? 3 : 2;
+  }
   if (options.certify) {
     // Exploration may grow its tables for a long time between two actions.
     watchdog.Watch("the certification", options.command, std::nullopt);
   }
   const std::string certified =
-      options.certify ? CertifiedText(options, minimized) : "";
-  return KeepAndReport(options, *trace, minimized, certified, true);
+      options.certify ? CertifiedText(options, minimized->trace) : "";
+  return KeepAndReport(options, *trace, minimized->trace, certified,
+                       minimized->end);
 }
 
 }  // namespace

@@ -3,12 +3,16 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <array>
+#include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include "harness/flags/terminal.h"
+#include "harness/subject/minimize.h"
 #include "harness/trace/files.h"
 #include "harness/trace/minimize.h"
 #include "harness/view/frames.h"
@@ -19,6 +23,18 @@ namespace {
 
 constexpr std::string_view kEnding = ".textproto";
 
+struct EndWords {
+  std::string_view caveat;
+  std::string_view predicate;
+};
+// By MinimizationEnd.
+constexpr auto kEndWords = std::to_array<EndWords>({
+    {"", ""},
+    {" (out of time; may not be minimal)", "ran out of time"},
+    {" (out of replays; may not be minimal)", "ran out of replays"},
+    {" (interrupted; may not be minimal)", "was interrupted"},
+});
+
 std::string WithoutEnding(const std::string& path) {
   return path.ends_with(kEnding) ? path.substr(0, path.size() - kEnding.size())
                                  : path;
@@ -26,24 +42,34 @@ std::string WithoutEnding(const std::string& path) {
 
 }  // namespace
 
-Trace MinimizeAloud(const Trace& trace, const std::atomic<bool>& interrupted) {
+raft::Result<Minimized> MinimizeAloud(subject::Session* session,
+                                      const Trace& trace, double seconds,
+                                      const std::atomic<bool>& interrupted) {
+  using std::chrono::steady_clock;
   const bool terminal = isatty(STDERR_FILENO) != 0;
-  Trace minimized = Minimize(trace, [&](const MinimizeProgress& progress) {
-    if (terminal) {
-      ShowProgressLine(fmt::format("{} actions left after {} replays",
-                                   progress.actions, progress.replays));
-    }
-    return !interrupted;
-  });
+  const std::chrono::milliseconds interval(terminal ? 200 : 10'000);
+  steady_clock::time_point next = steady_clock::now();
+  if (!terminal) next += interval;
+  minimize::Budget budget(
+      session == nullptr ? minimize::kCoreReplays : minimize::kSubjectReplays,
+      seconds, [&](const MinimizeProgress& progress) {
+        if (steady_clock::now() >= next) {
+          next = steady_clock::now() + interval;
+          ShowProgressLine(fmt::format("{} actions left after {} replays",
+                                       progress.actions, progress.replays));
+        }
+        return !interrupted;
+      });
+  raft::Result<Trace> minimized =
+      session == nullptr ? Minimize(trace, budget)
+                         : subject::Minimize(*session, trace, budget);
   if (terminal) fmt::print(stderr, "\n");
-  return minimized;
+  if (!minimized) return std::unexpected(minimized.error());
+  return Minimized{*std::move(minimized), budget.end()};
 }
 
 std::string_view Caveat(MinimizationEnd end) {
-  if (end == MinimizationEnd::kComplete) return "";
-  return end == MinimizationEnd::kOutOfTime
-             ? " (out of time; may not be minimal)"
-             : " (interrupted; may not be minimal)";
+  return kEndWords[std::to_underlying(end)].caveat;
 }
 
 std::string ExplainMinimized(const Trace& minimized, MinimizationEnd end) {
@@ -52,9 +78,7 @@ std::string ExplainMinimized(const Trace& minimized, MinimizationEnd end) {
   return fmt::format(
       "{}Minimization {}, so some steps may be irrelevant. The command "
       "`minimize` continues it.\n",
-      text,
-      end == MinimizationEnd::kOutOfTime ? "ran out of time"
-                                         : "was interrupted");
+      text, kEndWords[std::to_underlying(end)].predicate);
 }
 
 raft::Result<Kept> Keep(const Trace& minimized, const std::string& path,

@@ -2,27 +2,28 @@
 #pragma once
 
 #include <atomic>
-#include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "harness/subject/session.h"
+#include "harness/trace/minimize/budget.h"
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"
 
 namespace harness {
 
-// The shortest trace that is found under which the same falls; says on a
-// terminal how far it is. REQUIRES: something falls under `trace`. Ends early
-// with what it has when `interrupted` becomes true.
-Trace MinimizeAloud(const Trace& trace, const std::atomic<bool>& interrupted);
+struct Minimized {
+  Trace trace;
+  MinimizationEnd end = MinimizationEnd::kComplete;
+};
 
-enum class MinimizationEnd : uint8_t { kComplete, kOutOfTime, kInterrupted };
-
-// `minimal` is false if the minimization ended early.
-constexpr MinimizationEnd EndOf(bool minimal, bool interrupted) {
-  if (interrupted) return MinimizationEnd::kInterrupted;
-  return minimal ? MinimizationEnd::kComplete : MinimizationEnd::kOutOfTime;
-}
+// Minimizes a failing trace, and shows the progress on stderr. `session` is the
+// trace's subject, or null for the core. `seconds` above 0 replaces the default
+// budget. Ends early with what it has when `interrupted` becomes true. Only a
+// subject can cause an error.
+raft::Result<Minimized> MinimizeAloud(subject::Session* session,
+                                      const Trace& trace, double seconds,
+                                      const std::atomic<bool>& interrupted);
 
 // Follows a minimized trace's length in a report: ` (out of time; may not be
 // minimal)`. Empty for kComplete.

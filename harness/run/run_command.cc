@@ -54,7 +54,7 @@ struct Options {
   bool no_minimize = false;
   double progress_at = 0;  // When progress was shown last, in seconds.
   subject::Flags subject;
-  double minimize_seconds = subject::kMinimizeSeconds;
+  double minimize_seconds = 0;
 };
 
 std::string Rate(const CampaignResult& result) {
@@ -102,6 +102,26 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
              options.subject.AsArguments());
 }
 
+raft::Result<Shortened> MinimizeAndKeep(const Options& options,
+                                        const Fallen& fallen) {
+  Trace trace = fallen.trace;
+  std::shared_ptr<subject::Session> session;
+  if (trace.subject) {
+    auto opened = options.spec.subject.open();
+    if (!opened) return std::unexpected(opened.error());
+    trace.factory = session = *std::move(opened);
+  }
+  const auto minimized = MinimizeAloud(session.get(), trace,
+                                       options.minimize_seconds, interrupted);
+  if (!minimized) return std::unexpected(minimized.error());
+  auto kept =
+      Keep(minimized->trace, MinimizedPath(PathOf(options.folder, fallen)),
+           minimized->end);
+  if (!kept) return std::unexpected(kept.error());
+  return Shortened{.actions = minimized->trace.actions.size(),
+                   .kept = *std::move(kept)};
+}
+
 // Minimizes what fell, one of each kind. A minimized trace that cannot be
 // stored is lost, but not the trace.
 std::vector<Shortened> MinimizeEach(const Options& options,
@@ -117,24 +137,16 @@ std::vector<Shortened> MinimizeEach(const Options& options,
     RunSpec run = options.spec.first;
     run.seed = fallen.seed;
     const std::optional<double> limit = options.spec.watchdog_seconds;
-    watchdog.Watch("the minimization", ReproduceCommand(run, "", limit),
-                   limit.value_or(DefaultWatchdogSeconds(run.steps)));
-    if (fallen.trace.subject) {
-      all.push_back(MinimizeSubjectViolation(
-          options.spec, fallen, options.folder, options.minimize_seconds));
-      continue;
+    if (options.spec.watched) {
+      watchdog.Watch("the minimization", ReproduceCommand(run, "", limit),
+                     limit.value_or(DefaultWatchdogSeconds(run.steps)));
     }
-    Trace exact = fallen.trace;
-    exact.fingerprints.clear();
-    const Trace minimized = MinimizeAloud(exact, interrupted);
-    auto kept = Keep(minimized, MinimizedPath(PathOf(options.folder, fallen)),
-                     EndOf(/*minimal=*/true, interrupted));
-    if (!kept) {
-      fmt::print(stderr, "raftproof run: {}\n", kept.error().Text());
-      break;
+    const raft::Result<Shortened> shortened = MinimizeAndKeep(options, fallen);
+    if (!shortened) {
+      fmt::print(stderr, "raftproof run: cannot minimize {}: {}\n",
+                 PathOf(options.folder, fallen), shortened.error().Text());
     }
-    all.push_back(
-        {.actions = minimized.actions.size(), .kept = *std::move(kept)});
+    all.push_back(shortened.value_or(Shortened()));
   }
   return all;
 }
@@ -207,13 +219,7 @@ int RunSubject(Options& options) {
     return fail(stored.error());
   }
   std::vector<Shortened> shortened;
-  if (!options.no_minimize) {
-    shortened =
-        options.subject.given()
-            ? MinimizeSubjectViolations(options.spec, *result, options.folder,
-                                        options.minimize_seconds)
-            : MinimizeEach(options, *result);
-  }
+  if (!options.no_minimize) shortened = MinimizeEach(options, *result);
   return Report(options, *result, shortened,
                 options.subject.given() ? std::optional(stats) : std::nullopt);
 }

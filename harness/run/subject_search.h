@@ -3,14 +3,11 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
-#include <atomic>
 #include <string>
-#include <vector>
 
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/minimize.h"
 #include "harness/subject/session.h"
 #include "raft/base/error.h"
 
@@ -18,11 +15,6 @@ namespace harness {
 
 // Adds --minimize-for.
 void AddMinimizeTime(CLI::App& command, double& seconds);
-
-// As MinimizeAloud, within `seconds`.
-raft::Result<subject::Minimized> MinimizeSubjectAloud(
-    subject::Session& session, const Trace& trace, double seconds,
-    const std::atomic<bool>& interrupted);
 
 // A plain `raftproof run` runs raft::Node for one seed in this many.
 inline constexpr uint64_t kNodeSeedsOneIn = 16;
@@ -44,16 +36,5 @@ SubjectStats StatsOf(std::string name, const subject::Flags& flags);
 // violation, and the transcript of each that is not reproducible.
 raft::Result<void> StoreSubjectViolations(const std::string& folder,
                                           CampaignResult& result);
-
-// Minimizes a reproducible violation for at most `seconds`, or reports why not.
-Shortened MinimizeSubjectViolation(const CampaignSpec& spec,
-                                   const Fallen& fallen,
-                                   const std::string& folder, double seconds);
-
-// Minimizes each reproducible violation for at most `seconds`.
-std::vector<Shortened> MinimizeSubjectViolations(const CampaignSpec& spec,
-                                                 const CampaignResult& result,
-                                                 const std::string& folder,
-                                                 double seconds);
 
 }  // namespace harness

@@ -1,17 +1,11 @@
-#include <fmt/format.h>
 #include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
-#include <cstdio>
 #include <memory>
 #include <mutex>
 #include <utility>
 
-#include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
-#include "harness/run/minimized.h"
 #include "harness/run/subject_search.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"
@@ -30,55 +24,14 @@ double CpuSecondsOf(int who) {
              1e6;
 }
 
-raft::Result<Shortened> MinimizeViolation(const CampaignSpec& spec,
-                                          const Fallen& fallen,
-                                          const std::string& folder,
-                                          double seconds) {
-  const auto session = spec.subject.open();
-  if (!session) return std::unexpected(session.error());
-  Trace trace = fallen.trace;
-  trace.factory = *session;
-  const auto minimized =
-      MinimizeSubjectAloud(**session, trace, seconds, *spec.interrupted);
-  if (!minimized) return std::unexpected(minimized.error());
-  auto kept = Keep(minimized->trace, MinimizedPath(PathOf(folder, fallen)),
-                   EndOf(minimized->minimal, *spec.interrupted));
-  if (!kept) return std::unexpected(kept.error());
-  return Shortened{.actions = minimized->trace.actions.size(),
-                   .kept = *std::move(kept)};
-}
-
 }  // namespace
 
 void AddMinimizeTime(CLI::App& command, double& seconds) {
   command
-      .add_option(
-          "--minimize-for", seconds,
-          "time limit for minimizing one trace of a subject or of drive=node")
-      ->default_str("2m")
+      .add_option("--minimize-for", seconds,
+                  "time limit for minimizing one trace, instead of the default "
+                  "number of replays")
       ->transform(Time());
-}
-
-raft::Result<subject::Minimized> MinimizeSubjectAloud(
-    subject::Session& session, const Trace& trace, double seconds,
-    const std::atomic<bool>& interrupted) {
-  using std::chrono::steady_clock;
-  const bool terminal = isatty(STDERR_FILENO) != 0;
-  const std::chrono::milliseconds interval(terminal ? 200 : 10'000);
-  steady_clock::time_point next = steady_clock::now() + interval;
-  bool shown = false;
-  auto minimized = subject::Minimize(
-      session, trace, seconds, [&](const MinimizeProgress& progress) {
-        if (steady_clock::now() >= next) {
-          next = steady_clock::now() + interval;
-          shown = true;
-          ShowProgressLine(fmt::format("{} actions left after {} replays",
-                                       progress.actions, progress.replays));
-        }
-        return !interrupted;
-      });
-  if (terminal && shown) fmt::print(stderr, "\n");
-  return minimized;
 }
 
 void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
@@ -152,30 +105,6 @@ raft::Result<void> StoreSubjectViolations(const std::string& folder,
     if (!stored) return stored;
   }
   return {};
-}
-
-Shortened MinimizeSubjectViolation(const CampaignSpec& spec,
-                                   const Fallen& fallen,
-                                   const std::string& folder, double seconds) {
-  if (!fallen.trace.violation) return {};
-  auto shortened = MinimizeViolation(spec, fallen, folder, seconds);
-  if (shortened) return *std::move(shortened);
-  fmt::print(stderr, "raftproof run: cannot minimize {}: {}\n",
-             PathOf(folder, fallen), shortened.error().Text());
-  return {};
-}
-
-std::vector<Shortened> MinimizeSubjectViolations(const CampaignSpec& spec,
-                                                 const CampaignResult& result,
-                                                 const std::string& folder,
-                                                 double seconds) {
-  std::vector<Shortened> all;
-  for (const Fallen& fallen : result.fallen) {
-    if (spec.interrupted->load()) break;
-    all.emplace_back();
-    all.back() = MinimizeSubjectViolation(spec, fallen, folder, seconds);
-  }
-  return all;
 }
 
 }  // namespace harness

@@ -2,85 +2,141 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "harness/subject/rules.h"
-#include "harness/subject/shrinker.h"
-#include "harness/subject/trial.h"
+#include "harness/trace/minimize/candidate.h"
+#include "harness/trace/minimize/shrinker.h"
+#include "harness/trace/minimize/trial.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"
 
 namespace harness::subject {
 namespace {
 
-// The last part of the budget is left for the final reduction.
-constexpr double kPerturbingShare = 0.85;
-// Without a gain, random edits end after this many for each action.
-constexpr uint64_t kEditsPerAction = 300;
+using minimize::Candidate;
+using minimize::Shrinker;
+using minimize::TrialResult;
+using Clusters = std::vector<minimize::Cluster>;
+
 // A failing liveness phase takes 80 election timeouts. Candidates are judged by
 // these shorter ones first.
 constexpr std::array<uint64_t, 2> kQuickTimeouts = {10, 30};
 
+Clusters Lowered(const Candidate& from, uint64_t Setup::* field,
+                 uint64_t value) {
+  if (from.cluster.setup.*field <= value) return {};
+  Clusters lowered = {from.cluster};
+  lowered.front().setup.*field = value;
+  return lowered;
+}
+
+Clusters WithoutUnusedClients(const Candidate& from) {
+  uint64_t clients = 1;
+  for (const minimize::Step& step : from.steps) {
+    clients = std::max(clients, step.action.client);
+  }
+  return Lowered(from, &Setup::clients, clients);
+}
+
+// `position` is that of `option` in the hello.
+Clusters WithEarlierValues(const Candidate& from, const Option& option,
+                           size_t position) {
+  Clusters plainer;
+  for (const Option::Value& value : option.values) {
+    if (from.cluster.settings.options[position].second == value.text) break;
+    plainer.emplace_back(from.cluster).settings.options[position].second =
+        value.text;
+  }
+  return plainer;
+}
+
+TrialResult RunOn(Session& session, const Candidate& candidate,
+                  const minimize::TrialOptions& options = {}) {
+  return RunTrial(
+      session.Make(candidate.cluster.setup, candidate.cluster.settings),
+      candidate.steps, options);
+}
+
+minimize::Replayer ReplayerOf(Session& session, minimize::Budget& budget) {
+  const auto replay = [&](const Candidate& candidate,
+                          const minimize::TrialOptions& options) {
+    TrialResult result = RunOn(session, candidate, options);
+    const std::optional<raft::Error>& error = session.error();
+    if (!error) return result;
+    // The subject may be unable to run a variant, such as a single node.
+    if (error->code == raft::ErrorCode::kStopped) {
+      budget.Interrupt();
+    } else {
+      session.ClearError();
+    }
+    return TrialResult();
+  };
+  minimize::Replayer replayer = {
+      .replay = replay, .settings = {}, .counts_ticks = true};
+  const auto lower = [&replayer](uint64_t Setup::* field, uint64_t value) {
+    replayer.settings.emplace_back(
+        [=](const Candidate& from) { return Lowered(from, field, value); });
+  };
+  if (!session.hello().can.Has(Capability::kActions)) lower(&Setup::drive, 0);
+  replayer.settings.emplace_back(WithoutUnusedClients);
+  lower(&Setup::keys, 1);
+  lower(&Setup::jitter_seed, 1);
+  for (size_t i = 0; i < session.hello().options.size(); ++i) {
+    replayer.settings.emplace_back([&session, i](const Candidate& from) {
+      return WithEarlierValues(from, session.hello().options[i], i);
+    });
+  }
+  return replayer;
+}
+
 class Minimization {
  public:
-  Minimization(Session& session, const Trace& trace, double seconds,
-               const std::function<bool(const MinimizeProgress&)>& watch)
-      : session_(session), trace_(trace), seconds_(seconds), watch_(watch) {}
+  Minimization(Session& session, const Trace& trace, minimize::Budget& budget)
+      : session_(session), trace_(trace), budget_(budget) {}
 
-  raft::Result<Minimized> Run() {
-    best_.cluster = {trace_.setup, trace_.subject.value_or(SubjectSettings())};
-    if (auto valid = Normalize(session_.hello(), best_.cluster); !valid) {
+  raft::Result<Trace> Run() {
+    Cluster cluster = {best_.cluster.setup, best_.cluster.settings};
+    if (auto valid = Normalize(session_.hello(), cluster); !valid) {
       return std::unexpected(valid.error());
     }
-    for (const Action& action : trace_.actions) {
-      best_.steps.push_back({.action = action});
-    }
-    TrialResult first = RunTrial(session_, best_, Renaming::kNone);
+    best_.cluster = {cluster.setup, cluster.settings};
+    first_ = RunOn(session_, best_);
     if (const auto& error = session_.error()) return std::unexpected(*error);
-    if (!first.violation) {
+    if (!first_.violation) {
       return raft::Fail(raft::ErrorCode::kBadConfig,
                         "the trace has no violation");
     }
-    signature_ = SignatureOf(*first.violation);
-    best_.steps = std::move(first.steps);
-    const bool is_liveness = first.violation->invariant == "progress";
+    signature_ = SignatureOf(*first_.violation);
+    best_.steps = first_.steps;
+    const bool is_liveness = first_.violation->invariant == "progress";
     for (const uint64_t timeouts : kQuickTimeouts) {
       if (!is_liveness || ReduceQuickly(timeouts)) break;
     }
     // The cache assumes that the nodes do not influence each other.
-    if (!Attempt(true, !is_liveness)) Attempt(false, !is_liveness);
-    if (!result_) Confirm(best_, /*minimal=*/false);
-    if (result_) return *std::move(result_);
+    for (const bool cached : {true, false}) {
+      if (budget_.stopped()) break;
+      if (auto confirmed = Confirm(Shrink(cached)))
+        return *std::move(confirmed);
+    }
+    if (auto confirmed = Confirm(best_)) return *std::move(confirmed);
     if (const auto& error = session_.error()) return std::unexpected(*error);
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "the violation does not recur in a new process");
   }
 
  private:
-  double SpentShare() const {
-    const std::chrono::duration<double> spent =
-        std::chrono::steady_clock::now() - start_;
-    return spent.count() / seconds_;
-  }
-
-  bool Proceed(size_t actions) {
-    ++progress_.replays;
-    progress_.actions = actions;
-    stopped_ = stopped_ || SpentShare() >= 1 || (watch_ && !watch_(progress_));
-    return !stopped_;
-  }
-
   Shrinker NewShrinker() {
-    return {session_, signature_, best_,
-            [this](size_t actions) { return Proceed(actions); }};
+    first_.steps = best_.steps;
+    return {replayer_, budget_, best_.cluster, first_};
   }
 
   bool Fails(const Candidate& candidate) {
-    const TrialResult trial = RunTrial(session_, candidate, Renaming::kNone);
+    const TrialResult trial = RunOn(session_, candidate);
     return trial.violation && SignatureOf(*trial.violation) == signature_;
   }
 
@@ -105,70 +161,44 @@ class Minimization {
     return false;
   }
 
-  // Returns false if a new process does not confirm the result.
-  bool Attempt(bool cached, bool perturbs) {
-    if (stopped_) return true;
+  Candidate Shrink(bool cached) {
     session_.UseCache(cached);
     Shrinker shrinker = NewShrinker();
     shrinker.Unroll();
-    bool minimal = shrinker.Reduce();
-    Candidate shortest = shrinker.best();
-    Random random(1);
-    for (uint64_t edits = 0;
-         perturbs && minimal && shortest.steps.size() > kShortEnough &&
-         edits < kEditsPerAction * shortest.steps.size() && !stopped_ &&
-         !session_.error() && SpentShare() < kPerturbingShare;
-         ++edits) {
-      if (!shrinker.Perturb(random)) continue;
-      minimal = shrinker.Reduce();
-      shortest = shrinker.best();
-      edits = 0;
-    }
-    session_.UseCache(false);
-    if (!Confirm(shortest, minimal)) return false;
-    best_ = std::move(shortest);
-    return true;
+    shrinker.Shrink();
+    return shrinker.best();
   }
 
-  // Stores the candidate as the result if a new process has the violation.
-  bool Confirm(const Candidate& candidate, bool minimal) {
-    Trace trace = trace_;
-    trace.setup = candidate.cluster.setup;
-    trace.subject = candidate.cluster.settings;
-    trace.actions.clear();
-    for (const Step& step : candidate.steps) {
-      trace.actions.push_back(step.action);
-    }
+  // Returns the candidate as a trace if a new process has the violation.
+  std::optional<Trace> Confirm(const Candidate& candidate) {
+    Trace trace = WithCandidate(trace_, candidate);
+    SubjectSettings& settings =
+        trace.subject.emplace(candidate.cluster.settings);
+    session_.UseCache(false);
     session_.ClearError();
     session_.Renew();
     Complete(trace);
-    trace.subject->inputs = session_.subject().Inputs();
+    settings.inputs = session_.subject().Inputs();
     if (!trace.violation || SignatureOf(*trace.violation) != signature_) {
-      return false;
+      return std::nullopt;
     }
-    result_ = {.trace = std::move(trace), .minimal = minimal};
-    return true;
+    return trace;
   }
 
   Session& session_;
   const Trace& trace_;
-  const double seconds_;
-  const std::function<bool(const MinimizeProgress&)>& watch_;
-  const std::chrono::steady_clock::time_point start_ =
-      std::chrono::steady_clock::now();
+  minimize::Budget& budget_;
+  const minimize::Replayer replayer_ = ReplayerOf(session_, budget_);
+  Candidate best_ = minimize::CandidateOf(trace_);
+  TrialResult first_;
   std::string signature_;
-  Candidate best_;
-  std::optional<Minimized> result_;
-  MinimizeProgress progress_;
-  bool stopped_ = false;
 };
 
 }  // namespace
 
-raft::Result<Minimized> Minimize(
-    Session& session, const Trace& trace, double seconds,
-    const std::function<bool(const MinimizeProgress&)>& watch) {
-  return Minimization(session, trace, seconds, watch).Run();
+raft::Result<Trace> Minimize(Session& session, const Trace& trace,
+                             minimize::Budget& budget) {
+  return Minimization(session, trace, budget).Run();
 }
 
 }  // namespace harness::subject

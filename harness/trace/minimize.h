@@ -1,18 +1,10 @@
 // Minimize: a shorter trace under which the same thing falls.
 #pragma once
 
-#include <cstdint>
-#include <functional>
-
+#include "harness/trace/minimize/budget.h"
 #include "harness/trace/trace.h"
 
 namespace harness {
-
-// What minimizing has done so far.
-struct MinimizeProgress {
-  uint64_t replays = 0;
-  size_t actions = 0;  // Of the shortest trace so far.
-};
 
 // Returns a trace with the same signature (signature.h) from which no single
 // action can be left out, nor, if it is not very long, any pair of them, and
@@ -25,7 +17,9 @@ struct MinimizeProgress {
 // fingerprints. Deterministic; `watch` is called now and then, and ends it
 // early by returning false (the result is then valid, and longer). REQUIRES:
 // something falls under `trace`.
-Trace Minimize(const Trace& trace,
-               const std::function<bool(const MinimizeProgress&)>& watch = {});
+Trace Minimize(const Trace& trace, const MinimizeWatch& watch = {});
+
+// The same within a budget, which tells afterwards whether it sufficed.
+Trace Minimize(const Trace& trace, minimize::Budget& budget);
 
 }  // namespace harness

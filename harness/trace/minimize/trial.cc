@@ -1,4 +1,4 @@
-#include "harness/subject/trial.h"
+#include "harness/trace/minimize/trial.h"
 
 #include <algorithm>
 #include <tuple>
@@ -6,33 +6,38 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
+#include "harness/action/leader_check.h"
 #include "harness/trace/end_of_run.h"
 
-namespace harness::subject {
+namespace harness::minimize {
 namespace {
 
 class Trial {
  public:
-  Trial(Session& session, const Cluster& cluster)
-      : world_(session.Make(cluster.setup, cluster.settings)) {}
+  explicit Trial(World world) : world_(std::move(world)) {}
 
-  TrialResult Run(const std::vector<Step>& steps, Renaming renaming,
-                  bool unroll) {
+  TrialResult Run(const std::vector<Step>& steps, const TrialOptions& options) {
+    const Renaming renaming = options.renaming;
     for (const Step& step : steps) {
       Action action = step.action;
       if (IsAboutAMessage(action)) {
         result_.choice =
             std::max(result_.choice, Rename(world_, renaming, action));
-        if (renaming != Renaming::kNone) DeliverEarlier(action);
+        if (renaming != Renaming::kNone && world_.host != nullptr)
+          DeliverEarlier(action);
       }
       if (result_.violation) break;
-      if (unroll && action.verb == Verb::kSettle) {
+      if (options.unroll && action.verb == Verb::kSettle) {
         Unroll(action);
       } else {
         Apply(action);
       }
     }
-    if (!result_.violation) result_.violation = CheckEndOfRun(world_);
+    if (!result_.violation && (options.checks_end || CheckLeaders(world_))) {
+      result_.violation = CheckEndOfRun(world_);
+      result_.at_end = result_.violation.has_value();
+    }
+    result_.actions = world_.record.actions;
     return std::move(result_);
   }
 
@@ -47,13 +52,15 @@ class Trial {
 
   void Apply(const Action& action) {
     const raft::NodeId node = ReceiverOf(action);
-    const auto before = Observable(node);
+    // Only ticks are told apart by their effect.
+    const bool ticks = action.verb == Verb::kTick;
+    const auto before = Observable(ticks ? node : raft::kNone);
     const uint64_t no_ops = world_.record.no_ops;
     result_.violation = applier_.Apply(world_, action);
     if (world_.record.no_ops != no_ops) return;
     result_.steps.push_back(
         {.action = action,
-         .silent = !result_.violation && before == Observable(node),
+         .silent = ticks && !result_.violation && before == Observable(node),
          .on_leader = std::get<0>(before).role == raft::Role::kLeader});
   }
 
@@ -98,10 +105,9 @@ class Trial {
 
 }  // namespace
 
-TrialResult RunTrial(Session& session, const Candidate& candidate,
-                     Renaming renaming, bool unroll) {
-  return Trial(session, candidate.cluster)
-      .Run(candidate.steps, renaming, unroll);
+TrialResult RunTrial(World world, const std::vector<Step>& steps,
+                     const TrialOptions& options) {
+  return Trial(std::move(world)).Run(steps, options);
 }
 
-}  // namespace harness::subject
+}  // namespace harness::minimize

@@ -6,10 +6,12 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/subject/protocol.h"
+#include "harness/trace/subject_settings.h"
+#include "harness/trace/trace.h"
+#include "harness/world/setup.h"
 #include "raft/types.h"
 
-namespace harness::subject {
+namespace harness::minimize {
 
 // An action, with what it did when it last ran.
 struct Step {
@@ -18,10 +20,20 @@ struct Step {
   bool on_leader = false;
 };
 
+struct Cluster {
+  Setup setup;
+  SubjectSettings settings;  // Empty for the core.
+};
+
 struct Candidate {
   Cluster cluster;
   std::vector<Step> steps;
 };
+
+// The cluster and the actions of a trace.
+Candidate CandidateOf(const Trace& trace);
+// `trace` with the candidate's setup and actions. The rest is left as it was.
+Trace WithCandidate(Trace trace, const Candidate& candidate);
 
 // The node that receives input from the action. kNone if it concerns only links
 // or clients.
@@ -46,4 +58,23 @@ Candidate WithTimeouts(const Candidate& candidate, raft::NodeId node);
 // with bit n for node n.
 Candidate CausalPast(const Candidate& candidate, uint64_t nodes);
 
-}  // namespace harness::subject
+// Removes the timeout at `position`, and all messages of the next term in which
+// its node sends one. Removes nothing if there is no such term.
+Candidate WithoutElection(const Candidate& candidate, size_t position);
+
+// Numbers the clients from 1, in the order of their first actions.
+Candidate WithClientsRenumbered(const Candidate& candidate);
+
+// Makes one random edit, which may leave a local minimum. REQUIRES: at least 2
+// steps.
+Candidate WithRandomEdit(const Candidate& candidate, uint64_t seed);
+
+// The actions that could replace a step and are easier to read, the plainest
+// first. Repeated replacement comes to an end.
+std::vector<Action> PlainerActions(const Step& step, const Setup& setup);
+
+// The same for a crash: it keeps the first few unsynced writes, instead of many
+// or a scattered choice.
+std::vector<Action> PlainerCrashes(const Step& step, const Setup& setup);
+
+}  // namespace harness::minimize
