@@ -1,6 +1,6 @@
 // Action: one thing that can happen to a simulated cluster. To add a verb:
 // a number here (numbers are for ever), a row in the table in action.cc, a
-// case in apply.cc.
+// case in interpreter.h or in each backend.
 #pragma once
 
 #include <cstdint>

@@ -1,11 +1,11 @@
-// What the invariants are shown of a step; what happens in it is in apply.cc.
+// What the invariants are shown of a step; core_backend.cc carries it out.
 #include <algorithm>
 #include <new>
 #include <span>
 #include <type_traits>
 
-#include "harness/action/apply.h"
 #include "harness/action/change.h"
+#include "harness/action/core_backend.h"
 #include "invariants/all.h"
 #include "invariants/ghost.h"
 #include "invariants/remember.h"
@@ -13,7 +13,7 @@
 
 namespace harness {
 
-RAFT_INLINE void Applier::Clear() {
+RAFT_INLINE void CoreBackend::Clear() {
   output_.Clear();
   began_.clear();
   answered_.clear();
@@ -24,7 +24,8 @@ RAFT_INLINE void Applier::Clear() {
   new (&step_) invariants::Step;
 }
 
-std::optional<invariants::Violation> Applier::Check(World& world) const {
+std::optional<invariants::Violation> CoreBackend::Check(World& world,
+                                                        bool audits) const {
   if (audits) {
     if (auto missed = invariants::Audit(step_, world.ghost)) return missed;
   }
@@ -32,7 +33,7 @@ std::optional<invariants::Violation> Applier::Check(World& world) const {
 }
 
 // Before the node is touched.
-void Applier::Begin(const World& world, raft::NodeId node) {
+void CoreBackend::Begin(const World& world, raft::NodeId node) {
   const Replica& replica = world.replica(node);
   step_.node = node;
   asks_ = "the inspection before the step";
@@ -50,7 +51,7 @@ void Applier::Begin(const World& world, raft::NodeId node) {
   asks_ = "the action";
 }
 
-void Applier::BeginUp(const Replica& replica) {
+void CoreBackend::BeginUp(const Replica& replica) {
   last_before_ = replica.LastEntry();
   unstable_before_ = replica.UnstableFrom();
   step_.checks_quorum = replica.checks_quorum();
@@ -60,7 +61,7 @@ void Applier::BeginUp(const Replica& replica) {
 }
 
 // Before it is asked for changes.
-void Applier::BeginChanges(const World& world, raft::NodeId node) {
+void CoreBackend::BeginChanges(const World& world, raft::NodeId node) {
   const Replica& replica = world.replica(node);
   if (!replica.leads()) return;
   step_.asked_under = step_.membership_before;
@@ -70,7 +71,7 @@ void Applier::BeginChanges(const World& world, raft::NodeId node) {
 }
 
 // After it was.
-void Applier::Observe(World& world) {
+void CoreBackend::Observe(World& world) {
   const Replica& replica = world.replica(step_.node);
   log_.Show(replica);
   step_.after = replica.View();
@@ -103,7 +104,7 @@ void Applier::Observe(World& world) {
 }
 
 // What is left to do, and what counts as durable.
-void Applier::ObserveWork(const Replica& replica) {
+void CoreBackend::ObserveWork(const Replica& replica) {
   step_.applying_bytes = replica.ApplyingBytes();
   step_.accepted_snapshot = replica.AcceptedSnapshot();
   step_.accepted_when_handed_out = output_.accepted_when_handed_out;
@@ -124,7 +125,7 @@ void Applier::ObserveWork(const Replica& replica) {
   step_.idle = step_.atomic || !replica.HasWork();
 }
 
-void Applier::ObserveElection(const World& world, const Replica& replica) {
+void CoreBackend::ObserveElection(const World& world, const Replica& replica) {
   if (invariants::BecameLeader(step_)) {
     step_.elected_voter = replica.configuration().voters.Contains(replica.id());
     for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
@@ -149,7 +150,7 @@ void Applier::ObserveElection(const World& world, const Replica& replica) {
   }
 }
 
-void Applier::ObserveLeader(const World& world, const Replica& replica) {
+void CoreBackend::ObserveLeader(const World& world, const Replica& replica) {
   const bool leads = step_.after.role == raft::Role::kLeader;
   const bool led = step_.before.role == raft::Role::kLeader;
   if (!leads && !led) return;
@@ -185,7 +186,7 @@ void Applier::ObserveLeader(const World& world, const Replica& replica) {
 }
 
 // The state machine, if it may have changed.
-void Applier::ObserveState(const Replica& replica) {
+void CoreBackend::ObserveState(const Replica& replica) {
   if (step_.applied.empty() && step_.installed == nullptr && !step_.restarted) {
     return;
   }
@@ -200,7 +201,7 @@ void Applier::ObserveState(const Replica& replica) {
 }
 
 // What became of the changes among what was applied.
-void Applier::ObserveChanges(const Replica& replica) {
+void CoreBackend::ObserveChanges(const Replica& replica) {
   if (step_.installed != nullptr) {
     step_.membership_began = &step_.installed->conf_state;
   } else if (step_.restarted) {
@@ -218,7 +219,7 @@ void Applier::ObserveChanges(const Replica& replica) {
 }
 
 // What the step did to the log that the node sees.
-void Applier::ObserveLog(const Replica& replica) {
+void CoreBackend::ObserveLog(const Replica& replica) {
   if (!replica.up()) return;
   const raft::Index first = step_.after.first_index;
   const raft::Index last = step_.after.last_index;
@@ -252,7 +253,7 @@ void Applier::ObserveLog(const Replica& replica) {
   step_.appended = {appended_.data(), appended_.size()};
 }
 
-void Applier::AnswerCalls(World& world) {
+void CoreBackend::AnswerCalls(World& world) {
   for (const Output::Applied& applied : output_.outcomes) {
     NoteIndex(world.record, applied);
     AnswerCall(world, applied.call, applied.index, &applied.outcome);
@@ -263,7 +264,7 @@ void Applier::AnswerCalls(World& world) {
 }
 
 // The first node to apply an entry shows when its command took effect.
-void Applier::NoteIndex(Record& record, const Output::Applied& applied) {
+void CoreBackend::NoteIndex(Record& record, const Output::Applied& applied) {
   if (applied.index <= record.highest_indexed) return;
   record.highest_indexed = applied.index;
   if (applied.outcome.stale) return;
@@ -273,8 +274,8 @@ void Applier::NoteIndex(Record& record, const Output::Applied& applied) {
 
 // Answers the call if its client still waits for it at this node. Without
 // `outcome` it is a read.
-void Applier::AnswerCall(World& world, const CallId& id, raft::Index index,
-                         const kv::Outcome* outcome) {
+void CoreBackend::AnswerCall(World& world, const CallId& id, raft::Index index,
+                             const kv::Outcome* outcome) {
   const Call* call = world.clients.OpenCall(id.client);
   if (call == nullptr || call->command.sequence != id.sequence ||
       call->is_read != (outcome == nullptr) ||

@@ -1,5 +1,5 @@
 // Fills in Step::reads, in the atomic I/O mode.
-#include "harness/action/apply.h"
+#include "harness/action/core_backend.h"
 #include "harness/world/replica_bytes.h"
 
 namespace harness {
@@ -14,7 +14,7 @@ invariants::ReadId ReadIn(const raft::Message& message, raft::NodeId origin) {
 
 }  // namespace
 
-invariants::ReadActivity& Applier::Reads() {
+invariants::ReadActivity& CoreBackend::Reads() {
   if (step_.reads == nullptr) {
     step_.reads = &reads_;
     reads_.requested = reads_.granted = std::nullopt;
@@ -24,8 +24,8 @@ invariants::ReadActivity& Applier::Reads() {
   return reads_;
 }
 
-void Applier::NoteReadIn(const raft::Message& delivered,
-                         const Replica& replica) {
+void CoreBackend::NoteReadIn(const raft::Message& delivered,
+                             const Replica& replica) {
   if (delivered.type == raft::MessageType::kHeartbeatResp) {
     if (replica.memory().reads.waiting.empty()) return;
     Reads().echo = delivered.context.Hash();
@@ -36,7 +36,7 @@ void Applier::NoteReadIn(const raft::Message& delivered,
   }
 }
 
-void Applier::ObserveReads(const Replica& replica) {
+void CoreBackend::ObserveReads(const Replica& replica) {
   const invariants::ReadMemory& memory = replica.memory().reads;
   const bool led = step_.before.role == raft::Role::kLeader;
   const bool steps_down = led && step_.after.role != raft::Role::kLeader;

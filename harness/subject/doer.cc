@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/action/change.h"
+#include "harness/action/interpreter.h"
 #include "harness/action/work.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/liveness.h"
@@ -36,18 +37,6 @@ bool IsForInProcess(Verb verb) {
     default:
       return IsWork(verb);
   }
-}
-
-bool CutOrHeal(World& world, const Action& action) {
-  const bool cut = action.verb == Verb::kCut;
-  if (!world.Knows(action.node) || !world.Knows(action.peer) ||
-      action.node == action.peer ||
-      world.network.IsCut(action.node, action.peer) == cut) {
-    return false;
-  }
-  (world.network.*(cut ? &Network::Cut : &Network::Heal))(action.node,
-                                                          action.peer);
-  return true;
 }
 
 }  // namespace
@@ -110,7 +99,7 @@ void SubjectDoer::ApplyOne(World& world, const Action& action) {
   lost_.clear();
   notes_.clear();
   if (violation_) return;  // It happened while the nodes started.
-  if (!abandoned_ && Do(world, action)) {
+  if (!abandoned_ && Interpret(world, action, *this)) {
     UpdateConnections(world);
   } else {
     ++world.record.no_ops;
@@ -146,36 +135,16 @@ void SubjectDoer::Settle(World& world, const SettleWatch& watch) {
   AskAll(world, Kind::kSettled);
 }
 
-bool SubjectDoer::Do(World& world, const Action& action) {
-  switch (action.verb) {
-    case Verb::kDeliver:
-    case Verb::kDrop:
-      return DoMessage(world, action);
-    case Verb::kDuplicate:
-      return rules_->Can(Capability::kDuplicate) &&
-             world.network.Duplicate(action.message());
-    case Verb::kCut:
-    case Verb::kHeal:
-      return CutOrHeal(world, action);
-    case Verb::kIsolate:
-      return world.Knows(action.node) &&
-             world.network.Partition(uint64_t{1} << (action.node - 1));
-    case Verb::kPartition:
-      return action.option >> world.setup().total() == 0 &&
-             world.network.Partition(action.option);
-    case Verb::kMend: {
-      const bool heals = rules_->in_process() && action.option == kHealSubject;
-      const bool was_cut = world.network.HealAll();
-      if (heals) AskAll(world, Kind::kHeal);
-      return was_cut || heals;
-    }
-    case Verb::kAbandon:
-      if (world.clients.OpenCall(action.client) == nullptr) return false;
-      world.clients.Abandon(action.client);
-      return true;
-    default:
-      return world.Knows(action.node) && DoOnNode(world, action);
-  }
+Abilities SubjectDoer::abilities() const {
+  return {.duplicates = rules_->Can(Capability::kDuplicate),
+          .loopback = true,
+          .long_values = false};
+}
+
+bool SubjectDoer::HealOwnFaults(World& world, const Action& action) {
+  if (!rules_->in_process() || action.option != kHealSubject) return false;
+  AskAll(world, Kind::kHeal);
+  return true;
 }
 
 bool SubjectDoer::DoOnNode(World& world, const Action& action) {
@@ -204,10 +173,6 @@ bool SubjectDoer::DoOnNode(World& world, const Action& action) {
       world.record.milestones.Add(Milestone::kRestarted);
       if (world.member(id).up()) world.CatchUp(id);
       return true;
-    case Verb::kPropose:
-    case Verb::kRead:
-    case Verb::kRetry:
-      return DoCall(world, action);
     case Verb::kChange:
       return DoChange(world, action);
     case Verb::kCompact:
@@ -223,44 +188,28 @@ bool SubjectDoer::DoOnNode(World& world, const Action& action) {
   }
 }
 
-bool SubjectDoer::DoMessage(World& world, const Action& action) {
+bool SubjectDoer::MayTake(const World& world, const Action& action) const {
   Action oldest = action;
   Fit(world, oldest);
-  if (oldest.message() != action.message()) return false;
-  std::optional<raft::Message> message = world.network.Take(action.message());
-  if (!message) return false;
-  if (action.verb == Verb::kDrop) {
-    SetConnection(world, action.node, action.peer, false);
-  } else if (world.member(action.peer).up()) {
-    Ask(world, {.kind = Kind::kDeliver,
-                .node = action.peer,
-                .peer = action.node,
-                .data = std::move(message->context)});
-  }
-  return true;
+  return oldest.message() == action.message();
 }
 
-bool SubjectDoer::DoCall(World& world, const Action& action) {
-  Clients& clients = world.clients;
-  const Call* call = clients.OpenCall(action.client);
-  if (!clients.Knows(action.client) ||
-      (call != nullptr) != (action.verb == Verb::kRetry)) {
-    return false;
-  }
-  if (call == nullptr) {
-    const auto kind = static_cast<kv::Command::Kind>(action.option % 3);
-    call = action.verb == Verb::kRead
-               ? &clients.Read(action.client, action.key)
-               : &clients.Write(action.client, kind, action.key);
-    world.record.history.push_back({.client = action.client,
-                                    .sequence = call->command.sequence,
-                                    .is_read = call->is_read,
-                                    .command = call->command,
-                                    .called_at = world.record.actions,
-                                    .outcome = {}});
-  }
-  const bool reads = call->is_read && rules_->Can(Capability::kRead);
-  const uint64_t command = CommandNumber(action.client, call->command.sequence);
+void SubjectDoer::Deliver(World& world, const Action& action,
+                          raft::Message message) {
+  Ask(world, {.kind = Kind::kDeliver,
+              .node = action.peer,
+              .peer = action.node,
+              .data = std::move(message.context)});
+}
+
+void SubjectDoer::Dropped(World& world, const Action& action) {
+  SetConnection(world, action.node, action.peer, false);
+}
+
+bool SubjectDoer::SendCall(World& world, const Action& action,
+                           const Call& call) {
+  const bool reads = call.is_read && rules_->Can(Capability::kRead);
+  const uint64_t command = CommandNumber(action.client, call.command.sequence);
   // Calls are counted per node, so that a node's requests do not depend on the
   // calls to other nodes. That keeps the session's cache useful.
   const uint64_t number =

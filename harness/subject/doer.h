@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/action/abilities.h"
 #include "harness/action/host.h"
 #include "harness/subject/goal_counter.h"
 #include "harness/subject/guest.h"
@@ -53,6 +54,15 @@ class SubjectDoer final : public Host {
   std::span<const raft::Message> lost() const override { return lost_; }
   std::span<const std::string> notes() const override { return notes_; }
 
+  // For the interpreter: see Backend.
+  Abilities abilities() const;
+  bool MayTake(const World& world, const Action& action) const;
+  void Deliver(World& world, const Action& action, raft::Message message);
+  void Dropped(World& world, const Action& action);
+  bool HealOwnFaults(World& world, const Action& action);
+  bool SendCall(World& world, const Action& action, const Call& call);
+  bool DoOnNode(World& world, const Action& action);
+
  private:
   // After this, nothing is sent to the subject.
   bool stopped() const { return violation_.has_value() || abandoned_; }
@@ -60,10 +70,6 @@ class SubjectDoer final : public Host {
   // doer.cc: actions. Each Do function returns false for a no-op.
   void ApplyOne(World& world, const Action& action);
   void Settle(World& world, const SettleWatch& watch);
-  bool Do(World& world, const Action& action);
-  bool DoMessage(World& world, const Action& action);
-  bool DoCall(World& world, const Action& action);
-  bool DoOnNode(World& world, const Action& action);
   bool DoTicks(World& world, const Action& action);
   bool DoChange(World& world, const Action& action);
   bool DoInProcess(World& world, const Action& action);

@@ -1,0 +1,269 @@
+#include "harness/action/core_backend.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "harness/action/batch.h"
+#include "harness/action/change.h"
+#include "harness/action/delivered.h"
+#include "harness/action/interpreter.h"
+#include "harness/action/look_at.h"
+#include "harness/action/work.h"
+#include "harness/world/proposal.h"
+#include "invariants/ghost.h"
+#include "invariants/message_key.h"
+#include "raft/base/check.h"
+#include "raft/base/inlining.h"
+
+namespace harness {
+namespace {
+
+// Nothing if the verb is not about time.
+std::optional<uint64_t> TicksOf(Verb verb, const Replica& replica) {
+  if (verb == Verb::kTick) return 1;
+  if (verb == Verb::kTimeout) return replica.TicksToTimeout();
+  if (verb == Verb::kBeat) return replica.TicksToBeat();
+  return std::nullopt;
+}
+
+bool NamesPeer(Verb verb) {
+  return verb == Verb::kTransfer || verb == Verb::kReport ||
+         verb == Verb::kUnreachable;
+}
+
+}  // namespace
+
+RAFT_INLINE std::optional<invariants::Violation> CoreBackend::Apply(
+    World& world, const Action& action, bool audits) {
+  try {
+    return ApplyOne(world, action, audits);
+  } catch (const std::exception& thrown) {
+    const invariants::Violation violation = Caught(thrown.what());
+    BreakWhatThrows(world);  // The world will be displayed.
+    return violation;
+  }
+}
+
+invariants::Violation CoreBackend::Caught(std::string_view text) const {
+  const std::string& panic = output_.panic;
+  if (panic.empty()) return Thrown(step_.node, text, asks_);
+  return {"no_panic", fmt::format("node {}: {}", step_.node, panic),
+          invariants::KeyOfMessage(panic)};
+}
+
+RAFT_INLINE std::optional<invariants::Violation> CoreBackend::ApplyOne(
+    World& world, const Action& action, bool audits) {
+  ++world.record.actions;
+  asks_ = "the action";
+  // An action that touched no node has left nothing behind.
+  if (step_.node != raft::kNone) Clear();
+  if (!Interpret(world, action, *this)) {
+    ++world.record.no_ops;
+    return std::nullopt;
+  }
+  if (step_.node == raft::kNone) return std::nullopt;
+  if (output_.halted) world.clients.Disconnect(step_.node);
+  asks_ = "the inspection after the step";
+  Observe(world);
+  asks_ = "the coverage goals";
+  invariants::Note(step_, world.ghost, world.record.milestones);
+  asks_ = "the invariants";
+  auto violation = Check(world, audits);
+  if (!violation) {
+    world.Touch(step_.node).Remember(step_, world.ghost);
+    RAFT_CHECK(
+        !audits || world.replica(step_.node).IsShownTruly(),
+        "the node has pending work or a membership that no step reported");
+  }
+  world.record.highest_commit =
+      std::max(world.record.highest_commit, step_.after.commit);
+  for (raft::Message& message : output_.sent) {
+    const raft::NodeId to = message.to;
+    if (world.network.Send(step_.node, std::move(message))) continue;
+    ++world.record.lost;
+    if (world.Knows(to) && !world.network.IsCut(step_.node, to)) {
+      world.record.milestones.Add(invariants::Milestone::kLinkFull);
+    }
+  }
+  return violation;
+}
+
+std::optional<invariants::Violation> CoreBackend::Judge(
+    World& world, invariants::Settled& settled, bool audits) {
+  Clear();
+  step_.settled = &settled;
+  // A cluster that lost disks owes nothing.
+  if (world.setup().reuse_ids != 0) settled.missing.clear();
+  auto violation = Check(world, audits);
+  invariants::Note(step_, world.ghost, world.record.milestones);
+  Clear();  // The step points into `settled`.
+  return violation;
+}
+
+bool CoreBackend::DoOnNode(World& world, const Action& action) {
+  const Replica& now = world.replica(action.node);
+  const bool needs_down =
+      action.verb == Verb::kRestart || action.verb == Verb::kWipe;
+  // The power may still go where a process was killed.
+  const bool loses_more =
+      action.verb == Verb::kCrash && !now.up() && now.disk().ends() > 1;
+  if (now.up() == needs_down && !loses_more) return false;
+  if (NamesPeer(action.verb) && !world.Knows(action.peer)) return false;
+  if (const auto ticks = TicksOf(action.verb, now)) {
+    return DoTicks(world, action.node, *ticks);
+  }
+  Begin(world, action.node);
+  if (const Work* work = FindWork(action.verb)) {
+    (world.Touch(action.node).*work->does)(output_);
+    return output_.took_effect;
+  }
+  switch (action.verb) {
+    case Verb::kCrash:
+      world.clients.Disconnect(action.node);
+      world.Touch(action.node).Crash(action.option, output_);
+      step_.crashed = true;
+      break;
+    case Verb::kKill:
+      if (!now.disk().on_files()) return false;
+      world.clients.Disconnect(action.node);
+      world.Touch(action.node).Kill(output_);
+      step_.crashed = true;
+      break;
+    case Verb::kRestart:
+      world.Touch(action.node).Restart(output_, action.option);
+      if (output_.halted) break;  // It is as down as before.
+      world.CatchUp(action.node);
+      step_.restarted = true;
+      break;
+    case Verb::kChange:
+    case Verb::kReconfigure:
+    case Verb::kLeave: {
+      auto change = ChangeOf(world, action);
+      if (!change) return false;
+      Register(world, *change);
+      BeginChanges(world, action.node);
+      world.Touch(action.node).Change(*change, output_);
+      break;
+    }
+    case Verb::kBatch:
+      return DoBatch(world, action);
+    case Verb::kCompact:
+      world.Touch(action.node).Compact(action.option, output_);
+      break;
+    case Verb::kTransfer:
+      world.Touch(action.node).Transfer(action.peer, output_);
+      break;
+    case Verb::kForget:
+      world.Touch(action.node).Forget(output_);
+      break;
+    case Verb::kCampaign:
+      world.Touch(action.node).Campaign(output_);
+      break;
+    case Verb::kReport:
+      if (action.option > static_cast<uint64_t>(Fared::kBadly)) return false;
+      world.Touch(action.node)
+          .Report(action.peer,
+                  action.option == static_cast<uint64_t>(Fared::kWell),
+                  output_);
+      break;
+    case Verb::kUnreachable:
+      world.Touch(action.node).Unreachable(action.peer, output_);
+      break;
+    case Verb::kFail:
+      world.Touch(action.node).Fail(action.option, output_);
+      break;
+    case Verb::kFill:
+      world.Touch(action.node).Fill(action.option, output_);
+      break;
+    case Verb::kWipe:
+      if (world.setup().reuse_ids == 0 || now.broken()) return false;
+      world.Wipe(action.node);
+      // Of a node that is new no invariant asks.
+      RAFT_CHECK(!world.replica(action.node).broken(), "{}",
+                 world.replica(action.node).why_broken());
+      step_.wiped = true;
+      return true;
+    default:
+      return false;
+  }
+  return output_.took_effect;
+}
+
+RAFT_INLINE bool CoreBackend::DoTicks(World& world, raft::NodeId node,
+                                      uint64_t ticks) {
+  if (ticks == 0 || !world.MayTick(node, ticks)) return false;
+  Begin(world, node);
+  step_.ticks = ticks;
+  world.Ticked(node, ticks);
+  world.Touch(node).Tick(ticks, output_);
+  return true;
+}
+
+RAFT_INLINE void CoreBackend::Deliver(World& world, const Action& action,
+                                      raft::Message&& message) {
+  const Replica& now = world.replica(action.peer);
+  Begin(world, action.peer);
+  step_.delivered = FactsOf(message);
+  if (message.type == raft::MessageType::kProp &&
+      HoldChanges({message.entries.data(), message.entries.size()})) {
+    BeginChanges(world, action.peer);
+  }
+  counted_before_ =
+      step_.delivered->voted_log.has_value() && now.CountsVoteOf(message.from);
+  if (now.leads() && message.type == raft::MessageType::kAppResp) {
+    step_.idle_before = step_.atomic || !now.HasWork();
+  }
+  step_.asks_sender = now.configuration().voters.Contains(message.from);
+  if (step_.extended && step_.atomic) NoteReadIn(message, now);
+  world.Touch(action.peer).Deliver(std::move(message), output_);
+}
+
+bool CoreBackend::SendCall(World& world, const Action& action, Call& call) {
+  const uint64_t client = action.client;
+  const raft::NodeId node = action.node;
+  if (action.verb != Verb::kRetry) {
+    began_.push_back({client, call.command.sequence, call.is_read, 0});
+  }
+  call.contacted |= uint64_t{1} << (node - 1);
+  Begin(world, node);
+  if (call.is_read) {
+    if (step_.extended && step_.atomic) {
+      Reads().requested = {node, client, call.command.sequence};
+    }
+    world.Touch(node).Read({client, call.command.sequence}, output_);
+  } else {
+    world.Touch(node).Propose(call.command, output_);
+  }
+  return true;
+}
+
+bool CoreBackend::DoBatch(World& world, const Action& action) {
+  auto parts = PartsOf(world, action);
+  if (!parts) return false;
+  if (action.key != 0) BeginChanges(world, action.node);
+  std::vector<Proposal> proposals;
+  for (BatchPart& part : *parts) {
+    if (part.client == 0) {
+      Register(world, part.change);
+      proposals.push_back(std::move(part.change));
+      continue;
+    }
+    if (world.clients.OpenCall(part.client) == nullptr) {
+      const uint64_t key = (part.client - 1) % world.setup().keys;
+      const Call& put =
+          world.clients.Write(part.client, kv::Command::Kind::kPut, key);
+      RecordCall(world, part.client, put);
+      began_.push_back({part.client, put.command.sequence, false, 0});
+    }
+    Call& call = *world.clients.OpenCall(part.client);
+    call.contacted |= uint64_t{1} << (action.node - 1);
+    proposals.push_back(call.command);
+  }
+  world.Touch(action.node).Propose(proposals, output_);
+  return true;
+}
+
+}  // namespace harness
