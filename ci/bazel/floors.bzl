@@ -124,6 +124,7 @@ LONG_FILES = {
     "raft/core/raft.h": 300,
     "raft/raw_node.h": 210,
     "raft/types.h": 350,
+    "harness/world/replica.h": 210,
     "raft/example/kv/shared_map.h": 220,
     "harness/script/interaction_commands.cc": 500,
 }

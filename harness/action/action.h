@@ -91,6 +91,7 @@ enum class Settling : uint8_t {
   kAll = 0,      // Nothing: all nodes are restarted, all links heal.
   kQuorum = 1,   // Nodes are down that no membership needs.
   kLasting = 2,  // Nodes that no membership needs are as lasting.h says.
+  kQuiet = 3,    // As kAll, but nodes must first catch up in an idle cluster.
 };
 
 // What a kReport says.

@@ -28,14 +28,16 @@ std::optional<invariants::Violation> NotStarted(World& world) {
 std::optional<invariants::Violation> Applier::Apply(World& world,
                                                     const Action& action) {
   NoteProgress();
+  const bool settles = action.verb == Verb::kSettle;
   if (world.host != nullptr) [[unlikely]] {
-    return TouchHost(world).Apply(
-        world, action, {.each = watch_settle, .interrupted = interrupted});
+    return settles && !world.host->stopped()
+               ? ApplySettle(world, action)
+               : TouchHost(world).Apply(world, action);
   }
   if (world.record.actions == 0) {
     if (auto violation = NotStarted(world)) return violation;
   }
-  if (action.verb != Verb::kSettle) return core_.Apply(world, action, audits);
+  if (!settles) return core_.Apply(world, action, audits);
   try {
     return ApplySettle(world, action);
   } catch (const std::exception& thrown) {
@@ -62,6 +64,9 @@ std::optional<invariants::Violation> Applier::ApplySettle(
              {.each = watch_settle, .interrupted = interrupted});
   world.record.no_ops = no_ops;  // This action is none, whatever is in it.
   if (result.violation || result.interrupted) return result.violation;
+  if (world.host != nullptr) {
+    return TouchHost(world).Judge(world, result.settled);
+  }
   return core_.Judge(world, result.settled, audits);
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <vector>
 
+#include "harness/action/host.h"
 #include "harness/action/work.h"
 
 namespace harness {
@@ -93,12 +94,28 @@ std::optional<Memberships> MembershipsOf(const World& world, Doer& doer) {
   return memberships;
 }
 
+// Those that the nodes show, or showed before they went down.
+Memberships ShownMemberships(const World& world) {
+  Memberships memberships;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    memberships.push_back(world.member(id).membership());
+  }
+  // A node may not have loaded its initial membership yet.
+  if (world.counts().changes == 0) {
+    raft::IdList& initial = memberships.emplace_back().voters;
+    for (raft::NodeId id = 1; id <= world.setup().nodes; ++id) {
+      initial.push_back(id);
+    }
+  }
+  return memberships;
+}
+
 // What is wished for a node.
 Fault WishFor(const World& world, const SettleOption& option,
               raft::NodeId id) {
   if (option.settling == Settling::kLasting) return option.faults[id - 1];
   const bool stays_down =
-      option.settling == Settling::kQuorum && !world.replica(id).up();
+      option.settling == Settling::kQuorum && !world.member(id).up();
   return stays_down ? Fault::kDown : Fault::kNone;
 }
 
@@ -157,14 +174,17 @@ void Fray(const World& world, const Memberships& memberships, raft::NodeId id,
 void MakeFair(const World& world, const Memberships& memberships,
               Outside& outside) {
   const uint64_t total = world.setup().total();
-  const bool peaceful = AllHeardArePeaceful(world.setup(), outside);
+  const bool peaceful =
+      !outside.guessed && AllHeardArePeaceful(world.setup(), outside);
+  const bool crashes = AbilitiesOf(world).crashes;
   const bool atomic =
       world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
   for (raft::NodeId id = 1; id <= total; ++id) {
     Fault& fault = outside.faults[id - 1];
     const bool disturbs = fault == Fault::kDeaf || IsFrayed(fault);
     const bool halts = fault == Fault::kStalled && atomic;
-    if (halts || (disturbs && !peaceful)) fault = Fault::kCutOff;
+    const bool stays_up = fault == Fault::kDown && !crashes;
+    if (halts || stays_up || (disturbs && !peaceful)) fault = Fault::kCutOff;
     if (IsFrayed(fault)) Fray(world, memberships, id, outside);
     // Who is a quorum by itself, as the only voter that it knows of.
     const bool alone = IsFrayed(fault) &&
@@ -180,8 +200,17 @@ void MakeFair(const World& world, const Memberships& memberships,
 Outside ChooseOutside(const World& world, const SettleOption& option,
                       Doer& doer) {
   Outside outside;
-  if (option.settling == Settling::kAll) return outside;
-  const auto memberships = MembershipsOf(world, doer);
+  if (option.settling == Settling::kAll ||
+      option.settling == Settling::kQuiet) {
+    return outside;
+  }
+  const Abilities abilities = AbilitiesOf(world);
+  const bool guesses =
+      !abilities.foresees_memberships && world.counts().changes != 0;
+  if (guesses && !abilities.shows_log) return outside;
+  const std::optional<Memberships> memberships =
+      abilities.foresees_memberships ? MembershipsOf(world, doer)
+                                     : ShownMemberships(world);
   if (!memberships) return outside;
   const uint64_t total = world.setup().total();
   uint64_t core = (uint64_t{1} << total) - 1;
@@ -197,13 +226,29 @@ Outside ChooseOutside(const World& world, const SettleOption& option,
     }
     core = fewer;
     outside.faults[id - 1] = wish;
+    outside.guessed = guesses;
   }
   MakeFair(world, *memberships, outside);
   return outside;
 }
 
-bool BeginsWithACrash(const Replica& replica) {
-  return replica.up() && replica.disk().failing();
+bool HasSureQuorum(const World& world, const Outside& outside) {
+  uint64_t core = 0;
+  const raft::ConfState* agreed = nullptr;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    const Member& member = world.member(id);
+    if (!outside.IsCore(id) || !member.up()) continue;
+    core |= BitOf(id);
+    if (member.UnappliedChanges() != 0) return false;
+    if (member.membership().voters.empty()) continue;
+    if (agreed != nullptr && *agreed != member.membership()) return false;
+    agreed = &member.membership();
+  }
+  return agreed != nullptr && HasQuorum(*agreed, core);
+}
+
+bool BeginsWithACrash(const Member& member) {
+  return member.up() && member.disk_fails();
 }
 
 bool Severs(const Outside& outside, raft::NodeId from, raft::NodeId to,

@@ -12,11 +12,13 @@ namespace harness {
 
 // What a settle phase leaves broken.
 struct Outside {
-  Faults faults = {};    // kNone: the node belongs to the core.
-  bool frayed = false;   // One of them is, whatever else is wrong with it.
-  bool deaf = false;     // One of them is kDeaf.
-  // Masks by id - 1 (bit n - 1: node n): whom nodes do not hear besides, so that
-  // nobody who is frayed has a quorum.
+  Faults faults = {};   // kNone: the node belongs to the core.
+  bool frayed = false;  // One of them is, whatever else is wrong with it.
+  bool deaf = false;    // One of them is kDeaf.
+  // The memberships that may come were not known. See HasSureQuorum.
+  bool guessed = false;
+  // Masks by id - 1 (bit n - 1: node n): whom nodes do not hear besides, so
+  // that nobody who is frayed has a quorum.
   std::array<uint64_t, kLastingNodesMost> unheard = {};
   bool IsCore(raft::NodeId id) const {
     return faults[id - 1] == Fault::kNone;
@@ -44,9 +46,13 @@ struct Outside {
 Outside ChooseOutside(const World& world, const SettleOption& option,
                       Doer& doer);
 
+// True if the nodes of the core agree on the membership, have no change
+// pending, and are a quorum. A guessed core owes progress only then.
+bool HasSureQuorum(const World& world, const Outside& outside);
+
 // True if a phase begins with a crash of this node: its disk is about to fail,
 // and does so before.
-bool BeginsWithACrash(const Replica& replica);
+bool BeginsWithACrash(const Member& member);
 
 // True if a message from one to the other is lost as long as the phase lasts;
 // `was_cut`: the link was cut before.

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "harness/action/host.h"
+
 namespace harness {
 
 using invariants::Reason;
@@ -17,19 +19,53 @@ constexpr uint64_t kTimeoutsToBeHeard = 4;
 
 uint64_t LongestTimeout(const Setup& setup) { return 2 * setup.election_tick; }
 
+// The index up to which a node has done all that its backend reports.
+raft::Index Reached(const Rounds& rounds, raft::NodeId id) {
+  const invariants::NodeView view = rounds.world().member(id).View();
+  return rounds.abilities().applied_index ? view.applied : view.commit;
+}
+
+// The index that a node has applied, or else the number of its commands.
+uint64_t Applied(const Rounds& rounds, raft::NodeId id) {
+  const World& world = rounds.world();
+  return rounds.abilities().applied_index
+             ? world.member(id).applied()
+             : world.host->ListOf(world, id).size();
+}
+
+bool IsHealthy(const Rounds& rounds, raft::NodeId id) {
+  return rounds.world().Knows(id) && rounds.outside().IsCore(id) &&
+         rounds.world().member(id).up();
+}
+
 // A member of `ids` in the core that has not applied what the leader has.
-Reason MissingOn(const World& world, const Outside& outside,
-                 const raft::IdList& ids, raft::NodeId leader) {
-  const raft::Index applied = world.replica(leader).View().applied;
+Reason MissingOn(const Rounds& rounds, const raft::IdList& ids,
+                 raft::NodeId leader) {
+  const bool by_index = rounds.abilities().applied_index;
+  const uint64_t all = by_index ? Applied(rounds, leader)
+                                : rounds.world().host->commands().size();
   for (const raft::NodeId id : ids) {
-    if (!world.Knows(id) || !outside.IsCore(id)) continue;
-    const invariants::NodeView view = world.replica(id).View();
-    if (!view.up || view.applied == applied) continue;
-    return {"member_behind", fmt::format("node {} has applied index {}, while "
-                                         "leader {} has applied index {}",
-                                         id, view.applied, leader, applied)};
+    if (!IsHealthy(rounds, id) || Applied(rounds, id) == all) continue;
+    return {"member_behind",
+            by_index ? fmt::format("node {} has applied index {}, while "
+                                   "leader {} has applied index {}",
+                                   id, Applied(rounds, id), leader, all)
+                     : fmt::format("node {} has applied {} of {} commands", id,
+                                   Applied(rounds, id), all)};
   }
   return {};
+}
+
+Reason MissingOnLeader(const Rounds& rounds, raft::NodeId leader) {
+  const invariants::NodeView view = rounds.world().member(leader).View();
+  if (Reached(rounds, leader) >= view.last_index) return {};
+  return {"leader_behind",
+          rounds.abilities().applied_index
+              ? fmt::format("leader {} has not applied its whole log (last "
+                            "index {}, commit index {}, applied index {})",
+                            leader, view.last_index, view.commit, view.applied)
+              : fmt::format("leader {} has last index {}, but commit index {}",
+                            leader, view.last_index, view.commit)};
 }
 
 Reason MissingAnswer(const World& world) {
@@ -46,8 +82,7 @@ Reason MissingAnswer(const World& world) {
 // Hands the leadership over to one voter.
 class Transfer {
  public:
-  Transfer(const World& world, const Outside& outside, Rounds& rounds)
-      : world_(world), outside_(outside), rounds_(rounds) {}
+  explicit Transfer(Rounds& rounds) : world_(rounds.world()), rounds_(rounds) {}
 
   Reason Run() {
     const raft::NodeId leader = rounds_.Leader();
@@ -67,16 +102,12 @@ class Transfer {
   // The last voter in the core that has all entries.
   raft::NodeId HeirOf(raft::NodeId leader) const {
     raft::NodeId heir = raft::kNone;
-    for (const raft::NodeId id : world_.replica(leader).membership().voters) {
-      if (id == leader || !IsHealthy(id)) continue;
-      const invariants::NodeView view = world_.replica(id).View();
-      if (view.applied == world_.replica(leader).View().last_index) heir = id;
+    for (const raft::NodeId id : world_.member(leader).membership().voters) {
+      if (id == leader || !IsHealthy(rounds_, id)) continue;
+      if (Reached(rounds_, id) == world_.member(leader).View().last_index)
+        heir = id;
     }
     return heir;
-  }
-
-  bool IsHealthy(raft::NodeId id) const {
-    return world_.Knows(id) && outside_.IsCore(id) && world_.replica(id).up();
   }
 
   // True if the heir leads or the phase is over. Asks if it is time to.
@@ -84,7 +115,7 @@ class Transfer {
     if (rounds_.over()) return true;
     const raft::NodeId leader = rounds_.Leader();
     if (leader == heir_ || leader == raft::kNone) return leader == heir_;
-    const raft::Term term = world_.replica(leader).View().term;
+    const raft::Term term = world_.member(leader).View().term;
     const bool again =
         rounds_.passed() >= asked_at_ + world_.setup().election_tick;
     if (term == asked_term_ && !again) return false;
@@ -109,14 +140,13 @@ class Transfer {
   }
 
   bool AllAreIn(raft::Term term, raft::NodeId leader) const {
-    const raft::IdList& voters = world_.replica(leader).membership().voters;
+    const raft::IdList& voters = world_.member(leader).membership().voters;
     return std::all_of(voters.begin(), voters.end(), [&](raft::NodeId id) {
-      return !IsHealthy(id) || world_.replica(id).View().term == term;
+      return !IsHealthy(rounds_, id) || world_.member(id).View().term == term;
     });
   }
 
   const World& world_;
-  const Outside& outside_;
   Rounds& rounds_;
   raft::NodeId heir_ = raft::kNone;
   raft::Term asked_term_ = 0;  // Of the last leader that was asked.
@@ -126,29 +156,47 @@ class Transfer {
 
 }  // namespace
 
-Reason Missing(const World& world, const Outside& outside,
-               const Rounds& rounds) {
+raft::NodeId LaggingVoter(const Rounds& rounds) {
+  const raft::NodeId leader = rounds.Leader();
+  const World& world = rounds.world();
+  for (const raft::NodeId id : world.member(leader).membership().voters) {
+    if (id <= world.setup().nodes && IsHealthy(rounds, id) &&
+        Applied(rounds, id) < Applied(rounds, leader)) {
+      return id;
+    }
+  }
+  return raft::kNone;
+}
+
+Reason MissingCatchUp(const Rounds& rounds) {
+  const raft::NodeId leader = rounds.Leader();
+  if (leader == raft::kNone) return {"no_leader", "there is no leader"};
+  const raft::NodeId id = LaggingVoter(rounds);
+  if (id == raft::kNone) return {};
+  return {"no_catch_up",
+          fmt::format("node {} does not catch up with leader {} while there "
+                      "are no new writes or compactions",
+                      id, leader)};
+}
+
+Reason Missing(const Rounds& rounds) {
+  const World& world = rounds.world();
   const raft::NodeId leader = rounds.Leader();
   if (leader == raft::kNone) return {"no_leader", "there is no leader"};
   if (Reason missing = MissingAnswer(world); !missing.key.empty()) {
     return missing;
   }
   if (!rounds.wrote()) return {"no_new_write", "no new write was proposed"};
-  const Replica& first = world.replica(leader);
-  const invariants::NodeView ahead = first.View();
-  if (ahead.applied < ahead.commit || ahead.commit < ahead.last_index) {
-    return {"leader_behind",
-            fmt::format("leader {} has not applied its whole log (last index "
-                        "{}, commit index {}, applied index {})",
-                        leader, ahead.last_index, ahead.commit, ahead.applied)};
+  if (Reason missing = MissingOnLeader(rounds, leader); !missing.key.empty()) {
+    return missing;
   }
-  const raft::ConfState& members = first.membership();
+  const raft::ConfState& members = world.member(leader).membership();
   if (members.auto_leave) {
     return {"joint_not_left", "the cluster has not left its joint membership"};
   }
   for (const raft::IdList* ids :
        {&members.voters, &members.voters_outgoing, &members.learners}) {
-    Reason missing = MissingOn(world, outside, *ids, leader);
+    Reason missing = MissingOn(rounds, *ids, leader);
     if (!missing.key.empty()) return missing;
   }
   return {};
@@ -158,7 +206,7 @@ raft::Index HighestCommit(const World& world, const Outside& outside) {
   raft::Index highest = 0;
   ForEachUp(world, [&](raft::NodeId id) {
     if (!outside.IsCore(id)) return;
-    highest = std::max(highest, world.replica(id).View().commit);
+    highest = std::max(highest, world.member(id).View().commit);
   });
   return highest;
 }
@@ -170,8 +218,8 @@ Reason MissingCommit(const World& world, const Outside& outside,
           fmt::format("no entry after index {} is committed", before)};
 }
 
-Reason HandOver(const World& world, const Outside& outside, Rounds& rounds) {
-  return Transfer(world, outside, rounds).Run();
+Reason HandOver(Rounds& rounds) {
+  return rounds.abilities().transfers ? Transfer(rounds).Run() : Reason();
 }
 
 uint64_t ElectionBound(const Setup& setup) {

@@ -14,8 +14,13 @@ namespace harness {
 // What is demanded of a healed core and not there yet, in words; empty if all
 // is: a leader, answers to all calls, a new write, and that every member in the
 // core has applied all that the leader has.
-invariants::Reason Missing(const World& world, const Outside& outside,
-                           const Rounds& rounds);
+invariants::Reason Missing(const Rounds& rounds);
+
+// The demand of quiet rounds: a leader, and no lagging voter.
+invariants::Reason MissingCatchUp(const Rounds& rounds);
+// The first of the initial voters that has applied less than the leader, or
+// kNone. Later members may need a new snapshot. REQUIRES: there is a leader.
+raft::NodeId LaggingVoter(const Rounds& rounds);
 
 // The same where some nodes are frayed: only that something commits. `before`
 // is the highest commit index in the core when the phase began.
@@ -39,8 +44,7 @@ raft::Index HighestCommit(const World& world, const Outside& outside);
 // its own at the latest, and a heartbeat. Then the leader steps down, and there
 // is an election as at the beginning of the phase
 // (corpus/traces/removed_candidates_delay_a_handover.textproto).
-invariants::Reason HandOver(const World& world, const Outside& outside,
-                            Rounds& rounds);
+invariants::Reason HandOver(Rounds& rounds);
 
 // In rounds: forty times the longest election timeout. Of three nodes of which
 // only one can win, one that cannot may be first to campaign many times in a

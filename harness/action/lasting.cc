@@ -27,7 +27,6 @@ constexpr std::array<std::string_view, kFaults> kWords = {
 std::optional<SettleOption> DecodeSettling(uint64_t option) {
   const uint64_t settling = option & ((1 << kBitsOfSettling) - 1);
   uint64_t digits = option >> kBitsOfSettling;
-  if (settling > static_cast<uint64_t>(Settling::kLasting)) return std::nullopt;
   SettleOption decoded{.settling = static_cast<Settling>(settling)};
   const bool lasts = decoded.settling == Settling::kLasting;
   if (lasts != (digits != 0)) return std::nullopt;

@@ -24,9 +24,9 @@ TEST(Lasting, ANumberMeansOneThingOrNothing) {
     EXPECT_EQ(EncodeSettling(*decoded), option);
     meaningful.insert(option);
   }
-  // All, quorum, and seven kinds or none on each of three nodes, not all none;
-  // one bit of a fourth node is in reach.
-  EXPECT_EQ(meaningful.size(), 2u + 2 * 8 * 8 * 8 - 1);
+  // All, quorum, quiet, and seven kinds or none on each of three nodes, not all
+  // none; one bit of a fourth node is in reach.
+  EXPECT_EQ(meaningful.size(), 3u + 2 * 8 * 8 * 8 - 1);
   // Without a fault; beyond all nodes.
   EXPECT_FALSE(DecodeSettling(2).has_value());
   EXPECT_FALSE(DecodeSettling(uint64_t{1} << 62 | 2).has_value());

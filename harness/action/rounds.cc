@@ -2,18 +2,46 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/action/work.h"
 
 namespace harness {
 namespace {
 
 constexpr uint64_t kKeepAll = 1000000;  // Operations.
+// etcd's new members reject a snapshot from before they were added.
+constexpr uint64_t kCompactEveryRounds = 50;
+
+// A host's actions are slow, so its bound is tighter. A follower may catch up
+// one entry at a time, and every message in flight may start such an exchange.
+uint64_t ActionsInRoundMax(const World& world) {
+  if (world.host == nullptr) return kActionsInRound;
+  uint64_t longest = world.host->commands().size();
+  ForEachUp(world, [&](raft::NodeId id) {
+    const invariants::NodeView view = world.member(id).View();
+    longest = std::max(longest, view.last_index + 1 - view.first_index);
+  });
+  const uint64_t steps =
+      (world.setup().total() * longest) + world.network.in_flight();
+  return std::min(3000 + (40 * steps), kActionsInRound);
+}
 
 }  // namespace
+
+Rounds::Rounds(World& world, const Outside& outside, Doer& doer,
+               const SettleWatch& watch)
+    : world_(world),
+      outside_(outside),
+      doer_(doer),
+      watch_(watch),
+      abilities_(AbilitiesOf(world)),
+      actions_max_(ActionsInRoundMax(world)) {}
 
 void Rounds::Do(const Action& action) {
   if (over()) return;
   ++actions_;
+  if (stall_ != nullptr) stall_->Observe(action);
   violation_ = doer_.Apply(world_, action);
   if (watch_.each) watch_.each(world_, action);
 }
@@ -24,34 +52,55 @@ bool Rounds::interrupted() const {
 }
 
 bool Rounds::over() const {
-  return violation_.has_value() || storm_ || interrupted();
+  return violation_.has_value() || storm_ || interrupted() ||
+         (world_.host != nullptr && world_.host->stopped());
 }
 
 std::string Rounds::Storm() const {
   if (!storm_) return {};
-  return fmt::format("the nodes were still busy in round {} after {} actions",
-                     passed_, kActionsInRound);
+  const std::string storm =
+      fmt::format("the nodes were still busy in round {} after {} actions",
+                  passed_, actions_max_);
+  const raft::NodeId leader = Leader();
+  if (leader == raft::kNone || !abilities_.compacts) return storm;
+  return fmt::format("{}, and a new snapshot on leader {} would {}end that",
+                     storm, leader, CompactionEndsStorm(leader) ? "" : "not ");
+}
+
+bool Rounds::CompactionEndsStorm(raft::NodeId leader) const {
+  World copy = world_;
+  const SettleWatch unwatched = {.each = {}, .interrupted = watch_.interrupted};
+  Rounds trial(copy, outside_, doer_, unwatched);
+  trial.Do({.verb = Verb::kCompact, .node = leader});
+  trial.Drain();
+  return !trial.over();
+}
+
+bool Rounds::TickAll(const std::function<bool()>& after_tick) {
+  ++passed_;
+  actions_ = 0;
+  actions_max_ = ActionsInRoundMax(world_);
+  for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
+    if (!world_.member(id).up()) continue;
+    if (world_.MayTick(id, 1)) Do({.verb = Verb::kTick, .node = id});
+    Drain();
+    if (over() || (after_tick && after_tick())) return false;
+  }
+  return true;
 }
 
 void Rounds::Pass(const std::function<bool()>& after_tick) {
-  ++passed_;
-  actions_ = 0;
-  for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
-    if (!world_.replica(id).up()) continue;
-    if (world_.MayTick(id, 1)) Do({.verb = Verb::kTick, .node = id});
-    Drain();
-    if (over() || (after_tick && after_tick())) return;
-  }
+  if (!TickAll(after_tick)) return;
   const raft::NodeId leader = Leader();
   if (leader == raft::kNone) return;
   StopIfRemoved(leader);
-  if (!world_.replica(leader).up()) return;
+  if (!world_.member(leader).up()) return;
   ReportLostSnapshots(leader);
   // Clients are patient: what they ask for twice is carried twice.
   if (retry_at_ != raft::kNone) {
     Drain();
     Ask(retry_at_);
-  } else if (passed_ % world_.setup().election_tick == 1) {
+  } else if (!quiet_ && passed_ % world_.setup().election_tick == 1) {
     Ask(leader);
   }
   Drain();
@@ -60,17 +109,17 @@ void Rounds::Pass(const std::function<bool()>& after_tick) {
 void Rounds::Drain() {
   bool busy = true;
   while (busy && !over()) {
-    if (actions_ >= kActionsInRound) {
+    if (actions_ >= actions_max_) {
       storm_ = true;
       return;
     }
     busy = false;
     ForEachUp(world_, [&](raft::NodeId id) {
-      if (!world_.replica(id).HasWork() || Rests(id)) return;
+      if (!world_.member(id).HasWork() || Rests(id)) return;
       const bool stalled = outside_.faults[id - 1] == Fault::kStalled;
       for (const Work& work : kWork) {
         if (stalled && work.verb == Verb::kSync) continue;
-        if (!(world_.replica(id).*work.can)()) continue;
+        if (!(world_.member(id).*work.can)()) continue;
         Do({.verb = work.verb, .node = id});
         busy = true;
       }
@@ -100,7 +149,7 @@ std::optional<MessageName> Rounds::NextMessage() const {
 // As applications do with a node that was removed, once the others had time to
 // hear of it: even one that has to campaign for that.
 void Rounds::StopIfRemoved(raft::NodeId leader) {
-  if (world_.replica(leader).configuration().voters.Contains(leader)) return;
+  if (world_.member(leader).configuration().voters.Contains(leader)) return;
   if (++removed_rounds_ <= 4 * world_.setup().election_tick) return;
   Do({.verb = Verb::kCrash, .node = leader, .option = kKeepAll});
 }
@@ -108,10 +157,15 @@ void Rounds::StopIfRemoved(raft::NodeId leader) {
 // As a transport does, for snapshots of which nothing was heard. A newer one
 // is made before: nobody takes one of a time before it was a member.
 void Rounds::ReportLostSnapshots(raft::NodeId leader) {
+  const bool compacts = abilities_.compacts && !quiet_;
+  if (compacts && !abilities_.snapshot_status &&
+      passed_ % kCompactEveryRounds == 0) {
+    Do({.verb = Verb::kCompact, .node = leader});
+  }
   for (raft::NodeId peer = 1; peer <= world_.setup().total(); ++peer) {
     if (!outside_.IsCore(peer)) continue;
-    if (!world_.replica(leader).AwaitsSnapshot(peer)) continue;
-    Do({.verb = Verb::kCompact, .node = leader});
+    if (!world_.member(leader).AwaitsSnapshot(peer)) continue;
+    if (compacts) Do({.verb = Verb::kCompact, .node = leader});
     Do({.verb = Verb::kReport,
         .node = leader,
         .peer = peer,
@@ -136,7 +190,7 @@ raft::NodeId Rounds::Leader() const {
   raft::Term term = 0;
   ForEachUp(world_, [&](raft::NodeId id) {
     if (!outside_.IsCore(id)) return;
-    const invariants::NodeView view = world_.replica(id).View();
+    const invariants::NodeView view = world_.member(id).View();
     if (view.role != raft::Role::kLeader || view.term < term) return;
     leader = id;
     term = view.term;

@@ -7,8 +7,10 @@
 #include <optional>
 #include <string>
 
+#include "harness/action/abilities.h"
 #include "harness/action/core.h"
 #include "harness/action/doer.h"
+#include "harness/action/host.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 
@@ -31,8 +33,15 @@ struct SettleWatch {
 class Rounds {
  public:
   Rounds(World& world, const Outside& outside, Doer& doer,
-         const SettleWatch& watch)
-      : world_(world), outside_(outside), doer_(doer), watch_(watch) {}
+         const SettleWatch& watch);
+
+  const World& world() const { return world_; }
+  const Outside& outside() const { return outside_; }
+  const Abilities& abilities() const { return abilities_; }
+  // `stall` may be null, and otherwise outlives this.
+  void set_stall_watch(StallWatch* stall) { stall_ = stall; }
+  // In quiet rounds no client sends a call, and no log is compacted.
+  void set_quiet(bool quiet) { quiet_ = quiet; }
 
   // Makes an action happen, unless the phase is over.
   void Do(const Action& action);
@@ -42,6 +51,8 @@ class Rounds {
   // Calls `after_tick`, if there is one, between two nodes' ticks; when it
   // returns true the round ends there.
   void Pass(const std::function<bool()>& after_tick = nullptr);
+  // Only the ticks of a round. Returns false if the round ended early.
+  bool TickAll(const std::function<bool()>& after_tick = nullptr);
   // Does all work that there is, and delivers everything, the oldest first,
   // until nothing is left but what waits for slow nodes and stalled disks. A
   // round in which that takes more than kActionsInRound is a storm.
@@ -58,6 +69,8 @@ class Rounds {
     return violation_;
   }
   bool interrupted() const;
+  // The actions of the round in which a storm broke out; 0 if none did.
+  uint64_t storm() const { return storm_ ? actions_ : 0; }
   // That a storm broke out, in words; empty if none did.
   std::string Storm() const;
 
@@ -72,6 +85,7 @@ class Rounds {
   bool Rests(raft::NodeId id) const;
   // The oldest message to somebody who does not rest.
   std::optional<MessageName> NextMessage() const;
+  bool CompactionEndsStorm(raft::NodeId leader) const;
   void StopIfRemoved(raft::NodeId leader);
   void ReportLostSnapshots(raft::NodeId leader);
   void Ask(raft::NodeId leader);
@@ -80,12 +94,16 @@ class Rounds {
   const Outside& outside_;
   Doer& doer_;
   const SettleWatch& watch_;
+  const Abilities abilities_;
+  StallWatch* stall_ = nullptr;
   std::optional<invariants::Violation> violation_;
   uint64_t passed_ = 0;
   uint64_t actions_ = 0;         // In this round.
+  uint64_t actions_max_;         // For this round.
   uint64_t removed_rounds_ = 0;  // In which a removed node led.
   raft::NodeId retry_at_ = raft::kNone;
   bool wrote_ = false;
+  bool quiet_ = false;
   bool storm_ = false;
 };
 
@@ -93,7 +111,7 @@ class Rounds {
 template <typename Each>
 void ForEachUp(const World& world, const Each& each) {
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    if (world.replica(id).up()) each(id);
+    if (world.member(id).up()) each(id);
   }
 }
 

@@ -1,16 +1,23 @@
 #include "harness/action/settle.h"
 
+#include <functional>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/action/core.h"
 #include "harness/action/demands.h"
 #include "harness/action/forwarding.h"
+#include "harness/action/host.h"
 
 namespace harness {
 namespace {
 
 constexpr uint64_t kKeepAll = 1000000;  // Operations.
+constexpr std::string_view kStorm = "message_storm";
+// After so many election timeouts, a guessed core must have a sure quorum.
+constexpr uint64_t kGuessTimeouts = 10;
 
 // The links as they are to be, and what stays on them.
 class Links {
@@ -47,12 +54,12 @@ class Links {
 
 void StopAndStart(const World& world, const Outside& outside, Rounds& rounds) {
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    if (BeginsWithACrash(world.replica(id))) {
+    if (BeginsWithACrash(world.member(id))) {
       rounds.Do({.verb = Verb::kCrash, .node = id});
     }
   }
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    const Replica& replica = world.replica(id);
+    const Member& replica = world.member(id);
     const bool down = outside.faults[id - 1] == Fault::kDown;
     if (replica.up() && down) {
       rounds.Do({.verb = Verb::kCrash, .node = id, .option = kKeepAll});
@@ -60,6 +67,83 @@ void StopAndStart(const World& world, const Outside& outside, Rounds& rounds) {
       rounds.Do({.verb = Verb::kRestart, .node = id});
     }
   }
+}
+
+// Lets at most `bound` rounds pass, until nothing is missing.
+invariants::Reason Await(Rounds& rounds, uint64_t bound,
+                         const std::function<invariants::Reason()>& missing) {
+  const World& world = rounds.world();
+  const uint64_t last = rounds.passed() + bound;
+  const uint64_t guess_ends = kGuessTimeouts * world.setup().election_tick;
+  invariants::Reason unmet;
+  while (!rounds.over()) {
+    unmet = missing();
+    if (unmet.key.empty() || rounds.passed() == last) break;
+    if (rounds.outside().guessed && rounds.passed() >= guess_ends &&
+        !HasSureQuorum(world, rounds.outside())) {
+      break;
+    }
+    rounds.Pass();
+  }
+  return unmet;
+}
+
+// Returns the first demand that is not met.
+invariants::Reason Demand(Rounds& rounds, bool quiet, uint64_t bound) {
+  const World& world = rounds.world();
+  const Outside& outside = rounds.outside();
+  if (outside.frayed) {
+    rounds.Drain();  // What was in flight may tell of older commits.
+    const raft::Index before = HighestCommit(world, outside);
+    return Await(rounds, bound,
+                 [&] { return MissingCommit(world, outside, before); });
+  }
+  invariants::Reason unmet;
+  const auto goes_on = [&] { return unmet.key.empty() && !rounds.over(); };
+  if (quiet) {
+    rounds.set_quiet(true);
+    rounds.Drain();  // What was in flight may depose the leader.
+    unmet = Await(rounds, bound, [&] { return MissingCatchUp(rounds); });
+    rounds.set_quiet(false);
+  }
+  if (goes_on()) unmet = Await(rounds, bound, [&] { return Missing(rounds); });
+  if (goes_on() && world.setup().extended_checks != 0) {
+    unmet = AskAFollower(world, outside, rounds);
+  }
+  return goes_on() ? HandOver(rounds) : unmet;
+}
+
+SettleResult RunPhase(World& world, const Outside& outside, bool quiet,
+                      Doer& doer, const SettleWatch& watch) {
+  const Links links(world, outside);
+  Rounds rounds(world, outside, doer, watch);
+  const Abilities& abilities = rounds.abilities();
+  const std::unique_ptr<StallWatch> stall =
+      world.host == nullptr ? nullptr : world.host->WatchStall(rounds);
+  rounds.set_stall_watch(stall.get());
+  rounds.Do({.verb = Verb::kMend,
+             .option = abilities.own_faults ? kHealOwnFaults : 0});
+  links.CutThem(world, rounds);
+  StopAndStart(world, outside, rounds);
+  SettleResult result;
+  invariants::Settled& settled = result.settled;
+  settled.bound =
+      abilities.liveness_rounds != 0
+          ? abilities.liveness_rounds + world.setup().max_skew
+          : SettleBound(world.setup(), outside.deaf || outside.frayed);
+  invariants::Reason unmet = Demand(rounds, quiet, settled.bound);
+  result.violation = rounds.violation();
+  result.interrupted = rounds.interrupted();
+  if (rounds.storm() != 0) {
+    unmet = {kStorm, rounds.Storm()};
+  } else if (rounds.over()) {
+    unmet = {};
+  }
+  settled.missing = unmet.text;
+  settled.key = stall != nullptr && !unmet.key.empty() ? stall->Key(unmet.key)
+                                                       : std::string(unmet.key);
+  settled.rounds = rounds.passed();
+  return result;
 }
 
 }  // namespace
@@ -73,39 +157,14 @@ uint64_t SettleBound(const Setup& setup, bool somebody_is_deaf) {
 SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
                     const SettleWatch& watch) {
   const Outside outside = ChooseOutside(world, option, doer);
-  const Links links(world, outside);
-  Rounds rounds(world, outside, doer, watch);
-  rounds.Do({.verb = Verb::kMend});
-  links.CutThem(world, rounds);
-  StopAndStart(world, outside, rounds);
-  // What was in flight may tell of older commits.
-  if (outside.frayed) rounds.Drain();
-  const raft::Index before = HighestCommit(world, outside);
-  SettleResult result;
-  invariants::Settled& settled = result.settled;
-  settled.bound = SettleBound(world.setup(), outside.deaf || outside.frayed);
-  invariants::Reason unmet;
-  while (!rounds.over()) {
-    unmet = outside.frayed ? MissingCommit(world, outside, before)
-                           : Missing(world, outside, rounds);
-    if (unmet.key.empty() || rounds.passed() == settled.bound) break;
-    rounds.Pass();
+  const bool quiet = option.settling == Settling::kQuiet;
+  SettleResult result = RunPhase(world, outside, quiet, doer, watch);
+  const std::string& key = result.settled.key;
+  if (result.violation || key.empty() || key.starts_with(kStorm) ||
+      !outside.guessed || HasSureQuorum(world, outside)) {
+    return result;
   }
-  if (unmet.key.empty() && !outside.frayed && !rounds.over() &&
-      world.setup().extended_checks != 0) {
-    unmet = AskAFollower(world, outside, rounds);
-  }
-  if (unmet.key.empty() && !outside.frayed && !rounds.over()) {
-    unmet = HandOver(world, outside, rounds);
-  }
-  const std::string storm = rounds.Storm();
-  if (!storm.empty()) unmet = {"message_storm", storm};
-  settled.missing = unmet.text;
-  settled.key = unmet.key;
-  settled.rounds = rounds.passed();
-  result.violation = rounds.violation();
-  result.interrupted = rounds.interrupted();
-  return result;
+  return RunPhase(world, {}, quiet, doer, watch);
 }
 
 }  // namespace harness

@@ -43,6 +43,9 @@ struct SettleResult {
 // candidate ends every term: nothing at all is promised then, so such nodes are
 // not left to it.
 //
+// If a guessed core (core.h) fails without a sure quorum, the phase is repeated
+// with all nodes healed.
+//
 // Goes through `doer`, so that everything is checked as ever.
 SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
                     const SettleWatch& watch);

@@ -180,7 +180,8 @@ TEST(Settle, AStormEndsThePhaseAtOnce) {
   EXPECT_LE(settled.rounds, 2u);
   EXPECT_EQ(settled.missing, "the nodes were still busy in round " +
                                  std::to_string(settled.rounds) +
-                                 " after 100000 actions");
+                                 " after 100000 actions, and a new snapshot on "
+                                 "leader 1 would not end that");
 }
 
 TEST(Settle, SoDoesOneOfTheHandover) {

@@ -53,9 +53,12 @@ class FilesTest(unittest.TestCase):
         report = json.loads(self.programs.expect(
             code, program, "replay", trace, "--json", *options,
             cwd=self.scratch).stdout)
-        actions = len(re.findall(r"^actions? ", trace.read_text(), re.MULTILINE))
+        text = trace.read_text()
+        actions = len(re.findall(r"^actions? ", text, re.MULTILINE))
+        # A subject's liveness phase has other fingerprints since version 8.
+        other = "subject" in report and "SETTLE" in text
         self.assertEqual((report["actions"], report["fingerprints_agreed"]),
-                         (actions, actions), trace)
+                         (actions, actions - other), trace)
         return report
 
     def test_traces_replay_with_every_fingerprint(self):

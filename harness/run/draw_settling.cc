@@ -24,4 +24,11 @@ uint64_t DrawSettling(uint64_t seed, const Setup& setup, Random& random) {
   return EncodeSettling(option);
 }
 
+uint64_t DrawHostSettling(const Setup& setup, Random& random) {
+  const uint64_t settling = random.Below(4);
+  return settling == static_cast<uint64_t>(Settling::kQuiet)
+             ? settling
+             : DrawSettling(settling, setup, random);
+}
+
 }  // namespace harness

@@ -54,8 +54,8 @@ struct Options {
 
 // How many fingerprints were compared and found equal.
 uint64_t Agreed(const Trace& trace, const ReplayResult& result) {
-  if (!ComparesFingerprints(trace)) return 0;
-  return result.differs_at == 0 ? result.actions : result.differs_at - 1;
+  if (result.differs_at != 0) return result.differs_at - 1;
+  return std::min<uint64_t>(result.actions, ComparableActions(trace));
 }
 
 // A subject's code changes between recording and replay, so its replay runs to
@@ -66,11 +66,13 @@ ReplayResult ReplaySubject(const Trace& trace, const Watcher& watch) {
   unchecked.fingerprints.clear();
   // For the liveness phase, the last call with its number counts.
   auto seen = trace.fingerprints;
+  seen.resize(ComparableActions(trace));
   ReplayResult result =
       Replay(unchecked,
              [&](uint64_t number, const Action& action, const World& world) {
                if (watch) watch(number, action, world);
-               seen[number - 1] = world.GetFingerprint();
+               if (number <= seen.size())
+                 seen[number - 1] = world.GetFingerprint();
              });
   const auto differs = std::ranges::mismatch(seen, trace.fingerprints).in1;
   if (differs != seen.end()) {
@@ -162,7 +164,7 @@ void ShowText(const Trace& trace, const ReplayResult& result,
     ShowSubjectDifference(trace, result);
   } else if (ComparesFingerprints(trace)) {
     fmt::print("{} of {} fingerprints match\n", Agreed(trace, result),
-               trace.fingerprints.size());
+               ComparableActions(trace));
   }
   for (const std::string& line : contradictions) fmt::print("{}\n", line);
   if (result.no_ops != 0) {

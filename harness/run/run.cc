@@ -119,8 +119,9 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
     actions_.push_back({.verb = Verb::kSettle,
-                        .option = DrawSettling(spec.seed, setup, random)});
-    if (world.host != nullptr) world.host->Fit(world, actions_.back());
+                        .option = world.host == nullptr
+                                      ? DrawSettling(spec.seed, setup, random)
+                                      : DrawHostSettling(setup, random)});
     applier_.interrupted = interrupted;
     result.violation = applier_.Apply(world, actions_.back());
     result.cut_short = !result.violation && interrupted != nullptr &&

@@ -7,7 +7,6 @@
 #include "harness/action/interpreter.h"
 #include "harness/action/work.h"
 #include "harness/strategy/random.h"
-#include "harness/subject/liveness.h"
 #include "harness/subject/stall.h"
 #include "invariants/progress.h"
 
@@ -16,9 +15,6 @@ namespace {
 
 using invariants::Milestone;
 using Kind = Request::Kind;
-
-// The option of the kMend that also ends an in-process subject's own faults.
-constexpr uint64_t kHealSubject = 1;
 
 bool IsForInProcess(Verb verb) {
   switch (verb) {
@@ -68,23 +64,12 @@ World SubjectDoer::Begin(std::shared_ptr<Session> session,
   return world;
 }
 
-std::optional<invariants::Violation> SubjectDoer::Apply(
-    World& world, const Action& action, const SettleWatch& watch) {
-  if (action.verb == Verb::kSettle && !stopped()) {
-    Settle(world, watch);
-  } else {
-    ApplyOne(world, action);
-  }
-  return violation_;
-}
-
 std::optional<invariants::Violation> SubjectDoer::Finish(World& world) {
   AskAll(world, Kind::kEnd);
   return violation_;
 }
 
 void SubjectDoer::Fit(const World& world, Action& action) const {
-  if (action.verb == Verb::kSettle) action.option = 0;
   if (action.verb == Verb::kDeliver && rules_->has_connections() &&
       world.Knows(action.node) && world.Knows(action.peer) &&
       !world.network.On(action.node, action.peer).empty()) {
@@ -93,56 +78,55 @@ void SubjectDoer::Fit(const World& world, Action& action) const {
   }
 }
 
-void SubjectDoer::ApplyOne(World& world, const Action& action) {
+std::optional<invariants::Violation> SubjectDoer::Apply(World& world,
+                                                        const Action& action) {
   ++world.record.actions;
   action_ = action;
   lost_.clear();
   notes_.clear();
-  if (violation_) return;  // It happened while the nodes started.
+  if (violation_) return violation_;  // It happened while the nodes started.
   if (!abandoned_ && Interpret(world, action, *this)) {
     UpdateConnections(world);
   } else {
     ++world.record.no_ops;
   }
+  return violation_;
 }
 
-void SubjectDoer::Settle(World& world, const SettleWatch& watch) {
-  const uint64_t no_ops = world.record.no_ops;
-  bool interrupted = false;
-  std::optional<Stall> stall;
-  FairScheduler scheduler(world, [&](const Action& action) {
-    if (stall) stall->Observe(action);
-    ApplyOne(world, action);
-    if (watch.each) watch.each(world, action);
-    interrupted = watch.interrupted != nullptr && watch.interrupted->load();
-    return !stopped() && !interrupted;
-  });
-  if (!rules_->in_process()) stall.emplace(scheduler);
-  scheduler.Do(
-      {.verb = Verb::kMend, .option = rules_->in_process() ? kHealSubject : 0});
-  invariants::Settled settled =
-      RunLivenessPhase(scheduler, ledger_.list(), session_->liveness_rounds());
-  world.record.no_ops = no_ops;
-  if (stopped() || interrupted) return;
-  if (stall && !settled.missing.empty()) {
-    settled.key = stall->Key(settled.key, ledger_.list());
-  }
+std::optional<invariants::Violation> SubjectDoer::Judge(
+    World& world, const invariants::Settled& settled) {
+  if (stopped()) return violation_;
   invariants::Step step;
   step.settled = &settled;
   Report(invariants::Progress(step, world.ghost));
   world.record.milestones.Add(Milestone::kSettled);
-  if (!settled.missing.empty()) return;
-  AskAll(world, Kind::kSettled);
+  if (settled.missing.empty()) AskAll(world, Kind::kSettled);
+  return violation_;
+}
+
+// The signatures of the threaded node have no details.
+std::unique_ptr<StallWatch> SubjectDoer::WatchStall(
+    const Rounds& rounds) const {
+  return rules_->in_process() ? nullptr : std::make_unique<Stall>(rounds);
 }
 
 Abilities SubjectDoer::abilities() const {
   return {.duplicates = rules_->Can(Capability::kDuplicate),
           .loopback = true,
-          .long_values = false};
+          .long_values = false,
+          .crashes = rules_->Can(Capability::kCrash),
+          .compacts = rules_->Can(Capability::kCompact),
+          .transfers = rules_->Can(Capability::kTransfer),
+          .own_faults = rules_->in_process(),
+          .applied_index = false,
+          .snapshot_status = false,
+          .shows_log = rules_->Can(Capability::kLog),
+          .foresees_memberships = false,
+          .liveness_rounds = session_->liveness_rounds()};
 }
 
 bool SubjectDoer::HealOwnFaults(World& world, const Action& action) {
-  if (!rules_->in_process() || action.option != kHealSubject) return false;
+  if (!rules_->in_process() || action.option != kHealOwnFaults) return false;
   AskAll(world, Kind::kHeal);
   return true;
 }

@@ -40,13 +40,20 @@ class SubjectDoer final : public Host {
   std::shared_ptr<Host> Clone() const override {
     return std::make_shared<SubjectDoer>(*this);
   }
-  std::optional<invariants::Violation> Apply(World& world, const Action& action,
-                                             const SettleWatch& watch) override;
+  Abilities abilities() const override;
+  // After this, nothing is sent to the subject.
+  bool stopped() const override { return violation_.has_value() || abandoned_; }
+  std::optional<invariants::Violation> Apply(World& world,
+                                             const Action& action) override;
+  std::optional<invariants::Violation> Judge(
+      World& world, const invariants::Settled& settled) override;
   std::optional<invariants::Violation> Finish(World& world) override;
   void Fit(const World& world, Action& action) const override;
   bool Checks(std::string_view invariant) const override {
     return rules_->Checks(invariant) && !known_.MayCause(invariant);
   }
+  std::unique_ptr<StallWatch> WatchStall(const Rounds& rounds) const override;
+  std::span<const uint64_t> commands() const override { return ledger_.list(); }
   std::span<const uint64_t> ListOf(const World& world,
                                    raft::NodeId id) const override {
     return GuestOf(world, id).list();
@@ -55,7 +62,6 @@ class SubjectDoer final : public Host {
   std::span<const std::string> notes() const override { return notes_; }
 
   // For the interpreter: see Backend.
-  Abilities abilities() const;
   bool MayTake(const World& world, const Action& action) const;
   void Deliver(World& world, const Action& action, raft::Message message);
   void Dropped(World& world, const Action& action);
@@ -64,12 +70,7 @@ class SubjectDoer final : public Host {
   bool DoOnNode(World& world, const Action& action);
 
  private:
-  // After this, nothing is sent to the subject.
-  bool stopped() const { return violation_.has_value() || abandoned_; }
-
   // doer.cc: actions. Each Do function returns false for a no-op.
-  void ApplyOne(World& world, const Action& action);
-  void Settle(World& world, const SettleWatch& watch);
   bool DoTicks(World& world, const Action& action);
   bool DoChange(World& world, const Action& action);
   bool DoInProcess(World& world, const Action& action);

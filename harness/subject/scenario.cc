@@ -17,18 +17,16 @@ constexpr uint64_t kAwaitedTimeouts = 40;
 }  // namespace
 
 Scenario::Scenario(Session& session, const Cluster& cluster)
-    : session_(session),
-      world_(session.Make(cluster.setup, cluster.settings)),
-      scheduler_(world_,
-                 [this](const Action& action) { return Apply(action); }) {
+    : session_(session), world_(session.Make(cluster.setup, cluster.settings)) {
   // The first action reports what went wrong at the start.
-  scheduler_.Do({.verb = Verb::kMend});
+  Apply(world_, {.verb = Verb::kMend});
 }
 
-bool Scenario::Apply(const Action& action) {
-  if (!failure_.empty()) return false;
+std::optional<invariants::Violation> Scenario::Apply(World& world,
+                                                     const Action& action) {
+  if (!failure_.empty()) return invariants::Violation();
   const std::optional<invariants::Violation> violation =
-      applier_.Apply(world_, action);
+      applier_.Apply(world, action);
   if (const auto& error = session_.error()) {
     failure_ = error->Text();
   } else if (violation) {
@@ -40,7 +38,8 @@ bool Scenario::Apply(const Action& action) {
       failure_ += "\n  < " + Printable(Encode(*last.reply), 600);
     }
   }
-  return failure_.empty();
+  if (failure_.empty()) return std::nullopt;
+  return invariants::Violation();
 }
 
 bool Scenario::Saw(const std::function<bool(const Event&)>& matches) const {
@@ -50,8 +49,8 @@ bool Scenario::Saw(const std::function<bool(const Event&)>& matches) const {
 }
 
 void Scenario::Do(const Action& action) {
-  scheduler_.Do(action);
-  scheduler_.Drain();
+  rounds_.Do(action);
+  rounds_.Drain();
 }
 
 void Scenario::Require(bool holds, std::string_view otherwise) {
@@ -67,13 +66,13 @@ void Scenario::Await(std::string_view otherwise,
                      const std::function<void()>& nudge) {
   const uint64_t timeout = world_.setup().election_tick;
   for (uint64_t round = 0; failure_.empty(); ++round) {
-    if (scheduler_.Leader() != raft::kNone) leader_ = scheduler_.Leader();
+    if (rounds_.Leader() != raft::kNone) leader_ = rounds_.Leader();
     if (done()) return;
     Require(round < kAwaitedTimeouts * timeout,
             fmt::format("{} within {} ticks", otherwise, round));
     if (nudge && round % timeout == 0) nudge();
-    scheduler_.Round();
-    Require(scheduler_.storm() == 0,
+    rounds_.TickAll();
+    Require(rounds_.storm() == 0,
             "the nodes keep sending messages although no time passes");
   }
 }
@@ -82,7 +81,7 @@ void Scenario::Elect(raft::NodeId old) {
   constexpr std::string_view kNoLeader = "no node reported the role `leader`";
   if (!failure_.empty()) return;
   Await(kNoLeader, [&] {
-    return scheduler_.Leader() != raft::kNone && scheduler_.Leader() != old;
+    return rounds_.Leader() != raft::kNone && rounds_.Leader() != old;
   });
   if (failure_.starts_with(kNoLeader) &&
       !Saw([](const Event& one) { return one.kind == Event::Kind::kSend; })) {

@@ -3,11 +3,14 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "harness/action/apply.h"
-#include "harness/subject/liveness.h"
+#include "harness/action/core.h"
+#include "harness/action/doer.h"
+#include "harness/action/rounds.h"
 #include "harness/subject/protocol.h"
 #include "harness/subject/session.h"
 #include "harness/world/world.h"
@@ -16,7 +19,7 @@ namespace harness::subject {
 
 // After the first failure, all steps do nothing. A scenario can therefore be
 // written as a plain list of steps.
-class Scenario {
+class Scenario final : private Doer {
  public:
   // Starts the nodes. `session` must outlive this.
   Scenario(Session& session, const Cluster& cluster);
@@ -48,12 +51,16 @@ class Scenario {
   void CatchUp(raft::NodeId node = raft::kNone);
 
  private:
-  bool Apply(const Action& action);
+  // Ends the rounds with an empty violation after any failure.
+  std::optional<invariants::Violation> Apply(World& world,
+                                             const Action& action) override;
 
   Session& session_;
   World world_;
   Applier applier_;
-  FairScheduler scheduler_;
+  const Outside healthy_;
+  const SettleWatch unwatched_;
+  Rounds rounds_{world_, healthy_, *this, unwatched_};
   raft::NodeId leader_ = 1;
   std::string failure_;
 };

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
+#include "harness/action/demands.h"
 #include "harness/action/host.h"
 #include "harness/subject/guest.h"
 
@@ -36,9 +38,9 @@ bool HasEntry(const Guest& node, const Guest& leader, raft::Index index) {
 
 }  // namespace
 
-Stall::Stall(const FairScheduler& scheduler)
-    : scheduler_(scheduler),
-      world_(scheduler.world()),
+Stall::Stall(const Rounds& rounds)
+    : rounds_(rounds),
+      world_(rounds.world()),
       links_(world_.setup().total() * world_.setup().total()) {}
 
 Stall::Kind Stall::KindOf(const raft::Message& message) {
@@ -64,14 +66,15 @@ size_t Stall::LinkOf(raft::NodeId from, raft::NodeId to) const {
 }
 
 void Stall::Observe(const Action& action) {
-  now_ = {.round = scheduler_.rounds(), .action = now_.action + 1};
+  now_ = {.round = rounds_.passed(), .action = now_.action + 1};
   if (action.verb == Verb::kDeliver) {
     // The scheduler delivers the oldest message of a link.
     const Kind kind = KindOf(world_.network.On(action.node, action.peer)[0]);
     links_[LinkOf(action.node, action.peer)][static_cast<size_t>(kind)] = now_;
   }
-  invariants::Ghost::Leader leader = {.node = scheduler_.Leader()};
+  invariants::Ghost::Leader leader = {.node = rounds_.Leader()};
   for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
+    if (!rounds_.outside().IsCore(id)) continue;
     const invariants::NodeView view = world_.member(id).View();
     if (id == leader.node) leader.term = view.term;
     if (Campaigns(view)) campaigned_ = now_;
@@ -86,8 +89,8 @@ void Stall::Observe(const Action& action) {
 
 // In the second half of the storm, or else of the phase.
 bool Stall::IsRecent(Moment moment) const {
-  if (scheduler_.storm() != 0) {
-    return moment.action > now_.action - scheduler_.storm() / 2;
+  if (rounds_.storm() != 0) {
+    return moment.action > now_.action - rounds_.storm() / 2;
   }
   return moment.round > now_.round / 2;
 }
@@ -102,23 +105,25 @@ bool Stall::DeliveredAnywhere(Kind kind) const {
   });
 }
 
-std::string Stall::Key(std::string_view symptom,
-                       std::span<const uint64_t> list) const {
+std::string Stall::Key(std::string_view symptom) const {
   const auto with = [symptom](std::string_view details) {
     return fmt::format("{}.{}", symptom, details);
   };
   if (symptom == "message_storm") return with(Storm());
+  if (symptom == "transfer_stuck") return std::string(symptom);
   // The symptom then depends on the moment at which the phase ends.
   if (IsRecent(leader_changed_)) return "no_leader.leaders_change";
   if (symptom == "no_leader") {
     return with(Election()) + (VotersDiffer(world_) ? ".voters_differ" : "");
   }
-  if (symptom == "member_behind") return with(Member(list.size()));
-  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  if (symptom == "member_behind")
+    return with(Member(VoterWithoutAllCommands()));
+  if (symptom == "no_catch_up") return with(Member(LaggingVoter(rounds_)));
+  const Guest& leader = GuestOf(world_, rounds_.Leader());
   const raft::Index commit = leader.View().commit;
   // The symptom then depends on which calls are open.
   if (commit < leader.last_index()) return Uncommitted();
-  if (symptom == "write_unanswered") return with(Write(list));
+  if (symptom == "write_unanswered") return with(Write());
   const bool own = commit == 0 || leader.TermAt(commit) == leader.View().term;
   return with(own ? "all_committed" : "no_commit_in_term");
 }
@@ -141,7 +146,7 @@ std::string_view Stall::Election() const {
 
 // What the leader and a peer that lacks entries send each other.
 std::string_view Stall::Exchange(raft::NodeId peer) const {
-  const raft::NodeId leader = scheduler_.Leader();
+  const raft::NodeId leader = rounds_.Leader();
   const auto sends = [this](raft::NodeId from, raft::NodeId to) {
     return std::ranges::any_of(links_[LinkOf(from, to)],
                                [this](Moment last) { return IsRecent(last); });
@@ -154,14 +159,16 @@ std::string_view Stall::Exchange(raft::NodeId peer) const {
 
 // The whole key, if the leader's last entry is not committed.
 std::string Stall::Uncommitted() const {
-  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  const Guest& leader = GuestOf(world_, rounds_.Leader());
   const raft::IdList& voters = leader.membership().voters;
   std::vector<std::string_view> lacking;
+  size_t without = 0;
   for (const raft::NodeId id : voters) {
     if (HasEntry(GuestOf(world_, id), leader, leader.last_index())) continue;
-    lacking.push_back(Exchange(id));
+    if (rounds_.outside().IsCore(id)) lacking.push_back(Exchange(id));
+    ++without;
   }
-  if (lacking.empty() || 2 * lacking.size() < voters.size()) {
+  if (lacking.empty() || 2 * without < voters.size()) {
     return "leader_behind.not_committed";
   }
   return fmt::format("member_behind.not_replicated.{}",
@@ -169,11 +176,13 @@ std::string Stall::Uncommitted() const {
 }
 
 // How far the write of the first waiting client gets.
-std::string Stall::Write(std::span<const uint64_t> list) const {
-  const uint64_t client = scheduler_.WaitingClient();
+std::string Stall::Write() const {
+  const std::span<const uint64_t> list = world_.host->commands();
+  uint64_t client = 1;
+  while (world_.clients.OpenCall(client) == nullptr) ++client;
   const uint64_t command =
       CommandNumber(client, world_.clients.OpenCall(client)->command.sequence);
-  const Guest& leader = GuestOf(world_, scheduler_.Leader());
+  const Guest& leader = GuestOf(world_, rounds_.Leader());
   if (std::ranges::find(list, command) != list.end()) return "applied";
   const bool appended =
       std::ranges::find(leader.log(), static_cast<int64_t>(command),
@@ -181,10 +190,21 @@ std::string Stall::Write(std::span<const uint64_t> list) const {
   return appended ? "not_applied" : "not_appended";
 }
 
-// How far the commands get on the first voter that lacks some.
-std::string Stall::Member(size_t commands) const {
-  const Guest& leader = GuestOf(world_, scheduler_.Leader());
-  const Guest& member = GuestOf(world_, scheduler_.LaggingVoter(commands));
+// REQUIRES: there is one that is healthy.
+raft::NodeId Stall::VoterWithoutAllCommands() const {
+  return *std::ranges::find_if(
+      world_.member(rounds_.Leader()).membership().voters,
+      [this](raft::NodeId id) {
+        const Guest& voter = GuestOf(world_, id);
+        return rounds_.outside().IsCore(id) && voter.up() &&
+               voter.list().size() != world_.host->commands().size();
+      });
+}
+
+// How far the commands get on a voter that lacks some.
+std::string Stall::Member(raft::NodeId id) const {
+  const Guest& leader = GuestOf(world_, rounds_.Leader());
+  const Guest& member = GuestOf(world_, id);
   const raft::Index commit = leader.View().commit;
   if (member.View().term != leader.View().term) {
     return member.View().term < leader.View().term ? "lower_term"

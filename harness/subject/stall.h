@@ -9,30 +9,27 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/subject/liveness.h"
+#include "harness/action/host.h"
+#include "harness/action/rounds.h"
 #include "invariants/ghost.h"
 #include "raft/types.h"
 
 namespace harness::subject {
 
-class Stall {
+class Stall final : public StallWatch {
  public:
-  // `scheduler` runs the phase, and must outlive this.
-  explicit Stall(const FairScheduler& scheduler);
+  // `rounds` runs the phase, and must outlive this.
+  explicit Stall(const Rounds& rounds);
 
-  // Must precede each action of the phase.
-  void Observe(const Action& action);
+  void Observe(const Action& action) override;
   // Returns a symptom and its details, separated by dots. That is `symptom`,
-  // the key of the failed phase, unless chance decides among several. `list`
-  // has the commands that any node has applied.
-  std::string Key(std::string_view symptom,
-                  std::span<const uint64_t> list) const;
+  // the key of the failed phase, unless chance decides among several.
+  std::string Key(std::string_view symptom) const override;
 
  private:
   enum class Kind : uint8_t {
@@ -62,10 +59,11 @@ class Stall {
   std::string_view Election() const;
   std::string_view Exchange(raft::NodeId peer) const;
   std::string Uncommitted() const;
-  std::string Write(std::span<const uint64_t> list) const;
-  std::string Member(size_t commands) const;
+  std::string Write() const;
+  raft::NodeId VoterWithoutAllCommands() const;
+  std::string Member(raft::NodeId id) const;
 
-  const FairScheduler& scheduler_;
+  const Rounds& rounds_;
   const World& world_;
   Moment now_;
   std::vector<Link> links_;

@@ -39,10 +39,15 @@ ReplayResult Run(const Trace& trace,
   return result;
 }
 
+bool IsWhollyComparable(const Trace& trace) {
+  return ComparesFingerprints(trace) &&
+         ComparableActions(trace) == trace.actions.size();
+}
+
 // Empty if the same fell.
 std::string OtherFall(const Trace& trace, const ReplayResult& result) {
   if (!trace.violation) {
-    if (!result.violation || !ComparesFingerprints(trace)) return {};
+    if (!result.violation || !IsWhollyComparable(trace)) return {};
     return "the trace records no violation";
   }
   const std::string& stored = trace.violation->invariant;
@@ -70,20 +75,32 @@ World InitialWorld(const Trace& trace) {
   return trace.factory->Make(trace.setup, *trace.subject);
 }
 
+size_t ComparableActions(const Trace& trace) {
+  const uint32_t version = trace.fingerprint_version;
+  if (trace.fingerprints.empty() || version < kOldestComparableVersion ||
+      version > kFingerprintVersion) {
+    return 0;
+  }
+  if (!trace.subject || version >= kOldestComparableHostLiveness) {
+    return trace.actions.size();
+  }
+  return static_cast<size_t>(
+      std::ranges::find(trace.actions, Verb::kSettle, &Action::verb) -
+      trace.actions.begin());
+}
+
 bool ComparesFingerprints(const Trace& trace) {
-  return !trace.fingerprints.empty() &&
-         trace.fingerprint_version >= kOldestComparableVersion &&
-         trace.fingerprint_version <= kFingerprintVersion;
+  return ComparableActions(trace) > 0;
 }
 
 ReplayResult Replay(const Trace& trace, const Watcher& watch) {
-  const bool compare = ComparesFingerprints(trace);
+  const size_t comparable = ComparableActions(trace);
   uint64_t differs_at = 0;
   ReplayResult result = Run(
       trace,
       [&](uint64_t number, const World& world) {
         if (watch) watch(number, trace.actions[number - 1], world);
-        if (compare &&
+        if (number <= comparable &&
             world.GetFingerprint() != trace.fingerprints[number - 1]) {
           differs_at = number;
         }
@@ -101,7 +118,7 @@ std::vector<std::string> Contradictions(const Trace& trace,
   if (auto other = OtherFall(trace, result); !other.empty()) {
     lines.push_back(std::move(other));
   }
-  if (!ComparesFingerprints(trace)) return lines;
+  if (!IsWhollyComparable(trace)) return lines;
   if (trace.no_ops != result.no_ops) {
     lines.push_back(
         fmt::format("the trace records {} no-ops, but the replay had {}",

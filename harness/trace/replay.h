@@ -1,6 +1,7 @@
 // Replay: makes a trace happen again.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -32,6 +33,8 @@ using Watcher =
 // The world before the first action. REQUIRES: a subject's trace has a factory.
 World InitialWorld(const Trace& trace);
 
+// The number of leading actions whose fingerprints this build reproduces.
+size_t ComparableActions(const Trace& trace);
 // True if the trace has fingerprints that mean something here.
 bool ComparesFingerprints(const Trace& trace);
 

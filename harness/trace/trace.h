@@ -23,6 +23,8 @@ inline constexpr uint32_t kFingerprintVersion = 7;
 // The oldest version in which the same setup and actions gave the fingerprints
 // of today. Changes when the library or the world keeps other state.
 inline constexpr uint32_t kOldestComparableVersion = 4;
+// The same for the liveness phase of a subject or the threaded node.
+inline constexpr uint32_t kOldestComparableHostLiveness = 8;
 
 struct Trace {
   Setup setup;

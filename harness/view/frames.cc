@@ -300,7 +300,7 @@ class Filmer {
   }
 
   void Compare() {
-    if (frames_.differs_at == 0 && ComparesFingerprints(trace_) &&
+    if (frames_.differs_at == 0 && number_ <= ComparableActions(trace_) &&
         world_.GetFingerprint() != trace_.fingerprints[number_ - 1]) {
       frames_.differs_at = number_;
     }

@@ -271,6 +271,10 @@ class Teller {
 
   std::string OpenSettling() const {
     const auto option = DecodeSettling(step_.action.option);
+    if (option && option->settling == Settling::kQuiet) {
+      return "the liveness phase starts: links heal, nodes restart and must "
+             "catch up before any new write or compaction";
+    }
     if (!option || option->settling != Settling::kLasting) {
       return "the liveness phase starts: links heal, nodes restart and no new "
              "faults occur";

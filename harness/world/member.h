@@ -71,6 +71,8 @@ class Member {
   // are those below these numbers. Both are at least 1.
   virtual uint64_t crash_options() const = 0;
   virtual uint64_t fail_options() const = 0;
+  // True if a write is about to fail, and the node with it.
+  virtual bool disk_fails() const { return false; }
   // True with the I/O mode `disk`.
   virtual bool on_files() const = 0;
   // With that mode, the sectors and directory entries that a crash may lose.

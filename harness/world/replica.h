@@ -140,6 +140,7 @@ class Replica final : public Member {
   size_t unsynced() const override { return disk_.unsynced(); }
   uint64_t crash_options() const override { return disk_.ends(); }
   uint64_t fail_options() const override { return disk_.failures(); }
+  bool disk_fails() const override { return disk_.failing(); }
   bool on_files() const override { return disk_.on_files(); }
   size_t unsure() const override { return disk_.unsure(); }
   bool CanCompact() const override {

@@ -6,9 +6,10 @@ RULES is a JSON object. Its keys are `do` values, optionally with a node, as in
 "tick" or "tick 2". Each value is a list with one entry per such request in a
 run; the last entry repeats. An entry is a reply, or the name of a function in
 MISBEHAVIOURS, or "lead_unless_compacted", where only a `compact` before the
-first tick counts, or "abort_if_unlucky", which aborts if the node's last seed
-is a multiple of 10. In a reply, "$NAME" stands for a field of the request, and
-"$pid" for the process id.
+first tick counts, or "echo_unless_compacted", which sends node 2 a snapshot until
+any `compact`, or "abort_if_unlucky", which aborts if the node's last seed is a
+multiple of 10. In a reply, "$NAME" stands for a field of the request, and "$pid"
+for the process id.
 
 Without rules, this is a correct cluster of one node.
 """
@@ -118,6 +119,7 @@ class Fake:
             assert not os.listdir(request["folder"])
             os.mkdir(request["folder"] + "/data")
         elif request["do"] == "compact":
+            self.counts["compactions"] += 1
             self.compacted |= not self.counts["tick"]
         elif request["do"] == "start":
             events = [{"is": "restore", "commands": self.commands}]
@@ -144,6 +146,9 @@ class Fake:
         if entry == "lead_unless_compacted":
             role = "follower" if self.compacted else "leader"
             entry = {"status": {**LEADER, "role": role}}
+        if entry == "echo_unless_compacted":
+            echo = {"is": "send", "to": 2, "data": "", "kind": "snapshot"}
+            entry = {"events": [] if self.counts["compactions"] else [echo]}
         if entry == "abort_if_unlucky":
             entry = "behave" if self.seeds[request["node"]] % 10 else "abort"
         if isinstance(entry, str):
