@@ -19,7 +19,7 @@ namespace harness {
 
 // Changes whenever a seed gives another run, or the same setup and actions give
 // other fingerprints or coverage counts than before.
-inline constexpr uint32_t kFingerprintVersion = 7;
+inline constexpr uint32_t kFingerprintVersion = 8;
 // The oldest version in which the same setup and actions gave the fingerprints
 // of today. Changes when the library or the world keeps other state.
 inline constexpr uint32_t kOldestComparableVersion = 4;
