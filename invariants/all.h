@@ -1,4 +1,4 @@
-// The table of invariants. To add one: write it in its own file, include that
+// The table of invariants. To add one: write it in its own file, declare it
 // in checks.h, and add a row in all.cc.
 #pragma once
 

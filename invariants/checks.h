@@ -1,66 +1,98 @@
-// Includes the check of every invariant, for the table in all.cc.
+// Declares the check of every invariant. Each has a source file and a test in
+// the folder of its topic, and a row in all.cc.
 #pragma once
 
-#include "invariants/acknowledged_writes_survive.h"
-#include "invariants/acknowledges_its_commit.h"
-#include "invariants/applied_contiguous.h"
-#include "invariants/applied_never_retreats.h"
-#include "invariants/campaigns_by_its_membership.h"
-#include "invariants/campaigns_have_a_cause.h"
-#include "invariants/changes_are_made.h"
-#include "invariants/changes_are_taken.h"
-#include "invariants/claims_are_heard.h"
-#include "invariants/commit_never_retreats.h"
-#include "invariants/commits_own_term.h"
-#include "invariants/commits_what_it_may.h"
-#include "invariants/commits_what_it_was_told.h"
-#include "invariants/committed_never_differs.h"
-#include "invariants/elected_by_its_log.h"
-#include "invariants/election_safety.h"
-#include "invariants/hard_states_never_retreat.h"
-#include "invariants/heartbeats_are_regular.h"
-#include "invariants/leader_append_only.h"
-#include "invariants/leader_completeness.h"
-#include "invariants/leaders_are_answered.h"
-#include "invariants/leaders_are_heard.h"
-#include "invariants/leases_are_exclusive.h"
-#include "invariants/leases_are_honoured.h"
-#include "invariants/leases_rest_on_promises.h"
-#include "invariants/limits_are_kept.h"
-#include "invariants/linearizable.h"
-#include "invariants/log_matching.h"
-#include "invariants/logs_grow_in_a_term.h"
-#include "invariants/longer_logs_get_time.h"
-#include "invariants/match_is_acknowledged.h"
-#include "invariants/match_is_durable.h"
-#include "invariants/match_never_retreats.h"
-#include "invariants/membership_agrees.h"
-#include "invariants/messages_are_addressed.h"
-#include "invariants/no_impossible.h"
-#include "invariants/no_panic.h"
-#include "invariants/older_terms_change_nothing.h"
-#include "invariants/older_writes_count_for_nothing.h"
-#include "invariants/one_change_at_a_time.h"
-#include "invariants/one_vote_per_term.h"
-#include "invariants/only_voters_are_elected.h"
-#include "invariants/persists_before_sending.h"
-#include "invariants/progress.h"
-#include "invariants/progress_is_consistent.h"
-#include "invariants/quorum_is_checked.h"
-#include "invariants/reads_are_confirmed.h"
-#include "invariants/reads_are_fresh.h"
-#include "invariants/removed_leaders_step_down.h"
-#include "invariants/resources_are_bounded.h"
-#include "invariants/responses_match_requests.h"
-#include "invariants/roles_are_clear.h"
-#include "invariants/snapshots_cover_entries.h"
-#include "invariants/snapshots_go_to_active_peers.h"
-#include "invariants/stable_is_durable.h"
-#include "invariants/state_machine_safety.h"
-#include "invariants/state_machines_agree.h"
-#include "invariants/stragglers_are_told.h"
-#include "invariants/term_never_retreats.h"
-#include "invariants/transfers_are_asked_for.h"
-#include "invariants/transfers_end.h"
-#include "invariants/transfers_follow_the_log.h"
-#include "invariants/votes_are_for_the_log.h"
+#include <optional>
+
+#include "invariants/ghost.h"
+#include "invariants/view.h"
+
+namespace invariants {
+
+using CheckFunction = std::optional<Violation>(const Step& step,
+                                               const Ghost& ghost);
+
+// general/
+CheckFunction MessagesAreAddressed;
+CheckFunction NoImpossible;
+CheckFunction NoPanic;
+CheckFunction Progress;
+
+// elections/
+CheckFunction CampaignsHaveACause;
+CheckFunction ElectedByItsLog;
+CheckFunction ElectionSafety;
+CheckFunction HeartbeatsAreRegular;
+CheckFunction LeadersAreHeard;
+CheckFunction LongerLogsGetTime;
+CheckFunction OlderTermsChangeNothing;
+CheckFunction OneVotePerTerm;
+CheckFunction RolesAreClear;
+CheckFunction StragglersAreTold;
+CheckFunction TermNeverRetreats;
+CheckFunction VotesAreForTheLog;
+
+// replication/
+CheckFunction AcknowledgesItsCommit;
+CheckFunction LeaderAppendOnly;
+CheckFunction LeadersAreAnswered;
+CheckFunction LimitsAreKept;
+CheckFunction LogMatching;
+CheckFunction LogsGrowInATerm;
+CheckFunction MatchIsAcknowledged;
+CheckFunction MatchNeverRetreats;
+CheckFunction ProgressIsConsistent;
+CheckFunction ResponsesMatchRequests;
+CheckFunction SnapshotsGoToActivePeers;
+
+// commitment/
+CheckFunction ClaimsAreHeard;
+CheckFunction CommitNeverRetreats;
+CheckFunction CommitsOwnTerm;
+CheckFunction CommitsWhatItMay;
+CheckFunction CommitsWhatItWasTold;
+CheckFunction CommittedNeverDiffers;
+CheckFunction LeaderCompleteness;
+
+// applying/
+CheckFunction AppliedContiguous;
+CheckFunction AppliedNeverRetreats;
+CheckFunction SnapshotsCoverEntries;
+CheckFunction StateMachineSafety;
+CheckFunction StateMachinesAgree;
+
+// durability/
+CheckFunction HardStatesNeverRetreat;
+CheckFunction MatchIsDurable;
+CheckFunction OlderWritesCountForNothing;
+CheckFunction PersistsBeforeSending;
+CheckFunction ResourcesAreBounded;
+CheckFunction StableIsDurable;
+
+// membership/
+CheckFunction CampaignsByItsMembership;
+CheckFunction ChangesAreMade;
+CheckFunction ChangesAreTaken;
+CheckFunction MembershipAgrees;
+CheckFunction OneChangeAtATime;
+CheckFunction OnlyVotersAreElected;
+CheckFunction RemovedLeadersStepDown;
+
+// leases/
+CheckFunction LeasesAreExclusive;
+CheckFunction LeasesAreHonoured;
+CheckFunction LeasesRestOnPromises;
+CheckFunction QuorumIsChecked;
+
+// transfer/
+CheckFunction TransfersAreAskedFor;
+CheckFunction TransfersEnd;
+CheckFunction TransfersFollowTheLog;
+
+// clients/
+CheckFunction AcknowledgedWritesSurvive;
+CheckFunction Linearizable;
+CheckFunction ReadsAreConfirmed;
+CheckFunction ReadsAreFresh;
+
+}  // namespace invariants

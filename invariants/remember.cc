@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "invariants/reads_are_confirmed.h"
-#include "invariants/responses_match_requests.h"
+#include "invariants/clients/reads_are_confirmed.h"
+#include "invariants/replication/responses_match_requests.h"
 #include "raft/base/inlining.h"
 
 namespace invariants {

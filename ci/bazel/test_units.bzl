@@ -28,6 +28,7 @@ _linked_test = rule(
         "data": attr.label_list(allow_files = True),
         "program": attr.label(executable = True, cfg = "target"),
         "test_deps": attr.string_list(doc = "read by declare_test_unit"),
+        "test_source": attr.string(doc = "read by declare_test_unit"),
     },
     test = True,
 )
@@ -35,8 +36,8 @@ _linked_test = rule(
 def cc_test(name, srcs = [], deps = [], unit = True, **kwargs):
     """A cc_test that shares its package's test program in a unity build.
 
-    A test qualifies if its only source is NAME.cc, it uses GoogleTest's main,
-    and it has no further attribute that affects the build.
+    A test qualifies if its only source is NAME.cc, in any subfolder, it uses
+    GoogleTest's main, and it has no further attribute that affects the build.
 
     Args:
       name: as in cc_test.
@@ -45,7 +46,8 @@ def cc_test(name, srcs = [], deps = [], unit = True, **kwargs):
       unit: False gives the test a program of its own in every build.
       **kwargs: as in cc_test.
     """
-    if (not unit or srcs != [name + ".cc"] or _GTEST_MAIN not in deps or
+    files = [source.rpartition("/")[2] for source in srcs]
+    if (not unit or files != [name + ".cc"] or _GTEST_MAIN not in deps or
         [key for key in kwargs if key not in _RUN_ATTRIBUTES]):
         plain_cc_test(name = name, srcs = srcs, deps = deps, **kwargs)
         return
@@ -64,6 +66,7 @@ def cc_test(name, srcs = [], deps = [], unit = True, **kwargs):
             "//conditions:default": ":%s_alone" % name,
         }),
         test_deps = deps,
+        test_source = srcs[0],
         **kwargs
     )
 
@@ -92,7 +95,7 @@ def declare_test_unit(rules, normalize):
     native.genrule(
         name = _UNIT + "_source",
         testonly = True,
-        srcs = [test["name"] + ".cc" for test in tests],
+        srcs = [test["test_source"] for test in tests],
         outs = [_UNIT + ".cc"],
         cmd = _CONCATENATE,
         tags = ["manual"],

@@ -10,7 +10,7 @@ from harness.support.paths import ROOT
 
 TABLE = message_table.parse((ROOT / message_table.TABLE).read_text())
 KEYS = [key for rows in TABLE.values() for key, _ in rows]
-# The files that hold the keys of an invariant, if not invariants/NAME.cc.
+# The files that hold the keys of an invariant, if not invariants/TOPIC/NAME.cc.
 FILES = {"progress": ("harness/action/demands.cc", "harness/action/settle.cc")}
 # Short words of messages, which look like keys.
 WORDS = {"read", "write"}
@@ -22,7 +22,7 @@ def repeated(items):
 
 def keys_in(invariant):
     """The string literals of an invariant that look like keys."""
-    paths = FILES.get(invariant, (f"invariants/{invariant}.cc",))
+    paths = FILES.get(invariant, (next(ROOT.glob(f"invariants/*/{invariant}.cc")),))
     return [
         text.removesuffix(".{}")
         for path in paths
@@ -49,7 +49,7 @@ class InvariantKeys(unittest.TestCase):
     def test_every_violation_is_built_with_a_key(self):
         self.assertEqual(list(field_counts('Violation{"a", F(1, ",")};')), [2])
         checked = 0
-        for path in ROOT.glob("invariants/*.cc"):
+        for path in ROOT.glob("invariants/**/*.cc"):
             if not path.stem.endswith("_test"):
                 for fields in field_counts(path.read_text()):
                     self.assertEqual(fields, 3, f"{path}: a key is missing")

@@ -24,7 +24,7 @@ RUNTIME = (
     "raft/example/kv_server/processes.py",
     "corpus/models/small/*", "corpus/models/large/*",
     # The SARIF report quotes the invariants.
-    "invariants/*.h", "invariants/*.cc")
+    "invariants/*.cc", "invariants/*/*.cc")
 NOT_RUNTIME = re.compile(r"(^|/)(tests|testdata|__pycache__)/|_test\.\w+$|"
                          r"BUILD\.bazel$")
 KITS = ROOT / "harness/subject/kits"  # Installed as SHARE/kits.

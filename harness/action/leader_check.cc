@@ -4,8 +4,7 @@
 #include <vector>
 
 #include "harness/action/look_at.h"
-#include "invariants/leases_rest_on_promises.h"
-#include "invariants/match_is_durable.h"
+#include "invariants/checks.h"
 
 namespace harness {
 namespace {

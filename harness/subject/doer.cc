@@ -8,7 +8,7 @@
 #include "harness/action/work.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/stall.h"
-#include "invariants/progress.h"
+#include "invariants/checks.h"
 
 namespace harness::subject {
 namespace {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "harness/subject/doer.h"
-#include "invariants/commits_own_term.h"
+#include "invariants/checks.h"
 #include "invariants/ghost.h"
 #include "invariants/node_memory.h"
 #include "invariants/occasions.h"

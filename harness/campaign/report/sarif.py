@@ -24,8 +24,7 @@ def places_of(row):
     """Where it fell, if the evidence names a place in our code. Most invariants
     are a file of their name. GitHub refuses all results if one has no place."""
     found = PLACE.search(row["evidence"])
-    uri, line = found.groups() if found else (
-        f"{stem_of(rule_of(row))}.cc", 1)
+    uri, line = found.groups() if found else (source_of(rule_of(row)), 1)
     # An installed copy has the invariants, but no other C++ sources.
     if not (ROOT / uri).is_file() and (HAS_CHECKOUT or not found):
         uri, line = "ci/campaign", 1
@@ -34,8 +33,13 @@ def places_of(row):
         "region": region_of(ROOT / uri, max(int(line), 1))}}]
 
 
-def stem_of(rule):
-    return f"invariants/{FILES.get(rule, rule)}"
+def source_of(rule):
+    """The file of an invariant, or a path that does not exist."""
+    name = f"{FILES.get(rule, rule)}.cc"
+    return next((str(path.relative_to(ROOT))
+                 for path in sorted(ROOT.glob("invariants/*/*.cc"))
+                 if path.name == name and path.parent.name != "linearizability"),
+                f"invariants/{name}")
 
 
 def region_of(path, line):

@@ -160,7 +160,7 @@ def test_each_form_takes_any_evidence(folder):
     results = json.loads(sarif.sarif(view))["runs"][0]["results"]
     assert [row["level"] for row in results] == ["error"] * 2
     place = results[0]["locations"][0]["physicalLocation"]
-    assert place["artifactLocation"]["uri"] == "invariants/log_matching.cc"
+    assert place["artifactLocation"]["uri"] == "invariants/replication/log_matching.cc"
     assert len(results[1]["locations"]) == 1
     text = markdown.markdown(view)
     rows = [line for line in text.splitlines() if line.startswith("| new")]
