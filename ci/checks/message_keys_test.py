@@ -11,7 +11,7 @@ from harness.support.paths import ROOT
 TABLE = message_table.parse((ROOT / message_table.TABLE).read_text())
 KEYS = [key for rows in TABLE.values() for key, _ in rows]
 # The files that hold the keys of an invariant, if not invariants/TOPIC/NAME.cc.
-FILES = {"progress": ("harness/action/demands.cc", "harness/action/settle.cc")}
+FILES = {"progress": ("harness/action/liveness/demands.cc", "harness/action/liveness/settle.cc")}
 # Short words of messages, which look like keys.
 WORDS = {"read", "write"}
 

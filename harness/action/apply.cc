@@ -3,10 +3,10 @@
 #include <exception>
 
 #include "harness/action/host.h"
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
+#include "harness/action/liveness/settle.h"
 #include "harness/action/look_at.h"
 #include "harness/action/progress.h"
-#include "harness/action/settle.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/world/world.h"
 
 namespace harness {

@@ -63,7 +63,7 @@ struct Model {
   uint64_t deviations = 0;  // 0: all schedules; else see default_move.h, with
                             // one less than this.
   // Of the states whose key is 0 modulo this, each gets a settle phase
-  // (harness/action/settle.h) of its own, which must succeed; 0: none does.
+  // (harness/action/liveness/settle.h) of its own, which must succeed; 0: none does.
   // States that a bound of depth leaves as they are get none.
   uint64_t settle = 0;
   uint64_t node_symmetry = 1;   // Whether to merge what differs only in the

@@ -1,6 +1,6 @@
 #include "harness/run/draw_settling.h"
 
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/strategy/random.h"
 #include "harness/world/setup.h"
 

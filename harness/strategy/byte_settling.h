@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/strategy/byte_setup.h"
 
 namespace harness {

@@ -6,7 +6,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/batch.h"
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/action/work.h"
 #include "harness/strategy/byte_settling.h"
 #include "harness/strategy/byte_verbs.h"

@@ -12,7 +12,7 @@
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/strategy/byte_setup.h"
 #include "harness/strategy/byte_verbs.h"
 #include "harness/strategy/random.h"

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "harness/action/apply.h"
-#include "harness/action/core.h"
 #include "harness/action/doer.h"
-#include "harness/action/rounds.h"
+#include "harness/action/liveness/core.h"
+#include "harness/action/liveness/rounds.h"
 #include "harness/subject/protocol.h"
 #include "harness/subject/session.h"
 #include "harness/world/world.h"

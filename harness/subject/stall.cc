@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <span>
 
-#include "harness/action/demands.h"
 #include "harness/action/host.h"
+#include "harness/action/liveness/demands.h"
 #include "harness/subject/guest.h"
 
 namespace harness::subject {

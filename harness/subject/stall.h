@@ -15,7 +15,7 @@
 
 #include "harness/action/action.h"
 #include "harness/action/host.h"
-#include "harness/action/rounds.h"
+#include "harness/action/liveness/rounds.h"
 #include "invariants/ghost.h"
 #include "raft/types.h"
 

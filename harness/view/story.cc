@@ -6,7 +6,7 @@
 #include <bit>
 #include <utility>
 
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/action/work.h"
 #include "harness/view/batch_words.h"
 #include "harness/view/deeds.h"

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <string>
 
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/view/sample.h"
 
 namespace harness {

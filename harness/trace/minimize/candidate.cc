@@ -5,7 +5,7 @@
 #include <optional>
 #include <random>
 
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/trace/renaming.h"
 #include "harness/world/file_disk.h"
 

@@ -1,4 +1,4 @@
-#include "harness/action/settle.h"
+#include "harness/action/liveness/settle.h"
 
 #include <functional>
 #include <memory>
@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/action/core.h"
-#include "harness/action/demands.h"
-#include "harness/action/forwarding.h"
 #include "harness/action/host.h"
+#include "harness/action/liveness/core.h"
+#include "harness/action/liveness/demands.h"
+#include "harness/action/liveness/forwarding.h"
 
 namespace harness {
 namespace {

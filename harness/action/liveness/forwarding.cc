@@ -1,11 +1,11 @@
-#include "harness/action/forwarding.h"
+#include "harness/action/liveness/forwarding.h"
 
 #include <fmt/format.h>
 
 #include <cstdint>
 #include <vector>
 
-#include "harness/action/demands.h"
+#include "harness/action/liveness/demands.h"
 
 namespace harness {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "harness/action/doer.h"
-#include "harness/action/lasting.h"
-#include "harness/action/rounds.h"
+#include "harness/action/liveness/lasting.h"
+#include "harness/action/liveness/rounds.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 

@@ -1,4 +1,4 @@
-#include "harness/action/forwarding.h"
+#include "harness/action/liveness/forwarding.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <string>
 
 #include "harness/action/apply.h"
-#include "harness/action/settle.h"
+#include "harness/action/liveness/settle.h"
 
 namespace harness {
 namespace {

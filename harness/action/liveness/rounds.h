@@ -8,9 +8,9 @@
 #include <string>
 
 #include "harness/action/abilities.h"
-#include "harness/action/core.h"
 #include "harness/action/doer.h"
 #include "harness/action/host.h"
+#include "harness/action/liveness/core.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 

@@ -1,4 +1,4 @@
-#include "harness/action/demands.h"
+#include "harness/action/liveness/demands.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 
 #include <gtest/gtest.h>
 

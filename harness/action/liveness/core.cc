@@ -1,4 +1,4 @@
-#include "harness/action/core.h"
+#include "harness/action/liveness/core.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,4 +1,4 @@
-#include "harness/action/rounds.h"
+#include "harness/action/liveness/rounds.h"
 
 #include <fmt/format.h>
 

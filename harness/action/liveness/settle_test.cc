@@ -1,11 +1,11 @@
-#include "harness/action/settle.h"
+#include "harness/action/liveness/settle.h"
 
 #include <gtest/gtest.h>
 
 #include <atomic>
 #include <string>
 
-#include "harness/action/demands.h"
+#include "harness/action/liveness/demands.h"
 #include "harness/action/scenes.h"
 #include "harness/action/work.h"
 

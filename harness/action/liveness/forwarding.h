@@ -1,8 +1,8 @@
 // The part of the liveness phase that tests forwarding.
 #pragma once
 
-#include "harness/action/core.h"
-#include "harness/action/rounds.h"
+#include "harness/action/liveness/core.h"
+#include "harness/action/liveness/rounds.h"
 #include "harness/world/world.h"
 #include "invariants/reason.h"
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "harness/action/core.h"
-#include "harness/action/rounds.h"
+#include "harness/action/liveness/core.h"
+#include "harness/action/liveness/rounds.h"
 #include "harness/world/world.h"
 #include "invariants/reason.h"
 #include "raft/types.h"

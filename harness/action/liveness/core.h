@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "harness/action/doer.h"
-#include "harness/action/lasting.h"
+#include "harness/action/liveness/lasting.h"
 #include "harness/world/world.h"
 
 namespace harness {
