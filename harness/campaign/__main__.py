@@ -30,10 +30,9 @@ Modes (each has its own --help):
 
 These need a checkout of the source code: pr, coverage, canary, fuzz targets,
 trace --bisect and trace --promote."""
-MODES = {"batch": "batch", "pr": "pr_command", "coverage": "coverage_command",
-         "canary": "canary_command", "prune": "prune_command",
-         "merge": "merge_command", "report": "report_command",
-         "trace": "trace_command"}
+MODES = {"batch": "batch_mode",
+         **{mode: f"commands.{mode}_command" for mode in (
+             "pr", "coverage", "canary", "prune", "merge", "report", "trace")}}
 
 
 def main():
@@ -59,7 +58,7 @@ def main():
                   f"{', '.join(MODES)}", file=sys.stderr)
             return 2
     return importlib.import_module(
-        f"harness.campaign.commands.{MODES[mode]}").main(words, DESCRIPTION)
+        f"harness.campaign.{MODES[mode]}").main(words, DESCRIPTION)
 
 
 if __name__ == "__main__":

@@ -25,8 +25,8 @@ import subprocess
 import sys
 import tempfile
 
-from harness.bench import log_speed, service_baseline, service_speed
-from harness.interop import cluster_stories, interop_logs, raftexample
+from harness.interop import (cluster_stories, interop_logs, log_speed,
+                             raftexample, service_baseline, service_speed)
 from harness.support import children, units
 from harness.support.building import Failed, build, build_go
 from harness.support.paths import ROOT

@@ -8,16 +8,12 @@ from harness.campaign import finish, firsts, goals, subject, summary
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
-from harness.campaign.commands.options import parser_of_campaigns
 from harness.campaign.engines import choose, subjects, table
 from harness.campaign.engines.strategies import refusal_of
 from harness.campaign.program import Program
 from harness.campaign.progress import Progress, tell
 from harness.campaign.signals import cut_short, on_signals
-from harness.campaign.slurm.options import add_slurm, is_requested
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, usable_folder
-
-SECONDS = 60
 
 
 def run_options(options, rest):
@@ -130,19 +126,3 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
     with on_signals(running.stop):
         running.run()
         return conclude(store, program, running, options, judge)
-
-
-def parser_of_batch(description):
-    parser = parser_of_campaigns(description)
-    parser.set_defaults(seconds=SECONDS)
-    add_slurm(parser)
-    return parser
-
-
-def main(words, description):
-    parser = parser_of_batch(description)
-    if is_requested(split(words)[0]):
-        # It imports this module.
-        from harness.campaign.slurm import command
-        return command.main(parser, words)
-    return campaign(parser, words, "batch", choose.choose)

@@ -1,9 +1,12 @@
-"""The options --slurm and --sbatch."""
+"""The options of the mode `batch`, with --slurm and --sbatch."""
 
 import argparse
 import re
 import shlex
 
+from harness.campaign.commands.options import parser_of_campaigns
+
+DEFAULT_SECONDS = 60
 TASKS_MAX = 9999  # The limit of --shard.
 # The submitter sets these sbatch options, or cannot follow a job that has them.
 RESERVED = ("--array", "--chdir", "--clusters", "--error", "--help",
@@ -64,3 +67,10 @@ def attach_values(words: list[str]) -> list[str]:
 def is_requested(words: list[str]) -> bool:
     return any(word.partition("=")[0] in ("--slurm", "--sbatch")
                for word in words)
+
+
+def parser_of_batch(description: str) -> argparse.ArgumentParser:
+    parser: argparse.ArgumentParser = parser_of_campaigns(description)
+    parser.set_defaults(seconds=DEFAULT_SECONDS)
+    add_slurm(parser)
+    return parser

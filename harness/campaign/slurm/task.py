@@ -17,6 +17,7 @@ from harness.campaign.engines.engine import Engine
 from harness.campaign.merge import merge
 from harness.campaign.program import PINNED_COMMIT, Program
 from harness.campaign.recover import recover
+from harness.campaign.slurm.options import parser_of_batch
 from harness.campaign.slurm.submission import Record, Submission
 from harness.campaign.store import Refused, Store
 
@@ -47,7 +48,7 @@ def run(submission: Submission, task: int) -> int:
     store = Store(submission.task_store(task))
     merge(store, submission.store)
     recover(store)
-    parser = batch.parser_of_batch("")
+    parser = parser_of_batch("")
     parser.set_defaults(jobs=int(os.environ["SLURM_CPUS_ON_NODE"]))
     options, _ = parser.parse_known_args(plan.words)
     limits = limits_left(options, submission.attempts(task))

@@ -3,7 +3,7 @@
 import contextlib
 import pathlib
 
-from harness.bench import service_speed
+from harness.interop import service_speed
 
 CLIENTS = (1, 64)
 

@@ -10,7 +10,7 @@ import pathlib
 import statistics
 import subprocess
 
-from harness.bench import log_speed
+from harness.interop import log_speed
 from harness.interop.mixed_clusters import Cluster, await_that
 
 CLIENTS = (1, 8, 64, 512)
