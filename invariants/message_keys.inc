@@ -2,7 +2,7 @@
 // message_key.h. To update this file, run: python3 -m ci.checks.message_table
 // clang-format off
 
-// harness/action/apply.cc
+// harness/action/core_backend.cc
 {"apply-1", "the node has pending work or a membership that no step reported"},
 
 // harness/durable/disk_model.cc

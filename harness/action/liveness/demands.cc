@@ -19,6 +19,8 @@ constexpr uint64_t kTimeoutsToBeHeard = 4;
 
 uint64_t LongestTimeout(const Setup& setup) { return 2 * setup.election_tick; }
 
+Reason NoLeader() { return {"no_leader", "there is no leader"}; }
+
 // The index up to which a node has done all that its backend reports.
 raft::Index Reached(const Rounds& rounds, raft::NodeId id) {
   const invariants::NodeView view = rounds.world().member(id).View();
@@ -170,7 +172,7 @@ raft::NodeId LaggingVoter(const Rounds& rounds) {
 
 Reason MissingCatchUp(const Rounds& rounds) {
   const raft::NodeId leader = rounds.Leader();
-  if (leader == raft::kNone) return {"no_leader", "there is no leader"};
+  if (leader == raft::kNone) return NoLeader();
   const raft::NodeId id = LaggingVoter(rounds);
   if (id == raft::kNone) return {};
   return {"no_catch_up",
@@ -182,7 +184,7 @@ Reason MissingCatchUp(const Rounds& rounds) {
 Reason Missing(const Rounds& rounds) {
   const World& world = rounds.world();
   const raft::NodeId leader = rounds.Leader();
-  if (leader == raft::kNone) return {"no_leader", "there is no leader"};
+  if (leader == raft::kNone) return NoLeader();
   if (Reason missing = MissingAnswer(world); !missing.key.empty()) {
     return missing;
   }
