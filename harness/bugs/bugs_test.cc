@@ -216,7 +216,7 @@ TEST_F(Bugs, OfThisCheckoutAskForSetupsThatThereAre) {
       const auto set = Set(setup, value);
       EXPECT_TRUE(set.has_value()) << bug.name << ": " << set.error().Text();
     }
-    EXPECT_TRUE(Validate(setup).has_value()) << bug.name;
+    EXPECT_TRUE(ValidateForSubject(setup).has_value()) << bug.name;
   }
 }
 

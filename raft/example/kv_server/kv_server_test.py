@@ -195,7 +195,7 @@ class KvServerTest(unittest.TestCase):
             # Its directory is not one of that cluster, either.
             cluster.start(2)
             self.assertEqual(cluster.processes[2].wait(60), 2)
-            self.assertIn("is the log of another node or cluster",
+            self.assertIn("was created without an explicit cluster id",
                           cluster.log(2).read_text())
             shutil.rmtree(pathlib.Path(self.scratch, "kv-2"))
             cluster.start(2)

@@ -116,7 +116,7 @@ class UnfriendlyClientsTest(unittest.TestCase):
                 client.sendall(b"x")
             refused = select.select(clients, [], [], 0)[0]
         self.assert_hears(refused[0], 503)
-        self.assertGreater(len(clients), 10)
+        self.assertGreater(len(clients), (48 << 20) // 7_000_000)
         self.assert_others_are_served()
 
     def test_who_announces_too_much_is_not_asked_to_send_it(self):
