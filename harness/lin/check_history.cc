@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/lin/etcd_order.h"
+#include "harness/lin/calls/etcd_order.h"
 #include "harness/lin/memory_limit.h"
 #include "harness/lin/other_readings.h"
 #include "harness/lin/read_history.h"

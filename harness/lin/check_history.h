@@ -4,8 +4,8 @@
 #include <span>
 #include <string>
 
+#include "harness/lin/report/verdict.h"
 #include "harness/lin/rules.h"
-#include "harness/lin/verdict.h"
 #include "invariants/linearizability/finding.h"
 #include "raft/base/error.h"
 

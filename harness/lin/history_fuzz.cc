@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "harness/lin/read_history.h"
-#include "harness/lin/write_lin_ops.h"
+#include "harness/lin/report/write_lin_ops.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/explain.h"
 #include "invariants/linearizability/testing/brute_force.h"

@@ -15,14 +15,14 @@
 
 #include "harness/flags/units.h"
 #include "harness/lin/check_history.h"
-#include "harness/lin/history_page.h"
+#include "harness/lin/formats/unicode.h"
 #include "harness/lin/in_order.h"
-#include "harness/lin/junit.h"
 #include "harness/lin/memory_limit.h"
 #include "harness/lin/progress_meter.h"
+#include "harness/lin/report/history_page.h"
+#include "harness/lin/report/junit.h"
+#include "harness/lin/report/verdict.h"
 #include "harness/lin/rule_options.h"
-#include "harness/lin/unicode.h"
-#include "harness/lin/verdict.h"
 #include "harness/trace/files.h"
 
 namespace harness {

@@ -17,7 +17,7 @@
 
 #include "harness/flags/checked_output.h"
 #include "harness/lin/check_history.h"
-#include "harness/lin/etcd_report_generator.h"
+#include "harness/lin/tests/etcd_report_generator.h"
 
 namespace harness {
 namespace {

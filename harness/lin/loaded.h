@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/lin/calls.h"
-#include "harness/lin/positions.h"
+#include "harness/lin/calls/calls.h"
+#include "harness/lin/calls/positions.h"
 #include "invariants/linearizability/history.h"
 
 namespace harness {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/lin/field_roles.h"
-#include "harness/lin/unicode.h"
+#include "harness/lin/calls/field_roles.h"
+#include "harness/lin/formats/unicode.h"
 #include "invariants/linearizability/transaction.h"
 
 namespace harness {

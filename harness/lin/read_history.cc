@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "harness/lin/assemble.h"
-#include "harness/lin/etcd_watch.h"
-#include "harness/lin/read_calls.h"
-#include "harness/lin/source.h"
+#include "harness/lin/calls/etcd_watch.h"
+#include "harness/lin/calls/read_calls.h"
+#include "harness/lin/formats/source.h"
+#include "harness/lin/operations/assemble.h"
 
 namespace harness {
 namespace {

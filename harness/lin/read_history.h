@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "harness/lin/formats/source.h"
 #include "harness/lin/loaded.h"
 #include "harness/lin/rules.h"
-#include "harness/lin/source.h"
 
 namespace harness {
 

@@ -11,8 +11,8 @@
 
 #include "harness/flags/assignments.h"
 #include "harness/flags/units.h"
-#include "harness/lin/field_roles.h"
-#include "harness/lin/functions.h"
+#include "harness/lin/calls/field_roles.h"
+#include "harness/lin/calls/functions.h"
 #include "harness/lin/rule_options.h"
 #include "invariants/linearizability/model.h"
 

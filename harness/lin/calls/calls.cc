@@ -1,0 +1,72 @@
+#include "harness/lin/calls/calls.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "harness/lin/formats/unicode.h"
+
+namespace harness {
+
+uint16_t CallLog::FunctionOf(std::string_view name) {
+  for (size_t i = 0; i < functions.size(); ++i) {
+    if (functions[i] == name) return static_cast<uint16_t>(i);
+  }
+  // Nobody has so many; the last one stands for all others, which nobody knows.
+  constexpr size_t kMost = 1000;
+  if (functions.size() == kMost) return kMost - 1;
+  functions.emplace_back(name);
+  meanings.push_back(FindFunction(name));
+  return static_cast<uint16_t>(functions.size() - 1);
+}
+
+std::optional<Function> CallLog::MeaningOf(std::string_view name) const {
+  const auto known = std::ranges::find(functions, name);
+  if (known == functions.end()) return FindFunction(name);
+  return meanings[static_cast<size_t>(known - functions.begin())];
+}
+
+std::string_view CallLog::ResultMode(uint16_t function,
+                                     const Rules& rules) const {
+  std::string_view mode;
+  // The entry for all functions comes first.
+  for (const auto& [name, given] : rules.results) {
+    if (name.empty() || FindFunction(name) == meanings[function]) mode = given;
+  }
+  return mode;
+}
+
+void CallLog::ListUnused(std::string_view name) {
+  if (std::ranges::find(unused_fields, name) == unused_fields.end()) {
+    unused_fields.emplace_back(name);
+  }
+}
+
+void CallLog::Note(std::string note) {
+  if (std::ranges::find(notes, note) == notes.end()) {
+    notes.push_back(std::move(note));
+  }
+}
+
+void CallLog::CountError(std::string_view message) {
+  constexpr size_t kMessagesMax = 100;
+  const std::string excerpt = Excerpt(message, 40);
+  if (errors.size() < kMessagesMax || errors.contains(excerpt)) {
+    ++errors[excerpt];
+  }
+}
+
+std::string UnknownFunctionText(std::string_view name) {
+  return fmt::format(
+      "unknown function '{0}'; map it with --functions, such as {0}=read",
+      Excerpt(name));
+}
+
+std::unexpected<raft::Error> BadLine(std::string_view path, size_t line,
+                                     std::string_view reason) {
+  return raft::Fail(raft::ErrorCode::kBadBytes,
+                    fmt::format("{}:{}: {}", path, line, Excerpt(reason, 600)));
+}
+
+}  // namespace harness

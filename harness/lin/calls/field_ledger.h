@@ -1,0 +1,59 @@
+// FieldLedger: the names of a history's fields, and which of them went unread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/lin/calls/field_roles.h"
+#include "harness/lin/rules.h"
+
+namespace harness {
+
+struct FieldUse {
+  std::string name;
+  FieldName meaning;
+  bool is_unused = false;  // In at least one record.
+  // The functions (BitOf) whose completed reads have it unread and not blank.
+  unsigned unread_on = 0;
+  // `FILE:LINE: ...` of the first update of which it may be the unread result,
+  // error or version; empty if there is none.
+  std::string refusal = {};
+  // The same for a flag such as 0 or `no`. It counts only if the field is not
+  // general, as it is if a read, a write or a call event has it.
+  std::string flag_refusal = {};
+  bool is_general = false;
+  // The same for a status such as 200. It counts only if some completed update
+  // lacks that status.
+  std::string status_refusal = {};
+  uint64_t successes = 0;
+};
+
+class FieldLedger {
+ public:
+  static constexpr size_t kNamesMax = 10'000;
+
+  // Returns null past kNamesMax. `place` only speeds up the search.
+  FieldUse* Find(size_t place, std::string_view name, const Rules& rules) {
+    if (place < places_.size() && places_[place]->name == name) {
+      return places_[place];
+    }
+    return Add(place, name, rules);
+  }
+  bool Has(std::string_view name) const { return by_name_.contains(name); }
+  // In the order of their first occurrence.
+  const std::deque<FieldUse>& uses() const { return uses_; }
+
+ private:
+  FieldUse* Add(size_t place, std::string_view name, const Rules& rules);
+
+  std::deque<FieldUse> uses_;  // They never move.
+  std::map<std::string_view, FieldUse*> by_name_;
+  std::vector<FieldUse*> places_;
+};
+
+}  // namespace harness

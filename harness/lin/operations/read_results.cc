@@ -1,0 +1,242 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+
+#include "harness/lin/calls/outcomes.h"
+#include "harness/lin/formats/collections.h"
+#include "harness/lin/formats/unicode.h"
+#include "harness/lin/operations/results.h"
+
+namespace harness {
+namespace {
+
+bool IsEmptyValue(const CallLog& log, lin::Value value) {
+  return value == lin::kUnseen || value == lin::kNil ||
+         (log.values.IsText(value) && log.values.NameOf(value).empty());
+}
+
+// What the completed calls of one reading function have.
+struct ReadSummary {
+  const Call* first = nullptr;
+  const Call* with_map = nullptr;
+  bool has_result = false;  // Even nil.
+  bool has_value = false;
+  bool has_argument = false;
+  bool has_nil = false;  // Or an empty string.
+};
+
+// A cas or a transaction has its values in a list.
+void EraseWritten(lin::Values& values, lin::Value written,
+                  std::set<lin::Value>& words) {
+  words.erase(written);
+  if (lin::Values::IsList(written)) {
+    for (const lin::Value element : values.Elements(written)) {
+      EraseWritten(values, element, words);
+    }
+  } else if (values.IsText(written)) {
+    if (const auto pair = PairInText(values, written))
+      words.erase(pair->second);
+  }
+}
+
+// A word such as `timeout` or `ok` where a value belongs, and that nobody
+// wrote.
+void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions) {
+  const bool appends =
+      std::ranges::find(functions, Function::kAppend) != functions.end();
+  const auto outcome_of = [&](lin::Value value) {
+    const std::string_view text = Datum::From(log.values, value).Word();
+    return appends ? FindOutcome(text) : FindOutcomeInMessage(text);
+  };
+  const auto is_read = [&](const Call& call) {
+    return Asks(functions[call.function]) && call.ended == Ended::kOk;
+  };
+  std::set<lin::Value> words;
+  for (const Call& call : log.calls) {
+    if (is_read(call) && outcome_of(call.result)) words.insert(call.result);
+  }
+  for (const Call& call : log.calls) {
+    if (words.empty()) return;
+    if (!Asks(functions[call.function])) {
+      EraseWritten(log.values, call.argument, words);
+      words.erase(call.second);
+    }
+  }
+  // Appends may spell a word.
+  std::erase_if(words, [&](lin::Value word) {
+    return appends && std::ranges::any_of(log.calls, [&](const Call& call) {
+             return !Asks(functions[call.function]) &&
+                    !IsEmptyValue(log, call.argument) &&
+                    log.values.IsText(call.argument) &&
+                    log.values.NameOf(word).starts_with(
+                        log.values.NameOf(call.argument));
+           });
+  });
+  for (Call& call : log.calls) {
+    if (!is_read(call) || !words.contains(call.result)) continue;
+    const auto outcome = outcome_of(call.result);
+    const bool has_value_column =
+        call.has_output && !log.echoes && call.argument != lin::kUnseen &&
+        functions[call.function] != Function::kContains;
+    if (outcome == OutcomeWord::kUnknown || outcome == OutcomeWord::kFail) {
+      log.CountError(std::string(log.values.NameOf(call.result)));
+      call.ended = Ended::kUnknown;
+    } else if (outcome == OutcomeWord::kOk && call.has_output) {
+      call.result = has_value_column ? call.argument : lin::kUnseen;
+      if (has_value_column) log.read_argument_field = nullptr;
+    }
+  }
+}
+
+raft::Result<void> CheckValuesWereFound(const CallLog& log, Function function,
+                                        const ReadSummary& reads,
+                                        bool writes_maps) {
+  if (reads.first == nullptr) return {};
+  const std::string& name = log.functions[reads.first->function];
+  if (reads.with_map != nullptr && !writes_maps) {
+    return BadLine(
+        log.files[reads.with_map->file], reads.with_map->line,
+        fmt::format("this {} returns the object {}, but no object is written; "
+                    "name the member with the value in --fields output=NAME",
+                    name, Excerpt(log.values.Text(reads.with_map->result))));
+  }
+  if (reads.has_value) return {};
+  const FieldUse* suspect = nullptr;
+  for (const FieldUse& use : log.fields.uses()) {
+    if ((use.unread_on & BitOf(function)) == 0) continue;
+    const bool is_index = use.meaning.role == Role::kId || use.name == "index";
+    if (is_index || (reads.has_result && use.meaning.is_metadata)) continue;
+    if (suspect == nullptr || suspect->meaning.is_metadata) suspect = &use;
+  }
+  if (suspect == nullptr) return {};
+  return BadLine(
+      log.files[reads.first->file], reads.first->line,
+      fmt::format("no completed {0} has a value, and the field '{1}' is not "
+                  "read; pass --fields output={1} if it has the value, or else "
+                  "--ignore-fields {1}",
+                  name, Excerpt(suspect->name)));
+}
+
+using ReadSummaries = std::array<ReadSummary, kFunctions>;
+
+// Go's `omitempty` and JSON.stringify leave out a missing value. To ignore such
+// reads would hide lost writes.
+void ResolveOmittedValues(CallLog& log, const std::vector<Function>& functions,
+                          const ReadSummaries& summaries) {
+  if (log.notation != Notation::kJson || log.format == kLinOps) return;
+  for (Call& call : log.calls) {
+    const Function function = functions[call.function];
+    const ReadSummary& reads = summaries[static_cast<size_t>(function)];
+    if (call.result != lin::kUnseen || call.ended != Ended::kOk ||
+        !reads.has_value || reads.has_nil) {
+      continue;
+    }
+    call.result = lin::kNil;
+    log.omits_nil = true;
+  }
+  if (log.omits_nil) {
+    log.Note("a completed read without a value is treated as a read of nil");
+  }
+}
+
+}  // namespace
+
+raft::Result<void> ResolveReads(CallLog& log,
+                                const std::vector<Function>& functions) {
+  if (log.format != kLinOps) ResolveOutcomeWords(log, functions);
+  ReadSummaries summaries;
+  bool writes_maps = false;
+  for (const Call& call : log.calls) {
+    const Function function = functions[call.function];
+    if (!Asks(function)) {
+      writes_maps = writes_maps || lin::Values::IsList(call.argument) ||
+                    lin::Values::IsList(call.second);
+    }
+    if (!Asks(function) || call.ended != Ended::kOk) continue;
+    ReadSummary& reads = summaries[static_cast<size_t>(function)];
+    if (reads.first == nullptr) reads.first = &call;
+    reads.has_result |= call.result != lin::kUnseen;
+    reads.has_value |= !IsEmptyValue(log, call.result);
+    reads.has_nil |=
+        call.result != lin::kUnseen && IsEmptyValue(log, call.result);
+    reads.has_argument |= !log.echoes && function != Function::kContains &&
+                          !IsEmptyValue(log, call.argument);
+    if (reads.with_map == nullptr && call.has_output && log.format != kLinOps &&
+        log.values.MarkOf(call.result) == "{") {
+      reads.with_map = &call;
+    }
+  }
+  for (Call& call : log.calls) {
+    const Function function = functions[call.function];
+    if (log.echoes || !Asks(function) || function == Function::kContains) {
+      continue;
+    }
+    // The output column is only for updates.
+    const ReadSummary& reads = summaries[static_cast<size_t>(function)];
+    if (!reads.has_value && reads.has_argument) call.result = call.argument;
+    if (call.result != call.argument && !IsEmptyValue(log, call.argument) &&
+        call.ended == Ended::kOk && log.read_argument_field != nullptr) {
+      log.ListUnused(log.read_argument_field->name);
+    }
+    call.argument = lin::kUnseen;
+  }
+  for (size_t i = 0; i < summaries.size(); ++i) {
+    summaries[i].has_value |= summaries[i].has_argument;
+    auto checked = CheckValuesWereFound(log, static_cast<Function>(i),
+                                        summaries[i], writes_maps);
+    if (!checked) return checked;
+  }
+  ResolveOmittedValues(log, functions, summaries);
+  return {};
+}
+
+raft::Result<bool> ResolveVersions(CallLog& log,
+                                   const std::vector<Function>& functions) {
+  const Call* bare = nullptr;
+  bool has_versions = false;
+  bool are_expected = false;
+  for (Call& call : log.calls) {
+    if (call.tells_version) call.result = NumberInText(log.values, call.result);
+    if (call.expects_version || functions[call.function] == Function::kRead) {
+      call.second = NumberInText(log.values, call.second);
+    }
+    has_versions |= call.expects_version || call.tells_version;
+    if (!call.has_bare_version) continue;
+    if (bare == nullptr) bare = &call;
+    // No write creates version 0.
+    are_expected |= call.ended == Ended::kDiffered ||
+                    (call.ended == Ended::kOk && call.second == 0);
+  }
+  if (bare != nullptr && !are_expected) {
+    return BadLine(
+        log.files[bare->file], bare->line,
+        fmt::format("the field '{0}' may be the version that this write "
+                    "expects or the one that it creates; pass --fields "
+                    "expected-version={0}, --fields new-version={0} or "
+                    "--ignore-fields {0}",
+                    log.version_field->name));
+  }
+  if (!has_versions && log.version_field != nullptr) {
+    log.ListUnused(log.version_field->name);
+  }
+  return has_versions;
+}
+
+raft::Result<void> ListUnusedFields(CallLog& log) {
+  for (const FieldUse& use : log.fields.uses()) {
+    if (!use.refusal.empty()) return Bad(use.refusal);
+    if (!use.flag_refusal.empty() && !use.is_general) {
+      return Bad(use.flag_refusal);
+    }
+    if (use.successes != 0 && use.successes < log.completed_updates) {
+      return Bad(use.status_refusal);
+    }
+    if (use.is_unused) log.ListUnused(use.name);
+  }
+  return {};
+}
+
+}  // namespace harness

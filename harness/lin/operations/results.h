@@ -1,0 +1,36 @@
+// Interprets the results that events and operation records carry, and refuses a
+// history in which one stays unread (docs/history-formats.md).
+//
+// Errors are kBadBytes with file, line, cause, and the option that resolves it.
+#pragma once
+
+#include <vector>
+
+#include "harness/lin/calls/calls.h"
+#include "harness/lin/rules.h"
+#include "invariants/linearizability/model.h"
+
+namespace harness {
+
+// `functions` are those of the log, by number.
+
+// Decides which field has the values that were read, and takes words such as
+// `timeout` in their place as outcomes.
+raft::Result<void> ResolveReads(CallLog& log,
+                                const std::vector<Function>& functions);
+
+// Returns whether writes have versions.
+raft::Result<bool> ResolveVersions(CallLog& log,
+                                   const std::vector<Function>& functions);
+
+// Afterwards a completed update has a result only if the model checks it.
+// Returns the model, which is extended-kv if deletes report a missing key.
+raft::Result<const lin::Model*> ResolveUpdates(
+    CallLog& log, const std::vector<Function>& functions,
+    const lin::Model& model, const Rules& rules);
+
+// Moves the unused fields of the ledger to CallLog::unused_fields. Fails if one
+// may be a result.
+raft::Result<void> ListUnusedFields(CallLog& log);
+
+}  // namespace harness

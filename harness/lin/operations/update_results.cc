@@ -1,0 +1,312 @@
+#include <fmt/format.h>
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/lin/calls/outcomes.h"
+#include "harness/lin/formats/collections.h"
+#include "harness/lin/formats/unicode.h"
+#include "harness/lin/operations/choose_model.h"
+#include "harness/lin/operations/results.h"
+#include "harness/lin/operations/shape.h"
+
+namespace harness {
+namespace {
+
+using lin::Verb;
+
+class UpdateResolver {
+ public:
+  UpdateResolver(CallLog& log, const std::vector<Function>& functions,
+                 const lin::Model& model, const Rules& rules)
+      : log_(log), functions_(functions), model_(&model), rules_(rules) {}
+
+  raft::Result<const lin::Model*> Run() {
+    if (log_.echoes) FindResultsInValues();
+    Summarize();
+    for (Call& call : log_.calls) {
+      if (Asks(functions_[call.function])) continue;
+      if (auto done = ResolveNil(call); !done) {
+        return std::unexpected(done.error());
+      }
+      if (!call.has_output || Resolve(call)) continue;
+      return BadLine(
+          log_.files[call.file], call.line,
+          fmt::format(
+              "the result '{0}' of this {1} is not read, and may change the "
+              "verdict; pass --results {1}=previous if it is the value before "
+              "the operation, --types WORD=ok (or fail, or unknown) if it is a "
+              "status, or --results {1}=ignore",
+              Excerpt(Spelling(call.result)), log_.functions[call.function]));
+    }
+    return model_;
+  }
+
+ private:
+  // What the results of one function have in common.
+  struct Summary {
+    bool all_unset = true;  // The 0 or false of an unset member.
+    bool all_zero = true;
+    bool all_true = true;
+    bool all_repeat = true;  // The argument.
+    bool any = false;
+    bool any_other_than_bit = false;
+    bool any_success = false;  // OK or true.
+  };
+
+  static bool IsComplete(const Call& call) {
+    return call.ended == Ended::kOk || call.ended == Ended::kDiffered;
+  }
+  Verb VerbOf(const Call& call) const {
+    return VerbIn(*model_, functions_[call.function]);
+  }
+  bool Counts(const Call& call) const {
+    return VerbOf(call) == Verb::kAdd && model_->kind != lin::Kind::kSet;
+  }
+  std::string Spelling(lin::Value value) const {
+    return SpellingOf(Datum::From(log_.values, value), log_.values);
+  }
+  // Of true, false, 1 and 0.
+  std::optional<bool> Bit(lin::Value value) const {
+    const std::string word = Spelling(value);
+    return word == "1" ? true : word == "0" ? false : TruthOf(word);
+  }
+  Summary& SummaryOf(const Call& call) {
+    return summaries_[static_cast<size_t>(functions_[call.function])];
+  }
+
+  // The value of a return event repeats the call, or else is its result.
+  void FindResultsInValues() {
+    const auto is_said = [&](const Call& call) {
+      return call.ended == Ended::kOk && !call.has_output &&
+             !call.tells_version && call.result != lin::kUnseen &&
+             !IsBlank(Datum::From(log_.values, call.result));
+    };
+    unsigned returning = 0;
+    for (Call& call : log_.calls) {
+      const Function function = functions_[call.function];
+      if (Asks(function) || call.result == call.argument || !is_said(call)) {
+        continue;
+      }
+      const Datum word = Datum::From(log_.values, call.result);
+      const auto outcome = OutcomeOf(word, log_.values, rules_);
+      const bool lacks_argument =
+          call.argument == lin::kUnseen || call.argument == lin::kNil;
+      const Verb verb = VerbOf(call);
+      const bool takes_none = verb == Verb::kDelete || verb == Verb::kAcquire ||
+                              verb == Verb::kRelease || Counts(call);
+      if (outcome && (takes_none || !lacks_argument) &&
+          outcome != OutcomeWord::kInvoke && outcome <= OutcomeWord::kUnknown) {
+        if (outcome == OutcomeWord::kFail) call.ended = Ended::kFailed;
+        if (outcome == OutcomeWord::kUnknown) call.ended = Ended::kUnknown;
+        call.result = lin::kUnseen;
+      } else if (verb == Verb::kCompareAndSet) {
+        call.has_output = call.result != call.second &&
+                          !BothOf(log_.values, call.result).has_value();
+      } else if (const auto mode = log_.ResultMode(call.function, rules_);
+                 takes_none || (!mode.empty() && !mode.starts_with("nil-"))) {
+        returning |= BitOf(function);
+      } else {
+        call.has_output = !lacks_argument && TruthOf(Spelling(call.result));
+      }
+    }
+    for (Call& call : log_.calls) {
+      if ((returning & BitOf(functions_[call.function])) == 0) continue;
+      call.has_output = call.has_output || is_said(call);
+    }
+  }
+
+  void Summarize() {
+    for (const Call& call : log_.calls) {
+      SummaryOf(call).any_success |= call.has_ok_output;
+      if (Asks(functions_[call.function]) || !call.has_output ||
+          call.ended != Ended::kOk) {
+        continue;
+      }
+      Summary& summary = SummaryOf(call);
+      const std::string word = Spelling(call.result);
+      summary.any = true;
+      summary.any_success |= TruthOf(word) == true;
+      summary.all_unset &= call.may_be_unset && Bit(call.result) == false;
+      summary.all_zero &= word == "0";
+      summary.all_true &= TruthOf(word) == true;
+      summary.all_repeat &=
+          call.result == call.argument || call.result == call.second;
+      summary.any_other_than_bit |= !Bit(call.result).has_value();
+    }
+  }
+
+  static bool Drop(Call& call) {
+    call.result = lin::kUnseen;
+    call.has_output = call.tells_previous = false;
+    return true;
+  }
+  static bool End(Call& call, Ended ended) {
+    call.ended = ended;
+    return Drop(call);
+  }
+
+  // Redis answers a SET NX with OK or nil. Others leave the result out after a
+  // timeout.
+  raft::Result<void> ResolveNil(Call& call) {
+    if (!call.has_nil_output || call.ended != Ended::kOk || call.is_confirmed) {
+      return {};
+    }
+    const std::string_view mode = log_.ResultMode(call.function, rules_);
+    if (mode == "nil-fails") call.ended = Ended::kFailed;
+    if (mode == "nil-unknown") call.ended = Ended::kUnknown;
+    if (!mode.empty() || !SummaryOf(call).any_success) return {};
+    return BadLine(
+        log_.files[call.file], call.line,
+        fmt::format("the result of this {0} is nil or blank, but others report "
+                    "success; pass --results {0}=nil-fails if it had no "
+                    "effect, {0}=nil-unknown if it may have had one, or "
+                    "{0}=ignore",
+                    log_.functions[call.function]));
+  }
+
+  // Returns false if the result has no known meaning.
+  bool Resolve(Call& call) {
+    if (!IsComplete(call)) return Drop(call);
+    std::string_view mode = log_.ResultMode(call.function, rules_);
+    if (mode.starts_with("nil-")) mode = {};
+    if (mode == "ignore") {
+      log_.Note(fmt::format("the results of {} are ignored",
+                            log_.functions[call.function]));
+      return Drop(call);
+    }
+    if (functions_[call.function] == Function::kTransaction) {
+      return lin::Values::IsList(call.result) ||
+             call.result == log_.values.EmptyList();
+    }
+    if (Counts(call)) return ResolveCount(call, mode);
+    const Verb verb = VerbOf(call);
+    if ((mode == "previous" || call.tells_previous) &&
+        (model_->kind == lin::Kind::kRegister ||
+         model_->kind == lin::Kind::kList || model_->name == "extended-kv")) {
+      if (IsNullWord(Datum::From(log_.values, call.result))) {
+        call.result = lin::kNil;
+      }
+      call.tells_previous = true;
+      return true;
+    }
+    if (call.tells_previous) return false;
+    if (verb == Verb::kCompareAndSet) return ResolveSwap(call);
+    if (verb == Verb::kDelete) return ResolveDelete(call);
+    const Summary& summary = SummaryOf(call);
+    const auto bit = Bit(call.result);
+    if (verb == Verb::kAcquire || verb == Verb::kRelease) {
+      if (summary.all_repeat || (summary.all_unset && summary.all_zero)) {
+        return Drop(call);
+      }
+      if (summary.any_other_than_bit || summary.all_zero) return false;
+      return bit == true ? Drop(call) : End(call, Ended::kFailed);
+    }
+    if (model_->kind == lin::Kind::kSet) {
+      if (summary.all_unset ||
+          (summary.all_repeat && summary.any_other_than_bit)) {
+        return Drop(call);
+      }
+      if (!bit) return false;
+      call.result = *bit ? 1 : 0;
+      call.tells_previous = log_.checks_results = true;
+      return true;
+    }
+    if (summary.all_repeat || summary.all_zero || summary.all_unset) {
+      return Drop(call);
+    }
+    return ResolveFlag(call);
+  }
+
+  // A full queue refuses an element. Of other updates, false may be a timeout.
+  bool ResolveFlag(Call& call) {
+    const auto truth = TruthOf(Spelling(call.result));
+    if (!truth || *truth) return truth.has_value() && Drop(call);
+    return End(call, VerbOf(call) == Verb::kEnqueue ? Ended::kFailed
+                                                    : Ended::kUnknown);
+  }
+
+  bool ResolveCount(Call& call, std::string_view mode) {
+    if (IsNullWord(Datum::From(log_.values, call.result))) return Drop(call);
+    const lin::Value count = NumberInText(log_.values, call.result);
+    if (!lin::Values::IsInteger(count)) return ResolveFlag(call);
+    log_.checks_results = true;
+    if (mode == "previous" || call.tells_previous) {
+      call.result = count;
+      call.tells_previous = true;
+      return true;
+    }
+    if (mode.empty() && SummaryOf(call).all_unset) return false;
+    log_.guessed_counts |= mode.empty();
+    lin::Value amount = NumberInText(log_.values, call.argument);
+    if (!lin::Values::IsInteger(amount)) amount = 1;
+    const bool subtracts = functions_[call.function] == Function::kDecrement;
+    call.result = subtracts ? count + amount : count - amount;
+    call.tells_previous = true;
+    return lin::Values::IsInteger(call.result);
+  }
+
+  bool ResolveSwap(Call& call) {
+    const auto truth = TruthOf(Spelling(call.result));
+    if (truth == true) return Drop(call);
+    if (truth == false) return End(call, Ended::kDiffered);
+    const bool is_unset = call.may_be_unset && call.result == 0;
+    auto values = std::pair(call.argument, call.second);
+    if (call.second == lin::kUnseen) {
+      values = BothOf(log_.values, call.argument).value_or(values);
+    }
+    const bool returns_new =
+        call.result == values.second ||
+        (call.second == lin::kUnseen && call.result == call.argument);
+    const bool repeats = returns_new || call.result == values.first;
+    if (call.ended == Ended::kDiffered) {
+      if (is_unset || repeats || call.expects_version) return Drop(call);
+      call.tells_previous = true;  // The value that it found.
+      return true;
+    }
+    if (call.is_confirmed) return (repeats || is_unset) && Drop(call);
+    // A cas that returns its new value has succeeded, unless that is a status.
+    return returns_new && SummaryOf(call).any_other_than_bit && Drop(call);
+  }
+
+  bool ResolveDelete(Call& call) {
+    const Summary& deletes = SummaryOf(call);
+    const Summary& writes = summaries_[static_cast<size_t>(Function::kWrite)];
+    // Where writes return true as well, it only means success.
+    if (deletes.all_unset ||
+        (deletes.all_true && writes.any && writes.all_true)) {
+      return Drop(call);
+    }
+    const bool is_store =
+        model_->kind == lin::Kind::kRegister || model_->name == "extended-kv";
+    if (deletes.any_other_than_bit || !is_store || rules_.initial ||
+        log_.initial) {
+      return false;
+    }
+    call.second = Bit(call.result) == true ? 1 : 0;
+    log_.checks_results = true;
+    model_ = lin::FindModel("extended-kv");
+    Drop(call);
+    call.tells_existence = true;
+    return true;
+  }
+
+  CallLog& log_;
+  const std::vector<Function>& functions_;
+  const lin::Model* model_;
+  const Rules& rules_;
+  std::array<Summary, kFunctions> summaries_;
+};
+
+}  // namespace
+
+raft::Result<const lin::Model*> ResolveUpdates(
+    CallLog& log, const std::vector<Function>& functions,
+    const lin::Model& model, const Rules& rules) {
+  return UpdateResolver(log, functions, model, rules).Run();
+}
+
+}  // namespace harness

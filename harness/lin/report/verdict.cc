@@ -1,0 +1,126 @@
+#include "harness/lin/report/verdict.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "harness/flags/plural.h"
+#include "harness/lin/report/left_out.h"
+#include "invariants/linearizability/transaction.h"
+
+namespace harness {
+namespace {
+
+// Of two, the one that counts for the whole.
+lin::Verdict Worse(lin::Verdict a, lin::Verdict b) {
+  for (const auto verdict : {lin::Verdict::kNot, lin::Verdict::kUndecided}) {
+    if (a == verdict || b == verdict) return verdict;
+  }
+  return lin::Verdict::kLinearizable;
+}
+
+// Whether an operation gave nil, whatever registers hold at first.
+bool SawNil(const lin::Model& model, const lin::History& history,
+            const lin::Operation& operation) {
+  const auto is_nil = [&](lin::Value value) {
+    const std::string text = history.values.Text(value);
+    return text == "nil" || text == "\"\"";  // As a table has it.
+  };
+  if (operation.verb == lin::Verb::kTransaction) {
+    const auto deeds = lin::DeedsOf(history.values, operation.argument);
+    return std::any_of(deeds.begin(), deeds.end(), [&](const lin::Deed& deed) {
+      return deed.what == lin::Deed::What::kRead && is_nil(deed.value);
+    });
+  }
+  if (operation.verb == lin::Verb::kContains) return operation.result == 0;
+  if (operation.verb != lin::Verb::kRead) return false;
+  const lin::Value seen = operation.result;
+  const bool has_version =
+      model.name.starts_with("versioned-") && lin::Values::IsList(seen);
+  return is_nil(has_version ? history.values.Parts(seen).second : seen);
+}
+
+// Whether a read that is part of a conflict gave nil.
+bool BlamesNil(const Verdict& verdict) {
+  if (!verdict.loaded.saw_nil) return false;
+  const lin::History& history = verdict.loaded.history;
+  for (const lin::PartReport& part : verdict.report.parts) {
+    for (const lin::Witness& witness : part.finding.conflict) {
+      const uint32_t blamed = part.part[witness.position];
+      if (SawNil(*verdict.model, history, history.operations[blamed])) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+std::string HintOf(const Verdict& verdict) {
+  if (!verdict.passes_with.empty()) {
+    return fmt::format("The history is linearizable if {}; for that, use {}",
+                       verdict.passes_if, verdict.passes_with);
+  }
+  return BlamesNil(verdict) ? "If nil means that a read's result is unknown, "
+                              "as in Knossos, use --nil-says-nothing"
+                            : "";
+}
+
+std::string WhyNothing(const Loaded& loaded) {
+  const auto& operations = loaded.history.operations;
+  for (const lin::Operation& operation : operations) {
+    if (operation.status != lin::Status::kUnknown) return {};
+  }
+  const std::string left_out = InWords(loaded.left_out);
+  if (operations.empty()) {
+    return left_out.empty() ? "the history has no operations"
+                            : "no operations to check; ignored " + left_out;
+  }
+  return fmt::format(
+      "no completed operations, and {} with an unknown outcome{}",
+      Plural(operations.size(), "operation"),
+      left_out.empty() ? "" : "; ignored " + left_out);
+}
+
+int ExitCodeOf(const Verdict& verdict) {
+  constexpr std::array<int, 3> kExitCodes = {0, 1, 3};
+  if (!verdict.nothing.empty()) return 3;
+  return kExitCodes[static_cast<size_t>(verdict.report.verdict)];
+}
+
+std::string_view NameOf(lin::Verdict verdict) {
+  constexpr std::array<std::string_view, 3> kNames = {
+      "linearizable", "not linearizable", "undecided"};
+  return kNames[static_cast<size_t>(verdict)];
+}
+
+std::string EnginesOf(const lin::Report& report) {
+  std::string engines;
+  for (const lin::PartReport& part : report.parts) {
+    if (engines.find(part.engine) != std::string::npos) continue;
+    if (!engines.empty()) engines += ", ";
+    engines += part.engine;
+  }
+  return engines;
+}
+
+std::vector<KeyVerdict> VerdictsByKey(const Verdict& verdict) {
+  std::vector<KeyVerdict> keys(verdict.loaded.history.keys.size());
+  for (uint32_t i = 0; i < keys.size(); ++i) keys[i].key = i;
+  for (const lin::PartReport& part : verdict.report.parts) {
+    KeyVerdict& key = keys[part.key];
+    key.operations += part.part.size();
+    if (key.engines.find(part.engine) == std::string::npos) {
+      if (!key.engines.empty()) key.engines += ", ";
+      key.engines += part.engine;
+    }
+    const lin::Verdict worse = Worse(key.verdict, part.finding.verdict);
+    if (key.worst == nullptr || worse != key.verdict) key.worst = &part;
+    key.verdict = worse;
+  }
+  return keys;
+}
+
+}  // namespace harness
