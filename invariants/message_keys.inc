@@ -766,14 +766,14 @@
 {"store-1", "the store snapshot is truncated or holds a malformed number"},
 {"store-2", "the store snapshot has unsorted keys or clients, an outcome with unknown flags, an invalid session, or trailing bytes"},
 
-// raft/example/kv_server/call_fuzz.cc
+// raft/example/kv_server/tests/call_fuzz.cc
 {"call_fuzz-1", "a rejected request lacks a 4xx status or an error message"},
 {"call_fuzz-2", "the command changed in a round trip"},
 {"call_fuzz-3", "the expected value changed in a percent-encoding round trip"},
 {"call_fuzz-5", "the canonical spelling of a key names another key"},
 {"call_fuzz-4", "raftexample mode accepted a command other than a put"},
 
-// raft/example/kv_server/exchange.cc
+// raft/example/kv_server/store/exchange.cc
 {"exchange-1", "malformed message between the service and its state machine"},
 {"exchange-2", "a command was applied without an outcome"},
 

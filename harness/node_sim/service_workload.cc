@@ -12,8 +12,8 @@
 #include "harness/node_sim/operations.h"
 #include "raft/base/error.h"
 #include "raft/example/kv/command.h"
-#include "raft/example/kv_server/exchange.h"
-#include "raft/example/kv_server/machine.h"
+#include "raft/example/kv_server/store/exchange.h"
+#include "raft/example/kv_server/store/machine.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {

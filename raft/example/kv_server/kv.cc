@@ -17,12 +17,12 @@
 
 #include "raft/base/version.h"
 #include "raft/cluster/http/web/request.h"
-#include "raft/example/kv_server/default_servers.h"
-#include "raft/example/kv_server/entity_tag.h"
-#include "raft/example/kv_server/kv_client.h"
-#include "raft/example/kv_server/kv_list.h"
-#include "raft/example/kv_server/kv_operations.h"
-#include "raft/example/kv_server/text.h"
+#include "raft/example/kv_server/client/default_servers.h"
+#include "raft/example/kv_server/client/kv_client.h"
+#include "raft/example/kv_server/client/kv_list.h"
+#include "raft/example/kv_server/client/kv_operations.h"
+#include "raft/example/kv_server/store/entity_tag.h"
+#include "raft/example/kv_server/store/text.h"
 
 namespace {
 

@@ -10,10 +10,10 @@
 #include <string>
 
 #include "raft/base/logger.h"
-#include "raft/example/kv_server/flags.h"
-#include "raft/example/kv_server/log_lines.h"
-#include "raft/example/kv_server/log_output.h"
-#include "raft/example/kv_server/server.h"
+#include "raft/example/kv_server/server/flags.h"
+#include "raft/example/kv_server/server/log_lines.h"
+#include "raft/example/kv_server/server/log_output.h"
+#include "raft/example/kv_server/server/server.h"
 
 namespace {
 

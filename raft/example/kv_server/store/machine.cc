@@ -1,0 +1,213 @@
+#include "raft/example/kv_server/store/machine.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "raft/example/kv/command.h"
+#include "raft/example/kv/gob.h"
+#include "raft/example/kv_server/store/exchange.h"
+#include "raft/example/kv_server/store/json_snapshot.h"
+#include "raft/example/kv_server/store/key_lookup.h"
+#include "raft/example/kv_server/store/key_write.h"
+
+namespace kv {
+namespace {
+
+using raft::ConfChangeType;
+
+// The first byte of a snapshot. A JSON object begins with a brace.
+constexpr char kFormat = 1;
+
+raft::Result<Command> CommandIn(std::string_view data) {
+  if (static_cast<uint8_t>(data.front()) < kAnnouncementByte) {
+    return Decode(data);
+  }
+  raft::Result<GobPut> put = DecodeGob(data);
+  if (!put) return std::unexpected(std::move(put.error()));
+  return Command{.key = std::move(put->key), .value = std::move(put->value)};
+}
+
+bool Names(const raft::ConfState& members, raft::NodeId id) {
+  const auto has = [id](const raft::IdList& ids) {
+    return std::find(ids.begin(), ids.end(), id) != ids.end();
+  };
+  return has(members.voters) || has(members.learners) ||
+         has(members.voters_outgoing);
+}
+
+}  // namespace
+
+Machine::Machine(MachineOptions options, Roster& roster)
+    : options_(std::move(options)),
+      roster_(roster),
+      store_(options_.clients_kept) {}
+
+raft::Result<std::string> Machine::Apply(const raft::Entry& entry) {
+  const std::string_view data = entry.data.view();
+  if (data.empty()) return std::string();  // A new leader's.
+  if (IsKeyWrite(data)) {
+    raft::Result<KeyWrite> write = DecodeKeyWrite(data);
+    if (!write) return std::unexpected(std::move(write.error()));
+    if (options_.digest == nullptr) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "a conditional write needs MachineOptions::digest");
+    }
+    return Execute(entry.index,
+                   CommandFor(*std::move(write), store_, options_.digest));
+  }
+  if (data.front() == kAnnouncementByte) {
+    raft::Result<Announcement> said = DecodeAnnouncement(data);
+    if (!said) return std::unexpected(std::move(said.error()));
+    const auto member = members_.there.find(said->id);
+    if (member != members_.there.end()) {
+      member->second.clients = std::move(said->clients);
+      summary_.SetMembers(members_);
+    }
+    return std::string();
+  }
+  const raft::Result<Command> command = CommandIn(data);
+  if (!command) return std::unexpected(command.error());
+  return Execute(entry.index, *command);
+}
+
+std::string Machine::Execute(raft::Index index, const Command& command) {
+  const std::optional<raft::Payload> before = store_.Get(command.key);
+  const Outcome outcome = store_.Apply(command);
+  summary_.Changed(index, command.key, before, store_.Get(command.key));
+  return EncodeResult(outcome);
+}
+
+// The client of a refused write gets only the value's tag. A client that
+// retries meets the same value again.
+std::string Machine::EncodeResult(const Outcome& outcome) {
+  constexpr size_t kCopiedBytesMax = 2048;
+  if (outcome.ok || outcome.value.size() <= kCopiedBytesMax ||
+      options_.digest == nullptr) {
+    return EncodeOutcome(outcome);
+  }
+  if (digested_.view().data() != outcome.value.view().data()) {
+    digested_ = outcome.value;
+    digest_ = options_.digest(digested_.view());
+  }
+  return EncodeRefusalWithDigest(digest_);
+}
+
+bool Machine::Accepts(const raft::Entry& /*entry*/,
+                      const raft::ConfChangeV2& change) {
+  if (options_.compatible) return true;
+  return std::none_of(change.changes.begin(), change.changes.end(),
+                      [this](const raft::ConfChangeSingle& single) {
+                        return single.type != ConfChangeType::kRemoveNode &&
+                               members_.removed.contains(single.node_id);
+                      });
+}
+
+raft::Result<std::string> Machine::Changed(const raft::Entry& /*entry*/,
+                                           const raft::MembershipChange& made) {
+  if (!made.made) return std::string();
+  for (const raft::ConfChangeSingle& single : made.change.changes) {
+    if (single.node_id == raft::kNone) continue;
+    if (single.type == ConfChangeType::kRemoveNode) {
+      Remove(single.node_id);
+    } else {
+      Add(single.node_id, made.change.context.view());
+    }
+  }
+  summary_.SetMembers(members_);
+  return std::string();
+}
+
+// Without an address it keeps the one that it has.
+void Machine::Add(raft::NodeId id, std::string_view address) {
+  Member& member = members_.there[id];
+  if (!address.empty()) {
+    member.peers = address;
+  } else if (member.peers.empty() && options_.addresses.contains(id)) {
+    member.peers = options_.addresses.at(id);
+  }
+  if (!member.peers.empty()) roster_.Joined(id, member.peers);
+}
+
+void Machine::Remove(raft::NodeId id) {
+  members_.there.erase(id);
+  if (!options_.compatible) members_.removed.insert(id);
+  roster_.Left(id);
+}
+
+std::string Machine::Query(std::string_view bytes) {
+  const Question question = DecodeQuestion(bytes);
+  if (question.kind == Question::Kind::kMembers) {
+    std::string answer;
+    AppendTo(answer, members_);
+    return answer;
+  }
+  return QueryKeys(store_, question);
+}
+
+raft::StateMachine::Picture Machine::TakePicture() {
+  if (options_.compatible) {
+    return [store = store_](const Put& put) { return WriteJson(store, put); };
+  }
+  return [store = store_,
+          members = members_](const Put& put) -> raft::Result<void> {
+    std::string head(1, kFormat);
+    AppendTo(head, members);
+    put(head);
+    store.WriteTo(put);
+    return {};
+  };
+}
+
+raft::Result<void> Machine::Restore(const raft::Snapshot& snapshot) {
+  SnapshotInput input(snapshot.data.view());
+  return Load(snapshot, input);
+}
+
+raft::Result<void> Machine::RestoreFrom(const raft::Snapshot& head,
+                                        raft::SnapshotSource& data) {
+  SnapshotInput input(data);
+  return Load(head, input);
+}
+
+void Machine::ResetMembers() {
+  members_ = {};
+  for (const auto& [id, address] : options_.addresses) Add(id, address);
+  summary_.SetMembers(members_);
+}
+
+raft::Result<void> Machine::Load(const raft::Snapshot& snapshot,
+                                 SnapshotInput& data) {
+  const Members before = std::exchange(members_, {});
+  store_ = Store(options_.clients_kept);  // Or both were in memory.
+  raft::Result<Store> store = Store(options_.clients_kept);
+  if (data.Skip(kFormat)) {
+    Reader reader(data);
+    members_ = ReadMembers(reader);
+    store = Store::Restore(reader, options_.clients_kept);
+  } else {
+    store = ReadJson(data, options_.clients_kept);
+    members_ = before;
+    for (const auto& [id, address] : options_.addresses) {
+      members_.there.try_emplace(id, Member{address, ""});
+    }
+    std::erase_if(members_.there, [&](const auto& member) {
+      return !Names(snapshot.conf_state, member.first);
+    });
+  }
+  if (const auto& error = data.error()) return std::unexpected(*error);
+  if (!store) return std::unexpected(std::move(store.error()));
+  store_ = *std::move(store);
+  for (const auto& [id, member] : before.there) {
+    if (!members_.there.contains(id)) roster_.Left(id);
+  }
+  for (const raft::NodeId id : members_.removed) roster_.Left(id);
+  for (const auto& [id, member] : members_.there) {
+    if (!member.peers.empty()) roster_.Joined(id, member.peers);
+  }
+  summary_.Restored(snapshot.index, store_);
+  summary_.SetMembers(members_);
+  return {};
+}
+
+}  // namespace kv

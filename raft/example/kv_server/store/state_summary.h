@@ -1,0 +1,68 @@
+// StateSummary: what other threads may know of the state machine, without
+// waiting for the apply thread.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <mutex>
+#include <optional>
+#include <string_view>
+
+#include "raft/base/payload.h"
+#include "raft/example/kv/store.h"
+#include "raft/example/kv_server/store/members.h"
+#include "raft/types.h"
+
+namespace kv {
+
+// The keys and values at one index.
+struct PairTotals {
+  uint64_t keys = 0;
+  uint64_t bytes = 0;  // An upper bound of their size in a snapshot.
+  // The sum of a hash of each pair, so it does not depend on their history.
+  // Members of different releases compare it.
+  uint64_t hash = 0;
+  friend bool operator==(const PairTotals&, const PairTotals&) = default;
+};
+
+// Thread-safe. The apply thread calls the first three functions.
+class StateSummary {
+ public:
+  // At returns the totals after each of the last so many changes.
+  static constexpr size_t kChangesKept = 100'000;
+
+  // `compatible`: sizes are those of raftexample's JSON.
+  explicit StateSummary(bool compatible) : compatible_(compatible) {}
+
+  // Entry `index` has changed `key` from `before` to `after`; nothing means
+  // that the key does not exist.
+  void Changed(raft::Index index, std::string_view key,
+               const std::optional<raft::Payload>& before,
+               const std::optional<raft::Payload>& after);
+  // The state is `store`, from a snapshot at `index`.
+  void Restored(raft::Index index, const Store& store);
+  void SetMembers(const Members& members);
+
+  PairTotals Newest() const;
+  // The totals after entry `index`, or nothing if they are no longer kept.
+  // REQUIRES: that entry is applied.
+  std::optional<PairTotals> At(raft::Index index) const;
+  Members members() const;
+
+ private:
+  struct Version {
+    raft::Index index = 0;
+    PairTotals totals;
+  };
+
+  void Add(PairTotals& totals, std::string_view key,
+           const raft::Payload& value) const;
+
+  const bool compatible_;
+  mutable std::mutex mutex_;                    // Guards everything below.
+  std::deque<Version> versions_ = {Version()};  // Never empty; oldest first.
+  Members members_;
+};
+
+}  // namespace kv
