@@ -272,7 +272,7 @@
 {"request-2", "invalid response status {}"},
 {"request-1", "invalid request '{} {}' to {}"},
 
-// raft/cluster/node/applier.cc
+// raft/cluster/node/loop/applier.cc
 {"applier-1", "cannot apply entry {} after entry {}"},
 {"applier-2", "the membership change at index {} has no result"},
 
@@ -292,7 +292,7 @@
 {"lean_view-2", "read the snapshot at index {} without a request"},
 {"lean_view-3", "read the snapshot at index {}, expected {}"},
 
-// raft/cluster/node/loop.cc
+// raft/cluster/node/loop/loop.cc
 {"loop-1", "node {:x} started twice"},
 {"loop-2", "node {:x} ran outside its loop thread"},
 {"loop-3", "{} writes completed, but {} were pending"},
@@ -301,7 +301,7 @@
 {"loop-6", "after it stopped"},
 {"loop-7", "before it started"},
 
-// raft/cluster/node/loop_applying.cc
+// raft/cluster/node/loop/loop_applying.cc
 {"loop_applying-1", "entry {} {} a membership change"},
 {"loop_applying-2", "came with"},
 {"loop_applying-3", "came without"},
@@ -314,7 +314,7 @@
 {"loop_applying-10", "snapshot index {} exceeds applied index {}"},
 {"loop_applying-11", "first log index {} does not fit the snapshot at {}"},
 
-// raft/cluster/node/loop_status.cc
+// raft/cluster/node/loop/loop_status.cc
 {"loop-8", "node {:x} applied index {} beyond commit index {}"},
 {"loop-9", "node {:x} regressed from term {}, applied {} to term {}, applied {}"},
 
@@ -324,18 +324,18 @@
 // raft/cluster/node/node_start.cc
 {"node-2", "node {:x} has no log"},
 
-// raft/cluster/node/open_calls.cc
+// raft/cluster/node/loop/open_calls.cc
 {"open_calls-1", "request {} cannot wait for entry {}"},
 {"open_calls-2", "request {} cannot wait for a command of {} bytes"},
 {"open_calls-3", "the result for entry {} has index {}"},
 
-// raft/cluster/node/save_picture.cc
+// raft/cluster/node/snapshots/save_picture.cc
 {"save_picture-1", "cannot save a snapshot at index 0"},
 
-// raft/cluster/node/snapshot_receiver.cc
+// raft/cluster/node/snapshots/snapshot_receiver.cc
 {"snapshot_receiver-1", "a snapshot chunk was written outside a transfer"},
 
-// raft/cluster/node/snapshot_store.cc
+// raft/cluster/node/snapshots/snapshot_store.cc
 {"snapshot_store-1", "the snapshot at index {} is not being received"},
 
 // raft/cluster/node/worker.cc

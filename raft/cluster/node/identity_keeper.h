@@ -12,7 +12,7 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/identity_record.h"
-#include "raft/cluster/node/lease_promise.h"
+#include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/transport/peer_identity.h"
 #include "raft/types.h"

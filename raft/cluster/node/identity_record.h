@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
-#include "raft/cluster/node/lease_promise.h"
+#include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"
 

@@ -8,7 +8,7 @@
 #include "raft/base/check.h"
 #include "raft/base/logger.h"
 #include "raft/cluster/node/identity_record.h"
-#include "raft/cluster/node/lease_promise.h"
+#include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/cluster/node/node.h"
 
 namespace raft {

@@ -1,4 +1,4 @@
-#include "raft/cluster/node/campaign_timer.h"
+#include "raft/cluster/node/loop/campaign_timer.h"
 
 namespace raft {
 

@@ -1,4 +1,4 @@
-#include "raft/cluster/node/disk_health.h"
+#include "raft/cluster/node/loop/disk_health.h"
 
 #include <fmt/format.h>
 

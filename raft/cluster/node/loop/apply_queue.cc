@@ -1,4 +1,4 @@
-#include "raft/cluster/node/apply_queue.h"
+#include "raft/cluster/node/loop/apply_queue.h"
 
 #include <algorithm>
 #include <utility>

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "raft/cluster/node/cluster_mismatch.h"
+#include "raft/cluster/node/identity/cluster_mismatch.h"
 
 namespace raft {
 namespace {

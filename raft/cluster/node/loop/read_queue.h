@@ -11,7 +11,7 @@
 
 #include "raft/base/payload.h"
 #include "raft/cluster/node/applier.h"
-#include "raft/cluster/node/apply_queue.h"
+#include "raft/cluster/node/loop/apply_queue.h"
 #include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"

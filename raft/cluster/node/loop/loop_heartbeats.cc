@@ -1,7 +1,7 @@
 // What a node adds to the core's heartbeat responses: its lease promise, and
 // the condition of its disk.
-#include "raft/cluster/node/lease_promise.h"
 #include "raft/cluster/node/loop.h"
+#include "raft/cluster/node/loop/lease_promise.h"
 
 namespace raft {
 

@@ -1,4 +1,4 @@
-#include "raft/cluster/node/read_queue.h"
+#include "raft/cluster/node/loop/read_queue.h"
 
 #include <algorithm>
 #include <iterator>

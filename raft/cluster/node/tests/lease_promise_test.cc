@@ -1,4 +1,4 @@
-#include "raft/cluster/node/lease_promise.h"
+#include "raft/cluster/node/loop/lease_promise.h"
 
 #include <gtest/gtest.h>
 

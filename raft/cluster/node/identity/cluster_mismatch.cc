@@ -1,4 +1,4 @@
-#include "raft/cluster/node/cluster_mismatch.h"
+#include "raft/cluster/node/identity/cluster_mismatch.h"
 
 #include <fmt/format.h>
 

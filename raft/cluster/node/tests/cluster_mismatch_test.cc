@@ -1,5 +1,5 @@
 // Members that meet a restored or forced cluster with their own cluster id.
-#include "raft/cluster/node/cluster_mismatch.h"
+#include "raft/cluster/node/identity/cluster_mismatch.h"
 
 #include <gtest/gtest.h>
 
