@@ -27,7 +27,7 @@
 #include "harness/run/run_command.h"
 #include "harness/script/script_command.h"
 #include "harness/subject/built_in.h"
-#include "harness/subject/check_command.h"
+#include "harness/subject/check/check_command.h"
 #include "harness/view/view_command.h"
 #include "harness/wal/wal_command.h"
 #include "raft/base/version.h"

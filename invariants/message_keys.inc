@@ -76,7 +76,7 @@
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
 
-// harness/subject/reply_fuzz.cc
+// harness/subject/protocol/reply_fuzz.cc
 {"reply_fuzz-1", "the error about a reply is not printable"},
 {"reply_fuzz-2", "the reply changed in a round trip"},
 {"reply_fuzz-3", "a copy of the world took another course"},

@@ -14,7 +14,7 @@
 #include "harness/node_sim/operations.h"
 #include "harness/node_sim/process.h"
 #include "harness/node_sim/run_state.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/types.h"
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "invariants/milestones.h"
 
 namespace harness::node_sim {

@@ -22,7 +22,7 @@
 #include "harness/node_sim/promises.h"
 #include "harness/node_sim/run_state.h"
 #include "harness/node_sim/sim_executor.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/world/sim_file_system.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"

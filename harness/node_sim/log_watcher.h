@@ -9,7 +9,7 @@
 #include "harness/node_sim/operations.h"
 #include "harness/node_sim/run_state.h"
 #include "harness/node_sim/sim_executor.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/watcher.h"
 #include "raft/storage/storage.h"

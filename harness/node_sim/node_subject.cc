@@ -15,7 +15,7 @@
 #include "harness/node_sim/settings.h"
 #include "harness/run/draw_setup.h"
 #include "harness/strategy/random.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/world/setup.h"
 #include "invariants/goal_needs.h"
 #include "raft/base/error.h"

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/node_sim/workload.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 
 namespace harness::node_sim {
 

@@ -15,7 +15,7 @@
 #include "harness/node_sim/process.h"
 #include "harness/node_sim/settings.h"
 #include "harness/node_sim/workload.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
 

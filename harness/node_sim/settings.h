@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
 #include "harness/world/setup.h"
 #include "invariants/goal_needs.h"

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/subject/printable.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/protocol.h"
 #include "invariants/goal_needs.h"
 
 namespace harness {

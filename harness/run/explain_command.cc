@@ -16,7 +16,7 @@
 #include "harness/flags/wrap.h"
 #include "harness/strategy/strategies.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/names.h"
+#include "harness/subject/protocol/names.h"
 #include "harness/subject/rules.h"
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"

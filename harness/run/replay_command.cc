@@ -23,7 +23,7 @@
 #include "harness/run/watchdog_option.h"
 #include "harness/run/watched_trace.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/printable.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/signature.h"

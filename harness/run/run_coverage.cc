@@ -4,7 +4,7 @@
 #include <initializer_list>
 #include <utility>
 
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/rules.h"
 #include "harness/subject/subject.h"
 #include "invariants/all.h"

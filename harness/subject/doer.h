@@ -15,7 +15,7 @@
 #include "harness/subject/goal_counter.h"
 #include "harness/subject/guest.h"
 #include "harness/subject/known_violations.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/resumed_term.h"
 #include "harness/subject/rules.h"
 #include "harness/subject/session.h"

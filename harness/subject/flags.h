@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/subject/built_in.h"
-#include "harness/subject/child_subject.h"
+#include "harness/subject/process/child_subject.h"
 #include "harness/subject/session.h"
 #include "harness/trace/subject_settings.h"
 #include "harness/trace/trace.h"

@@ -9,7 +9,7 @@
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/printable.h"
 #include "harness/subject/rules.h"
 #include "harness/world/setup.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/rules.h"
 #include "harness/world/world.h"
 #include "invariants/command_ledger.h"

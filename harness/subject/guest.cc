@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "harness/subject/names.h"
+#include "harness/subject/protocol/names.h"
 
 namespace harness::subject {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/record_disk.h"
 #include "harness/world/member.h"
 #include "harness/world/setup.h"

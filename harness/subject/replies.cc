@@ -5,10 +5,10 @@
 #include <optional>
 #include <utility>
 
-#include "harness/subject/codec.h"
 #include "harness/subject/doer.h"
-#include "harness/subject/printable.h"
-#include "harness/subject/validate.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/validate.h"
 #include "harness/trace/signature.h"
 #include "invariants/message_key.h"
 

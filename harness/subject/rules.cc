@@ -7,8 +7,8 @@
 #include <array>
 #include <utility>
 
-#include "harness/subject/names.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/names.h"
+#include "harness/subject/protocol/printable.h"
 #include "harness/world/setup.h"
 #include "invariants/subject_invariants.h"
 

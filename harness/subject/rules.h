@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/strategy/random.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
 #include "harness/trace/subject_settings.h"
 #include "invariants/all.h"

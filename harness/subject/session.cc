@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "harness/subject/codec.h"
 #include "harness/subject/doer.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/printable.h"
 #include "harness/subject/rules.h"
 #include "raft/base/fingerprint.h"
 

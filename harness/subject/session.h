@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
 #include "harness/trace/subject_settings.h"
 #include "harness/world/world.h"

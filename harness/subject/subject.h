@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/strategy/random.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "invariants/goal_needs.h"
 #include "raft/base/error.h"
 

@@ -10,7 +10,7 @@
 #include "harness/action/host.h"
 #include "harness/action/leader_check.h"
 #include "harness/action/look_at.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
 #include "harness/view/deferred_work.h"

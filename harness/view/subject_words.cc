@@ -11,8 +11,8 @@
 
 #include "harness/action/host.h"
 #include "harness/flags/shell_word.h"
-#include "harness/subject/printable.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/view/words.h"
 #include "harness/world/setup.h"
 #include "raft/describe/name.h"

@@ -1,4 +1,4 @@
-#include "harness/subject/process.h"
+#include "harness/subject/process/process.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -19,9 +19,9 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/subject/printable.h"
-#include "harness/subject/protocol.h"
-#include "harness/subject/supervisor.h"
+#include "harness/subject/process/supervisor.h"
+#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/protocol.h"
 
 namespace harness::subject {
 namespace {

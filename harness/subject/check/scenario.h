@@ -11,7 +11,7 @@
 #include "harness/action/doer.h"
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/rounds.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/session.h"
 #include "harness/world/world.h"
 

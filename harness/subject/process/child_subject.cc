@@ -1,4 +1,4 @@
-#include "harness/subject/child_subject.h"
+#include "harness/subject/process/child_subject.h"
 
 #include <fmt/format.h>
 #include <sys/wait.h>
@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/subject/codec.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/printable.h"
 #include "invariants/message_key.h"
 
 namespace harness::subject {

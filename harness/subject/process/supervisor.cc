@@ -1,4 +1,4 @@
-#include "harness/subject/supervisor.h"
+#include "harness/subject/process/supervisor.h"
 
 #include <dirent.h>
 #include <fcntl.h>

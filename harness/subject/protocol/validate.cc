@@ -1,4 +1,4 @@
-#include "harness/subject/validate.h"
+#include "harness/subject/protocol/validate.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <functional>
 #include <string_view>
 
-#include "harness/subject/names.h"
+#include "harness/subject/protocol/names.h"
 
 namespace harness::subject {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 
 #include <algorithm>
 #include <initializer_list>

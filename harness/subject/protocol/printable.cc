@@ -1,4 +1,4 @@
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/printable.h"
 
 #include <fmt/format.h>
 

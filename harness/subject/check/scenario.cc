@@ -1,13 +1,13 @@
-#include "harness/subject/scenario.h"
+#include "harness/subject/check/scenario.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
 
-#include "harness/subject/codec.h"
 #include "harness/subject/guest.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/printable.h"
 
 namespace harness::subject {
 namespace {

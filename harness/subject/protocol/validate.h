@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/subject/guest.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/rules.h"
 #include "invariants/command_ledger.h"
 

@@ -1,4 +1,4 @@
-#include "harness/subject/check.h"
+#include "harness/subject/check/check.h"
 
 #include <fmt/format.h>
 
@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/subject/check/scenario.h"
+#include "harness/subject/check/status_mistakes.h"
 #include "harness/subject/guest.h"
-#include "harness/subject/names.h"
+#include "harness/subject/protocol/names.h"
 #include "harness/subject/rules.h"
-#include "harness/subject/scenario.h"
 #include "harness/subject/session.h"
-#include "harness/subject/status_mistakes.h"
 
 namespace harness::subject {
 namespace {

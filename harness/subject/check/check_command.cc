@@ -1,4 +1,4 @@
-#include "harness/subject/check_command.h"
+#include "harness/subject/check/check_command.h"
 
 #include <fmt/format.h>
 
@@ -10,9 +10,9 @@
 #include <string_view>
 
 #include "harness/flags/terminal.h"
-#include "harness/subject/check.h"
+#include "harness/subject/check/check.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/names.h"
+#include "harness/subject/protocol/names.h"
 
 namespace harness {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/subject/codec.h"
+#include "harness/subject/protocol/codec.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <string_view>
 
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/printable.h"
 
 namespace harness::subject {
 namespace {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "harness/subject/child_subject.h"
+#include "harness/subject/process/child_subject.h"
 #include "harness/trace/subject_settings.h"
 #include "raft/base/error.h"
 

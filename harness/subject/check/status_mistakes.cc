@@ -1,4 +1,4 @@
-#include "harness/subject/status_mistakes.h"
+#include "harness/subject/check/status_mistakes.h"
 
 #include <fmt/format.h>
 
@@ -6,9 +6,9 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/subject/codec.h"
-#include "harness/subject/printable.h"
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/protocol.h"
 
 namespace harness::subject {
 namespace {

@@ -8,10 +8,10 @@
 #include <span>
 #include <utility>
 
-#include "harness/subject/codec.h"
-#include "harness/subject/json_reader.h"
-#include "harness/subject/names.h"
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/json_reader.h"
+#include "harness/subject/protocol/names.h"
+#include "harness/subject/protocol/printable.h"
 
 namespace harness::subject {
 namespace {

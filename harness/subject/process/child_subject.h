@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/subject/process.h"
+#include "harness/subject/process/process.h"
 #include "harness/subject/subject.h"
 #include "raft/base/error.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/subject/protocol.h"
+#include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
 #include "raft/base/error.h"
 

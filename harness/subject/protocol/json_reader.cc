@@ -1,4 +1,4 @@
-#include "harness/subject/json_reader.h"
+#include "harness/subject/protocol/json_reader.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/subject/printable.h"
+#include "harness/subject/protocol/printable.h"
 
 namespace harness::subject {
 namespace {

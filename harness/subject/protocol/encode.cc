@@ -6,8 +6,8 @@
 #include <numeric>
 #include <vector>
 
-#include "harness/subject/codec.h"
-#include "harness/subject/names.h"
+#include "harness/subject/protocol/codec.h"
+#include "harness/subject/protocol/names.h"
 
 namespace harness::subject {
 namespace {
