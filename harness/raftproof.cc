@@ -19,7 +19,7 @@
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
 #include "harness/lin/lin_command.h"
-#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/backend/node_subject.h"
 #include "harness/node_sim/service_workload.h"
 #include "harness/run/explain_command.h"
 #include "harness/run/minimize_command.h"

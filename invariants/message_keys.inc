@@ -51,22 +51,22 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
-// harness/node_sim/history_check.cc
+// harness/node_sim/checks/history_check.cc
 {"history_check-1", "the workload's history does not fit its model: {}"},
 
-// harness/node_sim/impostors.cc
+// harness/node_sim/checks/impostors.cc
 {"impostors-1", "a copy of node {} cannot start: {}"},
 
-// harness/node_sim/operations.cc
+// harness/node_sim/backend/operations.cc
 {"operations-1", "the workload returned an empty command, which a node refuses"},
 
-// harness/node_sim/oracle.cc
+// harness/node_sim/checks/oracle.cc
 {"oracle-1", "Workload::make returned null"},
 
-// harness/node_sim/process.cc
+// harness/node_sim/backend/process.cc
 {"process-1", "the workers of node {} never become idle"},
 
-// harness/node_sim/sim_executor.cc
+// harness/node_sim/backend/sim_executor.cc
 {"sim_executor-1", "the simulator has no action for another worker named '{}'"},
 {"sim_executor-2", "the simulator supports one timer per node"},
 

@@ -2,7 +2,7 @@
 // an enumerator, its name and meaning in milestone_names.cc, its row in
 // goal_needs.cc, and its condition in milestones.cc. Subjects and the threaded
 // node have further conditions, in harness/subject/goal_counter.cc and
-// harness/node_sim/node_goals.cc.
+// harness/node_sim/checks/node_goals.cc.
 #pragma once
 
 #include <array>

@@ -11,7 +11,7 @@
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
-#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/backend/node_subject.h"
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/node_sim/operations.h"
+#include "harness/node_sim/backend/operations.h"
 #include "raft/base/error.h"
 #include "raft/example/kv/command.h"
 #include "raft/example/kv_server/store/exchange.h"

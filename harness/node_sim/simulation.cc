@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
-#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/backend/node_subject.h"
 #include "harness/node_sim/schedule.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/minimized.h"

@@ -10,7 +10,7 @@
 #include "harness/flags/called.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
-#include "harness/node_sim/node_subject.h"
+#include "harness/node_sim/backend/node_subject.h"
 #include "harness/node_sim/simulation.h"
 #include "harness/run/explain_command.h"
 #include "harness/run/minimize_command.h"

@@ -1,0 +1,110 @@
+// Host: the machine of one simulated node. It keeps the disk, starts and ends
+// processes, runs their workers, and injects faults.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/action/action.h"
+#include "harness/node_sim/backend/calls.h"
+#include "harness/node_sim/backend/node_disk.h"
+#include "harness/node_sim/backend/process.h"
+#include "harness/node_sim/backend/run_state.h"
+#include "harness/node_sim/backend/sim_executor.h"
+#include "harness/node_sim/checks/bounds.h"
+#include "harness/node_sim/checks/checked_machine.h"
+#include "harness/node_sim/checks/chunk_goals.h"
+#include "harness/node_sim/checks/log_watcher.h"
+#include "harness/node_sim/checks/node_goals.h"
+#include "harness/node_sim/checks/promises.h"
+#include "harness/subject/protocol/protocol.h"
+#include "harness/world/sim_file_system.h"
+#include "raft/raw_node.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+class Host {
+ public:
+  using All = std::vector<std::unique_ptr<Host>>;  // By id - 1.
+
+  // The references outlive it.
+  Host(RunState& run, const All& hosts, raft::NodeId id)
+      : run_(run), hosts_(hosts), id_(id), chunks_(run.events) {}
+
+  // Carries out a request for this node.
+  subject::Reply Handle(const subject::Request& request);
+
+ private:
+  // A process and its observers. Destroying it is a crash.
+  struct Life {
+    Life(Host& host, uint64_t seed);
+    ~Life();
+
+    std::unique_ptr<Process> process;
+    CheckedMachine machine;
+    LogWatcher watcher;
+    NodeGoals goals;
+    Calls calls;
+    Bounds bounds;
+    raft::Status status;  // After the last round of the loop.
+    // For how many more ticks each worker does not run.
+    std::array<uint64_t, kWorkers.size()> stalls = {};
+    bool stepped = true;  // The loop has run since `status` was read.
+    bool paused = false;  // The timer does not fire while the loop is stalled.
+    bool ticked = false;  // The timer has fired since the loop was last idle.
+    // The snapshots whose end the transport has not reported yet.
+    struct Shipment {
+      size_t packet = 0;
+      uint64_t sent_tick = 0;
+    };
+    std::vector<Shipment> shipments;
+  };
+
+  // host.cc
+  bool Dispatch(const subject::Request& request);
+  bool Act(const Action& action);
+  bool CanRun(WorkerId worker) const;
+  bool Run(WorkerId worker);
+  void Tick(uint64_t ticks);
+  void Deliver(const subject::Request& request);
+  bool Change(const Action& action);
+  void Flush();
+  bool ReportShipments(raft::NodeId lost_to);
+  subject::Status Status();
+  // host_faults.cc
+  void Start(uint64_t seed, uint64_t fault);
+  bool Inject(uint64_t option);
+  Process* PeerProcess(uint64_t parameter) const;
+  bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
+  void Heal();
+  void CountRestart(raft::Index loaded, raft::Index newest);
+  void Drain(std::optional<WorkerId> skipped = std::nullopt);
+  void Inspect();
+  void ExpectNoException();
+  void InspectFailure();
+  void Exit();
+  void Crash(std::optional<uint64_t> power_cut);
+
+  RunState& run_;
+  const All& hosts_;
+  const raft::NodeId id_;
+  NodeDisk disk_;
+  MachineFaults machine_faults_;
+  Promises promises_;
+  ChunkGoals chunks_;
+  std::optional<SimFileSystem> backup_;   // From the last start.
+  std::optional<size_t> last_heartbeat_;  // The last packet of one to it.
+  uint64_t starts_ = 0;
+  uint64_t power_cut_ = 0;  // The choice for an injected power cut.
+  bool unsynced_ = false;   // The process has ended without a power cut.
+  bool killed_ = false;     // The same, and it was killed.
+  std::unique_ptr<Life> life_;
+};
+
+}  // namespace harness::node_sim

@@ -1,0 +1,297 @@
+// The part of Host that starts and ends processes, injects faults, and checks
+// how the node reacts to them.
+#include <fmt/format.h>
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "harness/action/node_fault.h"
+#include "harness/node_sim/backend/events.h"
+#include "harness/node_sim/backend/host.h"
+#include "harness/node_sim/backend/settings.h"
+#include "harness/node_sim/checks/impostors.h"
+#include "invariants/milestones.h"
+#include "raft/base/error.h"
+#include "raft/cluster/node/node_options.h"
+
+namespace harness::node_sim {
+
+using invariants::Milestone;
+
+// `fault`, if not 0, selects a file operation of the start and what happens.
+void Host::Start(uint64_t seed, uint64_t fault) {
+  constexpr uint64_t kOperationsMax = 24;
+  life_.reset();
+  if (fault != 0) {
+    disk_.Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
+                                      : DiskFault::Kind::kPowerCut,
+               .nth = 1 + (fault / 2 % kOperationsMax)});
+    power_cut_ = fault / 2 % NodeDisk::kPowerCuts;
+  }
+  const raft::Index newest_snapshot = disk_.NewestSnapshot();
+  life_ = std::make_unique<Life>(*this, seed);
+  raft::NodeOptions options = NodeOptionsOf(run_.settings, id_);
+  if (!run_.healed && seed % 2 == 1) {
+    options.config.election_tick = LongestTimeout(run_.settings);
+  }
+  const uint64_t timeout = options.config.election_tick;
+  life_->goals.SetElectionTimeout(timeout);
+  options.watcher = &life_->goals;
+  Process& process = *life_->process;
+  const raft::Result<void> started = process.Launch(
+      std::move(options), DiskOptionsOf(run_.settings), life_->machine);
+  disk_.Disarm();
+  if (disk_.damage().power_is_off) return;
+  if (!started) {
+    if (!disk_.damage().any) {
+      run_.events.Panic(
+          fmt::format("cannot start: {}", started.error().Text()));
+    }
+    run_.events.Note("Node {} cannot start: {}.", id_, started.error().Text());
+    (void)disk_.TakeNote();
+    Crash(std::nullopt);
+    run_.events.Add({.kind = subject::Event::Kind::kHalt});
+    return;
+  }
+  const raft::Status status = process.GetStatus().value();
+  promises_.Check(id_, status.hard_state, process.log(), run_.events);
+  promises_.Restarted(timeout, run_.events);
+  life_->watcher.Loaded(status.applied);
+  if (starts_ > 0) CountRestart(status.applied, newest_snapshot);
+  backup_ = disk_.Backup();
+  // A compaction here would hide entries from the protocol invariants.
+  if (starts_++ == 0 && run_.settings.cold_start == 0) {
+    Drain(WorkerId::kSnapshot);
+  }
+}
+
+bool Host::Inject(uint64_t option) {
+  if (option >= kNodeFaults * kNodeFaultParameters) return false;
+  const uint64_t parameter = option / kNodeFaults;
+  const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
+    disk_.Arm({.kind = kind, .nth = 1 + parameter});
+    power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
+    run_.events.Note("{} {} from now.", what, 1 + parameter);
+    return true;
+  };
+  const auto set = [&](bool& fault, std::string_view what) {
+    if (std::exchange(fault, true)) return false;
+    run_.events.Note("The next {}.", what);
+    return true;
+  };
+  Process* const peer = PeerProcess(parameter / 2);
+  switch (static_cast<NodeFault>(option % kNodeFaults)) {
+    case NodeFault::kDiskError:
+      return arm(DiskFault::Kind::kError, "An error awaits file operation");
+    case NodeFault::kSyncError:
+      return arm(DiskFault::Kind::kSyncError, "An error awaits fsync");
+    case NodeFault::kSnapshotDiskError:
+      return arm(DiskFault::Kind::kSnapshotError,
+                 "An error awaits the snapshot worker's file operation");
+    case NodeFault::kPowerCut:
+      return arm(DiskFault::Kind::kPowerCut,
+                 "The power will fail before changing file operation");
+    case NodeFault::kSnapshotError:
+      return set(machine_faults_.snapshot_fails, "snapshot will fail");
+    case NodeFault::kApplyError:
+      return set(machine_faults_.apply_fails, "Apply will return an error");
+    case NodeFault::kRestoreError:
+      return set(machine_faults_.restore_fails, "Restore will return an error");
+    case NodeFault::kException:
+      return set(machine_faults_.throws,
+                 "call of the state machine will throw");
+    case NodeFault::kStop:
+      run_.events.Note("The application calls Stop on node {}.", id_);
+      Exit();
+      return true;
+    case NodeFault::kPause:
+      life_->paused = true;
+      return Stall(kWorkers, parameter);
+    case NodeFault::kSlowApply:
+      return Stall(std::array{WorkerId::kApply}, parameter);
+    case NodeFault::kSlowAppend:
+      return Stall(std::array{WorkerId::kAppend}, parameter);
+    case NodeFault::kSlowSnapshots:
+      return Stall(std::array{WorkerId::kSnapshot, WorkerId::kRead}, parameter);
+    case NodeFault::kWipedCopy:
+      return peer != nullptr && TestWipedMember(run_, id_, *peer);
+    case NodeFault::kOlderCopy:
+      return backup_ && last_heartbeat_ &&
+             TestRolledBackMember(run_, id_, *backup_,
+                                  run_.packets[*last_heartbeat_]);
+    case NodeFault::kForeignMember:
+      return peer != nullptr &&
+             TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
+  }
+  return false;
+}
+
+// Returns the process of another node that is up, or null.
+Process* Host::PeerProcess(uint64_t parameter) const {
+  for (size_t i = 0; i < hosts_.size(); ++i) {
+    const Host& host = *hosts_[(parameter + i) % hosts_.size()];
+    if (&host != this && host.life_ != nullptr) {
+      return host.life_->process.get();
+    }
+  }
+  return nullptr;
+}
+
+bool Host::Stall(std::span<const WorkerId> workers, uint64_t parameter) {
+  const uint64_t ticks = kStallTicks.at(parameter);
+  for (const WorkerId worker : workers) {
+    life_->stalls[static_cast<size_t>(worker)] = ticks;
+  }
+  if (workers.size() == kWorkers.size()) {
+    run_.events.Note("Node {} is paused for {} ticks.", id_, ticks);
+  } else {
+    run_.events.Note("The thread {} of node {} stalls for {} ticks.",
+                     NameOf(workers.front()), id_, ticks);
+  }
+  return true;
+}
+
+// A node that a fault will stop must stop now, so that it is restarted.
+void Host::Heal() {
+  run_.healed = true;
+  machine_faults_ = {};
+  disk_.Heal();
+  if (life_ == nullptr) return;
+  life_->stalls = {};
+  life_->paused = false;
+  if (life_->machine.failed() || disk_.damage().may_stop) {
+    Drain(WorkerId::kSnapshot);
+  }
+}
+
+// `loaded` is the index of the snapshot that the node has started from, and
+// `newest` that of the newest snapshot file that it found.
+void Host::CountRestart(raft::Index loaded, raft::Index newest) {
+  Events& events = run_.events;
+  chunks_.Restarted();
+  if (loaded > 0) events.Reach(Milestone::kRestartedFromSnapshot);
+  if (loaded < newest) events.Reach(Milestone::kOlderSnapshotServed);
+  if (life_->process->cut_tail()) events.Reach(Milestone::kTailCut);
+  if (std::exchange(killed_, false)) events.Reach(Milestone::kKillSurvived);
+}
+
+void Host::Drain(std::optional<WorkerId> skipped) {
+  life_->stalls = {};
+  life_->process->Drain([this](WorkerId worker) { Run(worker); }, skipped);
+}
+
+void Host::Inspect() {
+  if (const std::string note = disk_.TakeNote(); !note.empty()) {
+    run_.events.Note("{}", note);
+  }
+  for (uint64_t cuts = disk_.TakeSegmentCuts(); cuts > 0; --cuts) {
+    run_.events.Reach(Milestone::kSegmentCut);
+  }
+  if (life_ == nullptr) return;
+  Life& life = *life_;
+  Process& process = *life.process;
+  ExpectNoException();
+  Flush();
+  if (run_.events.violated()) return;
+  if (disk_.damage().power_is_off) {
+    run_.events.Reach(Milestone::kCrashed);
+    Crash(power_cut_);
+    run_.events.Add({.kind = subject::Event::Kind::kHalt});
+    return;
+  }
+  if (!process.failures().empty()) return InspectFailure();
+  if (std::exchange(life.stepped, false)) {
+    raft::Result<raft::Status> status = process.GetStatus();
+    if (!status) {
+      run_.events.Violate(kFailuresStopTheNode, "unreported",
+                          "node {} has stopped without calling on_failure",
+                          id_);
+      return;
+    }
+    life.bounds.CheckCompaction(life.status.applied, life.watcher.loaded());
+    life.goals.Stepped(life.status, *status);
+    life.status = *std::move(status);
+  }
+  ReportShipments(raft::kNone);
+  life.bounds.CheckQueues();
+  if (!process.IsIdle()) return;
+  life.goals.Idle();
+  if (life.machine.failed() || disk_.damage().must_stop) {
+    run_.events.Violate(kFailuresStopTheNode, "keeps_running",
+                        "node {} keeps running after its {} has failed", id_,
+                        life.machine.failed() ? "state machine" : "disk");
+  }
+  life.bounds.CheckIdle();
+}
+
+void Host::ExpectNoException() {
+  const std::string text = life_->process->executor().TakeException();
+  if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(text);
+}
+
+// The failed node gets the chance to do more, and then its process exits.
+void Host::InspectFailure() {
+  Life& life = *life_;
+  const Process& process = *life.process;
+  const std::string reason(process.failures().front().Text());
+  if (!life.machine.failed() && !disk_.damage().may_stop) {
+    run_.events.Panic("it stops without a fault: " + reason);
+    return;
+  }
+  run_.events.Note("Node {} stops and reports: {}.", id_, reason);
+  if (!life.machine.failed()) {
+    run_.events.Reach(Milestone::kDiskFailed);
+    if (disk_.damage().full) run_.events.Reach(Milestone::kDiskFull);
+  }
+  Drain();
+  life.calls.ExpectAllEnded();
+  Tick(1);
+  Drain();
+  if (process.failures().size() > 1) {
+    run_.events.Violate(kFailuresStopTheNode, "reported_twice",
+                        "node {} calls on_failure twice", id_);
+  }
+  Exit();
+}
+
+void Host::Exit() {
+  Life& life = *life_;
+  Process& process = *life.process;
+  const raft::Result<void> stopped = process.node().Stop();
+  life.calls.ExpectAllEnded();
+  life.calls.Disconnect();
+  (void)process.Exit();
+  ExpectNoException();
+  Flush();
+  const DiskDamage damage = disk_.damage();
+  const bool is_sound = !damage.any && !damage.power_is_off;
+  if (is_sound && !stopped) {
+    run_.events.Panic(fmt::format("Stop fails: {}", stopped.error().Text()));
+  } else if (damage.must_stop && stopped) {
+    run_.events.Violate(kFailuresStopTheNode, "stop_succeeds",
+                        "Stop succeeds on node {} although a write has failed",
+                        id_);
+  } else if (is_sound && disk_.open_files() != 0) {
+    run_.events.Violate(kResourcesAreBounded, "open_after_stop",
+                        "node {} has {} open files after it was destroyed", id_,
+                        disk_.open_files());
+  }
+  Crash(damage.power_is_off ? std::optional(power_cut_) : std::nullopt);
+  run_.events.Add({.kind = subject::Event::Kind::kHalt});
+}
+
+void Host::Crash(std::optional<uint64_t> power_cut) {
+  bool loses = life_ != nullptr && life_->goals.has_unsynced_entries() &&
+               life_->process->executor().queued(WorkerId::kAppend) > 0;
+  life_.reset();
+  unsynced_ = !power_cut.has_value();
+  if (power_cut) {
+    killed_ = false;
+    loses |= disk_.CutPower(*power_cut);
+  }
+  if (loses) run_.events.Reach(Milestone::kUnsyncedLost);
+}
+
+}  // namespace harness::node_sim

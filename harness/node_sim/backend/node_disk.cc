@@ -1,0 +1,235 @@
+#include "harness/node_sim/backend/node_disk.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+
+#include "harness/strategy/random.h"
+#include "raft/base/error.h"
+#include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/wal/segment_name.h"
+
+namespace harness::node_sim {
+namespace {
+
+using raft::Result;
+using raft::durable::DiskSpace;
+using raft::durable::FileHandle;
+using raft::durable::OpenMode;
+using raft::durable::PathKind;
+
+// The free space of a disk that was not filled.
+constexpr uint64_t kFreeBytes = uint64_t{1} << 30U;
+// A failed write stores this much, which tears a record.
+constexpr uint64_t kShortWriteBytes = 7;
+
+bool IsSync(FileCall call) {
+  return call == FileCall::kSyncData || call == FileCall::kSyncDirectory;
+}
+
+bool ChangesNames(FileCall call) {
+  return call == FileCall::kOpen || call == FileCall::kRename ||
+         call == FileCall::kRemove;
+}
+
+bool ChangesDisk(FileCall call) {
+  return call != FileCall::kSize && call != FileCall::kRead &&
+         call != FileCall::kLock && call != FileCall::kKind &&
+         call != FileCall::kList;
+}
+
+}  // namespace
+
+class NodeDisk::View final : public raft::durable::FileSystem {
+  // Runs one operation, unless a fault prevents it.
+  template <typename Operation>
+  auto Call(FileCall call, const Operation& operation) {
+    SimFileSystem& files = disk_.files_;
+    const std::optional<WorkerId> worker = executor_.current();
+    const bool strikes = disk_.Strikes(call, worker);
+    DiskDamage& damage = disk_.damage_;
+    if (damage.power_is_off) {
+      return decltype(operation(files))(
+          raft::Fail(raft::ErrorCode::kIo, "the power is off"));
+    }
+    if (strikes) files.SetFault({.short_bytes = kShortWriteBytes});
+    auto result = operation(files);
+    files.ClearFault();
+    if (ChangesNames(call)) ++disk_.name_changes_;
+    if (result || !(strikes || files.space())) return result;
+    damage.any = true;
+    damage.full |= !strikes && ChangesDisk(call);
+    damage.may_stop |= worker != WorkerId::kSnapshot;
+    damage.must_stop |= strikes && worker == WorkerId::kAppend &&
+                        (IsSync(call) || call == FileCall::kWrite);
+    disk_.note_ = fmt::format("The disk fails: {}.", result.error().Text());
+    return result;
+  }
+
+ public:
+  View(NodeDisk& disk, const SimExecutor& executor)
+      : disk_(disk), executor_(executor) {}
+
+  Result<FileHandle> Open(std::string_view path, OpenMode mode) override {
+    auto file = Call(FileCall::kOpen,
+                     [&](auto& files) { return files.Open(path, mode); });
+    if (file) ++disk_.open_files_;
+    return file;
+  }
+  void Close(FileHandle file) override {
+    disk_.files_.Close(file);
+    --disk_.open_files_;
+  }
+  Result<uint64_t> Size(FileHandle file) override {
+    return Call(FileCall::kSize, [&](auto& files) { return files.Size(file); });
+  }
+  Result<size_t> Read(FileHandle file, uint64_t offset,
+                      std::span<char> room) override {
+    return Call(FileCall::kRead,
+                [&](auto& files) { return files.Read(file, offset, room); });
+  }
+  Result<void> Write(FileHandle file, uint64_t offset,
+                     std::string_view bytes) override {
+    return Call(FileCall::kWrite,
+                [&](auto& files) { return files.Write(file, offset, bytes); });
+  }
+  Result<void> Truncate(FileHandle file, uint64_t size) override {
+    return Call(FileCall::kTruncate,
+                [&](auto& files) { return files.Truncate(file, size); });
+  }
+  Result<void> Preallocate(FileHandle file, uint64_t size) override {
+    return Call(FileCall::kPreallocate,
+                [&](auto& files) { return files.Preallocate(file, size); });
+  }
+  Result<void> SyncData(FileHandle file) override {
+    return Call(FileCall::kSyncData,
+                [&](auto& files) { return files.SyncData(file); });
+  }
+  Result<void> Lock(FileHandle file) override {
+    return Call(FileCall::kLock, [&](auto& files) { return files.Lock(file); });
+  }
+  Result<PathKind> Kind(std::string_view path) override {
+    return Call(FileCall::kKind, [&](auto& files) { return files.Kind(path); });
+  }
+  Result<void> Rename(std::string_view from, std::string_view to) override {
+    auto renamed = Call(FileCall::kRename,
+                        [&](auto& files) { return files.Rename(from, to); });
+    const auto segment =
+        raft::wal::ParseSegmentName(to.substr(to.rfind('/') + 1));
+    if (renamed && segment && segment->sequence > 0) ++disk_.segment_cuts_;
+    return renamed;
+  }
+  Result<void> Remove(std::string_view path) override {
+    return Call(FileCall::kRemove,
+                [&](auto& files) { return files.Remove(path); });
+  }
+  Result<std::vector<std::string>> List(std::string_view path) override {
+    return Call(FileCall::kList, [&](auto& files) { return files.List(path); });
+  }
+  Result<void> MakeDirectory(std::string_view path) override {
+    return Call(FileCall::kMakeDirectory,
+                [&](auto& files) { return files.MakeDirectory(path); });
+  }
+  Result<void> SyncDirectory(std::string_view path) override {
+    return Call(FileCall::kSyncDirectory,
+                [&](auto& files) { return files.SyncDirectory(path); });
+  }
+  // No error is injected here, so a file that remains was not discarded.
+  void Discard(std::string_view path) override {
+    if (!disk_.damage_.power_is_off) disk_.files_.Discard(path);
+  }
+
+  std::optional<DiskSpace> SpaceAt(std::string_view path) override {
+    SimFileSystem& files = disk_.files_;
+    const PathKind kind = files.Kind(path).value_or(PathKind::kNothing);
+    if (kind == PathKind::kNothing) return std::nullopt;
+    const uint64_t used = files.used();
+    const uint64_t total = files.space().value_or(used + kFreeBytes);
+    return DiskSpace{
+        .device = 1,
+        .total = total,
+        .free = total - std::min(total, used),
+        .allocated = kind == PathKind::kFile ? files.Bytes(path).size() : 0};
+  }
+
+ private:
+  NodeDisk& disk_;
+  const SimExecutor& executor_;
+};
+
+std::unique_ptr<raft::durable::FileSystem> NodeDisk::Mount(
+    const SimExecutor& executor) {
+  return std::make_unique<View>(*this, executor);
+}
+
+bool NodeDisk::Strikes(FileCall call, std::optional<WorkerId> worker) {
+  using Kind = DiskFault::Kind;
+  if (!fault_) return false;
+  const Kind kind = fault_->kind;
+  if ((kind == Kind::kSyncError && !IsSync(call)) ||
+      (kind == Kind::kSnapshotError && worker != WorkerId::kSnapshot) ||
+      (kind == Kind::kPowerCut && !ChangesDisk(call)) || --fault_->nth > 0) {
+    return false;
+  }
+  fault_.reset();
+  if (kind == Kind::kPowerCut) {
+    damage_.power_is_off = true;
+    note_ = "The power fails between two file operations.";
+  }
+  return true;
+}
+
+void NodeDisk::Fill(uint64_t bytes) {
+  files_.SetSpace(files_.used() + std::min(bytes, kFreeBytes));
+}
+
+void NodeDisk::Heal() {
+  Disarm();
+  files_.SetSpace(std::nullopt);
+}
+
+void NodeDisk::EndProcess() {
+  files_.Kill();
+  Heal();
+  damage_ = {};
+  open_files_ = 0;
+}
+
+bool NodeDisk::CutPower(uint64_t choice) {
+  const std::vector<uint32_t> seen = files_.SeenChoices();
+  if (choice == 1 || choice >= kPowerCuts) {
+    files_.Crash(seen);
+    return false;
+  }
+  std::vector<uint32_t> ways = files_.CrashChoices();
+  Random random(choice);
+  for (uint32_t& way : ways) {
+    way = choice == 0 ? 0 : static_cast<uint32_t>(random.Below(way));
+  }
+  files_.Crash(ways);
+  return ways != seen;
+}
+
+raft::Index NodeDisk::NewestSnapshot() {
+  raft::Index newest = 0;
+  for (const std::string& name : List(kSnapshotDirectory)) {
+    if (const auto end = raft::durable::ParseSnapshotFileName(name)) {
+      newest = std::max(newest, end->index);
+    }
+  }
+  return newest;
+}
+
+std::vector<std::string> NodeDisk::List(std::string_view directory) {
+  return files_.List(directory).value_or(std::vector<std::string>());
+}
+
+SimFileSystem NodeDisk::Backup() const {
+  SimFileSystem copy = files_;
+  copy.Kill();
+  copy.SetSpace(std::nullopt);
+  return copy;
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,58 @@
+// RunState: what the simulated nodes of one run share.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/node_sim/backend/events.h"
+#include "harness/node_sim/backend/operations.h"
+#include "harness/node_sim/backend/process.h"
+#include "harness/node_sim/backend/settings.h"
+#include "harness/node_sim/checks/oracle.h"
+#include "harness/node_sim/workload.h"
+#include "harness/subject/protocol/protocol.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+struct RunState {
+  // `used` outlives it.
+  RunState(const Workload& used, const subject::Cluster& cluster)
+      : workload(used),
+        settings(SettingsOf(cluster)),
+        operations(used, cluster.setup.jitter_seed, cluster.settings.inputs),
+        oracle(used, operations, events) {}
+
+  // Reports a violation if `change` was made although a node had refused it.
+  void CheckNotRefused(const raft::MembershipChange& change) {
+    const std::string context(change.change.context.view());
+    if (!change.made || !refused_changes.contains(context)) return;
+    events.Violate("refused_calls_stay_out", "node.change",
+                   "membership {} is both refused and made", context);
+  }
+
+  const Workload& workload;
+  const Settings settings;
+  Events events;
+  Operations operations;
+  Oracle oracle;
+  // All that were sent. The harness's network carries their positions.
+  std::deque<Packet> packets;
+  // The harness's command in each entry that a node has written.
+  std::map<std::pair<raft::Index, raft::Term>, int64_t> entry_commands;
+  // For the context of each MsgReadIndex, the number of operations that had
+  // begun when it was first sent.
+  std::map<uint64_t, uint64_t> read_requests;
+  uint64_t changes = 0;                   // How many were proposed.
+  std::set<std::string> refused_changes;  // Their contexts.
+  size_t counted = 0;   // Entries of the oracle's log, for the coverage goals.
+  bool healed = false;  // The liveness phase is running.
+};
+
+}  // namespace harness::node_sim

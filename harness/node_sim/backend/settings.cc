@@ -1,0 +1,210 @@
+#include "harness/node_sim/backend/settings.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "harness/node_sim/backend/node_disk.h"
+#include "raft/base/jitter.h"
+#include "raft/base/payload.h"
+#include "raft/core/config.h"
+
+namespace harness::node_sim {
+namespace {
+
+struct Value {
+  uint64_t number = 0;
+  std::string_view name = {};  // Empty: the number is its name.
+
+  std::string Text() const {
+    return name.empty() ? std::to_string(number) : std::string(name);
+  }
+};
+
+struct Row {
+  std::string_view name;
+  uint64_t Settings::* member;
+  std::vector<Value> values;  // The plainest first.
+};
+
+Value Mode(raft::IdentityMode mode, std::string_view name) {
+  return {static_cast<uint64_t>(mode), name};
+}
+
+// The limits are small, so that short runs reach them.
+const std::vector<Row>& Rows() {
+  using raft::IdentityMode;
+  static const std::vector<Row> rows = {
+      {"identity",
+       &Settings::identity,
+       {Mode(IdentityMode::kOff, "off"),
+        Mode(IdentityMode::kChecked, "checked"),
+        Mode(IdentityMode::kDerivedClusterId, "derived")}},
+      {"round_tasks", &Settings::round_tasks, {{SIZE_MAX, "all"}, {1}, {3}}},
+      {"cold_start", &Settings::cold_start, {{0}, {1}}},
+      {"deadline_ticks", &Settings::deadline_ticks, {{100}, {1}, {3}, {15}}},
+      {"callback_retries", &Settings::callback_retries, {{0}, {5}}},
+      {"burst", &Settings::burst, {{0}, {20}}},
+      {"batch_delay", &Settings::batch_delay, {{0}, {1}}},
+      {"idempotent", &Settings::idempotent, {{0}, {1}}},
+      {"delivers_at_most_once", &Settings::delivers_at_most_once, {{0}, {1}}},
+      {"calls_max", &Settings::calls_max, {{8192}, {1}, {2}, {40}}},
+      {"messages_max", &Settings::messages_max, {{4096}, {4}, {16}}},
+      {"batches_max", &Settings::batches_max, {{64}, {1}, {2}}},
+      {"snapshot_every",
+       &Settings::snapshot_every,
+       {{0}, {1}, {3}, {8}, {raft::kSnapshotAutomatically, "bytes"}}},
+      {"log_kept", &Settings::log_kept, {{0}, {1}, {4}, {1000}}},
+      {"log_kept_max", &Settings::log_kept_max, {{100'000}, {0}, {6}}},
+      {"snapshots_kept", &Settings::snapshots_kept, {{2}, {1}}},
+      {"segment_bytes", &Settings::segment_bytes, {{4096}, {700}, {1500}}},
+      {"preallocate", &Settings::preallocate, {{0}, {1}}},
+      {"cache_bytes", &Settings::cache_bytes, {{1'000'000}, {200}}},
+      {"reserve_bytes", &Settings::reserve_bytes, {{0}, {1024}}},
+      {"snapshot_chunk_bytes",
+       &Settings::snapshot_chunk_bytes,
+       {{kWholeSnapshots}, {40}}},
+      {"unequal_timeouts", &Settings::unequal_timeouts, {{0}, {1}}},
+      {"yields_when_sick", &Settings::yields_when_sick, {{0}, {1}}},
+      {"result_bytes_max", &Settings::result_bytes_max, {{kAnyResults}, {2}}},
+      {"admit", &Settings::admit, {{0}, {1}}},
+  };
+  return rows;
+}
+
+raft::Config ConfigOf(const Setup& setup, raft::NodeId id) {
+  const auto has = [id](uint64_t mask) { return (mask >> (id - 1) & 1U) != 0; };
+  raft::Config config;
+  config.id = id;
+  config.election_tick = setup.election_tick;
+  config.heartbeat_tick = setup.heartbeat_tick;
+  config.max_size_per_message = setup.max_size_per_message;
+  config.max_committed_size_per_ready = setup.max_committed_size;
+  config.max_uncommitted_entries_size = setup.max_uncommitted_size;
+  config.max_inflight_messages = setup.max_inflight;
+  config.max_inflight_bytes = setup.max_inflight_bytes;
+  config.check_quorum = has(setup.check_quorum);
+  config.pre_vote = has(setup.pre_vote);
+  config.lease_margin = setup.lease_margin;
+  config.read_only_option = setup.lease_reads != 0
+                                ? raft::ReadOnlyOption::kLeaseBased
+                                : raft::ReadOnlyOption::kSafe;
+  config.disable_proposal_forwarding = has(setup.no_proposal_forwarding);
+  config.disable_conf_change_validation =
+      has(setup.disable_conf_change_validation);
+  config.batch_appends = has(setup.batch_appends);
+  config.merge_acknowledgements = has(setup.merge_acknowledgements);
+  config.step_down_on_removal = has(setup.step_down_on_removal);
+  config.jitter_seed = setup.jitter_seed;
+  config.jitter = setup.jitter != 0 ? raft::HashJitter : raft::NoJitter;
+  return config;
+}
+
+raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
+                                  const raft::LogLoad& load) {
+  if (!load.low_on_space) return {};
+  return raft::Fail(raft::ErrorCode::kIo, "its disk is nearly full");
+}
+
+}  // namespace
+
+std::vector<subject::Option> SettingsOptions() {
+  std::vector<subject::Option> options;
+  for (const Row& row : Rows()) {
+    subject::Option& option = options.emplace_back();
+    option.name = row.name;
+    for (const Value& value : row.values) {
+      option.values.push_back({.text = value.Text()});
+    }
+  }
+  return options;
+}
+
+Settings SettingsOf(const subject::Cluster& cluster) {
+  Settings settings = {.setup = cluster.setup};
+  for (const Row& row : Rows()) {
+    settings.*row.member = row.values.front().number;
+    for (const auto& [name, text] : cluster.settings.options) {
+      if (name != row.name) continue;
+      const auto value = std::ranges::find(row.values, text, &Value::Text);
+      if (value != row.values.end()) settings.*row.member = value->number;
+    }
+  }
+  return settings;
+}
+
+invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
+  namespace has = invariants::has;
+  invariants::Mechanisms mechanisms =
+      has::kCauses | has::kUnsyncedWrites | has::kAsyncWrites | has::kFiles;
+  const bool has_ids =
+      settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
+  if (has_ids) mechanisms |= has::kIds;
+  if (settings.snapshot_every != 0) mechanisms |= has::kSnapshots;
+  // Peers announce with their ids that they take chunks.
+  if (settings.snapshot_chunk_bytes != kWholeSnapshots && has_ids) {
+    mechanisms |= has::kChunks;
+  }
+  if (settings.batch_delay != 0 && settings.calls_max > 1) {
+    mechanisms |= has::kBatching;
+  }
+  if (retries) mechanisms |= has::kSessions;
+  if (retries && settings.idempotent != 0) mechanisms |= has::kIdempotentCalls;
+  if (settings.unequal_timeouts != 0) mechanisms |= has::kUnequalTimeouts;
+  if (settings.yields_when_sick != 0) mechanisms |= has::kYielding;
+  if (settings.result_bytes_max != kAnyResults) mechanisms |= has::kResultLimit;
+  if (settings.admit != 0 && settings.reserve_bytes != 0) {
+    mechanisms |= has::kAdmission;
+  }
+  return mechanisms;
+}
+
+// Without leases, a longer timeout only makes a node slower.
+uint64_t LongestTimeout(const Settings& settings) {
+  const bool differ =
+      settings.unequal_timeouts != 0 && settings.setup.lease_reads != 0;
+  return settings.setup.election_tick * (differ ? 3 : 1);
+}
+
+raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
+  raft::NodeOptions options;
+  options.config = ConfigOf(settings.setup.Of(id), id);
+  if (id <= settings.setup.nodes) {
+    for (raft::NodeId peer = 1; peer <= settings.setup.nodes; ++peer) {
+      options.founders.push_back(
+          {.id = peer, .context = raft::Payload(std::to_string(peer))});
+    }
+  }
+  options.tick = kTickLength;
+  options.identity = static_cast<raft::IdentityMode>(settings.identity);
+  options.batch_delay_max = std::chrono::milliseconds(settings.batch_delay);
+  options.delivers_at_most_once = settings.delivers_at_most_once != 0;
+  options.calls_max = settings.calls_max;
+  options.messages_max = settings.messages_max;
+  options.batches_max = settings.batches_max;
+  options.snapshot_every = settings.snapshot_every;
+  options.snapshot_log_bytes_min = kSnapshotLogBytes;
+  options.log_kept = settings.log_kept;
+  options.log_kept_max = settings.log_kept_max;
+  options.yields_when_sick = settings.yields_when_sick != 0;
+  options.result_bytes_max = settings.result_bytes_max;
+  if (settings.admit != 0) options.admit = AdmitUnlessLow;
+  return options;
+}
+
+raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
+  raft::durable::DiskOptions options;
+  options.log_directory = kLogDirectory;
+  options.snapshot_directory = kSnapshotDirectory;
+  options.snapshots_kept = settings.snapshots_kept;
+  options.cache_bytes = settings.cache_bytes;
+  options.page_bytes = settings.cache_bytes;
+  options.log.segment_bytes = settings.segment_bytes;
+  options.log.preallocate = settings.preallocate != 0;
+  options.log.open_segments_max = kOpenSegmentsMax;
+  options.reserve_bytes = settings.reserve_bytes;
+  options.snapshot_chunk_bytes = settings.snapshot_chunk_bytes;
+  return options;
+}
+
+}  // namespace harness::node_sim
