@@ -114,10 +114,10 @@
 // harness/world/clients.cc
 {"clients-1", "client {} already has an open call"},
 
-// harness/world/disk.cc
+// harness/world/disk/disk.cc
 {"disk-1", "simulated disk failure"},
 
-// harness/world/file_disk.cc
+// harness/world/disk/file_disk.cc
 {"file_disk-4", "a read-back failed without a disk fault: {}"},
 {"file_disk-6", "a background read includes entry {}, but only entries up to {} are safe from being overwritten"},
 {"file_disk-1", "cannot open the storage: {}"},
@@ -149,14 +149,14 @@
 {"replica_effects-1", "entry {} is not a command: {}"},
 {"replica-1/2", "cannot load snapshot {}: {}"},
 
-// harness/world/sim_disk.cc
+// harness/world/disk/sim_disk.cc
 {"sim_disk-1", "no write is waiting for an fsync"},
 {"sim_disk-2", "an earlier write is still waiting for its fsync"},
 
-// harness/world/sim_file.cc
+// harness/world/disk/sim_file.cc
 {"sim_file-1", "bit {} of byte {} is outside a file of {} bytes"},
 
-// harness/world/sim_file_system.cc
+// harness/world/disk/sim_file_system.cc
 {"sim_file_system-1", "Input/output error"},
 {"sim_file_system-2", "No space left on device"},
 {"sim_file_system-3", "No such file or directory"},
@@ -172,11 +172,11 @@
 {"sim_file_system-13", "make the directory"},
 {"sim_file_system-14", "sync the directory"},
 
-// harness/world/sim_file_system_crash.cc
+// harness/world/disk/sim_file_system_crash.cc
 {"sim_file_system_crash-1", "got {} crash choices, expected {}"},
 {"sim_file_system_crash-2", "file {} does not exist"},
 
-// harness/world/slow_snapshots.cc
+// harness/world/disk/slow_snapshots.cc
 {"slow_snapshots-1", "the node keeps asking for the unavailable snapshot at index {}"},
 
 // invariants/linearizability/conflict_fuzz.cc

@@ -11,7 +11,7 @@
 #include "harness/trace/minimize.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/fingerprint.h"
 
 namespace harness {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/durable/disk_model.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 

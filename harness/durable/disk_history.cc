@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/durable/disk_crashes.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 
 namespace harness {

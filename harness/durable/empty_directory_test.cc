@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/durable/trial_disk.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/disk_storage/start_disk.h"

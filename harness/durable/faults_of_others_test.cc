@@ -18,7 +18,7 @@
 #include "harness/durable/disk_crashes.h"
 #include "harness/durable/trial_disk.h"
 #include "harness/durable/trial_node.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/payload.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/types.h"

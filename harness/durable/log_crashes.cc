@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/check.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/wal/frame.h"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "harness/durable/log_crashes.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 
 namespace harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/durable/log_model.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/durable/wal/log.h"
 #include "raft/types.h"

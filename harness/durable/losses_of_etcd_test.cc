@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/durable/trial_disk.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/payload.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/file_system/file_system.h"

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/durable/trial_disk.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/durable/file_system/file_system.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_file.h"

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "harness/durable/crash_states.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
 #include "raft/cluster/node/identity_file.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/types.h"

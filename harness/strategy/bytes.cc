@@ -12,7 +12,7 @@
 #include "harness/strategy/byte_verbs.h"
 #include "harness/strategy/first_from.h"
 #include "harness/strategy/random_walk.h"
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 
 namespace harness {
 namespace {

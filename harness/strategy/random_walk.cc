@@ -7,7 +7,7 @@
 #include "harness/action/change.h"
 #include "harness/action/work.h"
 #include "harness/strategy/first_from.h"
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 
 namespace harness {
 namespace {

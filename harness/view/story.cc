@@ -12,7 +12,7 @@
 #include "harness/view/deeds.h"
 #include "harness/view/subject_words.h"
 #include "harness/view/words.h"
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 
 namespace harness {
 namespace {

@@ -10,7 +10,7 @@
 #include "harness/wal/log_cut.h"
 #include "harness/wal/log_report.h"
 #include "harness/wal/show_log.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/snapshots/snapshot_directory.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
 

@@ -12,7 +12,7 @@
 #include "harness/wal/find_log.h"
 #include "harness/wal/log_report.h"
 #include "harness/wal/show_log.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/check.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/wal/log.h"

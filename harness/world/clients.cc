@@ -3,7 +3,7 @@
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
-#include "harness/world/sim_file.h"
+#include "harness/world/disk/sim_file.h"
 #include "raft/base/check.h"
 
 namespace harness {

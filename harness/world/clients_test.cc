@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/world/sim_file.h"
+#include "harness/world/disk/sim_file.h"
 #include "raft/base/check.h"
 #include "raft/base/fingerprint.h"
 #include "raft/base/payload.h"

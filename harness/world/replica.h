@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/world/bounded_sessions.h"
-#include "harness/world/disk.h"
+#include "harness/world/disk/disk.h"
 #include "harness/world/handed_out.h"
 #include "harness/world/member.h"
 #include "harness/world/output.h"

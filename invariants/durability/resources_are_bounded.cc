@@ -1,5 +1,5 @@
 // A node's files and client sessions stay within their limits. The simulator
-// counts them from the outside: harness/world/disk_usage.h and
+// counts them from the outside: harness/world/disk/disk_usage.h and
 // harness/world/bounded_sessions.h.
 #include <fmt/format.h>
 

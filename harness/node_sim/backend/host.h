@@ -23,7 +23,7 @@
 #include "harness/node_sim/checks/node_goals.h"
 #include "harness/node_sim/checks/promises.h"
 #include "harness/subject/protocol/protocol.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/node_sim/backend/sim_executor.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/durable/file_system/file_system.h"
 #include "raft/types.h"
 

@@ -8,7 +8,7 @@
 
 #include "harness/node_sim/backend/process.h"
 #include "harness/node_sim/backend/run_state.h"
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {

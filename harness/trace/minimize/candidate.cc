@@ -7,7 +7,7 @@
 
 #include "harness/action/liveness/lasting.h"
 #include "harness/trace/renaming.h"
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 
 namespace harness::minimize {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/world/disk_usage.h"
+#include "harness/world/disk/disk_usage.h"
 #include "raft/base/check.h"
 #include "raft/durable/disk_storage/disk_write.h"
 #include "raft/durable/disk_storage/start_disk.h"

@@ -1,4 +1,4 @@
-#include "harness/world/disk.h"
+#include "harness/world/disk/disk.h"
 
 #include <utility>
 

@@ -8,11 +8,11 @@
 #include <optional>
 #include <span>
 
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
+#include "harness/world/disk/sim_disk.h"
+#include "harness/world/disk/slow_snapshots.h"
 #include "harness/world/output.h"
 #include "harness/world/setup.h"
-#include "harness/world/sim_disk.h"
-#include "harness/world/slow_snapshots.h"
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
 #include "raft/storage/memory_storage.h"

@@ -1,4 +1,4 @@
-#include "harness/world/sim_file.h"
+#include "harness/world/disk/sim_file.h"
 
 #include <gtest/gtest.h>
 // After gtest, which it builds on.

@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
+#include "harness/world/disk/sim_file_system.h"
 #include "harness/world/output.h"
 #include "harness/world/setup.h"
-#include "harness/world/sim_file_system.h"
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
 #include "raft/base/payload.h"

@@ -1,4 +1,4 @@
-#include "harness/world/sim_disk.h"
+#include "harness/world/disk/sim_disk.h"
 
 #include <algorithm>
 #include <utility>

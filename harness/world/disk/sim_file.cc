@@ -1,4 +1,4 @@
-#include "harness/world/sim_file.h"
+#include "harness/world/disk/sim_file.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,4 +1,4 @@
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 
 #include <fmt/format.h>
 

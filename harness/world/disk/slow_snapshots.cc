@@ -1,4 +1,4 @@
-#include "harness/world/slow_snapshots.h"
+#include "harness/world/disk/slow_snapshots.h"
 
 #include "raft/base/check.h"
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/world/sim_file.h"
+#include "harness/world/disk/sim_file.h"
 #include "raft/base/fingerprint.h"
 #include "raft/durable/file_system/file_system.h"
 

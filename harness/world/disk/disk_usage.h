@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "invariants/facts.h"
 #include "raft/types.h"
 

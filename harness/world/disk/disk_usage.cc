@@ -1,4 +1,4 @@
-#include "harness/world/disk_usage.h"
+#include "harness/world/disk/disk_usage.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "harness/world/sim_file_system.h"
+#include "harness/world/disk/sim_file_system.h"
 #include "raft/base/check.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/world/sim_disk.h"
+#include "harness/world/disk/sim_disk.h"
 
 #include <gtest/gtest.h>
 // After gtest, which it builds on.

@@ -1,4 +1,4 @@
-#include "harness/world/disk.h"
+#include "harness/world/disk/disk.h"
 
 #include <gtest/gtest.h>
 // After gtest, which it builds on.
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/world/file_disk.h"
+#include "harness/world/disk/file_disk.h"
 #include "harness/world/output.h"
 #include "harness/world/setup.h"
 #include "raft/base/fingerprint.h"
