@@ -8,7 +8,7 @@
 #include <string>
 
 #include "invariants/all.h"
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 #include "raft/base/inlining.h"
 
 namespace invariants {

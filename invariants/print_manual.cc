@@ -52,7 +52,7 @@ its wording. The minimizer preserves the signature, and a
 
 `no_panic` and `no_impossible` quote a message of the library. Their key lists
 the messages in the quoted text, such as `directory-2+file_disk-1`, which
-`invariants/message_keys.inc` defines. Text that is not in that table, such as
+`invariants/keys/message_keys.inc` defines. Text that is not in that table, such as
 an exception of the standard library, is its own key, with its numbers masked.
 
 | When you | Do this |

@@ -1,4 +1,4 @@
-"""Updates invariants/message_keys.inc from the sources.
+"""Updates invariants/keys/message_keys.inc from the sources.
 
 Run it after adding, rewording or removing a panic or an error message:
 
@@ -21,7 +21,7 @@ from collections.abc import Iterator
 from harness.campaign.keys import messages
 from harness.support.paths import ROOT
 
-TABLE = "invariants/message_keys.inc"
+TABLE = "invariants/keys/message_keys.inc"
 HEADER = """\
 // The permanent key of each message that a violation can quote; see
 // message_key.h. To update this file, run: python3 -m ci.checks.message_table

@@ -14,7 +14,7 @@
 #include "harness/action/work.h"
 #include "harness/world/proposal.h"
 #include "invariants/ghost.h"
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 #include "raft/base/check.h"
 #include "raft/base/inlining.h"
 

@@ -5,7 +5,7 @@
 #include <exception>
 #include <vector>
 
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 #include "raft/base/fingerprint.h"
 
 namespace harness {

@@ -10,7 +10,7 @@
 #include "harness/subject/protocol/printable.h"
 #include "harness/subject/protocol/validate.h"
 #include "harness/trace/signature.h"
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 
 namespace harness::subject {
 namespace {

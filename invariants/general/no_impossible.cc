@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "invariants/checks.h"
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 
 namespace invariants {
 

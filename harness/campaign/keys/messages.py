@@ -1,7 +1,7 @@
 """Finds the keys of the library's messages in a text.
 
 A table maps each key to the format string of its message. The current table is
-invariants/message_keys.inc, and that of release 0.3.0 is in messages_030.py.
+invariants/keys/message_keys.inc, and that of release 0.3.0 is in messages_030.py.
 """
 
 import functools
@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 from harness.support.paths import ROOT
 
-TABLE = ROOT / "invariants/message_keys.inc"
+TABLE = ROOT / "invariants/keys/message_keys.inc"
 ROW = re.compile(r'^\{"([^"]*)", "(.*)"\},$', re.MULTILINE)
 VARIABLE = re.compile(r"\{[^}]*\}|[}0-9]")
 MESSAGE_TYPE = re.compile(r"Msg[A-Za-z]*")
@@ -54,7 +54,7 @@ def consume(message: str, text: str) -> str | None:
 
 
 def key_of_message(masked: str, table: Mapping[str, str]) -> str:
-    """KeyOfMessage of invariants/message_key.h, for text without numbers."""
+    """KeyOfMessage of invariants/keys/message_key.h, for text without numbers."""
     keys, rest = set(), masked
     for key in sorted(table, key=lambda key: (-length_of(table[key]), key)):
         if "_fuzz-" in key:  # The simulator does not link fuzz targets.

@@ -1,4 +1,4 @@
-"""invariants/message_keys.inc with the wording of release 0.3.0. Frozen."""
+"""invariants/keys/message_keys.inc with the wording of release 0.3.0. Frozen."""
 
 MESSAGES = {
     "apply-1": "it has work or a membership that no step has shown",

@@ -13,7 +13,7 @@
 
 #include "harness/subject/protocol/codec.h"
 #include "harness/subject/protocol/printable.h"
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 
 namespace harness::subject {
 namespace {

@@ -1,4 +1,4 @@
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -9,7 +9,7 @@ namespace invariants {
 namespace {
 
 constexpr KeyedMessage kKeyedMessages[] = {
-#include "invariants/message_keys.inc"
+#include "invariants/keys/message_keys.inc"
 };
 
 bool IsDigit(char c) { return c >= '0' && c <= '9'; }

@@ -1,4 +1,4 @@
-#include "invariants/message_key.h"
+#include "invariants/keys/message_key.h"
 
 #include <gtest/gtest.h>
 
