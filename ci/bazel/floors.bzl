@@ -111,6 +111,21 @@ SEALED = {
     "raft/core/raft.h": ["raft/", "harness/world/replica.", "harness/script/"],
 }
 
+# Includes that may close a cycle; any other cycle is an error. A header and the
+# source of the same name count as one file.
+MUTUAL = {
+    "harness/subject/session": ["doer"],
+    "harness/view/frames": ["deferred_work", "flights", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
+    "harness/view/words": ["subject_words"],
+    "harness/world/replica": ["replica_effects"],
+    "invariants/linearizability/model": ["model_tables"],
+    "raft/cluster/http/net/socket": ["make_socket"],
+    "raft/cluster/http/web/server": ["connection"],
+    "raft/durable/forgetful/forgetful_file_system": ["forgetful_disk"],
+    "raft/example/kv_server/server/flags": ["network_flags"],
+    "raft/storage/conformance": ["conformance_model"],
+}
+
 # Only these rooms know protobuf.
 PROTOBUF_ROOMS = ["raft/wire", "harness/trace"]
 

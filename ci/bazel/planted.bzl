@@ -90,8 +90,8 @@ def canary(bug, source, library, invariant, runs):
         deps = [
             ":" + bug,
             "//harness/run",
-            "//harness/strategy:strategies",
-            "//invariants:all",
+            "//harness/strategy",
+            "//invariants",
             "//raft/base:error",
             "@googletest//:gtest_main",
         ],
@@ -128,9 +128,7 @@ def explored_bug(bug, sources, libraries, model = None):
         deps = [
             ":" + planted,
             "//harness/explore",
-            "//harness/explore:certify",
-            "//harness/explore:model",
-            "//harness/trace:replay",
+            "//harness/trace",
             "@fmt//:fmt",
             "@googletest//:gtest_main",
         ],
@@ -165,8 +163,6 @@ def minimized_bug(bug, sources, library):
         deps = [
             ":" + planted,
             "//harness/trace",
-            "//harness/trace:minimize",
-            "//harness/trace:replay",
             "@googletest//:gtest_main",
         ],
     )
@@ -202,7 +198,6 @@ def replayed_bug(bug, source, library, folder = "traces"):
         deps = [
             ":" + planted,
             "//harness/trace",
-            "//harness/trace:replay",
             "@googletest//:gtest_main",
         ],
     )

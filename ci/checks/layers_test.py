@@ -2,10 +2,11 @@
 
 Fails if a module includes one that it may not depend on, a protobuf or sealed
 header is included outside its modules, an #include path is not relative to the
-project root, a header lacks #pragma once, or a file is too long. A self-test
-checks that each of these errors is detected.
+project root, files include each other in a cycle, a header lacks #pragma once,
+or a file is too long. A self-test checks that each of these errors is detected.
 """
 
+import graphlib
 import pathlib
 import re
 import sys
@@ -77,18 +78,45 @@ def check_file(path, text, floors):
     yield from check_shape(path, text, floors)
 
 
+def component_of(path: str, floors: dict) -> str:
+    """A header and its source, which may be in a subfolder, are one component."""
+    if not path.startswith("raft/cluster/node/"):
+        return path.rpartition(".")[0]
+    return f"{room_of(path, floors['ROOMS'])}/{pathlib.PurePath(path).stem}"
+
+
+def check_cycles(texts: dict[str, str], floors: dict) -> list[str]:
+    """Bazel sees no cycle inside a library, and most folders are one."""
+    uses: dict[str, set[str]] = {}
+    for path, text in texts.items():
+        name = component_of(path, floors)
+        used = {component_of(header, floors) for header in INCLUDE.findall(text)}
+        uses.setdefault(name, set()).update(
+            other for other in used - {name}
+            if other.rpartition("/")[2] not in floors["MUTUAL"].get(name, []))
+    wrong: list[str] = []
+    while True:
+        try:
+            graphlib.TopologicalSorter(uses).prepare()
+            return wrong
+        except graphlib.CycleError as error:
+            cycle = error.args[1][::-1]
+            wrong.append(f"{min(cycle)}.cc: include cycle: {' -> '.join(cycle)}")
+            uses[cycle[0]].remove(cycle[1])
+
+
 def check_tree(root, floors):
     """Returns the number of files below `root` and what is wrong in them."""
-    files, wrong = 0, []
+    texts, wrong = {}, []
     for house in HOUSES:
         for source in sorted((root / house).rglob("*")):
             if source.suffix not in (".h", ".cc"):
                 continue
-            files += 1
             path = source.relative_to(root).as_posix()
-            for what in check_file(path, source.read_text(), floors):
+            texts[path] = source.read_text()
+            for what in check_file(path, texts[path], floors):
                 wrong.append(f"{path}: {what}")
-    return files, wrong
+    return len(texts), wrong + check_cycles(texts, floors)
 
 
 def check_table(floors):
@@ -129,6 +157,8 @@ PLANTED = [
      "raft/log may not use protobuf"),
     ("raft/core/near.cc", '#include "raft.h"\n',
      "not relative to the project root"),
+    ("harness/view/a.cc", '#include "harness/view/b.h"\n', "include cycle"),
+    ("harness/view/b.cc", '#include "harness/view/a.h"\n', ""),
     ("raft/attic/old.cc", "", "in no module"),
     ("raft/core/raft.h", "class Raft;\n", "#pragma once is missing"),
     ("raft/core/long.cc", "\n" * 401, "401 lines, 400 allowed"),
