@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -19,10 +20,13 @@
 #include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/log_sizes.h"
 #include "raft/cluster/node/log_store.h"
-#include "raft/cluster/node/loop/apply_queue.h"
+#include "raft/cluster/node/loop/apply_pipeline.h"
 #include "raft/cluster/node/loop/campaign_timer.h"
 #include "raft/cluster/node/loop/disk_health.h"
+#include "raft/cluster/node/loop/forwarding.h"
+#include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/loop/read_queue.h"
+#include "raft/cluster/node/loop/snapshot_schedule.h"
 #include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
@@ -58,7 +62,7 @@ class Loop : private Effects {
   // Ends the node after an exception, without using the driver again.
   void Abort(const Error& error);
   // Called in the apply thread: the state machine is not used again.
-  void MachineThrew(const Error& error) { applier_.SetFailure(error); }
+  void MachineThrew(const Error& error) { apply_.applier().SetFailure(error); }
   // Does what there is to do after something has happened.
   void Work();
 
@@ -90,53 +94,47 @@ class Loop : private Effects {
   void Send(Message&& message) override;
   // The apply thread does.
   void Apply(const Entry& /*entry*/) override {}
-  bool Accepts(const Entry& entry, const ConfChangeV2& change) override;
-  void ChangeFailed(const Entry& entry, const Error& error) override;
+  bool Accepts(const Entry& entry, const ConfChangeV2& change) override {
+    return apply_.Accepts(entry, change);
+  }
+  void ChangeFailed(const Entry& /*entry*/, const Error& error) override {
+    apply_.ChangeFailed(error);
+  }
   void Install(const Snapshot& snapshot) override;
   void Read(const Payload& context) override { reads_.OnConfirmed(context); }
 
   const Raft& core() const { return driver_.node().core(); }
+  // Returns the driver, after the watcher knows what it is for.
+  Driver& DriverFor(DriverInput input, const Message* message = nullptr);
   void End(const std::string& why);
   void Halt(const Error& error);
+  void TickHealthAndPromise();
+  bool TakeTransferMessage(const Message& message);
+  void TakeHeartbeatResponse(Message& response);
+  void TakeForwarded(const Message& message);
+  Result<void> Step(Message&& message);
+  void Publish();
+  // loop_calls.cc
   CallId Open(uint64_t ticks, Reply reply);
   void Await(const Payload& data, uint64_t ticks, Reply reply);
   void Refuse(Reply reply, const Error& error) const;
   Result<void> Admit(const Payload& command);
   LogLoad Load(uint64_t command_bytes) const;
-  void ReportUnnamed();
-  void SendOrDefer(Message&& message);  // In loop_batching.cc.
-  // loop_forwarding.cc
-  void MarkForwarded(Message& proposal);
-  void TakeForwarded(const Message& message);
-  void EndSupersededCalls();
+  void EndTransfers();
+  // loop_effects.cc
+  void SendOrDefer(Message&& message);
+  void AddToHeartbeatResponse(Message& response) const;
+  void FinishBatch(const Batch& batch);
+  void RestoreAtStart(const SnapshotPtr& snapshot);
+  void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
+  void OnSaved(const Result<SavedSnapshot>& saved);
+  TransferContext MakeTransferContext();
+  bool AllowsLargeSnapshots() const;
   // loop_identity.cc
   bool ShowsLostData(const Message& message);
   void SaveIdentity();
   void PublishIds();
   Result<void> ApplyToIdentity(const Batch& batch);
-  // loop_heartbeats.cc
-  void AddToHeartbeatResponse(Message& response) const;
-  void TakeHeartbeatResponse(Message& response);
-  void TickHealthAndPromise();
-  // loop_applying.cc
-  bool ChangeMustWait() const;
-  void HandOut();
-  void Applied(const Batch& batch, size_t first,
-               Result<std::vector<std::string>> answers);
-  void FinishBatch(const Batch& batch);
-  void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
-  bool IsSnapshotDue() const;
-  void MakeSnapshot();
-  void Saved(const Result<SavedSnapshot>& saved);
-  uint64_t LogToKeep(Index end) const;
-  // loop_snapshots.cc
-  TransferContext MakeTransferContext();
-  bool TakeTransferMessage(const Message& message);
-  bool AllowsLargeSnapshots() const;
-  void RestoreAtStart(const SnapshotPtr& snapshot);
-
-  void EndTransfers();
-  void Publish();
 
   const NodeOptions& options_;
   Driver driver_;
@@ -144,8 +142,6 @@ class Loop : private Effects {
   Transport& transport_;
   StateMachine& machine_;
   Workers workers_;
-  Applier applier_;  // Only the apply thread uses it.
-  ApplyQueue apply_{workers_.loop, workers_.apply, options_.result_bytes_max};
   IdentityKeeper no_identity_;
   IdentityKeeper& identity_;
   EntryId publishing_;  // The last entry with ids that this node proposed.
@@ -160,32 +156,28 @@ class Loop : private Effects {
 
   const uint64_t life_ = options_.executor->Random();  // Names this run.
   uint64_t old_changes_ = 0;  // How many were proposed.
-  ReadQueue reads_{options_, driver_, calls_, apply_, applier_, life_};
+  const LoopContext context_{.options = options_,
+                             .driver = driver_,
+                             .log = log_,
+                             .workers = workers_,
+                             .calls = calls_,
+                             .stopped = ended_,
+                             .now = now_,
+                             .halt = std::bind_front(&Loop::Halt, this)};
+  ApplyPipeline apply_{context_, machine_,
+                       std::bind_front(&Loop::FinishBatch, this)};
+  SnapshotSchedule snapshots_{context_, apply_,
+                              std::bind_front(&Loop::OnSaved, this)};
+  Forwarding forwarding_{context_, transport_, life_,
+                         std::bind_front(&Loop::Admit, this)};
+  ReadQueue reads_{options_,       driver_,          calls_,
+                   apply_.queue(), apply_.applier(), life_};
   DiskHealth health_{options_, driver_.node(), log_};
   CampaignTimer campaign_timer_{driver_.node()};
-
   std::vector<loop_state::Handover> transfers_;
-  std::map<NodeId, loop_state::Contact> contacts_;
 
-  size_t batches_out_ = 0;                  // What the apply thread has, and
-  size_t restoring_ = 0;                    // snapshots among it.
-  std::optional<MembershipChange> change_;  // Of the batch that is handed out.
-
-  LogSizes applied_sizes_;    // Of applied entries that are still in the log.
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.
   uint64_t proposed_bytes_ = 0;  // Admitted in this round, and not written yet.
-
-  bool making_snapshot_ = false;
-  bool taking_picture_ = false;   // Its first step, in the apply thread.
-  bool snapshot_wanted_ = false;  // The newest one does not name somebody.
-  bool making_wanted_ = false;    // One that does is being made.
-  Index last_change_ = 0;  // Of the members, that was handed out.
-  std::vector<NodeId> unnamed_;   // A snapshot for them does not name them.
-  Index snapshot_ = 0;            // The end of the newest one.
-  Index tried_ = 0;               // Where the last one was begun.
-  uint64_t tried_tick_ = 0;       // When it was begun.
-  uint64_t snapshot_bytes_ = 0;   // Of the newest one's data.
-  SnapshotCounts snapshot_counts_;
   SnapshotStore* const store_ = log_.StreamSnapshots();  // May be null.
   SnapshotSender sender_{MakeTransferContext(), options_.snapshot_bytes_max};
   SnapshotReceiver receiver_{MakeTransferContext()};

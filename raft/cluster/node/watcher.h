@@ -2,13 +2,31 @@
 // recordings (raft/cluster/recording/recorder.h).
 #pragma once
 
+#include <cstdint>
 #include <span>
 
+#include "raft/base/error.h"
 #include "raft/cluster/node/glance.h"
 #include "raft/storage/storage.h"
 #include "raft/types.h"
 
 namespace raft {
+
+class Driver;
+struct Batch;
+
+// What the loop does next with its driver. Most are named after a function of
+// Driver.
+enum class DriverInput : uint8_t {
+  kCall,  // A proposal, a read, a transfer or a report.
+  kTick,
+  kMessage,
+  kTake,
+  kDurable,
+  kHear,
+  kStartApplying,
+  kFinishApplying,
+};
 
 // Called from the node's loop, which waits for it; Began from Node::Start.
 class Watcher {
@@ -26,6 +44,24 @@ class Watcher {
   // The node has done what there was to do, and waits for more; `members` are
   // those that it goes by.
   virtual void Rested(const Glance& glance, const ConfState& members) = 0;
+
+  // The rest lets a checker follow the core input by input.
+
+  // Called from Node::Start. `driver` lives as long as the node, and may be read
+  // in the loop.
+  virtual void Attached(const Driver& /*driver*/) {}
+  // `message` is that of a kMessage, or for a kCall the kProp of a membership
+  // change or the kReadIndex of a read. Otherwise it is null.
+  virtual void Stepping(DriverInput /*input*/, const Message* /*message*/) {}
+  // The core has returned an error for the last kMessage.
+  virtual void Rejected(const Error& /*error*/) {}
+  // The outcome of the last kStartApplying.
+  virtual void HandedOut(const Batch& /*batch*/) {}
 };
+
+inline void Announce(Watcher* watcher, DriverInput input,
+                     const Message* message = nullptr) {
+  if (watcher != nullptr) watcher->Stepping(input, message);
+}
 
 }  // namespace raft

@@ -128,6 +128,7 @@ void DiskHealth::TransferLeadership() {
   ++attempts_;
   next_attempt_ =
       now_ + (timeout() << std::min(attempts_, kBackoffDoublingsMax));
+  Announce(options_.watcher, DriverInput::kCall);
   node_.TransferLeader(successor);
 }
 

@@ -5,9 +5,16 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/executor.h"
-#include "raft/wire/conf_change_codec.h"
+#include "raft/cluster/node/loop/lease_promise.h"
 
 namespace raft {
+namespace {
+
+void AddProblem(std::string& line, const std::string& problem) {
+  if (!problem.empty()) line += (line.empty() ? "" : "; ") + problem;
+}
+
+}  // namespace
 
 Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
            Transport& transport, StateMachine& machine, Workers workers,
@@ -18,7 +25,6 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
       transport_(transport),
       machine_(machine),
       workers_(workers),
-      applier_(machine),
       no_identity_(options.config.id, {}, 1),
       identity_(identity != nullptr ? *identity : no_identity_),
       // Forwarded proposals count as queued messages while they wait, and must
@@ -27,6 +33,12 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
                std::min(options.config.max_size_per_message,
                         options.message_bytes_max / 2)) {
   identity_.SetUnused(core().log().LastEntryId().term <= 1);
+  if (options_.watcher != nullptr) options_.watcher->Attached(driver_);
+}
+
+Driver& Loop::DriverFor(DriverInput input, const Message* message) {
+  Announce(options_.watcher, input, message);
+  return driver_;
 }
 
 void Loop::Begin() {
@@ -85,10 +97,10 @@ void Loop::Work() {
   PublishIds();
   reads_.RequestConfirmation();
   do {
-    while (driver_.CanHear()) driver_.Hear();
-    while (driver_.CanTake()) driver_.Take(*this);
-    HandOut();
-    ReportUnnamed();
+    while (driver_.CanHear()) DriverFor(DriverInput::kHear).Hear();
+    while (driver_.CanTake()) DriverFor(DriverInput::kTake).Take(*this);
+    apply_.HandOut(*this, reads_.querying() || snapshots_.taking_picture());
+    snapshots_.ReportUnnamed();
   } while (driver_.CanTake() || driver_.CanHear());
   if (driver_.halted()) {
     Halt(write_failure_ ? *write_failure_ : *driver_.node().failure());
@@ -97,10 +109,13 @@ void Loop::Work() {
   proposed_bytes_ = 0;
   reads_.StartQueries();
   EndTransfers();
-  MakeSnapshot();
+  if (snapshots_.IsReady()) {
+    snapshots_.Make(AllowsLargeSnapshots() ? kUnlimited
+                                           : options_.snapshot_bytes_max);
+  }
   // Who joins may ask for a snapshot before the one for it can be begun.
-  const bool changing = last_change_ > driver_.applied();
-  log_.Turn(core().log().applied(), making_wanted_ || changing);
+  log_.Turn(core().log().applied(),
+            snapshots_.making_wanted() || apply_.changing());
   Publish();
 }
 
@@ -114,17 +129,28 @@ void Loop::Tick(uint64_t missed) {
   const bool leased = config.read_only_option == ReadOnlyOption::kLeaseBased;
   for (missed = std::min(missed, 2 * config.election_tick);
        leased && missed > 0 && core().role() == Role::kLeader; --missed) {
-    driver_.node().Tick();
+    DriverFor(DriverInput::kTick).node().Tick();
   }
   TickHealthAndPromise();
-  driver_.node().Tick();
+  DriverFor(DriverInput::kTick).node().Tick();
   calls_.Expire(now_);
-  EndSupersededCalls();
+  forwarding_.EndSupersededCalls();
   identity_.Tick();
   commits_.Tick();
   sender_.Tick();
   receiver_.Tick();
   reads_.Tick();
+}
+
+// Once the promises of earlier runs have expired, a restart need not keep them.
+void Loop::TickHealthAndPromise() {
+  health_.Tick();
+  campaign_timer_.Tick(identity_.DefersToRecovery()
+                           ? kUnlimited
+                           : health_.TimeoutsBeforeCampaign());
+  if (now_ == options_.config.earlier_promise) {
+    identity_.SetPromise(OwnPromise(options_, log_));
+  }
 }
 
 void Loop::Deliver(Message&& message) {
@@ -142,8 +168,7 @@ void Loop::Deliver(Message&& message) {
     return TakeForwarded(message);
   }
   if (core().tracker().progress().Find(message.from) != nullptr) {
-    contacts_[message.from].awaited_until =
-        now_ + 2 * options_.config.election_tick;
+    snapshots_.OnContact(message.from);
   }
   if (message.type == MessageType::kSnap) {
     identity_.TakeSnapshotContext(std::exchange(message.context, {}).view());
@@ -154,34 +179,61 @@ void Loop::Deliver(Message&& message) {
     TakeHeartbeatResponse(message);
   }
   // An error means that the node has no use for it.
-  (void)driver_.node().Step(std::move(message));
+  (void)Step(std::move(message));
 }
 
-LogLoad Loop::Load(uint64_t command_bytes) const {
-  const LogRoom room = log_.room();
-  return {.unapplied_bytes =
-              unapplied_sizes_.BytesAfter(driver_.applied()) + proposed_bytes_,
-          .low_on_space = log_.low_on_space() ||
-                          proposed_bytes_ >= room.until_low ||
-                          proposed_bytes_ + command_bytes > room.until_full,
-          .large_snapshots = AllowsLargeSnapshots()};
+bool Loop::TakeTransferMessage(const Message& message) {
+  if (const std::optional<SnapshotChunk> chunk = ChunkIn(message)) {
+    receiver_.OnChunk(*chunk, message.context);
+    return true;
+  }
+  const std::optional<ChunkReply> reply = ChunkReplyIn(message);
+  if (reply) sender_.OnReply(message.from, *reply);
+  return reply.has_value();
 }
 
-Result<void> Loop::Admit(const Payload& command) {
-  if (options_.admit == nullptr || command.empty()) return {};
-  Result<void> admitted = options_.admit(command.view(), Load(command.size()));
-  if (admitted) proposed_bytes_ += command.size() + LogSizes::kOverheadBytes;
-  return admitted;
+void Loop::TakeHeartbeatResponse(Message& response) {
+  if (core().uses_leases()) {
+    LimitToStatedPromise({options_.config.election_tick, options_.tick},
+                         response);
+  }
+  health_.OnHeartbeatResponse(response);
+}
+
+Result<void> Loop::Step(Message&& message) {
+  RawNode& node = DriverFor(DriverInput::kMessage, &message).node();
+  Result<void> stepped = node.Step(std::move(message));
+  if (!stepped && options_.watcher != nullptr) {
+    options_.watcher->Rejected(stepped.error());
+  }
+  return stepped;
+}
+
+// Strangers are heard for the sake of new leaders, who propose nothing to
+// others.
+void Loop::TakeForwarded(const Message& message) {
+  if (core().tracker().progress().Find(message.from) == nullptr) return;
+  if (message.type != MessageType::kProp) return forwarding_.OnRefusal(message);
+  if (!forwarding_.Admits(message)) return;
+  commits_.NoteForwarded(message.from);
+  snapshots_.OnContact(message.from);
+  if (options_.watcher != nullptr) options_.watcher->Heard(message);
+  const Result<void> stepped = Step(Message(message));
+  if (!stepped && stepped.error().code == ErrorCode::kProposalDropped) {
+    forwarding_.OnDropped(message);
+  }
 }
 
 void Loop::Unreachable(NodeId id) {
-  if (!ended_) driver_.node().ReportUnreachable(id);
+  if (!ended_) DriverFor(DriverInput::kCall).node().ReportUnreachable(id);
 }
 
 void Loop::SnapshotEnded(NodeId id, bool arrived) {
   if (ended_ || sender_.OnSent(id, arrived)) return;
-  driver_.node().ReportSnapshot(
-      id, arrived ? SnapshotStatus::kFinished : SnapshotStatus::kFailed);
+  DriverFor(DriverInput::kCall)
+      .node()
+      .ReportSnapshot(
+          id, arrived ? SnapshotStatus::kFinished : SnapshotStatus::kFailed);
 }
 
 void Loop::Written(const Result<size_t>& writes) {
@@ -196,149 +248,8 @@ void Loop::Written(const Result<size_t>& writes) {
              driver_.unsynced());
   for (size_t i = 0; i < *writes; ++i) {
     health_.OnWriteDurable();
-    driver_.Durable(*this);
+    DriverFor(DriverInput::kDurable).Durable(*this);
   }
-}
-
-CallId Loop::Open(uint64_t ticks, Reply reply) {
-  ticks = std::clamp<uint64_t>(ticks, 1, kUnlimited - now_);
-  return calls_.Add(std::move(reply), now_ + ticks);
-}
-
-// The node has taken a proposal: its call waits for the entry.
-void Loop::Await(const Payload& data, uint64_t ticks, Reply reply) {
-  reply.SetBegun();
-  const CallId call = Open(ticks, std::move(reply));
-  if (core().role() == Role::kLeader) {
-    const EntryId place = core().log().LastEntryId();
-    RAFT_CHECK(place.term == core().term(),
-               "a proposal in term {} became entry {} of term {}",
-               core().term(), place.index, place.term);
-    calls_.AwaitAt(place, call);
-  } else {
-    calls_.AwaitCopy(data, call, core().term());
-  }
-}
-
-void Loop::Refuse(Reply reply, const Error& error) const {
-  if (error.code != ErrorCode::kProposalDropped) {
-    reply.Fail(Reason::kRejected, std::string(error.Text()));
-  } else if (core().lead() == kNone) {
-    reply.Fail(Reason::kNoLeader, "no leader is known");
-  } else if (core().role() != Role::kLeader) {
-    reply.Fail(Reason::kNoLeader, "another node is the leader");
-  } else {
-    reply.Fail(Reason::kBusy,
-               "the leader is transferring leadership or has too many "
-               "uncommitted entries");
-  }
-}
-
-void Loop::Propose(Payload data, uint64_t ticks, Reply reply) {
-  if (ended_) return;
-  if (data.empty()) {
-    reply.Fail(Reason::kRejected, "the command is empty");
-    return;
-  }
-  if (data.size() > options_.command_bytes_max) {
-    reply.Fail(Reason::kRejected, "a command of " +
-                                      std::to_string(data.size()) +
-                                      " bytes is too long");
-    return;
-  }
-  if (IsLibraryEntry(data.view())) {
-    reply.Fail(Reason::kRejected,
-               "the command has the prefix of the library's own entries");
-    return;
-  }
-  if (const Result<void> admitted = Admit(data); !admitted) {
-    reply.Fail(Reason::kNoSpace, std::string(admitted.error().Text()));
-    return;
-  }
-  const Result<void> proposed = driver_.node().Propose(data);
-  if (!proposed) {
-    Refuse(std::move(reply), proposed.error());
-  } else {
-    Await(data, ticks, std::move(reply));
-  }
-}
-
-void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
-  if (ended_) return;
-  if (options_.old_changes && change.changes.size() != 1) {
-    reply.Fail(Reason::kRejected,
-               "a ConfChange (v1) must change exactly one node");
-    return;
-  }
-  ConfChange old;
-  if (options_.old_changes) {
-    old = {.id = life_ + ++old_changes_,
-           .type = change.changes[0].type,
-           .node_id = change.changes[0].node_id,
-           .context = change.context};
-  }
-  const Payload data(options_.old_changes ? wire::Encode(old)
-                                          : wire::Encode(change));
-  // The leader measures a forwarded change by its encoded size.
-  if (data.size() > options_.command_bytes_max) {
-    reply.Fail(Reason::kRejected, "the context of the change is too long");
-    return;
-  }
-  const Result<void> proposed = options_.old_changes
-                                    ? driver_.node().ProposeConfChange(old)
-                                    : driver_.node().ProposeConfChange(change);
-  if (!proposed) {
-    Refuse(std::move(reply), proposed.error());
-  } else if (core().role() == Role::kLeader &&
-             core().pending_conf_index() != core().log().LastIndex()) {
-    // An empty entry went into the log in its place.
-    const bool waits = core().pending_conf_index() > core().log().applied();
-    reply.Fail(waits ? Reason::kBusy : Reason::kRejected,
-               waits ? "another membership change is in progress"
-                     : "the change does not fit the current membership");
-  } else {
-    Await(data, ticks, std::move(reply));
-  }
-}
-
-void Loop::Read(std::string question, uint64_t ticks, Reply reply) {
-  if (ended_) return;
-  reads_.AddLinearizable({Open(ticks, std::move(reply)), std::move(question)});
-}
-
-void Loop::ReadLocally(std::string question, uint64_t ticks, Reply reply) {
-  if (ended_) return;
-  reads_.AddLocal({Open(ticks, std::move(reply)), std::move(question)});
-}
-
-void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
-  if (ended_) return;
-  if (core().lead() == kNone) {
-    reply.Fail(Reason::kNoLeader, "no leader is known");
-    return;
-  }
-  if (!core().tracker().voters().Contains(to)) {
-    reply.Fail(Reason::kRejected, "only a voter can become leader");
-    return;
-  }
-  reply.SetBegun();
-  transfers_.push_back({to, Open(ticks, std::move(reply))});
-  if (core().lead() != to) driver_.node().TransferLeader(to);
-}
-
-void Loop::EndTransfers() {
-  std::erase_if(transfers_, [this](const loop_state::Handover& transfer) {
-    if (core().lead() == transfer.to) {
-      calls_.Give(transfer.call,
-                  {.outcome = Outcome::kApplied, .place = {core().term(), 0}});
-    } else if (core().role() == Role::kLeader &&
-               core().lead_transferee() != transfer.to) {
-      calls_.Fail(
-          transfer.call, Reason::kDeadline,
-          "the leadership transfer did not finish within an election timeout");
-    }
-    return !calls_.Has(transfer.call);
-  });
 }
 
 Result<Status> Loop::GetStatus() const {
@@ -346,19 +257,45 @@ Result<Status> Loop::GetStatus() const {
   return driver_.node().GetStatus();
 }
 
-Result<void> Loop::Write(const SnapshotPtr& snapshot,
-                         std::span<const Entry> entries,
-                         const HardState* hard_state, bool waits) {
-  RAFT_CHECK(begun_ && !ended_, "node {:x} wrote {} entries {}", core().id(),
-             entries.size(), ended_ ? "after it stopped" : "before it started");
-  if (options_.watcher != nullptr) {
-    options_.watcher->Wrote(snapshot, entries, hard_state);
+void Loop::Publish() {
+  Glance glance;
+  glance.term = core().term();
+  glance.soft_state = core().soft_state();
+  glance.commit = core().log().committed();
+  glance.applied = driver_.applied();
+  glance.snapshot = snapshots_.newest();
+  glance.first = log_.view().FirstIndex();
+  glance.stopped = ended_;
+  glance.last = log_.view().LastIndex();
+  glance.log_bytes = snapshots_.AppliedBytesAfter(glance.first - 1) +
+                     unapplied_sizes_.BytesAfter(glance.applied);
+  glance.snapshot_bytes = snapshots_.bytes();
+  glance.snapshot_counts = snapshots_.counts();
+  glance.complaint =
+      complaint_.empty() && !ended_ ? sender_.error() : complaint_;
+  if (!ended_) {
+    AddProblem(glance.complaint, identity_.Refusals());
+    AddProblem(glance.complaint, health_.Problem());
+    glance.load = Load(0);
+    glance.sick_peers = health_.SickPeers();
   }
-  unapplied_sizes_.Add(entries);
-  if (waits) health_.OnWriteBegan();
-  Result<void> written = log_.Write(snapshot, entries, hard_state, waits);
-  if (!written) write_failure_ = written.error();
-  return written;
+  RAFT_CHECK(glance.applied <= glance.commit,
+             "node {:x} applied index {} beyond commit index {}", core().id(),
+             glance.applied, glance.commit);
+  if (options_.watcher != nullptr) {
+    options_.watcher->Rested(glance, driver_.conf_state());
+  }
+  const std::lock_guard lock(glance_mutex_);
+  RAFT_CHECK(
+      glance.term >= glance_.term && glance.applied >= glance_.applied,
+      "node {:x} regressed from term {}, applied {} to term {}, applied {}",
+      core().id(), glance_.term, glance_.applied, glance.term, glance.applied);
+  glance_ = std::move(glance);
+}
+
+Glance Loop::GetGlance() const {
+  const std::lock_guard lock(glance_mutex_);
+  return glance_;
 }
 
 }  // namespace raft

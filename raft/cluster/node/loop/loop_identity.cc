@@ -60,7 +60,7 @@ void Loop::PublishIds() {
     return;
   }
   const std::optional<std::string> entry = identity_.Proposal(life_ | 1);
-  if (entry && driver_.node().Propose(Payload(*entry))) {
+  if (entry && DriverFor(DriverInput::kCall).node().Propose(Payload(*entry))) {
     publishing_ = core().log().LastEntryId();
   }
 }

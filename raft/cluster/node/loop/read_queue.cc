@@ -32,12 +32,21 @@ bool ReadQueue::MayRequest() {
          ++requests_while_behind_ <= options_.calls_max;
 }
 
+void ReadQueue::Request(const Payload& context) {
+  if (options_.watcher != nullptr) {
+    Message request = {.type = MessageType::kReadIndex};
+    request.entries.push_back({.data = context});
+    options_.watcher->Stepping(DriverInput::kCall, &request);
+  }
+  driver_.node().ReadIndex(context);
+}
+
 void ReadQueue::RequestConfirmation() {
   if (unrequested_.empty() || !MayRequest()) return;
   const uint64_t name[] = {life_, ++last_request_};
   const std::string context(reinterpret_cast<const char*>(name), sizeof(name));
   requests_[context] = {std::exchange(unrequested_, {}), now_};
-  driver_.node().ReadIndex(Payload(context));
+  Request(Payload(context));
 }
 
 // The core forgets a request when there is no leader, or the leader is lost.
@@ -63,7 +72,7 @@ void ReadQueue::Tick() {
     if ((other || request.asked + options_.config.election_tick <= now_) &&
         MayRequest()) {
       request.asked = now_;
-      driver_.node().ReadIndex(Payload(context));
+      Request(Payload(context));
     }
     ++it;
   }

@@ -60,6 +60,7 @@ class ReadQueue {
   using Captures = std::map<CallId, std::shared_ptr<PictureAt>>;
 
   bool MayRequest();
+  void Request(const Payload& context);
   // In the apply thread. Runs queries from `next` on; true after the last.
   bool RunQueries(const std::vector<Question>& queries,
                   const Captures& captures, size_t& next, uint64_t room);

@@ -1,0 +1,122 @@
+#include "raft/cluster/node/loop/apply_pipeline.h"
+
+#include <algorithm>
+#include <memory>
+#include <span>
+
+#include "raft/base/check.h"
+
+namespace raft {
+namespace {
+
+uint64_t BytesOfResults(const std::vector<std::string>& results) {
+  uint64_t bytes = 0;
+  for (const std::string& result : results) bytes += result.size();
+  return bytes;
+}
+
+}  // namespace
+
+bool ApplyPipeline::NextIsChange() const {
+  const EntryList& entries = loop_.driver.applying().front().entries;
+  const auto next = std::ranges::upper_bound(entries, loop_.driver.applied(),
+                                             {}, &Entry::index);
+  return next != entries.end() && next->type != EntryType::kNormal;
+}
+
+// StateMachine::Accepts runs in the loop and reads the state, so a membership
+// change waits until the apply thread is idle. The driver sees to its batches.
+void ApplyPipeline::HandOut(Effects& effects, bool others_use_machine) {
+  while (restoring_ == 0 && batches_out_ < loop_.options.batches_max &&
+         loop_.driver.CanStartApplying() &&
+         !(batches_out_ == 0 && others_use_machine && NextIsChange())) {
+    Batch batch;
+    change_.reset();
+    Announce(loop_.options.watcher, DriverInput::kStartApplying);
+    const std::span<const Entry> entries = loop_.driver.StartApplying(effects);
+    RAFT_CHECK(
+        entries.empty() ||
+            change_.has_value() == (entries.front().type != EntryType::kNormal),
+        "entry {} {} a membership change", entries.front().index,
+        change_ ? "came with" : "came without");
+    batch.entries.assign(entries.begin(), entries.end());
+    batch.members = loop_.driver.conf_state();
+    if (change_) change_->members = batch.members;
+    if (change_) last_change_ = entries.front().index;
+    batch.change = std::move(change_);
+    if (loop_.options.watcher != nullptr)
+      loop_.options.watcher->HandedOut(batch);
+    ++batches_out_;
+    queue_.PostInSteps([this, next = size_t{0},
+                        whole = std::make_shared<const Batch>(
+                            std::move(batch))](uint64_t room) mutable {
+      const size_t first = next;
+      auto answers = applier_.Apply(*whole, first, room);
+      next = answers ? first + answers->size() : whole->entries.size();
+      const uint64_t bytes = answers ? BytesOfResults(*answers) : 0;
+      queue_.Deliver(
+          bytes, [this, whole, first, answers = std::move(answers)]() mutable {
+            Applied(*whole, first, std::move(answers));
+          });
+      return next == whole->entries.size();
+    });
+  }
+}
+
+bool ApplyPipeline::Accepts(const Entry& entry, const ConfChangeV2& change) {
+  change_ = {.change = change, .made = machine_.Accepts(entry, change)};
+  if (!change_->made) change_->refusal = "the application rejected the change";
+  return change_->made;
+}
+
+void ApplyPipeline::ChangeFailed(const Error& error) {
+  if (!change_) change_.emplace();
+  change_->made = false;
+  change_->refusal = error.Text();
+}
+
+// `answers` are those of the entries from position `first` on. A result that no
+// call waits for is dropped here.
+void ApplyPipeline::Applied(const Batch& batch, size_t first,
+                            Result<std::vector<std::string>> answers) {
+  RAFT_CHECK(batches_out_ > 0, "apply completed with no batch pending");
+  if (loop_.stopped) return;
+  if (!answers) {
+    loop_.halt(answers.error());
+    return;
+  }
+  const size_t end = first + answers->size();
+  RAFT_CHECK(end <= batch.entries.size(), "{} results for {} entries", end,
+             batch.entries.size());
+  if (end == batch.entries.size()) {
+    --batches_out_;
+    finish_(batch);
+  }
+  for (size_t i = first; i < end && !loop_.stopped; ++i) {
+    const Entry& entry = batch.entries[i];
+    Answer answer = {.outcome = Outcome::kApplied,
+                     .place = {entry.term, entry.index},
+                     .value = std::move((*answers)[i - first])};
+    if (i == 0 && batch.change && !batch.change->made) {
+      answer.outcome = Outcome::kRefused;
+      answer.reason = Reason::kRejected;
+      answer.detail = batch.change->refusal;
+    }
+    loop_.calls.Meet(entry, answer);
+  }
+}
+
+void ApplyPipeline::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
+  ++restoring_;
+  loop_.calls.SkipTo(snapshot->index);
+  queue_.Post([this, snapshot, file = std::move(file)] {
+    auto restored = applier_.Install(*snapshot, file.get());
+    loop_.workers.loop.Post([this, restored = std::move(restored)] {
+      RAFT_CHECK(restoring_ > 0, "restore completed with no snapshot pending");
+      --restoring_;
+      if (!restored) loop_.halt(restored.error());
+    });
+  });
+}
+
+}  // namespace raft

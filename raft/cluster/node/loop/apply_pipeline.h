@@ -1,0 +1,66 @@
+// ApplyPipeline: hands committed entries and snapshots to the apply thread, and
+// ends the calls that wait for their results.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/loop/apply_queue.h"
+#include "raft/cluster/node/loop/loop_context.h"
+#include "raft/cluster/node/snapshot_store.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/driver.h"
+#include "raft/types.h"
+
+namespace raft {
+
+// Belongs to the node's loop.
+class ApplyPipeline {
+ public:
+  // The references outlive it. `finish` is called for each applied batch,
+  // before its last calls end.
+  ApplyPipeline(const LoopContext& loop, StateMachine& machine,
+                std::function<void(const Batch&)> finish)
+      : loop_(loop), machine_(machine), finish_(std::move(finish)) {}
+
+  // Hands out the committed entries that may go. `others_use_machine` is true
+  // while the apply thread has a query or takes a snapshot.
+  void HandOut(Effects& effects, bool others_use_machine);
+  // As in Effects, during HandOut.
+  bool Accepts(const Entry& entry, const ConfChangeV2& change);
+  void ChangeFailed(const Error& error);
+  // `file`, unless it is null, has the data.
+  void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
+
+  bool restoring() const { return restoring_ > 0; }
+  // True while the apply thread has a membership change.
+  bool changing() const { return last_change_ > loop_.driver.applied(); }
+  ApplyQueue& queue() { return queue_; }
+  // Only the apply thread uses it.
+  Applier& applier() { return applier_; }
+
+ private:
+  bool NextIsChange() const;
+  void Applied(const Batch& batch, size_t first,
+               Result<std::vector<std::string>> answers);
+
+  const LoopContext& loop_;
+  StateMachine& machine_;
+  const std::function<void(const Batch&)> finish_;
+  Applier applier_{machine_};
+  ApplyQueue queue_{loop_.workers.loop, loop_.workers.apply,
+                    loop_.options.result_bytes_max};
+  // The batches and the snapshots that the apply thread has.
+  size_t batches_out_ = 0;
+  size_t restoring_ = 0;
+  std::optional<MembershipChange> change_;  // Of the batch that is handed out.
+  Index last_change_ = 0;                   // That was handed out.
+};
+
+}  // namespace raft

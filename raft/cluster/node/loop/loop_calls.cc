@@ -1,0 +1,197 @@
+// The calls of Node, in the loop.
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "raft/base/check.h"
+#include "raft/cluster/node/loop.h"
+#include "raft/wire/conf_change_codec.h"
+
+namespace raft {
+
+LogLoad Loop::Load(uint64_t command_bytes) const {
+  const LogRoom room = log_.room();
+  return {.unapplied_bytes =
+              unapplied_sizes_.BytesAfter(driver_.applied()) + proposed_bytes_,
+          .low_on_space = log_.low_on_space() ||
+                          proposed_bytes_ >= room.until_low ||
+                          proposed_bytes_ + command_bytes > room.until_full,
+          .large_snapshots = AllowsLargeSnapshots()};
+}
+
+Result<void> Loop::Admit(const Payload& command) {
+  if (options_.admit == nullptr || command.empty()) return {};
+  Result<void> admitted = options_.admit(command.view(), Load(command.size()));
+  if (admitted) proposed_bytes_ += command.size() + LogSizes::kOverheadBytes;
+  return admitted;
+}
+
+CallId Loop::Open(uint64_t ticks, Reply reply) {
+  ticks = std::clamp<uint64_t>(ticks, 1, kUnlimited - now_);
+  return calls_.Add(std::move(reply), now_ + ticks);
+}
+
+// The node has taken a proposal: its call waits for the entry.
+void Loop::Await(const Payload& data, uint64_t ticks, Reply reply) {
+  reply.SetBegun();
+  const CallId call = Open(ticks, std::move(reply));
+  if (core().role() == Role::kLeader) {
+    const EntryId place = core().log().LastEntryId();
+    RAFT_CHECK(place.term == core().term(),
+               "a proposal in term {} became entry {} of term {}",
+               core().term(), place.index, place.term);
+    calls_.AwaitAt(place, call);
+  } else {
+    calls_.AwaitCopy(data, call, core().term());
+  }
+}
+
+void Loop::Refuse(Reply reply, const Error& error) const {
+  if (error.code != ErrorCode::kProposalDropped) {
+    reply.Fail(Reason::kRejected, std::string(error.Text()));
+  } else if (core().lead() == kNone) {
+    reply.Fail(Reason::kNoLeader, "no leader is known");
+  } else if (core().role() != Role::kLeader) {
+    reply.Fail(Reason::kNoLeader, "another node is the leader");
+  } else {
+    reply.Fail(Reason::kBusy,
+               "the leader is transferring leadership or has too many "
+               "uncommitted entries");
+  }
+}
+
+void Loop::Propose(Payload data, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  if (data.empty()) {
+    reply.Fail(Reason::kRejected, "the command is empty");
+    return;
+  }
+  if (data.size() > options_.command_bytes_max) {
+    reply.Fail(
+        Reason::kRejected,
+        "a command of " + std::to_string(data.size()) + " bytes is too long");
+    return;
+  }
+  if (IsLibraryEntry(data.view())) {
+    reply.Fail(Reason::kRejected,
+               "the command has the prefix of the library's own entries");
+    return;
+  }
+  if (const Result<void> admitted = Admit(data); !admitted) {
+    reply.Fail(Reason::kNoSpace, std::string(admitted.error().Text()));
+    return;
+  }
+  const Result<void> proposed =
+      DriverFor(DriverInput::kCall).node().Propose(data);
+  if (!proposed) {
+    Refuse(std::move(reply), proposed.error());
+  } else {
+    Await(data, ticks, std::move(reply));
+  }
+}
+
+void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  if (options_.old_changes && change.changes.size() != 1) {
+    reply.Fail(Reason::kRejected,
+               "a ConfChange (v1) must change exactly one node");
+    return;
+  }
+  ConfChange old;
+  if (options_.old_changes) {
+    old = {.id = life_ + ++old_changes_,
+           .type = change.changes[0].type,
+           .node_id = change.changes[0].node_id,
+           .context = change.context};
+  }
+  const Payload data(options_.old_changes ? wire::Encode(old)
+                                          : wire::Encode(change));
+  // The leader measures a forwarded change by its encoded size.
+  if (data.size() > options_.command_bytes_max) {
+    reply.Fail(Reason::kRejected, "the context of the change is too long");
+    return;
+  }
+  Message proposal = {.type = MessageType::kProp};
+  proposal.entries.push_back({.data = data,
+                              .type = options_.old_changes
+                                          ? EntryType::kConfChange
+                                          : EntryType::kConfChangeV2});
+  RawNode& node = DriverFor(DriverInput::kCall, &proposal).node();
+  const Result<void> proposed = options_.old_changes
+                                    ? node.ProposeConfChange(old)
+                                    : node.ProposeConfChange(change);
+  if (!proposed) {
+    Refuse(std::move(reply), proposed.error());
+  } else if (core().role() == Role::kLeader &&
+             core().pending_conf_index() != core().log().LastIndex()) {
+    // An empty entry went into the log in its place.
+    const bool waits = core().pending_conf_index() > core().log().applied();
+    reply.Fail(waits ? Reason::kBusy : Reason::kRejected,
+               waits ? "another membership change is in progress"
+                     : "the change does not fit the current membership");
+  } else {
+    Await(data, ticks, std::move(reply));
+  }
+}
+
+void Loop::Read(std::string question, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  reads_.AddLinearizable({Open(ticks, std::move(reply)), std::move(question)});
+}
+
+void Loop::ReadLocally(std::string question, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  reads_.AddLocal({Open(ticks, std::move(reply)), std::move(question)});
+}
+
+void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  if (core().lead() == kNone) {
+    reply.Fail(Reason::kNoLeader, "no leader is known");
+    return;
+  }
+  if (!core().tracker().voters().Contains(to)) {
+    reply.Fail(Reason::kRejected, "only a voter can become leader");
+    return;
+  }
+  reply.SetBegun();
+  transfers_.push_back({to, Open(ticks, std::move(reply))});
+  if (core().lead() != to)
+    DriverFor(DriverInput::kCall).node().TransferLeader(to);
+}
+
+void Loop::EndTransfers() {
+  std::erase_if(transfers_, [this](const loop_state::Handover& transfer) {
+    if (core().lead() == transfer.to) {
+      calls_.Give(transfer.call,
+                  {.outcome = Outcome::kApplied, .place = {core().term(), 0}});
+    } else if (core().role() == Role::kLeader &&
+               core().lead_transferee() != transfer.to) {
+      calls_.Fail(
+          transfer.call, Reason::kDeadline,
+          "the leadership transfer did not finish within an election timeout");
+    }
+    return !calls_.Has(transfer.call);
+  });
+}
+
+void Loop::Capture(std::shared_ptr<PictureAt> state, uint64_t ticks,
+                   Reply reply) {
+  if (ended_) return;
+  reads_.AddCapture(Open(ticks, std::move(reply)), std::move(state));
+}
+
+void Loop::RunBatch(bool early) {
+  if (ended_ || options_.batch_delay_max.count() == 0) return;
+  if (early) commits_.Flush();
+  const size_t unapplied = core().role() == Role::kLeader
+                               ? core().log().LastIndex() - driver_.applied()
+                               : 0;
+  for (ProposalBatcher::Proposal& proposal :
+       early ? batcher_.TakeEarly(unapplied) : batcher_.TakeIfDue(unapplied)) {
+    proposal();
+  }
+}
+
+}  // namespace raft

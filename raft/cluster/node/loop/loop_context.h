@@ -1,0 +1,30 @@
+// LoopContext: what the parts of a node's loop share.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/cluster/node/open_calls.h"
+#include "raft/cluster/node/workers.h"
+#include "raft/driver.h"
+
+namespace raft {
+
+// The loop owns all of these, and they outlive its parts.
+struct LoopContext {
+  const NodeOptions& options;
+  Driver& driver;
+  LogStore& log;
+  const Workers& workers;
+  OpenCalls& calls;
+  const bool& stopped;
+  const uint64_t& now;  // In ticks.
+  std::function<void(const Error&)> halt;
+
+  const Raft& core() const { return driver.node().core(); }
+};
+
+}  // namespace raft

@@ -1,0 +1,133 @@
+// What the loop does for its driver: writing, sending, and applying.
+#include <memory>
+#include <span>
+#include <utility>
+
+#include "raft/base/check.h"
+#include "raft/cluster/node/loop.h"
+#include "raft/cluster/node/loop/lease_promise.h"
+
+namespace raft {
+
+Result<void> Loop::Write(const SnapshotPtr& snapshot,
+                         std::span<const Entry> entries,
+                         const HardState* hard_state, bool waits) {
+  RAFT_CHECK(begun_ && !ended_, "node {:x} wrote {} entries {}", core().id(),
+             entries.size(), ended_ ? "after it stopped" : "before it started");
+  if (options_.watcher != nullptr) {
+    options_.watcher->Wrote(snapshot, entries, hard_state);
+  }
+  unapplied_sizes_.Add(entries);
+  if (waits) health_.OnWriteBegan();
+  Result<void> written = log_.Write(snapshot, entries, hard_state, waits);
+  if (!written) write_failure_ = written.error();
+  return written;
+}
+
+void Loop::Send(Message&& message) {
+  if (message.type == MessageType::kSnap && !snapshots_.MaySend(message))
+    return;
+  if (message.type == MessageType::kHeartbeatResp) {
+    AddToHeartbeatResponse(message);
+  }
+  if (options_.watcher != nullptr) options_.watcher->Said(message);
+  if (message.type == MessageType::kSnap) {
+    message.context = Payload(identity_.SnapshotContext());
+    if (store_ != nullptr && message.snapshot->data.empty()) {
+      const bool chunked = identity_.HasAnnounced(message.to);
+      return sender_.Send(std::move(message), chunked);
+    }
+  }
+  if (message.type == MessageType::kProp) forwarding_.Mark(message);
+  SendOrDefer(std::move(message));
+}
+
+// Neither a peer that lags nor a membership change waits: a leader that has
+// removed itself may stop at once, and the others may need that commit to elect
+// its successor. A waiting batch has an alarm, which a new one would postpone.
+void Loop::SendOrDefer(Message&& message) {
+  if (options_.batch_delay_max.count() == 0) {
+    return transport_.Send(std::move(message));
+  }
+  if (!commits_.CanDefer(message) ||
+      message.index != core().log().LastIndex() ||
+      core().pending_conf_index() > driver_.applied() ||
+      !batcher_.IsBatching()) {
+    return commits_.Send(std::move(message));
+  }
+  const Progress* const progress = core().tracker().progress().Find(message.to);
+  if (progress == nullptr || progress->state != ProgressState::kReplicate) {
+    return commits_.Send(std::move(message));
+  }
+  if (commits_.empty() && batcher_.empty()) {
+    workers_.loop.SetAlarm(options_.batch_delay_max,
+                           [this] { RunBatch(/*early=*/true); });
+  }
+  commits_.Defer(std::move(message));
+}
+
+void Loop::FinishBatch(const Batch& batch) {
+  if (const Result<void> applied = ApplyToIdentity(batch); !applied) {
+    Halt(applied.error());
+    return;
+  }
+  DriverFor(DriverInput::kFinishApplying).FinishApplying(*this);
+  reads_.OnApplied();
+  unapplied_sizes_.DropThrough(driver_.applied());
+  snapshots_.OnApplied(batch);
+}
+
+void Loop::Install(const Snapshot& snapshot) {
+  snapshots_.CountReceived();
+  Restore(std::make_shared<const Snapshot>(snapshot),
+          store_ == nullptr ? nullptr : store_->TakeAccepted(snapshot.index));
+}
+
+// The file is opened before anything is written, so nothing can remove it.
+void Loop::RestoreAtStart(const SnapshotPtr& snapshot) {
+  if (store_ == nullptr || !snapshot->data.empty()) {
+    return Restore(snapshot, nullptr);
+  }
+  auto file = store_->Open({.term = snapshot->term, .index = snapshot->index});
+  if (!file) return Halt(file.error());
+  Restore(snapshot, *std::move(file));
+}
+
+// `file`, unless it is null, has the data.
+void Loop::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
+  snapshots_.OnRestore(snapshot->index,
+                       file == nullptr ? snapshot->data.size() : file->size());
+  identity_.SetMembers(snapshot->conf_state, snapshot->index);
+  apply_.Restore(snapshot, std::move(file));
+}
+
+// The ids must be stored before the entries that published them are dropped.
+void Loop::OnSaved(const Result<SavedSnapshot>& saved) {
+  SaveIdentity();
+  if (!ended_) complaint_ = saved ? "" : saved.error().Text();
+}
+
+void Loop::AddToHeartbeatResponse(Message& response) const {
+  StatePromise(OwnPromise(options_, log_), response);
+  health_.ReportIn(response);
+}
+
+TransferContext Loop::MakeTransferContext() {
+  return {
+      .driver = driver_,
+      .transport = transport_,
+      .loop = workers_.loop,
+      .store = store_,
+      .stopped = ended_,
+      .newest_snapshot = snapshots_.newest(),
+      .halt = [this](const Error& error) { Halt(error); },
+      .deliver = [this](Message&& message) { Deliver(std::move(message)); }};
+}
+
+// Any member may have to send the snapshot to any other.
+bool Loop::AllowsLargeSnapshots() const {
+  return store_ != nullptr && machine_.RestoresInPieces() &&
+         identity_.AllAnnounced();
+}
+
+}  // namespace raft

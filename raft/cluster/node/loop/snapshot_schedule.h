@@ -1,0 +1,78 @@
+// SnapshotSchedule: decides when a node makes a snapshot, and how much of the
+// log it keeps afterwards.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/glance.h"
+#include "raft/cluster/node/log_sizes.h"
+#include "raft/cluster/node/loop/apply_pipeline.h"
+#include "raft/cluster/node/loop/loop_context.h"
+#include "raft/cluster/node/loop_state.h"
+#include "raft/cluster/node/save_picture.h"
+#include "raft/types.h"
+
+namespace raft {
+
+// Belongs to the node's loop.
+class SnapshotSchedule {
+ public:
+  // The references outlive it. `on_saved` gets the outcome of each snapshot
+  // before the log is compacted, and may stop the node.
+  SnapshotSchedule(const LoopContext& loop, ApplyPipeline& apply,
+                   std::function<void(const Result<SavedSnapshot>&)> on_saved)
+      : loop_(loop), apply_(apply), on_saved_(std::move(on_saved)) {}
+
+  void OnApplied(const Batch& batch);
+  // The state machine gets a snapshot with `bytes` of data.
+  void OnRestore(Index index, uint64_t bytes);
+  void CountReceived() { ++counts_.received; }
+  void OnContact(NodeId peer);
+  // Returns false for a kSnap that must wait for a newer snapshot.
+  bool MaySend(const Message& message);
+  // Reports those to the core as failed.
+  void ReportUnnamed();
+  // True if a snapshot is due or wanted, and Make may begin it.
+  bool IsReady() const;
+  void Make(uint64_t bytes_max);
+
+  // The end of the newest snapshot.
+  const Index& newest() const { return snapshot_; }
+  uint64_t bytes() const { return snapshot_bytes_; }
+  const SnapshotCounts& counts() const { return counts_; }
+  uint64_t AppliedBytesAfter(Index index) const {
+    return applied_sizes_.BytesAfter(index);
+  }
+  bool taking_picture() const { return taking_picture_; }
+  // True while it makes a snapshot that a peer waits for.
+  bool making_wanted() const { return making_wanted_; }
+
+ private:
+  bool IsSnapshotDue() const;
+  void Saved(const Result<SavedSnapshot>& saved);
+  uint64_t LogToKeep(Index end) const;
+
+  const LoopContext& loop_;
+  ApplyPipeline& apply_;
+  const std::function<void(const Result<SavedSnapshot>&)> on_saved_;
+  std::map<NodeId, loop_state::Contact> contacts_;
+  LogSizes applied_sizes_;  // Of applied entries that are still in the log.
+  bool making_snapshot_ = false;
+  bool taking_picture_ = false;   // Its first step, in the apply thread.
+  bool snapshot_wanted_ = false;  // The newest one does not name a member.
+  bool making_wanted_ = false;
+  std::vector<NodeId> unnamed_;  // A snapshot for them does not name them.
+  Index snapshot_ = 0;
+  Index tried_ = 0;              // Where the last one was begun.
+  uint64_t tried_tick_ = 0;      // When it was begun.
+  uint64_t snapshot_bytes_ = 0;  // Of the newest one's data.
+  SnapshotCounts counts_;
+};
+
+}  // namespace raft
