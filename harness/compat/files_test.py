@@ -57,15 +57,17 @@ class FilesTest(unittest.TestCase):
         actions = len(re.findall(r"^actions? ", text, re.MULTILINE))
         # A subject's liveness phase has other fingerprints since version 8.
         other = "subject" in report and "SETTLE" in text
+        # All of the node's fingerprints are others since version 9.
+        agreed = 0 if re.search(r'"drive"\s+value: 5\b', text) else actions - other
         self.assertEqual((report["actions"], report["fingerprints_agreed"]),
-                         (actions, actions - other), trace)
+                         (actions, agreed), trace)
         return report
 
     def test_traces_replay_with_every_fingerprint(self):
         for trace in self.files("traces/*.textproto", 10):
             self.expect_replay(trace)
 
-    def test_traces_of_the_node_replay_with_every_fingerprint(self):
+    def test_traces_of_the_node_replay_to_their_violations(self):
         self.expect_replay(V4 / "traces/node.textproto", code=0)
         for trace in self.files("traces/bank.*", 2, V4):
             self.expect_replay(trace, program="broken_bank")

@@ -77,7 +77,10 @@ World InitialWorld(const Trace& trace) {
 
 size_t ComparableActions(const Trace& trace) {
   const uint32_t version = trace.fingerprint_version;
-  if (trace.fingerprints.empty() || version < kOldestComparableVersion ||
+  const bool of_node = trace.setup.drive == static_cast<uint64_t>(Drive::kNode);
+  if (trace.fingerprints.empty() ||
+      version < (of_node ? kOldestComparableNodeVersion
+                         : kOldestComparableVersion) ||
       version > kFingerprintVersion) {
     return 0;
   }
