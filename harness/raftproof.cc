@@ -19,15 +19,12 @@
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
 #include "harness/lin/lin_command.h"
-#include "harness/node_sim/backend/node_subject.h"
+#include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/service_workload.h"
-#include "harness/run/explain_command.h"
-#include "harness/run/minimize_command.h"
-#include "harness/run/replay_command.h"
-#include "harness/run/run_command.h"
+#include "harness/run/commands.h"
 #include "harness/script/script_command.h"
-#include "harness/subject/built_in.h"
 #include "harness/subject/check/check_command.h"
+#include "harness/subject/session.h"
 #include "harness/view/view_command.h"
 #include "harness/wal/wal_command.h"
 #include "raft/base/version.h"
@@ -103,8 +100,8 @@ int Run(int argc, char** argv) {
   app.footer(
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
       "input, 3 undecided within the limits.");
-  const harness::subject::BuiltIn nodes = {.make = [] {
-    return harness::node_sim::MakeNodeSubject(
+  const harness::subject::BuiltIn nodes = {.open = [] {
+    return harness::node_sim::OpenNodeSession(
         harness::node_sim::ServiceWorkloads());
   }};
   int exit_code = 0;

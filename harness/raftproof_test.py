@@ -183,6 +183,8 @@ def explains_what_it_reports():
     both = raftproof("explain", "lease_margin", "drive")
     expect(both, 0, "lease_margin (setting)")
     expect(both, 0, "drive (setting)")
+    expect(raftproof("explain", "state_machines_agree"), 0,
+           "Not with drive=node: A StateMachine")
     everything = raftproof("explain")
     for name in "no_panic (invariant)", "swarm (strategy)", "nodes (setting)":
         expect(everything, 0, f"\n{name}"[name == "no_panic (invariant)":])

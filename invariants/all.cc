@@ -287,7 +287,7 @@ constexpr auto kAll = std::to_array<Invariant>({
     {"transfers_follow_the_log",
      "A leader sends MsgTimeoutNow only to a node that has acknowledged its "
      "whole log, and as soon as that node has (Raft thesis §3.10). Needs the "
-     "setting extended_checks and the I/O mode atomic.",
+     "setting extended_checks and the I/O mode atomic or node.",
      TransfersFollowTheLog, on::kSentCampaign | on::kHandingOver,
      Topic::kTransfer},
     {"reads_are_confirmed",
@@ -295,12 +295,12 @@ constexpr auto kAll = std::to_array<Invariant>({
      "heartbeats that were sent after the read started. A joint membership "
      "needs both majorities; a sole voter or a valid lease needs no heartbeats "
      "(Raft thesis §6.4). Needs the setting extended_checks and the I/O mode "
-     "atomic.",
+     "atomic or node.",
      ReadsAreConfirmed, on::kReads, Topic::kClients},
     {"heartbeats_are_regular",
      "A leader sends every peer a heartbeat once in each heartbeat interval "
      "(Raft paper §5.2). Needs the setting extended_checks and the I/O mode "
-     "atomic.",
+     "atomic or node.",
      HeartbeatsAreRegular, on::kLeadersTicks, Topic::kElections},
     {"resources_are_bounded",
      "After an fsync or a compaction, a node has no more snapshot files than "

@@ -1,5 +1,5 @@
 // The mechanisms that each coverage goal needs. A goal applies to a run that
-// has all of them; harness/run/run_coverage.h finds those of a run.
+// has all of them; harness/run/run.h finds those of a run.
 #pragma once
 
 #include <cstdint>

@@ -195,7 +195,8 @@ void NoteSnapshots(const Step& step, Milestones& milestones) {
 void NoteMembership(const Step& step, const Ghost& ghost,
                     Milestones& milestones) {
   for (const raft::Entry& entry : step.applied) {
-    if (entry.type != raft::EntryType::kNormal) {
+    // The entries of term 1 list the initial members.
+    if (entry.type != raft::EntryType::kNormal && entry.term > 1) {
       milestones.Add(Milestone::kMembershipApplied);
     }
   }

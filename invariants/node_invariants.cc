@@ -1,6 +1,10 @@
 #include "invariants/node_invariants.h"
 
+#include <algorithm>
 #include <array>
+#include <vector>
+
+#include "invariants/checks.h"
 
 namespace invariants {
 namespace {
@@ -47,5 +51,25 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
 }  // namespace
 
 std::span<const Invariant> NodeInvariants() { return kNodeInvariants; }
+
+std::string_view WhyNotForNode(std::string_view name) {
+  if (name != "state_machines_agree") return {};
+  return "A StateMachine has no hash of its state. replicas_match_reference "
+         "compares its results instead.";
+}
+
+std::span<const Invariant* const> CauseInvariants() {
+  static const std::vector<const Invariant*> rows = [] {
+    std::vector<const Invariant*> found;
+    for (const auto check :
+         {LeasesAreHonoured, AcknowledgesItsCommit, StragglersAreTold,
+          TransfersAreAskedFor, MessagesAreAddressed, TransfersFollowTheLog,
+          ReadsAreConfirmed, HeartbeatsAreRegular}) {
+      found.push_back(&*std::ranges::find(All(), check, &Invariant::check));
+    }
+    return found;
+  }();
+  return rows;
+}
 
 }  // namespace invariants

@@ -128,8 +128,13 @@ void PrintSubjects() {
 void PrintNodes() {
   fmt::print(
       "\n## The threaded node\n\n[Runs of `raft::Node`](node-simulation.md) "
-      "check the black-box and protocol invariants, and these:\n\n| Invariant "
-      "| Property |\n|---|---|\n");
+      "check the invariants above, with this exception:\n\n");
+  for (const Invariant& row : All()) {
+    const std::string_view why = WhyNotForNode(row.name);
+    if (!why.empty()) fmt::print("- `{}`: {}\n", row.name, why);
+  }
+  fmt::print(
+      "\nThey also check these:\n\n| Invariant | Property |\n|---|---|\n");
   for (const Invariant& row : NodeInvariants()) {
     fmt::print("| `{}` | {} |\n", row.name, row.claim);
   }

@@ -81,7 +81,9 @@ void RememberPromise(const Step& step, const Ghost& ghost,
   const bool starts = !step.before.up && step.after.term != 0;
   const bool promises = HearsLeader(step) &&
                         step.delivered->type == MessageType::kHeartbeat;
-  if (starts || promises) memory.promise = step.election_tick;
+  if (starts || promises) {
+    memory.promise = std::max(memory.promise, step.election_tick);
+  }
   if (IsTold(step, ghost)) memory.promise = 0;
 }
 

@@ -114,7 +114,7 @@ SEALED = {
 # Includes that may close a cycle; any other cycle is an error. A header and the
 # source of the same name count as one file.
 MUTUAL = {
-    "harness/subject/session": ["doer"],
+    "harness/subject/adapter_session": ["doer"],
     "harness/view/frames": ["deferred_work", "flights", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
     "harness/view/words": ["subject_words"],
     "harness/world/replica": ["replica_effects"],
@@ -139,7 +139,6 @@ LONG_FILES = {
     "raft/core/raft.h": 300,
     "raft/raw_node.h": 210,
     "raft/types.h": 350,
-    "harness/world/replica.h": 210,
     "raft/example/kv/shared_map.h": 220,
     "harness/script/interaction_commands.cc": 500,
 }

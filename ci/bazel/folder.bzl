@@ -54,7 +54,7 @@ def cc_folder(
     rules = native.existing_rules().values()
     taken = _listed(rules, _KINDS + ("cc_binary",)) + exclude + ["**/*_test.cc"]
     commands = native.glob(["**/*_command.cc"], exclude = taken, allow_empty = True)
-    command_hdrs = native.glob(["**/*_command.h"], exclude = taken, allow_empty = True)
+    command_hdrs = native.glob(["**/*_command.h", "commands.h"], exclude = taken, allow_empty = True)
     cc_library(
         name = name,
         srcs = native.glob(["**/*.cc"], exclude = taken + commands) + generated,

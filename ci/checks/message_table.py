@@ -33,7 +33,8 @@ RETIRED = "Retired keys, which are never reused"
 ERRORS = re.compile(
     r"raft/(base/error|wire/|confchange/|storage/|log/|core/|example/kv/"
     r"|durable/(wal|snapshots|disk_storage|file_system)/)"
-    r"|harness/world/(?!setup|replica_view|disk_usage|bounded_sessions)|.*_fuzz\.cc"
+    r"|harness/world/(?!setup|replica_view|driven_member|disk/disk_usage"
+    r"|bounded_sessions)|.*_fuzz\.cc"
 )
 TOKEN = re.compile(
     r"""//[^\n]*|/\*.*?\*/|^\#include[^\n]*|R"\(.*?\)"

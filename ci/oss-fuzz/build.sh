@@ -73,7 +73,10 @@ link() {
     objects+=("$(object_of "$source")")
   done < <(sources_of "$target")
   read -ra engine <<<"$LIB_FUZZING_ENGINE"
-  "$CXX" "${flags[@]}" "$(object_of "$target")" "${objects[@]}" \
+  # From an archive, the linker takes only the objects that the target uses.
+  rm -f "$WORK/$target.a"
+  ar qcsT "$WORK/$target.a" "${objects[@]}"
+  "$CXX" "${flags[@]}" "$(object_of "$target")" "$WORK/$target.a" \
     "${engine[@]}" -Wl,-Bstatic -lprotobuf -lxxhash -lssl -lcrypto -lz \
     -Wl,-Bdynamic -static-libstdc++ -static-libgcc -o "$OUT/$target"
 }

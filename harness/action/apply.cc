@@ -3,10 +3,11 @@
 #include <exception>
 
 #include "harness/action/host.h"
+#include "harness/action/interpreter.h"
 #include "harness/action/liveness/lasting.h"
 #include "harness/action/liveness/settle.h"
 #include "harness/action/look_at.h"
-#include "harness/action/progress.h"
+#include "invariants/checks.h"
 
 namespace harness {
 namespace {
@@ -65,7 +66,11 @@ std::optional<invariants::Violation> Applier::ApplySettle(
   world.record.no_ops = no_ops;  // This action is none, whatever is in it.
   if (result.violation || result.interrupted) return result.violation;
   if (world.host != nullptr) {
-    return TouchHost(world).Judge(world, result.settled);
+    if (world.host->stopped()) return std::nullopt;
+    world.record.milestones.Add(invariants::Milestone::kSettled);
+    invariants::Step step;
+    step.settled = &result.settled;
+    return TouchHost(world).Judge(invariants::Progress(step, world.ghost));
   }
   return core_.Judge(world, result.settled, audits);
 }

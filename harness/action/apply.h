@@ -4,10 +4,11 @@
 #include <atomic>
 #include <functional>
 #include <optional>
+#include <vector>
 
 #include "harness/action/action.h"
 #include "harness/action/core_backend.h"
-#include "harness/action/doer.h"
+#include "harness/action/liveness/core.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 
@@ -39,5 +40,11 @@ class Applier final : public Doer {
 
   CoreBackend core_;
 };
+
+// Appends to `actions` those that would not be a no-op, each once, in an order
+// that depends on the world alone. What is left out would only repeat: a crash
+// keeps every number of operations that makes a difference, and a client asks
+// every node. Strategies that walk at random need no list.
+void Enabled(const World& world, std::vector<Action>& actions);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-#include "harness/action/batch.h"
+#include "harness/action/change.h"
 
 #include <gtest/gtest.h>
 

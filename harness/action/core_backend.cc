@@ -6,13 +6,12 @@
 #include <exception>
 #include <utility>
 
-#include "harness/action/batch.h"
 #include "harness/action/change.h"
-#include "harness/action/delivered.h"
 #include "harness/action/interpreter.h"
 #include "harness/action/look_at.h"
 #include "harness/action/work.h"
-#include "harness/world/proposal.h"
+#include "harness/world/replica_bytes.h"
+#include "invariants/all.h"
 #include "invariants/ghost.h"
 #include "invariants/keys/message_key.h"
 #include "raft/base/check.h"
@@ -68,6 +67,12 @@ RAFT_INLINE std::optional<invariants::Violation> CoreBackend::ApplyOne(
   if (output_.halted) world.clients.Disconnect(step_.node);
   asks_ = "the inspection after the step";
   Observe(world);
+  if (follows_reads_ && step_.after.up) {
+    ObserveReads(world.replica(step_.node), output_.sent);
+  }
+  AnswerCalls(world);
+  step_.began = began_;
+  step_.answered = answered_;
   asks_ = "the coverage goals";
   invariants::Note(step_, world.ghost, world.record.milestones);
   asks_ = "the invariants";
@@ -101,6 +106,14 @@ std::optional<invariants::Violation> CoreBackend::Judge(
   invariants::Note(step_, world.ghost, world.record.milestones);
   Clear();  // The step points into `settled`.
   return violation;
+}
+
+std::optional<invariants::Violation> CoreBackend::Check(World& world,
+                                                        bool audits) const {
+  if (audits) {
+    if (auto missed = invariants::Audit(step_, world.ghost)) return missed;
+  }
+  return invariants::CheckAll(step_, world.ghost);
 }
 
 bool CoreBackend::DoOnNode(World& world, const Action& action) {
@@ -204,20 +217,8 @@ RAFT_INLINE bool CoreBackend::DoTicks(World& world, raft::NodeId node,
 
 RAFT_INLINE void CoreBackend::Deliver(World& world, const Action& action,
                                       raft::Message&& message) {
-  const Replica& now = world.replica(action.peer);
   Begin(world, action.peer);
-  step_.delivered = FactsOf(message);
-  if (message.type == raft::MessageType::kProp &&
-      HoldChanges({message.entries.data(), message.entries.size()})) {
-    BeginChanges(world, action.peer);
-  }
-  counted_before_ =
-      step_.delivered->voted_log.has_value() && now.CountsVoteOf(message.from);
-  if (now.leads() && message.type == raft::MessageType::kAppResp) {
-    step_.idle_before = step_.atomic || !now.HasWork();
-  }
-  step_.asks_sender = now.configuration().voters.Contains(message.from);
-  if (step_.extended && step_.atomic) NoteReadIn(message, now);
+  BeginDelivery(world, message);
   world.Touch(action.peer).Deliver(std::move(message), output_);
 }
 
@@ -230,9 +231,7 @@ bool CoreBackend::SendCall(World& world, const Action& action, Call& call) {
   call.contacted |= uint64_t{1} << (node - 1);
   Begin(world, node);
   if (call.is_read) {
-    if (step_.extended && step_.atomic) {
-      Reads().requested = {node, client, call.command.sequence};
-    }
+    BeginRead({node, client, call.command.sequence});
     world.Touch(node).Read({client, call.command.sequence}, output_);
   } else {
     world.Touch(node).Propose(call.command, output_);
@@ -264,6 +263,53 @@ bool CoreBackend::DoBatch(World& world, const Action& action) {
   }
   world.Touch(action.node).Propose(proposals, output_);
   return true;
+}
+
+void CoreBackend::AnswerCalls(World& world) {
+  for (const Output::Applied& applied : output_.outcomes) {
+    NoteIndex(world.record, applied);
+    AnswerCall(world, applied.call, applied.index, &applied.outcome);
+  }
+  for (const CallId& read : output_.reads) {
+    AnswerCall(world, read, step_.after.applied, nullptr);
+  }
+}
+
+// The first node to apply an entry shows when its command took effect.
+void CoreBackend::NoteIndex(Record& record, const Output::Applied& applied) {
+  if (applied.index <= record.highest_indexed) return;
+  record.highest_indexed = applied.index;
+  if (applied.outcome.stale) return;
+  HistoryEvent* event = record.Find(applied.call.client, applied.call.sequence);
+  if (event != nullptr && event->index == 0) event->index = applied.index;
+}
+
+// Answers the call if its client still waits for it at this node. Without
+// `outcome` it is a read.
+void CoreBackend::AnswerCall(World& world, const CallId& id, raft::Index index,
+                             const kv::Outcome* outcome) {
+  const Call* call = world.clients.OpenCall(id.client);
+  if (call == nullptr || call->command.sequence != id.sequence ||
+      call->is_read != (outcome == nullptr) ||
+      (call->contacted >> (step_.node - 1) & 1) == 0) {
+    return;
+  }
+  kv::Outcome read;
+  if (outcome == nullptr) {
+    const auto value = world.replica(step_.node).store().Get(call->command.key);
+    read.ok = true;
+    read.found = value.has_value();
+    if (value) read.value = *value;
+    outcome = &read;
+  }
+  answered_.push_back({id.client, id.sequence, call->is_read, index});
+  // A world that was put together of parts has no history.
+  if (HistoryEvent* event = world.record.Find(id.client, id.sequence)) {
+    event->answered_at = world.record.actions;
+    event->outcome = *outcome;
+    if (event->is_read) event->index = index;
+  }
+  world.clients.Answer(id.client, *outcome);
 }
 
 }  // namespace harness

@@ -1,6 +1,5 @@
-#include "harness/action/enabled.h"
+#include "harness/action/apply.h"
 
-#include "harness/action/batch.h"
 #include "harness/action/change.h"
 #include "harness/action/work.h"
 

@@ -1,5 +1,3 @@
-#include "harness/action/enabled.h"
-
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,5 @@
-// Host: applies actions to a world whose members are a subject's nodes.
+// Host: applies actions to a world whose nodes are not values: those of a
+// subject, or threaded nodes.
 #pragma once
 
 #include <cstdint>
@@ -7,8 +8,9 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
-#include "harness/action/abilities.h"
 #include "harness/action/action.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
@@ -16,10 +18,49 @@
 
 namespace harness {
 
+// The option of the kMend that also ends a backend's own faults.
+inline constexpr uint64_t kHealOwnFaults = 1;
+
+// What a backend can do and report. The interpreter and the liveness phase ask
+// for these, and never for the kind of backend. The defaults are the core's.
+struct Abilities {
+  bool duplicates = true;   // The network may duplicate a message.
+  bool loopback = false;    // A node's link to itself cannot be cut.
+  bool long_values = true;  // A client can put a value longer than a sector.
+
+  bool crashes = true;
+  bool compacts = true;
+  bool transfers = true;       // A node can transfer its leadership.
+  bool overlaps_calls = true;  // A node takes a transfer beside open writes.
+  bool own_faults = false;     // A kMend with kHealOwnFaults ends other faults.
+  // A leader whose disk hangs or is full lets the others make progress.
+  bool yields_when_sick = false;
+  // Nodes report their applied index. Otherwise the commands that they have
+  // applied are counted (Member::commands).
+  bool applied_index = true;
+  // A leader reports for which snapshots it awaits an outcome. Otherwise it is
+  // compacted now and then.
+  bool snapshot_status = true;
+  bool shows_log = true;  // Its membership changes included.
+  // A copy of the world is cheap, and shows every membership that may come.
+  bool foresees_memberships = true;
+  // Above 0, the bound of a liveness phase. Minimization shortens it.
+  uint64_t liveness_rounds = 0;
+};
+
 // The integer by which a subject knows a client's operation.
 constexpr uint64_t CommandNumber(uint64_t client, uint64_t sequence) {
   return sequence * 100 + client;
 }
+
+// A note with this prefix is no sentence. It has the text for the request with
+// the number `command`, or for its response.
+inline std::string TextPrefix(uint64_t command) {
+  return "[" + std::to_string(command) + "] ";
+}
+
+// Starts a note about a call of the node's state machine.
+inline constexpr std::string_view kMachineCallPrefix = "(machine) ";
 
 class Rounds;
 
@@ -34,7 +75,7 @@ class StallWatch {
 };
 
 // Holds the state that belongs to no single node. Copies of a world share their
-// host until one of them applies an action. harness/subject/ implements it.
+// host until one of them applies an action.
 class Host {
  public:
   virtual ~Host() = default;
@@ -42,36 +83,72 @@ class Host {
 
   virtual Abilities abilities() const = 0;
   // True once the run cannot continue. All actions are then no-ops.
-  virtual bool stopped() const = 0;
+  bool stopped() const { return violation_.has_value() || abandoned_; }
 
   // As Applier::Apply; a kSettle is a no-op. REQUIRES: this is the host of
   // `world` and of no other.
-  virtual std::optional<invariants::Violation> Apply(World& world,
-                                                     const Action& action) = 0;
-  // Checks the outcome of a liveness phase. REQUIRES: the same.
+  std::optional<invariants::Violation> Apply(World& world,
+                                             const Action& action) {
+    ++world.record.actions;
+    lost_.clear();
+    notes_.clear();
+    // A violation may have happened while the nodes started.
+    if (!violation_ && !Do(world, action)) ++world.record.no_ops;
+    return violation_;
+  }
+  // Returns the violation of a liveness phase, unless the user ignores it.
   virtual std::optional<invariants::Violation> Judge(
-      World& world, const invariants::Settled& settled) = 0;
-  // Runs the subject's own checks at the end of a run. REQUIRES: the same.
-  virtual std::optional<invariants::Violation> Finish(World& world) = 0;
+      std::optional<invariants::Violation> violation) {
+    return violation_ = std::move(violation);
+  }
+  // Runs the backend's own checks at the end of a run. REQUIRES: as for Apply.
+  virtual std::optional<invariants::Violation> Finish(World& /*world*/) {
+    return violation_;
+  }
+  // Puts a node's message on its link. Returns false if the link is full. Over
+  // a cut link, or unless `connected`, the message is lost, too.
+  bool Transmit(World& world, raft::Message message, bool connected = true) {
+    const raft::NodeId from = message.from;
+    const bool is_cut = world.network.IsCut(from, message.to);
+    const bool is_full = !is_cut && !world.network.HasRoom(from, message.to);
+    if (is_full) world.record.milestones.Add(invariants::Milestone::kLinkFull);
+    if (connected && !is_cut && !is_full) {
+      return world.network.Send(from, std::move(message));
+    }
+    ++world.record.lost;
+    lost_.push_back(std::move(message));
+    return !is_full;
+  }
 
   // Adapts a strategy's choice to the subject. On a connection, for example,
   // only the oldest message can be delivered.
-  virtual void Fit(const World& world, Action& action) const = 0;
+  virtual void Fit(const World& /*world*/, Action& /*action*/) const {}
+  // Returns the entry as the viewer shows it, with a text as its data.
+  virtual raft::Entry Shown(const raft::Entry& entry) const { return entry; }
 
   // False if the user ignores the invariant. It may also be a signature.
   virtual bool Checks(std::string_view invariant) const = 0;
   // May return null. `rounds` outlives the result.
   virtual std::unique_ptr<StallWatch> WatchStall(
-      const Rounds& rounds) const = 0;
+      const Rounds& /*rounds*/) const {
+    return nullptr;
+  }
   // The commands that any node has applied, in order.
   virtual std::span<const uint64_t> commands() const = 0;
-  // The commands that a node has applied, in order.
-  virtual std::span<const uint64_t> ListOf(const World& world,
-                                           raft::NodeId id) const = 0;
   // The messages that the last action sent over a cut or full link.
-  virtual std::span<const raft::Message> lost() const = 0;
-  // What the subject noted about the last action, a sentence each.
-  virtual std::span<const std::string> notes() const = 0;
+  std::span<const raft::Message> lost() const { return lost_; }
+  // What the backend noted about the last action, a sentence each.
+  std::span<const std::string> notes() const { return notes_; }
+
+ protected:
+  // Returns false for a no-op.
+  virtual bool Do(World& world, const Action& action) = 0;
+
+  std::optional<invariants::Violation> violation_;
+  // The run cannot continue, but the user ignores the invariant.
+  bool abandoned_ = false;
+  std::vector<raft::Message> lost_;
+  std::vector<std::string> notes_;
 };
 
 inline Abilities AbilitiesOf(const World& world) {

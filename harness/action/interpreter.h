@@ -2,18 +2,27 @@
 // happens on a node to a backend.
 #pragma once
 
+#include <atomic>
 #include <concepts>
 #include <cstdint>
 #include <optional>
 #include <utility>
 
-#include "harness/action/abilities.h"
 #include "harness/action/action.h"
+#include "harness/action/host.h"
 #include "harness/world/clients.h"
 #include "harness/world/world.h"
 #include "raft/types.h"
 
 namespace harness {
+
+// Set at the start of each action. Only this thread's watchdog clears it, from
+// a signal handler (harness/run/watchdog.h). It never influences a run.
+inline constinit thread_local std::atomic<bool> made_progress = false;
+
+inline void NoteProgress() {
+  made_progress.store(true, std::memory_order_relaxed);
+}
 
 // A concept instead of a base class, because the core's calls must be inlined.
 // A function that returns bool returns false for a no-op.

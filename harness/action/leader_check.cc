@@ -1,5 +1,3 @@
-#include "harness/action/leader_check.h"
-
 #include <exception>
 #include <vector>
 
@@ -10,13 +8,13 @@ namespace harness {
 namespace {
 
 std::optional<invariants::Violation> CheckLeader(const World& world,
-                                                 const Replica& leader) {
+                                                 const DrivenMember& leader) {
   std::vector<invariants::PeerView> peers;
   leader.Peers(peers);
   for (invariants::PeerView& peer : peers) {
     if (!world.Knows(peer.id)) continue;
-    peer.durable = world.replica(peer.id).Durable();
-    peer.promises = world.replica(peer.id).Promises();
+    peer.durable = world.driven(peer.id).Durable();
+    peer.promises = world.driven(peer.id).Promises() || leader.clock_lags();
   }
   const raft::JointVoters& voters = leader.configuration().voters;
   invariants::Step step;
@@ -35,10 +33,11 @@ std::optional<invariants::Violation> CheckLeader(const World& world,
 }  // namespace
 
 std::optional<invariants::Violation> CheckLeaders(const World& world) {
-  if (world.host != nullptr) return std::nullopt;
+  const auto drive = static_cast<Drive>(world.setup().drive);
+  if (world.host != nullptr && drive != Drive::kNode) return std::nullopt;
   try {
     for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-      const Replica& replica = world.replica(id);
+      const DrivenMember& replica = world.driven(id);
       if (!replica.up() || !replica.leads()) continue;
       if (auto violation = CheckLeader(world, replica)) return violation;
     }

@@ -35,4 +35,10 @@ invariants::Violation Thrown(raft::NodeId node, std::string_view text,
 invariants::Violation ThrownBetween(const World& world, std::string_view text,
                                     std::string_view who);
 
+// Returns the first violation of match_is_durable or leases_rest_on_promises.
+// An action on another node, such as a wipe, can make a leader's belief false,
+// which the invariants would only report at the leader's next action.
+// Returns nothing for a subject, whose disks and promises are unknown.
+std::optional<invariants::Violation> CheckLeaders(const World& world);
+
 }  // namespace harness

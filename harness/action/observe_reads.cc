@@ -1,5 +1,5 @@
-// Fills in Step::reads, in the atomic I/O mode.
-#include "harness/action/core_backend.h"
+// Fills in Step::reads.
+#include "harness/action/step_observer.h"
 #include "harness/world/replica_bytes.h"
 
 namespace harness {
@@ -14,7 +14,7 @@ invariants::ReadId ReadIn(const raft::Message& message, raft::NodeId origin) {
 
 }  // namespace
 
-invariants::ReadActivity& CoreBackend::Reads() {
+invariants::ReadActivity& StepObserver::Reads() {
   if (step_.reads == nullptr) {
     step_.reads = &reads_;
     reads_.requested = reads_.granted = std::nullopt;
@@ -24,8 +24,12 @@ invariants::ReadActivity& CoreBackend::Reads() {
   return reads_;
 }
 
-void CoreBackend::NoteReadIn(const raft::Message& delivered,
-                             const Replica& replica) {
+void StepObserver::BeginRead(const invariants::ReadId& read) {
+  if (follows_reads_) Reads().requested = read;
+}
+
+void StepObserver::NoteReadIn(const raft::Message& delivered,
+                              const DrivenMember& replica) {
   if (delivered.type == raft::MessageType::kHeartbeatResp) {
     if (replica.memory().reads.waiting.empty()) return;
     Reads().echo = delivered.context.Hash();
@@ -36,7 +40,8 @@ void CoreBackend::NoteReadIn(const raft::Message& delivered,
   }
 }
 
-void CoreBackend::ObserveReads(const Replica& replica) {
+void StepObserver::ObserveReads(const DrivenMember& replica,
+                                std::span<const raft::Message> made) {
   const invariants::ReadMemory& memory = replica.memory().reads;
   const bool led = step_.before.role == raft::Role::kLeader;
   const bool steps_down = led && step_.after.role != raft::Role::kLeader;
@@ -48,7 +53,7 @@ void CoreBackend::ObserveReads(const Replica& replica) {
   for (const CallId& call : output_.reads) {
     Reads().confirmed.push_back({step_.node, call.client, call.sequence});
   }
-  for (const raft::Message& message : output_.sent) {
+  for (const raft::Message& message : made) {
     if (message.type != raft::MessageType::kReadIndexResp) continue;
     Reads().confirmed.push_back(ReadIn(message, message.to));
   }

@@ -7,7 +7,7 @@
 
 #include "harness/explore/explore.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 
 namespace harness {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 
 namespace harness {
 namespace {

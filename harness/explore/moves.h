@@ -10,7 +10,7 @@
 namespace harness {
 
 // Appends what can happen, each once; in an order that depends on the state
-// alone. It is what Enabled (harness/action/enabled.h) lists, but for
+// alone. It is what Enabled (harness/action/apply.h) lists, but for
 //
 //   what a bound forbids,
 //   messages that are equal: one of them is delivered,

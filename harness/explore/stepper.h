@@ -33,7 +33,7 @@ enum class Sees : uint8_t {
 //   the replica that it touches, the message, clients and counts, the ghost:
 //   they are the key of the memo;
 //   of other nodes, if the touched one leads afterwards, what invariants look
-//   at (see Sees; observe.cc fills it in): then that is in the key, too;
+//   at (see Sees; StepObserver fills it in): then that is in the key, too;
 //   of the network, whether links are cut or full, when messages are sent:
 //   that is done here, to the state (as drops, duplicates and cuts are);
 //   with a bound on skew, the clocks of others; for membership changes, ids

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "harness/action/apply.h"
-#include "harness/action/enabled.h"
 #include "harness/explore/moves.h"
 #include "harness/explore/names.h"
 

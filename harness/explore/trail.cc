@@ -6,7 +6,7 @@
 #include "harness/explore/moves.h"
 #include "harness/explore/stepper.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 #include "raft/base/check.h"
 
 namespace harness {

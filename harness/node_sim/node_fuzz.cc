@@ -2,7 +2,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "harness/node_sim/schedule.h"
+#include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/service_workload.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

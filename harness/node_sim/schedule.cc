@@ -1,5 +1,3 @@
-#include "harness/node_sim/schedule.h"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,7 +9,7 @@
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
-#include "harness/node_sim/backend/node_subject.h"
+#include "harness/node_sim/backend/node_session.h"
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"
@@ -30,8 +28,8 @@ raft::Result<Trace> RunSchedule(
   }
   bytes.remove_prefix(std::min(bytes.size(), kSeedBytes));
   Random random(trace.seed);
-  const raft::Result<subject::Cluster> cluster = subject::DrawCluster(
-      session->subject(), session->hello(), {}, {}, random);
+  const raft::Result<subject::Cluster> cluster =
+      subject::DrawCluster(*session, {}, {}, random);
   if (!cluster) return std::unexpected(cluster.error());
   const auto mix = static_cast<Mix>(random.Below(kMixes));
   trace.setup = cluster->setup;
@@ -52,15 +50,14 @@ raft::Result<Trace> RunSchedule(
   if (!trace.violation) trace.violation = CheckEndOfRun(world);
   if (const auto& error = session->error()) return std::unexpected(*error);
   if (!trace.violation) return trace;
-  trace.subject->inputs = session->subject().Inputs();
+  trace.subject->inputs = session->Inputs();
   trace.factory = session;
   Complete(trace);
   return trace;
 }
 
 void FuzzSchedule(std::vector<Workload> workloads, std::string_view bytes) {
-  const auto session =
-      subject::Session::Open(MakeNodeSubject(std::move(workloads)));
+  const auto session = OpenNodeSession(std::move(workloads));
   const raft::Result<Trace> trace =
       session ? RunSchedule(*session, bytes) : std::unexpected(session.error());
   if (!trace) {

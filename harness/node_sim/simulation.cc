@@ -11,18 +11,15 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
-#include "harness/node_sim/backend/node_subject.h"
-#include "harness/node_sim/schedule.h"
+#include "harness/node_sim/backend/node_session.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/minimized.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
 #include "harness/run/watchdog.h"
-#include "harness/subject/minimize.h"
 #include "harness/subject/session.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
 #include "harness/trace/trace.h"
 #include "harness/view/frames.h"
 #include "harness/view/story.h"
@@ -128,8 +125,8 @@ SimulationResult Simulate(const Workload& workload,
     return WithError(result, {raft::ErrorCode::kBadConfig,
                               "`runs` and `steps` must be at least 1"});
   }
-  const raft::Result<SessionPtr> session = subject::Session::Open(
-      node_sim::MakeNodeSubject({workload}, &result.undecided));
+  const raft::Result<SessionPtr> session =
+      node_sim::OpenNodeSession({workload}, &result.undecided);
   if (!session) return WithError(result, session.error());
   const SubjectSpec spec = {.open = [&] { return session; }, .settings = {}};
   SubjectRunner runner(spec);
@@ -173,8 +170,8 @@ SimulationResult ReplayTrace(const Workload& workload,
   SimulationResult result;
   raft::Result<Trace> trace = ReadTrace(path);
   if (!trace) return WithError(result, trace.error());
-  const raft::Result<SessionPtr> session = subject::Session::Open(
-      node_sim::MakeNodeSubject({workload}, &result.undecided));
+  const raft::Result<SessionPtr> session =
+      node_sim::OpenNodeSession({workload}, &result.undecided);
   if (!session) return WithError(result, session.error());
   const std::string& name = (*session)->hello().name;
   const auto& recorded = trace->subject;

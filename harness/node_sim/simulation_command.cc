@@ -10,13 +10,10 @@
 #include "harness/flags/called.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
-#include "harness/node_sim/backend/node_subject.h"
+#include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/simulation.h"
-#include "harness/run/explain_command.h"
-#include "harness/run/minimize_command.h"
-#include "harness/run/replay_command.h"
-#include "harness/run/run_command.h"
-#include "harness/subject/built_in.h"
+#include "harness/run/commands.h"
+#include "harness/subject/session.h"
 #include "harness/view/view_command.h"
 #include "raft/base/version.h"
 
@@ -32,7 +29,7 @@ int SimulationMain(const Workload& workload, int argc, char** argv) {
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
       "input, 3 interrupted.");
   const subject::BuiltIn nodes = {
-      .make = [&] { return node_sim::MakeNodeSubject({workload}); },
+      .open = [&] { return node_sim::OpenNodeSession({workload}); },
       .is_only_subject = true};
   int exit_code = 0;
   AddRunCommand(app, exit_code, nodes);

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/action/enabled.h"
+#include "harness/action/apply.h"
 #include "harness/action/work.h"
 #include "harness/strategy/bytes.h"
 #include "harness/world/setup.h"

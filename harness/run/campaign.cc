@@ -3,14 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <mutex>
 #include <thread>
 #include <utility>
 
-#include "harness/run/reproduce.h"
-#include "harness/run/schedule_input.h"
+#include "harness/run/run.h"
 #include "harness/run/watchdog.h"
-#include "harness/trace/signature.h"
+#include "harness/strategy/bytes.h"
+#include "harness/trace/trace.h"
 
 namespace harness {
 namespace {
@@ -205,6 +206,26 @@ raft::Result<CampaignResult> RunCampaign(
   campaign.Work();
   threads.clear();
   return campaign.Finish();
+}
+
+raft::Result<bool> StoreAsInput(const std::string& folder, const RunSpec& run,
+                                const RunResult& done) {
+  constexpr size_t kMost = (kScheduleMost - kHeaderSize) / kRecordSize;
+  Trace beginning;
+  beginning.setup = done.setup;
+  beginning.actions.assign(
+      done.actions.begin(),
+      done.actions.begin() +
+          static_cast<ptrdiff_t>(std::min(kMost, done.actions.size())));
+  const raft::Result<std::string> bytes = ToBytes(beginning);
+  if (!bytes) return false;
+  const std::string path =
+      fmt::format("{}/{}-{}", folder, done.strategy, run.seed);
+  std::ofstream file(path, std::ios::binary);
+  file << *bytes;
+  file.close();
+  if (!file) return raft::Fail(raft::ErrorCode::kIo, path);
+  return true;
 }
 
 }  // namespace harness

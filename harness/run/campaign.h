@@ -17,6 +17,7 @@
 #include "harness/run/expected.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
+#include "raft/base/error.h"
 
 namespace harness {
 
@@ -96,5 +97,12 @@ raft::Result<CampaignResult> RunCampaign(
     const CampaignSpec& spec,
     const std::function<void(const Fallen&)>& on_fallen,
     const std::function<void(const CampaignResult&)>& on_progress);
+
+// Stores the beginning of a run in a folder, as long as such inputs may be; the
+// file is named by strategy and seed. `done` must have its actions. Returns
+// whether bytes can say it: if not, nothing is stored. kIo if it cannot be
+// written.
+raft::Result<bool> StoreAsInput(const std::string& folder, const RunSpec& run,
+                                const RunResult& done);
 
 }  // namespace harness

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/codec.h"
 #include "harness/subject/protocol/protocol.h"
 #include "invariants/goal_needs.h"
 

@@ -1,6 +1,7 @@
 // Discovery: what runs have seen, and which of it only one or two of them.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -25,7 +26,14 @@ class Discovery {
   static bool Looks(uint64_t seed) { return seed % 16 == 0; }
 
   // Adds a run that was not added yet; each of its features stands there once.
-  void Add(uint64_t seed, std::span<const Feature> features);
+  void Add(uint64_t seed, std::span<const Feature> features) {
+    ++runs_;
+    for (const Feature feature : features) {
+      std::vector<uint64_t>& seeds = seeds_[feature];
+      seeds.insert(std::lower_bound(seeds.begin(), seeds.end(), seed), seed);
+      if (seeds.size() > kSeeds) seeds.pop_back();
+    }
+  }
 
   uint64_t runs() const { return runs_; }
   // The lowest seeds whose runs have seen it, in order.

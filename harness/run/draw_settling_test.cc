@@ -1,4 +1,4 @@
-#include "harness/run/draw_settling.h"
+#include "harness/run/draw_setup.h"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,13 @@
 // DrawSetup: clusters as different as campaigns want them.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 
 #include "harness/strategy/random.h"
 #include "harness/world/setup.h"
+#include "harness/world/world.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -20,5 +22,16 @@ Setup DrawSetup(Random& random);
 // go together.
 raft::Result<Setup> DrawSetup(Random& random,
                               std::span<const std::string> chosen);
+
+// The option of the kSettle after the last step of the run with this seed: all
+// is healed, only as many nodes as are needed come back, or faults last, a
+// third of the seeds each. `random` is drawn from for the faults; nodes are
+// deaf more often where that is fair (harness/action/liveness/core.h).
+uint64_t DrawSettling(uint64_t seed, const Setup& setup, Random& random);
+
+// The same for a subject or the threaded node. A quarter of their phases are
+// quiet. The seed does not decide, because a campaign gives the node every
+// 16th. Where a sick leader yields, a third of the phases have a sick disk.
+uint64_t DrawHostSettling(const World& world, Random& random);
 
 }  // namespace harness

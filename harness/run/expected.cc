@@ -1,7 +1,6 @@
 #include "harness/run/expected.h"
 
-#include "harness/run/node_demands.h"
-#include "harness/run/run_coverage.h"
+#include "harness/run/run.h"
 
 namespace harness {
 namespace {

@@ -18,6 +18,13 @@ namespace harness {
 // reached: ten million, and more for what is seen once in so many.
 uint64_t ActionsFor(invariants::Milestone milestone);
 
+// The rates were measured in runs of this length, with all options drawn.
+inline constexpr uint64_t kMeasuredNodeSteps = 2000;
+
+// Returns the actions of such runs, among those to which `goal` applies, after
+// which it must have been reached. 0: `strategy` reaches it too rarely.
+uint64_t NodeActionsFor(invariants::Milestone goal, std::string_view strategy);
+
 // True if runs of some hundred actions, with a strategy of this name, reach it
 // in this setup now and then. Of setups far from those that campaigns draw on
 // their own (see draw_setup.h) only what every cluster does is demanded.

@@ -1,8 +1,9 @@
-#include "harness/run/explain_command.h"
+#include "harness/run/commands.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -110,6 +111,10 @@ std::vector<Term> Terms() {
       terms.push_back(
           {"invariant", invariant.name, std::string(invariant.claim)});
       terms.back().range["level"] = invariants::Name(invariant.level);
+      const std::string_view why = invariants::WhyNotForNode(invariant.name);
+      if (why.empty()) continue;
+      terms.back().values = fmt::format("\nNot with drive=node: {}", why);
+      terms.back().range["not_for_node"] = why;
     }
   }
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
@@ -250,7 +255,7 @@ int ExplainSubject(subject::Flags& flags, bool json) {
   std::erase_if(terms, [&](const Term& term) {
     if (term.kind == "invariant") {
       return !rules.Checks(term.name) ||
-             (!rules.in_process() &&
+             (!rules.is_library() &&
               std::ranges::count(invariants::NodeInvariants(), term.name,
                                  &invariants::Invariant::name) != 0);
     }

@@ -1,4 +1,4 @@
-#include "harness/run/minimize_command.h"
+#include "harness/run/commands.h"
 
 #include <fmt/format.h>
 
@@ -23,11 +23,9 @@
 #include "harness/run/minimized.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
-#include "harness/run/watchdog_option.h"
-#include "harness/run/watched_trace.h"
 #include "harness/subject/flags.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 
 namespace harness {
 namespace {
@@ -37,6 +35,11 @@ std::atomic<bool> interrupted = false;
 void CatchInterruptions() {
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
+}
+
+int Refuse(std::string_view why) {
+  fmt::print(stderr, "raftproof minimize: {}\n", why);
+  return 2;
 }
 
 struct Options {
@@ -103,10 +106,7 @@ int KeepAndReport(const Options& options, const Trace& trace,
   const bool cut_short = interrupted;
   const auto kept = Keep(minimized, OutOf(options),
                          cut_short ? MinimizationEnd::kInterrupted : end);
-  if (!kept) {
-    fmt::print(stderr, "raftproof minimize: {}\n", kept.error().Text());
-    return 2;
-  }
+  if (!kept) return Refuse(kept.error().Text());
   if (options.json) {
     nlohmann::json report = {{"actions_before", trace.actions.size()},
                              {"actions", minimized.actions.size()},
@@ -142,34 +142,21 @@ int Run(Options& options) {
   Watchdog watchdog;
   auto trace = ReadWatchedTrace(options.path, watchdog, "the minimization",
                                 options.command, options.watchdog_seconds);
-  if (!trace) {
-    fmt::print(stderr, "raftproof minimize: {}\n", trace.error().Text());
-    return 2;
-  }
+  if (!trace) return Refuse(trace.error().Text());
   if (out.empty()) {
-    fmt::print(stderr,
-               "raftproof minimize: {}: --out is required when the trace comes "
-               "from a pipe\n",
-               options.path);
-    return 2;
+    return Refuse(options.path +
+                  ": --out is required when the trace comes from a pipe");
   }
   const auto session = options.subject.Attach(*trace, &interrupted);
-  if (!session) {
-    fmt::print(stderr, "raftproof minimize: {}\n", session.error().Text());
-    return 2;
-  }
+  if (!session) return Refuse(session.error().Text());
   if (*session != nullptr && options.certify) {
-    fmt::print(stderr,
-               "raftproof minimize: --certify does not work with drive=node\n");
-    return 2;
+    return Refuse("--certify does not work with drive=node");
   }
   if (*session == nullptr) {
     Trace exact = *trace;
     exact.fingerprints.clear();
     if (!Replay(exact).violation) {
-      fmt::print(stderr, "raftproof minimize: {}: the trace has no violation\n",
-                 options.path);
-      return 2;
+      return Refuse(options.path + ": the trace has no violation");
     }
     WarnOfAnotherOutcome(options, *trace);
   }

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
-#include "harness/subject/minimize.h"
+#include "harness/subject/session.h"
 #include "harness/trace/files.h"
 #include "harness/trace/minimize.h"
 #include "harness/view/frames.h"

@@ -1,7 +1,7 @@
-#include "harness/run/node_demands.h"
-
 #include <algorithm>
 #include <array>
+
+#include "harness/run/expected.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/run/replay_command.h"
+#include "harness/run/commands.h"
 
 #include <fmt/format.h>
 
@@ -19,14 +19,13 @@
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 #include "harness/run/action_printer.h"
+#include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
-#include "harness/run/watchdog_option.h"
-#include "harness/run/watched_trace.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/codec.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
@@ -56,29 +55,6 @@ struct Options {
 uint64_t Agreed(const Trace& trace, const ReplayResult& result) {
   if (result.differs_at != 0) return result.differs_at - 1;
   return std::min<uint64_t>(result.actions, ComparableActions(trace));
-}
-
-// A subject's code changes between recording and replay, so its replay runs to
-// the end even if a fingerprint differs.
-ReplayResult ReplaySubject(const Trace& trace, const Watcher& watch) {
-  if (!ComparesFingerprints(trace)) return Replay(trace, watch);
-  Trace unchecked = trace;
-  unchecked.fingerprints.clear();
-  // For the liveness phase, the last call with its number counts.
-  auto seen = trace.fingerprints;
-  seen.resize(ComparableActions(trace));
-  ReplayResult result =
-      Replay(unchecked,
-             [&](uint64_t number, const Action& action, const World& world) {
-               if (watch) watch(number, action, world);
-               if (number <= seen.size())
-                 seen[number - 1] = world.GetFingerprint();
-             });
-  const auto differs = std::ranges::mismatch(seen, trace.fingerprints).in1;
-  if (differs != seen.end()) {
-    result.differs_at = static_cast<uint64_t>(differs - seen.begin()) + 1;
-  }
-  return result;
 }
 
 void ShowSubjectDifference(const Trace& trace, const ReplayResult& result) {
@@ -269,8 +245,7 @@ int Replay(Options& options) {
       fmt::print("{} {}\n", number, world.GetFingerprint());
     };
   }
-  const ReplayResult result =
-      trace->subject ? ReplaySubject(*trace, watch) : Replay(*trace, watch);
+  const ReplayResult result = Replay(*trace, watch);
   if (*session != nullptr && (*session)->error()) {
     return Refuse(*(*session)->error());
   }

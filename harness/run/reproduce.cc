@@ -1,9 +1,8 @@
-#include "harness/run/reproduce.h"
-
 #include <fmt/format.h>
 
 #include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
+#include "harness/run/run.h"
 #include "harness/world/setup.h"
 
 namespace harness {

@@ -6,7 +6,6 @@
 
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
-#include "harness/run/draw_settling.h"
 #include "harness/run/draw_setup.h"
 #include "harness/run/sights.h"
 #include "harness/strategy/random.h"
@@ -121,7 +120,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
     actions_.push_back({.verb = Verb::kSettle,
                         .option = world.host == nullptr
                                       ? DrawSettling(spec.seed, setup, random)
-                                      : DrawHostSettling(setup, random)});
+                                      : DrawHostSettling(world, random)});
     applier_.interrupted = interrupted;
     result.violation = applier_.Apply(world, actions_.back());
     result.cut_short = !result.violation && interrupted != nullptr &&

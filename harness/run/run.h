@@ -9,15 +9,31 @@
 #include <vector>
 
 #include "harness/action/apply.h"
-#include "harness/run/run_coverage.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
+#include "harness/subject/session.h"
+#include "harness/trace/subject_settings.h"
 #include "harness/trace/trace.h"
+#include "harness/world/setup.h"
 #include "harness/world/world.h"
+#include "invariants/goal_needs.h"
 #include "invariants/view.h"
 
 namespace harness {
+
+struct RunCoverage {
+  invariants::Mechanisms mechanisms = 0;
+  // The values of --ignore, and the invariants that were switched off.
+  std::vector<std::string> ignored = {};
+};
+
+// Of a run of the core's backend.
+RunCoverage CoverageOf(const Setup& setup);
+
+// Of the run of a subject or of the threaded node that `session` has just made.
+RunCoverage CoverageOf(const Setup& setup, const SubjectSettings& settings,
+                       subject::Session& session);
 
 // Everything that a run depends on.
 struct RunSpec {
@@ -89,5 +105,10 @@ class Runner {
 
 // The trace of a run in which something fell, fingerprints included.
 Trace TraceOf(const RunSpec& spec, const RunResult& result);
+
+// Returns a shell command that executes exactly `run`. `inputs` and
+// `watchdog_seconds` are the values of --inputs and --watchdog, or empty.
+std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
+                             std::optional<double> watchdog_seconds);
 
 }  // namespace harness

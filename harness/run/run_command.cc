@@ -1,4 +1,4 @@
-#include "harness/run/run_command.h"
+#include "harness/run/commands.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -28,10 +28,9 @@
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
 #include "harness/run/minimized.h"
-#include "harness/run/reproduce.h"
+#include "harness/run/run.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
-#include "harness/run/watchdog_option.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
 #include "harness/subject/flags.h"

@@ -1,9 +1,8 @@
-#include "harness/run/run_coverage.h"
-
 #include <cstdint>
 #include <initializer_list>
 #include <utility>
 
+#include "harness/run/run.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/subject/rules.h"
 #include "harness/subject/subject.h"
@@ -112,10 +111,9 @@ RunCoverage CoverageOf(const Setup& setup, const SubjectSettings& settings,
                        subject::Session& session) {
   const subject::Rules rules(session.hello(), settings);
   RunCoverage coverage = {
-      .mechanisms =
-          rules.in_process()
-              ? LibraryMechanisms(setup) | session.subject().OwnMechanisms()
-              : ChildMechanisms(setup, rules, *session.history()),
+      .mechanisms = rules.is_library()
+                        ? LibraryMechanisms(setup) | session.OwnMechanisms()
+                        : ChildMechanisms(setup, rules, *session.history()),
       .ignored = settings.ignore};
   for (const auto table :
        {invariants::All(), invariants::SubjectInvariants()}) {

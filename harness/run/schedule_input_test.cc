@@ -1,4 +1,4 @@
-#include "harness/run/schedule_input.h"
+#include "harness/run/campaign.h"
 
 #include <gtest/gtest.h>
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/run/run_coverage.h"
+#include "harness/run/run.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/rules.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 
 namespace harness {
 namespace {
@@ -31,7 +31,7 @@ raft::Result<RunResult> SubjectRunner::Run(
     result->coverage = CoverageOf(result->setup, settings_, *session_);
     ++runs_;
     bool repeats = !result->cut_short && !result->subject.hung &&
-                   !session_->hello().can.Has(subject::Capability::kActions) &&
+                   !session_->history()->empty() &&
                    (runs_ <= kFirstRunsRepeated || runs_ % kRepeatOneIn == 0);
     if (const auto& violation = result->violation) {
       // A campaign reports only the shortest run of each signature.
@@ -61,8 +61,7 @@ raft::Result<RunResult> SubjectRunner::RunOnce(
   }
   Random random(spec.seed);
   const raft::Result<subject::Cluster> cluster =
-      subject::DrawCluster(session_->subject(), session_->hello(),
-                           spec_.settings, spec.pinned, random);
+      subject::DrawCluster(*session_, spec_.settings, spec.pinned, random);
   if (!cluster) return std::unexpected(cluster.error());
   settings_ = cluster->settings;
   World world = session_->Make(cluster->setup, settings_);
@@ -79,7 +78,7 @@ void SubjectRunner::Repeat(const RunSpec& spec, RunResult& result) {
   trace.strategy = result.strategy;
   trace.seed = spec.seed;
   trace.actions = result.actions;
-  trace.subject->inputs = session_->subject().Inputs();
+  trace.subject->inputs = session_->Inputs();
   Trace repeated = trace;
   repeated.factory = session_;
   session_->Renew();
@@ -94,6 +93,9 @@ void SubjectRunner::Repeat(const RunSpec& spec, RunResult& result) {
   } else {
     result.subject.trace = std::move(trace);
     result.subject.transcript = session_->Transcript(*first);
+    if (first->empty()) {
+      result.subject.nondeterminism = "the violation did not recur";
+    }
   }
 }
 

@@ -1,10 +1,12 @@
-// The parts of `raftproof run` and `raftproof minimize` that only subjects
-// need.
+// Options that the commands share, and the parts of `raftproof run` that only
+// subjects need.
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <optional>
 #include <string>
 
+#include "harness/flags/units.h"
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
 #include "harness/subject/flags.h"
@@ -12,6 +14,17 @@
 #include "raft/base/error.h"
 
 namespace harness {
+
+// `seconds` stays empty if the option is not given.
+inline void AddWatchdogOption(CLI::App& command,
+                              std::optional<double>& seconds) {
+  command
+      .add_option("--watchdog", seconds,
+                  "report an endless loop after this much CPU time without a "
+                  "finished action, like 30s or 5m; default 10s, more for "
+                  "millions of actions and under sanitizers")
+      ->transform(Time());
+}
 
 // Adds --minimize-for.
 void AddMinimizeTime(CLI::App& command, double& seconds);

@@ -41,13 +41,11 @@ void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
   // The campaign reports invalid assignments.
   for (const std::string& assignment : run.pinned) (void)Set(setup, assignment);
   if (setup.drive == static_cast<uint64_t>(Drive::kNode)) flags.SelectBuiltIn();
-  if (flags.selected() || flags.built_in().make == nullptr || has_nodes ||
+  if (flags.selected() || flags.built_in().open == nullptr || has_nodes ||
       !run.pinned.empty() || !run.strategy.empty()) {
     return;
   }
-  spec.subject.open = [make = flags.built_in().make] {
-    return subject::Session::Open(make());
-  };
+  spec.subject.open = flags.built_in().open;
   spec.subject.one_in = kNodeSeedsOneIn;
 }
 
@@ -61,9 +59,8 @@ raft::Result<std::string> PrepareSubject(subject::Flags& flags,
   if (!session) return std::unexpected(session.error());
   flags.ApplyTo(spec.subject.settings);
   Random random(spec.first.seed);
-  const auto cluster =
-      subject::DrawCluster((*session)->subject(), (*session)->hello(),
-                           spec.subject.settings, spec.first.pinned, random);
+  const auto cluster = subject::DrawCluster(**session, spec.subject.settings,
+                                            spec.first.pinned, random);
   if (!cluster) return std::unexpected(cluster.error());
   // The first thread takes over the process that is already running.
   struct Spare {

@@ -7,11 +7,14 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdint>
 #include <cstdio>
 #include <mutex>
 #include <system_error>
 
-#include "harness/action/progress.h"
+#include "harness/action/interpreter.h"
+#include "harness/strategy/bytes.h"
+#include "harness/trace/files.h"
 #include "raft/base/check.h"
 
 // Null unless a sanitizer runtime is linked.
@@ -190,6 +193,24 @@ void Watchdog::Report(std::string_view event, std::string_view detail) {
   while (writev(STDERR_FILENO, pieces.data(), pieces.size()) < 0 &&
          errno == EINTR) {
   }
+}
+
+raft::Result<Trace> ReadWatchedTrace(const std::string& path,
+                                     Watchdog& watchdog,
+                                     std::string_view activity,
+                                     std::string_view command,
+                                     std::optional<double> limit_seconds) {
+  constexpr uint64_t kActionBytesMin = 16;  // In a trace file.
+  const auto watch = [&](uint64_t actions) {
+    watchdog.Watch(activity, command,
+                   limit_seconds.value_or(DefaultWatchdogSeconds(actions)));
+  };
+  const auto bytes = ReadFile(path);
+  if (!bytes) return std::unexpected(bytes.error());
+  watch(bytes->size() / kActionBytesMin);
+  raft::Result<Trace> trace = ParseTraceOrBytes(*bytes, path);
+  if (trace) watch(trace->actions.size());
+  return trace;
 }
 
 }  // namespace harness

@@ -10,6 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/trace/trace.h"
+#include "raft/base/error.h"
+
 namespace harness {
 
 // The default limit, in seconds, for a run of `actions` actions. It grows with
@@ -62,5 +65,14 @@ class Watchdog {
   std::vector<char> signal_stack_;  // Empty if the thread already had one.
   std::optional<timer_t> timer_;
 };
+
+// ReadTraceOrBytes, which executes a fuzzer's input in order to decode it. On
+// return `watchdog` still watches `activity`, with `limit_seconds` or else the
+// default limit for a trace of this length.
+raft::Result<Trace> ReadWatchedTrace(const std::string& path,
+                                     Watchdog& watchdog,
+                                     std::string_view activity,
+                                     std::string_view command,
+                                     std::optional<double> limit_seconds);
 
 }  // namespace harness

@@ -8,7 +8,7 @@
 #include <ctime>
 #include <thread>
 
-#include "harness/action/progress.h"
+#include "harness/action/interpreter.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "harness/action/apply.h"
-#include "harness/action/batch.h"
+#include "harness/action/change.h"
 #include "harness/action/liveness/lasting.h"
 #include "harness/action/work.h"
 #include "harness/strategy/byte_settling.h"

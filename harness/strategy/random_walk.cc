@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <numeric>
 
-#include "harness/action/batch.h"
 #include "harness/action/change.h"
 #include "harness/action/work.h"
 #include "harness/strategy/first_from.h"

@@ -5,7 +5,6 @@
 
 #include "harness/strategy/bytes.h"
 #include "harness/trace/files.h"
-#include "harness/trace/recognize.h"
 
 namespace harness {
 

@@ -5,10 +5,7 @@
 
 #include "harness/action/change.h"
 #include "harness/action/interpreter.h"
-#include "harness/action/work.h"
-#include "harness/strategy/random.h"
 #include "harness/subject/stall.h"
-#include "invariants/checks.h"
 
 namespace harness::subject {
 namespace {
@@ -16,28 +13,9 @@ namespace {
 using invariants::Milestone;
 using Kind = Request::Kind;
 
-bool IsForInProcess(Verb verb) {
-  switch (verb) {
-    case Verb::kFail:
-    case Verb::kFill:
-    case Verb::kKill:
-    case Verb::kWipe:
-    case Verb::kCompact:
-    case Verb::kReconfigure:
-    case Verb::kLeave:
-    case Verb::kUnreachable:
-    case Verb::kReport:
-    case Verb::kForget:
-    case Verb::kCampaign:
-      return true;
-    default:
-      return IsWork(verb);
-  }
-}
-
 }  // namespace
 
-SubjectDoer::SubjectDoer(std::shared_ptr<Session> session,
+SubjectDoer::SubjectDoer(std::shared_ptr<AdapterSession> session,
                          const Cluster& cluster)
     : session_(std::move(session)),
       rules_(std::make_shared<Rules>(session_->hello(), cluster.settings)),
@@ -46,7 +24,7 @@ SubjectDoer::SubjectDoer(std::shared_ptr<Session> session,
       connected_(cluster.setup.total() + 1),
       overflowed_(cluster.setup.total() + 1) {}
 
-World SubjectDoer::Begin(std::shared_ptr<Session> session,
+World SubjectDoer::Begin(std::shared_ptr<AdapterSession> session,
                          const std::shared_ptr<const Cluster>& cluster,
                          std::string& failure) {
   const Setup& setup = cluster->setup;
@@ -59,14 +37,9 @@ World SubjectDoer::Begin(std::shared_ptr<Session> session,
   world.host = doer;
   doer->Send(world, {.kind = Kind::kBegin, .cluster = cluster});
   for (raft::NodeId id = 1; id <= setup.total(); ++id) doer->Start(world, id);
-  if (!doer->rules_->in_process()) failure = doer->panic_;
+  failure = doer->panic_;
   doer->UpdateConnections(world);
   return world;
-}
-
-std::optional<invariants::Violation> SubjectDoer::Finish(World& world) {
-  AskAll(world, Kind::kEnd);
-  return violation_;
 }
 
 void SubjectDoer::Fit(const World& world, Action& action) const {
@@ -78,36 +51,16 @@ void SubjectDoer::Fit(const World& world, Action& action) const {
   }
 }
 
-std::optional<invariants::Violation> SubjectDoer::Apply(World& world,
-                                                        const Action& action) {
-  ++world.record.actions;
+bool SubjectDoer::Do(World& world, const Action& action) {
   action_ = action;
-  lost_.clear();
-  notes_.clear();
-  if (violation_) return violation_;  // It happened while the nodes started.
-  if (!abandoned_ && Interpret(world, action, *this)) {
-    UpdateConnections(world);
-  } else {
-    ++world.record.no_ops;
-  }
-  return violation_;
+  if (abandoned_ || !Interpret(world, action, *this)) return false;
+  UpdateConnections(world);
+  return true;
 }
 
-std::optional<invariants::Violation> SubjectDoer::Judge(
-    World& world, const invariants::Settled& settled) {
-  if (stopped()) return violation_;
-  invariants::Step step;
-  step.settled = &settled;
-  Report(invariants::Progress(step, world.ghost));
-  world.record.milestones.Add(Milestone::kSettled);
-  if (settled.missing.empty()) AskAll(world, Kind::kSettled);
-  return violation_;
-}
-
-// The signatures of the threaded node have no details.
 std::unique_ptr<StallWatch> SubjectDoer::WatchStall(
     const Rounds& rounds) const {
-  return rules_->in_process() ? nullptr : std::make_unique<Stall>(rounds);
+  return std::make_unique<Stall>(rounds);
 }
 
 Abilities SubjectDoer::abilities() const {
@@ -117,7 +70,6 @@ Abilities SubjectDoer::abilities() const {
           .crashes = rules_->Can(Capability::kCrash),
           .compacts = rules_->Can(Capability::kCompact),
           .transfers = rules_->Can(Capability::kTransfer),
-          .own_faults = rules_->in_process(),
           .applied_index = false,
           .snapshot_status = false,
           .shows_log = rules_->Can(Capability::kLog),
@@ -125,21 +77,11 @@ Abilities SubjectDoer::abilities() const {
           .liveness_rounds = session_->liveness_rounds()};
 }
 
-bool SubjectDoer::HealOwnFaults(World& world, const Action& action) {
-  if (!rules_->in_process() || action.option != kHealOwnFaults) return false;
-  AskAll(world, Kind::kHeal);
-  return true;
-}
-
 bool SubjectDoer::DoOnNode(World& world, const Action& action) {
   const raft::NodeId id = action.node;
   const bool up = world.member(id).up();
   if (action.verb == Verb::kCrash && !rules_->Can(Capability::kCrash)) {
     return false;
-  }
-  if (rules_->in_process() &&
-      (IsForInProcess(action.verb) || (action.verb == Verb::kCrash && !up))) {
-    return DoInProcess(world, action);
   }
   if (up == (action.verb == Verb::kRestart)) return false;
   switch (action.verb) {
@@ -214,14 +156,6 @@ bool SubjectDoer::DoTicks(World& world, const Action& action) {
   if (action.verb == Verb::kBeat && !leads) return false;
   const uint64_t longest = 2 * setup.election_tick + 2;
   uint64_t ticks = std::clamp<uint64_t>(action.option, 1, longest);
-  if (rules_->in_process()) {
-    if (action.verb == Verb::kBeat) ticks = world.member(id).TicksToBeat();
-    if (action.verb == Verb::kTimeout)
-      ticks = world.member(id).TicksToTimeout();
-    if (!world.MayTick(id, ticks)) return false;
-    world.Ticked(id, ticks);
-    return Ask(world, {.kind = Kind::kTick, .node = id, .ticks = ticks});
-  }
   if (!world.MayTick(id, 1)) return false;
   if (action.verb == Verb::kBeat) ticks = setup.heartbeat_tick + 1;
   if (action.verb == Verb::kTimeout) {
@@ -257,7 +191,7 @@ bool SubjectDoer::DoChange(World& world, const Action& action) {
   // No cluster survives the loss of its last voter, so no operator asks for it.
   const raft::IdList& voters = world.member(action.node).membership().voters;
   if (how != Change::kAddVoter && voters.size() == 1 &&
-      voters[0] == action.peer && !rules_->in_process()) {
+      voters[0] == action.peer) {
     return false;
   }
   Register(world, *change);
@@ -265,24 +199,6 @@ bool SubjectDoer::DoChange(World& world, const Action& action) {
                      .node = action.node,
                      .peer = action.peer,
                      .how = how});
-}
-
-bool SubjectDoer::DoInProcess(World& world, const Action& action) {
-  const bool up = world.member(action.node).up();
-  const bool needs_down =
-      action.verb == Verb::kWipe || action.verb == Verb::kCrash;
-  const Work* work = FindWork(action.verb);
-  if (up == needs_down ||
-      (work != nullptr && !(world.member(action.node).*work->can)()) ||
-      (action.verb == Verb::kCompact && !rules_->Can(Capability::kCompact))) {
-    return false;
-  }
-  if (action.verb == Verb::kReconfigure || action.verb == Verb::kLeave) {
-    std::optional<raft::ConfChangeV2> change = ChangeOf(world, action);
-    if (!change || !rules_->Can(Capability::kChange)) return false;
-    Register(world, *change);
-  }
-  return Ask(world, {.kind = Kind::kAction, .node = action.node});
 }
 
 bool SubjectDoer::DoSync(World& world, raft::NodeId id) {
@@ -299,10 +215,7 @@ bool SubjectDoer::DoSync(World& world, raft::NodeId id) {
 
 void SubjectDoer::Start(World& world, raft::NodeId id) {
   Guest& guest = world.TouchAs<Guest>(id);
-  Random random(world.setup().jitter_seed * 1'000'003 + id * 10'007 +
-                guest.CountStart());
-  // A positive 32-bit integer suits the generators of every language.
-  const uint64_t seed = 1 + random.Below((uint64_t{1} << 31) - 1);
+  const uint64_t seed = StartSeed(world.setup(), id, guest.CountStart());
   Ask(world, {.kind = Kind::kStart,
               .node = id,
               .seed = seed,
@@ -321,10 +234,45 @@ void SubjectDoer::Crash(World& world, raft::NodeId id, uint64_t keep) {
   Ask(world, {.kind = Kind::kStop, .node = id});
 }
 
-void SubjectDoer::AskAll(World& world, Request::Kind kind) {
-  if (!rules_->in_process()) return;
-  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    Ask(world, {.kind = kind, .node = id});
+bool SubjectDoer::Connected(raft::NodeId a, raft::NodeId b) const {
+  return !rules_->has_connections() || a == b || (connected_[a] >> b & 1) != 0;
+}
+
+void SubjectDoer::SetConnection(World& world, raft::NodeId a, raft::NodeId b,
+                                bool up) {
+  if (!rules_->has_connections() || a == b || Connected(a, b) == up) return;
+  const auto directions = {std::pair(a, b), std::pair(b, a)};
+  // Messages that are still held were sent before the connection opened.
+  for (const auto& [from, to] : directions) {
+    if (up) Release(world, from, /*stop_at_sync=*/false);
+  }
+  for (const auto& [from, to] : directions) {
+    connected_[from] ^= uint64_t{1} << to;
+    overflowed_[from] &= ~(uint64_t{1} << to);
+    while (!world.network.On(from, to).empty()) {
+      world.network.Take(world.network.NameOn(from, to, 0));
+    }
+  }
+  for (const auto& [from, to] : directions) {
+    if (!world.member(from).up()) continue;
+    Ask(world,
+        {.kind = Request::Kind::kLink, .node = from, .peer = to, .up = up});
+  }
+}
+
+// A connection is open whenever both nodes are up and neither link is cut.
+void SubjectDoer::UpdateConnections(World& world) {
+  if (!rules_->has_connections()) return;
+  for (raft::NodeId a = 1; a <= world.setup().total(); ++a) {
+    for (raft::NodeId b = a + 1; b <= world.setup().total(); ++b) {
+      if (((overflowed_[a] >> b | overflowed_[b] >> a) & 1) != 0) {
+        SetConnection(world, a, b, false);
+      }
+      SetConnection(world, a, b,
+                    world.member(a).up() && world.member(b).up() &&
+                        !world.network.IsCut(a, b) &&
+                        !world.network.IsCut(b, a));
+    }
   }
 }
 

@@ -10,15 +10,14 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/action/abilities.h"
 #include "harness/action/host.h"
+#include "harness/subject/adapter_session.h"
 #include "harness/subject/goal_counter.h"
 #include "harness/subject/guest.h"
 #include "harness/subject/known_violations.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/subject/resumed_term.h"
 #include "harness/subject/rules.h"
-#include "harness/subject/session.h"
 #include "harness/world/world.h"
 #include "invariants/command_ledger.h"
 #include "invariants/view.h"
@@ -26,71 +25,62 @@
 
 namespace harness::subject {
 
-// The host of one world of guests. Session::Make creates it.
+// The host of one world of guests. AdapterSession::Make creates it.
 class SubjectDoer final : public Host {
  public:
   // Begins the cluster and starts all nodes. Sets `failure` if a child process
   // dies, hangs or panics meanwhile.
-  static World Begin(std::shared_ptr<Session> session,
+  static World Begin(std::shared_ptr<AdapterSession> session,
                      const std::shared_ptr<const Cluster>& cluster,
                      std::string& failure);
 
-  SubjectDoer(std::shared_ptr<Session> session, const Cluster& cluster);
+  SubjectDoer(std::shared_ptr<AdapterSession> session, const Cluster& cluster);
 
   std::shared_ptr<Host> Clone() const override {
     return std::make_shared<SubjectDoer>(*this);
   }
   Abilities abilities() const override;
-  // After this, nothing is sent to the subject.
-  bool stopped() const override { return violation_.has_value() || abandoned_; }
-  std::optional<invariants::Violation> Apply(World& world,
-                                             const Action& action) override;
   std::optional<invariants::Violation> Judge(
-      World& world, const invariants::Settled& settled) override;
-  std::optional<invariants::Violation> Finish(World& world) override;
+      std::optional<invariants::Violation> violation) override {
+    Report(std::move(violation));
+    return violation_;
+  }
   void Fit(const World& world, Action& action) const override;
   bool Checks(std::string_view invariant) const override {
     return rules_->Checks(invariant) && !known_.MayCause(invariant);
   }
   std::unique_ptr<StallWatch> WatchStall(const Rounds& rounds) const override;
   std::span<const uint64_t> commands() const override { return ledger_.list(); }
-  std::span<const uint64_t> ListOf(const World& world,
-                                   raft::NodeId id) const override {
-    return GuestOf(world, id).list();
-  }
-  std::span<const raft::Message> lost() const override { return lost_; }
-  std::span<const std::string> notes() const override { return notes_; }
 
   // For the interpreter: see Backend.
   bool MayTake(const World& world, const Action& action) const;
   void Deliver(World& world, const Action& action, raft::Message message);
   void Dropped(World& world, const Action& action);
-  bool HealOwnFaults(World& world, const Action& action);
+  static bool HealOwnFaults(World& /*world*/, const Action& /*action*/) {
+    return false;
+  }
   bool SendCall(World& world, const Action& action, const Call& call);
   bool DoOnNode(World& world, const Action& action);
 
  private:
   // doer.cc: actions. Each Do function returns false for a no-op.
+  bool Do(World& world, const Action& action) override;
   bool DoTicks(World& world, const Action& action);
   bool DoChange(World& world, const Action& action);
-  bool DoInProcess(World& world, const Action& action);
   bool DoSync(World& world, raft::NodeId id);
   void Start(World& world, raft::NodeId id);
   void Crash(World& world, raft::NodeId id, uint64_t keep);
-  void AskAll(World& world, Request::Kind kind);
-
-  // connections.cc
   bool Connected(raft::NodeId a, raft::NodeId b) const;
   void SetConnection(World& world, raft::NodeId a, raft::NodeId b, bool up);
   void UpdateConnections(World& world);
 
   // replies.cc
   bool Ask(World& world, Request request);
-  bool AskOnce(World& world, Request request);
+  void AskOnce(World& world, Request request);
   std::shared_ptr<const Reply> Send(const World& world, Request request);
   void Release(World& world, raft::NodeId id, bool stop_at_sync);
   void Play(World& world, Guest& guest, const Event& event);
-  void Transmit(World& world, raft::NodeId from, const Event& event);
+  void Sent(World& world, raft::NodeId from, const Event& event);
   void Append(World& world, Guest& guest, uint64_t command);
   void Answer(World& world, raft::NodeId id, const Event& event);
   void Report(std::optional<invariants::Violation> violation);
@@ -102,7 +92,7 @@ class SubjectDoer final : public Host {
                      const raft::ConfState& before, invariants::Step& step);
   void Check(World& world, const invariants::Step& step);
 
-  std::shared_ptr<Session> session_;
+  std::shared_ptr<AdapterSession> session_;
   std::shared_ptr<const Rules> rules_;
   Cursor cursor_;
   bool holds_events_;  // Syncs and flushes wait for the action `sync`.
@@ -117,17 +107,12 @@ class SubjectDoer final : public Host {
   // that overflowed and must break.
   std::vector<uint64_t> connected_;
   std::vector<uint64_t> overflowed_;
-  std::optional<invariants::Violation> violation_;
-  // The run cannot continue, but the user ignores the invariant.
-  bool abandoned_ = false;
   KnownViolations known_;
   std::string panic_;  // The first panic or hang, even if it is ignored.
 
   // Of the current action.
   Action action_;
   uint64_t sends_ = 0;
-  std::vector<raft::Message> lost_;
-  std::vector<std::string> notes_;
   // Of the current step.
   std::vector<raft::Message> labelled_;
   std::vector<invariants::PeerView> peers_before_;

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/subject/built_in.h"
 #include "harness/subject/process/child_subject.h"
 #include "harness/subject/session.h"
 #include "harness/trace/subject_settings.h"
@@ -30,7 +29,7 @@ class Flags {
   // True if Open starts a subject. Without --subject, that is the built-in one.
   bool selected() const { return given() || uses_built_in_; }
   void SelectBuiltIn() {
-    uses_built_in_ = !given() && built_in_.make != nullptr;
+    uses_built_in_ = !given() && built_in_.open != nullptr;
   }
   bool has_transcript() const { return !transcript_path_.empty(); }
   const Usage& usage() const { return *usage_; }

@@ -8,8 +8,9 @@
 
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
+#include "harness/subject/adapter_session.h"
 #include "harness/subject/flags.h"
-#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/codec.h"
 #include "harness/subject/rules.h"
 #include "harness/world/setup.h"
 
@@ -149,10 +150,11 @@ raft::Result<ChildOptions> Flags::Options(
 
 raft::Result<std::shared_ptr<Session>> Flags::Open(
     const std::atomic<bool>* interrupted) {
-  if (uses_built_in_) return Session::Open(built_in_.make());
+  if (uses_built_in_) return built_in_.open();
   raft::Result<ChildOptions> options = Options(interrupted);
   if (!options) return std::unexpected(options.error());
-  return Session::Open(std::make_unique<ChildSubject>(*std::move(options)));
+  return AdapterSession::Open(
+      std::make_unique<ChildSubject>(*std::move(options)));
 }
 
 raft::Result<std::shared_ptr<Session>> Flags::Attach(

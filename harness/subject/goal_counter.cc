@@ -28,8 +28,7 @@ bool KeepsLeading(const invariants::Step& step) {
 bool AddsInitialMembers(const Setup& setup, const raft::ConfState& before,
                         const raft::ConfState& after) {
   return after.voters.size() > before.voters.size() &&
-         after.voters.back() <= setup.nodes && before.learners.empty() &&
-         before.voters_outgoing.empty() && after.voters_outgoing.empty();
+         after.voters.back() <= setup.nodes;
 }
 
 // A child process reports no learners, but its leaders replicate to them.
@@ -56,16 +55,6 @@ void CountCommonGoals(World& world, const Rules& rules, invariants::Step step,
   }
   // Without the vote in the status, the reason for a refusal is unknown.
   if (!rules.Can(Capability::kLog)) step.after.vote = step.node;
-  // The threaded node counts its snapshots itself, and not each chunk.
-  std::vector<raft::Message> others;
-  const auto is_snapshot = [](const raft::Message& message) {
-    return message.type == MessageType::kSnap;
-  };
-  if (rules.in_process() && std::ranges::any_of(step.sent, is_snapshot)) {
-    others.assign(step.sent.begin(), step.sent.end());
-    std::erase_if(others, is_snapshot);
-    step.sent = others;
-  }
   step.before.up = true;  // A node may be elected as it starts.
   invariants::Note(step, world.ghost, world.record.milestones);
 }
@@ -108,19 +97,12 @@ void GoalCounter::Requested(World& world, const Request& request,
   }
 }
 
-void GoalCounter::Replied(World& world, raft::NodeId id, const Reply& reply) {
-  for (const Milestone goal : reply.goals) {
-    world.record.milestones.Add(goal);
-    LifeOf(id).has_installed |= goal == Milestone::kSnapshotInstalled;
-  }
-}
-
 void GoalCounter::Emitted(World& world, raft::NodeId id, const Event& event,
                           const invariants::CommandLedger& ledger) {
   invariants::Milestones& goals = world.record.milestones;
   if (event.kind == Event::Kind::kSend) {
     Sent(world, id, event);
-  } else if (event.kind == Event::Kind::kRestore && !in_process_) {
+  } else if (event.kind == Event::Kind::kRestore) {
     Restored(world, id, event);
   } else if (event.kind == Event::Kind::kRefuse) {
     goals.Add(ledger.FindCall(event.call)->is_read
@@ -139,10 +121,6 @@ void GoalCounter::Emitted(World& world, raft::NodeId id, const Event& event,
 
 void GoalCounter::Sent(World& world, raft::NodeId id, const Event& event) {
   invariants::Milestones& goals = world.record.milestones;
-  if (!world.network.IsCut(id, event.to) &&
-      !world.network.HasRoom(id, event.to)) {
-    goals.Add(Milestone::kLinkFull);
-  }
   if (!raft::IsResponseMessage(event.type)) return;
   Life& life = LifeOf(id);
   if ((life.stale_senders & NodeBit(event.to)) != 0) {
@@ -170,7 +148,7 @@ void GoalCounter::Restored(World& world, raft::NodeId id, const Event& event) {
   goals.Add(Milestone::kSnapshotInstalled);
   const Guest& guest = GuestOf(world, id);
   if (id > world.setup().members() && guest.last_index() == 0 &&
-      guest.list().empty()) {
+      guest.commands().empty()) {
     goals.Add(Milestone::kNodeJoined);
   }
 }
@@ -178,7 +156,6 @@ void GoalCounter::Restored(World& world, raft::NodeId id, const Event& event) {
 void GoalCounter::Stepped(World& world, const Rules& rules,
                           const invariants::Step& step,
                           const raft::ConfState& before, const Status* status) {
-  in_process_ = rules.in_process();
   CountCommonGoals(world, rules, step, before);
   if (status == nullptr) return;
   // A guest has the initial members until its first status with voters.
@@ -227,21 +204,11 @@ void GoalCounter::CountMembership(World& world, const Rules& rules,
     return;
   }
   goals.Add(Milestone::kMembershipApplied);
-  if (!in_process_ && rules.Can(Capability::kLearners) && KeepsLeading(step)) {
+  if (rules.Can(Capability::kLearners) && KeepsLeading(step)) {
     AddLearners(step.peers_before, before);
     AddLearners(step.peers, after);
   }
   invariants::NoteMembers(before, after, goals);
-  if (step.after.role != raft::Role::kLeader &&
-      step.before.role != raft::Role::kLeader) {
-    return;
-  }
-  if (before.voters_outgoing.empty()) {
-    joint_term_ = after.voters_outgoing.empty() ? 0 : step.after.term;
-  } else if (after.voters_outgoing.empty() && joint_term_ != 0 &&
-             std::exchange(joint_term_, 0) < step.before.term) {
-    goals.Add(Milestone::kJointLeftByAnother);
-  }
 }
 
 }  // namespace harness::subject

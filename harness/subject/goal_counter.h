@@ -1,5 +1,5 @@
-// GoalCounter: counts the coverage goals of a subject, and of the threaded
-// node, from the requests that its nodes get and from their events and status.
+// GoalCounter: counts the coverage goals of a subject, from the requests that
+// its nodes get and from their events and status.
 #pragma once
 
 #include <cstdint>
@@ -20,8 +20,6 @@ class GoalCounter {
  public:
   // `action` is about to send `request` to a node.
   void Requested(World& world, const Request& request, const Action& action);
-  // Counts the goals that an in-process subject has found by itself.
-  void Replied(World& world, raft::NodeId id, const Reply& reply);
   // An event of node `id` is about to take effect.
   void Emitted(World& world, raft::NodeId id, const Event& event,
                const invariants::CommandLedger& ledger);
@@ -58,9 +56,7 @@ class GoalCounter {
 
   std::vector<Life> lives_;        // By node id.
   std::vector<Command> commands_;  // By client.
-  bool in_process_ = false;        // The subject counts its restores itself.
   uint64_t reported_voters_ = 0;   // Bit n: node n has done so.
-  raft::Term joint_term_ = 0;      // In which a leader entered joint consensus.
 };
 
 }  // namespace harness::subject

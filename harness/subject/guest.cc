@@ -30,8 +30,7 @@ raft::Payload DataOf(int64_t command) {
 Guest::Guest(const Setup& setup, raft::NodeId id)
     : Member(id),
       election_tick_(setup.election_tick),
-      heartbeat_tick_(setup.heartbeat_tick),
-      on_files_(setup.drive >= static_cast<uint64_t>(Drive::kDisk)) {
+      heartbeat_tick_(setup.heartbeat_tick) {
   // This stays if the subject reports no voters.
   for (raft::NodeId voter = 1; id <= setup.nodes && voter <= setup.nodes;
        ++voter) {
@@ -110,10 +109,6 @@ void Guest::UpdateMembership(const Status& status) {
   if (!reports_voters_) return;
   AssignIds(status.voters, membership_.voters);
   AssignIds(status.voters, config_.voters.incoming);
-  AssignIds(status.voters_outgoing, membership_.voters_outgoing);
-  AssignIds(status.voters_outgoing, config_.voters.outgoing);
-  AssignIds(status.learners, membership_.learners);
-  AssignIds(status.learners, config_.learners);
 }
 
 // A subject reports applied commands, not an applied index. This returns the
@@ -146,21 +141,7 @@ void Guest::GoDown(bool with_log) {
 
 void Guest::FindWork() {
   const bool syncs = held_ != nullptr || disk_.flushes() != 0;
-  work_ = (choices_.can_take ? kTake : 0) |
-          (choices_.can_sync || syncs ? kSync : 0) |
-          (choices_.can_hear ? kHear : 0) | (choices_.can_apply ? kApply : 0);
-  if (!up_) work_ = 0;
-}
-
-uint64_t Guest::TicksToTimeout() const {
-  if (!up_) return 0;
-  return choices_.ticks_to_timeout != 0 ? choices_.ticks_to_timeout
-                                        : election_tick_;
-}
-
-uint64_t Guest::TicksToBeat() const {
-  if (!leads()) return 0;
-  return choices_.ticks_to_beat != 0 ? choices_.ticks_to_beat : heartbeat_tick_;
+  work_ = up_ && syncs ? kSync : 0;
 }
 
 void Guest::Peers(std::vector<invariants::PeerView>& peers) const {
@@ -201,14 +182,6 @@ uint64_t Guest::UnappliedChanges() const {
     changes += log_[i - first_].command == kMembershipCommand ? 1 : 0;
   }
   return changes;
-}
-
-uint64_t Guest::crash_options() const {
-  return std::max<uint64_t>(choices_.crash_options, disk_.unsynced() + 1);
-}
-
-uint64_t Guest::fail_options() const {
-  return std::max<uint64_t>(choices_.fail_options, 1);
 }
 
 void Guest::AddTo(raft::Fingerprint& fingerprint) const {

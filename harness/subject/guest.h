@@ -1,6 +1,7 @@
 // Guest: the harness's mirror of one node of a subject.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -10,12 +11,41 @@
 #include <vector>
 
 #include "harness/subject/protocol/protocol.h"
-#include "harness/subject/record_disk.h"
 #include "harness/world/member.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
+#include "raft/base/payload.h"
 
 namespace harness::subject {
+
+// A disk as a list of opaque records, of which a prefix is durable. A value.
+class RecordDisk {
+ public:
+  const std::vector<raft::Payload>& records() const { return records_; }
+  size_t unsynced() const { return records_.size() - durable_; }
+  size_t flushes() const { return flushes_.size(); }
+
+  void Write(const raft::Payload& record) { records_.push_back(record); }
+  void Sync() { durable_ = records_.size(); }
+  // A flush covers the records that were written before it began.
+  void BeginFlush() { flushes_.push_back(records_.size()); }
+  // Completes the oldest flush. REQUIRES: flushes() > 0.
+  void EndFlush() {
+    durable_ = std::max(durable_, flushes_.front());
+    flushes_.erase(flushes_.begin());
+  }
+  // Loses all unsynced records but the first `keep`.
+  void Crash(uint64_t keep) {
+    records_.resize(durable_ + std::min<uint64_t>(keep, unsynced()));
+    Sync();
+    flushes_.clear();
+  }
+
+ private:
+  std::vector<raft::Payload> records_;
+  size_t durable_ = 0;
+  std::vector<size_t> flushes_;  // The number of records that each covers.
+};
 
 // How a status changed a node's log. 0 means that nothing was truncated, or
 // appended.
@@ -51,14 +81,13 @@ class Guest final : public Member {
   // Returns the number of earlier starts, and of earlier calls.
   uint64_t CountStart() { return starts_++; }
   uint64_t CountCall() { return calls_++; }
-  void SetChoices(const Choices& choices) { choices_ = choices; }
-  // Must follow every change of the disk, the choices or the held events.
+  // Must follow every change of the disk or the held events.
   void FindWork();
 
   RecordDisk& disk() { return disk_; }
   const RecordDisk& disk() const { return disk_; }
   std::vector<uint64_t>& list() { return list_; }
-  const std::vector<uint64_t>& list() const { return list_; }
+  std::span<const uint64_t> commands() const override { return list_; }
   // The log as last reported, also while the node is down.
   std::span<const LogEntry> log() const { return log_; }
   raft::Index first_index() const { return first_; }
@@ -67,8 +96,10 @@ class Guest final : public Member {
   bool leads() const override { return view_.role == raft::Role::kLeader; }
   invariants::NodeView View() const override { return view_; }
   raft::Index applied() const override { return view_.applied; }
-  uint64_t TicksToTimeout() const override;
-  uint64_t TicksToBeat() const override;
+  uint64_t TicksToTimeout() const override { return up_ ? election_tick_ : 0; }
+  uint64_t TicksToBeat() const override {
+    return leads() ? heartbeat_tick_ : 0;
+  }
   const invariants::Limits& Limits() const override { return limits_; }
   void Peers(std::vector<invariants::PeerView>& peers) const override;
   bool AwaitsSnapshot(raft::NodeId /*peer*/) const override { return false; }
@@ -80,13 +111,11 @@ class Guest final : public Member {
   const raft::Configuration& configuration() const override { return config_; }
   const raft::ConfState& membership() const override { return membership_; }
   uint64_t UnappliedChanges() const override;
-  size_t unsynced() const override {
-    return disk_.unsynced() + choices_.unsynced;
-  }
-  uint64_t crash_options() const override;
-  uint64_t fail_options() const override;
-  bool on_files() const override { return on_files_; }
-  size_t unsure() const override { return choices_.unsure; }
+  size_t unsynced() const override { return disk_.unsynced(); }
+  uint64_t crash_options() const override { return unsynced() + 1; }
+  uint64_t fail_options() const override { return 1; }
+  bool on_files() const override { return false; }
+  size_t unsure() const override { return 0; }
   void AddTo(raft::Fingerprint& fingerprint) const override;
   std::string Describe() const override;
 
@@ -97,7 +126,6 @@ class Guest final : public Member {
 
   uint64_t election_tick_;
   uint64_t heartbeat_tick_;
-  bool on_files_;
   invariants::Limits limits_;
   invariants::NodeView view_;
   raft::Index first_ = 1;
@@ -107,7 +135,6 @@ class Guest final : public Member {
   raft::ConfState membership_;
   bool reports_voters_ = false;
   std::vector<PeerProgress> peers_;
-  Choices choices_;
   std::vector<uint64_t> list_;
   RecordDisk disk_;
   std::shared_ptr<const Reply> held_;

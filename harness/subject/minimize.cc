@@ -1,5 +1,3 @@
-#include "harness/subject/minimize.h"
-
 #include <algorithm>
 #include <array>
 #include <cstddef>
@@ -9,11 +7,12 @@
 #include <vector>
 
 #include "harness/subject/rules.h"
+#include "harness/subject/session.h"
 #include "harness/trace/minimize/candidate.h"
 #include "harness/trace/minimize/shrinker.h"
 #include "harness/trace/minimize/trial.h"
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 
 namespace harness::subject {
 namespace {
@@ -82,7 +81,7 @@ minimize::Replayer ReplayerOf(Session& session, minimize::Budget& budget) {
     replayer.settings.emplace_back(
         [=](const Candidate& from) { return Lowered(from, field, value); });
   };
-  if (!session.hello().can.Has(Capability::kActions)) lower(&Setup::drive, 0);
+  if (!session.hello().can.Has(Capability::kLibrary)) lower(&Setup::drive, 0);
   replayer.settings.emplace_back(WithoutUnusedClients);
   lower(&Setup::keys, 1);
   lower(&Setup::jitter_seed, 1);
@@ -178,7 +177,7 @@ class Minimization {
     session_.ClearError();
     session_.Renew();
     Complete(trace);
-    settings.inputs = session_.subject().Inputs();
+    settings.inputs = session_.Inputs();
     if (!trace.violation || SignatureOf(*trace.violation) != signature_) {
       return std::nullopt;
     }

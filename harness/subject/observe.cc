@@ -74,13 +74,11 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
   }
   step.after = guest.View();
   if (guest.leads()) ObserveLeader(world, guest, membership_before, step);
-  if (!rules_->in_process()) {
-    resumed_term_.Observe(step, guest, ledger_, world.ghost);
-    // The ghost state is in the fingerprints, so it changes only to avoid a
-    // violation.
-    if (rules_->Checks("log_matching")) {
-      resumed_term_.ForgetRewritten(step, world.ghost);
-    }
+  resumed_term_.Observe(step, guest, ledger_, world.ghost);
+  // The ghost state is in the fingerprints, so it changes only to avoid a
+  // violation.
+  if (rules_->Checks("log_matching")) {
+    resumed_term_.ForgetRewritten(step, world.ghost);
   }
   if (!rules_->Checks(kMissingEntry) && rules_->Checks("leader_completeness") &&
       CommitsAfterElection(step, world)) {
@@ -127,12 +125,9 @@ void SubjectDoer::ObserveLeader(const World& world, const Guest& guest,
 
 void SubjectDoer::Check(World& world, const invariants::Step& step) {
   // A node may start as the leader, with a commit index from its disk. It may
-  // also have compacted the entry that it committed. The threaded node handles
-  // several messages in one step: a vote rejection with a commit index, and
-  // then the vote that elects it.
+  // also have compacted the entry that it committed.
   const bool commit_unclear =
-      step.restarted || step.after.commit < step.after.first_index ||
-      (rules_->in_process() && invariants::BecameLeader(step));
+      step.restarted || step.after.commit < step.after.first_index;
   const invariants::Occasions occasions = invariants::OccasionsOf(step);
   for (const invariants::Invariant* invariant : rules_->step_invariants()) {
     if (stopped()) break;

@@ -7,9 +7,8 @@
 
 #include "harness/subject/doer.h"
 #include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/printable.h"
 #include "harness/subject/protocol/validate.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 #include "invariants/keys/message_key.h"
 
 namespace harness::subject {
@@ -21,9 +20,7 @@ constexpr uint64_t kFlushesMax = 10'000;
 // True if the node does not survive the reply, so that its status is not used.
 bool EndsNode(const Reply& reply) {
   return std::ranges::any_of(reply.events, [](const Event& event) {
-    return event.kind == Event::Kind::kPanic ||
-           event.kind == Event::Kind::kHalt ||
-           event.kind == Event::Kind::kViolation;
+    return event.kind == Event::Kind::kPanic;
   });
 }
 
@@ -34,10 +31,10 @@ HistoryEvent* OperationOf(World& world, uint64_t command) {
 
 }  // namespace
 
-// Returns false if the subject reports a no-op.
+// Returns true, for an action that is no no-op.
 bool SubjectDoer::Ask(World& world, Request request) {
   const raft::NodeId id = request.node;
-  if (!AskOnce(world, std::move(request))) return false;
+  AskOnce(world, std::move(request));
   if (holds_events_) return true;
   for (uint64_t n = 0; !stopped() && GuestOf(world, id).disk().flushes() != 0;
        ++n) {
@@ -55,43 +52,32 @@ bool SubjectDoer::Ask(World& world, Request request) {
   return true;
 }
 
-bool SubjectDoer::AskOnce(World& world, Request request) {
+void SubjectDoer::AskOnce(World& world, Request request) {
   const raft::NodeId id = request.node;
   const bool starts = request.kind == Request::Kind::kStart;
   // A node takes new input only after its sync has completed.
   Release(world, id, /*stop_at_sync=*/false);
   goals_.Requested(world, request, action_);
   std::shared_ptr<const Reply> reply = Send(world, std::move(request));
-  if (reply == nullptr) return true;
-  if (reply->no_op) return false;
-  goals_.Replied(world, id, *reply);
+  if (reply == nullptr) return;
   Guest& guest = world.TouchAs<Guest>(id);
-  if (const std::optional<Status>& status = reply->status) {
-    guest.SetChoices(status->choices);
-  }
   if (!guest.up() && !starts) {
-    // Whatever a crashed node emits is lost, but not its failures.
+    // Whatever a crashed node emits is lost, but not its panics.
     for (const Event& event : reply->events) {
-      if (event.kind == Event::Kind::kPanic ||
-          event.kind == Event::Kind::kViolation ||
-          event.kind == Event::Kind::kNote) {
-        Play(world, guest, event);
-      }
+      if (event.kind == Event::Kind::kPanic) Play(world, guest, event);
     }
-    return true;
+    return;
   }
   // A panic is reported at once, so that no crash can hide it.
   const bool stop_at_sync = holds_events_ && !starts && !EndsNode(*reply);
   guest.Receive(std::move(reply));
   Release(world, id, stop_at_sync);
-  return true;
 }
 
 // Returns the valid reply, or null if the run stops.
 std::shared_ptr<const Reply> SubjectDoer::Send(const World& world,
                                                Request request) {
   if (stopped()) return nullptr;
-  if (rules_->in_process()) request.action = action_;
   const raft::NodeId id = request.node;
   const bool starts = request.kind == Request::Kind::kStart;
   std::shared_ptr<const Reply> reply =
@@ -101,7 +87,7 @@ std::shared_ptr<const Reply> SubjectDoer::Send(const World& world,
     Report(invariants::Violation{event.invariant, event.text, event.key});
     return nullptr;
   }
-  if (reply != nullptr && id != raft::kNone && !reply->no_op) {
+  if (reply != nullptr && id != raft::kNone) {
     const Guest& guest = GuestOf(world, id);
     const std::string problem = Problem(
         *reply, {.rules = *rules_,
@@ -131,21 +117,18 @@ void SubjectDoer::Release(World& world, raft::NodeId id, bool stop_at_sync) {
   if (reply == nullptr) return;
   Guest& guest = world.TouchAs<Guest>(id);
   labelled_.clear();
-  bool halts = false;
   while (const Event* event = guest.NextEvent()) {
     if (stop_at_sync && event->kind == Event::Kind::kSync &&
         guest.disk().unsynced() != 0) {
       break;
     }
     guest.PopEvent();
-    halts |= event->kind == Event::Kind::kHalt;
     goals_.Emitted(world, id, *event, ledger_);
     Play(world, guest, *event);
   }
   const bool finished = guest.NextEvent() == nullptr;
   if (finished) guest.Release();
   Observe(world, guest, finished && !EndsNode(*reply) ? reply.get() : nullptr);
-  if (halts) guest.GoDown(rules_->Can(Capability::kLog));
   guest.FindWork();
 }
 
@@ -153,7 +136,7 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
   const raft::NodeId id = guest.id();
   switch (event.kind) {
     case Event::Kind::kSend:
-      return Transmit(world, id, event);
+      return Sent(world, id, event);
     case Event::Kind::kApply:
       return Append(world, guest, event.command);
     case Event::Kind::kRestore: {
@@ -166,11 +149,8 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
     case Event::Kind::kAnswer:
       return Answer(world, id, event);
     case Event::Kind::kRefuse:
-      // An in-process subject writes its own note, with the reason.
-      if (!rules_->in_process()) {
-        notes_.push_back(fmt::format("Node {} refuses command {}.", id,
-                                     ledger_.FindCall(event.call)->command));
-      }
+      notes_.push_back(fmt::format("Node {} refuses command {}.", id,
+                                   ledger_.FindCall(event.call)->command));
       return Report(ledger_.Refused(id, event.call));
     case Event::Kind::kPanic:
       return Report(invariants::Violation{
@@ -182,19 +162,12 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
       return guest.disk().Sync();
     case Event::Kind::kFlush:
       return guest.disk().BeginFlush();
-    case Event::Kind::kViolation:
-      Report(invariants::Violation{event.invariant, event.text, event.key});
-      abandoned_ = true;  // The status is missing, even if this is ignored.
+    case Event::Kind::kViolation:  // Send has reported it.
       return;
-    case Event::Kind::kHalt:
-      return;
-    case Event::Kind::kNote:
-      return notes_.push_back(event.text);
   }
 }
 
-void SubjectDoer::Transmit(World& world, raft::NodeId from,
-                           const Event& event) {
+void SubjectDoer::Sent(World& world, raft::NodeId from, const Event& event) {
   ++sends_;
   resumed_term_.Sent(GuestOf(world, from), event.term);
   raft::Message message = {.type = event.type,
@@ -206,16 +179,11 @@ void SubjectDoer::Transmit(World& world, raft::NodeId from,
                            .reject_hint = event.last};
   if (message.term != 0) labelled_.push_back(message);
   message.context = event.data;
-  const bool open =
-      Connected(from, event.to) && !world.network.IsCut(from, event.to);
-  if (open && world.network.HasRoom(from, event.to)) {
-    world.network.Send(from, std::move(message));
-    return;
-  }
+  const bool connected = Connected(from, event.to);
   // A connection cannot lose one message and deliver the next.
-  if (open) overflowed_[from] |= uint64_t{1} << event.to;
-  ++world.record.lost;
-  lost_.push_back(std::move(message));
+  if (!Transmit(world, std::move(message), connected) && connected) {
+    overflowed_[from] |= uint64_t{1} << event.to;
+  }
 }
 
 void SubjectDoer::Append(World& world, Guest& guest, uint64_t command) {

@@ -20,7 +20,7 @@ bool HasAcknowledged(const Guest& guest,
                      const invariants::CommandLedger& ledger) {
   const std::span<const uint64_t> acknowledged =
       std::span(ledger.list()).first(ledger.answered());
-  size_t next = guest.list().size();
+  size_t next = guest.commands().size();
   if (next == 0 && guest.first_index() > 1) {
     // The node has not restored its snapshot yet, so its length is unknown.
     // state_machine_safety reports a loss when the node applies a command.

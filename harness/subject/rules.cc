@@ -7,9 +7,10 @@
 #include <array>
 #include <utility>
 
+#include "harness/subject/protocol/codec.h"
 #include "harness/subject/protocol/names.h"
-#include "harness/subject/protocol/printable.h"
 #include "harness/world/setup.h"
+#include "invariants/node_invariants.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness::subject {
@@ -18,9 +19,6 @@ namespace {
 using invariants::Invariant;
 using invariants::Level;
 
-// Invariants of the library that raft::Node's subject checks by itself.
-constexpr auto kCheckedInProcess = std::to_array<std::string_view>(
-    {"membership_agrees", "persists_before_sending", "resources_are_bounded"});
 constexpr auto kSettingNames = std::to_array<std::string_view>(
     {"nodes", "spares", "drive", "clients", "keys", "jitter_seed",
      "election_tick", "heartbeat_tick", "max_skew", "link_capacity"});
@@ -76,8 +74,6 @@ raft::Result<void> CheckNames(const Hello& hello,
                                  fmt::join(kCapabilityNames, ", ")));
   }
   for (const std::string& ignored : settings.ignore) {
-    // An in-process subject has invariants of its own.
-    if (hello.can.Has(Capability::kActions)) break;
     if (auto valid = CheckIgnored(ignored); !valid) return valid;
   }
   std::vector<std::string_view> optional;
@@ -97,7 +93,7 @@ raft::Result<void> CheckNames(const Hello& hello,
 }
 
 raft::Result<void> CheckSetup(const Hello& hello, const Setup& setup) {
-  if (hello.can.Has(Capability::kActions)) return ValidateForSubject(setup);
+  if (hello.can.Has(Capability::kLibrary)) return ValidateForSubject(setup);
   for (const SetupField& field : SetupFields()) {
     if (Lists(kSettingNames, field.name)) {
       if (FindOption(hello, field.name) == nullptr) continue;
@@ -155,13 +151,16 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
     }
   }
   for (const Invariant& invariant : invariants::All()) {
-    if (invariant.level == Level::kBlackBox) continue;
+    if (is_library() && !invariants::WhyNotForNode(invariant.name).empty()) {
+      unchecked_.emplace_back(invariant.name);
+    }
+    if (invariant.level == Level::kBlackBox || is_library()) continue;
     const bool wanted =
         (invariant.level == Level::kProtocol && !settings.black_box) ||
         Lists(settings.with, invariant.name);
     if (wanted && Can(Capability::kLog) && Checks(invariant.name)) {
       step_invariants_.push_back(&invariant);
-    } else if (!in_process() || !Lists(kCheckedInProcess, invariant.name)) {
+    } else {
       unchecked_.emplace_back(invariant.name);
     }
   }
@@ -200,7 +199,7 @@ raft::Result<void> Set(const Hello& hello, std::string_view assignment,
     return {};
   }
   if (equals == std::string_view::npos || Lists(kSettingNames, name) ||
-      hello.can.Has(Capability::kActions)) {
+      hello.can.Has(Capability::kLibrary)) {
     return harness::Set(cluster.setup, assignment);
   }
   std::vector<std::string_view> names(kSettingNames.begin(),
@@ -235,10 +234,11 @@ raft::Result<void> Normalize(const Hello& hello, Cluster& cluster) {
   return {};
 }
 
-raft::Result<Cluster> DrawCluster(const Subject& subject, const Hello& hello,
+raft::Result<Cluster> DrawCluster(const Session& session,
                                   const SubjectSettings& base,
                                   std::span<const std::string> pinned,
                                   Random& random) {
+  const Hello& hello = session.hello();
   Cluster cluster = {DrawSubjectSetup(Rules(hello, base), random), base};
   const bool bounded_skew =
       std::ranges::any_of(pinned, [](const std::string& assignment) {
@@ -252,7 +252,7 @@ raft::Result<Cluster> DrawCluster(const Subject& subject, const Hello& hello,
     cluster.settings.options.emplace_back(
         option.name, option.values[unsafe ? 0 : drawn].text);
   }
-  subject.Draw(random, pinned, cluster);
+  session.Draw(random, pinned, cluster);
   for (const std::string& assignment : pinned) {
     if (auto set = Set(hello, assignment, cluster); !set) {
       return std::unexpected(set.error());

@@ -9,6 +9,7 @@
 
 #include "harness/strategy/random.h"
 #include "harness/subject/protocol/protocol.h"
+#include "harness/subject/session.h"
 #include "harness/subject/subject.h"
 #include "harness/trace/subject_settings.h"
 #include "invariants/all.h"
@@ -27,7 +28,7 @@ class Rules {
   // The subject offers it, and the user has not switched it off.
   bool Can(Capability capability) const { return can_.Has(capability); }
   bool Offers(Capability capability) const { return offered_.Has(capability); }
-  bool in_process() const { return Can(Capability::kActions); }
+  bool is_library() const { return Can(Capability::kLibrary); }
   bool has_connections() const { return has_connections_; }
 
   // Also takes a signature. True for a name that is in no table: a subject's
@@ -64,7 +65,7 @@ raft::Result<void> Normalize(const Hello& hello, Cluster& cluster);
 
 // Draws the cluster of one run. `base` supplies the settings other than the
 // options, and `pinned` holds assignments that override the draws.
-raft::Result<Cluster> DrawCluster(const Subject& subject, const Hello& hello,
+raft::Result<Cluster> DrawCluster(const Session& session,
                                   const SubjectSettings& base,
                                   std::span<const std::string> pinned,
                                   Random& random);

@@ -1,19 +1,24 @@
-// Session: the harness's conversation with one subject, over many runs.
+// Session: starts the clusters of one subject, or of raft::Node, over many
+// runs.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
+#include "harness/strategy/random.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
+#include "harness/trace/minimize/budget.h"
 #include "harness/trace/subject_settings.h"
-#include "harness/world/world.h"
+#include "harness/trace/trace.h"
+#include "invariants/goal_needs.h"
 #include "raft/base/error.h"
 
 namespace harness::subject {
@@ -27,47 +32,38 @@ struct Exchange {
 };
 using History = std::vector<Exchange>;  // Of one run, from its kBegin on.
 
-// A world's place in the conversation. Copies of a world share a history until
-// they send different requests.
-struct Cursor {
-  std::shared_ptr<History> history = std::make_shared<History>();
-  size_t length = 0;
-  // By node id: a hash of the kBegin and of all requests to that node.
-  std::vector<uint64_t> input_hashes;
-};
-
-// Used by one thread. Worlds can be copied, but the subject has only one state.
-// When an older copy continues, the session repeats that copy's requests.
-class Session final : public WorldFactory,
-                      public std::enable_shared_from_this<Session> {
+// Used by one thread. If Make gets a cluster that is invalid or cannot be
+// started, error() is set.
+class Session : public WorldFactory {
  public:
-  static raft::Result<std::shared_ptr<Session>> Open(
-      std::unique_ptr<Subject> subject);
-
   const Hello& hello() const { return hello_; }
-  Subject& subject() { return *subject_; }
 
-  // If the cluster is invalid or cannot be started, error() is set.
-  World Make(const Setup& setup, const SubjectSettings& settings) override;
-
-  // Returns the reply and advances `cursor`. Returns null after an error.
-  std::shared_ptr<const Reply> Send(Cursor& cursor, Request request);
+  // Draws more of a run than DrawCluster has drawn. `pinned`, the user's --set,
+  // is applied afterwards.
+  virtual void Draw(Random& /*random*/, std::span<const std::string> /*pinned*/,
+                    Cluster& /*cluster*/) const {}
+  // Returns what a trace of the last run stores as SubjectSettings::inputs.
+  virtual std::vector<std::string> Inputs() const { return {}; }
+  // Returns what the nodes of the last run had, beyond the hello.
+  virtual invariants::Mechanisms OwnMechanisms() const { return 0; }
 
   // The first failure that is not a violation: the subject broke the protocol
   // or did not start, or with kStopped the user interrupted. From then on every
   // action is a violation of kSubjectError.
   const std::optional<raft::Error>& error() const { return error_; }
-  void Fail(raft::Error error);
+  void Fail(raft::Error error) {
+    if (!error_) error_ = std::move(error);
+  }
   void ClearError() { error_.reset(); }
 
-  // The exchanges of the world that sent the last request.
+  // The exchanges of the world that sent the last request. raft::Node has none.
   std::shared_ptr<const History> history() const { return latest_; }
   // The next world meets a new process.
-  void Renew();
+  virtual void Renew() {}
 
   // With the cache, a node that receives the same requests as in an earlier
   // world is not asked again. Minimization repeats most requests many times.
-  void UseCache(bool use);
+  virtual void UseCache(bool /*use*/) {}
   // Shortens the liveness phase of later worlds. 0: the full length.
   void set_liveness_rounds(uint64_t rounds) { liveness_rounds_ = rounds; }
   uint64_t liveness_rounds() const { return liveness_rounds_; }
@@ -79,28 +75,35 @@ class Session final : public WorldFactory,
   // Names the first request with different replies. Empty if there is none.
   std::string Difference(const History& first, const History& second) const;
 
- private:
-  Session(std::unique_ptr<Subject> subject, Hello hello)
-      : subject_(std::move(subject)), hello_(std::move(hello)) {}
+ protected:
+  explicit Session(Hello hello) : hello_(std::move(hello)) {}
 
-  std::shared_ptr<const Reply> Fetch(const Cursor& cursor,
-                                     const Request& request);
-  std::shared_ptr<const Reply> Forward(const Request& request);
-  std::shared_ptr<const Reply> CatchUp(const Cursor& cursor, raft::NodeId node);
-
-  std::unique_ptr<Subject> subject_;
   Hello hello_;
   std::optional<raft::Error> error_;
   std::shared_ptr<const History> latest_ = std::make_shared<History>();
-  // The history that the subject is in, if any. For each node id, `received_`
-  // has the length of the prefix whose requests that node has received.
-  std::shared_ptr<const History> live_;
-  std::vector<size_t> received_;
-  bool used_ = false;  // The process has run a cluster.
-  bool caches_ = false;
-  // By Cursor::input_hashes. Never iterated.
-  std::unordered_map<uint64_t, std::shared_ptr<const Reply>> cache_;
   uint64_t liveness_rounds_ = 0;
 };
+
+// The seed for a node that has had `starts` earlier starts. A positive 32-bit
+// integer suits the generators of every language.
+inline uint64_t StartSeed(const Setup& setup, raft::NodeId id,
+                          uint64_t starts) {
+  Random random((setup.jitter_seed * 1'000'003) + (id * 10'007) + starts);
+  return 1 + random.Below((uint64_t{1} << 31) - 1);
+}
+
+// It runs the clusters whose I/O mode is `node`.
+struct BuiltIn {
+  // Null: the program has none. Several threads may call it at once.
+  std::function<raft::Result<std::shared_ptr<Session>>()> open = nullptr;
+  // If true, every run uses it, and the program takes no --subject.
+  bool is_only_subject = false;
+};
+
+// Returns a complete trace with the same signature, confirmed in a new process.
+// An error is the session's, or kBadConfig if the trace has no violation or the
+// violation does not recur. REQUIRES: the trace's factory is `session`.
+raft::Result<Trace> Minimize(Session& session, const Trace& trace,
+                             minimize::Budget& budget);
 
 }  // namespace harness::subject

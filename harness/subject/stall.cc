@@ -116,8 +116,7 @@ std::string Stall::Key(std::string_view symptom) const {
   if (symptom == "no_leader") {
     return with(Election()) + (VotersDiffer(world_) ? ".voters_differ" : "");
   }
-  if (symptom == "member_behind")
-    return with(Member(VoterWithoutAllCommands()));
+  if (symptom == "member_behind") return with(Member(MemberBehind(rounds_)));
   if (symptom == "no_catch_up") return with(Member(LaggingVoter(rounds_)));
   const Guest& leader = GuestOf(world_, rounds_.Leader());
   const raft::Index commit = leader.View().commit;
@@ -188,17 +187,6 @@ std::string Stall::Write() const {
       std::ranges::find(leader.log(), static_cast<int64_t>(command),
                         &LogEntry::command) != leader.log().end();
   return appended ? "not_applied" : "not_appended";
-}
-
-// REQUIRES: there is one that is healthy.
-raft::NodeId Stall::VoterWithoutAllCommands() const {
-  return *std::ranges::find_if(
-      world_.member(rounds_.Leader()).membership().voters,
-      [this](raft::NodeId id) {
-        const Guest& voter = GuestOf(world_, id);
-        return rounds_.outside().IsCore(id) && voter.up() &&
-               voter.list().size() != world_.host->commands().size();
-      });
 }
 
 // How far the commands get on a voter that lacks some.

@@ -60,7 +60,6 @@ class Stall final : public StallWatch {
   std::string_view Exchange(raft::NodeId peer) const;
   std::string Uncommitted() const;
   std::string Write() const;
-  raft::NodeId VoterWithoutAllCommands() const;
   std::string Member(raft::NodeId id) const;
 
   const Rounds& rounds_;

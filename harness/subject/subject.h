@@ -1,22 +1,16 @@
 // Subject: a Raft implementation under test. It hosts all nodes of one cluster.
-//
-// To add a kind of subject, implement this interface and pass an instance to
-// Session::Open (session.h). ChildSubject runs an adapter in a child process.
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string>
 #include <vector>
 
-#include "harness/strategy/random.h"
 #include "harness/subject/protocol/protocol.h"
-#include "invariants/goal_needs.h"
 #include "raft/base/error.h"
 
 namespace harness::subject {
 
-// Capabilities and faults: all that `--without` can switch off, and kActions.
+// Capabilities and faults: all that `--without` can switch off, and kLibrary.
 enum class Capability : uint8_t {
   kLog,
   kDisk,
@@ -27,7 +21,8 @@ enum class Capability : uint8_t {
   kTransfer,
   kCrash,      // Never in a hello: every subject can crash.
   kDuplicate,  // Never in a hello: it follows from the network.
-  kActions,    // The subject is in-process (see protocol.h).
+  kLibrary,    // It is raft::Node, so this library's settings and invariants
+               // apply.
 };
 
 class Capabilities {
@@ -49,7 +44,7 @@ enum class NetworkKind : uint8_t { kDatagrams, kCalls, kConnections };
 struct Option {
   struct Value {
     std::string text;       // As in traces and after --set.
-    std::string json = {};  // As in the hello. Empty in-process.
+    std::string json = {};  // As in the hello. Empty for raft::Node.
     friend bool operator==(const Value&, const Value&) = default;
   };
   std::string name;
@@ -81,14 +76,6 @@ class Subject {
   virtual raft::Result<Reply> Send(const Request& request) = 0;
   // Discards all state, so that the next kBegin meets a new process.
   virtual void Renew() {}
-  // Lets an in-process subject draw more of a run than the harness has drawn.
-  // `pinned`, the user's --set, is applied afterwards.
-  virtual void Draw(Random& /*random*/, std::span<const std::string> /*pinned*/,
-                    Cluster& /*cluster*/) const {}
-  // Returns what a trace of the last run stores as SubjectSettings::inputs.
-  virtual std::vector<std::string> Inputs() const { return {}; }
-  // Returns what an in-process subject had in the last run, beyond its hello.
-  virtual invariants::Mechanisms OwnMechanisms() const { return 0; }
 };
 
 }  // namespace harness::subject

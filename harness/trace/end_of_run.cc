@@ -9,9 +9,8 @@
 #include <vector>
 
 #include "harness/action/host.h"
-#include "harness/action/leader_check.h"
 #include "harness/action/look_at.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 #include "invariants/all.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/explain.h"

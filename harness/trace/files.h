@@ -1,4 +1,4 @@
-// Whole files. Errors are kIo and name the file and the reason.
+// Whole files and their kinds. Errors are kIo and name the file and the reason.
 #pragma once
 
 #include <functional>
@@ -22,5 +22,15 @@ raft::Result<void> ReplaceFile(const std::string& path,
 
 // The same with a text.
 raft::Result<void> WriteFile(const std::string& path, std::string_view text);
+
+// Every string of bytes is a fuzzer's schedule, and a damaged trace must not
+// pass for one.
+// True if the bytes begin as the text of a trace does, in whatever encoding,
+// or are text nearly everywhere. A schedule is text in a third of its bytes.
+bool IsMeantAsTrace(std::string_view bytes);
+
+// What the bytes are if they begin as a well-known kind of file does that is
+// neither a trace nor a schedule, as "compressed by gzip"; else empty.
+std::string_view KnownKind(std::string_view bytes);
 
 }  // namespace harness

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/trace/replay.h"
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 #include "harness/world/setup.h"
 #include "raft/base/check.h"
 

@@ -1,4 +1,4 @@
-#include "harness/trace/recognize.h"
+#include "harness/trace/files.h"
 
 #include <gtest/gtest.h>
 

@@ -103,11 +103,11 @@ ReplayResult Replay(const Trace& trace, const Watcher& watch) {
       trace,
       [&](uint64_t number, const World& world) {
         if (watch) watch(number, trace.actions[number - 1], world);
-        if (number <= comparable &&
+        if (differs_at == 0 && number <= comparable &&
             world.GetFingerprint() != trace.fingerprints[number - 1]) {
           differs_at = number;
         }
-        return differs_at == 0;
+        return differs_at == 0 || trace.subject.has_value();
       },
       watch);
   result.differs_at = differs_at;

@@ -40,7 +40,8 @@ bool ComparesFingerprints(const Trace& trace);
 
 // Runs the actions until they end, something falls, or a fingerprint differs
 // (fingerprints of another version are not compared). After the last one comes
-// what is asked at the end of a run (end_of_run.h).
+// what is asked at the end of a run (end_of_run.h). A subject's run continues
+// after a difference, to show whether its violation still occurs.
 ReplayResult Replay(const Trace& trace, const Watcher& watch = nullptr);
 
 // The milestones that were reached and how often, by their names, as a trace

@@ -1,4 +1,4 @@
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 
 #include <gtest/gtest.h>
 

@@ -20,7 +20,7 @@ struct SubjectSettings {
   std::vector<std::string> ignore;   // Invariants and signatures.
   std::vector<std::string> with;     // Optional invariants that are checked.
   bool black_box = false;            // Protocol invariants are not checked.
-  // Opaque inputs that an in-process subject drew for this run.
+  // Opaque inputs that the threaded node's workload drew for this run.
   std::vector<std::string> inputs;
   friend bool operator==(const SubjectSettings&,
                          const SubjectSettings&) = default;

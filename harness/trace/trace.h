@@ -53,4 +53,9 @@ raft::Result<Trace> ParseTrace(std::string_view text);
 raft::Result<Trace> ReadTrace(const std::string& path);
 raft::Result<void> WriteTrace(const std::string& path, const Trace& trace);
 
+// Returns "invariant: key". It does not depend on the wording of the evidence.
+// REQUIRES: the violation has a key, so it comes from a run and not from a
+// file.
+std::string SignatureOf(const invariants::Violation& violation);
+
 }  // namespace harness

@@ -44,7 +44,8 @@ bool RunsTheLoopToo(const Frames& frames, uint64_t number, raft::NodeId id) {
 }  // namespace
 
 bool AwaitsSync(const World& world, raft::NodeId id) {
-  return world.host != nullptr && subject::GuestOf(world, id).held() != nullptr;
+  const auto* guest = dynamic_cast<const subject::Guest*>(&world.member(id));
+  return guest != nullptr && guest->held() != nullptr;
 }
 
 std::vector<ImpliedSync> ImpliedSyncs(const World& before, const World& after,

@@ -8,7 +8,6 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
-#include "harness/action/leader_check.h"
 #include "harness/action/look_at.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/trace/end_of_run.h"
@@ -127,8 +126,8 @@ class Filmer {
     if (!frames_.of_node) return;
     for (const std::string& note : world_.host->notes()) {
       if (note.starts_with('[')) call_texts_.push_back(note);
-      if (!note.starts_with(subject::kMachineCallPrefix)) continue;
-      machine_calls_.push_back(note.substr(subject::kMachineCallPrefix.size()));
+      if (!note.starts_with(kMachineCallPrefix)) continue;
+      machine_calls_.push_back(note.substr(kMachineCallPrefix.size()));
     }
   }
 

@@ -6,7 +6,6 @@
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
-#include "harness/action/enabled.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 #include "raft/base/check.h"

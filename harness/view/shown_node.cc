@@ -51,7 +51,7 @@ ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
   if (member.on_files()) node.loses_below = member.crash_options() - 1;
   node.unsure = member.unsure();
   if (world.host != nullptr) {
-    const auto list = world.host->ListOf(world, id);
+    const auto list = world.member(id).commands();
     node.list.assign(list.begin(), list.end());
     node.awaits_sync = AwaitsSync(world, id);
     node.has_input = member.CanTake();
@@ -65,7 +65,8 @@ ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
   raft::EntryList log;
   member.Entries(low, end, log);
   for (const raft::Entry& entry : log) {
-    node.log.push_back(entries.PositionOf(entry));
+    node.log.push_back(entries.PositionOf(
+        world.host == nullptr ? entry : world.host->Shown(entry)));
   }
   return node;
 }

@@ -39,7 +39,7 @@ std::string FinalStateOf(const World& world, raft::NodeId id) {
       "{}. It has applied {}, and {}.", text,
       world.host == nullptr
           ? fmt::format("index {}", view.applied)
-          : Plural(world.host->ListOf(world, id).size(), "command"),
+          : Plural(world.member(id).commands().size(), "command"),
       voters.empty()
           ? "knows no voters"
           : "counts as voters " + Nodes({voters.begin(), voters.end()}));

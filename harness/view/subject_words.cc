@@ -11,7 +11,7 @@
 
 #include "harness/action/host.h"
 #include "harness/flags/shell_word.h"
-#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/codec.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/view/words.h"
 #include "harness/world/setup.h"
@@ -132,7 +132,7 @@ std::string DescribeSubjectRun(const Trace& trace) {
 void UseSubjectTexts(Frames& frames) {
   for (ShownCall& call : frames.calls) {
     const std::string prefix =
-        subject::TextPrefix(CommandNumber(call.client, call.sequence));
+        TextPrefix(CommandNumber(call.client, call.sequence));
     const auto texts_in = [&](uint64_t step) {
       std::vector<std::string> texts;
       for (const std::string& note : frames.steps[step].notes) {
@@ -154,8 +154,8 @@ void UseSubjectTexts(Frames& frames) {
       return note.starts_with('[');
     });
     for (std::string& note : step.notes) {
-      if (note.starts_with(subject::kMachineCallPrefix)) {
-        note.erase(0, subject::kMachineCallPrefix.size());
+      if (note.starts_with(kMachineCallPrefix)) {
+        note.erase(0, kMachineCallPrefix.size());
       }
     }
   }

@@ -20,7 +20,7 @@ std::string SubjectLabel(const ShownMessage& message, const Frames& frames);
 std::string ListChange(const ShownNode& before, const ShownNode& after);
 
 // Replaces the texts of the calls by those in the steps' notes (see
-// subject::TextPrefix), and removes these notes and the prefixes of others.
+// TextPrefix), and removes these notes and the prefixes of others.
 void UseSubjectTexts(Frames& frames);
 
 // The start of a step's sentence, if it differs from that for this library.

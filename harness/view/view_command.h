@@ -3,7 +3,7 @@
 
 #include <CLI/App.hpp>
 
-#include "harness/subject/built_in.h"
+#include "harness/subject/session.h"
 
 namespace harness {
 

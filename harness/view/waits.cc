@@ -120,9 +120,9 @@ class NodeWaits {
     }
     size_t most = 0;
     for (raft::NodeId id = 1; id <= world_.setup().total(); ++id) {
-      most = std::max(most, world_.host->ListOf(world_, id).size());
+      most = std::max(most, world_.member(id).commands().size());
     }
-    const size_t own = world_.host->ListOf(world_, node_.id()).size();
+    const size_t own = world_.member(node_.id()).commands().size();
     if (own < most) {
       Add("{} that another node has applied", Plural(most - own, "command"));
     }

@@ -1,13 +1,13 @@
 // Member: one node of a simulated cluster, as strategies and the viewer see it.
 //
-// There are two kinds. A Replica (replica.h) runs this library's core by value.
-// A Guest (harness/subject/guest.h) mirrors a node of a subject.
+// A DrivenMember runs this library, and a Guest mirrors a node of a subject.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -64,6 +64,9 @@ class Member {
   virtual const raft::ConfState& membership() const = 0;
   // The number of membership changes in the log that are not applied.
   virtual uint64_t UnappliedChanges() const = 0;
+
+  // The commands that it has applied. Empty for the core: see Abilities.
+  virtual std::span<const uint64_t> commands() const { return {}; }
 
   // The number of writes that a crash may lose.
   virtual size_t unsynced() const = 0;

@@ -1,4 +1,4 @@
-#include "harness/world/message_queue.h"
+#include "harness/world/network.h"
 
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>

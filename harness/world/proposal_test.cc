@@ -1,4 +1,4 @@
-#include "harness/world/proposal.h"
+#include "harness/world/replica_bytes.h"
 
 #include <gtest/gtest.h>
 

@@ -16,9 +16,10 @@
 namespace harness {
 
 Replica::Replica(const Setup& setup, raft::NodeId id, bool empty)
-    : Member(id),
-      setup_(setup.Of(id)),
-      disk_(setup, id, empty ? raft::MemoryStorage() : FirstDisk(setup, id)) {
+    : DrivenMember(
+          setup, id,
+          Disk(setup, id,
+               empty ? raft::MemoryStorage() : FirstDisk(setup, id))) {
   if (setup.sessions_kept != 0) {
     sessions_.emplace(setup.sessions_kept, setup.clients);
   }
@@ -28,23 +29,8 @@ Replica::Replica(const Setup& setup, raft::NodeId id, bool empty)
 
 Replica::Replica(const Setup& setup, raft::NodeId id,
                  const std::string& why_broken)
-    : Member(id),
-      setup_(setup.Of(id)),
-      disk_(Setup(), id, raft::MemoryStorage()) {
+    : DrivenMember(setup, id, Disk(Setup(), id, raft::MemoryStorage())) {
   Break(why_broken);
-}
-
-Replica::Replica(const Replica& other)
-    : Member(other),
-      setup_(other.setup_),
-      disk_(other.disk_),
-      store_(other.store_),
-      last_change_(other.last_change_),
-      sessions_(other.sessions_),
-      handed_out_(other.handed_out_),
-      memory_(other.memory_),
-      shown_membership_(other.shown_membership_) {
-  if (other.driver_) driver_.emplace(*other.driver_, disk_.node_storage());
 }
 
 raft::Result<void> Replica::LoadState(const raft::Payload& image) {
@@ -78,6 +64,7 @@ void Replica::Guarded(Output& output, Function function) {
 // What was in its memory is gone.
 void Replica::End() {
   driver_.reset();
+  shown_driver_ = nullptr;
   up_ = false;
   handed_out_ = {};
   work_ = 0;
@@ -127,11 +114,12 @@ void Replica::Start(Output& output, std::optional<uint64_t> fails) {
       RAFT_CHECK(loaded.has_value(), "cannot load snapshot {}: {}",
                  snapshot->index, loaded.error().Text());
     }
-    auto node =
-        raft::RawNode::Create(ConfigOf(snapshot->index), disk_.node_storage());
+    raft::Config config = CoreConfigOf(setup_, id_);
+    config.applied = snapshot->index;
+    auto node = raft::RawNode::Create(config, disk_.node_storage());
     RAFT_CHECK(node.has_value(), "cannot start node {}: {}", id_,
                node.error().Text());
-    driver_.emplace(std::move(*node));
+    shown_driver_ = &driver_.emplace(std::move(*node));
     up_ = true;
     Settle(output);
     shown_membership_ = std::make_shared<raft::ConfState>(membership());

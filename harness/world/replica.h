@@ -1,5 +1,5 @@
 // Replica: one simulated node: the library's driver, the key-value store and a
-// simulated disk. The only place in the harness that knows the library's node.
+// simulated disk.
 #pragma once
 
 #include <cstdint>
@@ -10,15 +10,10 @@
 #include <vector>
 
 #include "harness/world/bounded_sessions.h"
-#include "harness/world/disk/disk.h"
-#include "harness/world/handed_out.h"
-#include "harness/world/member.h"
+#include "harness/world/driven_member.h"
 #include "harness/world/output.h"
-#include "harness/world/proposal.h"
+#include "harness/world/replica_bytes.h"
 #include "harness/world/setup.h"
-#include "invariants/node_memory.h"
-#include "invariants/remember.h"
-#include "invariants/view.h"
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
 #include "raft/driver.h"
@@ -29,75 +24,19 @@
 namespace harness {
 
 // A value; copies share what they can. After a panic it is down for good.
-class Replica final : public Member {
+class Replica final : public DrivenMember {
  public:
   // A node with an empty disk, or, for a member that is not `empty`, one that
   // holds the snapshot with which the cluster begins. Up, unless it panics.
   Replica(const Setup& setup, raft::NodeId id, bool empty = false);
   // A node that is broken and has nothing to show.
   Replica(const Setup& setup, raft::NodeId id, const std::string& why_broken);
-  Replica(const Replica& other);
+  Replica(const Replica& other) = default;
 
-  invariants::NodeView View() const override;
-  // What the invariants remember of this node: no part of it.
-  const invariants::NodeMemory& memory() const { return memory_; }
-  // membership() as they saw it last, so that no step has to copy it first.
-  // REQUIRES: up().
-  const raft::ConfState& shown_membership() const { return *shown_membership_; }
-  // True if that, and the work that it is said to have, are as its driver says.
+  // True if shown_membership(), and the work that it is said to have, are as its
+  // driver says.
   bool IsShownTruly() const;
-  // Ends a step, which must not be looked at afterwards.
-  void Remember(const invariants::Step& step, const invariants::Ghost& ghost);
-  invariants::DurableView Durable() const;
-  const raft::HardState& DurableHardState() const {
-    return disk_.durable().hard_state();
-  }
-  const invariants::Limits& Limits() const override { return limits_; }
-  // Keeps the fields of `peers` that describe the peers themselves.
-  void Peers(std::vector<invariants::PeerView>& peers) const override;
-  bool AwaitsSnapshot(raft::NodeId peer) const override;
-  bool checks_quorum() const { return IsIn(setup_.check_quorum); }
-  // True on a leader whose lease lets it answer reads alone.
-  bool HoldsLease() const;
-  // True if it helps nobody else to be elected, for the sake of its leader, or
-  // is down and will not when it is up.
-  bool Promises() const;
-  // True if it may be in a later term than `leader` of `term` alone, and is to
-  // say so. REQUIRES: up().
-  bool TellsOldLeader(raft::NodeId leader, raft::Term term) const;
-  bool reads_by_lease() const { return setup_.lease_reads != 0; }
-  // As a leader that is removed or demoted.
-  bool steps_down() const { return IsIn(setup_.step_down_on_removal); }
-  // The membership at the state machine's place in the log, and the one that
-  // the node goes by; nothing while it waits for a snapshot to be installed.
-  // REQUIRES: up().
-  const raft::ConfState& membership() const override {
-    return driver_->conf_state();
-  }
-  std::optional<raft::ConfState> NodeMembership() const;
-  // The one in the snapshot from which the node would restart.
-  raft::ConfState SnapshotMembership() const;
-  uint64_t UnappliedChanges() const override;
-  // How many entries of [low, high) change the membership.
-  uint64_t ChangesIn(raft::Index low, raft::Index high) const;
-  // See invariants::Step. REQUIRES: up().
-  uint64_t ApplyingBytes() const;
-  // The term that the disk surely holds at an index.
-  std::optional<raft::Term> DurableTermAt(raft::Index index) const;
-  uint64_t StateHash() const;
-  raft::EntryId LastEntry() const override;
-  // LastEntry, also of a node that is down: what its disk surely holds.
-  raft::EntryId LogEnd() const;
-  std::optional<raft::Term> TermAt(raft::Index index) const override;
-  void Entries(raft::Index low, raft::Index high,
-               raft::EntryList& entries) const override;
-  // The first entry that is not durable yet.
-  raft::Index UnstableFrom() const;
-  // True if a snapshot waits to be written.
-  bool AwaitsRestore() const { return AcceptedSnapshot() != 0; }
-  raft::Index AcceptedSnapshot() const;  // Its index, or 0. REQUIRES: up().
-  // True if it counts on the vote of `voter`. REQUIRES: up().
-  bool CountsVoteOf(raft::NodeId voter) const;
+  uint64_t StateHash() const override;
 
   // Inputs. Each does what the drive says of what follows.
   void Deliver(raft::Message&& message, Output& output);
@@ -133,10 +72,6 @@ class Replica final : public Member {
   void Restart(Output& output, uint64_t fails = 0);
 
   const kv::Store& store() const { return store_; }
-  raft::Index applied() const override {
-    return driver_ ? driver_->applied() : 0;
-  }
-  const Disk& disk() const { return disk_; }
   size_t unsynced() const override { return disk_.unsynced(); }
   uint64_t crash_options() const override { return disk_.ends(); }
   uint64_t fail_options() const override { return disk_.failures(); }
@@ -149,8 +84,6 @@ class Replica final : public Member {
   bool CanFail() const {
     return up() && !disk_.failing() && (CanSync() || disk_.CanFailLater());
   }
-  bool leads() const override;
-  const raft::Configuration& configuration() const override;
 
   void AddTo(raft::Fingerprint& fingerprint) const override;
   // The same with everything that can make a difference later.
@@ -158,12 +91,10 @@ class Replica final : public Member {
     AddTo(fingerprint);
     disk_.AddOperations(fingerprint);
   }
-  std::string Describe() const override;
 
  private:
   class Effecter;
 
-  raft::Config ConfigOf(raft::Index applied) const;
   void Start(Output& output, std::optional<uint64_t> fails = std::nullopt);
   raft::Result<void> LoadState(const raft::Payload& image);
   void Settle(Output& output);
@@ -173,11 +104,9 @@ class Replica final : public Member {
   void Break(const std::string& why);
   void Note(const raft::Result<void>& stepped, Output& output);
   bool OldForms() const { return IsIn(setup_.v1_changes); }
-  bool IsIn(uint64_t mask) const { return (mask >> (id_ - 1) & 1) != 0; }
   void EndTurn(Output& output);
   void End();
   int FindWork() const;
-  invariants::Limits FindLimits() const;
 
   // replica_threads.cc
   bool HasThreads() const;
@@ -186,16 +115,9 @@ class Replica final : public Member {
   void ApplyHandedOut(Output& output);
   void SkipHandedOut();
 
-  Setup setup_;  // As this node has it.
-  invariants::Limits limits_ = FindLimits();
-  Disk disk_;
   kv::Store store_;
   uint64_t last_change_ = 0;  // Of the membership changes made so far.
   std::optional<BoundedSessions> sessions_;  // With Setup::sessions_kept.
-  std::optional<raft::Driver> driver_;  // Absent while down.
-  HandedOut handed_out_;                // With threads; else empty.
-  invariants::NodeMemory memory_;
-  std::shared_ptr<const raft::ConfState> shown_membership_;
 };
 
 }  // namespace harness

@@ -19,7 +19,7 @@ enum class Drive : uint8_t {
   kAsync = 2,   // So are those of the append and the apply thread.
   kLate = 3,    // And what a node hears from its append thread.
   kDisk = 4,    // As async, on the library's own storage.
-  kNode = 5,    // raft::Node as a subject (harness/node_sim): a worker's round.
+  kNode = 5,    // raft::Node (harness/node_sim): a worker's round.
 };
 
 // Numbers only, so that a setup can be set, printed and stored field by field.

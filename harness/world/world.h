@@ -48,6 +48,10 @@ class World {
   const Setup& setup() const { return setup_; }
   // REQUIRES: id in [1, setup().total()].
   const Member& member(raft::NodeId id) const { return *replicas_[id - 1]; }
+  // REQUIRES: the same, and the members run this library.
+  const DrivenMember& driven(raft::NodeId id) const {
+    return static_cast<const DrivenMember&>(member(id));
+  }
   // REQUIRES: the same, and the members are replicas.
   const Replica& replica(raft::NodeId id) const {
     return static_cast<const Replica&>(member(id));
@@ -66,6 +70,7 @@ class World {
     }
     return static_cast<Kind&>(*shared);
   }
+  void ShareMembers(const World& other) { replicas_ = other.replicas_; }
   bool Knows(raft::NodeId id) const {
     return id >= 1 && id <= replicas_.size();
   }

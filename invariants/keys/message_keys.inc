@@ -12,6 +12,9 @@
 {"disk_steps-1", "there is no directory"},
 {"disk_steps-2", "after an orderly stop, {}"},
 
+// harness/durable/log_steps.cc
+{"log_steps-1", "no directory"},
+
 // harness/explore/checked_stream.cc
 {"checked_stream-1", "out of memory for a checksum"},
 
@@ -39,6 +42,12 @@
 {"stepper-2", "the empty network has no capacity for one message"},
 {"stepper-3", "a link holds more messages than it can"},
 
+// harness/explore/trail.cc
+{"trail-1", "the message of a move is not in flight"},
+{"trail-2", "a state of the counterexample cannot be reproduced"},
+{"trail-3", "the counterexample's states lead to no violation"},
+{"trail-4", "the counterexample has no violation"},
+
 // harness/fuzz/fuzz_flags.cc
 {"fuzz_flags-1", "{} was not validated"},
 
@@ -51,17 +60,14 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
-// harness/node_sim/checks/history_check.cc
-{"history_check-1", "the workload's history does not fit its model: {}"},
+// harness/node_sim/backend/host.cc
+{"host-1", "it sends to the unknown node {}"},
 
-// harness/node_sim/checks/impostors.cc
-{"impostors-1", "a copy of node {} cannot start: {}"},
+// harness/node_sim/backend/host_faults.cc
+{"host_faults-1", "cannot create the log of node {}"},
 
 // harness/node_sim/backend/operations.cc
 {"operations-1", "the workload returned an empty command, which a node refuses"},
-
-// harness/node_sim/checks/oracle.cc
-{"oracle-1", "Workload::make returned null"},
 
 // harness/node_sim/backend/process.cc
 {"process-1", "the workers of node {} never become idle"},
@@ -70,11 +76,32 @@
 {"sim_executor-1", "the simulator has no action for another worker named '{}'"},
 {"sim_executor-2", "the simulator supports one timer per node"},
 
+// harness/node_sim/checks/core_probe.cc
+{"core_probe-1", "the log has an entry at index {} that no node wrote"},
+
+// harness/node_sim/checks/history_check.cc
+{"history_check-1", "the workload's history does not fit its model: {}"},
+
+// harness/node_sim/checks/impostors.cc
+{"impostors-1", "a copy of node {} cannot start: {}"},
+
+// harness/node_sim/checks/oracle.cc
+{"oracle-1", "Workload::make returned null"},
+
 // harness/node_sim/workload.h
 {"workload-1", "Draw::Below needs a positive bound"},
 
+// harness/run/golden.cc
+{"golden-1", "unknown strategy '{}'"},
+
+// harness/run/watchdog.cc
+{"watchdog-1", "a thread has two watchdogs"},
+
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
+
+// harness/strategy/pct.cc
+{"pct-1", "the PCT depth must be at least 1"},
 
 // harness/subject/protocol/reply_fuzz.cc
 {"reply_fuzz-1", "the error about a reply is not printable"},
@@ -87,10 +114,13 @@
 // harness/trace/end_of_run.cc
 {"end_of_run-1", "simulated clients do not send this kind of command"},
 
+// harness/trace/minimize/shrinker.cc
+{"shrinker-1", "the trace has no violation"},
+
 // harness/trace/replay.cc
 {"replay-1", "the trace needs its subject"},
 
-// harness/trace/signature.cc
+// harness/trace/trace.cc
 {"signature-1", "a violation of {} has no key"},
 
 // harness/trace/trace_fuzz.cc
@@ -125,30 +155,6 @@
 {"file_disk-5", "open files after a failed start"},
 {"file_disk-3", "initializing the disk"},
 
-// harness/world/named_values.cc
-{"named_values-1", "{}none, a list of nodes (1,3), one node (node1 to node{}) or a bit mask ({} to {})"},
-{"named_values-2", "a number from {} to {}"},
-
-// harness/world/network.cc
-{"network-1", "only {} messages are in flight, expected at least {}"},
-{"network-2", "only {} messages are on the link, expected at least {}"},
-
-// harness/world/proposal.cc
-{"proposal-1", "a change of {} nodes cannot be encoded as a ConfChange (v1)"},
-
-// harness/world/replica.cc
-{"replica-1", "cannot load snapshot {}: {}"},
-{"stepper-1/2", "cannot start node {}: {}"},
-
-// harness/world/replica_bytes.cc
-{"replica_bytes-1", "a read context has the unexpected length of {} bytes"},
-{"replica_bytes-2", "the membership change number is missing"},
-{"replica_bytes-3", "an empty disk rejected the initial snapshot"},
-
-// harness/world/replica_effects.h
-{"replica_effects-1", "entry {} is not a command: {}"},
-{"replica-1/2", "cannot load snapshot {}: {}"},
-
 // harness/world/disk/sim_disk.cc
 {"sim_disk-1", "no write is waiting for an fsync"},
 {"sim_disk-2", "an earlier write is still waiting for its fsync"},
@@ -178,6 +184,28 @@
 
 // harness/world/disk/slow_snapshots.cc
 {"slow_snapshots-1", "the node keeps asking for the unavailable snapshot at index {}"},
+
+// harness/world/named_values.cc
+{"named_values-1", "{}none, a list of nodes (1,3), one node (node1 to node{}) or a bit mask ({} to {})"},
+{"named_values-2", "a number from {} to {}"},
+
+// harness/world/network.cc
+{"network-1", "only {} messages are in flight, expected at least {}"},
+{"network-2", "only {} messages are on the link, expected at least {}"},
+
+// harness/world/replica.cc
+{"replica-1", "cannot load snapshot {}: {}"},
+{"stepper-1/2", "cannot start node {}: {}"},
+
+// harness/world/replica_bytes.cc
+{"replica_bytes-1", "a read context has the unexpected length of {} bytes"},
+{"replica_bytes-2", "the membership change number is missing"},
+{"replica_bytes-3", "an empty disk rejected the initial snapshot"},
+{"proposal-1", "a change of {} nodes cannot be encoded as a ConfChange (v1)"},
+
+// harness/world/replica_effects.h
+{"replica_effects-1", "entry {} is not a command: {}"},
+{"replica-1/2", "cannot load snapshot {}: {}"},
 
 // invariants/linearizability/conflict_fuzz.cc
 {"conflict_fuzz-1", "model {}: by brute force, operations {:b} {} in conflict:\n{}"},
@@ -272,10 +300,6 @@
 {"request-2", "invalid response status {}"},
 {"request-1", "invalid request '{} {}' to {}"},
 
-// raft/cluster/node/loop/applier.cc
-{"applier-1", "cannot apply entry {} after entry {}"},
-{"applier-2", "the membership change at index {} has no result"},
-
 // raft/cluster/node/clock.h
 {"clock-1", "tick must be positive, got {} ms"},
 
@@ -287,47 +311,62 @@
 {"disk_log-5", "saving the snapshot at index {} would block the loop thread"},
 {"disk_log-6", "compaction at index {} outside the loop thread"},
 
+// raft/cluster/node/identity/recovery.cc
+{"recovery-1", "a forced cluster has 1 member, not {}"},
+{"recovery-2", "cannot restore {} without members"},
+
 // raft/cluster/node/lean_view.cc
 {"lean_view-1", "the replacement for the snapshot at index {} is null or older"},
 {"lean_view-2", "read the snapshot at index {} without a request"},
 {"lean_view-3", "read the snapshot at index {}, expected {}"},
 
-// raft/cluster/node/loop/loop.cc
-{"loop-1", "node {:x} started twice"},
-{"loop-2", "node {:x} ran outside its loop thread"},
-{"loop-3", "{} writes completed, but {} were pending"},
-{"loop-4", "a proposal in term {} became entry {} of term {}"},
-{"loop-5", "node {:x} wrote {} entries {}"},
-{"loop-6", "after it stopped"},
-{"loop-7", "before it started"},
+// raft/cluster/node/loop/applier.cc
+{"applier-1", "cannot apply entry {} after entry {}"},
+{"applier-2", "the membership change at index {} has no result"},
 
-// raft/cluster/node/loop/loop_applying.cc
+// raft/cluster/node/loop/apply_pipeline.cc
 {"loop_applying-1", "entry {} {} a membership change"},
 {"loop_applying-2", "came with"},
 {"loop_applying-3", "came without"},
 {"loop_applying-4", "apply completed with no batch pending"},
 {"loop_applying-5", "{} results for {} entries"},
-{"loop_applying-6", "the snapshot at index {} is not newer than the one at {}"},
 {"loop_applying-7", "restore completed with no snapshot pending"},
+
+// raft/cluster/node/loop/loop.cc
+{"loop-1", "node {:x} started twice"},
+{"loop-2", "node {:x} ran outside its loop thread"},
+{"loop-3", "{} writes completed, but {} were pending"},
+{"loop-8", "node {:x} applied index {} beyond commit index {}"},
+{"loop-9", "node {:x} regressed from term {}, applied {} to term {}, applied {}"},
+
+// raft/cluster/node/loop/loop_calls.cc
+{"loop-4", "a proposal in term {} became entry {} of term {}"},
+
+// raft/cluster/node/loop/loop_effects.cc
+{"loop-5", "node {:x} wrote {} entries {}"},
+{"loop-6", "after it stopped"},
+{"loop-7", "before it started"},
+
+// raft/cluster/node/loop/open_calls.cc
+{"open_calls-1", "request {} cannot wait for entry {}"},
+{"open_calls-2", "request {} cannot wait for a command of {} bytes"},
+{"open_calls-3", "the result for entry {} has index {}"},
+
+// raft/cluster/node/loop/snapshot_schedule.cc
+{"loop_applying-6", "the snapshot at index {} is not newer than the one at {}"},
 {"loop_applying-8", "MsgSnap to node {:x} has no snapshot"},
 {"loop_applying-9", "snapshot saved with none in progress"},
 {"loop_applying-10", "snapshot index {} exceeds applied index {}"},
 {"loop_applying-11", "first log index {} does not fit the snapshot at {}"},
 
-// raft/cluster/node/loop/loop_status.cc
-{"loop-8", "node {:x} applied index {} beyond commit index {}"},
-{"loop-9", "node {:x} regressed from term {}, applied {} to term {}, applied {}"},
+// raft/cluster/node/memory_log.cc
+{"disk_log-2/2", "write of {} entries before the log started"},
 
 // raft/cluster/node/node.cc
 {"node-1", "a request completed twice"},
 
 // raft/cluster/node/node_start.cc
 {"node-2", "node {:x} has no log"},
-
-// raft/cluster/node/loop/open_calls.cc
-{"open_calls-1", "request {} cannot wait for entry {}"},
-{"open_calls-2", "request {} cannot wait for a command of {} bytes"},
-{"open_calls-3", "the result for entry {} has index {}"},
 
 // raft/cluster/node/snapshots/save_picture.cc
 {"save_picture-1", "cannot save a snapshot at index 0"},
@@ -341,6 +380,9 @@
 // raft/cluster/node/worker.cc
 {"worker-1", "posted an empty task"},
 {"worker-2", "Worker::Join called on the worker's own thread"},
+
+// raft/cluster/recording/moment.cc
+{"moment-1", "unknown recording event type {}"},
 
 // raft/confchange/changer.cc
 {"changer-1", "{:x} is reserved for a storage thread"},
@@ -766,16 +808,16 @@
 {"store-1", "the store snapshot is truncated or holds a malformed number"},
 {"store-2", "the store snapshot has unsorted keys or clients, an outcome with unknown flags, an invalid session, or trailing bytes"},
 
+// raft/example/kv_server/store/exchange.cc
+{"exchange-1", "malformed message between the service and its state machine"},
+{"exchange-2", "a command was applied without an outcome"},
+
 // raft/example/kv_server/tests/call_fuzz.cc
 {"call_fuzz-1", "a rejected request lacks a 4xx status or an error message"},
 {"call_fuzz-2", "the command changed in a round trip"},
 {"call_fuzz-3", "the expected value changed in a percent-encoding round trip"},
 {"call_fuzz-5", "the canonical spelling of a key names another key"},
 {"call_fuzz-4", "raftexample mode accepted a command other than a put"},
-
-// raft/example/kv_server/store/exchange.cc
-{"exchange-1", "malformed message between the service and its state machine"},
-{"exchange-2", "a command was applied without an outcome"},
 
 // raft/log/log_fuzz.cc
 {"log_fuzz-1", "the commit index differs from the model's"},

@@ -179,6 +179,12 @@ void MakeFair(const World& world, const Memberships& memberships,
   const bool crashes = AbilitiesOf(world).crashes;
   const bool atomic =
       world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
+  const bool yields =
+      AbilitiesOf(world).yields_when_sick &&
+      std::ranges::count(outside.faults, Fault::kNone) == kLastingNodesMost - 1;
+  for (Fault& fault : outside.faults) {
+    if (IsSick(fault) && !yields) fault = Fault::kStalled;
+  }
   for (raft::NodeId id = 1; id <= total; ++id) {
     Fault& fault = outside.faults[id - 1];
     const bool disturbs = fault == Fault::kDeaf || IsFrayed(fault);

@@ -3,12 +3,24 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 
-#include "harness/action/doer.h"
+#include "harness/action/action.h"
 #include "harness/action/liveness/lasting.h"
 #include "harness/world/world.h"
+#include "invariants/view.h"
 
 namespace harness {
+
+// See Applier, which is one. It has no state that matters, so it may be lent to
+// several worlds in turn.
+class Doer {
+ public:
+  virtual ~Doer() = default;
+  // Makes `action` happen; returns the invariant that fell, if one did.
+  virtual std::optional<invariants::Violation> Apply(World& world,
+                                                     const Action& action) = 0;
+};
 
 // What a settle phase leaves broken.
 struct Outside {
@@ -40,6 +52,9 @@ struct Outside {
 // it has no quorum of any membership with which it is connected both ways: it
 // could lead and reach only that one, and be slow at it. A node that waits for its disk in every step says nothing
 // once that is stalled: it is as good as cut off.
+//
+// A hung or full disk stays only if it is the one fault, and the node yields its
+// leadership then. Otherwise the node is stalled.
 //
 // `world` before anything heals: links that are cut count. `doer` is lent for
 // trying on copies what nodes hold back.

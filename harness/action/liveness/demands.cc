@@ -32,7 +32,7 @@ uint64_t Applied(const Rounds& rounds, raft::NodeId id) {
   const World& world = rounds.world();
   return rounds.abilities().applied_index
              ? world.member(id).applied()
-             : world.host->ListOf(world, id).size();
+             : world.member(id).commands().size();
 }
 
 bool IsHealthy(const Rounds& rounds, raft::NodeId id) {
@@ -40,22 +40,11 @@ bool IsHealthy(const Rounds& rounds, raft::NodeId id) {
          rounds.world().member(id).up();
 }
 
-// A member of `ids` in the core that has not applied what the leader has.
-Reason MissingOn(const Rounds& rounds, const raft::IdList& ids,
-                 raft::NodeId leader) {
-  const bool by_index = rounds.abilities().applied_index;
-  const uint64_t all = by_index ? Applied(rounds, leader)
-                                : rounds.world().host->commands().size();
-  for (const raft::NodeId id : ids) {
-    if (!IsHealthy(rounds, id) || Applied(rounds, id) == all) continue;
-    return {"member_behind",
-            by_index ? fmt::format("node {} has applied index {}, while "
-                                   "leader {} has applied index {}",
-                                   id, Applied(rounds, id), leader, all)
-                     : fmt::format("node {} has applied {} of {} commands", id,
-                                   Applied(rounds, id), all)};
-  }
-  return {};
+// What every member is to apply, in the unit of Applied.
+uint64_t ToApply(const Rounds& rounds) {
+  return rounds.abilities().applied_index
+             ? Applied(rounds, rounds.Leader())
+             : rounds.world().host->commands().size();
 }
 
 Reason MissingOnLeader(const Rounds& rounds, raft::NodeId leader) {
@@ -134,7 +123,10 @@ class Transfer {
   void MakeHeirLag(raft::NodeId leader) {
     constexpr uint64_t kBurst = 8;  // Messages.
     const Setup& setup = world_.setup();
-    if (setup.extended_checks == 0 || setup.link_capacity < kBurst) return;
+    if (setup.extended_checks == 0 || setup.link_capacity < kBurst ||
+        !rounds_.abilities().overlaps_calls) {
+      return;
+    }
     const bool is_open = world_.clients.OpenCall(1) != nullptr;
     rounds_.Do({.verb = is_open ? Verb::kRetry : Verb::kPropose,
                 .node = leader,
@@ -196,12 +188,28 @@ Reason Missing(const Rounds& rounds) {
   if (members.auto_leave) {
     return {"joint_not_left", "the cluster has not left its joint membership"};
   }
+  const raft::NodeId id = MemberBehind(rounds);
+  if (id == raft::kNone) return {};
+  return {"member_behind",
+          rounds.abilities().applied_index
+              ? fmt::format("node {} has applied index {}, while leader {} has "
+                            "applied index {}",
+                            id, Applied(rounds, id), leader, ToApply(rounds))
+              : fmt::format("node {} has applied {} of {} commands", id,
+                            Applied(rounds, id), ToApply(rounds))};
+}
+
+raft::NodeId MemberBehind(const Rounds& rounds) {
+  const raft::ConfState& members =
+      rounds.world().member(rounds.Leader()).membership();
+  const uint64_t all = ToApply(rounds);
   for (const raft::IdList* ids :
        {&members.voters, &members.voters_outgoing, &members.learners}) {
-    Reason missing = MissingOn(rounds, *ids, leader);
-    if (!missing.key.empty()) return missing;
+    for (const raft::NodeId id : *ids) {
+      if (IsHealthy(rounds, id) && Applied(rounds, id) != all) return id;
+    }
   }
-  return {};
+  return raft::kNone;
 }
 
 raft::Index HighestCommit(const World& world, const Outside& outside) {

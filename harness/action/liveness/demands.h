@@ -21,12 +21,20 @@ invariants::Reason MissingCatchUp(const Rounds& rounds);
 // The first of the initial voters that has applied less than the leader, or
 // kNone. Later members may need a new snapshot. REQUIRES: there is a leader.
 raft::NodeId LaggingVoter(const Rounds& rounds);
+// The first healthy member that lacks commands, or kNone. REQUIRES: the same.
+raft::NodeId MemberBehind(const Rounds& rounds);
 
 // The same where some nodes are frayed: only that something commits. `before`
 // is the highest commit index in the core when the phase began.
 invariants::Reason MissingCommit(const World& world, const Outside& outside,
                                  raft::Index before);
 raft::Index HighestCommit(const World& world, const Outside& outside);
+
+// Sends a write, unless proposal forwarding is off there, and then a read to a
+// healthy follower, and to no other node. Returns what is wrong if one of them
+// gets no response. REQUIRES: Missing is empty.
+invariants::Reason AskAFollower(const World& world, const Outside& outside,
+                                Rounds& rounds);
 
 // A healthy leader hands over to a voter that has all entries. Lets rounds
 // pass until it has; returns what is wrong if it does not.

@@ -1,5 +1,3 @@
-#include "harness/action/liveness/forwarding.h"
-
 #include <fmt/format.h>
 
 #include <cstdint>

@@ -1,11 +1,10 @@
-#include "harness/action/liveness/forwarding.h"
-
 #include <gtest/gtest.h>
 
 #include <optional>
 #include <string>
 
 #include "harness/action/apply.h"
+#include "harness/action/liveness/demands.h"
 #include "harness/action/liveness/settle.h"
 
 namespace harness {

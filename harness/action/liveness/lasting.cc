@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string_view>
 
 namespace harness {
@@ -11,7 +12,10 @@ constexpr int kBitsOfSettling = 2;
 constexpr int kBitsOfFault = 3;
 static_assert(kFaults == 1 << kBitsOfFault, "every digit is a fault");
 
-constexpr std::array<std::string_view, kFaults> kWords = {
+constexpr int kSicknessShift = 62;
+constexpr uint64_t kStalledDigit = kFaults - 1;
+
+constexpr std::array<std::string_view, kFaults + 2> kWords = {
     "healthy",
     "down",
     "isolated",
@@ -20,21 +24,25 @@ constexpr std::array<std::string_view, kFaults> kWords = {
     "running with its cut links still cut",
     "slow, with its cut links still cut",
     "stalled on its disk, with its cut links still cut",
+    "running with a hung disk",
+    "running with a full disk",
 };
 
 }  // namespace
 
 std::optional<SettleOption> DecodeSettling(uint64_t option) {
   const uint64_t settling = option & ((1 << kBitsOfSettling) - 1);
-  uint64_t digits = option >> kBitsOfSettling;
+  const uint64_t sickness = option >> kSicknessShift;
+  uint64_t digits = (option - (sickness << kSicknessShift)) >> kBitsOfSettling;
   SettleOption decoded{.settling = static_cast<Settling>(settling)};
   const bool lasts = decoded.settling == Settling::kLasting;
   if (lasts != (digits != 0)) return std::nullopt;
   for (Fault& fault : decoded.faults) {
-    fault = static_cast<Fault>(digits & (kFaults - 1));
+    const uint64_t digit = digits & (kFaults - 1);
+    fault = static_cast<Fault>(digit + (digit == kStalledDigit ? sickness : 0));
     digits >>= kBitsOfFault;
   }
-  if (digits != 0) return std::nullopt;
+  if (sickness > 2 || EncodeSettling(decoded) != option) return std::nullopt;
   return decoded;
 }
 
@@ -43,11 +51,15 @@ uint64_t EncodeSettling(const SettleOption& option) {
     return static_cast<uint64_t>(option.settling);
   }
   uint64_t digits = 0;
+  uint64_t highest = kStalledDigit;
   for (size_t i = option.faults.size(); i-- > 0;) {
-    digits = digits << kBitsOfFault | static_cast<uint64_t>(option.faults[i]);
+    const auto fault = static_cast<uint64_t>(option.faults[i]);
+    digits = digits << kBitsOfFault | std::min(fault, kStalledDigit);
+    highest = std::max(highest, fault);
   }
   if (digits == 0) return static_cast<uint64_t>(Settling::kAll);
-  return digits << kBitsOfSettling | static_cast<uint64_t>(Settling::kLasting);
+  return (highest - kStalledDigit) << kSicknessShift |
+         digits << kBitsOfSettling | static_cast<uint64_t>(Settling::kLasting);
 }
 
 std::vector<uint64_t> PlainerSettlings(uint64_t option) {

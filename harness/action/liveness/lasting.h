@@ -27,9 +27,15 @@ enum class Fault : uint8_t {
   kFrayed = 5,   // Nothing but its links is wrong.
   kSlow = 6,     // It hears and works only now and then; its clock goes right.
   kStalled = 7,  // Nothing that it writes becomes durable any more.
+  // These two are the digit kStalled with a flag, and all links are healed.
+  kHungDisk = 8,
+  kFullDisk = 9,
 };
 inline constexpr uint64_t kFaults = 8;  // As many as digits.
-constexpr bool IsFrayed(Fault fault) { return fault >= Fault::kFrayed; }
+constexpr bool IsFrayed(Fault fault) {
+  return fault >= Fault::kFrayed && fault <= Fault::kStalled;
+}
+constexpr bool IsSick(Fault fault) { return fault > Fault::kStalled; }
 
 // More than setups have.
 inline constexpr uint64_t kLastingNodesMost = 20;
@@ -38,7 +44,8 @@ inline constexpr uint64_t kLastingNodesMost = 20;
 using Faults = std::array<Fault, kLastingNodesMost>;
 
 // The option of a kSettle: bits 0-1 are the Settling, and with kLasting there
-// are three bits more for each node, its Fault, node 1 lowest. Nothing if the
+// are three bits more for each node, its Fault, node 1 lowest. Bits 62
+// and 63 turn kStalled into kHungDisk (1) or kFullDisk (2). Nothing if the
 // number says anything else, or kLasting and then no fault. Digits of nodes
 // that a setup does not have mean nothing.
 struct SettleOption {

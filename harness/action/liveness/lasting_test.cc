@@ -39,6 +39,18 @@ TEST(Lasting, TheLastNodeHasADigit) {
   EXPECT_EQ(DecodeSettling(EncodeSettling(option)), option);
 }
 
+TEST(Lasting, AFlagTurnsAStalledDiskIntoAHungOrAFullOne) {
+  const uint64_t stalled = OptionOf({Fault::kDown, Fault::kStalled});
+  for (const auto& [flag, fault] : {std::pair(uint64_t{1}, Fault::kHungDisk),
+                                    std::pair(uint64_t{2}, Fault::kFullDisk)}) {
+    const uint64_t option = stalled | flag << 62;
+    EXPECT_EQ(OptionOf({Fault::kDown, fault}), option);
+    EXPECT_EQ(DecodeSettling(option)->faults[1], fault);
+    EXPECT_FALSE(DecodeSettling(OptionOf({Fault::kDown}) | flag << 62));
+  }
+  EXPECT_FALSE(DecodeSettling(stalled | uint64_t{3} << 62));
+}
+
 TEST(Lasting, WithoutAFaultItIsPlainSettling) {
   EXPECT_EQ(OptionOf({Fault::kNone, Fault::kNone}), 0u);
 }

@@ -116,7 +116,8 @@ void Rounds::Drain() {
     busy = false;
     ForEachUp(world_, [&](raft::NodeId id) {
       if (!world_.member(id).HasWork() || Rests(id)) return;
-      const bool stalled = outside_.faults[id - 1] == Fault::kStalled;
+      const Fault fault = outside_.faults[id - 1];
+      const bool stalled = fault == Fault::kStalled || fault == Fault::kHungDisk;
       for (const Work& work : kWork) {
         if (stalled && work.verb == Verb::kSync) continue;
         if (!(world_.member(id).*work.can)()) continue;
@@ -162,6 +163,7 @@ void Rounds::ReportLostSnapshots(raft::NodeId leader) {
       passed_ % kCompactEveryRounds == 0) {
     Do({.verb = Verb::kCompact, .node = leader});
   }
+  if (!abilities_.snapshot_status) return;
   for (raft::NodeId peer = 1; peer <= world_.setup().total(); ++peer) {
     if (!outside_.IsCore(peer)) continue;
     if (!world_.member(leader).AwaitsSnapshot(peer)) continue;
@@ -189,7 +191,8 @@ raft::NodeId Rounds::Leader() const {
   raft::NodeId leader = raft::kNone;
   raft::Term term = 0;
   ForEachUp(world_, [&](raft::NodeId id) {
-    if (!outside_.IsCore(id)) return;
+    // Clients reach a sick leader, which notices its disk only on a write.
+    if (!outside_.IsCore(id) && !IsSick(outside_.faults[id - 1])) return;
     const invariants::NodeView view = world_.member(id).View();
     if (view.role != raft::Role::kLeader || view.term < term) return;
     leader = id;

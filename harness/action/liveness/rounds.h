@@ -7,8 +7,6 @@
 #include <optional>
 #include <string>
 
-#include "harness/action/abilities.h"
-#include "harness/action/doer.h"
 #include "harness/action/host.h"
 #include "harness/action/liveness/core.h"
 #include "harness/world/world.h"

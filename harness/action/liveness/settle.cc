@@ -9,7 +9,6 @@
 #include "harness/action/host.h"
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/demands.h"
-#include "harness/action/liveness/forwarding.h"
 
 namespace harness {
 namespace {
@@ -65,6 +64,9 @@ void StopAndStart(const World& world, const Outside& outside, Rounds& rounds) {
       rounds.Do({.verb = Verb::kCrash, .node = id, .option = kKeepAll});
     } else if (!replica.up() && !replica.broken() && !down) {
       rounds.Do({.verb = Verb::kRestart, .node = id});
+    }
+    if (outside.faults[id - 1] == Fault::kFullDisk) {
+      rounds.Do({.verb = Verb::kFill, .node = id});
     }
   }
 }

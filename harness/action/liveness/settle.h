@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "harness/action/doer.h"
+#include "harness/action/liveness/core.h"
 #include "harness/action/liveness/lasting.h"
 #include "harness/action/liveness/rounds.h"
 #include "harness/world/world.h"

@@ -13,18 +13,15 @@
 namespace harness::node_sim {
 namespace {
 
-using EventKind = subject::Event::Kind;
-
 // A callback from the loop, and inside it the refusal of its retry.
 constexpr size_t kCallbackDepthMax = 2;
 
 }  // namespace
 
-void Calls::NoteRequest(const subject::Request& request,
-                        const Operation& operation) {
+void Calls::NoteRequest(const Action& action, const Operation& operation) {
   const std::string text = run_.operations.Describe(operation);
-  if (request.action.verb != Verb::kRetry) {
-    run_.events.Note("{}{}", subject::TextPrefix(request.command), text);
+  if (action.verb != Verb::kRetry) {
+    run_.events.Note("{}{}", TextPrefix(operation.command), text);
   } else if (!operation.is_query && !run_.workload.retries) {
     run_.events.Note(
         "The workload has no retries, so this is a new command: {}.", text);
@@ -34,24 +31,38 @@ void Calls::NoteRequest(const subject::Request& request,
 void Calls::Respond(const Call& call, const raft::Answer& answer,
                     uint64_t position) {
   run_.operations.Respond(*call.operation, answer.value);
-  run_.events.Note("{}{}", subject::TextPrefix(call.operation->command),
+  run_.events.Note("{}{}", TextPrefix(call.operation->command),
                    Excerpt(answer.value));
-  run_.events.Add(
-      {.kind = EventKind::kAnswer, .call = call.id, .position = position});
+  run_.events.Report(run_.ledger.Answered(node_, call.id, position));
+  World& world = *run_.world;
+  const uint64_t client = call.operation->client();
+  const harness::Call* const open = world.clients.OpenCall(client);
+  if (open == nullptr || run_.events.violated() ||
+      CommandNumber(client, open->command.sequence) !=
+          call.operation->command) {
+    return;
+  }
+  HistoryEvent& event = *world.record.Find(client, open->command.sequence);
+  event.answered_at = world.record.actions;
+  event.index = position;
+  event.outcome.ok = true;
+  world.clients.Answer(client, event.outcome);
 }
 
 // The action decides on a burst, so that minimizing does not move the bursts.
-void Calls::Send(const subject::Request& request) {
-  const Action& action = request.action;
+void Calls::Send(const Action& action, const harness::Call& sent) {
+  const uint64_t id = ++run_.calls;
+  const uint64_t command = CommandNumber(action.client, sent.command.sequence);
+  run_.ledger.Called(id, command, sent.is_read);
   const bool bursts =
       action.verb == Verb::kPropose && action.key == 1 && action.option == 1;
   const uint64_t count = 1 + (bursts ? run_.settings.burst : 0);
-  unrefused_[request.call] = count;
+  unrefused_[id] = count;
   for (uint64_t i = 0; i < count; ++i) {
-    Operation& operation = run_.operations.Begin(request);
-    if (i == 0) NoteRequest(request, operation);
+    Operation& operation = run_.operations.Begin(action, command, sent.is_read);
+    if (i == 0) NoteRequest(action, operation);
     Begin({.kind = operation.is_query ? Kind::kRead : Kind::kCommand,
-           .id = request.call,
+           .id = id,
            .operation = &operation,
            .retries_left = i == 0 ? run_.settings.callback_retries : 0});
   }
@@ -104,7 +115,6 @@ void Calls::Begin(Call call) {
       break;
     }
     case Kind::kRead:
-      goals_.Reading(*open.operation);
       node.Read(Operations::Wrap(*open.operation), ticks, done);
       break;
     case Kind::kChange:
@@ -164,7 +174,7 @@ void Calls::Refused(const Call& call, const raft::Answer& answer) {
   if (call.operation == nullptr) return;
   --call.operation->unrefused_calls;
   if (--unrefused_[call.id] == 0) {
-    run_.events.Add({.kind = EventKind::kRefuse, .call = call.id});
+    run_.events.Report(run_.ledger.Refused(node_, call.id));
   }
 }
 
@@ -192,6 +202,8 @@ void Calls::CommandApplied(const Call& call, const raft::Answer& answer) {
                         node_, Excerpt(answer.value), answer.place.index,
                         Excerpt(committed->result));
   } else {
+    probe_.Acknowledged(
+        {.client = call.operation->client(), .index = answer.place.index});
     Respond(call, answer, committed->commands);
   }
 }

@@ -11,10 +11,10 @@
 #include "harness/node_sim/backend/operations.h"
 #include "harness/node_sim/backend/process.h"
 #include "harness/node_sim/backend/run_state.h"
-#include "harness/node_sim/checks/call_goals.h"
 #include "harness/node_sim/checks/checked_machine.h"
-#include "harness/node_sim/checks/log_watcher.h"
-#include "harness/subject/protocol/protocol.h"
+#include "harness/node_sim/checks/core_probe.h"
+#include "harness/node_sim/checks/node_goals.h"
+#include "harness/node_sim/checks/read_checks.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/types.h"
 
@@ -24,16 +24,18 @@ class Calls {
  public:
   // The references outlive it, and it outlives the node.
   Calls(RunState& run, raft::NodeId node, Process& process,
-        CheckedMachine& machine, LogWatcher& watcher, CallGoals& goals)
+        CheckedMachine& machine, ReadChecks& watcher, NodeGoals& goals,
+        CoreProbe& probe)
       : run_(run),
         node_(node),
         process_(process),
         machine_(machine),
         watcher_(watcher),
-        goals_(goals) {}
+        goals_(goals),
+        probe_(probe) {}
 
-  // Proposes the command of a kCall, or runs the query of a kRead.
-  void Send(const subject::Request& request);
+  // Proposes the command of a client's call, or runs its query.
+  void Send(const Action& action, const harness::Call& sent);
   void Change(raft::ConfChangeV2 change);
   void Transfer(raft::NodeId to);
 
@@ -64,7 +66,7 @@ class Calls {
     bool ended = false;
   };
 
-  void NoteRequest(const subject::Request& request, const Operation& operation);
+  void NoteRequest(const Action& action, const Operation& operation);
   void Respond(const Call& call, const raft::Answer& answer, uint64_t position);
   void Begin(Call call);
   void End(Call& call, const raft::Answer& answer);
@@ -78,8 +80,9 @@ class Calls {
   const raft::NodeId node_;
   Process& process_;
   CheckedMachine& machine_;
-  LogWatcher& watcher_;
-  CallGoals& goals_;
+  ReadChecks& watcher_;
+  NodeGoals& goals_;
+  CoreProbe& probe_;
   std::deque<Call> calls_;
   std::vector<Call*> open_;  // May also hold calls that have just ended.
   // For each of the harness's calls, its invocations that were not refused.

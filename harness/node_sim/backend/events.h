@@ -1,20 +1,22 @@
-// Events: what happened during one request to the simulated nodes.
+// Events: the notes, coverage goals and first violation of a run of nodes.
 #pragma once
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "harness/subject/protocol/protocol.h"
+#include "harness/action/host.h"
+#include "invariants/keys/message_key.h"
 #include "invariants/milestones.h"
+#include "invariants/view.h"
 
 namespace harness::node_sim {
 
-// See invariants/node_invariants.cc. A check that reports under the name of one
-// of the library's invariants needs an entry in harness/subject/rules.cc.
+// See invariants/node_invariants.cc.
 inline constexpr std::string_view kCallsEndOnce = "calls_end_once";
 inline constexpr std::string_view kFailuresStopTheNode =
     "failures_stop_the_node";
@@ -31,66 +33,57 @@ inline constexpr std::string_view kReplicasMatchReference =
 inline constexpr std::string_view kWorkloadCheck = "workload_check";
 inline constexpr std::string_view kNoMachineFailure = "no_machine_failure";
 
+// Notes after a violation are dropped, because they may result from it.
 class Events {
  public:
-  using Event = subject::Event;
-
-  // Events after a violation are dropped, because they may result from it.
-  void Add(Event event) {
-    if (!violated_) events_.push_back(std::move(event));
+  // Directs goals and notes to the world whose action runs.
+  void Attach(invariants::Milestones& goals, std::vector<std::string>& notes) {
+    goals_ = &goals;
+    notes_ = &notes;
   }
 
   template <typename... Args>
   void Note(fmt::format_string<Args...> format, Args&&... args) {
-    Add({.kind = Event::Kind::kNote,
-         .text = fmt::format(format, std::forward<Args>(args)...)});
+    if (violated()) return;
+    notes_->push_back(fmt::format(format, std::forward<Args>(args)...));
   }
 
   // As Note, about a call of the workload's state machine.
   template <typename... Args>
   void NoteCall(fmt::format_string<Args...> format, Args&&... args) {
-    Note("{}{}", subject::kMachineCallPrefix,
+    Note("{}{}", kMachineCallPrefix,
          fmt::format(format, std::forward<Args>(args)...));
-  }
-
-  // As NoteCall, without an effect on the fingerprints.
-  void NoteUnhashedCall(std::string_view text) {
-    Add({.kind = Event::Kind::kNote,
-         .text = fmt::format("{}{}", subject::kMachineCallPrefix, text),
-         .hashed = false});
   }
 
   // `key` names the kind of evidence. Campaign stores keep it.
   template <typename... Args>
   void Violate(std::string_view invariant, std::string_view key,
                fmt::format_string<Args...> format, Args&&... args) {
-    Add({.kind = Event::Kind::kViolation,
-         .text = fmt::format(format, std::forward<Args>(args)...),
-         .invariant = std::string(invariant),
-         .key = std::string(key)});
-    violated_ = true;
+    Report(invariants::Violation{
+        std::string(invariant),
+        fmt::format(format, std::forward<Args>(args)...), std::string(key)});
   }
 
-  void Panic(std::string text) {
-    Add({.kind = Event::Kind::kPanic, .text = std::move(text)});
-    violated_ = true;
+  void Panic(raft::NodeId node, std::string_view text) {
+    Violate("no_panic", "panic: " + invariants::WithoutNumbers(text),
+            "node {}: {}", node, text);
   }
 
-  void Reach(invariants::Milestone goal) { goals_.push_back(goal); }
-  std::vector<invariants::Milestone> TakeGoals() {
-    return std::exchange(goals_, {});
+  void Report(std::optional<invariants::Violation> violation) {
+    if (violation && !violated()) violation_ = std::move(violation);
   }
 
-  bool violated() const { return violated_; }
-  std::vector<Event> Take() {
-    violated_ = false;
-    return std::exchange(events_, {});
+  void Reach(invariants::Milestone goal) { goals_->Add(goal); }
+
+  bool violated() const { return violation_.has_value(); }
+  const std::optional<invariants::Violation>& violation() const {
+    return violation_;
   }
 
  private:
-  std::vector<Event> events_;
-  std::vector<invariants::Milestone> goals_;
-  bool violated_ = false;
+  invariants::Milestones* goals_ = nullptr;
+  std::vector<std::string>* notes_ = nullptr;
+  std::optional<invariants::Violation> violation_;
 };
 
 }  // namespace harness::node_sim

@@ -1,86 +1,25 @@
 #include "harness/node_sim/backend/host.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <charconv>
 #include <exception>
-#include <string>
-#include <string_view>
 #include <utility>
 
-#include "harness/action/node_fault.h"
+#include "harness/action/change.h"
 #include "harness/node_sim/backend/settings.h"
 #include "invariants/milestones.h"
-#include "raft/base/payload.h"
-#include "raft/tracker/tracker.h"
+#include "raft/base/check.h"
 
 namespace harness::node_sim {
-namespace {
 
 using invariants::Milestone;
-using raft::ConfChangeType;
-using subject::Event;
-using Kind = subject::Request::Kind;
-
-ConfChangeType RoleIn(const raft::Configuration& members, raft::NodeId id) {
-  if (raft::Contains(members.voters.incoming, id)) {
-    return ConfChangeType::kAddNode;
-  }
-  const bool learns = raft::Contains(members.learners, id) ||
-                      raft::Contains(members.learners_next, id);
-  return learns ? ConfChangeType::kAddLearnerNode : ConfChangeType::kRemoveNode;
-}
-
-// The change of a kChange, kReconfigure or kLeave (action.h).
-raft::ConfChangeV2 ChangeFor(const Action& action, uint64_t nodes,
-                             const raft::Configuration& members) {
-  raft::ConfChangeV2 change;
-  if (action.verb == Verb::kChange) {
-    constexpr std::array kTypes = {ConfChangeType::kAddNode,
-                                   ConfChangeType::kRemoveNode,
-                                   ConfChangeType::kAddLearnerNode};
-    change.changes.push_back({kTypes.at(action.option), action.peer});
-  }
-  if (action.verb != Verb::kReconfigure) return change;
-  change.transition = static_cast<raft::ConfChangeTransition>(action.nth);
-  for (raft::NodeId id = 1; id <= nodes; ++id) {
-    auto wanted = ConfChangeType::kRemoveNode;
-    if ((action.key >> (id - 1) & 1U) != 0) {
-      wanted = ConfChangeType::kAddLearnerNode;
-    }
-    if ((action.option >> (id - 1) & 1U) != 0) {
-      wanted = ConfChangeType::kAddNode;
-    }
-    if (wanted != RoleIn(members, id)) change.changes.push_back({wanted, id});
-  }
-  return change;
-}
-
-Event SendEvent(const raft::Message& message, size_t packet) {
-  Event event = {.kind = Event::Kind::kSend,
-                 .to = message.to,
-                 .type = message.type,
-                 .term = message.term,
-                 .index = message.index,
-                 .reject = message.reject,
-                 .data = raft::Payload(std::to_string(packet))};
-  if (message.type == raft::MessageType::kApp) {
-    event.last = message.index + message.entries.size();
-  } else if (message.snapshot != nullptr) {
-    event.last = message.snapshot->index;
-  }
-  return event;
-}
-
-}  // namespace
 
 Host::Life::Life(Host& host, uint64_t seed)
     : process(std::make_unique<Process>(host.disk_, seed)),
       machine(host.run_, host.id_, process->executor(), host.machine_faults_),
       watcher(host.run_, host.id_, process->executor()),
-      goals(host.run_, host.id_, watcher, host.chunks_),
-      calls(host.run_, host.id_, *process, machine, watcher, goals.calls()),
+      goals(host.run_, host.id_, host.chunks_),
+      probe(host.run_, host.id_, process->executor(), machine, watcher, goals),
+      calls(host.run_, host.id_, *process, machine, watcher, goals, probe),
       bounds(host.run_, host.id_, host.disk_, *process, machine) {}
 
 Host::Life::~Life() {
@@ -88,66 +27,53 @@ Host::Life::~Life() {
   process.reset();
 }
 
-subject::Reply Host::Handle(const subject::Request& request) {
-  subject::Reply reply;
+// Other worlds may share the member, and must not see the node move on.
+bool Host::Handle(const std::function<bool()>& work) {
+  auto& shared = const_cast<NodeMember&>(  // NOLINT(*-const-cast)
+      static_cast<const NodeMember&>(run_.world->member(id_)));
+  NodeMember& member = run_.member(id_);
+  if (&member != &shared) shared.Freeze();
+  if (member.up()) member.Follow(life_->probe.driver());
   try {
-    reply.no_op = !Dispatch(request);
-    if (!reply.no_op) Inspect();
-    if (!reply.no_op && !run_.events.violated()) reply.status = Status();
+    if (!work()) return false;
+    Inspect();
   } catch (const std::exception& exception) {
-    reply.no_op = false;
-    run_.events.Panic(exception.what());
+    run_.events.Panic(id_, exception.what());
+    member.GoDown();
   }
-  if (run_.events.violated()) life_.reset();
-  CountCommitted(run_);
-  reply.goals = run_.events.TakeGoals();
-  reply.events = run_.events.Take();
-  return reply;
-}
-
-bool Host::Dispatch(const subject::Request& request) {
-  if (request.kind == Kind::kStart) {
-    const bool restarts = request.action.verb == Verb::kRestart;
-    Start(request.seed, restarts ? request.action.option : 0);
-    return true;
-  }
-  if (request.kind == Kind::kHeal) {
-    Heal();
-    return true;
-  }
-  if (request.kind == Kind::kStop ||
-      (request.kind == Kind::kAction && request.action.verb == Verb::kCrash)) {
-    if (life_ == nullptr && !unsynced_) return false;
-    Crash(request.action.option);
-    return true;
-  }
-  if (life_ == nullptr) return false;
-  switch (request.kind) {
-    case Kind::kTick:
-      Tick(request.ticks);
-      return true;
-    case Kind::kDeliver:
-      Deliver(request);
-      return true;
-    case Kind::kCall:
-    case Kind::kRead:
-      life_->calls.Send(request);
-      return true;
-    case Kind::kChange:
-      return Change(request.action);
-    case Kind::kTransfer:
-      life_->calls.Transfer(request.peer);
-      return true;
-    case Kind::kAction:
-      return Act(request.action);
-    default:
-      return false;
-  }
+  const auto can = [this](WorkerId worker) {
+    return life_ != nullptr && CanRun(worker);
+  };
+  member.SetWork(can(WorkerId::kLoop), can(WorkerId::kAppend),
+                 can(WorkerId::kSnapshot) || can(WorkerId::kRead),
+                 can(WorkerId::kApply));
+  member.SetUnsynced(life_ == nullptr && unsynced_);
+  return true;
 }
 
 // Node has no call that compacts, campaigns or forgets the leader.
 bool Host::Act(const Action& action) {
+  World& world = *run_.world;
+  if (action.verb == Verb::kCrash && (life_ != nullptr || unsynced_)) {
+    if (life_ != nullptr) run_.events.Reach(Milestone::kCrashed);
+    Crash(action.option);
+    return true;
+  }
+  if ((life_ == nullptr) != (action.verb == Verb::kRestart)) return false;
   switch (action.verb) {
+    case Verb::kRestart:
+      Start(action.option);
+      run_.events.Reach(Milestone::kRestarted);
+      if (world.member(id_).up()) world.CatchUp(id_);
+      return true;
+    case Verb::kTick:
+    case Verb::kTimeout:
+    case Verb::kBeat:
+      return DoTicks(action);
+    case Verb::kTransfer:
+      if (!world.Knows(action.peer)) return false;
+      life_->calls.Transfer(action.peer);
+      return true;
     case Verb::kReady:
       return Run(WorkerId::kLoop);
     case Verb::kSync:
@@ -169,15 +95,16 @@ bool Host::Act(const Action& action) {
       Crash(std::nullopt);
       killed_ = true;
       run_.events.Reach(Milestone::kCrashed);
-      run_.events.Add({.kind = Event::Kind::kHalt});
       return true;
+    case Verb::kChange:
+      return world.Knows(action.peer) && Change(action);
     case Verb::kReconfigure:
     case Verb::kLeave:
       return Change(action);
     case Verb::kUnreachable:
-      if (action.peer == raft::kNone || action.peer > hosts_.size()) break;
+      if (!world.Knows(action.peer)) break;
       life_->process->receiver().Unreachable(action.peer);
-      if (life_->status.soft_state.role == raft::Role::kLeader) {
+      if (world.member(id_).leads()) {
         run_.events.Reach(Milestone::kPeerUnreachable);
       }
       return true;
@@ -201,14 +128,25 @@ bool Host::Run(WorkerId worker) {
   const uint64_t queries = life.machine.queries();
   executor.Run(worker, run_.healed ? SIZE_MAX : run_.settings.round_tasks);
   life.bounds.CheckQueries(life.machine.queries() - queries);
-  if (worker == WorkerId::kAppend && executor.queued(worker) == 0) {
-    life.goals.Synced();
-  }
   if (worker != WorkerId::kLoop) return true;
   life.stepped = true;
   if (executor.queued(worker) == 0) {
     life.calls.LoopIsIdle(std::exchange(life.ticked, false));
   }
+  return true;
+}
+
+// A tick with an option is that many ticks.
+bool Host::DoTicks(const Action& action) {
+  World& world = *run_.world;
+  const Member& member = world.member(id_);
+  uint64_t ticks = std::clamp<uint64_t>(action.option, 1,
+                                        (2 * world.setup().election_tick) + 2);
+  if (action.verb == Verb::kBeat) ticks = member.TicksToBeat();
+  if (action.verb == Verb::kTimeout) ticks = member.TicksToTimeout();
+  if (ticks == 0 || !world.MayTick(id_, ticks)) return false;
+  world.Ticked(id_, ticks);
+  Tick(ticks);
   return true;
 }
 
@@ -218,11 +156,10 @@ void Host::Tick(uint64_t ticks) {
   Life& life = *life_;
   Process& process = *life.process;
   const bool ends_at_campaign =
-      run_.settings.setup.max_skew == 0 &&
-      life.status.soft_state.role != raft::Role::kLeader;
+      run_.settings.setup.max_skew == 0 && !run_.member(id_).leads();
   for (uint64_t tick = 0; tick < ticks; ++tick) {
     process.executor().Advance(kTickLength);
-    promises_.Tick();
+    ++run_.member(id_).missed_ticks();
     for (uint64_t& stall : life.stalls) stall -= std::min<uint64_t>(stall, 1);
     if (life.paused && life.stalls[static_cast<size_t>(WorkerId::kLoop)] == 0) {
       life.paused = false;
@@ -236,10 +173,7 @@ void Host::Tick(uint64_t ticks) {
   }
 }
 
-void Host::Deliver(const subject::Request& request) {
-  const std::string_view data = request.data.view();
-  size_t number = 0;
-  std::from_chars(data.data(), data.data() + data.size(), number);
+void Host::Deliver(size_t number) {
   Packet& packet = run_.packets.at(number);
   const raft::Message& message = packet.message;
   // A second copy of a forwarded proposal is a retry that no client made.
@@ -266,11 +200,30 @@ void Host::Deliver(const subject::Request& request) {
 }
 
 bool Host::Change(const Action& action) {
-  raft::ConfChangeV2 change =
-      ChangeFor(action, hosts_.size(), life_->status.configuration);
-  if (action.verb == Verb::kReconfigure && change.changes.empty()) return false;
-  life_->calls.Change(std::move(change));
+  std::optional<raft::ConfChangeV2> change = ChangeOf(*run_.world, action);
+  if (!change) return false;
+  Register(*run_.world, *change);
+  life_->calls.Change(*std::move(change));
   return true;
+}
+
+// The network carries what names a message, and in `vote` the packet's number.
+void Host::Transmit(const raft::Message& message, size_t packet) {
+  raft::Message label = {.type = message.type,
+                         .reject = message.reject,
+                         .to = message.to,
+                         .from = id_,
+                         .term = message.term,
+                         .index = message.index};
+  label.vote = packet;
+  if (message.type == raft::MessageType::kApp) {
+    label.reject_hint = message.index + message.entries.size();
+  } else if (message.snapshot != nullptr) {
+    label.reject_hint = message.snapshot->index;
+  }
+  RAFT_CHECK(run_.world->Knows(message.to), "it sends to the unknown node {}",
+             message.to);
+  run_.backend->Transmit(*run_.world, std::move(label));
 }
 
 void Host::Flush() {
@@ -281,9 +234,8 @@ void Host::Flush() {
       run_.events.Violate(kFailuresStopTheNode, "sends",
                           "node {} sends a message after it has failed", id_);
     }
-    promises_.Sent(message, run_.events);
     chunks_.Sent(message);
-    run_.events.Add(SendEvent(message, number));
+    if (!run_.events.violated()) Transmit(message, number);
     if (message.type == raft::MessageType::kSnap) {
       life_->shipments.push_back({number, life_->watcher.now()});
     } else if (message.type == raft::MessageType::kHeartbeat) {
@@ -309,46 +261,6 @@ bool Host::ReportShipments(raft::NodeId lost_to) {
     return true;
   };
   return std::erase_if(life.shipments, report) > 0;
-}
-
-subject::Status Host::Status() {
-  subject::Status status;
-  subject::Choices& choices = status.choices;
-  if (life_ == nullptr) {
-    choices.unsure = unsynced_ ? 1 : 0;
-    choices.crash_options = unsynced_ ? NodeDisk::kPowerCuts : 1;
-    return status;
-  }
-  Life& life = *life_;
-  const raft::Status& now = life.status;
-  status.role = now.soft_state.role;
-  status.leader = now.soft_state.lead;
-  status.term = now.hard_state.term;
-  status.vote = now.hard_state.vote;
-  status.commit = now.hard_state.commit;
-  life.watcher.Report(life.process->log(), status);
-  const raft::Configuration& members = now.configuration;
-  status.voters.assign(members.voters.incoming.begin(),
-                       members.voters.incoming.end());
-  status.voters_outgoing.assign(members.voters.outgoing.begin(),
-                                members.voters.outgoing.end());
-  status.learners.assign(members.learners.begin(), members.learners.end());
-  for (const auto& [id, progress] : now.progress) {
-    status.peers.push_back({id, progress.match, progress.next});
-  }
-  const Setup& setup = run_.settings.setup;
-  const uint64_t timeout = 2 * setup.election_tick;
-  choices = {.can_take = CanRun(WorkerId::kLoop),
-             .can_sync = CanRun(WorkerId::kAppend),
-             .can_hear = CanRun(WorkerId::kSnapshot) || CanRun(WorkerId::kRead),
-             .can_apply = CanRun(WorkerId::kApply),
-             .ticks_to_timeout = setup.max_skew == 0
-                                     ? timeout
-                                     : std::min(timeout, setup.max_skew),
-             .ticks_to_beat = setup.heartbeat_tick,
-             .crash_options = NodeDisk::kPowerCuts,
-             .fail_options = kNodeFaults * kNodeFaultParameters};
-  return status;
 }
 
 }  // namespace harness::node_sim

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -18,13 +19,10 @@
 #include "harness/node_sim/backend/sim_executor.h"
 #include "harness/node_sim/checks/bounds.h"
 #include "harness/node_sim/checks/checked_machine.h"
-#include "harness/node_sim/checks/chunk_goals.h"
-#include "harness/node_sim/checks/log_watcher.h"
+#include "harness/node_sim/checks/core_probe.h"
 #include "harness/node_sim/checks/node_goals.h"
-#include "harness/node_sim/checks/promises.h"
-#include "harness/subject/protocol/protocol.h"
+#include "harness/node_sim/checks/read_checks.h"
 #include "harness/world/disk/sim_file_system.h"
-#include "raft/raw_node.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {
@@ -37,8 +35,17 @@ class Host {
   Host(RunState& run, const All& hosts, raft::NodeId id)
       : run_(run), hosts_(hosts), id_(id), chunks_(run.events) {}
 
-  // Carries out a request for this node.
-  subject::Reply Handle(const subject::Request& request);
+  // Runs `work` with this node, and checks the outcome. `work` calls some of
+  // the functions below, and returns false for a no-op.
+  bool Handle(const std::function<bool()>& work);
+
+  // `fault`, if not 0, selects a file operation of the start and what happens.
+  void Start(uint64_t fault);
+  void Heal();
+  bool Act(const Action& action);
+  // REQUIRES for both: the node is up.
+  void Deliver(size_t number);
+  Calls& calls() { return life_->calls; }
 
  private:
   // A process and its observers. Destroying it is a crash.
@@ -48,14 +55,15 @@ class Host {
 
     std::unique_ptr<Process> process;
     CheckedMachine machine;
-    LogWatcher watcher;
+    ReadChecks watcher;
     NodeGoals goals;
+    CoreProbe probe;
     Calls calls;
     Bounds bounds;
-    raft::Status status;  // After the last round of the loop.
+    raft::Index applied = 0;  // As the core knew it after its last round.
     // For how many more ticks each worker does not run.
     std::array<uint64_t, kWorkers.size()> stalls = {};
-    bool stepped = true;  // The loop has run since `status` was read.
+    bool stepped = true;  // The loop has run since the last inspection.
     bool paused = false;  // The timer does not fire while the loop is stalled.
     bool ticked = false;  // The timer has fired since the loop was last idle.
     // The snapshots whose end the transport has not reported yet.
@@ -67,22 +75,19 @@ class Host {
   };
 
   // host.cc
-  bool Dispatch(const subject::Request& request);
-  bool Act(const Action& action);
   bool CanRun(WorkerId worker) const;
   bool Run(WorkerId worker);
   void Tick(uint64_t ticks);
-  void Deliver(const subject::Request& request);
+  bool DoTicks(const Action& action);
   bool Change(const Action& action);
   void Flush();
+  void Transmit(const raft::Message& message, size_t packet);
   bool ReportShipments(raft::NodeId lost_to);
-  subject::Status Status();
   // host_faults.cc
-  void Start(uint64_t seed, uint64_t fault);
+  void Found();
   bool Inject(uint64_t option);
   Process* PeerProcess(uint64_t parameter) const;
   bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
-  void Heal();
   void CountRestart(raft::Index loaded, raft::Index newest);
   void Drain(std::optional<WorkerId> skipped = std::nullopt);
   void Inspect();
@@ -96,10 +101,10 @@ class Host {
   const raft::NodeId id_;
   NodeDisk disk_;
   MachineFaults machine_faults_;
-  Promises promises_;
   ChunkGoals chunks_;
   std::optional<SimFileSystem> backup_;   // From the last start.
   std::optional<size_t> last_heartbeat_;  // The last packet of one to it.
+  uint64_t attempts_ = 0;                 // To start.
   uint64_t starts_ = 0;
   uint64_t power_cut_ = 0;  // The choice for an injected power cut.
   bool unsynced_ = false;   // The process has ended without a power cut.

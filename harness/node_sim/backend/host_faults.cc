@@ -6,24 +6,61 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "harness/action/node_fault.h"
 #include "harness/node_sim/backend/events.h"
 #include "harness/node_sim/backend/host.h"
 #include "harness/node_sim/backend/settings.h"
 #include "harness/node_sim/checks/impostors.h"
+#include "harness/subject/session.h"
 #include "invariants/milestones.h"
+#include "raft/base/check.h"
 #include "raft/base/error.h"
+#include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/node_options.h"
+#include "raft/confchange/founding.h"
+#include "raft/durable/disk_storage/start_disk.h"
 
 namespace harness::node_sim {
 
 using invariants::Milestone;
 
-// `fault`, if not 0, selects a file operation of the start and what happens.
-void Host::Start(uint64_t seed, uint64_t fault) {
+// Records the entries that list the initial members. Node::Start takes only
+// voters, so a cluster with learners gets its log from here.
+void Host::Found() {
+  const Setup& setup = run_.settings.setup;
+  std::vector<raft::ConfChange> additions;
+  for (raft::NodeId id = 1; id <= setup.members(); ++id) {
+    additions.push_back({.type = id <= setup.nodes
+                                     ? raft::ConfChangeType::kAddNode
+                                     : raft::ConfChangeType::kAddLearnerNode,
+                         .node_id = id,
+                         .context = raft::Payload(std::to_string(id))});
+  }
+  raft::durable::DiskBirth birth;
+  for (const raft::Entry& entry : raft::FoundingEntries(additions)) {
+    run_.entries.try_emplace({entry.index, entry.term}, entry);
+    birth.entries.push_back(entry);
+  }
+  if (setup.learners == 0 || id_ > setup.members()) return;
+  birth.state = {.term = 1, .vote = raft::kNone, .commit = setup.members()};
+  raft::durable::DiskOptions options = DiskOptionsOf(run_.settings);
+  options.log.number = id_;
+  const SimExecutor executor(0);
+  const auto files = disk_.Mount(executor);
+  bool created = false;
+  RAFT_CHECK(raft::OpenIdentityFile(*files, options, created) &&
+                 raft::durable::StartDisk(*files, options, birth),
+             "cannot create the log of node {}", id_);
+  disk_.EndProcess();
+}
+
+void Host::Start(uint64_t fault) {
   constexpr uint64_t kOperationsMax = 24;
-  life_.reset();
+  if (attempts_ == 0) Found();
+  const uint64_t seed =
+      subject::StartSeed(run_.settings.setup, id_, attempts_++);
   if (fault != 0) {
     disk_.Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
                                       : DiskFault::Kind::kPowerCut,
@@ -33,12 +70,10 @@ void Host::Start(uint64_t seed, uint64_t fault) {
   const raft::Index newest_snapshot = disk_.NewestSnapshot();
   life_ = std::make_unique<Life>(*this, seed);
   raft::NodeOptions options = NodeOptionsOf(run_.settings, id_);
-  if (!run_.healed && seed % 2 == 1) {
-    options.config.election_tick = LongestTimeout(run_.settings);
-  }
-  const uint64_t timeout = options.config.election_tick;
-  life_->goals.SetElectionTimeout(timeout);
-  options.watcher = &life_->goals;
+  uint64_t& timeout = options.config.election_tick;
+  if (!run_.healed) timeout = DrawTimeout(run_.settings, seed);
+  run_.member(id_).SetElectionTimeout(timeout);
+  options.watcher = &life_->probe;
   Process& process = *life_->process;
   const raft::Result<void> started = process.Launch(
       std::move(options), DiskOptionsOf(run_.settings), life_->machine);
@@ -47,19 +82,15 @@ void Host::Start(uint64_t seed, uint64_t fault) {
   if (!started) {
     if (!disk_.damage().any) {
       run_.events.Panic(
-          fmt::format("cannot start: {}", started.error().Text()));
+          id_, fmt::format("cannot start: {}", started.error().Text()));
     }
     run_.events.Note("Node {} cannot start: {}.", id_, started.error().Text());
     (void)disk_.TakeNote();
     Crash(std::nullopt);
-    run_.events.Add({.kind = subject::Event::Kind::kHalt});
     return;
   }
-  const raft::Status status = process.GetStatus().value();
-  promises_.Check(id_, status.hard_state, process.log(), run_.events);
-  promises_.Restarted(timeout, run_.events);
-  life_->watcher.Loaded(status.applied);
-  if (starts_ > 0) CountRestart(status.applied, newest_snapshot);
+  life_->probe.Started();
+  if (starts_ > 0) CountRestart(life_->probe.loaded(), newest_snapshot);
   backup_ = disk_.Backup();
   // A compaction here would hide entries from the protocol invariants.
   if (starts_++ == 0 && run_.settings.cold_start == 0) {
@@ -198,26 +229,22 @@ void Host::Inspect() {
   if (disk_.damage().power_is_off) {
     run_.events.Reach(Milestone::kCrashed);
     Crash(power_cut_);
-    run_.events.Add({.kind = subject::Event::Kind::kHalt});
     return;
   }
   if (!process.failures().empty()) return InspectFailure();
   if (std::exchange(life.stepped, false)) {
-    raft::Result<raft::Status> status = process.GetStatus();
-    if (!status) {
+    if (process.node().GetGlance().stopped) {
       run_.events.Violate(kFailuresStopTheNode, "unreported",
                           "node {} has stopped without calling on_failure",
                           id_);
       return;
     }
-    life.bounds.CheckCompaction(life.status.applied, life.watcher.loaded());
-    life.goals.Stepped(life.status, *status);
-    life.status = *std::move(status);
+    life.bounds.CheckCompaction(life.applied, life.probe.loaded());
+    life.applied = life.probe.driver().node().core().log().applied();
   }
   ReportShipments(raft::kNone);
   life.bounds.CheckQueues();
   if (!process.IsIdle()) return;
-  life.goals.Idle();
   if (life.machine.failed() || disk_.damage().must_stop) {
     run_.events.Violate(kFailuresStopTheNode, "keeps_running",
                         "node {} keeps running after its {} has failed", id_,
@@ -228,7 +255,7 @@ void Host::Inspect() {
 
 void Host::ExpectNoException() {
   const std::string text = life_->process->executor().TakeException();
-  if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(text);
+  if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(id_, text);
 }
 
 // The failed node gets the chance to do more, and then its process exits.
@@ -237,7 +264,7 @@ void Host::InspectFailure() {
   const Process& process = *life.process;
   const std::string reason(process.failures().front().Text());
   if (!life.machine.failed() && !disk_.damage().may_stop) {
-    run_.events.Panic("it stops without a fault: " + reason);
+    run_.events.Panic(id_, "it stops without a fault: " + reason);
     return;
   }
   run_.events.Note("Node {} stops and reports: {}.", id_, reason);
@@ -268,7 +295,8 @@ void Host::Exit() {
   const DiskDamage damage = disk_.damage();
   const bool is_sound = !damage.any && !damage.power_is_off;
   if (is_sound && !stopped) {
-    run_.events.Panic(fmt::format("Stop fails: {}", stopped.error().Text()));
+    run_.events.Panic(id_,
+                      fmt::format("Stop fails: {}", stopped.error().Text()));
   } else if (damage.must_stop && stopped) {
     run_.events.Violate(kFailuresStopTheNode, "stop_succeeds",
                         "Stop succeeds on node {} although a write has failed",
@@ -279,12 +307,14 @@ void Host::Exit() {
                         disk_.open_files());
   }
   Crash(damage.power_is_off ? std::optional(power_cut_) : std::nullopt);
-  run_.events.Add({.kind = subject::Event::Kind::kHalt});
 }
 
 void Host::Crash(std::optional<uint64_t> power_cut) {
-  bool loses = life_ != nullptr && life_->goals.has_unsynced_entries() &&
-               life_->process->executor().queued(WorkerId::kAppend) > 0;
+  NodeMember& member = run_.member(id_);
+  bool loses = life_ != nullptr &&
+               member.disk().durable_index() < member.disk().seen().LastIndex();
+  member.GoDown();
+  member.mutable_disk().Stop();
   life_.reset();
   unsynced_ = !power_cut.has_value();
   if (power_cut) {

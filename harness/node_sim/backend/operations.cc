@@ -31,19 +31,18 @@ Operations::Operations(const Workload& workload, uint64_t seed,
 
 // A draw depends on its action and not on earlier draws, so removing an action
 // from a trace changes only the sequence numbers of later requests.
-Operation& Operations::Begin(const subject::Request& request) {
-  const bool is_query = request.kind == subject::Request::Kind::kRead;
+Operation& Operations::Begin(const Action& action, uint64_t command,
+                             bool is_query) {
   const auto number = static_cast<uint32_t>(operations_.size());
   const auto [first, is_new] = firsts_.try_emplace(
-      request.command,
-      First{number, (request.action.key << 8U) + request.action.option});
+      command, First{number, (action.key << 8U) + action.option});
   if (!is_new && !is_query && workload_.retries) {
     Operation& retried = operations_[first->second.number];
     ++retried.unrefused_calls;
     return retried;
   }
   Operation operation = {.number = number,
-                         .command = request.command,
+                         .command = command,
                          .is_query = is_query,
                          .called_at = ++now_,
                          .unrefused_calls = 1};

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/action/action.h"
 #include "harness/node_sim/workload.h"
-#include "harness/subject/protocol/protocol.h"
 
 namespace harness::node_sim {
 
@@ -36,9 +36,9 @@ class Operations {
   Operations(const Workload& workload, uint64_t seed,
              std::span<const std::string> stored);
 
-  // Returns the operation of a kCall or kRead. A retried command is the same
+  // Returns the operation of a client's request. A retried command is the same
   // operation only if the workload allows retries.
-  Operation& Begin(const subject::Request& request);
+  Operation& Begin(const Action& action, uint64_t command, bool is_query);
   void Respond(Operation& operation, std::string_view response);
 
   // The bytes that go to the node. They begin with the operation's number,

@@ -10,12 +10,15 @@
 #include <utility>
 
 #include "harness/node_sim/backend/events.h"
+#include "harness/node_sim/backend/node_member.h"
 #include "harness/node_sim/backend/operations.h"
 #include "harness/node_sim/backend/process.h"
 #include "harness/node_sim/backend/settings.h"
 #include "harness/node_sim/checks/oracle.h"
 #include "harness/node_sim/workload.h"
 #include "harness/subject/protocol/protocol.h"
+#include "harness/world/world.h"
+#include "invariants/command_ledger.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
 
@@ -37,22 +40,36 @@ struct RunState {
                    "membership {} is both refused and made", context);
   }
 
+  // REQUIRES: the action has touched the node.
+  NodeMember& member(raft::NodeId id) const {
+    return world->TouchAs<NodeMember>(id);
+  }
+
   const Workload& workload;
   const Settings settings;
+  // The world whose action runs, and its host.
+  World* world = nullptr;
+  harness::Host* backend = nullptr;
   Events events;
+  invariants::CommandLedger ledger;
   Operations operations;
   Oracle oracle;
   // All that were sent. The harness's network carries their positions.
   std::deque<Packet> packets;
-  // The harness's command in each entry that a node has written.
-  std::map<std::pair<raft::Index, raft::Term>, int64_t> entry_commands;
+  // Every entry that a node has written.
+  std::map<std::pair<raft::Index, raft::Term>, raft::Entry> entries;
   // For the context of each MsgReadIndex, the number of operations that had
   // begun when it was first sent.
   std::map<uint64_t, uint64_t> read_requests;
   uint64_t changes = 0;                   // How many were proposed.
   std::set<std::string> refused_changes;  // Their contexts.
-  size_t counted = 0;   // Entries of the oracle's log, for the coverage goals.
-  bool healed = false;  // The liveness phase is running.
+  uint64_t calls = 0;                     // How many the clients have made.
+  bool healed = false;                    // The liveness phase is running.
 };
+
+// Reports a violation if the history is not linearizable. Returns false if the
+// checker could not decide within its budget. REQUIRES: the workload has a
+// model.
+bool CheckHistory(RunState& run);
 
 }  // namespace harness::node_sim

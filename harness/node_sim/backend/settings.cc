@@ -5,9 +5,9 @@
 #include <string_view>
 
 #include "harness/node_sim/backend/node_disk.h"
-#include "raft/base/jitter.h"
+#include "harness/strategy/random.h"
+#include "harness/world/driven_member.h"
 #include "raft/base/payload.h"
-#include "raft/core/config.h"
 
 namespace harness::node_sim {
 namespace {
@@ -72,34 +72,6 @@ const std::vector<Row>& Rows() {
   return rows;
 }
 
-raft::Config ConfigOf(const Setup& setup, raft::NodeId id) {
-  const auto has = [id](uint64_t mask) { return (mask >> (id - 1) & 1U) != 0; };
-  raft::Config config;
-  config.id = id;
-  config.election_tick = setup.election_tick;
-  config.heartbeat_tick = setup.heartbeat_tick;
-  config.max_size_per_message = setup.max_size_per_message;
-  config.max_committed_size_per_ready = setup.max_committed_size;
-  config.max_uncommitted_entries_size = setup.max_uncommitted_size;
-  config.max_inflight_messages = setup.max_inflight;
-  config.max_inflight_bytes = setup.max_inflight_bytes;
-  config.check_quorum = has(setup.check_quorum);
-  config.pre_vote = has(setup.pre_vote);
-  config.lease_margin = setup.lease_margin;
-  config.read_only_option = setup.lease_reads != 0
-                                ? raft::ReadOnlyOption::kLeaseBased
-                                : raft::ReadOnlyOption::kSafe;
-  config.disable_proposal_forwarding = has(setup.no_proposal_forwarding);
-  config.disable_conf_change_validation =
-      has(setup.disable_conf_change_validation);
-  config.batch_appends = has(setup.batch_appends);
-  config.merge_acknowledgements = has(setup.merge_acknowledgements);
-  config.step_down_on_removal = has(setup.step_down_on_removal);
-  config.jitter_seed = setup.jitter_seed;
-  config.jitter = setup.jitter != 0 ? raft::HashJitter : raft::NoJitter;
-  return config;
-}
-
 raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
                                   const raft::LogLoad& load) {
   if (!load.low_on_space) return {};
@@ -159,17 +131,18 @@ invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
   return mechanisms;
 }
 
-// Without leases, a longer timeout only makes a node slower.
-uint64_t LongestTimeout(const Settings& settings) {
-  const bool differ =
-      settings.unequal_timeouts != 0 && settings.setup.lease_reads != 0;
-  return settings.setup.election_tick * (differ ? 3 : 1);
+uint64_t DrawTimeout(const Settings& settings, uint64_t seed) {
+  const uint64_t shortest = settings.setup.election_tick;
+  if (settings.unequal_timeouts == 0) return shortest;
+  // The two extremes are as likely as all values between them.
+  const uint64_t draw = Random(seed).Below(6 * shortest);
+  return std::clamp(draw, 2 * shortest, 4 * shortest) - shortest;
 }
 
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
   raft::NodeOptions options;
-  options.config = ConfigOf(settings.setup.Of(id), id);
-  if (id <= settings.setup.nodes) {
+  options.config = CoreConfigOf(settings.setup.Of(id), id);
+  if (id <= settings.setup.members()) {
     for (raft::NodeId peer = 1; peer <= settings.setup.nodes; ++peer) {
       options.founders.push_back(
           {.id = peer, .context = raft::Payload(std::to_string(peer))});

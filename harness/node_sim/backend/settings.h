@@ -64,8 +64,8 @@ Settings SettingsOf(const subject::Cluster& cluster);
 // `retries` is that of the workload.
 invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries);
 
-// The longest election timeout of any node, in ticks.
-uint64_t LongestTimeout(const Settings& settings);
+// The election timeout for one start of a node: up to 3 times the setup's.
+uint64_t DrawTimeout(const Settings& settings, uint64_t seed);
 
 // The caller sets the executor, the watcher and `on_failure`.
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id);

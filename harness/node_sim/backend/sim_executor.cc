@@ -64,6 +64,7 @@ class SimExecutor::Queue final : public raft::TaskQueue {
       std::move(tasks_.begin(), end, std::back_inserter(round_));
       tasks_.erase(tasks_.begin(), end);
     }
+    executor_.taken_[static_cast<size_t>(id_)] += round_.size();
     executor_.RunAs(id_, [this] {
       for (Task& task : round_) raft::CatchInto(on_exception_, task);
       round_.clear();

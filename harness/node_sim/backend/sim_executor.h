@@ -46,6 +46,10 @@ class SimExecutor final : public raft::Executor {
   uint64_t rounds(WorkerId worker) const {
     return rounds_[static_cast<size_t>(worker)];
   }
+  // How many tasks `worker` has taken from its queue.
+  uint64_t taken(WorkerId worker) const {
+    return taken_[static_cast<size_t>(worker)];
+  }
   // Runs one round of at most `tasks_max` tasks. Does nothing without a task.
   void Run(WorkerId worker, size_t tasks_max = SIZE_MAX);
   void Advance(std::chrono::nanoseconds time) { now_ += time; }
@@ -74,6 +78,7 @@ class SimExecutor final : public raft::Executor {
   std::chrono::nanoseconds now_{0};
   std::array<Queue*, kWorkers.size()> queues_ = {};
   std::array<uint64_t, kWorkers.size()> rounds_ = {};
+  std::array<uint64_t, kWorkers.size()> taken_ = {};
   Timer* timer_ = nullptr;
   std::optional<WorkerId> current_;
   std::string exception_;

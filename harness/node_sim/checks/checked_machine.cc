@@ -67,6 +67,14 @@ void CheckedMachine::CountResult(const std::string& result) {
   }
 }
 
+void CheckedMachine::AddToList(const Operation& command) {
+  NodeMember& member = run_.member(instance_.node);
+  if (run_.events.violated() || !member.up()) return;
+  member.list().push_back(command.command);
+  run_.events.Report(run_.ledger.Applied(instance_.node, member.list().size(),
+                                         command.command));
+}
+
 bool CheckedMachine::Fails(bool& fault, std::string_view method) {
   if (!std::exchange(fault, false)) return false;
   run_.events.NoteCall("An injected fault makes {} fail on node {}.", method,
@@ -98,8 +106,7 @@ raft::Result<std::string> CheckedMachine::Apply(const raft::Entry& entry) {
   std::string result = Guarded("Apply", [&] {
     return run_.oracle.Apply(instance_, std::move(committed));
   });
-  run_.events.Add(
-      {.kind = subject::Event::Kind::kApply, .command = operation->command});
+  AddToList(*operation);
   CountResult(result);
   return result;
 }
@@ -114,8 +121,11 @@ bool CheckedMachine::Accepts(const raft::Entry& entry,
                         instance_.node, entry.index);
     return true;
   }
-  return Guarded("Accepts",
-                 [&] { return instance_.machine->Accepts(entry, change); });
+  last_asked_ = {.index = entry.index, .accepted = Guarded("Accepts", [&] {
+                                         return instance_.machine->Accepts(
+                                             entry, change);
+                                       })};
+  return last_asked_.accepted;
 }
 
 raft::Result<std::string> CheckedMachine::Changed(
@@ -258,12 +268,14 @@ raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
           [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); });
   snapshot_position_ = instance_.position;
   snapshot_bytes_ = std::max(snapshot_bytes_, snapshot.data.size());
-  subject::Event event = {.kind = subject::Event::Kind::kRestore};
+  std::vector<uint64_t>& list = run_.member(instance_.node).list();
+  const size_t before = std::exchange(list, {}).size();
   for (size_t at = 0; at < instance_.position; ++at) {
     const Operation* const operation = run_.oracle.log()[at].operation;
-    if (operation != nullptr) event.commands.push_back(operation->command);
+    if (operation != nullptr) AddToList(*operation);
   }
-  run_.events.Add(std::move(event));
+  run_.events.Report(
+      invariants::ListsNeverShrink(instance_.node, before, list.size()));
   return {};
 }
 

@@ -67,6 +67,8 @@ class CheckedMachine final : public raft::StateMachine {
   size_t snapshot_position() const { return snapshot_position_; }
   // The size of the largest snapshot that it has written or restored.
   uint64_t snapshot_bytes() const { return snapshot_bytes_; }
+  // The last call of Accepts.
+  const invariants::AskedChange& last_asked() const { return last_asked_; }
   // How often Query was called.
   uint64_t queries() const { return queries_; }
   // Returns and forgets the result of a query; nothing if it has not run.
@@ -75,6 +77,7 @@ class CheckedMachine final : public raft::StateMachine {
  private:
   // Returns false if the call is a violation.
   bool MayRun(std::string_view method, WorkerId worker);
+  void AddToList(const Operation& command);
   void CountResult(const std::string& result);
   bool Fails(bool& fault, std::string_view method);
   void MaybeThrow(std::string_view method);
@@ -89,6 +92,7 @@ class CheckedMachine final : public raft::StateMachine {
   const SimExecutor& executor_;
   MachineFaults& faults_;
   Instance instance_;
+  invariants::AskedChange last_asked_;
   bool failed_ = false;
   size_t snapshot_position_ = 0;
   uint64_t snapshot_bytes_ = 0;

@@ -1,8 +1,7 @@
-#include "harness/node_sim/checks/history_check.h"
-
 #include <optional>
 #include <string>
 
+#include "harness/node_sim/backend/run_state.h"
 #include "harness/trace/end_of_run.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/explain.h"

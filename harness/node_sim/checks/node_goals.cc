@@ -1,182 +1,162 @@
 #include "harness/node_sim/checks/node_goals.h"
 
 #include <algorithm>
-#include <utility>
 
-#include "harness/action/delivered.h"
 #include "invariants/milestones.h"
-#include "invariants/view.h"
 #include "raft/cluster/node/identity_record.h"
-#include "raft/wire/encoded_size.h"
 
 namespace harness::node_sim {
 
-using invariants::Milestone;
-using raft::MessageType;
-
-void CountCommitted(RunState& run) {
-  const CommittedLog& log = run.oracle.log();
-  for (; run.counted < log.size(); ++run.counted) {
-    const Committed& committed = log[run.counted];
-    if (committed.is_repeat) run.events.Reach(Milestone::kCommandRepeated);
-    if (committed.change && !committed.change->made) {
-      run.events.Reach(Milestone::kChangeRefused);
+void ChunkGoals::Sent(const raft::Message& message) {
+  if (const auto reply = raft::ChunkReplyIn(message)) {
+    if (reply->kind != raft::ChunkReply::Kind::kContinue) {
+      incoming_.reset();
+    } else if (reply->next_offset > 0) {
+      incoming_ = {.term = reply->term, .index = reply->index};
     }
+    return;
   }
+  if (message.type != raft::MessageType::kSnap) return;
+  const auto chunk = raft::ChunkIn(message);
+  if (!chunk) return;
+  Outgoing& last = outgoing_[message.to];
+  if (last.id == chunk->id && chunk->offset > last.end) {
+    events_.Reach(Milestone::kChunksResumed);
+  }
+  last = {.id = chunk->id, .end = chunk->offset + chunk->bytes.size()};
 }
 
-void NodeGoals::Began(const raft::Storage& log) {
-  next_.Began(log);
-  log_ = &log;
+void ChunkGoals::Received(const raft::Message& message) {
+  using enum raft::MessageType;
+  const bool is_from_leader = message.type == kApp ||
+                              message.type == kHeartbeat ||
+                              message.type == kSnap;
+  if (!incoming_ || !is_from_leader || message.term <= incoming_->term) return;
+  incoming_.reset();
+  events_.Reach(Milestone::kChunksMetNewLeader);
+}
+
+void ChunkGoals::Installed(raft::Index snapshot) {
+  if (incoming_ && incoming_->index == snapshot) {
+    events_.Reach(Milestone::kChunksFinished);
+  }
+  Committed(snapshot);
+}
+
+void ChunkGoals::Committed(raft::Index commit) {
+  if (incoming_ && incoming_->index <= commit) incoming_.reset();
+}
+
+void ChunkGoals::Restarted() {
+  if (incoming_) events_.Reach(Milestone::kChunksMetRestart);
+  incoming_.reset();
+  outgoing_.clear();
+}
+
+using invariants::Milestone;
+
+void NodeGoals::Proposing(const Operation& command) {
+  Proposals& calls = proposals_[command.number];
+  ++calls.open;
+  ++calls.unforwarded;
+}
+
+void NodeGoals::JoinedBatch(const Operation& command) {
+  if (member().leads()) batched_.insert(command.number);
+}
+
+void NodeGoals::Ended(const Operation& operation, const raft::Answer& answer) {
+  Events& events = run_.events;
+  const invariants::NodeView view = member().View();
+  const bool refused = answer.outcome == raft::Outcome::kRefused;
+  if (operation.is_query) {
+    if (refused) events.Reach(Milestone::kReadRefused);
+    if (answer.outcome != raft::Outcome::kApplied) return;
+    events.Reach(Milestone::kReadAnswered);
+    if (!member().leads()) events.Reach(Milestone::kReadForwarded);
+    return;
+  }
+  batched_.erase(operation.number);
+  ended_.push_back(operation.number);
+  if (refused) events.Reach(Milestone::kProposalDropped);
+  if (answer.reason == raft::Reason::kNoSpace) {
+    events.Reach(Milestone::kProposalRefusedForSpace);
+  }
+  // A transfer of leadership gives the same refusal.
+  if (member().leads() && view.transferee == raft::kNone &&
+      member().setup().max_uncommitted_size != 0 &&
+      answer.detail.contains("uncommitted")) {
+    events.Reach(Milestone::kProposalTooLarge);
+  }
 }
 
 void NodeGoals::Heard(const raft::Message& message) {
-  next_.Heard(message);
-  calls_.Heard(message);
-  switch (message.type) {
-    case MessageType::kVote:
-    case MessageType::kPreVote:
-      if (message.term > term_ && soft_state_.lead != raft::kNone) {
-        unanswered_candidates_ |= uint64_t{1} << message.from;
-      }
-      return;
-    case MessageType::kVoteResp:
-    case MessageType::kPreVoteResp:
-      return HeardVote(message);
-    case MessageType::kHeartbeatResp:
-      if (soft_state_.role == raft::Role::kLeader && message.reject_hint != 0 &&
-          message.reject_hint < election_timeout_) {
-        events_.Reach(Milestone::kLeaseLimited);
-      }
-      return;
-    case MessageType::kSnap:
-      if (message.snapshot != nullptr && message.term >= term_ &&
-          message.snapshot->index <= commit_) {
-        events_.Reach(Milestone::kSnapshotRefused);
-      }
-      return;
-    default:
-      return;
+  if (message.type == raft::MessageType::kHeartbeatResp && member().leads() &&
+      message.reject_hint != 0 &&
+      message.reject_hint < member().setup().election_tick) {
+    run_.events.Reach(Milestone::kLeaseLimited);
   }
 }
 
-void NodeGoals::HeardVote(const raft::Message& response) {
-  const invariants::Delivered facts = FactsOf(response);
-  if (facts.claimed && facts.claimed->index > commit_) {
-    claimed_ = facts.claimed->index;
-  }
-  if (!facts.voted_log || response.term != term_ ||
-      soft_state_.role != raft::Role::kCandidate) {
-    return;
-  }
-  const raft::Index last = log_->LastIndex();
-  if (*facts.voted_log != raft::EntryId{log_->TermAt(last).value_or(0), last}) {
-    events_.Reach(Milestone::kVoteForAnotherLog);
-  }
-}
-
+// Each call accounts for one message.
 void NodeGoals::Said(const raft::Message& message) {
-  // A message that has room for less than this takes no further entry.
-  constexpr uint64_t kEntryBytesMin = 4;
-  next_.Said(message);
-  calls_.Said(message);
-  if (message.type == MessageType::kVoteResp ||
-      message.type == MessageType::kPreVoteResp) {
-    unanswered_candidates_ &= ~(uint64_t{1} << message.to);
-  }
-  const std::span entries(message.entries.data(), message.entries.size());
-  if (message.type == MessageType::kApp && !entries.empty() &&
-      entries.back().index < log_->LastIndex() &&
-      raft::wire::EncodedSize(entries) + kEntryBytesMin >
-          setup_.max_size_per_message) {
-    events_.Reach(Milestone::kMessageSizeLimited);
+  if (message.type != raft::MessageType::kProp || message.from != node_) return;
+  for (const raft::Entry& entry : message.entries) {
+    if (entry.type != raft::EntryType::kNormal) continue;
+    const Operation* const command = run_.operations.Unwrap(entry.data.view());
+    if (command == nullptr) continue;
+    uint64_t& calls = proposals_[command->number].unforwarded;
+    if (calls == 0) {
+      run_.events.Reach(Milestone::kProposalForwardedAgain);
+    } else {
+      --calls;
+    }
   }
 }
 
 void NodeGoals::Wrote(const raft::SnapshotPtr& snapshot,
-                      std::span<const raft::Entry> entries,
-                      const raft::HardState* hard_state) {
-  next_.Wrote(snapshot, entries, hard_state);
-  calls_.Wrote(entries);
+                      std::span<const raft::Entry> entries) {
   if (snapshot != nullptr) {
-    events_.Reach(Milestone::kSnapshotInstalled);
-    if (log_->LastIndex() == 0) events_.Reach(Milestone::kNodeJoined);
+    if (member().disk().seen().LastIndex() == 0) {
+      run_.events.Reach(Milestone::kNodeJoined);
+    }
     chunks_.Installed(snapshot->index);
   }
-  wrote_entries_ |= !entries.empty();
+  size_t joined = 0;
   for (const raft::Entry& entry : entries) {
-    if (entry.type == raft::EntryType::kNormal &&
-        raft::IsLibraryEntry(entry.data.view())) {
+    if (entry.type != raft::EntryType::kNormal) continue;
+    if (raft::IsLibraryEntry(entry.data.view())) {
       ids_entry_ = {.term = entry.term, .index = entry.index};
     }
+    if (batched_.empty() || entries.size() < 2) continue;
+    const Operation* const command = run_.operations.Unwrap(entry.data.view());
+    if (command != nullptr) joined += batched_.erase(command->number);
   }
+  if (joined > 0) run_.events.Reach(Milestone::kProposalsBatched);
 }
 
-void NodeGoals::Rested(const raft::Glance& glance,
-                       const raft::ConfState& members) {
-  next_.Rested(glance, members);
+void NodeGoals::Rested(const raft::Glance& glance) {
   chunks_.Committed(glance.commit);
-  // A node that follows a leader may have learned the index from that leader.
-  if (claimed_ != 0 && glance.commit >= claimed_ &&
-      glance.soft_state.lead == raft::kNone) {
-    events_.Reach(Milestone::kCommitClaimHeard);
-  }
-  const bool limits_applying =
-      setup_.max_committed_size != 0 ||
-      setup_.max_size_per_message < Setup().max_size_per_message;
-  if (limits_applying && applied_ != 0 && glance.applied > applied_ &&
-      glance.applied < commit_) {
-    events_.Reach(Milestone::kApplicationPaged);
-  }
-  if (glance.soft_state.role == raft::Role::kLeader &&
-      glance.term == ids_entry_.term && glance.applied >= ids_entry_.index) {
+  const bool leads = glance.soft_state.role == raft::Role::kLeader;
+  if (leads && glance.term == ids_entry_.term &&
+      glance.applied >= ids_entry_.index) {
     ids_entry_ = {};
-    events_.Reach(Milestone::kIdsPublished);
+    run_.events.Reach(Milestone::kIdsPublished);
   }
-  if (std::exchange(wrote_entries_, false) && unsynced_term_ == 0) {
-    unsynced_term_ = glance.term;
-  }
-  claimed_ = 0;
-  term_ = glance.term;
-  soft_state_ = glance.soft_state;
-  commit_ = glance.commit;
-  applied_ = glance.applied;
   reports_disk_ = glance.complaint.contains("the disk of this member");
+  // A call may end in the round that still forwards it.
+  for (const uint32_t number : ended_) {
+    Proposals& calls = proposals_[number];
+    calls.unforwarded = std::min(calls.unforwarded, --calls.open);
+  }
+  ended_.clear();
+  if (!leads) batched_.clear();
 }
 
-void NodeGoals::Stepped(const raft::Status& before, const raft::Status& after) {
-  const bool leads = after.soft_state.role == raft::Role::kLeader;
-  const bool transfers = after.lead_transferee != raft::kNone;
-  calls_.Rested(leads, after.configuration.voters.incoming.size() > 1,
-                transfers);
-  if (transfers && before.lead_transferee == raft::kNone && reports_disk_) {
-    events_.Reach(Milestone::kSickLeaderYielded);
-  }
-  if (leads && !transfers && before.lead_transferee != raft::kNone &&
-      before.hard_state.term == after.hard_state.term) {
-    events_.Reach(Milestone::kTransferAborted);
-  }
-  for (const auto& [id, progress] : after.progress) {
-    if (progress.inflights.count() >= setup_.max_inflight) {
-      events_.Reach(Milestone::kInflightsFull);
-    }
-    if (setup_.max_inflight_bytes != 0 &&
-        progress.inflights.bytes() >= setup_.max_inflight_bytes) {
-      events_.Reach(Milestone::kInflightsFullOfBytes);
-    }
-  }
-}
-
-void NodeGoals::Synced() {
-  const raft::Term written = std::exchange(unsynced_term_, 0);
-  if (written != 0 && written < term_) {
-    events_.Reach(Milestone::kOlderWriteIgnored);
-  }
-}
-
-void NodeGoals::Idle() {
-  if (std::exchange(unanswered_candidates_, 0) != 0) {
-    events_.Reach(Milestone::kVoteIgnored);
+void NodeGoals::Stepped(const invariants::Step& step) {
+  if (reports_disk_ && step.before.transferee == raft::kNone &&
+      step.after.transferee != raft::kNone) {
+    run_.events.Reach(Milestone::kSickLeaderYielded);
   }
 }
 

@@ -1,80 +1,94 @@
-// NodeGoals: the coverage goals that only the messages and writes inside one
-// process of a node show. harness/subject/goal_counter.h counts the others.
+// The coverage goals of a node that no step of its core shows.
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
 #include <span>
+#include <vector>
 
+#include "harness/node_sim/backend/events.h"
+#include "harness/node_sim/backend/operations.h"
 #include "harness/node_sim/backend/run_state.h"
-#include "harness/node_sim/checks/call_goals.h"
-#include "harness/node_sim/checks/chunk_goals.h"
-#include "harness/world/setup.h"
+#include "invariants/view.h"
+#include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/glance.h"
-#include "raft/cluster/node/watcher.h"
-#include "raft/raw_node.h"
-#include "raft/storage/storage.h"
+#include "raft/cluster/node/snapshot_chunk.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {
 
-// Counts the goals among the entries that were committed since the last call.
-void CountCommitted(RunState& run);
-
-// Passes each call of the watcher on to `next`.
-class NodeGoals final : public raft::Watcher {
+// The goals of chunked snapshot transfers. It outlives the node's processes.
+class ChunkGoals {
  public:
-  // The references outlive it.
-  NodeGoals(RunState& run, raft::NodeId node, raft::Watcher& next,
-            ChunkGoals& chunks)
-      : events_(run.events),
-        setup_(run.settings.setup.Of(node)),
-        next_(next),
-        chunks_(chunks),
-        calls_(run, node) {}
+  // `events` outlives it.
+  explicit ChunkGoals(Events& events) : events_(events) {}
 
-  void Began(const raft::Storage& log) override;
-  void Heard(const raft::Message& message) override;
-  void Said(const raft::Message& message) override;
-  void Wrote(const raft::SnapshotPtr& snapshot,
-             std::span<const raft::Entry> entries,
-             const raft::HardState* hard_state) override;
-  void Rested(const raft::Glance& glance,
-              const raft::ConfState& members) override;
-
-  void SetElectionTimeout(uint64_t ticks) { election_timeout_ = ticks; }
-  // The loop has run between the two statuses.
-  void Stepped(const raft::Status& before, const raft::Status& after);
-  // The append worker has completed all writes.
-  void Synced();
-  // No worker has a task, so the node has sent all its responses.
-  void Idle();
-
-  bool has_unsynced_entries() const { return unsynced_term_ != 0; }
-  CallGoals& calls() { return calls_; }
+  // Every message that the node hands to its transport, and takes from it.
+  void Sent(const raft::Message& message);
+  void Received(const raft::Message& message);
+  // The node has written a leader's snapshot to its log.
+  void Installed(raft::Index snapshot);
+  void Committed(raft::Index commit);
+  void Restarted();
 
  private:
-  void HeardVote(const raft::Message& response);
+  // A snapshot of which the node has acknowledged a part.
+  struct Incoming {
+    raft::Term term = 0;  // The leader's.
+    raft::Index index = 0;
+  };
+  // The last chunk to a peer.
+  struct Outgoing {
+    raft::SnapshotTransferId id;
+    uint64_t end = 0;  // The offset after it.
+  };
 
   Events& events_;
-  const Setup setup_;
-  raft::Watcher& next_;
-  ChunkGoals& chunks_;
-  CallGoals calls_;
-  const raft::Storage* log_ = nullptr;
-  uint64_t election_timeout_ = 0;
-  // After the last round of the loop.
-  raft::Term term_ = 0;
-  raft::SoftState soft_state_;
-  raft::Index commit_ = 0;
-  raft::Index applied_ = 0;
-  bool reports_disk_ = false;
-  // In this round.
-  raft::Index claimed_ = 0;  // A refused vote reports it as committed.
-  bool wrote_entries_ = false;
+  std::optional<Incoming> incoming_;
+  std::map<raft::NodeId, Outgoing> outgoing_;
+};
 
-  uint64_t unanswered_candidates_ = 0;  // Bit n stands for node n.
-  raft::Term unsynced_term_ = 0;  // Of the oldest write of entries; 0: none.
-  raft::EntryId ids_entry_;       // The last one, until it is applied.
+// The goals of one process.
+class NodeGoals {
+ public:
+  // The references outlive it.
+  NodeGoals(RunState& run, raft::NodeId node, ChunkGoals& chunks)
+      : run_(run), node_(node), chunks_(chunks) {}
+
+  // A client is about to propose `command`.
+  void Proposing(const Operation& command);
+  // The proposal has posted no task, because a batch was waiting.
+  void JoinedBatch(const Operation& command);
+  void Ended(const Operation& operation, const raft::Answer& answer);
+
+  // As in raft::Watcher.
+  void Heard(const raft::Message& message);
+  void Said(const raft::Message& message);
+  void Wrote(const raft::SnapshotPtr& snapshot,
+             std::span<const raft::Entry> entries);
+  void Rested(const raft::Glance& glance);
+  void Stepped(const invariants::Step& step);
+
+ private:
+  // The calls with one command.
+  struct Proposals {
+    uint64_t open = 0;
+    uint64_t unforwarded = 0;
+  };
+
+  const DrivenMember& member() const { return run_.world->driven(node_); }
+
+  RunState& run_;
+  const raft::NodeId node_;
+  ChunkGoals& chunks_;
+  // Operations by their numbers.
+  std::map<uint32_t, Proposals> proposals_;
+  std::set<uint32_t> batched_;
+  std::vector<uint32_t> ended_;  // In this round.
+  raft::EntryId ids_entry_;      // The last one, until it is applied.
+  bool reports_disk_ = false;    // After the last round.
 };
 
 }  // namespace harness::node_sim

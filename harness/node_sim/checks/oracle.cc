@@ -60,8 +60,7 @@ Instance Oracle::NewInstance(raft::NodeId node) {
                        .history = &histories_.emplace_back()};
   RAFT_CHECK(instance.machine != nullptr, "Workload::make returned null");
   if (!started_.insert(node).second) {
-    events_.NoteUnhashedCall(
-        fmt::format("Node {} gets a new state machine.", node));
+    events_.NoteCall("Node {} gets a new state machine.", node);
   }
   return instance;
 }
@@ -114,6 +113,11 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
   if (!committed.is_repeat) {
     committed.result = TextOf(ApplyTo(*reference_, committed));
   }
+  using invariants::Milestone;
+  if (committed.is_repeat) events_.Reach(Milestone::kCommandRepeated);
+  if (committed.change && !committed.change->made) {
+    events_.Reach(Milestone::kChangeRefused);
+  }
   log_.push_back(std::move(committed));
   return true;
 }
@@ -155,9 +159,9 @@ void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
                      Describe(committed),
                      committed.is_repeat ? ", a repeat," : "", Excerpt(result));
   } else if (committed.entry.term > kInitialMembersTerm) {
-    events_.NoteUnhashedCall(fmt::format(
+    events_.NoteCall(
         "Node {} applies {}{}.", instance.node, Describe(committed),
-        committed.change->made ? "" : ", a change that is not made"));
+        committed.change->made ? "" : ", a change that is not made");
   }
 }
 

@@ -130,6 +130,7 @@ class Replicas {
                   .command = [this](Draw&) { return next_; },
                   .query = [this](Draw&) { return next_; },
                   .retries = retries} {
+    events_.Attach(goals_, notes_);
     for (const raft::NodeId id : {1, 2}) {
       instances_.push_back(oracle_.NewInstance(id));
     }
@@ -139,8 +140,7 @@ class Replicas {
 
   // Commits a command, and applies it on `node`.
   Replicas& Commit(raft::NodeId node, std::string command) {
-    return Append(node,
-                  Begin(subject::Request::Kind::kCall, std::move(command)));
+    return Append(node, Begin(/*is_query=*/false, std::move(command)));
   }
   Replicas& CommitMany(raft::NodeId node, int count) {
     for (int i = 0; i < count; ++i) Commit(node, fmt::format("item{}", i));
@@ -165,7 +165,7 @@ class Replicas {
   }
   Replicas& Query(raft::NodeId node, std::string query) {
     oracle_.Query(instances_[node - 1],
-                  Begin(subject::Request::Kind::kRead, std::move(query)));
+                  Begin(/*is_query=*/true, std::move(query)));
     return *this;
   }
 
@@ -195,18 +195,17 @@ class Replicas {
 
   // Succeeds if the violation has `key`, and `text` in its evidence.
   testing::AssertionResult Finds(std::string_view key, std::string_view text) {
-    const std::vector<subject::Event> events = events_.Take();
-    const subject::Event& last = events.back();
-    if (last.key == key && last.text.contains(text)) {
+    const auto last = events_.violation().value_or(invariants::Violation());
+    if (last.key == key && last.evidence.contains(text)) {
       return testing::AssertionSuccess();
     }
-    return testing::AssertionFailure() << last.key << ": " << last.text;
+    return testing::AssertionFailure() << last.key << ": " << last.evidence;
   }
 
  private:
-  const Operation& Begin(subject::Request::Kind kind, std::string bytes) {
+  const Operation& Begin(bool is_query, std::string bytes) {
     next_ = std::move(bytes);
-    return operations_.Begin({.kind = kind, .command = (++calls_ * 100) + 1});
+    return operations_.Begin({}, CommandNumber(1, ++calls_), is_query);
   }
   Replicas& Append(raft::NodeId node, const Operation& operation) {
     log_.push_back({.entry = {.term = 2,
@@ -220,6 +219,8 @@ class Replicas {
   std::string next_;
   uint64_t calls_ = 0;
   Workload workload_;
+  invariants::Milestones goals_;
+  std::vector<std::string> notes_;
   Events events_;
   Operations operations_{workload_, 1, {}};
   Oracle oracle_{workload_, operations_, events_};

@@ -9,7 +9,7 @@
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
 #include "harness/action/work.h"
-#include "harness/node_sim/backend/node_subject.h"
+#include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/service_workload.h"
 #include "harness/subject/session.h"
 #include "harness/trace/replay.h"
@@ -29,8 +29,7 @@ Trace ThreeNodes(std::vector<std::pair<std::string, std::string>> options) {
   Trace trace;
   trace.setup = {.nodes = 3, .drive = static_cast<uint64_t>(Drive::kNode)};
   trace.subject.emplace().options = std::move(options);
-  trace.factory =
-      subject::Session::Open(MakeNodeSubject(ServiceWorkloads())).value();
+  trace.factory = OpenNodeSession(ServiceWorkloads()).value();
   return trace;
 }
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/subject/adapter_session.h"
 #include "harness/subject/check/scenario.h"
-#include "harness/subject/check/status_mistakes.h"
 #include "harness/subject/guest.h"
 #include "harness/subject/protocol/names.h"
 #include "harness/subject/rules.h"
@@ -158,7 +158,7 @@ void CheckChange(Scenario& run) {
 void CheckLearners(Scenario& run) {
   Replicate(run);
   ChangeUntil(run, kSpare, Change::kAddLearner, "it applied no command",
-              [&] { return !GuestOf(run.world(), kSpare).list().empty(); });
+              [&] { return !GuestOf(run.world(), kSpare).commands().empty(); });
   run.Require(!Votes(run, kSpare), "the leader's `voters` include a learner");
   AddSpareAsVoter(run);
 }
@@ -327,7 +327,7 @@ raft::Result<std::string> CheckSubject(
     const std::function<void(const CheckResult&)>& report) {
   auto owned = std::make_unique<ChildSubject>(options);
   ChildSubject& child = *owned;
-  const auto session = Session::Open(std::move(owned));
+  const auto session = AdapterSession::Open(std::move(owned));
   if (!session) return std::unexpected(session.error());
   const Hello& hello = (*session)->hello();
   Cluster cluster = {Setup(), settings};

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "harness/subject/process/child_subject.h"
+#include "harness/subject/session.h"
 #include "harness/trace/subject_settings.h"
 #include "raft/base/error.h"
 
@@ -24,5 +25,10 @@ struct CheckResult {
 raft::Result<std::string> CheckSubject(
     const ChildOptions& options, const SubjectSettings& settings,
     const std::function<void(const CheckResult&)>& report);
+
+// Returns the `failure` of the session's last run, preceded by the mistake that
+// probably caused it. Empty if there is neither a failure nor a sure mistake.
+std::string WithStatusMistake(const Session& session,
+                              const std::string& failure);
 
 }  // namespace harness::subject

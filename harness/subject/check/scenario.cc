@@ -7,7 +7,6 @@
 
 #include "harness/subject/guest.h"
 #include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/printable.h"
 
 namespace harness::subject {
 namespace {
@@ -112,8 +111,8 @@ void Scenario::CatchUp(raft::NodeId node) {
                       "`apply` or `restore`",
                       id),
           [&] {
-            return GuestOf(world_, id).list() ==
-                   GuestOf(world_, leader_).list();
+            return std::ranges::equal(world_.member(id).commands(),
+                                      world_.member(leader_).commands());
           });
   }
 }

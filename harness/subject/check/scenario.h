@@ -8,7 +8,6 @@
 #include <string_view>
 
 #include "harness/action/apply.h"
-#include "harness/action/doer.h"
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/rounds.h"
 #include "harness/subject/protocol/protocol.h"

@@ -1,13 +1,11 @@
-#include "harness/subject/check/status_mistakes.h"
-
 #include <fmt/format.h>
 
 #include <memory>
 #include <optional>
 #include <string_view>
 
+#include "harness/subject/check/check.h"
 #include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/printable.h"
 #include "harness/subject/protocol/protocol.h"
 
 namespace harness::subject {

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/printable.h"
 #include "invariants/keys/message_key.h"
 
 namespace harness::subject {

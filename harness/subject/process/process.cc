@@ -20,7 +20,7 @@
 #include <utility>
 
 #include "harness/subject/process/supervisor.h"
-#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/codec.h"
 #include "harness/subject/protocol/protocol.h"
 
 namespace harness::subject {

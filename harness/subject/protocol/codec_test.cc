@@ -5,8 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "harness/subject/protocol/printable.h"
-
 namespace harness::subject {
 namespace {
 

@@ -11,7 +11,6 @@
 #include "harness/subject/protocol/codec.h"
 #include "harness/subject/protocol/json_reader.h"
 #include "harness/subject/protocol/names.h"
-#include "harness/subject/protocol/printable.h"
 
 namespace harness::subject {
 namespace {

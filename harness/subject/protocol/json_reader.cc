@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/subject/protocol/printable.h"
+#include "harness/subject/protocol/codec.h"
 
 namespace harness::subject {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/subject/protocol/printable.h"
-
 #include <fmt/format.h>
 
 #include <array>
 #include <bit>
 #include <cstdint>
+
+#include "harness/subject/protocol/codec.h"
 
 namespace harness::subject {
 namespace {

@@ -1,6 +1,5 @@
 #include "harness/subject/protocol/protocol.h"
 
-#include <algorithm>
 #include <initializer_list>
 
 #include "raft/base/fingerprint.h"
@@ -59,11 +58,8 @@ uint64_t HashOf(const Request& request) {
 
 uint64_t HashOf(const Reply& reply) {
   raft::Fingerprint hash;
-  hash.Add(
-      static_cast<size_t>(std::ranges::count_if(reply.events, &Event::hashed)));
-  for (const Event& event : reply.events) {
-    if (event.hashed) AddEvent(hash, event);
-  }
+  hash.Add(reply.events.size());
+  for (const Event& event : reply.events) AddEvent(hash, event);
   if (reply.status) AddStatus(hash, *reply.status);
   return hash.Get();
 }

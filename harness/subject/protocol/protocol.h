@@ -1,7 +1,5 @@
 // The requests and replies between the harness and a subject, as typed values.
 // docs/subject-protocol.md specifies them; codec.h converts them to JSON.
-//
-// Parts marked "in-process" have no JSON form. They need Capability::kActions.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +12,6 @@
 #include "harness/action/action.h"
 #include "harness/trace/subject_settings.h"
 #include "harness/world/setup.h"
-#include "invariants/milestones.h"
 #include "raft/base/payload.h"
 #include "raft/types.h"
 
@@ -37,7 +34,7 @@ struct Request {
     kBegin,     // `cluster`; the only request without a node.
     kStart,     // `seed`, `disk`.
     kStop,      //
-    kTick,      // In-process: `ticks` at once.
+    kTick,      //
     kDeliver,   // `peer` sent `data`.
     kCall,      // `call`, `command`.
     kRead,      // `call`, `command`.
@@ -46,17 +43,11 @@ struct Request {
     kChange,    // `peer`, `how`.
     kTransfer,  // `peer`.
     kLink,      // `peer`, `up`.
-    // In-process. These go to nodes that are down, too.
-    kAction,   // `action` has no other request: ready, sync, fail, kill, ...
-    kHeal,     // The liveness phase begins: end all faults of your own.
-    kSettled,  // The liveness phase has succeeded.
-    kEnd,      // The run ends without a violation so far.
   };
   Kind kind = Kind::kTick;
   raft::NodeId node = raft::kNone;
   raft::NodeId peer = raft::kNone;
   uint64_t seed = 0;
-  uint64_t ticks = 1;
   uint64_t call = 0;
   uint64_t command = 0;
   uint64_t keep = 0;
@@ -65,7 +56,6 @@ struct Request {
   raft::Payload data = {};
   std::vector<raft::Payload> disk = {};
   std::shared_ptr<const Cluster> cluster = nullptr;
-  Action action = {};  // In-process: the action that caused the request.
   friend bool operator==(const Request&, const Request&) = default;
 };
 
@@ -80,10 +70,9 @@ struct Event {
     kWrite,    // `data`.
     kSync,
     kFlush,
-    // In-process, and the failures of a child process.
-    kViolation,  // Of `invariant`, with `key` and the evidence `text`.
-    kHalt,       // The node went down by a fault, and can be restarted.
-    kNote,       // The explanation shows the sentence `text` with this action.
+    // A failure of the child process, without a JSON form: of `invariant`, with
+    // `key` and the evidence `text`.
+    kViolation,
   };
   Kind kind = Kind::kSend;
   raft::NodeId to = raft::kNone;
@@ -92,7 +81,7 @@ struct Event {
   raft::Index index = 0;
   raft::Index last = 0;
   bool reject = false;
-  // From a child process: the JSON string as written, without its quotes.
+  // The JSON string as written, without its quotes.
   raft::Payload data = {};
   uint64_t command = 0;
   std::vector<uint64_t> commands = {};
@@ -101,17 +90,7 @@ struct Event {
   std::string text = {};
   std::string invariant = {};
   std::string key = {};
-  bool hashed = true;  // In-process: false keeps a kNote out of fingerprints.
 };
-
-// In-process: a kNote with this prefix is no sentence. It has the subject's
-// text for the request with the number `command`, or for its response.
-inline std::string TextPrefix(uint64_t command) {
-  return "[" + std::to_string(command) + "] ";
-}
-
-// In-process: starts a kNote about a call of the node's state machine.
-inline constexpr std::string_view kMachineCallPrefix = "(machine) ";
 
 inline constexpr int64_t kMembershipCommand = -1;
 
@@ -127,21 +106,6 @@ struct PeerProgress {
   raft::Index next = 0;
 };
 
-// In-process: the facts from which strategies choose actions and options. It is
-// also read from the status of a node that is down. See Member.
-struct Choices {
-  bool can_take = false;
-  bool can_sync = false;
-  bool can_hear = false;
-  bool can_apply = false;
-  uint64_t ticks_to_timeout = 0;
-  uint64_t ticks_to_beat = 0;
-  uint64_t unsynced = 0;
-  uint64_t unsure = 0;
-  uint64_t crash_options = 1;
-  uint64_t fail_options = 1;
-};
-
 // A node after all events of a reply.
 struct Status {
   raft::Role role = raft::Role::kFollower;
@@ -155,20 +119,13 @@ struct Status {
   std::vector<LogEntry> log = {};
   std::vector<raft::NodeId> voters = {};  // Ascending.
   std::vector<PeerProgress> peers = {};
-  // In-process.
-  std::vector<raft::NodeId> learners = {};
-  std::vector<raft::NodeId> voters_outgoing = {};
-  Choices choices = {};
 };
 
 struct Reply {
   std::vector<Event> events = {};  // In the order in which they happened.
   std::optional<Status> status = std::nullopt;
-  bool no_op = false;  // In-process: the kAction was not applicable.
   // The subject died or hung. The only event is the kViolation.
   bool gone = false;
-  // In-process: the coverage goals that events and status do not show.
-  std::vector<invariants::Milestone> goals = {};
 };
 
 // Hashes of the parts that have a JSON form. They leave out free text, which

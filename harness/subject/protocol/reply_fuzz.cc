@@ -14,8 +14,8 @@
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
 #include "harness/strategy/random_walk.h"
+#include "harness/subject/adapter_session.h"
 #include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/printable.h"
 #include "harness/subject/rules.h"
 #include "harness/subject/session.h"
 #include "harness/trace/end_of_run.h"
@@ -84,7 +84,7 @@ void Drive(Session& session, uint64_t seed) {
   }
   const std::vector<std::string> pinned = {"nodes=3"};
   const raft::Result<Cluster> cluster =
-      DrawCluster(session.subject(), session.hello(), settings, pinned, random);
+      DrawCluster(session, settings, pinned, random);
   if (!cluster) return;
   World world = session.Make(cluster->setup, cluster->settings);
   RandomWalk walk(DefaultWeights(cluster->setup), random);
@@ -126,7 +126,7 @@ void CheckOutput(std::string_view output) {
       replies.push_back(*std::move(reply));
   }
   if (!hello) return;
-  const auto session = Session::Open(
+  const auto session = AdapterSession::Open(
       std::make_unique<RecordedSubject>(*std::move(hello), std::move(replies)));
   Drive(**session, first.size());
 }

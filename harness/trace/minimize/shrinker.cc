@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/trace/signature.h"
+#include "harness/trace/trace.h"
 #include "raft/base/check.h"
 
 namespace harness::minimize {

@@ -6,7 +6,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
-#include "harness/action/leader_check.h"
+#include "harness/action/look_at.h"
 #include "harness/trace/end_of_run.h"
 
 namespace harness::minimize {

@@ -110,7 +110,7 @@ bool Disk::Open(Output& output, std::optional<uint64_t> fails) {
     output.Note(invariants::Event::kDiskFailed);
     return false;
   }
-  abstract_ = SimDisk(std::move(*found), /*write_through=*/false);
+  Load(std::move(*found));
   WrapStorage();
   return true;
 }

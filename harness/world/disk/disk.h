@@ -99,6 +99,11 @@ class Disk {
   // the process. Panics if the storage refuses.
   bool Open(Output& output, std::optional<uint64_t> fails = std::nullopt);
 
+  // Takes what a storage outside of this class has found, as durable.
+  void Load(raft::MemoryStorage found) {
+    abstract_ = SimDisk(std::move(found), /*write_through=*/false);
+  }
+
   // Lets something fail later on: of the abstract disk the next write, where
   // each is one of its own; of files see FileDisk. False if there is no such
   // thing, or if something is to fail already.

@@ -16,11 +16,10 @@ class Driver;
 struct Batch;
 
 // What the loop does next with its driver. Most are named after a function of
-// Driver.
+// Driver. Watcher::Heard announces a message.
 enum class DriverInput : uint8_t {
   kCall,  // A proposal, a read, a transfer or a report.
   kTick,
-  kMessage,
   kTake,
   kDurable,
   kHear,
@@ -50,10 +49,10 @@ class Watcher {
   // Called from Node::Start. `driver` lives as long as the node, and may be read
   // in the loop.
   virtual void Attached(const Driver& /*driver*/) {}
-  // `message` is that of a kMessage, or for a kCall the kProp of a membership
-  // change or the kReadIndex of a read. Otherwise it is null.
+  // For a kCall, `message` may be the kProp of a membership change or the
+  // kReadIndex of a read. Otherwise it is null.
   virtual void Stepping(DriverInput /*input*/, const Message* /*message*/) {}
-  // The core has returned an error for the last kMessage.
+  // The core has returned an error for the last message.
   virtual void Rejected(const Error& /*error*/) {}
   // The outcome of the last kStartApplying.
   virtual void HandedOut(const Batch& /*batch*/) {}

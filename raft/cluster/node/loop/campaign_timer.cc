@@ -9,16 +9,19 @@ void CampaignTimer::CountDiscardedTicks() {
   const Raft& core = node_.core();
   if (core.lead() != kNone || core.role() == Role::kLeader) {
     discarded_ = 0;
-  } else if (core.term() != term_ || core.election_elapsed() != elapsed_) {
+  } else if (core.term() != term_ || core.vote() != vote_ ||
+             core.election_elapsed() != elapsed_) {
     const bool only_term = core.term() != term_ && core.vote() == kNone;
     discarded_ = only_term ? discarded_ + elapsed_ : 0;
   }
   term_ = core.term();
-  elapsed_ = core.election_elapsed() + 1;
+  vote_ = core.vote();
+  elapsed_ = core.election_elapsed();
 }
 
 void CampaignTimer::Tick(uint64_t timeouts) {
   CountDiscardedTicks();
+  ++elapsed_;
   const Raft& core = node_.core();
   if (core.role() == Role::kLeader) return;
   // Changing the drawn timeout by whole timeouts keeps its randomness.

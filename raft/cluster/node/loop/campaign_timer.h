@@ -21,13 +21,15 @@ class CampaignTimer {
   // at least 1; kUnlimited means never. The core still ticks, so the member
   // votes and its lease promise expires.
   void Tick(uint64_t timeouts);
-
- private:
+  // Called before and after each message, so that no campaign, vote or leader
+  // between two ticks is missed.
   void CountDiscardedTicks();
 
+ private:
   RawNode& node_;
-  // The core's term and elapsed ticks after its last tick.
+  // The core's state after its last input.
   Term term_ = 0;
+  NodeId vote_ = kNone;
   uint64_t elapsed_ = 0;
   // Ticks without a leader that the core discarded only because of a new term.
   uint64_t discarded_ = 0;

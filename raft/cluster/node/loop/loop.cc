@@ -201,8 +201,9 @@ void Loop::TakeHeartbeatResponse(Message& response) {
 }
 
 Result<void> Loop::Step(Message&& message) {
-  RawNode& node = DriverFor(DriverInput::kMessage, &message).node();
-  Result<void> stepped = node.Step(std::move(message));
+  campaign_timer_.CountDiscardedTicks();
+  Result<void> stepped = driver_.node().Step(std::move(message));
+  campaign_timer_.CountDiscardedTicks();
   if (!stepped && options_.watcher != nullptr) {
     options_.watcher->Rejected(stepped.error());
   }

@@ -1,0 +1,256 @@
+#include <gtest/gtest.h>
+#include <rapidcheck.h>
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/action/action.h"
+#include "harness/action/apply.h"
+#include "harness/action/liveness/lasting.h"
+#include "harness/action/node_fault.h"
+#include "harness/node_sim/backend/host.h"
+#include "harness/node_sim/backend/node_session.h"
+#include "harness/node_sim/service_workload.h"
+#include "harness/run/run.h"
+#include "harness/run/subject_runner.h"
+#include "harness/strategy/bytes.h"
+#include "harness/strategy/strategies.h"
+#include "harness/subject/rules.h"
+#include "harness/subject/session.h"
+#include "harness/trace/replay.h"
+#include "harness/trace/trace.h"
+#include "harness/view/frames.h"
+#include "harness/view/story.h"
+#include "harness/world/setup.h"
+#include "invariants/all.h"
+#include "invariants/node_invariants.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+namespace {
+
+std::shared_ptr<subject::Session> OpenSession() {
+  return OpenNodeSession(ServiceWorkloads()).value();
+}
+
+// Builds a trace of a cluster, and explains it.
+class Script {
+ public:
+  explicit Script(
+      uint64_t nodes,
+      std::vector<std::pair<std::string, std::string>> options = {}) {
+    trace_.setup = {.nodes = nodes,
+                    .drive = static_cast<uint64_t>(Drive::kNode)};
+    trace_.subject.emplace().options = std::move(options);
+    trace_.factory = OpenSession();
+  }
+
+  Script& Do(Verb verb, uint64_t option = 0) {
+    trace_.actions.push_back({.verb = verb, .node = 1, .option = option});
+    return *this;
+  }
+  Script& Inject(NodeFault fault, uint64_t parameter = 0) {
+    return Do(Verb::kFail,
+              static_cast<uint64_t>(fault) + (kNodeFaults * parameter));
+  }
+  // Runs the workers of node 1 for long enough to apply and save an entry.
+  Script& Work() {
+    for (int round = 0; round < 6; ++round) {
+      Do(Verb::kReady).Do(Verb::kSync).Do(Verb::kApply).Do(Verb::kHear);
+    }
+    return *this;
+  }
+  Script& Elect() { return Do(Verb::kTimeout).Work(); }
+  Script& Write() {
+    trace_.actions.push_back({.verb = Verb::kPropose, .node = 1, .client = 1});
+    return Work();
+  }
+  Script& Settle(const SettleOption& option = {}) {
+    trace_.actions.push_back(
+        {.verb = Verb::kSettle, .option = EncodeSettling(option)});
+    return *this;
+  }
+  harness::Setup& setup() { return trace_.setup; }
+
+  // Succeeds if there is no violation and the explanation has `text`.
+  testing::AssertionResult Shows(std::string_view text) {
+    Complete(trace_);
+    const std::string story = StoryText(FramesOf(trace_, ""));
+    if (!trace_.violation && story.contains(text)) {
+      return testing::AssertionSuccess();
+    }
+    return testing::AssertionFailure() << story;
+  }
+  const Trace& trace() const { return trace_; }
+
+ private:
+  Trace trace_;
+};
+
+TEST(NodeBackend, AClientGetsTheResultOfItsCommand) {
+  EXPECT_TRUE(Script(1).Elect().Write().Shows("Client 1 gets the response"));
+}
+
+TEST(NodeBackend, AFailedDiskOrStateMachineStopsTheNode) {
+  for (const NodeFault fault :
+       {NodeFault::kDiskError, NodeFault::kSyncError, NodeFault::kApplyError,
+        NodeFault::kException}) {
+    EXPECT_TRUE(Script(1).Elect().Inject(fault).Write().Shows(
+        "Node 1 stops and reports"));
+  }
+}
+
+TEST(NodeBackend, AFailedRestoreStopsTheNode) {
+  Script script(1, {{"snapshot_every", "1"}});
+  script.Elect().Write().Inject(NodeFault::kRestoreError);
+  EXPECT_TRUE(script.Do(Verb::kKill)
+                  .Do(Verb::kRestart)
+                  .Work()
+                  .Shows("makes Restore fail"));
+  EXPECT_TRUE(script.Shows("Node 1 stops and reports"));
+}
+
+TEST(NodeBackend, PowerFailsInsideATask) {
+  EXPECT_TRUE(Script(1)
+                  .Elect()
+                  .Inject(NodeFault::kPowerCut, 1)
+                  .Write()
+                  .Shows("The power fails between two file operations"));
+}
+
+TEST(NodeBackend, AFullDiskStopsANodeWithoutAReserve) {
+  EXPECT_TRUE(Script(1).Elect().Do(Verb::kFill).Write().Shows("No space left"));
+}
+
+TEST(NodeBackend, APausedNodeRunsNoTaskUntilItResumes) {
+  Script script(1);
+  script.Elect().Inject(NodeFault::kPause).Write();
+  EXPECT_FALSE(script.Shows("gets the response"));
+  EXPECT_TRUE(script.Do(Verb::kTick).Work().Shows("gets the response"));
+}
+
+TEST(NodeBackend, StopReportsThatItsLastWriteFailed) {
+  EXPECT_TRUE(Script(1)
+                  .Inject(NodeFault::kDiskError)
+                  .Inject(NodeFault::kStop)
+                  .Shows("Stop"));
+}
+
+// The second fsync is that of the directory, after the file has its name.
+TEST(NodeBackend, TheFileOfAFailedSnapshotIsRemoved) {
+  Script script(1, {{"snapshot_every", "1"}, {"snapshots_kept", "1"}});
+  script.Do(Verb::kApply)
+      .Inject(NodeFault::kSyncError, 1)
+      .Do(Verb::kHear)
+      .Work();
+  EXPECT_TRUE(script.Elect().Write().Shows("cannot sync the directory"));
+}
+
+TEST(NodeBackend, ImpostorsAreDetected) {
+  Script script(3, {{"identity", "derived"}});
+  script.Settle().Settle();
+  EXPECT_TRUE(script.Inject(NodeFault::kWipedCopy).Shows("an empty directory"));
+  EXPECT_TRUE(
+      script.Inject(NodeFault::kForeignMember).Shows("another cluster"));
+}
+
+TEST(NodeBackend, ChecksEveryInvariantButOne) {
+  const subject::Rules rules(OpenSession()->hello(), {});
+  for (const auto table : {invariants::All(), invariants::NodeInvariants()}) {
+    for (const invariants::Invariant& row : table) {
+      EXPECT_EQ(rules.Checks(row.name), row.name != "state_machines_agree")
+          << row.name;
+    }
+  }
+}
+
+TEST(NodeBackend, AClusterStartsWithItsLearners) {
+  Script script(1);
+  script.setup().learners = 1;
+  ASSERT_TRUE(script.Settle().Shows(""));
+  Replay(script.trace(),
+         [](uint64_t, const Action& action, const World& world) {
+           if (action.verb != Verb::kSettle) return;
+           EXPECT_EQ(world.member(2).membership().learners, raft::IdList{2});
+           EXPECT_FALSE(world.member(2).commands().empty());
+         });
+}
+
+TEST(NodeBackend, ALeaderWithALastingDiskFaultYields) {
+  for (const Fault fault : {Fault::kHungDisk, Fault::kFullDisk}) {
+    uint64_t yielded = 0;
+    for (size_t sick = 0; sick < 3; ++sick) {  // One of them leads.
+      Script script(3, {{"yields_when_sick", "1"}, {"reserve_bytes", "1024"}});
+      SettleOption option = {.settling = Settling::kLasting};
+      option.faults.at(sick) = fault;
+      ASSERT_TRUE(script.Settle().Settle(option).Shows(""));
+      yielded +=
+          Replay(script.trace())
+              .milestones.Count(invariants::Milestone::kSickLeaderYielded);
+    }
+    EXPECT_GT(yielded, 0);
+  }
+}
+
+TEST(NodeBackend, AnOlderCopyOfAWorldContinuesFromItsOwnState) {
+  Script script(3);
+  World world = InitialWorld(script.trace());
+  Applier applier;
+  ASSERT_FALSE(applier.Apply(world, {.verb = Verb::kTimeout, .node = 1}));
+  World copy = world;
+  ASSERT_FALSE(applier.Apply(world, {.verb = Verb::kSettle}));
+  EXPECT_NE(copy.GetFingerprint(), world.GetFingerprint());
+  ASSERT_FALSE(applier.Apply(copy, {.verb = Verb::kSettle}));
+  EXPECT_EQ(copy.GetFingerprint(), world.GetFingerprint());
+}
+
+TEST(NodeBackend, ARunDependsOnlyOnItsTrace) {
+  Script first(3, {{"identity", "checked"}, {"snapshot_every", "3"}});
+  ASSERT_TRUE(first.Settle().Do(Verb::kCrash, 3).Settle().Shows(""));
+  Trace second = first.trace();
+  second.factory = OpenSession();
+  Complete(second);
+  EXPECT_EQ(second.fingerprints, first.trace().fingerprints);
+}
+
+TEST(NodeBackend, EveryStrategyCommitsWithoutAViolation) {
+  const SubjectSpec spec = {.open = OpenSession, .settings = {}};
+  SubjectRunner runner(spec);
+  RunSpec run;
+  for (const StrategyRow& strategy : Strategies()) {
+    run.strategy = strategy.name;
+    uint64_t committed = 0;
+    for (int i = 0; i < 8; ++i, ++run.seed) {
+      const RunResult result = runner.Run(run).value();
+      if (result.violation) {
+        FAIL() << "seed " << run.seed << ": " << result.violation->evidence;
+      }
+      committed += result.record.highest_commit;
+    }
+    EXPECT_GT(committed, 60) << strategy.name;
+  }
+}
+
+TEST(NodeBackend, AnyScheduleKeepsTheInvariants) {
+  const auto session = OpenSession();
+  const auto record = rc::gen::container<std::string>(
+      kRecordSize,
+      rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<char>()));
+  EXPECT_TRUE(rc::check([&] {
+    // The first record is the seed.
+    std::string bytes = *record;
+    for (const std::string& action : *rc::gen::scale(
+             8, rc::gen::container<std::vector<std::string>>(record))) {
+      bytes += action;
+    }
+    const Trace trace = RunSchedule(session, bytes).value();
+    if (trace.violation) RC_FAIL(StoryText(FramesOf(trace, "")));
+  }));
+}
+
+}  // namespace
+}  // namespace harness::node_sim
