@@ -269,6 +269,8 @@ TEST(Milestones, NoteMembershipEntriesThatAreApplied) {
   scene.applied = {EntryOf(1, 1)};
   EXPECT_EQ(Reached(scene), List());
   scene.applied[0].type = raft::EntryType::kConfChangeV2;
+  EXPECT_EQ(Reached(scene), List());  // It lists an initial member.
+  scene.applied[0].term = 2;
   EXPECT_EQ(Reached(scene), List{Milestone::kMembershipApplied});
 }
 

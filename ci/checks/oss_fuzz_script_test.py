@@ -16,6 +16,7 @@ for last; do :; done
 LIBRARIES = {
     "boost/asio/ssl": ("libssl-dev", "-lssl", "-lcrypto"),
     "boost/": ("libboost",),
+    "CLI/": ("libcli11-dev",),
     "fmt/": ("libfmt-dev",),
     "google/protobuf/": ("libprotobuf-dev", "-lprotobuf"),
     "isa-l/": ("libisal-dev",),
@@ -23,8 +24,8 @@ LIBRARIES = {
     "xxhash.h": ("libxxhash-dev", "-lxxhash"),
     "zlib.h": ("zlib1g-dev", "-lz"),
 }
-LIBC = ("arpa/", "netinet/", "sys/", "fcntl.h", "poll.h", "pthread.h",
-        "strings.h", "unistd.h")
+LIBC = ("arpa/", "netinet/", "sys/", "dirent.h", "fcntl.h", "poll.h",
+        "pthread.h", "strings.h", "unistd.h")
 
 
 def build(folder, flags):

@@ -34,7 +34,7 @@ LIMIT_GOALS = {
 }
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
-    "--strategy=random --runs=8 --steps=8000 drive=node nodes=3 clients=4 "
+    "--strategy=random --runs=24 --steps=8000 drive=node nodes=3 clients=4 "
     "election_tick=3 max_skew=0 lease_reads=0 unlimited=all round_tasks=all "
     "messages_max=4096 calls_max=8192 deadline_ticks=100 workload=kv_server "
     "no_proposal_forwarding=none snapshot_every=1 log_kept=0 log_kept_max=0 "

@@ -155,5 +155,7 @@ class Checker:
                 if not build.is_file() or not (
                         label[2] == "all" or
                         build.with_name(label[2]).is_file() or
+                        label[2].endswith("_test") and
+                        any(build.parent.rglob(label[2] + ".*")) or
                         mentions(build.read_text(), label[2])):
                     yield f"there is no target {word}"

@@ -75,6 +75,7 @@ class Rounds {
   uint64_t passed() const { return passed_; }
   // A new write was asked for.
   bool wrote() const { return wrote_; }
+  void ForgetWrite() { wrote_ = false; }
   // The node of the core that leads the latest term; kNone: nobody leads.
   raft::NodeId Leader() const;
 

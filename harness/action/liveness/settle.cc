@@ -14,6 +14,7 @@ namespace harness {
 namespace {
 
 constexpr uint64_t kKeepAll = 1000000;  // Operations.
+constexpr int kWritesToFill = 16;  // Until a leader notices its full disk.
 constexpr std::string_view kStorm = "message_storm";
 // After so many election timeouts, a guessed core must have a sure quorum.
 constexpr uint64_t kGuessTimeouts = 10;
@@ -109,6 +110,11 @@ invariants::Reason Demand(Rounds& rounds, bool quiet, uint64_t bound) {
     rounds.set_quiet(false);
   }
   if (goes_on()) unmet = Await(rounds, bound, [&] { return Missing(rounds); });
+  for (int i = 0; i < kWritesToFill && goes_on(); ++i) {
+    if (outside.faults[rounds.Leader() - 1] != Fault::kFullDisk) break;
+    rounds.ForgetWrite();
+    unmet = Await(rounds, bound, [&] { return Missing(rounds); });
+  }
   if (goes_on() && world.setup().extended_checks != 0) {
     unmet = AskAFollower(world, outside, rounds);
   }

@@ -76,7 +76,7 @@ class DefaultCampaignTest(unittest.TestCase):
 
     def test_options_that_exclude_the_node_are_reported(self):
         for option, reason in (("drive=async", "selects another I/O mode"),
-                               ("learners=1", "raft::Node runs only")):
+                               ("threads=1", "raft::Node runs only")):
             words = "--runs", "9", "--set", option
             done = self.campaign(*words)
             self.assertRegex(done.stderr,

@@ -15,12 +15,9 @@ template <typename Work>
 bool NodeBackend::On(raft::NodeId id, const Work& work) {
   node_sim::Host& host = *live_->hosts[id - 1];
   return !live_->run.events.violated() && host.Handle([&] {
-    if constexpr (std::is_void_v<decltype(work(host))>) {
-      work(host);
-      return true;
-    } else {
-      return work(host);
-    }
+    if constexpr (!std::is_void_v<decltype(work(host))>) return work(host);
+    work(host);
+    return true;
   });
 }
 

@@ -1,6 +1,7 @@
 #include "harness/node_sim/checks/node_goals.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "invariants/milestones.h"
 #include "raft/cluster/node/identity_record.h"
@@ -143,7 +144,10 @@ void NodeGoals::Rested(const raft::Glance& glance) {
     ids_entry_ = {};
     run_.events.Reach(Milestone::kIdsPublished);
   }
-  reports_disk_ = glance.complaint.contains("the disk of this member");
+  if (std::exchange(began_transfer_, false) &&
+      glance.complaint.contains("the disk of this member")) {
+    run_.events.Reach(Milestone::kSickLeaderYielded);
+  }
   // A call may end in the round that still forwards it.
   for (const uint32_t number : ended_) {
     Proposals& calls = proposals_[number];
@@ -154,10 +158,8 @@ void NodeGoals::Rested(const raft::Glance& glance) {
 }
 
 void NodeGoals::Stepped(const invariants::Step& step) {
-  if (reports_disk_ && step.before.transferee == raft::kNone &&
-      step.after.transferee != raft::kNone) {
-    run_.events.Reach(Milestone::kSickLeaderYielded);
-  }
+  began_transfer_ |= step.before.transferee == raft::kNone &&
+                     step.after.transferee != raft::kNone;
 }
 
 }  // namespace harness::node_sim

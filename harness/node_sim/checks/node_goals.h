@@ -88,7 +88,7 @@ class NodeGoals {
   std::set<uint32_t> batched_;
   std::vector<uint32_t> ended_;  // In this round.
   raft::EntryId ids_entry_;      // The last one, until it is applied.
-  bool reports_disk_ = false;    // After the last round.
+  bool began_transfer_ = false;  // In this round.
 };
 
 }  // namespace harness::node_sim

@@ -184,7 +184,9 @@ TEST(NodeBackend, ALeaderWithALastingDiskFaultYields) {
   for (const Fault fault : {Fault::kHungDisk, Fault::kFullDisk}) {
     uint64_t yielded = 0;
     for (size_t sick = 0; sick < 3; ++sick) {  // One of them leads.
-      Script script(3, {{"yields_when_sick", "1"}, {"reserve_bytes", "1024"}});
+      Script script(3, {{"yields_when_sick", "1"},
+                        {"reserve_bytes", "1024"},
+                        {"admit", "1"}});
       SettleOption option = {.settling = Settling::kLasting};
       option.faults.at(sick) = fault;
       ASSERT_TRUE(script.Settle().Settle(option).Shows(""));
