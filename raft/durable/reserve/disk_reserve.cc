@@ -117,7 +117,8 @@ bool DiskReserve::Refill() {
   room_ = {};
   if (reserve_bytes_ == 0) return false;
   const bool log_is_low = !SharesVolume() && Refill(log_);
-  return Refill(snapshots_) || log_is_low;
+  // Without room for a byte, writes are refused, so the node must react.
+  return Refill(snapshots_) || log_is_low || room_.until_low == 0;
 }
 
 DiskReserve::Room DiskReserve::room() {

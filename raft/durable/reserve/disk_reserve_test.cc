@@ -211,10 +211,12 @@ TEST_F(DiskReserveTest, HoldsRoomForTheLogAndTheNextSnapshot) {
 TEST_F(DiskReserveTest, IsLowBeforeTheReserveIsUsedAndRecoversWithoutWrites) {
   reserve->Refill();
   const uint64_t whole = Reserved();
-  Disk().foreign = 29 * kMiB;
+  Disk().foreign = (29 * kMiB) - 2;  // A byte takes room twice.
   EXPECT_FALSE(reserve->Refill());
+  EXPECT_EQ(reserve->room().until_low, 1);
   Disk().foreign += 1;
   EXPECT_TRUE(reserve->Refill());
+  EXPECT_EQ(reserve->room().until_low, 0);
   Disk().Fill();
   ASSERT_TRUE(Write(kMiB / 2));
   EXPECT_TRUE(reserve->Refill());

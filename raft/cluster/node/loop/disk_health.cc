@@ -59,7 +59,8 @@ void DiskHealth::OnHeartbeatResponse(const Message& response) {
 
 void DiskHealth::Tick() {
   ++now_;
-  full_ticks_ = log_.low_on_space() ? full_ticks_ + 1 : 0;
+  const bool is_low = log_.low_on_space() || now_ < no_room_until_;
+  full_ticks_ = is_low ? full_ticks_ + 1 : 0;
   if (full_ticks_ > 0 || HasWriteOlderThan(kSlowTimeouts)) {
     unfit_until_ = now_ + (kUnfitTimeouts * timeout());
   }

@@ -29,6 +29,8 @@ class DiskHealth {
   // Writes become durable in the order in which they began.
   void OnWriteBegan() { write_ticks_.push_back(now_); }
   void OnWriteDurable() { write_ticks_.pop_front(); }
+  // A command was refused, and it would not have fitted on the disk.
+  void OnNoRoom() { no_room_until_ = now_ + (2 * timeout()); }
 
   void ReportIn(Message& heartbeat_response) const;
   void OnHeartbeatResponse(const Message& response);
@@ -70,6 +72,7 @@ class DiskHealth {
   uint64_t now_ = 0;                  // All times are in ticks.
   std::deque<uint64_t> write_ticks_;  // When each pending write began.
   uint64_t full_ticks_ = 0;           // For how long space has been low.
+  uint64_t no_room_until_ = 0;
   uint64_t unfit_until_ = 0;
   std::map<NodeId, Report> reports_;  // Of the last election timeout.
   // Of transfers since this member was last healthy or a follower.

@@ -24,6 +24,7 @@ Result<void> Loop::Admit(const Payload& command) {
   if (options_.admit == nullptr || command.empty()) return {};
   Result<void> admitted = options_.admit(command.view(), Load(command.size()));
   if (admitted) proposed_bytes_ += command.size() + LogSizes::kOverheadBytes;
+  if (!admitted && command.size() > log_.room().until_full) health_.OnNoRoom();
   return admitted;
 }
 

@@ -40,6 +40,9 @@ class SlowDisk {
   }
   void SetFull(bool full) { full_ = full; }
   bool full() const { return full_; }
+  // What the log reports as LogRoom::until_full.
+  void SetRoom(uint64_t bytes) { room_ = bytes; }
+  uint64_t room() const { return room_; }
   // The next write fails.
   void Break() {
     const std::lock_guard lock(mutex_);
@@ -94,6 +97,7 @@ class SlowDisk {
   bool held_ = false;
   bool broken_ = false;
   std::atomic<bool> full_ = false;
+  std::atomic<uint64_t> room_ = kUnlimited;
 };
 
 class SlowLog : public MemoryLog {
@@ -109,6 +113,7 @@ class SlowLog : public MemoryLog {
     });
   }
   bool low_on_space() const override { return disk_->full(); }
+  LogRoom room() const override { return {.until_full = disk_->room()}; }
   Result<void> Stop(std::chrono::steady_clock::time_point deadline) override {
     return disk_->Stop(deadline);
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "raft/cluster/node/answer.h"
@@ -62,6 +63,30 @@ TEST_F(SickMember, AFullLeaderChoosesTheHealthyVoter) {
   EXPECT_EQ(cluster_.Leader(), std::max(second_, third_));
   EXPECT_EQ(At(leader_).term, term_ + 1);
   EXPECT_TRUE(At(leader_).complaint.contains("nearly full"));
+}
+
+TEST(DiskHealth, ALeaderWithoutRoomForACommandYields) {
+  TestCluster cluster(3, [](NodeOptions& options) {
+    options.admit = [](std::string_view, const LogLoad& load) -> Result<void> {
+      if (load.low_on_space) return Fail(ErrorCode::kIo, "no room");
+      return {};
+    };
+  });
+  const NodeId leader = cluster.Leader();
+  cluster.disk(leader).SetRoom(3);
+  const auto write = [&cluster](std::string_view command) {
+    Ticket ticket;
+    cluster.node(cluster.Leader())
+        .Propose(Payload(command), kUnlimited / 2, ticket.TakeDone());
+    const Outcome outcome = cluster.Wait(ticket).outcome;
+    cluster.Tick(2 * kElection);
+    return outcome;
+  };
+  EXPECT_EQ(write("abc"), Outcome::kApplied);
+  EXPECT_EQ(cluster.Leader(), leader);
+  EXPECT_EQ(write("abcd"), Outcome::kRefused);
+  EXPECT_NE(cluster.Leader(), leader);
+  EXPECT_EQ(write("abcd"), Outcome::kApplied);
 }
 
 TEST_F(SickMember, ALeaderStaysUnlessTheOthersAreAQuorum) {
