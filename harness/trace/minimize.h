@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// Returns a trace with the same signature (signature.h) from which no single
+// Returns a trace with the same signature (trace.h) from which no single
 // action can be left out, nor, if it is not very long, any pair of them, and
 // whose setup and actions are as plain as they could be made: fewer nodes and
 // clients, no unneeded switches, small numbers (see Plainer in setup.h), of

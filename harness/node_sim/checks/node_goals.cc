@@ -8,6 +8,8 @@
 
 namespace harness::node_sim {
 
+using invariants::Milestone;
+
 void ChunkGoals::Sent(const raft::Message& message) {
   if (const auto reply = raft::ChunkReplyIn(message)) {
     if (reply->kind != raft::ChunkReply::Kind::kContinue) {
@@ -53,8 +55,6 @@ void ChunkGoals::Restarted() {
   incoming_.reset();
   outgoing_.clear();
 }
-
-using invariants::Milestone;
 
 void NodeGoals::Proposing(const Operation& command) {
   Proposals& calls = proposals_[command.number];

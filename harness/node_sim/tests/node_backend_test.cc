@@ -199,7 +199,7 @@ TEST(NodeBackend, ALeaderWithALastingDiskFaultYields) {
 }
 
 TEST(NodeBackend, AnOlderCopyOfAWorldContinuesFromItsOwnState) {
-  Script script(3);
+  const Script script(3);
   World world = InitialWorld(script.trace());
   Applier applier;
   ASSERT_FALSE(applier.Apply(world, {.verb = Verb::kTimeout, .node = 1}));
