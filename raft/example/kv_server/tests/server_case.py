@@ -10,7 +10,8 @@ import sys
 import tempfile
 import unittest
 
-from processes import AWAIT_SECONDS, Cluster
+# It is in the parent folder, which the tests have in PYTHONPATH.
+from processes import AWAIT_SECONDS, Cluster  # type: ignore[import]
 
 
 class ServerCase(unittest.TestCase):
