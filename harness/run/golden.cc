@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "harness/action/apply.h"
-#include "harness/run/draw_setup.h"
+#include "harness/strategy/schedule/draw_setup.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/strategies.h"
 #include "harness/world/world.h"

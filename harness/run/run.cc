@@ -6,7 +6,7 @@
 
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
-#include "harness/run/draw_setup.h"
+#include "harness/strategy/schedule/draw_setup.h"
 #include "harness/run/sights.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/strategies.h"

@@ -9,7 +9,7 @@
 
 #include "harness/node_sim/backend/node_backend.h"
 #include "harness/node_sim/backend/settings.h"
-#include "harness/run/draw_setup.h"
+#include "harness/strategy/schedule/draw_setup.h"
 #include "harness/subject/rules.h"
 #include "harness/world/setup.h"
 

@@ -1,4 +1,4 @@
-#include "harness/run/draw_setup.h"
+#include "harness/strategy/schedule/draw_setup.h"
 
 #include <gtest/gtest.h>
 
