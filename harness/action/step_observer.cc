@@ -140,6 +140,7 @@ void StepObserver::Observe(const World& world) {
   step_.by_lease = replica.reads_by_lease();
   step_.sent = output_.sent;
   step_.applied = {output_.applied.data(), output_.applied.size()};
+  step_.accepted_when_handed_out = output_.accepted_when_handed_out;
   step_.installed = output_.installed.get();
   step_.proposed = {output_.proposed.data(), output_.proposed.size()};
   step_.events = output_.events;
@@ -160,7 +161,6 @@ void StepObserver::Observe(const World& world) {
 void StepObserver::ObserveWork(const DrivenMember& replica) {
   step_.applying_bytes = replica.ApplyingBytes();
   step_.accepted_snapshot = replica.AcceptedSnapshot();
-  step_.accepted_when_handed_out = output_.accepted_when_handed_out;
   step_.heard_write = output_.heard_write;
   step_.skipped_bytes = output_.skipped_bytes;
   step_.trusts_more =
