@@ -28,7 +28,9 @@ class Campaign {
         on_fallen_(on_fallen),
         on_progress_(on_progress),
         started_(Clock::now()),
-        next_seed_(spec.first.seed) {}
+        next_seed_(spec.first.seed) {
+    result_.guide = spec.guide;
+  }
 
   void Work() {
     Runner runner;
@@ -40,6 +42,10 @@ class Campaign {
       run.seed = *seed;
       run.keeps_actions = !spec_.inputs.empty();
       run.looks = spec_.first.looks && Discovery::Looks(*seed);
+      if (run.guided && run.parent == nullptr) {
+        const std::scoped_lock lock(mutex_);
+        run.parent = result_.guide.Select(*seed);
+      }
       if (watchdog) {
         watchdog->Watch(
             "the run",
@@ -116,7 +122,10 @@ class Campaign {
     result_.outside_fault_model.insert(reasons.begin(), reasons.end());
     result_.coverage.Add(done);
     if (spec_.subject.Runs(run.seed)) AddSubject(run, done.subject);
-    if (spec_.requires_goals) AddExpected(run, done);
+    // The rates behind the required goals are those of fresh draws.
+    if (spec_.requires_goals && !run.parent) AddExpected(run, done);
+    if (run.parent) ++result_.variations;
+    if (run.guided) result_.guide.Add(done);
     if (run.looks) result_.discovery.Add(run.seed, done.features);
     result_.seconds = Since(started_);
     if (done.violation) AddViolation(run, done);
@@ -153,6 +162,7 @@ class Campaign {
     const std::optional<Trace>& trace = done.subject.trace;
     if (!trace || rank(*trace) >= rank(fallen.trace)) return;
     fallen.seed = run.seed;
+    fallen.parent = run.parent;
     fallen.violation = *done.violation;
     fallen.trace = *trace;
     fallen.transcript = done.subject.transcript;
@@ -175,7 +185,8 @@ class Campaign {
          .runs_to_find = result_.runs,
          .seconds_to_find = result_.seconds,
          .trace = done.subject.trace ? *done.subject.trace : TraceOf(run, done),
-         .transcript = done.subject.transcript});
+         .transcript = done.subject.transcript,
+         .parent = run.parent});
     on_fallen_(result_.fallen.back());
   }
 

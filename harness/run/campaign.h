@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,6 +16,7 @@
 #include "harness/run/coverage_tally.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
+#include "harness/run/guide/guide.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
 #include "raft/base/error.h"
@@ -40,6 +42,7 @@ struct CampaignSpec {
   SubjectSpec subject;
   // False for another Raft or state machine, whose rates nobody has measured.
   bool requires_goals = true;
+  Guide guide;  // What a guided campaign knows at its start.
 };
 
 // A campaign stops after this many runs in a row in which its subject hung.
@@ -56,6 +59,7 @@ struct Fallen {
   // Of a subject, this and the seed are those of the shortest run.
   Trace trace;
   std::string transcript = {};  // Of a subject, if the violation did not recur.
+  std::shared_ptr<const Recipe> parent = nullptr;  // Of the run with `seed`.
 };
 
 // What the runs of one strategy took.
@@ -89,6 +93,8 @@ struct CampaignResult {
   std::set<std::string_view> outside_fault_model;  // The reasons of those runs.
   std::string nondeterminism;  // The first that a subject showed.
   bool stopped_by_hangs = false;
+  Guide guide;
+  uint64_t variations = 0;  // The runs that had a parent.
 };
 
 // Runs until a limit is reached. `on_fallen` and `on_progress` (at most twice a

@@ -98,6 +98,9 @@ std::string Work(const CampaignReport& report) {
                         strategy, Plural(spent.runs, "run"), spent.actions,
                         Rate(spent.actions, spent.seconds));
   }
+  if (result.variations != 0) {
+    text += fmt::format("{} varied a recipe\n", Plural(result.variations, "run"));
+  }
   if (const auto& subject = report.subject) {
     text +=
         fmt::format("subject {}: {}, {} process{}\n", subject->name,
@@ -244,6 +247,7 @@ nlohmann::json ViolationsOf(const CampaignReport& report) {
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
     violations.push_back(JsonOf(fallen, report.folder));
+    if (fallen.parent) violations.back()["vary"] = ToText(*fallen.parent);
     if (report.subject) violations.back()["level"] = LevelOf(fallen);
     if (!fallen.transcript.empty()) {
       violations.back()["transcript"] = TranscriptPathOf(report.folder, fallen);
@@ -351,6 +355,7 @@ std::string JsonOf(const CampaignReport& report) {
   json["last_seed"] = LastSeed(report);
   json["runs"] = result.runs;
   json["actions"] = result.actions;
+  json["variations"] = result.variations;
   json["no_ops"] = result.no_ops;
   json["committed"] = result.committed;
   json["seconds"] = result.seconds;

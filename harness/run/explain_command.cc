@@ -55,6 +55,10 @@ constexpr std::pair<std::string_view, std::string_view> kConcepts[] = {
      "and bounded clock skew. A violation inside the fault model is a bug. The "
      "settings reuse_ids, jitter, lease_margin and overlapping_changes can "
      "take a run outside the fault model; its reports then state the reason."},
+    {"guided search",
+     "A search with `run --guided`. For each coverage goal it keeps the "
+     "recipes (settings, strategy and weights) of the runs that reached the "
+     "goal most often. Most later runs vary the recipe of a rare goal."},
     {"liveness phase",
      "The last part of a run, written `settle` in a trace. The simulator heals "
      "the faults, or enough of them to leave a quorum. The cluster must then "

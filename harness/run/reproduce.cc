@@ -19,6 +19,8 @@ std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
   for (const std::string& assignment : run.pinned) {
     command += " --set " + ShellWord(WithValueName(assignment));
   }
+  if (run.guided) command += " --guided";
+  if (run.parent) command += " --vary " + ShellWord(ToText(*run.parent));
   if (run.looks) command += " --discovery";
   if (!inputs.empty()) command += " --inputs " + ShellWord(inputs);
   if (watchdog_seconds) {

@@ -34,6 +34,30 @@ raft::Result<const StrategyRow*> Choose(const RunSpec& spec, bool for_subject,
   return row;
 }
 
+// Makes the run's strategy, and notes it in `recipe`.
+raft::Result<std::unique_ptr<Strategy>> MakeStrategy(const RunSpec& spec,
+                                                     const World& world,
+                                                     Random& random,
+                                                     Recipe& recipe) {
+  constexpr uint64_t kInheritPercent = 75;
+  const bool from_all =
+      world.host != nullptr || (spec.guided && random.Below(2) == 0);
+  const raft::Result<const StrategyRow*> chosen = Choose(spec, from_all, random);
+  if (!chosen) return std::unexpected(chosen.error());
+  const bool inherits =
+      spec.parent != nullptr && random.Below(100) < kInheritPercent &&
+      (spec.strategy.empty() || *chosen == spec.parent->strategy);
+  recipe.strategy = inherits ? spec.parent->strategy : *chosen;
+  recipe.weights = inherits ? spec.parent->weights : random.state();
+  const StrategyRow& row = *recipe.strategy;
+  const Random weights(recipe.weights);
+  auto strategy = spec.depth ? row.make_with_depth(world.setup(), spec.steps,
+                                                   *spec.depth, weights)
+                             : row.make(world.setup(), spec.steps, weights);
+  if (inherits) strategy->Reseed(random);
+  return strategy;
+}
+
 void SortUnique(std::vector<Feature>& features) {
   std::sort(features.begin(), features.end());
   features.erase(std::unique(features.begin(), features.end()), features.end());
@@ -51,7 +75,11 @@ bool IsCounted(Feature feature) {
 
 void Runner::Look(const World& world, FeatureWatch& watch) {
   constexpr size_t kMany = 1 << 16;
+  const auto old = static_cast<ptrdiff_t>(seen_.size());
   watch.AddAfter(actions_.back(), world, seen_);
+  seen_.erase(std::remove_if(seen_.begin() + old, seen_.end(),
+                             [](Feature one) { return !IsCounted(one); }),
+              seen_.end());
   if (seen_.size() > kMany) SortUnique(seen_);
 }
 
@@ -72,7 +100,15 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
   Random random(spec.seed);
   const raft::Result<Setup> setup = DrawSetup(random, spec.pinned);
   if (!setup) return std::unexpected(setup.error());
-  World world(*setup);
+  ClusterSettings cluster = {*setup};
+  if (spec.parent != nullptr) {
+    if (spec.parent->cluster.is_node() || !spec.parent->cluster.options.empty()) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "the recipe is not one of the core");
+    }
+    InheritSettings(spec, random, cluster);
+  }
+  World world(cluster.setup);
   return RunIn(world, spec, random, interrupted);
 }
 
@@ -80,16 +116,11 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
                                       Random random,
                                       const std::atomic<bool>* interrupted) {
   const Setup& setup = world.setup();
-  const raft::Result<const StrategyRow*> chosen =
-      Choose(spec, world.host != nullptr, random);
-  if (!chosen) return std::unexpected(chosen.error());
-  const StrategyRow& row = **chosen;
-  const auto strategy =
-      spec.depth ? row.make_with_depth(setup, spec.steps, *spec.depth, random)
-                 : row.make(setup, spec.steps, random);
   RunResult result;
-  result.strategy = row.name;
-  result.setup = setup;
+  const auto strategy = MakeStrategy(spec, world, random, result.recipe);
+  if (!strategy) return std::unexpected(strategy.error());
+  result.strategy = result.recipe.strategy->name;
+  result.setup = result.recipe.cluster.setup = setup;
   if (world.host == nullptr) result.coverage = CoverageOf(setup);
   actions_.clear();
   seen_.clear();
@@ -102,7 +133,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
       result.cut_short = true;
       break;
     }
-    if (auto violation = Step(world, *strategy)) {
+    if (auto violation = Step(world, **strategy)) {
       result.violation = std::move(violation);
       break;
     }
@@ -115,6 +146,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   std::erase_if(seen_, [](Feature feature) { return !IsCounted(feature); });
   SortUnique(seen_);
   result.features = seen_;
+  result.scheduled_goals = world.record.milestones;
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
     actions_.push_back({.verb = Verb::kSettle,
@@ -130,6 +162,26 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   result.record = std::move(world.record);
   if (result.violation || spec.keeps_actions) result.actions = actions_;
   return result;
+}
+
+void InheritSettings(const RunSpec& spec, Random& random,
+                     ClusterSettings& cluster) {
+  ClusterSettings varied = Vary(spec.parent->cluster, cluster, random);
+  for (const std::string_view assignment : spec.pinned) {
+    const std::string_view name = assignment.substr(0, assignment.find('='));
+    for (const SetupField& field : SetupFields()) {
+      if (field.name != name) continue;
+      varied.setup.*field.member = cluster.setup.*field.member;
+    }
+    for (size_t i = 0; i < cluster.options.size(); ++i) {
+      if (cluster.options[i].first != name) continue;
+      varied.options[i] = cluster.options[i];
+    }
+  }
+  if (ValidateForSubject(varied.setup) &&
+      InsideAtlas(varied.setup) == InsideAtlas(cluster.setup)) {
+    cluster = std::move(varied);
+  }
 }
 
 Trace TraceOf(const RunSpec& spec, const RunResult& result) {

@@ -3,12 +3,14 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/action/apply.h"
+#include "harness/run/guide/recipe.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
@@ -50,6 +52,12 @@ struct RunSpec {
   bool looks = false;          // At what RunResult::features says.
   bool keeps_actions = false;  // Though nothing falls.
   bool audits = false;         // See Applier::audits.
+  // The run is part of a guided search, in which the core too draws from all
+  // strategies.
+  bool guided = false;
+  // If set, the run is a variation of this recipe. The seed decides what
+  // changes; `pinned` and `strategy` still hold.
+  std::shared_ptr<const Recipe> parent;
 };
 
 // What a run of a subject adds to its result (subject_runner.h).
@@ -66,7 +74,9 @@ struct SubjectResult {
 struct RunResult {
   Setup setup;
   std::string_view strategy;
+  Recipe recipe;
   Record record;
+  invariants::Milestones scheduled_goals;  // Before the liveness phase.
   RunCoverage coverage;
   std::optional<invariants::Violation> violation;
   // Up to the violation; without one only if they are kept.
@@ -102,6 +112,12 @@ class Runner {
   std::vector<Feature> seen_;  // With doubles, now and then without.
   std::vector<Action> actions_;
 };
+
+// Turns a cluster that was drawn for `spec` into a variation of its parent. The
+// cluster stays as drawn if the variation contradicts the pinned settings.
+// REQUIRES: the spec has a parent.
+void InheritSettings(const RunSpec& spec, Random& random,
+                     ClusterSettings& cluster);
 
 // The trace of a run in which something fell, fingerprints included.
 Trace TraceOf(const RunSpec& spec, const RunResult& result);

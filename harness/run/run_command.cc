@@ -27,6 +27,7 @@
 #include "harness/flags/units.h"
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
+#include "harness/run/guide/guide_command.h"
 #include "harness/run/minimized.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_search.h"
@@ -54,7 +55,16 @@ struct Options {
   double progress_at = 0;  // When progress was shown last, in seconds.
   subject::Flags subject;
   double minimize_seconds = 0;
+  GuideFlags guide;
 };
+
+std::string CommandOf(const Options& options, const Fallen& fallen) {
+  RunSpec run = options.spec.first;
+  run.seed = fallen.seed;
+  run.parent = fallen.parent;
+  return ReproduceCommand(run, "", options.spec.watchdog_seconds) +
+         SubjectArguments(options.subject, options.spec);
+}
 
 std::string Rate(const CampaignResult& result) {
   return fmt::format("{:.0f}", static_cast<double>(result.actions) /
@@ -80,6 +90,9 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
              fallen.violation.invariant, fallen.violation.evidence, fallen.seed,
              fallen.trace.actions.size(),
              InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas);
+  if (fallen.parent) {
+    fmt::print(stderr, "  run it again: {}\n", CommandOf(options, fallen));
+  }
   if (const auto written = WriteTrace(path, fallen.trace); !written) {
     fmt::print(stderr, "  cannot write the trace: {}\n",
                written.error().Text());
@@ -133,11 +146,10 @@ std::vector<Shortened> MinimizeEach(const Options& options,
       all.emplace_back();  // Nothing falls under it, so nothing is left out.
       continue;
     }
-    RunSpec run = options.spec.first;
-    run.seed = fallen.seed;
+    const RunSpec& run = options.spec.first;
     const std::optional<double> limit = options.spec.watchdog_seconds;
     if (options.spec.watched) {
-      watchdog.Watch("the minimization", ReproduceCommand(run, "", limit),
+      watchdog.Watch("the minimization", CommandOf(options, fallen),
                      limit.value_or(DefaultWatchdogSeconds(run.steps)));
     }
     const raft::Result<Shortened> shortened = MinimizeAndKeep(options, fallen);
@@ -188,9 +200,10 @@ int Report(const Options& options, const CampaignResult& result,
                               .counters = options.counters,
                               .subject = subject};
   fmt::print("{}", options.json ? JsonOf(report) + "\n" : TextOf(report));
+  const bool saved = options.guide.Save(result.guide);
   // A campaign that did not test what it should is as bad as one that fell.
   if (result.violations != 0 || !result.missing.empty()) return 1;
-  if (!result.nondeterminism.empty()) return 2;
+  if (!result.nondeterminism.empty() || !saved) return 2;
   return result.interrupted || result.stopped_by_hangs ? 3 : 0;
 }
 
@@ -225,6 +238,7 @@ int RunSubject(Options& options) {
 
 int Run(Options& options) {
   CampaignSpec& spec = options.spec;
+  if (!options.guide.Load(spec)) return 2;
   ChooseBuiltInRuns(options.subject, options.nodes != 0, spec);
   if (const std::string wrong = WrongIn(options); !wrong.empty()) {
     fmt::print(stderr, "raftproof run: {}\n", wrong);
@@ -363,6 +377,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_flag(
       "--discovery", spec.first.looks,
       "record the coverage features of one run in 16 in the JSON report");
+  options->guide.AddTo(*run);
   AddWatchdogOption(*run, spec.watchdog_seconds);
   subject->excludes("--inputs");
   AddMinimizeTime(*run, options->minimize_seconds);

@@ -21,6 +21,25 @@ bool Hung(const subject::History& history) {
   return history.back().reply->events.front().invariant == "no_hang";
 }
 
+raft::Result<void> VaryCluster(const subject::Hello& hello, const RunSpec& spec,
+                               Random& random, subject::Cluster& cluster) {
+  ClusterSettings varied = {cluster.setup, cluster.settings.options};
+  if (spec.parent->cluster.is_node() != varied.is_node()) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "the recipe is not one of " + hello.name);
+  }
+  InheritSettings(spec, random, varied);
+  cluster.setup = varied.setup;
+  // A newer version of the subject may have dropped a value.
+  for (size_t i = 0; i < hello.options.size(); ++i) {
+    if (std::ranges::count(hello.options[i].values, varied.options[i].second,
+                           &subject::Option::Value::text) > 0) {
+      cluster.settings.options[i] = std::move(varied.options[i]);
+    }
+  }
+  return subject::Normalize(hello, cluster);
+}
+
 }  // namespace
 
 raft::Result<RunResult> SubjectRunner::Run(
@@ -29,6 +48,7 @@ raft::Result<RunResult> SubjectRunner::Run(
   if (result && !session_->error()) {
     result->subject.hung = Hung(*session_->history());
     result->coverage = CoverageOf(result->setup, settings_, *session_);
+    result->recipe.cluster.options = settings_.options;
     ++runs_;
     bool repeats = !result->cut_short && !result->subject.hung &&
                    !session_->history()->empty() &&
@@ -60,9 +80,13 @@ raft::Result<RunResult> SubjectRunner::RunOnce(
     session_ = *std::move(opened);
   }
   Random random(spec.seed);
-  const raft::Result<subject::Cluster> cluster =
+  raft::Result<subject::Cluster> cluster =
       subject::DrawCluster(*session_, spec_.settings, spec.pinned, random);
   if (!cluster) return std::unexpected(cluster.error());
+  if (spec.parent != nullptr) {
+    const auto varied = VaryCluster(session_->hello(), spec, random, *cluster);
+    if (!varied) return std::unexpected(varied.error());
+  }
   settings_ = cluster->settings;
   World world = session_->Make(cluster->setup, settings_);
   RunSpec keeping = spec;

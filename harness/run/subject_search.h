@@ -50,4 +50,8 @@ SubjectStats StatsOf(std::string name, const subject::Flags& flags);
 raft::Result<void> StoreSubjectViolations(const std::string& folder,
                                           CampaignResult& result);
 
+// Returns what ReproduceCommand lacks for a run of --subject, or nothing.
+std::string SubjectArguments(const subject::Flags& flags,
+                             const CampaignSpec& spec);
+
 }  // namespace harness

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/subject_search.h"
 #include "harness/strategy/random.h"
@@ -38,11 +39,13 @@ void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
                        CampaignSpec& spec) {
   const RunSpec& run = spec.first;
   Setup setup;
+  if (run.parent) setup = run.parent->cluster.setup;
   // The campaign reports invalid assignments.
   for (const std::string& assignment : run.pinned) (void)Set(setup, assignment);
   if (setup.drive == static_cast<uint64_t>(Drive::kNode)) flags.SelectBuiltIn();
   if (flags.selected() || flags.built_in().open == nullptr || has_nodes ||
-      !run.pinned.empty() || !run.strategy.empty()) {
+      !run.pinned.empty() || !run.strategy.empty() || run.guided ||
+      run.parent) {
     return;
   }
   spec.subject.open = flags.built_in().open;
@@ -77,6 +80,23 @@ raft::Result<std::string> PrepareSubject(subject::Flags& flags,
     return flags.Open(interrupted);
   };
   return cluster->settings.name;
+}
+
+std::string SubjectArguments(const subject::Flags& flags,
+                             const CampaignSpec& spec) {
+  if (!flags.given()) return "";
+  std::string text = flags.AsArguments();
+  // ReproduceCommand omits the core's default, which is not a subject's.
+  if (spec.first.steps == RunSpec().steps) {
+    text += " --steps " + std::to_string(spec.first.steps);
+  }
+  const SubjectSettings& settings = spec.subject.settings;
+  for (const std::string& one : settings.without) text += " --without " + one;
+  for (const std::string& one : settings.with) text += " --with " + one;
+  for (const std::string& one : settings.ignore) {
+    text += " --ignore " + ShellWord(one);
+  }
+  return text + (settings.black_box ? " --level black-box" : "");
 }
 
 SubjectStats StatsOf(std::string name, const subject::Flags& flags) {

@@ -37,6 +37,10 @@ class Eager : public Strategy {
       : strategy_(std::move(strategy)), habits_(habits), random_(random) {}
 
   Action Next(const World& world) override;
+  void Reseed(Random random) override {
+    strategy_->Reseed(Random(random.Next()));
+    random_ = random;
+  }
 
  private:
   std::optional<Action> Pop();

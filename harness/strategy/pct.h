@@ -36,6 +36,10 @@ class Pct : public Strategy {
   // REQUIRES: depth > 0.
   Pct(const Setup& setup, uint64_t steps, uint64_t depth, Random random);
   Action Next(const World& world) override;
+  void Reseed(Random random) override {
+    others_.Reseed(Random(random.Next()));
+    random_ = random;
+  }
   // The highest priority first; valid until the next Next.
   std::span<const Agent> agents() const { return agents_; }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "harness/strategy/random.h"
 #include "harness/strategy/strategy.h"
@@ -23,10 +24,14 @@ class Phases : public Strategy {
       : setup_(setup), make_(make), length_(length), random_(random) {}
 
   Action Next(const World& world) override {
-    if (done_++ % length_ == 0)
+    if (done_++ % length_ == 0) {
       strategy_ = make_(setup_, Random(random_.Next()));
+      if (reseeds_) strategy_->Reseed(Random(reseeds_->Next()));
+    }
     return strategy_->Next(world);
   }
+  // Each phase keeps its weights.
+  void Reseed(Random random) override { reseeds_ = random; }
 
  private:
   Setup setup_;
@@ -34,6 +39,7 @@ class Phases : public Strategy {
   uint64_t length_;
   uint64_t done_ = 0;
   Random random_;
+  std::optional<Random> reseeds_;
   std::unique_ptr<Strategy> strategy_;
 };
 

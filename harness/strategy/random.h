@@ -21,6 +21,9 @@ class Random {
   // In [0, bound). REQUIRES: bound > 0 and below 2^32.
   uint64_t Below(uint64_t bound) { return (Next() >> 32) * bound >> 32; }
 
+  // The seed of a generator that continues as this one does.
+  uint64_t state() const { return state_; }
+
  private:
   uint64_t state_;
 };

@@ -32,6 +32,7 @@ class RandomWalk : public Strategy {
   RandomWalk(const Weights& weights, Random random);
 
   Action Next(const World& world) override;
+  void Reseed(Random random) override { random_ = random; }
 
   // True if the verb does nothing at a node that has no work for it.
   static bool NeedsBusy(Verb verb);

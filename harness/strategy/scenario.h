@@ -21,6 +21,12 @@ namespace harness {
 class Scenario : public Strategy {
  public:
   Action Next(const World& world) final;
+  void Reseed(Random random) final {
+    traffic_.Reseed(Random(random.Next()));
+    walk_.Reseed(Random(random.Next()));
+    joint_changes_.Reseed(Random(random.Next()));
+    random_ = random;
+  }
 
  protected:
   enum class Operation : uint8_t {

@@ -42,6 +42,10 @@ class SlowedDown : public Strategy {
   SlowedDown(std::unique_ptr<Strategy> strategy, Slow slow, Random random);
 
   Action Next(const World& world) override;
+  void Reseed(Random random) override {
+    strategy_->Reseed(Random(random.Next()));
+    random_ = random;
+  }
 
  private:
   bool IsSlow(const World& world, const Action& action) const;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "harness/action/action.h"
+#include "harness/strategy/random.h"
 #include "harness/world/world.h"
 
 namespace harness {
@@ -12,6 +13,9 @@ class Strategy {
  public:
   virtual ~Strategy() = default;
   virtual Action Next(const World& world) = 0;
+  // Keeps the weights and habits that the constructor drew, and takes all later
+  // choices from `random`. REQUIRES: Next has not been called.
+  virtual void Reseed(Random /*random*/) {}
 };
 
 }  // namespace harness

@@ -23,6 +23,11 @@ class Timed : public Strategy {
  public:
   Timed(const Setup& setup, Random random);
   Action Next(const World& world) override;
+  void Reseed(Random random) override {
+    calls_.Reseed(Random(random.Next()));
+    faults_.Reseed(Random(random.Next()));
+    random_ = random;
+  }
 
  private:
   // In thousandths of a tick.

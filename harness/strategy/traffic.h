@@ -35,6 +35,7 @@ class Traffic {
 
   // Lets all waiting messages arrive, also those on cut links.
   void Release();
+  void Reseed(Random random) { random_ = random; }
 
  private:
   struct Source {

@@ -26,6 +26,10 @@ class Turns : public Strategy {
  public:
   Turns(const Setup& setup, Random random);
   Action Next(const World& world) override;
+  void Reseed(Random random) override {
+    others_.Reseed(Random(random.Next()));
+    random_ = random;
+  }
 
   // Whose turn it is. Bit n - 1: node n.
   uint64_t group() const { return now_.group; }

@@ -1,0 +1,59 @@
+#include "harness/run/guide/guide.h"
+
+#include <algorithm>
+
+#include "harness/run/discovery.h"
+#include "harness/strategy/random.h"
+
+namespace harness {
+namespace {
+
+// These were chosen on the tuning mutants of ci/compare.
+constexpr uint64_t kFreshPercent = 15;
+// The least used of so many random goals is selected.
+constexpr uint64_t kContenders = 4;
+constexpr uint64_t kScoreKeptPercent = 80;
+// The first recipes are no better than fresh draws.
+constexpr uint64_t kWarmUpRuns = 32;
+
+}  // namespace
+
+std::shared_ptr<const Recipe> Guide::Select(uint64_t seed) {
+  Random random(~seed);
+  if (Discovery::Looks(seed) || random.Below(100) < kFreshPercent) return {};
+  std::vector<Goal*> reached;
+  uint64_t runs = 0;
+  for (Goal& goal : goals_) {
+    if (goal.entries.empty()) continue;
+    reached.push_back(&goal);
+    runs = std::max(runs, goal.uses);
+  }
+  if (runs < kWarmUpRuns) return {};
+  Goal* rarest = reached[random.Below(reached.size())];
+  for (uint64_t i = 1; i < kContenders; ++i) {
+    Goal* other = reached[random.Below(reached.size())];
+    if (other->uses < rarest->uses) rarest = other;
+  }
+  ++rarest->uses;
+  std::vector<Entry>& entries = rarest->entries;
+  entries.back().score = entries.back().score * kScoreKeptPercent / 100;
+  return entries[random.Below(entries.size())].recipe;
+}
+
+void Guide::Add(const RunResult& result) {
+  if (result.violation || result.cut_short) return;
+  std::shared_ptr<const Recipe> recipe;
+  for (size_t i = 0; i < goals_.size(); ++i) {
+    const uint64_t score = 100 * result.scheduled_goals.Count(
+                                     static_cast<invariants::Milestone>(i));
+    if (score == 0) continue;
+    auto& [uses, entries] = goals_[i];
+    ++uses;
+    if (!entries.empty() && score < entries.back().score) continue;
+    if (recipe == nullptr) recipe = std::make_shared<Recipe>(result.recipe);
+    if (entries.size() >= kRecipesPerGoal) entries.erase(entries.begin());
+    entries.push_back({.recipe = recipe, .added_at = uses, .score = score});
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,43 @@
+#include "harness/run/guide/recipe.h"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <span>
+#include <vector>
+
+namespace harness {
+
+std::string ToText(const Recipe& recipe) {
+  return fmt::format("{}:{} {}", recipe.strategy->name, recipe.weights,
+                     ToText(recipe.cluster));
+}
+
+raft::Result<Recipe> ParseRecipe(std::string_view text) {
+  const std::vector<std::string_view> words = SplitAt(" ", text);
+  const std::vector<std::string_view> head =
+      SplitAt(":", words.empty() ? "" : words.front());
+  const std::optional<uint64_t> weights =
+      head.size() == 2 ? ParseDigits(head[1]) : std::nullopt;
+  if (!weights) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "a recipe begins with STRATEGY:NUMBER");
+  }
+  Recipe recipe = {
+      .cluster = {}, .strategy = FindStrategy(head[0]), .weights = *weights};
+  if (recipe.strategy == nullptr) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      fmt::format("unknown strategy '{}'", head[0]));
+  }
+  for (const std::string_view word : std::span(words).subspan(1)) {
+    if (auto set = SetWord(recipe.cluster, word); !set) {
+      return std::unexpected(set.error());
+    }
+  }
+  if (auto valid = ValidateForSubject(recipe.cluster.setup); !valid) {
+    return std::unexpected(valid.error());
+  }
+  return recipe;
+}
+
+}  // namespace harness

@@ -1,0 +1,27 @@
+// Recipe: the parameters of a run that other runs can inherit.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "harness/strategy/schedule/cluster_settings.h"
+#include "harness/strategy/strategies.h"
+#include "raft/base/error.h"
+
+namespace harness {
+
+struct Recipe {
+  ClusterSettings cluster;
+  const StrategyRow* strategy = nullptr;
+  uint64_t weights = 0;  // The seed of what the strategy draws once per run.
+  friend bool operator==(const Recipe&, const Recipe&) = default;
+};
+
+// Returns the value of `--vary`: `STRATEGY:WEIGHTS`, and then the settings.
+std::string ToText(const Recipe& recipe);
+
+// The reverse. kBadConfig names the invalid part.
+raft::Result<Recipe> ParseRecipe(std::string_view text);
+
+}  // namespace harness
