@@ -57,7 +57,6 @@ def planted_library(name, bug, sources, deps):
         visibility = [
             "//harness:__pkg__",
             "//harness/fuzz:__pkg__",
-            "//harness/property:__pkg__",
         ],
         deps = deps,
     )

@@ -13,9 +13,6 @@
 #include "harness/action/apply.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/units.h"
-#include "harness/fuzz/mutate.h"
-#include "harness/fuzz/schedule.h"
-#include "harness/strategy/bytes.h"
 #include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategies.h"
@@ -24,7 +21,6 @@ namespace harness {
 namespace {
 
 constexpr uint64_t kSteps = 200;
-constexpr size_t kSizeMost = kHeaderSize + kSteps * kRecordSize;
 
 // What a search has seen so far.
 struct Seen {
@@ -48,18 +44,12 @@ void Fell(std::string_view search, const invariants::Violation& violation) {
 }
 
 // One run after another, each with a seed of its own.
-class Searcher {
- public:
-  virtual ~Searcher() = default;
-  virtual void RunOnce(Seen& seen) = 0;
-};
-
-class BySeeds : public Searcher {
+class BySeeds {
  public:
   BySeeds(const StrategyRow& row, const Setup& setup)
       : row_(row), setup_(setup) {}
 
-  void RunOnce(Seen& seen) override {
+  void RunOnce(Seen& seen) {
     Random random(seed_++);
     World world(setup_);
     const auto strategy = row_.make(setup_, kSteps, random);
@@ -83,68 +73,12 @@ class BySeeds : public Searcher {
   std::vector<Feature> features_;
 };
 
-// Changes inputs that it has kept: all of them, or those that showed something
-// new.
-class ByMutation : public Searcher {
- public:
-  ByMutation(const Setup& setup, bool guided)
-      : setup_(setup), guided_(guided), random_(1) {
-    kept_.push_back(HeaderOf(Mix::kEvery));
-  }
-
-  void RunOnce(Seen& seen) override {
-    std::string bytes = Parent();
-    if (random_.Below(4) == 0) {
-      const std::string& other = kept_[random_.Below(kept_.size())];
-      bytes = CrossOver(bytes, other, kSizeMost, random_);
-    }
-    Mutate(bytes, kSizeMost, random_);
-    // The same setup for all, so that only schedules are compared.
-    bytes.replace(0, kHeaderSize, HeaderOf(DecodeHeader(bytes).mix));
-    bool news = false;
-    const auto result =
-        runner_.Run(bytes, [&](Feature feature) { news |= seen.Add(feature); });
-    seen.actions += result.actions;
-    if (result.violation) return Fell("mutation", *result.violation);
-    if (news || !guided_) Keep(std::move(bytes));
-  }
-
- private:
-  std::string HeaderOf(Mix mix) const {
-    const HeaderBytes header =
-        *EncodeHeader({.setup = setup_, .mix = mix, .settling = {}});
-    return {header.begin(), header.end()};
-  }
-
-  // Half of the time one of the newest, from which most is still to be seen.
-  const std::string& Parent() {
-    const uint64_t newest = std::min<uint64_t>(kept_.size(), 500);
-    const uint64_t among = random_.Below(2) == 0 ? newest : kept_.size();
-    return kept_[kept_.size() - 1 - random_.Below(among)];
-  }
-
-  void Keep(std::string bytes) {
-    constexpr size_t kKeptMost = 200000;
-    if (kept_.size() < kKeptMost) {
-      kept_.push_back(std::move(bytes));
-    } else {
-      kept_[random_.Below(kKeptMost)] = std::move(bytes);
-    }
-  }
-
-  Setup setup_;
-  bool guided_;
-  Random random_;
-  std::vector<std::string> kept_;
-  ScheduleRunner runner_;
-};
-
 double SecondsSince(std::chrono::steady_clock::time_point start) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start)
       .count();
 }
 
-void Measure(std::string_view name, double seconds, Searcher& searcher) {
+void Measure(std::string_view name, double seconds, BySeeds& searcher) {
   Seen seen;
   const auto start = std::chrono::steady_clock::now();
   while (SecondsSince(start) < seconds) {
@@ -162,32 +96,6 @@ void Compare(std::string_view title, const Setup& setup, double seconds) {
     BySeeds searcher(row, setup);
     Measure(row.name, seconds, searcher);
   }
-  ByMutation blind(setup, /*guided=*/false);
-  Measure("mutation, blind", seconds, blind);
-  ByMutation guided(setup, /*guided=*/true);
-  Measure("mutation, state-guided", seconds, guided);
-}
-
-// What one input of 100 actions costs a fuzzer, instrumentation aside.
-void MeasureTarget(double seconds) {
-  Random random(1);
-  std::vector<std::string> inputs(200);
-  for (std::string& bytes : inputs) {
-    bytes.assign(kHeaderSize, 0);
-    while (bytes.size() < kHeaderSize + 100 * kRecordSize) {
-      bytes += static_cast<char>(random.Below(256));
-    }
-  }
-  ScheduleRunner runner;
-  uint64_t runs = 0;
-  uint64_t features = 0;
-  const auto start = std::chrono::steady_clock::now();
-  while (SecondsSince(start) < seconds) {
-    runner.Run(inputs[runs++ % inputs.size()],
-               [&](Feature feature) { features += feature & 1; });
-  }
-  fmt::print("{:.0f} inputs of 100 actions per second ({} odd features)\n",
-             static_cast<double>(runs) / SecondsSince(start), features);
 }
 
 }  // namespace
@@ -211,6 +119,5 @@ int main(int argc, char** argv) {
   harness::Compare("the same, sync", setup, seconds);
   setup.drive = static_cast<uint64_t>(harness::Drive::kAsync);
   harness::Compare("the same, async", setup, seconds);
-  harness::MeasureTarget(seconds / 2);
   return 0;
 }

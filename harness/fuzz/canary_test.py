@@ -1,30 +1,27 @@
 #!/usr/bin/env python3
-"""libFuzzer finds a planted bug in whole schedules, and goes by the states that
-it is told of.
+"""libFuzzer finds a mutant with schedules of segments.
 
-    canary_test.py PLANTED SOUND INVARIANT RUNS [--instrumented]
+    canary_test.py PLANTED SOUND INVARIANT RUNS RAFTPROOF [--instrumented]
 
-PLANTED and SOUND are schedule_fuzz with and without the bug. From nothing and
-within RUNS executions PLANTED must fall as INVARIANT, and so again when it is
-given what it left; SOUND must not, either way. Told of nothing SOUND must come
-to far fewer states, or new ones are not kept and built upon. (--instrumented:
-it is told of lines then, which leads to states as well.) Shown only the coverage
-that is new, it must keep the very inputs that it keeps when it is shown all.
+PLANTED and SOUND are schedule_fuzz with and without the mutant. From an empty
+corpus, PLANTED must violate INVARIANT within RUNS executions, and again with its
+crash file; SOUND must not. Without instrumentation, only the coverage goals make
+the fuzzer keep inputs.
 """
 
+import json
 import os
 import pathlib
 import re
 import subprocess
 import sys
 
-PLANTED, SOUND, INVARIANT, RUNS = sys.argv[1:5]
-INSTRUMENTED = sys.argv[5:] == ["--instrumented"]
+PLANTED, SOUND, INVARIANT, RUNS, RAFTPROOF = sys.argv[1:6]
+INSTRUMENTED = sys.argv[6:] == ["--instrumented"]
 TEMPORARY = pathlib.Path(os.environ["TEST_TMPDIR"])
 
-# As in every hunt (harness/mutation/engines.py): a header and at most 200 actions. Looking
-# for leaks would run inputs twice, with sanitizers only.
-OPTIONS = ("-seed=2", f"-runs={RUNS}", "-max_len=1624", "-entropic=0",
+# Looking for leaks would run inputs twice, with sanitizers only.
+OPTIONS = ("-seed=2", f"-runs={RUNS}", "-entropic=0",
            "-detect_leaks=0", f"-artifact_prefix={TEMPORARY}/", "--report")
 REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, .*, "
                     r"(\d+) abstract states in .*$",
@@ -54,12 +51,12 @@ def check(holds, claim):
 
 
 def kept(name, *flags):
-    """The inputs that SOUND keeps, by their hashes."""
+    """The inputs that SOUND keeps."""
     folder = TEMPORARY / name
     folder.mkdir()
-    run(SOUND, *OPTIONS, "-runs=1500", "-reduce_inputs=0", "-reload=0", *flags,
+    run(SOUND, *OPTIONS, "-runs=100", "-reduce_inputs=0", "-reload=0", *flags,
         folder)
-    return {path.name for path in folder.iterdir()}
+    return [path.read_text() for path in folder.iterdir()]
 
 
 def main():
@@ -72,16 +69,26 @@ def main():
     _, _, fell = run(SOUND, "--report", left)
     check(not fell, "it does not fall without the bug")
 
-    runs, told, fell = run(SOUND, *OPTIONS)
+    replayed = subprocess.run((RAFTPROOF, "replay", "--json", left),
+                              stdout=subprocess.PIPE, check=True)
+    steps = sum(map(int, re.findall(r"^\w+:\d+:\d+:(\d+)", left.read_text(), re.M)))
+    check(json.loads(replayed.stdout)["actions"] == steps + 1,
+          "raftproof replays every segment and the liveness phase")
+
+    runs, _, fell = run(SOUND, *OPTIONS)
     check(not fell, "nothing falls without the bug")
     check(runs >= int(RUNS), "the fuzzer has used its executions")
-    if not INSTRUMENTED:
-        _, untold, _ = run(SOUND, *OPTIONS, "--no-shapes")
-        check(told > 4 * untold, f"{told} shapes are many more than {untold}")
+    check(run(SOUND, *OPTIONS, "--actions=20000")[0] < 30, "--actions ends it")
 
-    sifted = kept("sifted")
-    check(len(sifted) > 100, "inputs are kept")
-    check(sifted == kept("whole", "--no-sieve"), "the sieve loses nothing")
+    inputs = kept("fixed", "--set=nodes=5", "--no-settle", "--no-sieve")
+    check(len(inputs) > 20, "inputs are kept")
+    check(all("nodes=5" in text and "liveness" not in text for text in inputs),
+          "the flags hold for every input")
+    if not INSTRUMENTED:
+        check(not kept("plain", "--no-shapes"), "--no-shapes hides the goals")
+    for flag in ("--set=drive=7", "--set=nodes=60", "--set=reuse_ids=1"):
+        check(subprocess.run((SOUND, "-runs=1", flag)).returncode == 2,
+              f"{flag} is refused")
 
 
 if __name__ == "__main__":

@@ -6,34 +6,12 @@
 #include <span>
 #include <string_view>
 
+#include "harness/strategy/schedule/cluster_settings.h"
 #include "harness/world/setup.h"
 #include "raft/base/check.h"
 
 namespace harness {
 namespace {
-
-struct FlagOfLibFuzzer {
-  std::string_view begin;
-  bool by_default;
-};
-
-// With each of these it asks for features that it has seen before.
-constexpr FlagOfLibFuzzer kAskForAll[] = {
-    {"-entropic=", true},        {"-reduce_inputs=", true},
-    {"-shrink=", false},         {"-set_cover_merge=", false},
-    {"-focus_function=", false}, {"-print_full_coverage=", false},
-};
-
-bool AsksForAll(std::span<char* const> arguments) {
-  return std::ranges::any_of(kAskForAll, [&](const FlagOfLibFuzzer& flag) {
-    bool set = flag.by_default;
-    for (const std::string_view argument : arguments) {
-      if (!argument.starts_with(flag.begin)) continue;
-      set = argument.substr(flag.begin.size()) != "0";  // The last one counts.
-    }
-    return set;
-  });
-}
 
 // With these flags libFuzzer does its work in child processes, which it starts
 // with the arguments that remain.
@@ -52,22 +30,24 @@ bool StartsChildren(std::span<char* const> arguments) {
 
 raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
   constexpr std::string_view kSet = "--set=";
+  constexpr std::string_view kActions = "--actions=";
   if (argument == "--") return {};  // OSS-Fuzz runs `TARGET -- ARGS`.
   if (argument == "--no-shapes") {
     flags.shapes = false;
   } else if (argument == "--no-settle") {
     flags.settles = false;
-  } else if (argument == "--no-sieve") {
-    flags.sifts = false;
+  } else if (argument.starts_with(kActions)) {
+    flags.actions = ParseDigits(argument.substr(kActions.size())).value_or(0);
+    if (flags.actions != 0) return {};
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "--actions must be a number above 0");
   } else if (argument == "--only-set") {
     flags.only_set = true;
   } else if (argument == "--report") {
     flags.report = true;
   } else if (argument.starts_with(kSet)) {
-    Setup setup;
     flags.set.emplace_back(argument.substr(kSet.size()));
-    return Set(setup, flags.set.back());
-  } else {
+  } else if (argument != "--no-sieve") {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       fmt::format("unknown flag {}", argument));
   }
@@ -78,7 +58,6 @@ raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
 
 raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv) {
   FuzzFlags flags;
-  flags.sifts = !AsksForAll({argv, argv + argc});
   const bool pass_on = StartsChildren({argv, argv + argc});
   int kept = 1;
   for (int i = 1; i < argc; ++i) {
@@ -92,9 +71,6 @@ raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv) {
   }
   argc = kept;
   argv[argc] = nullptr;
-  if (const auto bytes = EncodeHeader(WithSet(flags, Header())); !bytes) {
-    return std::unexpected(bytes.error());
-  }
   return flags;
 }
 

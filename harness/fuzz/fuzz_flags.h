@@ -4,15 +4,15 @@
 //   --only-set          the other fields have their default values
 //   --no-settle         only schedules without a settle phase: more of them,
 //                       and nothing is asked of progress
-//   --no-shapes         told nothing of the shapes of worlds: code coverage
-//                       alone
-//   --no-sieve          libFuzzer is shown all coverage, though it has use for
-//                       what is new only: the same runs, more slowly
+//   --no-shapes         code coverage only, without the coverage goals
+//   --no-sieve          has no effect
+//   --actions=N         stop after N actions of new inputs
 //   --report            at the end, or when something falls, one line:
 //                       runs, actions, distinct features, distinct
 //                       shapes of worlds, and the time
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -27,18 +27,16 @@ struct FuzzFlags {
   bool settles = true;
   bool shapes = true;
   bool report = false;
-  // Coverage may go through a Sieve: by its own flags libFuzzer has no use for
-  // what it knows. That takes -entropic=0 and -reduce_inputs=0.
-  bool sifts = false;
+  uint64_t actions = 0;  // 0: no limit.
 };
 
 // Takes its flags out of the arguments of the program and leaves the rest.
-// kBadConfig names one that it does not know, or a field that no schedule in
-// bytes can have so. The flags stay in place if libFuzzer will start child
-// processes (-merge, -fork and the like), which need them, too.
+// kBadConfig names one that it does not know; a ScheduleSpace checks `set`. The
+// flags stay in place if libFuzzer will start child processes (-merge, -fork
+// and the like), which need them, too.
 raft::Result<FuzzFlags> TakeFuzzFlags(int& argc, char** argv);
 
-// The header with the fields that are set. REQUIRES: TakeFuzzFlags took `set`.
+// The header with the fields that are set. REQUIRES: `set` is valid.
 Header WithSet(const FuzzFlags& flags, Header header);
 
 }  // namespace harness

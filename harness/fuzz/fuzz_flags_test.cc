@@ -92,8 +92,8 @@ TEST(FuzzFlags, RefuseWhatTheyDoNotKnow) {
     return flags ? "none" : std::string(flags.error().Text());
   };
   EXPECT_EQ(error("--shape"), "unknown flag --shape");
-  EXPECT_NE(error("--set=drive=7").find("drive"), std::string::npos);
-  EXPECT_NE(error("--set=nodes=60"), "none");
+  EXPECT_EQ(error("--actions=x"), "--actions must be a number above 0");
+  EXPECT_EQ(error("--no-sieve"), "none");
 }
 
 TEST(FuzzFlags, TakeTheSettlePhaseAwayOnlyIfAsked) {
@@ -104,24 +104,6 @@ TEST(FuzzFlags, TakeTheSettlePhaseAwayOnlyIfAsked) {
   const auto flags = TakeFuzzFlags(arguments.count, arguments.pointers());
   ASSERT_TRUE(flags.has_value());
   EXPECT_FALSE(WithSet(*flags, header).settling);
-}
-
-TEST(FuzzFlags, SiftOnlyWhereLibFuzzerWantsNothingButNews) {
-  const auto sifts = [](std::vector<std::string> words) {
-    words.insert(words.begin(), "fuzz");
-    Arguments arguments(std::move(words));
-    return TakeFuzzFlags(arguments.count, arguments.pointers()).value().sifts;
-  };
-  EXPECT_FALSE(sifts({}));
-  EXPECT_FALSE(sifts({"-entropic=0"}));
-  EXPECT_FALSE(sifts({"-reduce_inputs=0"}));
-  EXPECT_TRUE(sifts({"-entropic=0", "-reduce_inputs=0"}));
-  EXPECT_TRUE(sifts({"-entropic=1", "-reduce_inputs=0", "-entropic=0"}));
-  for (const char* more :
-       {"--no-sieve", "-entropic=1", "-shrink=1", "-set_cover_merge=1",
-        "-focus_function=Step", "-print_full_coverage=1"}) {
-    EXPECT_FALSE(sifts({"-entropic=0", "-reduce_inputs=0", more})) << more;
-  }
 }
 
 }  // namespace

@@ -2,11 +2,30 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "harness/node_sim/backend/node_session.h"
+#include "harness/fuzz/fuzzer.h"
+#include "harness/node_sim/node_space.h"
 #include "harness/node_sim/service_workload.h"
 
-extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  harness::node_sim::FuzzSchedule(harness::node_sim::ServiceWorkloads(),
-                                  {reinterpret_cast<const char*>(data), size});
+namespace {
+
+harness::ScheduleFuzzer* fuzzer = nullptr;
+
+}  // namespace
+
+extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
+  fuzzer = &harness::ScheduleFuzzer::Start(
+      "node_fuzz", *argc, *argv, [](const harness::FuzzFlags& flags) {
+        return harness::node_sim::MakeNodeSpace(
+            harness::node_sim::ServiceWorkloads(), flags);
+      });
   return 0;
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  return fuzzer->Test({data, size});
+}
+
+extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size,
+                                          size_t size_max, unsigned int seed) {
+  return fuzzer->Mutate({data, size_max}, size, seed);
 }

@@ -11,8 +11,12 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
+#include "harness/fuzz/fuzzer.h"
 #include "harness/node_sim/backend/node_session.h"
+#include "harness/node_sim/node_space.h"
 #include "harness/run/coverage_tally.h"
+#include "harness/run/guide/guide.h"
+#include "harness/run/guide/recipe.h"
 #include "harness/run/minimized.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
@@ -44,6 +48,13 @@ std::string OutputDirectory(const SimulationOptions& options) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets a variable.
   const char* const of_test = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR");
   return of_test != nullptr ? of_test : "out";
+}
+
+std::string HowToRepeat(const RunSpec& run) {
+  return fmt::format(
+      "harness::Simulate with .seed = {} and .runs = 1{}", run.seed,
+      run.parent ? fmt::format(" and .vary = \"{}\"", ToText(*run.parent))
+                 : "");
 }
 
 // Minimizing takes far less time if a short run has the same violation.
@@ -116,6 +127,10 @@ void ReportViolation(const SessionPtr& session, Trace trace,
              kept->trace);
 }
 
+ScheduleFuzzer FuzzerOf(const Workload& workload) {
+  return {"simulation", node_sim::MakeNodeSpace({workload})};
+}
+
 }  // namespace
 
 SimulationResult Simulate(const Workload& workload,
@@ -135,17 +150,24 @@ SimulationResult Simulate(const Workload& workload,
   RunSpec run;
   run.steps = options.steps;
   run.pinned = options.set;
+  Guide guide;
+  if (!options.vary.empty()) {
+    const raft::Result<Recipe> recipe = ParseRecipe(options.vary);
+    if (!recipe) return WithError(result, recipe.error());
+    run.parent = std::make_shared<Recipe>(*recipe);
+  }
+  const bool guided = options.guided && run.parent == nullptr;
   for (; result.runs < options.runs; ++result.runs) {
     run.seed = options.seed + result.runs;
+    if (guided) run.parent = guide.Select(run.seed);
     watchdog.Watch(
-        "the simulation",
-        fmt::format("harness::Simulate with .seed = {} and .runs = 1",
-                    run.seed),
+        "the simulation", HowToRepeat(run),
         options.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
     const raft::Result<RunResult> done = runner.Run(run);
     if (!done) return WithError(result, done.error());
     result.actions += done->record.actions;
     coverage.Add(*done);
+    guide.Add(*done);
     const auto& violation = done->violation;
     if (!violation) continue;
     ++result.runs;
@@ -154,6 +176,8 @@ SimulationResult Simulate(const Workload& workload,
     result.seed = run.seed;
     ReportViolation(*session, ShortestFailure(runner, run, *done), options,
                     result);
+    if (run.parent) result.vary = ToText(*run.parent);
+    fmt::print(stderr, "  run it again: {}\n", HowToRepeat(run));
     break;
   }
   result.not_reached = coverage.NotReached();
@@ -204,8 +228,12 @@ SimulationResult ReplayTrace(const Workload& workload,
 
 void FuzzSimulation(const Workload& workload, const uint8_t* data,
                     size_t size) {
-  node_sim::FuzzSchedule({workload},
-                         {reinterpret_cast<const char*>(data), size});
+  FuzzerOf(workload).Test({data, size});
+}
+
+size_t MutateSimulation(const Workload& workload, uint8_t* data, size_t size,
+                        size_t size_max, unsigned int seed) {
+  return FuzzerOf(workload).Mutate({data, size_max}, size, seed);
 }
 
 }  // namespace harness

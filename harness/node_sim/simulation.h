@@ -30,6 +30,11 @@ struct SimulationOptions {
   // The directory for a failing trace. Empty: $TEST_UNDECLARED_OUTPUTS_DIR if
   // that is set, and otherwise `out`.
   std::string out = {};
+  // Most runs after the first few dozen vary the settings of an earlier run
+  // that reached a rare coverage goal.
+  bool guided = true;
+  // If set, every run varies this recipe. See SimulationResult::vary.
+  std::string vary = {};
 };
 
 struct SimulationResult {
@@ -49,6 +54,10 @@ struct SimulationResult {
 
   // The coverage goals that applied to some run and that no run reached.
   std::vector<std::string> not_reached = {};
+
+  // The recipe that the failing run varied, or empty. The options `seed` and
+  // `vary` with these values repeat that run.
+  std::string vary = {};
 
   // True if the simulation ran and found no violation.
   explicit operator bool() const { return error.empty() && invariant.empty(); }
@@ -71,6 +80,11 @@ int SimulationMain(const Workload& workload, int argc, char** argv);
 // The body of a libFuzzer target: runs the schedule that the bytes encode.
 // After a violation it writes the trace to the current directory and aborts.
 void FuzzSimulation(const Workload& workload, const uint8_t* data, size_t size);
+
+// The body of that target's LLVMFuzzerCustomMutator. It writes schedules of
+// segments, which reach far deeper than libFuzzer's own mutations.
+size_t MutateSimulation(const Workload& workload, uint8_t* data, size_t size,
+                        size_t size_max, unsigned int seed);
 
 // Not defined by the library: the sources of a `raft_simulation` define it.
 Workload SimulatedWorkload();

@@ -3,15 +3,12 @@
 
 #include <rapidcheck.h>
 
-#include <array>
 #include <ostream>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
-#include "harness/action/work.h"
 #include "harness/strategy/bytes.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
@@ -75,34 +72,6 @@ inline rc::Gen<Action> AnyAction() {
       rc::gen::set(&Action::client, AnyField()),
       rc::gen::set(&Action::key, AnyField()),
       rc::gen::set(&Action::option, AnyField()));
-}
-
-inline bool GetsOn(Verb verb) {
-  return IsWork(verb) || verb == Verb::kDeliver || verb == Verb::kBeat;
-}
-
-// One that can happen now: half of the time what gets a cluster on, else each
-// verb as likely as the others.
-inline rc::Gen<Action> AnyEnabled(const World& world) {
-  std::vector<Action> actions;
-  Enabled(world, actions);
-  std::vector<Action> progress;
-  std::array<std::vector<Action>, kVerbs> by_verb;
-  for (const Action& action : actions) {
-    by_verb[static_cast<size_t>(action.verb)].push_back(action);
-    if (GetsOn(action.verb)) progress.push_back(action);
-  }
-  std::vector<std::vector<Action>> verbs;
-  for (auto& of_verb : by_verb) {
-    if (!of_verb.empty()) verbs.push_back(std::move(of_verb));
-  }
-  auto any = rc::gen::mapcat(rc::gen::elementOf(std::move(verbs)),
-                             [](std::vector<Action> of_verb) {
-                               return rc::gen::elementOf(std::move(of_verb));
-                             });
-  if (progress.empty()) return any;
-  return rc::gen::oneOf(std::move(any),
-                        rc::gen::elementOf(std::move(progress)));
 }
 
 }  // namespace harness

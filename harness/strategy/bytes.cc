@@ -324,38 +324,6 @@ std::optional<RecordBytes> Encode(const Action& action, const World& world,
   return record;
 }
 
-ByteReader::ByteReader(std::string_view bytes)
-    : bytes_(bytes),
-      header_(DecodeHeader(bytes)),
-      end_(EndOfActions(bytes, header_, kRecordSize)) {}
-
-std::optional<Action> ByteReader::Next(const World& world) {
-  if (at_ + kRecordSize <= end_) {
-    RecordBytes record;
-    std::memcpy(record.data(), bytes_.data() + at_, kRecordSize);
-    at_ += kRecordSize;
-    return Decode(record, world, header_.mix);
-  }
-  if (settled_ || !header_.settling) return std::nullopt;
-  settled_ = true;
-  return Action{.verb = Verb::kSettle,
-                .option = SettlingAt(bytes_, end_, header_)};
-}
-
-Trace FromBytes(std::string_view bytes) {
-  ByteReader reader(bytes);
-  Trace trace;
-  trace.setup = reader.header().setup;
-  trace.strategy = "bytes";
-  World world(trace.setup);
-  Applier applier;
-  while (const std::optional<Action> action = reader.Next(world)) {
-    trace.actions.push_back(*action);
-    if (applier.Apply(world, *action)) break;
-  }
-  return trace;
-}
-
 raft::Result<std::string> ToBytes(const Trace& trace, Mix mix) {
   if (trace.subject) {
     return raft::Fail(raft::ErrorCode::kBadConfig,

@@ -35,23 +35,6 @@ Action Decode(const RecordBytes& record, const World& world, Mix mix);
 std::optional<RecordBytes> Encode(const Action& action, const World& world,
                                   Mix mix);
 
-// A schedule that is read while it happens. `bytes` must outlive it.
-class ByteReader {
- public:
-  explicit ByteReader(std::string_view bytes);
-
-  const Header& header() const { return header_; }
-  // The next action, the settling at the end included; nothing after that.
-  std::optional<Action> Next(const World& world);
-
- private:
-  std::string_view bytes_;
-  Header header_;
-  size_t end_;  // Of the actions.
-  size_t at_ = kHeaderSize;
-  bool settled_ = false;
-};
-
 // The trace of such a schedule, up to what falls, without fingerprints.
 Trace FromBytes(std::string_view bytes);
 
@@ -79,6 +62,7 @@ class ByteWalk : public Strategy {
   ByteWalk(Mix mix, Random random) : mix_(mix), random_(random) {}
 
   Action Next(const World& world) override;
+  void Reseed(Random random) override { random_ = random; }
 
  private:
   Mix mix_;

@@ -4,9 +4,36 @@
 #include <cstdio>
 
 #include "harness/strategy/bytes.h"
+#include "harness/strategy/schedule/schedule.h"
 #include "harness/trace/files.h"
 
 namespace harness {
+namespace {
+
+raft::Result<Trace> FromSegments(std::string_view text, const std::string& path) {
+  const raft::Result<Schedule> schedule = ParseSchedule(text);
+  if (!schedule || schedule->cluster.is_node()) {
+    return raft::Fail(
+        raft::ErrorCode::kBadBytes,
+        fmt::format("{}: {}", path,
+                    schedule ? "an input of the threaded node; give it to its "
+                               "fuzzer, which writes a trace"
+                             : schedule.error().Text()));
+  }
+  if (schedule->version != kFingerprintVersion) {
+    fmt::print(stderr,
+               "{}: written with fingerprint version {}, so its seeds may give "
+               "another run in version {}\n",
+               path, schedule->version, kFingerprintVersion);
+  }
+  return ActionsOf(*schedule);
+}
+
+}  // namespace
+
+Trace FromBytes(std::string_view bytes) {
+  return ActionsOf(ExplicitSchedule(bytes));
+}
 
 raft::Result<Trace> ReadTraceOrBytes(const std::string& path) {
   const auto bytes = ReadFile(path);
@@ -16,6 +43,7 @@ raft::Result<Trace> ReadTraceOrBytes(const std::string& path) {
 
 raft::Result<Trace> ParseTraceOrBytes(const std::string& bytes,
                                       const std::string& path) {
+  if (IsScheduleText(bytes)) return FromSegments(bytes, path);
   raft::Result<Trace> trace = ParseTrace(bytes);
   if (trace) return trace;
   const auto refuse = [&path](std::string_view why) {

@@ -114,15 +114,15 @@ TEST(FeatureWatch, HasAlwaysToldWhatLookingAtEverythingTells) {
     Random random(seed);
     std::string bytes(kHeaderSize + 200 * kRecordSize, 0);
     for (char& byte : bytes) byte = static_cast<char>(random.Below(256));
-    ByteReader reader(bytes);
-    World world(reader.header().setup);
+    const Trace trace = FromBytes(bytes);
+    World world(trace.setup);
     FeatureWatch watch;
     std::set<Feature> told;
-    while (const auto action = reader.Next(world)) {
+    for (const Action& action : trace.actions) {
       const World shares_its_replicas = world;
-      ASSERT_FALSE(applier.Apply(world, *action));
+      ASSERT_FALSE(applier.Apply(world, action));
       std::vector<Feature> news;
-      watch.AddAfter(*action, world, news);
+      watch.AddAfter(action, world, news);
       told.insert(news.begin(), news.end());
       const std::vector<Feature> all = FeaturesOf(world);
       for (const Feature each : all) ASSERT_TRUE(told.contains(each)) << seed;

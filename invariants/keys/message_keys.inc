@@ -51,9 +51,6 @@
 // harness/fuzz/fuzz_flags.cc
 {"fuzz_flags-1", "{} was not validated"},
 
-// harness/fuzz/mutate.cc
-{"mutate-1", "{} bytes are too few for a header"},
-
 // harness/lin/history_fuzz.cc
 {"history_fuzz-1", "a non-linearizable history has no explanation"},
 {"history_fuzz-2", "wrong result from {} for model {}: {}"},
@@ -956,3 +953,6 @@
 {"wire_fuzz-4", "protobuf and the codec encode different bytes: {}"},
 {"wire_fuzz-5", "the value changed in a codec round trip: {}"},
 {"wire_fuzz-6", "TakeMessage and DecodeMessage return different results"},
+
+// Retired keys, which are never reused
+{"mutate-1", ""},

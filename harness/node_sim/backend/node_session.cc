@@ -26,28 +26,6 @@ constexpr auto kCoreOnly = std::to_array<uint64_t Setup::*>(
      &Setup::direct_storage, &Setup::sessions_kept,
      &Setup::disable_conf_change_validation});
 
-raft::Result<void> CheckCluster(const subject::Hello& hello,
-                                subject::Cluster& cluster) {
-  const Setup& setup = cluster.setup;
-  const SubjectSettings& settings = cluster.settings;
-  if (setup.drive != static_cast<uint64_t>(Drive::kNode) ||
-      std::ranges::any_of(kCoreOnly,
-                          [&](auto field) { return setup.*field != 0; })) {
-    return raft::Fail(
-        raft::ErrorCode::kBadConfig,
-        "raft::Node runs only with drive=node, and without threads, "
-        "v1_changes, reuse_ids, slow_reads, direct_storage, sessions_kept and "
-        "disable_conf_change_validation");
-  }
-  if (settings.black_box || !settings.without.empty() ||
-      !settings.ignore.empty() || !settings.with.empty()) {
-    return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "a run of raft::Node has all its faults and invariants; "
-                      "remove without, ignore, with and black_box");
-  }
-  return Normalize(hello, cluster);
-}
-
 class NodeSession final : public subject::Session {
  public:
   NodeSession(subject::Hello hello, std::vector<Workload> workloads,
@@ -117,6 +95,28 @@ class NodeSession final : public subject::Session {
 };
 
 }  // namespace
+
+raft::Result<void> CheckCluster(const subject::Hello& hello,
+                                subject::Cluster& cluster) {
+  const Setup& setup = cluster.setup;
+  const SubjectSettings& settings = cluster.settings;
+  if (setup.drive != static_cast<uint64_t>(Drive::kNode) ||
+      std::ranges::any_of(kCoreOnly,
+                          [&](auto field) { return setup.*field != 0; })) {
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        "raft::Node runs only with drive=node, and without threads, "
+        "v1_changes, reuse_ids, slow_reads, direct_storage, sessions_kept and "
+        "disable_conf_change_validation");
+  }
+  if (settings.black_box || !settings.without.empty() ||
+      !settings.ignore.empty() || !settings.with.empty()) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "a run of raft::Node has all its faults and invariants; "
+                      "remove without, ignore, with and black_box");
+  }
+  return Normalize(hello, cluster);
+}
 
 raft::Result<std::shared_ptr<subject::Session>> OpenNodeSession(
     std::vector<Workload> workloads, uint64_t* undecided) {

@@ -1,5 +1,4 @@
 #include <gtest/gtest.h>
-#include <rapidcheck.h>
 
 #include <cstdint>
 #include <memory>
@@ -17,7 +16,6 @@
 #include "harness/node_sim/service_workload.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
-#include "harness/strategy/bytes.h"
 #include "harness/strategy/strategies.h"
 #include "harness/subject/rules.h"
 #include "harness/subject/session.h"
@@ -235,23 +233,6 @@ TEST(NodeBackend, EveryStrategyCommitsWithoutAViolation) {
     }
     EXPECT_GT(committed, 60) << strategy.name;
   }
-}
-
-TEST(NodeBackend, AnyScheduleKeepsTheInvariants) {
-  const auto session = OpenSession();
-  const auto record = rc::gen::container<std::string>(
-      kRecordSize,
-      rc::gen::resize(rc::kNominalSize, rc::gen::arbitrary<char>()));
-  EXPECT_TRUE(rc::check([&] {
-    // The first record is the seed.
-    std::string bytes = *record;
-    for (const std::string& action : *rc::gen::scale(
-             8, rc::gen::container<std::vector<std::string>>(record))) {
-      bytes += action;
-    }
-    const Trace trace = RunSchedule(session, bytes).value();
-    if (trace.violation) RC_FAIL(StoryText(FramesOf(trace, "")));
-  }));
 }
 
 }  // namespace

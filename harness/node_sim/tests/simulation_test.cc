@@ -107,6 +107,34 @@ testing::AssertionResult Finds(const SimulationResult& result,
          << result.error << result.invariant << ": " << result.evidence;
 }
 
+TEST(Simulate, NamesTheRecipeThatRepeatsAGuidedRun) {
+  SimulationOptions options = Quickly();
+  options.steps = 600;
+  options.runs = 1000;
+  SimulationResult found;
+  // The bug appears late. A few runs are fresh draws even then.
+  for (int sound = 1000; sound < 2000 && found.vary.empty(); sound += 100) {
+    int calls = 0;
+    found = Simulate(Counting([&](int64_t count) {
+                       if (++calls > sound) throw std::runtime_error("late");
+                       return count + 1;
+                     }),
+                     options);
+  }
+  ASSERT_NE(found.vary, "");
+  const auto actions = [&](uint64_t runs) {
+    options.runs = runs;
+    return Simulate(Counting(), options).actions;
+  };
+  const uint64_t of_that_run = actions(found.runs) - actions(found.runs - 1);
+  options.seed = found.seed;
+  EXPECT_NE(actions(1), of_that_run);
+  options.vary = found.vary;
+  EXPECT_EQ(actions(1), of_that_run);
+  options.vary = "pct:1";
+  EXPECT_TRUE(Simulate(Counting(), options).error.contains("not one of"));
+}
+
 TEST(Simulate, PassesACorrectStateMachineAndItsModel) {
   Workload workload = Counting();
   workload.model = CounterModel();

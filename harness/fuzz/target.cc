@@ -1,4 +1,4 @@
-#include "harness/fuzz/schedule.h"
+#include "harness/fuzz/target.h"
 
 #include <algorithm>
 

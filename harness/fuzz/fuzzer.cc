@@ -1,0 +1,174 @@
+#include "harness/fuzz/fuzzer.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/fuzz/mutator.h"
+#include "harness/strategy/bytes.h"
+#include "harness/strategy/random.h"
+#include "harness/trace/replay.h"
+#include "invariants/milestones.h"
+
+namespace harness {
+namespace {
+
+// An audit makes a run a third longer. The input's length decides, so that a
+// failing input fails again.
+constexpr uint64_t kAuditOneIn = 8;
+
+// libFuzzer reads these like edge counters, and clears them in whole words.
+alignas(64) __attribute__((used, section("__libfuzzer_extra_counters"))) uint8_t
+    goal_counters[128];
+static_assert(invariants::kMilestones <= sizeof(goal_counters));
+
+void ReportGoals(const invariants::Milestones& goals) {
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    goal_counters[i] = static_cast<uint8_t>(std::min<uint64_t>(
+        goals.Count(static_cast<invariants::Milestone>(i)), UINT8_MAX));
+  }
+}
+
+[[noreturn]] void Exit(int code) {
+  std::exit(code);  // NOLINT(concurrency-mt-unsafe): one thread fuzzes.
+}
+
+[[noreturn]] void RefuseFlags(std::string_view name, std::string_view why) {
+  fmt::print(stderr, "{}: {}\n", name, why);
+  Exit(2);
+}
+
+// `raftproof` reads the core's inputs, but needs a trace of the node's.
+void KeepTrace(Trace trace, const std::string& path) {
+  Complete(trace);
+  const raft::Result<void> written = WriteTrace(path, trace);
+  fmt::print(stderr, "  {}\n",
+             written ? "the trace is in " + path
+                     : std::string(written.error().Text()));
+}
+
+}  // namespace
+
+ScheduleFuzzer::ScheduleFuzzer(std::string_view name,
+                               std::unique_ptr<ScheduleSpace> space,
+                               FuzzFlags flags)
+    : name_(name),
+      space_(std::move(space)),
+      flags_(std::move(flags)),
+      started_(std::chrono::steady_clock::now()) {}
+
+ScheduleFuzzer& ScheduleFuzzer::Start(
+    std::string_view name, int& argc, char** argv,
+    const std::function<std::unique_ptr<ScheduleSpace>(const FuzzFlags&)>&
+        make_space) {
+  const raft::Result<FuzzFlags> flags = TakeFuzzFlags(argc, argv);
+  if (!flags) RefuseFlags(name, flags.error().Text());
+  static auto* const fuzzer =
+      new ScheduleFuzzer(name, make_space(*flags), *flags);
+  // Whether fixed settings fit may depend on the drawn ones.
+  constexpr int kDraws = 100;
+  Random random(1);
+  for (int i = 0; i < kDraws; ++i) {
+    const auto cluster = fuzzer->space_->DrawCluster(random);
+    if (!cluster) RefuseFlags(name, cluster.error().Text());
+    if (!fuzzer->space_->Contains(*cluster)) continue;
+    std::atexit([] { fuzzer->PrintCounts(); });
+    return *fuzzer;
+  }
+  RefuseFlags(name, "--set leaves the fault model or contradicts this target");
+}
+
+std::optional<Schedule> ScheduleFuzzer::Read(
+    std::span<const uint8_t> input) const {
+  const std::string_view bytes(reinterpret_cast<const char*>(input.data()),
+                               input.size());
+  if (!IsScheduleText(bytes)) return space_->Decode(bytes);
+  raft::Result<Schedule> schedule = ParseSchedule(bytes);
+  if (!schedule || !space_->Contains(schedule->cluster)) return std::nullopt;
+  return *std::move(schedule);
+}
+
+ActionWatcher ScheduleFuzzer::WatchFeatures() {
+  if (!flags_.report) return nullptr;
+  return [this, watch = std::make_shared<FeatureWatch>(),
+          seen = std::vector<Feature>()](const Action& action,
+                                         const World& world) mutable {
+    seen.clear();
+    watch->AddAfter(action, world, seen);
+    features_.insert(seen.begin(), seen.end());
+  };
+}
+
+int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
+  const std::optional<Schedule> schedule = Read(input);
+  if (!schedule) return -1;
+  const bool settles = schedule->liveness_seed || schedule->liveness_option;
+  if (settles && !flags_.settles) return -1;
+  applier_.audits = input.size() / kRecordSize % kAuditOneIn == 0;
+  const raft::Result<Played> played =
+      space_->Run(*schedule, applier_, WatchFeatures());
+  if (!played) {
+    fmt::print(stderr, "cannot simulate: {}\n", played.error().Text());
+    std::abort();
+  }
+  for (Counts* counts : {&all_, &searched_}) {
+    ++counts->runs;
+    counts->actions += played->record.actions;
+    if (!search_began_) break;
+  }
+  if (flags_.shapes) ReportGoals(played->record.milestones);
+  const Trace& trace = played->trace;
+  if (!trace.violation) return 0;
+  PrintCounts();
+  fmt::print(stderr, "{}{} violated at action {}: {}\n",
+             trace.subject ? "" : fmt::format("{}: ", name_),
+             trace.violation->invariant, trace.actions.size(),
+             trace.violation->evidence);
+  if (trace.subject) {
+    KeepTrace(trace, trace.violation->invariant + "-fuzz.textproto");
+  }
+  std::abort();
+}
+
+size_t ScheduleFuzzer::Mutate(std::span<uint8_t> buffer, size_t size,
+                              uint64_t seed) {
+  if (!search_began_) search_began_ = std::clock();
+  // libFuzzer would take an exit during a run for a failure.
+  if (flags_.actions != 0 && searched_.actions >= flags_.actions) Exit(0);
+  Random random(seed);
+  for (const auto& parent : {Read(buffer.first(size)), {}}) {
+    Schedule child = harness::Mutate(parent, *space_, random);
+    if (!flags_.settles) child.liveness_seed.reset();
+    const std::string text = ToText(child);
+    if (text.size() > buffer.size()) continue;
+    std::ranges::copy(text, buffer.begin());
+    return text.size();
+  }
+  for (uint8_t& byte : buffer) byte = static_cast<uint8_t>(random.Next());
+  return buffer.size();
+}
+
+void ScheduleFuzzer::PrintCounts() const {
+  if (search_began_) {
+    fmt::print(
+        stderr, "searched {} schedules, {} actions, {:.3f} CPU s\n",
+        searched_.runs, searched_.actions,
+        static_cast<double>(std::clock() - *search_began_) / CLOCKS_PER_SEC);
+  }
+  if (!flags_.report) return;
+  const auto states = std::ranges::count(features_, Domain::kWorld, DomainOf);
+  const std::chrono::duration<double> time =
+      std::chrono::steady_clock::now() - started_;
+  fmt::print(
+      stderr,
+      "{}: {} runs, {} actions, {} features, {} abstract states in {:.2f} s\n",
+      name_, all_.runs, all_.actions, std::ssize(features_) - states, states,
+      time.count());
+}
+
+}  // namespace harness

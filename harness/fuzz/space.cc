@@ -1,0 +1,64 @@
+#include "harness/fuzz/space.h"
+
+#include <utility>
+
+#include "harness/strategy/bytes.h"
+#include "harness/strategy/schedule/draw_setup.h"
+#include "harness/strategy/strategies.h"
+
+namespace harness {
+
+Segment ScheduleSpace::DrawSegment(Random& random) const {
+  Segment segment = {.strategy = &DrawSubjectStrategy(random)};
+  segment.weights = random.Below(UINT32_MAX);
+  segment.seed = random.Below(UINT32_MAX);
+  return segment;
+}
+
+CoreSpace::CoreSpace(Target target, FuzzFlags flags)
+    : target_(target), flags_(std::move(flags)) {}
+
+Header CoreSpace::Wanted(const Header& header) const {
+  return WithSet(flags_, Pinned(target_, header));
+}
+
+Header CoreSpace::Wanted(const Setup& setup) const {
+  return Wanted(Header{.setup = setup, .mix = Mix::kEvery, .settling = {}});
+}
+
+raft::Result<ClusterSettings> CoreSpace::DrawCluster(Random& random) const {
+  const raft::Result<Setup> drawn = DrawSetup(random, flags_.set);
+  if (!drawn) return std::unexpected(drawn.error());
+  return ClusterSettings{Wanted(*drawn).setup};
+}
+
+Segment CoreSpace::DrawSegment(Random& random) const {
+  Segment segment = ScheduleSpace::DrawSegment(random);
+  if (random.Below(2) == 0) segment.strategy = &DrawStrategy(random);
+  const Mix focus = Wanted(Setup()).mix;
+  if (focus != Mix::kEvery && random.Below(2) == 0) {
+    segment.strategy = nullptr;
+    segment.weights = std::to_underlying(focus);
+  }
+  return segment;
+}
+
+bool CoreSpace::Contains(const ClusterSettings& cluster) const {
+  const Setup& setup = cluster.setup;
+  return Validate(setup) && InsideAtlas(setup) && Wanted(setup).setup == setup;
+}
+
+std::optional<Schedule> CoreSpace::Decode(std::string_view bytes) const {
+  const Header header = DecodeHeader(bytes);
+  if (bytes.size() > kScheduleMost || Wanted(header) != header) return {};
+  return ExplicitSchedule(bytes);
+}
+
+raft::Result<Played> CoreSpace::Run(const Schedule& schedule, Applier& applier,
+                                    const ActionWatcher& watch) {
+  World world(schedule.cluster.setup);
+  Trace trace = Play(schedule, world, applier, watch);
+  return Played{std::move(trace), std::move(world.record)};
+}
+
+}  // namespace harness
