@@ -96,7 +96,7 @@ jobs:
         run: |
           # All machines begin at one number, each in a window of its own.
           ci/campaign batch --seed "$GITHUB_RUN_ID$GITHUB_RUN_ATTEMPT" \
-            --shard "$SHARD/$SHARDS" --engines strategies,node,fuzz,explore \
+            --shard "$SHARD/$SHARDS" --engines strategies,guided,node,rapidcheck,fuzz,explore \
             --for "$NIGHT_TIME"
       - uses: actions/upload-artifact@v7
         if: always()

@@ -116,6 +116,23 @@ jobs:
         if: always()
         with: {name: fuzz, path: out/fuzz}
 
+  rapidcheck:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init --privileged
+    timeout-minutes: 110
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {micromamba-binary-path: out/bin/micromamba, init-shell: none, post-cleanup: none}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ci/setup
+      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only rapidcheck
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with: {name: rapidcheck, path: out/campaign}
+
   fuzz-edges:
     runs-on: ubuntu-latest
     container:

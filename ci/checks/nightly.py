@@ -186,6 +186,10 @@ PARTS = {
                                "under ThreadSanitizer"),
     "fuzz": Part(lambda length: counted("ci/fuzz", "--share", f"{length:g}s"),
                  60, "all fuzz targets (ci/fuzz)", output="out/fuzz"),
+    "rapidcheck": Part(
+        lambda length: counted("ci/campaign", "--engines", "rapidcheck", "--for",
+                               f"{length:g}s"),
+        10, "RapidCheck's schedules from fresh seeds", output="out/campaign"),
     "fuzz-edges": Part(
         lambda _: counted("ci/fuzz", "--check-coverage", "--all-configs"), 90,
         "edge coverage grows for every fuzz target in every fuzz "

@@ -18,11 +18,13 @@ PACE = 0.3     # What a slice counts for in the pace of all.
 
 class Shares:
     """`floors_only` are engines that get no more than their floor. `reserved`
-    has the parts of the time that some get in any case."""
+    has the parts of the time that some get in any case; those in `on_average`
+    may fall below theirs for a while."""
 
-    def __init__(self, names, floors_only=(), reserved=None):
+    def __init__(self, names, floors_only=(), reserved=None, on_average=()):
         self.names, self.floors_only = list(names), set(floors_only)
         self.reserved = reserved or {}
+        self.on_average = set(on_average)
         self.pace = None  # How fast all grow now, per second.
         self.grown = dict.fromkeys(names, 0.0)
         self.seconds = dict.fromkeys(names, 0.0)
@@ -65,8 +67,8 @@ class Shares:
         name = max(lengths, key=lambda name: self.owed[name])
         total = sum(self.spent.values()) + lengths[name]
         name = next((other for other, part in self.reserved.items()
-                     if other in lengths and self.spent[other] < part * total),
-                    name)
+                     if other in lengths and other not in self.on_average
+                     and self.spent[other] < part * total), name)
         for other, share in self.shares().items():
             self.owed[other] += share * lengths[name]
         self.owed[name] -= lengths[name]

@@ -20,7 +20,9 @@ def require_checkout(what):
 def built(config, *targets):
     """Builds the targets. Returns their programs. Raises Refused."""
     require_checkout(f"building {' '.join(targets)}")
-    job = "--campaign" if config == "--config=opt" else "--fuzz"
+    job = ("--fuzz" if config != "--config=opt" else
+           "--campaign" if all(one.endswith("raftproof") for one in targets)
+           else "--build")
     if subprocess.run((ROOT / "ci/setup", job)).returncode:
         raise Refused("ci/setup could not install the build dependencies")
     # How far it is, and what is wrong, but not what it is about to do.

@@ -67,7 +67,8 @@ class Campaign:
         self.shares = Shares(self.engines, [
             engine.name for engine in engines if engine.floor_only], {
             engine.name: engine.reserved for engine in engines
-            if engine.reserved})
+            if engine.reserved}, [
+            engine.name for engine in engines if engine.reserved_on_average])
         self.round_slices = min(max(2 * len(engines), ROUND_MIN), ROUND_MAX)
         used = [interval for run in store.runs().values()
                 for interval in run["seeds"]]
@@ -111,18 +112,26 @@ class Campaign:
             at_work.budget.seeds for at_work in self.slices.values()))
         return self.plan.runs - self.done["runs"] - claimed
 
+    def slices_of(self, engine):
+        """How many of its slices make a round. If little time is unreserved,
+        they are shorter, so that every engine still gets a turn."""
+        unreserved = 1 - sum(self.shares.reserved.values())
+        if engine.reserved or unreserved >= 0.5:
+            return self.round_slices
+        return round(self.round_slices * 0.5 / unreserved)
+
     def slice_seconds(self, engine):
         """Short at first, so that there is something to see at once."""
-        return min(max(self.elapsed() / self.round_slices,
+        return min(max(self.elapsed() / self.slices_of(engine),
                        engine.shortest_seconds), LONGEST, self.left())
 
-    def part_of(self, limit, left):
+    def part_of(self, engine, limit, left):
         """A slice's part of a limit on runs or actions. No engine may use up
         the limit before the others have had a turn."""
-        most = limit // self.round_slices if len(self.engines) > 1 else limit
+        most = limit // self.slices_of(engine) if len(self.engines) > 1 else limit
         return max(min(left // self.plan.jobs, most), 1)
 
-    def claim(self, slot):
+    def claim(self, engine, slot):
         """Seeds for a slice: those after the last one of its slot."""
         first, end = self.next_seed.get(slot, (0, 0))
         if end - first < seeds.CLAIM:
@@ -131,7 +140,8 @@ class Campaign:
         self.next_seed[slot] = first, end
         count = seeds.CLAIM
         if self.plan.runs:
-            count = min(self.part_of(self.plan.runs, self.runs_left()), count)
+            count = min(self.part_of(engine, self.plan.runs, self.runs_left()),
+                        count)
         self.note("claim", seeds=[first, first + count])
         return [first, first + count]
 
@@ -150,8 +160,8 @@ class Campaign:
             return
         engine = self.engines[self.shares.next(lengths)]
         actions = self.plan.actions and self.part_of(
-            self.plan.actions, self.plan.actions - self.done["actions"])
-        budget = Budget(lengths[engine.name], self.claim(slot), actions)
+            engine, self.plan.actions, self.plan.actions - self.done["actions"])
+        budget = Budget(lengths[engine.name], self.claim(engine, slot), actions)
         self.slices[slot] = Slice(engine, budget, self.work / f"slot-{slot}")
 
     def end_slice(self, slot):

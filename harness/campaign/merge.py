@@ -5,8 +5,8 @@ In any order, and however often, the same stores give the same files.
 
 import pathlib
 
-from harness.campaign import (coverage, falls, inputs, migration, records,
-                              seeds, subject, wording)
+from harness.campaign import (coverage, falls, guides, inputs, migration,
+                              records, seeds, subject, wording)
 from harness.campaign.recover import recover
 from harness.campaign.store import (INPUTS, SETTINGS, Refused, check_format,
                                     exhibits_in, has_results, join_settings,
@@ -26,6 +26,8 @@ def merge_records(store, other):
         store.add_run(record)
     for record in read_others(store, other, "seen.json"):
         store.add_seen(record["seen"])
+    for record in read_others(store, other / guides.FOLDER):
+        guides.add(store, record)
     for name, join in ((SETTINGS, join_settings),
                        ("coverage.json", coverage.join),
                        ("inputs.json", inputs.join)):

@@ -8,6 +8,7 @@
     runs/CAMPAIGN.json      a line per campaign (runs.py)
     seen.json               what runs have seen (sightings.py)
     settings.json           all settings that runs can have
+    guides/KEY.json         what guided searches have learned (guides.py)
     coverage.json           which code each engine reaches (coverage.py)
     inputs.json             size, time and cover of each input (inputs.py)
     corpus/TARGET/          inputs of a fuzz target, named by what is in them

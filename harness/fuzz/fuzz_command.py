@@ -17,8 +17,6 @@ import argparse
 import math
 import os
 import pathlib
-import random
-import re
 import shutil
 import signal
 import subprocess
@@ -29,7 +27,7 @@ import time
 from harness.bench import profiles
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
-from harness.campaign.engines.fuzzers import INTERRUPTED
+from harness.campaign.engines.fuzzers import INTERRUPTED, SEARCHED
 from harness.campaign.seeds import fresh_start
 from harness.campaign.signals import on_signals
 from harness.campaign.slices import Slice
@@ -187,33 +185,25 @@ def check_coverage(targets, configs):
 
 
 def measure_speed(seconds, profiled):
-    """Prints how many schedules of 100 actions one core runs in a second."""
+    """Prints how many schedules and actions one core runs in a second."""
     name = "schedule_fuzz"
     target = f"//harness/fuzz:{name}"
     fast = profiled_for([target]) if profiled else FAST
-    # Header and records: harness/strategy/byte_setup.h, bytes.h.
-    size = 24 + 100 * 8
-    draw = random.Random(1)
-    with tempfile.TemporaryDirectory() as directory:
-        seeds = pathlib.Path(directory)
-        for n in range(200):
-            (seeds / str(n)).write_bytes(draw.randbytes(size))
-        for config, what, *flags in (
-                (fast, "coverage only"),
-                (fast, "coverage only, no liveness phase", "--no-settle"),
-                (SANITIZED, "with sanitizers")):
-            binary = build([target], config).get(target)
-            if not binary:
-                sys.exit(f"ci/fuzz: cannot build {target} with {config[0]}")
-            code, said = run_fuzzer(
-                name, binary, seeds, seconds, *flags, "-seed=1",
-                f"-max_len={size}", "-len_control=0")
-            runs = re.search(r"stat::average_exec_per_sec: +(\d+)", said)
-            if code or not runs:
-                sys.exit(f"ci/fuzz: {target} failed with {config[0]}:\n"
-                         f"{said[-4000:]}")
-            print(f"{what}: {runs[1]} runs/s of at most 100 actions",
-                  flush=True)
+    for config, what, *flags in (
+            (fast, "coverage only"),
+            (fast, "coverage only, no liveness phase", "--no-settle"),
+            (SANITIZED, "with sanitizers")):
+        binary = build([target], config).get(target)
+        if not binary:
+            sys.exit(f"ci/fuzz: cannot build {target} with {config[0]}")
+        code, said = run_fuzzer(name, binary, None, seconds, *flags, "-seed=1")
+        searched = SEARCHED.search(said)
+        if code or not searched:
+            sys.exit(f"ci/fuzz: {target} failed with {config[0]}:\n"
+                     f"{said[-4000:]}")
+        runs, actions, took = map(float, searched.groups())
+        print(f"{what}: {runs / took:.0f} runs/s, {actions / took:.0f} actions/s",
+              flush=True)
 
 
 def fuzz_all(binaries, seconds, jobs):

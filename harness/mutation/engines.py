@@ -2,14 +2,13 @@
 (harness/campaign/engines/table.py): one of the simulator's, libFuzzer on whole
 schedules, or the default campaign with all its engines and shares.
 
-`libfuzzer` is told of the shapes of worlds beside the code that was reached,
+`libfuzzer` is told of the coverage goals beside the code that was reached,
 `libfuzzer_plain` of the code alone. Both start from nothing: the inputs that
 are stored were made of traces of these very bugs.
 """
 
 import dataclasses
 import json
-import math
 import pathlib
 import re
 import shutil
@@ -19,6 +18,7 @@ from harness.campaign import seeds
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table
 from harness.campaign.engines.engine import Budget as SliceBudget
+from harness.campaign.engines.fuzzers import SEARCHED
 from harness.campaign.engines.strategies import MIXED, NODE, why_not_the_node
 from harness.campaign.program import Program
 from harness.campaign.slices import Slice
@@ -33,11 +33,6 @@ OUT = CACHE / "out"
 SCHEDULES = "schedule_fuzz"
 UNTIL_VIOLATION = ["--until-violation"]
 LIBFUZZER = {"libfuzzer": [], "libfuzzer_plain": ["--no-shapes"]}
-FUZZ_ACTIONS = 200
-FUZZ_SIZE = 24 + 8 * FUZZ_ACTIONS  # A header and its actions.
-REPORT = re.compile(r"^schedule_fuzz: (\d+) runs, (\d+) actions, "
-                    r"(\d+) features, (\d+) abstract states in ([\d.]+) s$",
-                    re.MULTILINE)
 FELL = re.compile(r"^schedule_fuzz: (\w+) (?:violated|fell) at action (\d+):",
                   re.MULTILINE)
 SO_FAR = re.compile(r"(\d+) runs  (\d+) actions ")  # Progress of a campaign.
@@ -181,12 +176,10 @@ def died(ran, seed, so_far, file=None):
 
 def run_fuzzer(binary, engine, seed, budget, flags, watch=None):
     """Fuzzes schedules from an empty corpus. Returns a Ran."""
-    # Of actions it knows nothing: so many runs have no more of them.
-    runs = [f"-runs={math.ceil(budget.actions / FUZZ_ACTIONS)}"
-            ] if budget.actions else []
+    limit = [f"--actions={budget.actions}"] if budget.actions else []
     fuzzer = table.libfuzzer(SCHEDULES, table.Context(
         binaries={SCHEDULES: binary}, fuzz_flags=[
-            f"-seed={seed % 2**32}", f"-max_len={FUZZ_SIZE}", "--report", *runs,
+            f"-seed={seed % 2**32}", *limit,
             f"-artifact_prefix={OUT}/", *LIBFUZZER[engine], *flags]))
     fuzzer.seeds = None
     return Slice(fuzzer, SliceBudget(budget.seconds, [seed, seed + 1]),
@@ -197,13 +190,13 @@ def fuzz(built, bug, engine, seed, budget, watch=None):
     options = [f"--set={option}" for option in bug.run_options()
                if option != "--set"]
     ran = run_fuzzer(built.fuzzer, engine, seed, budget, options, watch)
-    report = REPORT.search(ran.errors)
+    report = SEARCHED.search(ran.errors)
     fell = FELL.search(ran.errors)
     if not report or (ran.code and not fell):
         if ran.code == REFUSED:
             raise refused(ran, seed)
-        return died(ran, seed, REPORT, next(OUT.glob("*-*"), None))
-    spent = (seed, int(report[1]), int(report[2]), float(report[5]))
+        return died(ran, seed, SEARCHED, next(OUT.glob("*-*"), None))
+    spent = (seed, int(report[1]), int(report[2]), float(report[3]))
     if not fell:
         return Hunted(scoreboard.Miss(*spent), ran)
     found, = OUT.glob("crash-*")

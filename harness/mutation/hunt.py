@@ -200,8 +200,7 @@ def parse_options():
                              "or\n10m (default: 60s, or 1h with --actions)")
     parser.add_argument("--actions", type=units.count, metavar="N",
                         help="action limit per mutant, engine and seed, like "
-                             "500k or\n20M (default: none); for libFuzzer, a "
-                             "limit on runs\nthat stays within N actions")
+                             "500k or\n20M (default: none)")
     parser.add_argument("--seeds", type=int, metavar="N",
                         help="trials per mutant and engine, each from its own "
                              "seed\n(default: 1, or 3 with --all or --full)")

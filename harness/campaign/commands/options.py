@@ -85,11 +85,12 @@ def parser_of_campaigns(description, usual="1m"):
                         help="run shard I of N; give every shard the same "
                         "--seed")
     parser.add_argument("--engines", type=names, metavar="A,B",
-                        help="engines to run: a strategy, `node` (the threaded "
-                        "node), `explore` (the model checker), or a fuzz "
+                        help="engines to run: a strategy, `guided` (the guided "
+                        "search of the core), `node` (the threaded node), "
+                        "`rapidcheck`, `explore` (the model checker), or a fuzz "
                         "target (TARGET-fast omits the sanitizers, TARGET-afl "
                         "uses AFL++). `strategies`, `fuzz` and `lin` name "
-                        "groups. Default: the strategies and `node`; with "
+                        "groups. Default: the strategies, `guided` and `node`; with "
                         "--for 10m or more, also `explore` and the fuzz "
                         "targets that are already built")
     parser.add_argument("--strategy", help="run only this strategy")

@@ -3,7 +3,7 @@
 import dataclasses
 
 from harness.campaign.engines import table, targets
-from harness.campaign.engines.strategies import NODE, why_not_the_node
+from harness.campaign.engines.strategies import GUIDED, NODE, why_not_the_node
 from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
 from harness.support.installation import HAS_CHECKOUT
 
@@ -44,7 +44,7 @@ def advise(rows, engines, say):
     """Prints how to run the engines that only a long campaign has."""
     names = {engine.name for engine in engines}
     out = [name for name in table.distinct(rows)
-           if rows[name].use is Use.LONG and name not in names]
+           if rows[name].use in (Use.LONG, Use.NAMED) and name not in names]
     fuzzers = table.members(rows, FUZZ)
     everything = ",".join([STRATEGIES, *(
         name for name in table.distinct(rows) if not rows[name].groups)])
@@ -69,6 +69,9 @@ def choose(store, program, options, run_options, say):
         return [rows[name].make(context) for name in names]
     engines = default_engines(context, say)
     if options.seconds >= LONG_SECONDS and not run_options:
+        for engine in engines:
+            if engine.name == GUIDED:  # It leaves time for the further engines.
+                engine.reserved /= 2
         engines += long_engines(rows, context)
     advise(rows, engines, say)
     return engines

@@ -86,7 +86,8 @@ class Engine:
     environment = {}    # More than the campaign's own.
     cwd = ""            # Of its process; empty: the folder of the slice.
     floor_only = False  # It gets no more of the time than its floor.
-    reserved = 0        # The part of the time that it gets at least.
+    reserved = 0.0      # The part of the time that it gets at least.
+    reserved_on_average = False  # Else whenever the campaign ends.
     backend = ""        # What its runs test, if they count coverage goals.
     shortest_seconds = 1  # Of a slice that is worth starting.
     at_a_time = None    # Slices of it, at most; None: any number.

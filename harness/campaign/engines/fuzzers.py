@@ -31,6 +31,9 @@ LIMITS = ("-timeout=", "-rss_limit_mb=", "-malloc_limit_mb=")
 
 SIZES = re.compile(r"\b(INITED|DONE|NEW|REDUCE|pulse)\s+cov: \d+ ft: (\d+)")
 UNITS = re.compile(r"^stat::number_of_executed_units: *(\d+)", re.M)
+# What a schedule fuzzer has run beyond its corpus.
+SEARCHED = re.compile(r"^searched (?P<runs>\d+) schedules, (?P<actions>\d+) actions, "
+                      r"(?P<seconds>[\d.]+) CPU s$", re.M)
 FRAME = re.compile(r"^\s*#\d+ 0x[0-9a-f]+ in (.+?) (\S+?):\d+", re.M)
 KINDS = (  # The first that fits says how it died.
     (re.compile(r"ERROR: AddressSanitizer: ([\w-]+)"), None),
@@ -143,6 +146,8 @@ class Fuzzer(Engine):
         outcome = Outcome(
             runs=int(units[1]) if units else 0, end=budget.seeds[0] + 1,
             new=last - first, grown=(last - first) / max(last, 1))
+        if searched := SEARCHED.search(errors):
+            outcome.actions = int(searched["actions"])
         new = folder / f"new-{self.target}"
         # libFuzzer writes them beside what falls, and goes on.
         for path in folder.glob(f"fell-{self.target}-slow-unit-*"):

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import tempfile
 
-from harness.campaign import called, sightings
+from harness.campaign import called, guides, sightings
 from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
 from harness.campaign.store import Refused
 from harness.support import crash_report
@@ -15,6 +15,7 @@ from harness.support.ran import call
 
 MIXED = "mixed"  # Each run draws one.
 NODE = "node"    # The same, on the threaded node.
+GUIDED = "guided"  # Most runs vary one that reached a rare coverage goal.
 CORE = "core"
 BAD_USAGE = 2
 DRIVE = re.compile(r"(?:--set=)?drive=(.*)")
@@ -37,6 +38,12 @@ def strategies_of(program):
         raise Refused(f"{program.path}: `explain` lists no strategies; is this "
                       "a raftproof program?")
     return names
+
+
+def can_guide(program):
+    """False for a --program of release 0.4.0 or earlier."""
+    return "guided search" in call(program.path, "explain", "--json",
+                                   seconds=10).output
 
 
 def refusal_of(program, options):
@@ -75,15 +82,18 @@ def died(code, words):
 
 
 class Strategy(Engine):
-    """`options` are for `raftproof run`, whoever wrote them."""
+    """`options` are for `raftproof run`, whoever wrote them. With a `guide`
+    (guides.py) the search is guided."""
     shortest_seconds = 0.25
 
-    def __init__(self, name, program, options=()):
-        self.name, self.program = name, program
+    def __init__(self, name, program, options=(), guide=None):
+        self.name, self.program, self.guide = name, program, guide
         self.options = list(options)
         self.backend = NODE if drive_of(options) in NODE_DRIVES else CORE
-        if name != MIXED:
+        if name not in (MIXED, GUIDED):
             self.options = ["--strategy", name, *self.options]
+        if guide:
+            self.options = ["--guided", *self.options]
 
     def command(self, budget, folder):
         first, end = budget.seeds
@@ -91,11 +101,12 @@ class Strategy(Engine):
         return [str(self.program.path), "run", "--seed", str(first), "--runs",
                 str(end - first), "--for", f"{budget.seconds:.2f}s", *limit,
                 "--json", "--discovery", "--no-minimize", "--out", str(folder),
-                *self.options]
+                *(self.guide.lend(folder) if self.guide else ()), *self.options]
 
-    def again(self, seed):
+    def again(self, seed, recipe=None):
+        vary = ["--vary", recipe] if recipe and recipe not in self.options else []
         return shlex.join([called.RAFTPROOF, "run", "--seed", str(seed),
-                           "--runs", "1", *self.options])
+                           "--runs", "1", *self.options, *vary])
 
     def outcome(self, budget, folder, code):
         first = budget.seeds[0]
@@ -110,6 +121,8 @@ class Strategy(Engine):
             fell = Fell(signature, "died", True, seed, command, words,
                         replays=False)
             return Outcome(end=budget.seeds[1], falls=[fell], died=words)
+        if self.guide:
+            self.guide.learn(folder)
         found = report["discovery"]
         return Outcome(
             runs=report["runs"], actions=report["actions"],
@@ -135,9 +148,18 @@ class Strategy(Engine):
     def fell(self, row, folder):
         trace = folder / row["trace"].rsplit("/", 1)[-1]
         return Fell(row["signature"], "schedule", row["inside_atlas"],
-                    row["seed"], self.again(row["seed"]), row["evidence"],
-                    row["times"], row["replays"],
+                    row["seed"], self.again(row["seed"], row.get("vary")),
+                    row["evidence"], row["times"], row["replays"],
                     trace if trace.exists() else None)
+
+
+class GuidedStrategy(Strategy):
+    """The guided search of the core."""
+    reserved = 0.5
+    reserved_on_average = True
+
+    def __init__(self, program, options, store):
+        super().__init__(GUIDED, program, options, guides.Guide(store, options))
 
 
 class NodeStrategy(Strategy):
@@ -145,7 +167,9 @@ class NodeStrategy(Strategy):
     # More than a quarter, because the last slices may end early.
     reserved = 0.3
 
-    def __init__(self, program, options=()):
+    def __init__(self, program, options=(), store=None, guided=False):
         drive = [] if drive_of(options) else ["--set", f"drive={NODE}"]
-        super().__init__(MIXED, program, [*drive, *options])
+        options = [*drive, *options]
+        super().__init__(MIXED, program, options,
+                         guides.Guide(store, options) if guided else None)
         self.name = NODE

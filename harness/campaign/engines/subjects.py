@@ -9,7 +9,7 @@ import json
 import pathlib
 from collections.abc import Callable
 
-from harness.campaign import falls, occurrences
+from harness.campaign import falls, guides, occurrences
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import (
     Budget,
@@ -18,7 +18,12 @@ from harness.campaign.engines.engine import (
     Outcome,
     last_words,
 )
-from harness.campaign.engines.strategies import BAD_USAGE, Strategy
+from harness.campaign.engines.strategies import (
+    BAD_USAGE,
+    GUIDED,
+    GuidedStrategy,
+    Strategy,
+)
 from harness.campaign.engines.table import STRATEGIES, Unknown
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, Store
 from harness.campaign.subject import SubjectProgram, printable
@@ -55,10 +60,15 @@ class Search:
 class SubjectStrategy(Engine):
     cwd = "."  # The adapter's command may have relative paths.
     backend = "subject"
+    reserved_on_average = True
 
     def __init__(self, name: str, search: Search, options: list[str]) -> None:
         self.name, self.search, self.options = name, search, options
         self.slices: dict[pathlib.Path, Strategy] = {}
+        self.guide = None
+        if name == GUIDED:
+            self.guide = guides.Guide(search.store, options)
+            self.reserved = GuidedStrategy.reserved
 
     def is_done(self) -> bool:
         return self.search.is_broken
@@ -68,10 +78,10 @@ class SubjectStrategy(Engine):
         options = list(self.options)
         for signature in self.search.ignored():
             options += "--ignore", signature
-        self.slices[folder] = Strategy(self.name, program,
-                                       [*SUBJECT_PLACEHOLDER.split(), *options])
+        self.slices[folder] = Strategy(self.name, program, [
+            *SUBJECT_PLACEHOLDER.split(), *options], self.guide)
         return Strategy(self.name, program, [
-            *program.subject_options(), *options]).command(budget, folder)
+            *program.subject_options(), *options], self.guide).command(budget, folder)
 
     def outcome(self, budget: Budget, folder: pathlib.Path,
                 code: int) -> Outcome:

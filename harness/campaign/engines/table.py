@@ -8,15 +8,18 @@ import enum
 import pathlib
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from harness.campaign.engines import afl, targets
+from harness.campaign.engines import afl, properties, targets
 from harness.campaign.engines.engine import Engine
 from harness.campaign.engines.fuzzers import Fuzzer
 from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.strategies import (
+    GUIDED,
     MIXED,
     NODE,
+    GuidedStrategy,
     NodeStrategy,
     Strategy,
+    can_guide,
     strategies_of,
 )
 from harness.campaign.program import Program
@@ -38,6 +41,7 @@ class Use(enum.Enum):
     """When a campaign without --engines runs an engine."""
     ALWAYS = enum.auto()
     LONG = enum.auto()  # In a long campaign, if its program is built.
+    NAMED = enum.auto()  # Never, although a complete campaign has it.
     NEVER = enum.auto()
 
 
@@ -74,14 +78,23 @@ def strategy(name: str, context: Context) -> Engine:
 
 
 def node(_: str, context: Context) -> Engine:
-    return NodeStrategy(context.program, context.run_options)
+    return NodeStrategy(context.program, context.run_options, context.store,
+                        can_guide(context.program))
+
+
+def guided(_: str, context: Context) -> Engine:
+    return GuidedStrategy(context.program, context.run_options, context.store)
 
 
 def explorer(_: str, context: Context) -> Engine:
     return Explorer(context.store, context.program)
 
 
-def libfuzzer(name: str, context: Context) -> Engine:
+def rapidcheck(name: str, context: Context) -> Engine:
+    return properties.RapidCheck(context.binaries[name], context.program)
+
+
+def libfuzzer(name: str, context: Context) -> Fuzzer:
     return Fuzzer(name, context.binaries[name], context.store, context.program,
                   context.fuzz_flags)
 
@@ -96,7 +109,9 @@ def simulator_rows(program: Program) -> Table:
         Row(MIXED, strategy, Use.NEVER, tests_subjects=True),
         *(Row(name, strategy, Use.ALWAYS, (STRATEGIES,), tests_subjects=True)
           for name in strategies_of(program)),
-        Row(NODE, node, Use.ALWAYS))}
+        Row(NODE, node, Use.ALWAYS),
+        Row(GUIDED, guided, Use.ALWAYS, tests_subjects=True))
+        if row.name != GUIDED or can_guide(program)}
 
 
 def fuzz_rows() -> Table:
@@ -109,10 +124,17 @@ def fuzz_rows() -> Table:
         Row(name + afl.SUFFIX, afl_fuzzer, Use.NEVER, (), label))}
 
 
+def property_rows() -> Table:
+    """An installed copy has none."""
+    row = Row(properties.RAPIDCHECK, rapidcheck, Use.NAMED)
+    return {row.name: row} if HAS_CHECKOUT else {}
+
+
 def rows(program: Program) -> Table:
     """All engines, by name. Raises Refused."""
     return {**simulator_rows(program),
-            EXPLORE: Row(EXPLORE, explorer, Use.LONG), **fuzz_rows()}
+            EXPLORE: Row(EXPLORE, explorer, Use.LONG), **property_rows(),
+            **fuzz_rows()}
 
 
 def members(table: Table, group: str) -> list[str]:
@@ -136,7 +158,8 @@ def expand(table: Table, names: Iterable[str]) -> list[str]:
     if not wrong:
         return list(dict.fromkeys(found))
     for name in wrong:
-        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
+        if not HAS_CHECKOUT and (name in (FUZZ, LIN, properties.RAPIDCHECK)
+                                 or "_fuzz" in name):
             raise Unknown(needs_checkout(f"--engines {name}"))
     groups = [name for name in (FUZZ, STRATEGIES, LIN) if members(table, name)]
     choices = [name for name in table if name == targets.target_of(name)]
@@ -146,10 +169,10 @@ def expand(table: Table, names: Iterable[str]) -> list[str]:
                   f"{', '.join([*groups, *choices])}{builds}")
 
 
-def build(table: Table, names: Iterable[str]) -> dict[str, pathlib.Path]:
-    """Builds the fuzz targets among the engines. Raises Refused."""
+def build(table: Table, names: Sequence[str]) -> dict[str, pathlib.Path]:
+    """Builds the engines that have their own program. Raises Refused."""
     labels = {targets.target_of(name): table[name].label for name in table}
     own = [name for name in names if table[name].label]
     under_afl = [name for name in own if name.endswith(afl.SUFFIX)]
-    return {**afl.build(under_afl), **targets.build_them(
+    return {**afl.build(under_afl), **properties.build_if_among(names), **targets.build_them(
         [name for name in own if name not in under_afl], labels)}

@@ -48,6 +48,7 @@ class DefaultCampaignTest(unittest.TestCase):
         for limit in ("--runs=60", "--actions=120k"):
             run = self.summary(limit)
             self.assertGreater(run["engines"]["node"]["actions"], 0)
+            self.assertGreater(run["engines"]["guided"]["actions"], 0)
             self.assertTrue(STRATEGIES & set(run["engines"]))
             self.assertEqual(set(run["backends"]), {"core", "node"})
 

@@ -1,0 +1,67 @@
+"""The engine `rapidcheck` with a fixed seed: it passes, and finds two mutants.
+
+rapidcheck_test.py (RAFTPROOF RAPIDCHECK) x 3: unmodified, with a mutant of the
+core, and with one of the node
+"""
+
+import contextlib
+import io
+import json
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+from harness.campaign import __main__ as command
+from harness.campaign import build, falls
+from harness.campaign.program import Program
+from harness.campaign.store import Store
+from harness.support.stored_traces import is_of_the_node
+
+PATHS = [pathlib.Path(path).absolute() for path in sys.argv[1:7]]
+SOUND, CORE_MUTANT, NODE_MUTANT = zip(PATHS[::2], PATHS[1::2])
+
+
+class RapidCheckTest(unittest.TestCase):
+    def campaign(self, programs, *words):
+        """Runs ci/campaign with programs that are already built."""
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        words = ["ci/campaign", "--engines", "rapidcheck", "--program", str(programs[0]),
+                 "--store", folder, "--for", "9m", "--seed", "1", "--jobs", "1", "--json",
+                 "--no-minimize", *words]
+        with (mock.patch.object(build, "built", return_value=[programs[1]]),
+              mock.patch.object(sys, "argv", words),
+              contextlib.redirect_stdout(io.StringIO()) as output):
+            code = command.main()
+        return code, json.loads(output.getvalue()), Store(folder)
+
+    def test_the_library_keeps_its_invariants(self):
+        code, run, _ = self.campaign(SOUND, "--runs", "200")
+        self.assertEqual(code, 0)
+        self.assertEqual(run["engines"]["rapidcheck"]["runs"], 200)
+        self.assertGreater(run["engines"]["rapidcheck"]["actions"], 300_000)
+
+    def test_a_failure_is_shrunk_to_a_stored_trace(self):
+        for programs in (CORE_MUTANT, NODE_MUTANT):
+            code, _, store = self.campaign(programs, "--until-violation")
+            self.assertEqual(code, 1)
+            (name, record), = store.falls().items()
+            trace, = store.exhibits(name)
+            self.assertEqual(is_of_the_node(trace.read_text()), programs is NODE_MUTANT)
+            self.assertEqual(Program(programs[0]).replay(trace)["violation"]["signature"],
+                             record["signature"])
+            self.assertIsNone(Program(SOUND[0]).replay(trace)["violation"])
+
+            arguments = falls.sample(record)["command"].partition(" -- ")[2].split()
+            said = subprocess.run((programs[1], *arguments), cwd=store.path, text=True,
+                                  capture_output=True, check=False).stderr
+            steps = sum(map(int, re.findall(r"^\w+:\d+:\d+:(\d+)$", said, re.MULTILINE)))
+            self.assertLess(steps, int(re.search(r"shrunk from (\d+)", said)[1]))
+            self.assertLessEqual(trace.read_text().count("\nactions {"), steps + 1)
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
