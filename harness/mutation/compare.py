@@ -1,165 +1,185 @@
-"""Compares the test engines, each with one core and the same time: how many
-abstract states they reach in 3 I/O modes, and how many of the hardest mutants
-they find.
+"""Compares engines by the work that they need to find mutants, without the
+mutants' special options.
 
-    ci/compare --for 10s --bugs 12
-    ci/compare --trials 10 --actions 40M --bugs 10 [--store]
+    ci/compare                              the default campaign, for tuning
+    ci/compare --held-out --engines campaign,libfuzzer,rapidcheck
+    ci/compare --sample 100 --engines all --trials 1 --actions 2M
 
-With --trials, each strategy searches for each mutant several times, from
-different seeds. The report has the median number of actions until detection,
-its confidence interval, the significant differences between strategies, and an
-estimate for 10 parallel shards. These trials use the mutants that the `mixed`
-engine finds after 1M to 20M actions. The charts are in out/compare.html.
+The baseline is the default campaign without its guided search. Each engine's
+score is the geometric mean of its actions and CPU time per find, relative to the
+baseline, with a 90% interval. Use --held-out only for final figures.
+corpus/bugs/comparison.json lists the mutants. The charts are in out/compare.html.
+
+Exit codes: 0 done, 1 a build failed or the unmodified code has a violation,
+2 bad usage.
 """
 
 import argparse
-import pathlib
+import itertools
+import json
+import math
+import random
+import secrets
 import subprocess
 import sys
 
-from harness.mutation import scoreboard, trials_report
-from harness.mutation.engines import (LIBFUZZER, NODE, REPORT, Budget,
-                                      engines_of, run_fuzzer)
-from harness.mutation.hunt_tree import Workshop, build, build_each
-from harness.mutation.hunting import Hunt, say
+from harness.campaign.commands.options import names, seed
+from harness.campaign.engines.models import EXPLORE
+from harness.campaign.engines.properties import RAPIDCHECK
+from harness.mutation import trials_report
+from harness.mutation.comparison import build, costs, switches
+from harness.mutation.comparison.attribution import FailsWithoutMutants
+from harness.mutation.comparison.search import BASELINE, Programs, Search
+from harness.mutation.engines import CAMPAIGN, LIBFUZZER, engines_of
+from harness.mutation.hunt_tree import Workshop
+from harness.mutation.hunting import say
 from harness.mutation.planted_bugs import planted_bugs
-from harness.mutation.trials import worth_trying
 from harness.support import children, units
+from harness.support.building import Failed
 from harness.support.paths import ROOT
 
-BENCH = "//harness/bench:search_bench"
-FUZZER = "//harness/fuzz:schedule_fuzz"
+SETS = ROOT / "corpus/bugs/comparison.json"
 TRIALS = ROOT / "corpus/bugs/trials.json"
-TRIALS_MIN = 6
-TRIAL_SECONDS = 3600  # Actions bound them.
-ROW = "  {:<22} {:>9} {:>11} {:>9} {:>9}"  # As search_bench prints them.
+OUT = ROOT / "out/compare"
+ROW = "{:<16} {:>11}  {:<22} {:<22} {:>12}"
+
+Results = dict[str, list[costs.Trial]]  # By engine.
 
 
-def built(config, target):
-    """Builds the target. Returns its program."""
-    if subprocess.run(("bazel", "build", config, "--noshow_progress", target),
-                      cwd=ROOT).returncode:
-        sys.exit(f"ci/compare: cannot build {target}")
-    done = subprocess.run(("bazel", "info", config, "bazel-bin"), cwd=ROOT,
-                          text=True, stdout=subprocess.PIPE,
-                          stderr=subprocess.DEVNULL, check=True)
-    return pathlib.Path(done.stdout.strip(), target[2:].replace(":", "/"))
+def parser_of() -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(
+        prog="ci/compare", description=__doc__,
+        formatter_class=argparse.RawDescriptionHelpFormatter)
+    mutants = parser.add_mutually_exclusive_group()
+    mutants.add_argument("--held-out", action="store_true",
+                         help="use the mutants that are kept for final figures")
+    mutants.add_argument("--mutants", type=names, metavar="A,B",
+                         help="use these mutants")
+    mutants.add_argument("--sample", type=units.count, metavar="N",
+                         help="use N scored mutants that --seed draws")
+    parser.add_argument("--bugs", type=int, metavar="N",
+                        help="maximum number of mutants")
+    parser.add_argument("--alone", action="store_true",
+                        help="search for one mutant at a time, which takes longer")
+    parser.add_argument("--engines", type=names, default=[CAMPAIGN], metavar="A,B",
+                        help="engines beside the baseline, or `all` (default: "
+                        "campaign)")
+    parser.add_argument("--against", metavar="COMMIT",
+                        help="the baseline is the default campaign with the "
+                        "simulator of this commit")
+    parser.add_argument("--trials", type=int, default=0, metavar="N",
+                        help="seeds per engine (default: 16)")
+    parser.add_argument("--seed", type=seed, default=secrets.randbelow(10**9),
+                        metavar="N", help="the first seed (default: random)")
+    parser.add_argument("--actions", type=units.count, default=6_000_000, metavar="N",
+                        help="action limit per search (default: 6M)")
+    parser.add_argument("--for", dest="seconds", type=units.seconds, default=3600,
+                        metavar="TIME", help="time limit per search (default: 1h)")
+    parser.add_argument("--store", action="store_true",
+                        help="save the results in corpus/bugs/trials.json")
+    return parser
 
 
-def fuzz(fuzzer, engine, drive, seconds):
-    """Prints a row of what libFuzzer sees, starting from nothing."""
-    done = run_fuzzer(fuzzer, engine, 1, Budget(seconds),
-                      ["--only-set", "--set=spares=1", f"--set=drive={drive}"])
-    report = REPORT.search(done.errors)
-    if done.code or not report:
-        sys.exit(f"ci/compare: {engine}: {done.errors[-500:].strip()}")
-    print(ROW.format(engine, *report.groups()[:4]), flush=True)
+def mutants_of(options: argparse.Namespace) -> list[str]:
+    """Raises Failed."""
+    if not options.sample:
+        return list(options.mutants or json.loads(SETS.read_text())[
+            "held_out" if options.held_out else "tuning"])
+    scored = [name for name, bug in planted_bugs(ROOT).items()
+              if not bug.equivalent and switches.switch_of(bug, ROOT)]
+    if options.sample > len(scored):
+        raise Failed(f"--sample: only {len(scored)} mutants can be compared")
+    return random.Random(options.seed).sample(scored, options.sample)
 
 
-def compare_states(seconds):
-    """Runs the bench, whose three setups differ in their drive, and adds rows
-    to each of its tables."""
-    bench, fuzzer = built("--config=opt", BENCH), built("--config=fuzz-fast",
-                                                        FUZZER)
-    print(f"measuring the strategies, about {25 * seconds} s "
-          "...", file=sys.stderr)
-    with subprocess.Popen((bench, str(seconds)), text=True,
-                          stdout=subprocess.PIPE) as process:
-        tables = []
-        for line in process.stdout:
-            if not line.startswith(" "):
-                tables.append("")
-            tables[-1] += line
-    if process.returncode:
-        sys.exit(f"ci/compare: {BENCH} exited with code {process.returncode}")
-    *setups, target = tables
-    for drive, table in enumerate(setups):
-        print(table, end="", flush=True)
-        for engine in LIBFUZZER:
-            fuzz(fuzzer, engine, drive, seconds)
-    print(target, end="", flush=True)
+def measure(options: argparse.Namespace, groups: list[list[str]],
+            programs: dict[str, Programs]) -> Results:
+    """The engines take turns, so that the machine's load affects all alike."""
+    results: Results = {engine: [] for engine in programs}
+    seeds = itertools.count(options.seed)
+    OUT.mkdir(parents=True, exist_ok=True)
+    for number in range(options.trials):
+        for engine, its_programs in programs.items():
+            trial = costs.Trial()
+            for group in groups:
+                Search(its_programs, engine, group, next(seeds), options.actions,
+                       options.seconds, OUT).run(trial)
+            results[engine].append(trial)
+            say(f"trial {number + 1} of {options.trials}: {engine} found "
+                f"{len(trial.found)} of {len(trial.work)}")
+    return results
 
 
-def entries():
-    """The scoreboard's."""
-    return scoreboard.load(ROOT / "corpus/bugs/scoreboard.json")["bugs"]
+def summary(results: Results) -> list[str]:
+    baseline = results[BASELINE]
+    lines = [ROW.format("Engine", "Found", "Actions", "CPU time", "Unattributed")]
+    missed = []
+    for engine, trials in results.items():
+        ratios = ("1" if trials is baseline else str(costs.ratio(trials, baseline, unit))
+                  for unit in costs.Work._fields)
+        found = sum(len(trial.found) for trial in trials)
+        lines.append(ROW.format(engine, f"{found}/{len(trials) * len(trials[0].work)}",
+                                *ratios, sum(trial.unattributed for trial in trials)))
+        if lost := [name for name in trials[0].work
+                    if costs.finds(baseline, name) and not costs.finds(trials, name)]:
+            missed.append(f"Found by the baseline and never by {engine}: "
+                          f"{', '.join(lost)}")
+    return lines + missed
 
 
-def hard_bugs(most):
-    """Those that take the best engine of the scoreboard longest."""
-    board = entries()
-
-    def seconds(name):
-        row = board.get(name) and scoreboard.best_row(board[name])
-        return scoreboard.seconds_of(row, float("inf")) if row else 0
-
-    names = [name for name, bug in planted_bugs(ROOT).items()
-             if not bug.equivalent]
-    return sorted(names, key=seconds, reverse=True)[:most]
-
-
-def compare_by_trials(options):
-    bugs = planted_bugs(ROOT)
-    board = {name: row for name, row in entries().items() if name in bugs}
-    hunt = Hunt(argparse.Namespace(
-        seconds=TRIAL_SECONDS, actions=options.actions, seeds=options.trials,
-        keep=False), [bugs[name] for name in worth_trying(board, options.bugs)],
-        lambda bug, engine, row: say(f"{bug.name}, {engine}: found in "
-                                     f"{row['found']} of {row['hunts']} "
-                                     "trials"))
-    with Workshop():
-        hunt.plain = build()
-        if hunt.plain.complaint:
-            sys.exit(f"ci/compare: unmodified program: {hunt.plain.complaint}")
-        chosen = [name for name in engines_of(hunt.plain.program)
-                  if name not in (NODE, *LIBFUZZER)]
-        for bug, built in build_each([(bug, False) for bug in hunt.bugs], say):
-            hunt.bug(bug, built, chosen)
-    found = {bug: {engine: trials_report.actions_of(hunts)
-                   for engine, hunts in engines.items()}
-             for bug, engines in hunt.trials.items()}
+def report(options: argparse.Namespace, results: Results) -> None:
+    found = {name: {engine: [round(trial.work[name].actions)
+                             if name in trial.found else math.inf for trial in trials]
+                    for engine, trials in results.items()}
+             for name in sorted(results[BASELINE][0].work)}
     trials_report.show(found)
-    page = ROOT / "out/compare.html"
+    page = OUT.with_suffix(".html")
     page.write_text("\n".join(trials_report.page(found, options.actions)))
-    print(f"\nreport: {page}")
+    print("", *summary(results), f"\nreport: {page}", sep="\n")
     if options.store:
         trials_report.store(TRIALS, found, options.actions)
 
 
-def main():
-    parser = argparse.ArgumentParser(
-        prog="ci/compare", description=__doc__,
-        formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("--for", dest="seconds", type=units.seconds,
-                        default=10, metavar="TIME",
-                        help="time per engine and I/O mode or mutant, like 30s "
-                             "or 10m\n(default: 10s)")
-    parser.add_argument("--bugs", type=int, default=12, metavar="N",
-                        help="maximum number of mutants (default: 12)")
-    parser.add_argument("--trials", type=int, default=0, metavar="N",
-                        help="trials per mutant and strategy (at least 6)")
-    parser.add_argument("--actions", type=units.count, default=40_000_000,
-                        metavar="N",
-                        help="action limit per trial (default: 40M)")
-    parser.add_argument("--store", action="store_true",
-                        help="with --trials: save results in "
-                             "corpus/bugs/trials.json")
+def programs_of(parser: argparse.ArgumentParser, options: argparse.Namespace,
+                mutants: dict[str, switches.Switch]) -> dict[str, Programs]:
+    """By engine. Raises Failed."""
+    every = options.engines == ["all"]
+    older = options.against and build.older(options.against, list(mutants))
+    current = build.current(mutants,
+                            [*LIBFUZZER, RAPIDCHECK] if every else options.engines)
+    known = [CAMPAIGN, *engines_of(current.raftproof.path), RAPIDCHECK, EXPLORE]
+    engines = known if every else options.engines
+    if wrong := set(engines) - set(known):
+        parser.error(f"unknown engine {min(wrong)}; choose from {', '.join(known)}")
+    return {BASELINE: older or current, **dict.fromkeys(engines, current)}
+
+
+def main() -> None:
+    parser = parser_of()
     options = parser.parse_args()
-    if options.bugs < 0 or options.trials < 0:
+    if (options.bugs or 0) < 0 or options.trials < 0:
         parser.error("--bugs and --trials must not be negative")
-    if 0 < options.trials < TRIALS_MIN:
-        parser.error(f"--trials must be at least {TRIALS_MIN} for a 95% "
-                     "confidence interval")
+    options.trials = options.trials or 16
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
-    if options.trials:
-        compare_by_trials(options)
+    try:
+        mutants = build.switches_in(ROOT, mutants_of(options)[:options.bugs])
+    except Failed as error:
+        parser.error(str(error))
+    if not mutants:
+        print("No mutants are selected. //harness/bench:search_bench compares "
+              "abstract states.")
         return
-    compare_states(options.seconds)
-    if not options.bugs:
-        return
-    # Misses are part of the comparison, so its exit code says nothing here.
-    subprocess.run([ROOT / "ci/hunt", "--engines", "all", "--for",
-                    str(options.seconds), *hard_bugs(options.bugs)])
+    groups = [[name] for name in mutants] if options.alone else switches.groups(mutants)
+    say(f"--seed {options.seed}; building {len(mutants)} mutants (the first build "
+        "takes minutes) ...")
+    try:
+        with Workshop("compare"):
+            programs = programs_of(parser, options, mutants)
+            report(options, measure(options, groups, programs))
+    except Failed as error:
+        sys.exit(f"ci/compare: {error}")
+    except FailsWithoutMutants as command:
+        sys.exit(f"ci/compare: the unmodified code has a violation: {command}")
 
 
 if __name__ == "__main__":

@@ -41,7 +41,6 @@ class Hunt:
         self.kept = kept
         self.plain = None  # The program without a bug, as a Built.
         self.entries = {}
-        self.trials = {}   # By bug and engine what came of each hunt.
         self.wrong = []
         self.end = None
 
@@ -132,7 +131,6 @@ class Hunt:
                         shortest = (result.minimized, short.read_text())
                 self.keep_find(bug, engine, seed, hunted, short)
             results.append(result)
-        self.trials.setdefault(bug.name, {})[engine] = results
         return scoreboard.row_of(results, budget.seconds,
                                  budget.actions), shortest
 

@@ -10,18 +10,6 @@ import bisect
 import math
 
 MISS = math.inf
-WORTH = 10**6, 2 * 10**7  # Actions, which tell engines apart in an hour.
-
-
-def worth_trying(entries, most):
-    """The bugs of the scoreboard that a campaign's mixture finds after so many
-    actions: any engine finds the others at once, or none does. Those first that
-    took the least time, as each is hunted some seventy times."""
-    rows = {name: entry["engines"].get("mixed", {})
-            for name, entry in entries.items()}
-    return sorted((name for name, row in rows.items()
-                   if WORTH[0] <= (row.get("actions") or MISS) <= WORTH[1]),
-                  key=lambda name: (rows[name]["seconds"], name))[:most]
 
 
 def median(values):

@@ -16,13 +16,6 @@ SHARDS = 10
 SURE = 0.05  # What is less likely by chance alone counts as a difference.
 
 
-def actions_of(hunted):
-    """Actions to find by trial; hunts of which nothing is known are left
-    out."""
-    return [hunt.actions if hunt else MISS for hunt in hunted
-            if hunt is not None]
-
-
 def number(value):
     return "not found" if value == MISS else short(value)
 
@@ -108,7 +101,7 @@ def page(found, limit):
         yield f"<h3>{text(bug)}</h3>"
         yield from table(bug, HEAD[1:],
                          [row[1:] for row in rows({bug: engines})])
-    yield ("<footer>Written by <code>ci/compare --trials</code>.</footer>"
+    yield ("<footer>Written by <code>ci/compare</code>.</footer>"
            "</main></body></html>")
 
 

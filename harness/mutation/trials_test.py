@@ -8,7 +8,7 @@ import tempfile
 
 from harness.mutation import trials_report
 from harness.mutation.trials import (MISS, a12, interval, mann_whitney, median,
-                                     median_together, survival, worth_trying)
+                                     median_together, survival)
 
 
 def test_medians_take_misses_for_the_worst():
@@ -59,17 +59,6 @@ def test_shards_take_together_what_the_first_find_takes_each():
         low, high = (sorted(firsts)[at] for at in (1800, 2200))
         assert low <= median_together(values, shards) <= high, shards
     assert median_together([MISS] * 3, 10) == MISS
-
-
-def test_trials_are_of_bugs_that_tell_engines_apart():
-    def entry(actions, seconds):
-        return {"engines": {"mixed": {"actions": actions, "seconds": seconds}}}
-
-    entries = {"easy": entry(5, 0), "never": entry(None, None),
-               "no rows": {"engines": {}}, "hard": entry(10**8, 50),
-               "on disks": entry(2 * 10**6, 9), "quick": entry(10**7, 5)}
-    assert worth_trying(entries, 9) == ["quick", "on disks"]
-    assert worth_trying(entries, 1) == ["quick"]
 
 
 def test_survival_ends_with_the_misses():
