@@ -60,7 +60,7 @@ raft::Result<std::string> LogAmong(FileSystem& files,
 
 // Collects the nodes at and below `path`.
 raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
-                            int depth, Names& nodes) {
+                            int depth, Names& nodes, Names* unsearched) {
   const auto names = files.List(path);
   if (!names) return std::unexpected(names.error());
   const auto has = [&](std::string_view name) {
@@ -76,7 +76,6 @@ raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
     is_node = !log.empty() || (has("snap") && path.ends_with("/member"));
   }
   if (is_node) nodes.push_back(path);
-  if (depth == kNodeDepthMax) return {};
   for (const std::string& name : *names) {
     // Only root reads lost+found. A log is built in a directory named *.tmp.
     if (name == log || name == raft::durable::kLostAndFound ||
@@ -95,7 +94,13 @@ raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
                             "name each member");
     }
     if (*kind != PathKind::kDirectory) continue;
-    if (auto added = AddNodes(files, inner, depth + 1, nodes); !added) {
+    if (depth == kNodeDepthMax) {
+      const bool is_checked = is_node && name == "snap";
+      if (unsearched != nullptr && !is_checked) unsearched->push_back(inner);
+      continue;
+    }
+    if (auto added = AddNodes(files, inner, depth + 1, nodes, unsearched);
+        !added) {
       return added;
     }
   }
@@ -131,10 +136,11 @@ raft::Result<NodeFiles> FindLog(FileSystem& files, std::string_view directory,
 }
 
 raft::Result<std::vector<std::string>> FindNodes(FileSystem& files,
-                                                 std::string_view directory) {
+                                                 std::string_view directory,
+                                                 Names* unsearched) {
   Names nodes;
   const std::string top(raft::durable::WithoutLastSlashes(directory));
-  if (auto added = AddNodes(files, top, 0, nodes); !added) {
+  if (auto added = AddNodes(files, top, 0, nodes, unsearched); !added) {
     return std::unexpected(added.error());
   }
   if (nodes.empty()) nodes.emplace_back(directory);

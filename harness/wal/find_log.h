@@ -27,9 +27,11 @@ inline constexpr int kNodeDepthMax = 8;
 
 // The directories of logs and nodes at and below `directory`, by name. Returns
 // `directory` if there are none, so that ReportOn explains what is missing. kIo
-// if a directory cannot be listed.
+// if a directory cannot be listed. Adds the directories below the depth limit
+// to `unsearched`.
 raft::Result<std::vector<std::string>> FindNodes(
-    raft::durable::FileSystem& files, std::string_view directory);
+    raft::durable::FileSystem& files, std::string_view directory,
+    std::vector<std::string>* unsearched = nullptr);
 
 // The index of the oldest snapshot in `snapshots` that `log` may lead on from.
 // Without any (or if that is empty), what its first segment begins behind.

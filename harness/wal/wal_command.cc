@@ -99,9 +99,16 @@ std::vector<std::string> FindAll(raft::durable::FileSystem& files,
   std::vector<std::string> all;
   std::set<std::filesystem::path> seen;
   for (const std::string& path : paths) {
+    std::vector<std::string> unsearched;
     const auto nodes = files.Kind(path) == raft::durable::PathKind::kFile
                            ? std::vector{path}
-                           : FindNodes(files, path);
+                           : FindNodes(files, path, &unsearched);
+    if (!unsearched.empty()) {
+      exit_code = Refuse(fmt::format(
+          "folders more than {} levels below {} were not searched ({} in all, "
+          "such as {}); name the members or a deeper folder instead",
+          kNodeDepthMax, path, unsearched.size(), unsearched.front()));
+    }
     if (!nodes) {
       exit_code = Refuse(nodes.error().Text());
       continue;

@@ -127,6 +127,18 @@ TEST_F(WalCommandTest, TakesOneSegmentUnderAnyName) {
   }
 }
 
+TEST_F(WalCommandTest, VerifyReportsFoldersBelowItsDepthLimit) {
+  WriteLog("1/2/3/4/5/6/7/8/wal");
+  fs::create_directory(root_ + "/1/2/3/4/5/6/7/8/snap");
+  EXPECT_EQ(Wal("verify " + root_), 0) << output_;
+  DamageEntry4(WriteLog("1/2/3/4/5/6/7/other/9/wal"));
+  EXPECT_EQ(Wal("verify " + root_), 2);
+  EXPECT_THAT(output_, HasSubstr("were not searched"));
+  EXPECT_THAT(output_, HasSubstr("7/other/9"));
+  EXPECT_THAT(output_, HasSubstr("intact"));
+  EXPECT_EQ(Wal("verify " + root_ + "/1"), 1) << output_;
+}
+
 TEST_F(WalCommandTest, VerifyReportsADamagedSnapshot) {
   WriteLog("member/wal");
   fs::create_directory(root_ + "/member/snap");
