@@ -257,6 +257,12 @@ def whole_files(paths, damaged):
             continue
         if records.digest(data) in path.name:
             yield path, data
+        elif records.digest(data := data.replace(b"\r\n", b"\n")) in path.name:
+            # Git has converted the line ends. A trace replays either way, but
+            # a fuzzer reads its inputs byte by byte.
+            if path.suffix != ".textproto" and os.access(path.parent, os.W_OK):
+                records.write_whole(path, data)
+            yield path, data
         else:
             damaged(path, "checksum mismatch")
 

@@ -196,6 +196,24 @@ def test_merging_in_any_order_gives_the_same_files(folder):
 
 
 @with_folder
+def test_a_store_with_crlf_line_ends_is_intact(folder):
+    store = any_store(folder / "store", random.Random(1))
+    trace = store.add_exhibit("a", b"\nactions {\n}\n", ".textproto", "Why.\n")
+    fuzzed = store.add_exhibit("b", b"one\ntwo\n")
+    before, after = Store(folder / "before"), Store(folder / "after")
+    merge(before, store.path)
+    for name, data in files_of(store).items():
+        (store.path / name).write_bytes(data.replace(b"\n", b"\r\n"))
+    assert store.exhibits("a") == [trace]
+    assert store.exhibits("b") == [fuzzed]
+    assert fuzzed.read_bytes() == b"one\ntwo\n"
+    merge(after, store.path)
+    assert files_of(after) == files_of(before)
+    trace.write_bytes(trace.read_bytes()[:-3])
+    assert not store.exhibits("a")
+
+
+@with_folder
 def test_only_the_shortest_traces_of_a_fall_are_kept(folder):
     store = Store(folder)
     for length in (9, 3, 7, 1, 8, 5):
