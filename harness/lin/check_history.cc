@@ -26,12 +26,8 @@ class HistoryChecker {
       : files_(files), rules_(rules), budget_(budget) {}
 
   raft::Result<void> Run(Verdict& verdict) {
-    if (auto decided = Decide(rules_, budget_, verdict); !decided) {
-      return decided;
-    }
-    if (verdict.loaded.guessed_counts) {
-      if (auto chosen = ChooseCounts(verdict); !chosen) return chosen;
-    }
+    if (auto decided = DecideCounts(rules_, verdict); !decided) return decided;
+    if (ExitCodeOf(verdict) == 0) return ConfirmPass(verdict);
     if (verdict.report.verdict != lin::Verdict::kNot) return {};
     // The verdict stands, even if there is no time or memory to refine it.
     try {
@@ -44,10 +40,44 @@ class HistoryChecker {
       verdict.loaded.notes.emplace_back(
           "the memory limit ended the analysis of the failure");
     }
-    return {};
+    auto confirmed = Confirm(
+        SuspectReadings(verdict.loaded, verdict.report, rules_), verdict);
+    if (confirmed || !verdict.passes_with.contains("key=")) return confirmed;
+    return Bad(
+        fmt::format("{}. {}", confirmed.error().Text(), HintOf(verdict)));
   }
 
  private:
+  // Fails if one of the readings has the opposite verdict.
+  raft::Result<void> Confirm(const std::vector<OtherReading>& readings,
+                             Verdict& verdict) {
+    for (const OtherReading& reading : readings) {
+      Verdict other;
+      const auto decided = DecideCounts(reading.rules, other);
+      const int code = other.nothing.empty() ? ExitCodeOf(other) : 0;
+      if (!decided || code == 3) {
+        verdict.loaded.notes.push_back(fmt::format(
+            "the verdict could not be confirmed with {}: {}", reading.options,
+            decided ? "the search reached its limit" : decided.error().Text()));
+      } else if (code != ExitCodeOf(verdict)) {
+        return BadLine(verdict.name, 1, reading.meaning);
+      }
+    }
+    return {};
+  }
+
+  raft::Result<void> ConfirmPass(Verdict& verdict) {
+    const Loaded& loaded = verdict.loaded;
+    if (!loaded.doubt.empty()) return BadLine(verdict.name, 1, loaded.doubt);
+    auto confirmed =
+        Confirm(StricterReadings(loaded, verdict.report, rules_), verdict);
+    if (loaded.lacks_reads) {
+      verdict.report = {};
+      verdict.nothing = "no read has a result to check";
+    }
+    return confirmed;
+  }
+
   raft::Result<void> Decide(const Rules& rules, lin::Budget budget,
                             Verdict& verdict) {
     auto loaded = ReadHistory(files_, rules, &pipes_);
@@ -69,11 +99,12 @@ class HistoryChecker {
 
   // An increment returns the new count in Redis, and the previous one in C++. A
   // history fails only if it fails under both conventions.
-  raft::Result<void> ChooseCounts(Verdict& verdict) {
+  raft::Result<void> DecideCounts(Rules rules, Verdict& verdict) {
+    auto first = Decide(rules, budget_, verdict);
+    if (!first || !verdict.loaded.guessed_counts) return first;
     std::string note =
         "increments are taken to return the new count; --results sets that";
     if (verdict.report.verdict == lin::Verdict::kNot) {
-      Rules rules = rules_;
       for (const char* function : {"increment", "decrement", "add"}) {
         rules.results.try_emplace(function, "previous");
       }
@@ -120,7 +151,8 @@ class HistoryChecker {
       if (operations > kOperationsMax) return;
       operations += verdict.loaded.history.operations.size();
       Verdict other;
-      if (!Decide(reading.rules, budget, other) || ExitCodeOf(other) != 0) {
+      if (!Decide(reading.rules, budget, other) || ExitCodeOf(other) != 0 ||
+          other.loaded.lacks_reads || !other.loaded.doubt.empty()) {
         continue;
       }
       verdict.passes_with = reading.options;

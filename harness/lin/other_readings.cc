@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/lin/calls/field_roles.h"
+#include "harness/lin/calls/outcomes.h"
 #include "harness/lin/formats/unicode.h"
 #include "invariants/linearizability/transaction.h"
 
@@ -104,6 +104,60 @@ std::vector<std::string> UnexplainedValues(const Loaded& loaded,
   return words;
 }
 
+bool IsWritten(const Loaded& loaded, const std::string& word) {
+  bool found = false;
+  for (const lin::Operation& operation : loaded.history.operations) {
+    ForEachValue(loaded, operation, [&](lin::Value value, bool wrote) {
+      found = found ||
+              (wrote && value != lin::kNil && WordOf(loaded, value) == word);
+    });
+  }
+  return found;
+}
+
+// Indexes of History::operations.
+std::vector<uint32_t> InConflicts(const lin::Report& report) {
+  std::vector<uint32_t> indexes;
+  for (const lin::PartReport& part : report.parts) {
+    for (const lin::Witness& witness : part.finding.conflict) {
+      indexes.push_back(part.part[witness.position]);
+    }
+  }
+  return indexes;
+}
+
+bool BlamesNil(const Loaded& loaded, const lin::Report& report) {
+  bool found = false;
+  for (const uint32_t index : InConflicts(report)) {
+    const lin::Operation& blamed = loaded.history.operations[index];
+    found |= blamed.verb == lin::Verb::kContains && blamed.result == 0;
+    ForEachValue(loaded, blamed, [&](lin::Value value, bool wrote) {
+      found |=
+          !wrote && ListHas(R"( nil "" )", loaded.history.values.Text(value));
+    });
+  }
+  return found;
+}
+
+// Whether the linearizations that were found by line also respect the times.
+bool FitsTimes(const Loaded& loaded, const lin::Report& report) {
+  const auto time_at = [&](lin::Time place) {
+    const auto& times = loaded.positions.event_times;
+    if (place != lin::kNever) place = loaded.history.ToldOf(place);
+    return place < std::ssize(times) ? times[static_cast<size_t>(place)]
+                                     : lin::kNever;
+  };
+  for (const lin::PartReport& part : report.parts) {
+    lin::Time now = lin::kAlways;
+    for (const uint32_t position : part.finding.order) {
+      const auto& operation = loaded.history.operations[part.part[position]];
+      now = std::max(now, time_at(operation.called_at));
+      if (time_at(operation.returned_at) < now) return false;
+    }
+  }
+  return true;
+}
+
 // Quotes a word for a POSIX shell, and keeps it from looking like an option.
 std::string OptionWith(std::string_view option, std::string_view word) {
   const bool is_plain = !word.empty() && std::ranges::all_of(word, [](char c) {
@@ -136,6 +190,12 @@ OtherReading WithAbsent(OtherReading reading, const std::string& word) {
                 fmt::format("'{}' means that there is no value", word));
 }
 
+OtherReading WithoutNil(OtherReading reading) {
+  reading.rules.nil_says_nothing = true;
+  return Joined(std::move(reading), "--nil-says-nothing",
+                "a read of nil has an unknown result, as in Knossos");
+}
+
 void AddValueReadings(const Loaded& loaded, const lin::Report& report,
                       const OtherReading& given,
                       std::vector<OtherReading>& readings) {
@@ -149,16 +209,12 @@ void AddValueReadings(const Loaded& loaded, const lin::Report& report,
     if (words.size() > 2) return;  // No reading explains them all.
   }
   for (const std::string& word : words) {
-    const bool is_number =
-        word.find_first_not_of("-0123456789") == std::string::npos;
+    const bool is_number = IsDigits(word);
     if (!is_number) readings.push_back(WithAbsent(given, word));
     if (!given.rules.initial) readings.push_back(WithInitial(given, word));
     if (is_number) readings.push_back(WithAbsent(given, word));
     if (!loaded.saw_nil || given.rules.initial) continue;
-    OtherReading knossos = WithInitial(given, word);
-    knossos.rules.nil_says_nothing = true;
-    readings.push_back(Joined(std::move(knossos), "--nil-says-nothing",
-                              "a read of nil has an unknown result"));
+    readings.push_back(WithoutNil(WithInitial(given, word)));
   }
   if (words.size() != 2) return;
   if (!given.rules.initial) {
@@ -177,16 +233,20 @@ std::vector<OtherReading> OtherReadings(const Loaded& loaded,
   if (loaded.model == "etcd") return readings;
   const OtherReading given{"", "", rules};
   AddValueReadings(loaded, report, given, readings);
+  std::erase_if(readings, [&](const OtherReading& reading) {
+    const auto& words = reading.rules.absent;
+    return std::any_of(words.begin() + std::ssize(rules.absent), words.end(),
+                       [&](auto& word) { return IsWritten(loaded, word); });
+  });
   const auto add = [&](const std::string& options,
                        const std::string& meaning) -> Rules& {
     return readings.emplace_back(Joined(given, options, meaning)).rules;
   };
-  if (loaded.times_contradict_lines) {
+  if (!loaded.contradicting_time.empty()) {
     add("--by-time", "the times order the events").by_time = true;
   }
-  if (loaded.omits_nil && !rules.nil_says_nothing) {
-    add("--nil-says-nothing", "a read without a value has an unknown result")
-        .nil_says_nothing = true;
+  if (loaded.guessed_stack) {
+    add("--model queue", "pop returns the oldest element").model = "queue";
   }
   if (loaded.checks_results && rules.results.empty()) {
     add("--results ignore", "the results of updates mean nothing").results[""] =
@@ -205,17 +265,88 @@ std::vector<OtherReading> OtherReadings(const Loaded& loaded,
     add("--independent", "values are [key value] pairs").independent = true;
   }
   constexpr size_t kReadingsMax = 12;
-  for (const std::string& name : loaded.unused_fields) {
-    const FieldName field = DescribeField(name, rules);
+  for (const std::string& name : loaded.possible_keys) {
     if (!loaded.history.keys.back().empty() ||
-        readings.size() >= kReadingsMax || field.role != Role::kNone ||
-        field.is_metadata || field.is_ignored || Excerpt(name) != name) {
+        readings.size() >= kReadingsMax || Excerpt(name) != name) {
       continue;
     }
     add(OptionWith("--fields", "key=" + name),
         fmt::format("the field '{}' is the key", name))
         .fields["key"] = name;
   }
+  if (loaded.saw_nil && !rules.nil_says_nothing && BlamesNil(loaded, report)) {
+    const auto longer = std::ranges::find_if(
+        readings, [](auto& other) { return other.rules.nil_says_nothing; });
+    readings.insert(longer, WithoutNil(given));
+  }
+  return readings;
+}
+
+std::vector<OtherReading> SuspectReadings(const Loaded& loaded,
+                                          const lin::Report& report,
+                                          const Rules& rules) {
+  std::vector<OkValues> suspects;
+  OkValues all;  // Reads and writes may each have a field of their own.
+  for (const Suspect& suspect : loaded.suspects) {
+    all.insert(*suspect.usual.begin());
+    if (std::ranges::any_of(InConflicts(report), [&](uint32_t index) {
+          const size_t id = loaded.history.IdOf(index);
+          return id >= suspect.has_usual.size() || !suspect.has_usual[id];
+        })) {
+      suspects.push_back(suspect.usual);
+    }
+  }
+  if (all.size() > 1 && !suspects.empty()) suspects.push_back(all);
+  std::vector<OtherReading> readings;
+  for (const OkValues& suspect : suspects) {
+    OtherReading& reading = readings.emplace_back(OtherReading{"", "", rules});
+    std::string names;
+    for (const auto& [name, values] : suspect) {
+      reading.rules.ok_if[name] = values;
+      names += (names.empty() ? "" : ",") + name;
+      for (const std::string& value : values) {
+        reading.options +=
+            OptionWith(reading.options.empty() ? "--ok-if" : " --ok-if",
+                       fmt::format("{}={}", name, value));
+      }
+    }
+    reading.meaning = fmt::format(
+        "the field '{}' is not read, and the history fails only because of "
+        "operations with an unusual value in it; pass {} if their outcome is "
+        "unknown, or else {}",
+        names, reading.options, OptionWith("--ignore-fields", names));
+  }
+  return readings;
+}
+
+std::vector<OtherReading> StricterReadings(const Loaded& loaded,
+                                           const lin::Report& report,
+                                           const Rules& rules) {
+  std::vector<OtherReading> readings;
+  if (!loaded.contradicting_time.empty() && !FitsTimes(loaded, report)) {
+    readings.push_back(
+        {"--by-time",
+         "the history passes in the order of its lines, but fails in the order "
+         "of its times; pass --by-time if the times are from one clock, or "
+         "else " +
+             OptionWith("--ignore-fields", loaded.contradicting_time),
+         rules});
+    readings.back().rules.by_time = true;
+  }
+  Rules absent = rules;
+  std::string example;
+  for (const std::string& error : loaded.absence_errors) {
+    if (absent.types.try_emplace(error, "absent").second) example = error;
+  }
+  if (example.empty()) return readings;
+  const std::string option = OptionWith("--types", example + "=absent");
+  readings.push_back(
+      {option,
+       fmt::format("the history fails if errors such as '{}' report a missing "
+                   "key; pass {} if so, or else {}",
+                   example, option,
+                   OptionWith("--types", example + "=unknown")),
+       absent});
   return readings;
 }
 

@@ -1,4 +1,4 @@
-// Other ways to read a file whose history is not linearizable.
+// Other ways to read a file that may change its verdict.
 #pragma once
 
 #include <string>
@@ -21,5 +21,14 @@ struct OtherReading {
 std::vector<OtherReading> OtherReadings(const Loaded& loaded,
                                         const lin::Report& report,
                                         const Rules& rules);
+
+// The readings under which a failure, or a pass, must hold as well. Their
+// `meaning` is the error to report if it does not.
+std::vector<OtherReading> SuspectReadings(const Loaded& loaded,
+                                          const lin::Report& report,
+                                          const Rules& rules);
+std::vector<OtherReading> StricterReadings(const Loaded& loaded,
+                                           const lin::Report& report,
+                                           const Rules& rules);
 
 }  // namespace harness

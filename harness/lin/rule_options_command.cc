@@ -159,6 +159,21 @@ void AddRuleOptions(CLI::App& command, Rules& rules) {
       ->excludes(keyed);
   command.add_flag("--by-time", rules.by_time,
                    "order events by timestamp instead of by line");
+  command.add_flag("--strict", rules.strict,
+                   "refuse a file that needs a guess, or has a field that is "
+                   "neither read nor named in --ignore-fields");
+  command
+      .add_option("--ok-if",
+                  "FIELD=VALUE: an operation with another value has an unknown "
+                  "outcome, such as code=0; may be repeated")
+      ->take_all()
+      ->each([&rules](const std::string& pair) {
+        const size_t equals = pair.find('=');
+        if (equals == 0 || equals == std::string::npos) {
+          throw CLI::ValidationError("expected FIELD=VALUE");
+        }
+        rules.ok_if[pair.substr(0, equals)].insert(pair.substr(equals + 1));
+      });
   AddWordOptions(command, rules);
   AddLimitOptions(command, rules.limits);
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,9 @@
 #include "harness/lin/read_limits.h"
 
 namespace harness {
+
+// By field, the values of a completed operation; "" stands for a blank.
+using OkValues = std::map<std::string, std::set<std::string>, std::less<>>;
 
 struct Rules {
   std::string model = "";  // Empty: what the file says or shows.
@@ -35,6 +39,8 @@ struct Rules {
   // By function, or by "" for all, what an update returns: "new", "previous",
   // "ignore", "nil-fails" or "nil-unknown".
   std::map<std::string, std::string> results = {};
+  OkValues ok_if = {};  // Any other value means an unknown outcome.
+  bool strict = false;  // Unread fields and guesses are errors.
   ReadLimits limits = {};
 
   bool Ignores(std::string_view field) const {

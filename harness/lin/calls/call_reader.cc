@@ -1,12 +1,7 @@
 #include "harness/lin/calls/call_reader.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <array>
 #include <string_view>
-
-#include "harness/lin/formats/unicode.h"
 
 namespace harness {
 namespace {
@@ -23,30 +18,21 @@ bool IsOutput(const FieldSlot& slot) {
 
 }  // namespace
 
-void CallReader::Ending::Add(OutcomeWord outcome) {
-  failed |= outcome == OutcomeWord::kFail;
-  unknown |=
-      outcome == OutcomeWord::kUnknown || outcome == OutcomeWord::kInvoke;
-  absent |= outcome == OutcomeWord::kAbsent;
-  mismatch |= outcome == OutcomeWord::kMismatch;
-}
-
 std::string CallReader::FunctionName(const FieldSlot& slot,
                                      bool false_is_read) {
   std::string name = SpellingOf(slot.datum, log_.values);
   const auto given = rules_.functions.find(name);
   if (given != rules_.functions.end()) return given->second;
-  if (slot.datum.kind != Datum::Kind::kValue) return name;
+  if (slot.datum.kind != Datum::Kind::kValue || rules_.strict) return name;
   if (false_is_read && TruthOf(name)) return name == "true" ? "write" : "read";
   // Porcupine's examples and MIT's labs number their functions so.
-  constexpr auto kNumbered =
-      std::to_array<std::string_view>({"get", "put", "append"});
   const lin::Value number = slot.datum.value;
   if (number < 0 || number > 2 || !rules_.functions.empty()) return name;
+  if (number < 2) return number == 0 ? "get" : "put";
   const bool compares =
       fields_.Peek(Role::kExpected) || fields_.Peek(Role::kSecond);
-  return std::string(
-      number == 2 && compares ? "cas" : kNumbered[static_cast<size_t>(number)]);
+  log_.function_2 = compares ? "cas" : "append";
+  return std::string(log_.function_2);
 }
 
 uint16_t CallReader::ReadFunction(bool false_is_read) {
@@ -140,7 +126,7 @@ void CallReader::ReadRequest(Call& call) {
   log_.version_field = version->use;
 }
 
-raft::Result<void> CallReader::ReadStatus(bool has_type, Ending& ending) {
+void CallReader::ReadStatus(bool has_type, Ending& ending, Call& call) {
   const FieldSlot* invalid = nullptr;
   for (FieldSlot& slot : fields_.slots()) {
     if (slot.role != Role::kType || slot.is_read) continue;
@@ -156,15 +142,14 @@ raft::Result<void> CallReader::ReadStatus(bool has_type, Ending& ending) {
       continue;
     }
     slot.is_read = has_type = true;
+    if (truth || (!of_events_ && (outcome || spelling == "0"))) {
+      fields_.MarkFlag(slot, truth == true || outcome == OutcomeWord::kOk,
+                       call);
+    }
   }
-  if (invalid == nullptr ||
-      (has_type && !invalid->use->meaning.suggests_result)) {
-    return {};
+  if (invalid && (!has_type || invalid->use->meaning.suggests_result)) {
+    fields_.RefuseStatus(*invalid);
   }
-  return Bad(fmt::format(
-      "invalid status {0}: expected ok, fail or unknown; map it with --types, "
-      "such as {0}=ok, or pass --ignore-fields {1}",
-      Excerpt(SpellingOf(invalid->datum, log_.values)), invalid->use->name));
 }
 
 void CallReader::ReadError(FieldSlot& slot, Ending& ending) {
@@ -175,6 +160,7 @@ void CallReader::ReadError(FieldSlot& slot, Ending& ending) {
   }
   slot.is_read = true;
   if (const auto given = GivenOutcome(slot.datum, log_.values, rules_)) {
+    ending.lacks_key |= given == OutcomeWord::kAbsent;
     return ending.Add(*given);
   }
   const std::string message = SpellingOf(slot.datum, log_.values);
@@ -183,11 +169,13 @@ void CallReader::ReadError(FieldSlot& slot, Ending& ending) {
     return;
   }
   const auto outcome = FindOutcome(slot.datum.Word());
-  if (outcome == OutcomeWord::kAbsent || outcome == OutcomeWord::kMismatch) {
+  if (outcome == OutcomeWord::kOk || outcome == OutcomeWord::kMismatch) {
     return ending.Add(*outcome);
   }
-  if (outcome == OutcomeWord::kOk) return;
-  if (ReportsAbsence(message)) return ending.Add(OutcomeWord::kAbsent);
+  if (outcome == OutcomeWord::kAbsent || ReportsAbsence(message)) {
+    ending.absent = ending.lacks_key = true;
+    return;
+  }
   ending.erred = true;
   log_.CountError(message);
 }
@@ -206,6 +194,7 @@ void CallReader::ReadFlags(Function function, Ending& ending, Call& call) {
     slot.is_read = true;
     if (slot.role == Role::kDone) {
       ending.done = *flag && ending.done.value_or(true);
+      fields_.MarkFlag(slot, *flag, call);
     } else if (slot.role == Role::kUnknown) {
       ending.unknown |= *flag;
       ending.answered = true;
@@ -269,6 +258,13 @@ void CallReader::ReadValueRead(Function function, Ending& ending, Call& call) {
     call.result = log_.values.Literal("true");
   }
   if (ending.absent) call.result = lin::kNil;
+  if (!lin::Values::IsName(call.result)) return;
+  // Unlike `return`, these types rule out that the value is an error.
+  for (const FieldSlot& slot : fields_.slots()) {
+    call.is_confirmed |=
+        slot.role == Role::kType &&
+        ListHas(" ok OK Ok success SUCCESS ", slot.datum.Word());
+  }
 }
 
 void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
@@ -283,6 +279,9 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
       outcome = FindOutcomeInMessage(slot.datum.Word());
     }
     if (!outcome || outcome == OutcomeWord::kInvoke) continue;
+    if (log_.meanings[call.function] == Function::kCompareAndSet) {
+      log_.cas_words.insert(fields_.ValueOf(slot));
+    }
     ending.Add(*outcome);
     call.is_confirmed |= outcome == OutcomeWord::kOk;
     call.has_ok_output |= outcome == OutcomeWord::kOk;
@@ -312,8 +311,7 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
   // A transaction that only reports success has its reads in its value.
   if (call.has_output &&
       log_.meanings[call.function] == Function::kTransaction) {
-    if (const auto truth = TruthOf(
-            SpellingOf(Datum::From(log_.values, call.result), log_.values))) {
+    if (const auto truth = TruthOf(log_.Spelling(call.result))) {
       ending.done = truth;
       call.has_output = false;
       call.result = lin::kUnseen;
@@ -356,6 +354,10 @@ Ended CallReader::EndOf(Function function, const Ending& ending, Call& call) {
       function == Function::kCompareAndSet || call.expects_version;
   const bool refused = ending.done == false;
   call.is_confirmed |= ending.done == true;
+  if (ending.absent) call.flags = UINT8_MAX;  // That explains a missing flag.
+  if (ending.lacks_key && function == Function::kRead && !of_events_) {
+    return Ended::kOk;
+  }
   if (ending.unknown || (ending.erred && !(of_events_ && ending.failed))) {
     return Ended::kUnknown;
   }
@@ -379,13 +381,12 @@ Ended CallReader::EndOf(Function function, const Ending& ending, Call& call) {
                                                    : Ended::kOk;
 }
 
-raft::Result<void> CallReader::ReadResponse(std::optional<OutcomeWord> type,
-                                            Call& call) {
+void CallReader::ReadResponse(std::optional<OutcomeWord> type, Call& call) {
   const Function function =
       log_.meanings[call.function].value_or(Function::kRead);
   Ending ending;
   if (type) ending.Add(*type);
-  if (auto read = ReadStatus(type.has_value(), ending); !read) return read;
+  ReadStatus(type.has_value(), ending, call);
   ReadFlags(function, ending, call);
   if (Asks(function)) {
     ReadValueRead(function, ending, call);
@@ -394,7 +395,6 @@ raft::Result<void> CallReader::ReadResponse(std::optional<OutcomeWord> type,
   }
   ReadVersion(function, call);
   call.ended = EndOf(function, ending, call);
-  return {};
 }
 
 }  // namespace harness

@@ -13,7 +13,6 @@
 
 namespace harness {
 
-// An error's text is one line without a place.
 class CallReader {
  public:
   static constexpr uint16_t kNoFunction = 0xffff;
@@ -29,7 +28,7 @@ class CallReader {
   // Both need `call.function`.
   void ReadRequest(Call& call);
   // `type` is the outcome that the event's type gives, if any.
-  raft::Result<void> ReadResponse(std::optional<OutcomeWord> type, Call& call);
+  void ReadResponse(std::optional<OutcomeWord> type, Call& call);
 
  private:
   // What the fields of a response report together.
@@ -38,15 +37,22 @@ class CallReader {
     bool unknown = false;
     bool erred = false;
     bool absent = false;
+    bool lacks_key = false;  // The error itself reports the absence.
     bool exists = false;
     bool mismatch = false;
     bool answered = false;  // A false `done` is only an unset member.
     std::optional<bool> done;
-    void Add(OutcomeWord outcome);
+    void Add(OutcomeWord outcome) {
+      failed |= outcome == OutcomeWord::kFail;
+      unknown |=
+          outcome == OutcomeWord::kUnknown || outcome == OutcomeWord::kInvoke;
+      absent |= outcome == OutcomeWord::kAbsent;
+      mismatch |= outcome == OutcomeWord::kMismatch;
+    }
   };
 
   std::string FunctionName(const FieldSlot& slot, bool false_is_read);
-  raft::Result<void> ReadStatus(bool has_type, Ending& ending);
+  void ReadStatus(bool has_type, Ending& ending, Call& call);
   void ReadFlags(Function function, Ending& ending, Call& call);
   void ReadError(FieldSlot& slot, Ending& ending);
   FieldSlot* PeekOutput();

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/lin/calls/outcomes.h"
 #include "harness/lin/formats/unicode.h"
+#include "invariants/linearizability/model.h"
 
 namespace harness {
 
@@ -52,14 +54,48 @@ void CallLog::Note(std::string note) {
 void CallLog::CountError(std::string_view message) {
   constexpr size_t kMessagesMax = 100;
   const std::string excerpt = Excerpt(message, 40);
+  const bool is_new = excerpt != message || !errors.contains(excerpt);
+  if (is_new && MayReportAbsence(message)) absence_errors.emplace(message);
   if (errors.size() < kMessagesMax || errors.contains(excerpt)) {
     ++errors[excerpt];
   }
 }
 
+void CallLog::Guess(std::string note) {
+  if (guess.empty()) guess = note;
+  Note(std::move(note));
+}
+
+bool CallLog::NameModel(std::string_view field, std::string_view value) {
+  if (!ListHas(" model modelname datatype ", Folded(field))) return false;
+  std::string name = Folded(value);
+  std::erase(name, '"');
+  if (name == "fifo" || name == "fifoqueue") name = "queue";
+  for (const lin::Model& known : lin::Models()) {
+    if (Folded(known.name) != name) continue;
+    named_model = known.name;
+    return true;
+  }
+  return false;
+}
+
+std::string CallLog::Spelling(lin::Value value) const {
+  return SpellingOf(Datum::From(values, value), values);
+}
+
+std::unexpected<raft::Error> CallLog::BadCall(const Call& call,
+                                              std::string_view reason) const {
+  return BadLine(files[call.file], call.line, reason);
+}
+
+std::unexpected<raft::Error> CallLog::BadFile(std::string_view reason) const {
+  return BadLine(files.empty() ? "" : files[0], 1, reason);
+}
+
 std::string UnknownFunctionText(std::string_view name) {
   return fmt::format(
-      "unknown function '{0}'; map it with --functions, such as {0}=read",
+      "unknown function '{0}'; map it with --functions {0}=NAME, where NAME "
+      "is read, write, delete, cas or another known function",
       Excerpt(name));
 }
 

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -65,6 +66,11 @@ struct Call {
   bool tells_existence : 1 = false;  // `second` is 1 if a delete found the key.
   bool has_ok_output : 1 = false;   // An update's output is a word for success,
   bool has_nil_output : 1 = false;  // or it is blank or a word for nothing.
+  uint8_t flags = 0;  // The success flags that it has; see FieldUse::flag_bit.
+
+  bool is_complete() const {
+    return ended == Ended::kOk || ended == Ended::kDiffered;
+  }
 };
 
 // What is no part of the history, counted.
@@ -89,7 +95,30 @@ using WatchedWrites = std::map<lin::Value, std::map<lin::Value, lin::Value>>;
 // How values stand in a file.
 enum class Notation : uint8_t { kJson, kEdn, kTexts };
 
-struct CallLog {
+struct Suspect {
+  OkValues usual;               // Of one field.
+  std::vector<bool> has_usual;  // By Call::id; false if that is not known.
+};
+
+// What the readers found besides the operations.
+struct ReadFacts {
+  Positions positions;
+  WatchedWrites watched;
+  std::string contradicting_time;  // A field whose times contradict the lines.
+  bool checks_results = false;  // Of updates, with a meaning that was inferred.
+  bool guessed_counts = false;  // Increments are taken to return the new count.
+  bool guessed_stack = false;
+  bool lacks_reads = false;  // There are reads, and none has a result.
+  std::string doubt;         // An error that replaces a pass; or empty.
+  std::set<std::string> absence_errors;  // They may report a missing key.
+  std::vector<Suspect> suspects;         // Unread fields that may be outcomes,
+  std::vector<std::string> possible_keys;  // or the key.
+  LeftOut left_out;
+  std::vector<std::string> unused_fields;  // Names, each once.
+  std::vector<std::string> notes;          // For people, about how it was read.
+};
+
+struct CallLog : ReadFacts {
   Pages<Call> calls;
   lin::Values values;
   std::vector<std::string> files;                 // Their paths.
@@ -111,8 +140,6 @@ struct CallLog {
   // Whether a process has one call open at a time in the order of times, which
   // the reader of the format has not checked.
   bool one_call_each = false;
-  Positions positions;
-  WatchedWrites watched;
   FieldLedger fields;
   // The last fields of these kinds that were read; null if there was none.
   const FieldUse* output_field = nullptr;         // Of an update.
@@ -121,15 +148,12 @@ struct CallLog {
   // By message, how many operations have an unknown outcome because of it.
   std::map<std::string, uint64_t> errors;
   bool has_false_ok = false;  // That made an outcome unknown.
-  bool omits_nil = false;     // A read without a value is a read of nil.
-  bool times_contradict_lines = false;
-  bool checks_results = false;  // Of updates, with a meaning that was inferred.
-  bool guessed_counts =
-      false;  // Increments are assumed to return the new count.
   uint64_t completed_updates = 0;  // Of records with free field names.
-  LeftOut left_out;
-  std::vector<std::string> unused_fields;  // Names, each once.
-  std::vector<std::string> notes;          // For people, about how it was read.
+  int flag_fields = 0;             // Fields with a FieldUse::flag_bit.
+  std::string named_model;         // By a wrapper or a column.
+  std::string_view function_2;  // What that number was taken for, if anything.
+  std::set<lin::Value> cas_words;  // Results of a cas, taken for its outcome.
+  std::string guess;               // The first one; --strict refuses it.
 
   uint16_t FunctionOf(std::string_view name);
   std::optional<Function> MeaningOf(std::string_view name) const;
@@ -139,6 +163,18 @@ struct CallLog {
   void ListUnused(std::string_view name);
   void Note(std::string note);
   void CountError(std::string_view message);
+  // A note that names the option that replaces the guess.
+  void Guess(std::string note);
+  // Returns whether the field names a known model, and keeps that.
+  bool NameModel(std::string_view field, std::string_view value);
+  std::string Spelling(lin::Value value) const;
+  bool IsEmpty(lin::Value value) const {
+    return value == lin::kUnseen || value == lin::kNil ||
+           (values.IsText(value) && values.NameOf(value).empty());
+  }
+  std::unexpected<raft::Error> BadFile(std::string_view reason) const;
+  std::unexpected<raft::Error> BadCall(const Call& call,
+                                       std::string_view reason) const;
 };
 
 std::string UnknownFunctionText(std::string_view name);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "harness/lin/calls/outcomes.h"
 #include "harness/lin/formats/collections.h"
 
 namespace harness {
@@ -71,7 +72,8 @@ raft::Result<void> EtcdReader::CheckUnread(std::string_view name,
     return {};
   }
   log_.ListUnused(name);
-  if (!refuses || rules_.Ignores(name)) return {};
+  // etcd's own model ignores which member has responded.
+  if (!refuses || rules_.Ignores(name) || Folded(name) == "memberid") return {};
   return Bad(fmt::format(
       "unsupported etcd report format: the field '{0}' is not read, and may "
       "change the verdict; --ignore-fields {0} checks the report without it",

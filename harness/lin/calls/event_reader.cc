@@ -99,7 +99,7 @@ raft::Result<std::optional<EventReader::Event>> EventReader::ReadUntyped() {
   }
   return Bad(fmt::format(
       "unknown event type {0}: expected invoke, ok, fail or info; map it with "
-      "--types, such as {0}=invoke",
+      "--types {0}=TYPE",
       word));
 }
 
@@ -220,7 +220,9 @@ void EventReader::CountTime() {
   positions.event_times.resize(static_cast<size_t>(last_), lin::kNever);
   positions.event_times.push_back(*time);
   ++times_;
-  if (*time < latest_) ++back_;
+  if (*time < latest_ && back_++ == 0) {
+    log_.contradicting_time = slot->use->name;
+  }
   latest_ = std::max(latest_, *time);
 }
 
@@ -365,8 +367,8 @@ raft::Result<void> EventReader::Return(const Event& event, size_t& open) {
     const lin::Value value = fields_.ValueOf(slot);
     slot.is_read = value == call.argument || value == call.second;
   }
-  if (auto read = reader_.ReadResponse(event.type, call); !read) return read;
-  if (call.ended != Ended::kUnknown) call.returned_at = event.time;
+  reader_.ReadResponse(event.type, call);
+  if (event.type != OutcomeWord::kUnknown) call.returned_at = event.time;
   fields_.Close(&call, /*is_response=*/true);
   return {};
 }
@@ -380,7 +382,6 @@ raft::Result<void> EventReader::Finish() {
         UnknownFunctionText(log_.functions[foreign_call_->function]));
   }
   if (back_ != 0) {
-    log_.times_contradict_lines = true;
     log_.notes.push_back(
         fmt::format("{} of {} times {} earlier than a preceding time; events "
                     "are ordered by line unless you pass --by-time",

@@ -5,14 +5,27 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/lin/calls/field_roles.h"
+#include "harness/lin/formats/record.h"
 #include "harness/lin/rules.h"
 
 namespace harness {
+
+inline constexpr int kFlagsMax = 8;  // The bits of Call::flags.
+
+// One value of an unread field.
+struct Tally {
+  lin::Value value = lin::kNil;  // Nil for a text or a word.
+  std::string text;
+  uint64_t rows = 0;       // The completed operations that have it,
+  unsigned functions = 0;  // and their functions (BitOf).
+  bool on_calls = false;   // A call event has it.
+};
 
 struct FieldUse {
   std::string name;
@@ -31,6 +44,20 @@ struct FieldUse {
   // lacks that status.
   std::string status_refusal = {};
   uint64_t successes = 0;
+  // The frequent values, and the totals of all values. Blanks do not count.
+  std::vector<Tally> values = {};
+  uint64_t rows = 0;
+  unsigned functions = 0;
+  // By Call::id, whether a completed operation has a value, and values[0].
+  std::vector<bool> has_any = {};
+  std::vector<bool> has_first = {};
+  // Of a success flag: its bit in Call::flags, and the functions that set it.
+  uint8_t flag_bit = 0;
+  unsigned set_on = 0;
+
+  // `completed` is BitOf the function of a completed operation, or else 0.
+  void Count(const Datum& datum, const lin::Values& known, unsigned completed,
+             bool is_call, std::optional<size_t> id);
 };
 
 class FieldLedger {
@@ -47,6 +74,7 @@ class FieldLedger {
   bool Has(std::string_view name) const { return by_name_.contains(name); }
   // In the order of their first occurrence.
   const std::deque<FieldUse>& uses() const { return uses_; }
+  std::deque<FieldUse>& uses() { return uses_; }
 
  private:
   FieldUse* Add(size_t place, std::string_view name, const Rules& rules);

@@ -5,6 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/lin/calls/outcomes.h"
+
 namespace harness {
 namespace {
 
@@ -73,7 +75,8 @@ constexpr std::string_view kResultWords =
 constexpr std::string_view kResultNames =
     " actual observed seen got before after valuebefore valueafter prior was "
     "replaced current hit present won written done affected rowsaffected nx xx "
-    "ifmatch ifnonematch ifabsent ";
+    "ifmatch ifnonematch ifabsent existed deleted removed inserted added "
+    "rev revision modrevision expectedrevision etag ";
 constexpr std::string_view kMetadataWords =
     " node host server replica shard peer endpoint addr address port region "
     "index idx id uuid seq sequence latency duration elapsed took rtt attempt "
@@ -83,9 +86,17 @@ constexpr std::string_view kMetadataWords =
     "severity "
     "cached redirected forwarded retried fault faults nemesis ";
 
-bool HasWord(std::string_view list, std::string_view word) {
-  return list.contains(" " + std::string(word) + " ");
-}
+// A name that consists only of these, a unit and `id` never puts a failure in
+// doubt.
+constexpr std::string_view kExemptNames =
+    " node host server replica member shard partition peer endpoint target "
+    "addr address ip port region zone dc index idx uuid seq sequence latency "
+    "duration elapsed took rtt attempt attempts try tries retry retries "
+    "retried term raftterm epoch leader role run seed trace span line row "
+    "column conn connection size bytes len length test scenario workload "
+    "cached redirected forwarded fault faults nemesis final hops experiment "
+    "coordinator servedby currentterm logindex commitindex appliedindex "
+    "name count num ";
 
 // In small letters; `clientId`, `client_id` and `client-id` are two words.
 std::vector<std::string> WordsOf(std::string_view name) {
@@ -109,8 +120,8 @@ std::vector<std::string> WordsOf(std::string_view name) {
 
 void FindRole(std::string_view word, FieldName& field) {
   for (const RoleNames& known : kRoleNames) {
-    field.is_weak = HasWord(known.weak_names, word);
-    if (!field.is_weak && !HasWord(known.names, word)) continue;
+    field.is_weak = ListHas(known.weak_names, word);
+    if (!field.is_weak && !ListHas(known.names, word)) continue;
     field.role = known.role;
     return;
   }
@@ -124,35 +135,45 @@ std::string_view UnitOf(std::string_view word) {
 }
 
 FieldName DescribeName(std::string_view name) {
-  FieldName field;
+  FieldName field = {.is_exempt = true};
   std::string whole;
   std::string telling;  // Without words for time,
   bool has_time = false;
   bool has_id = false;  // and without `id`.
   for (const std::string& word : WordsOf(name)) {
     whole += word;
-    if (HasWord(kTimeWords, word)) {
+    if (ListHas(kTimeWords, word)) {
       has_time = true;
       if (field.unit.empty()) field.unit = UnitOf(word);
     } else if (word == "id") {
       has_id = true;
     } else {
       telling += word;
+      field.is_exempt &= ListHas(kExemptNames, word);
     }
-    field.suggests_version |= HasWord(kVersionWords, word);
-    field.suggests_result |= HasWord(kResultWords, word);
-    field.is_metadata |= HasWord(kMetadataWords, word);
+    field.suggests_version |= ListHas(kVersionWords, word);
+    field.suggests_result |= ListHas(kResultWords, word);
+    field.is_metadata |= ListHas(kMetadataWords, word);
+    field.is_code |= ListHas(" code status statuscode http rc errno ", word);
+    field.is_negative |= SuggestsFailure(word) || ListHas(" timed exc ", word);
   }
   field.is_metadata = (field.is_metadata || has_time) &&
                       !name.contains("err") && !name.contains("Err");
-  field.names_result = HasWord(kResultNames, whole);
+  field.is_exempt |= ListHas(kExemptNames, telling);
+  field.names_result = ListHas(kResultNames, whole);
   field.has_result_word = field.suggests_result;
   field.suggests_version &= !field.is_metadata;
   field.suggests_result =
       field.suggests_version || (field.suggests_result && !field.is_metadata);
   field.is_request =
-      HasWord(" input request req args arg argument params data ", whole);
+      ListHas(" input request req args arg argument params data ", whole);
   FindRole(whole, field);
+  field.may_be_key =
+      (field.role == Role::kNone && !field.is_exempt && !has_time) ||
+      ListHas(
+          " addr address shard partition row column index idx id uuid "
+          "name target ",
+          whole);
   if (field.role != Role::kNone) return field;
   if (telling.empty() && has_time && !has_id) {
     field.role = Role::kTime;
@@ -162,8 +183,8 @@ FieldName DescribeName(std::string_view name) {
       return field;
     }
     field.is_weak = true;
-    field.role = HasWord(kCallWords, telling)     ? Role::kCalled
-                 : HasWord(kReturnWords, telling) ? Role::kReturned
+    field.role = ListHas(kCallWords, telling)     ? Role::kCalled
+                 : ListHas(kReturnWords, telling) ? Role::kReturned
                                                   : Role::kNone;
   } else if (has_id && !has_time) {
     // `client_id` is a client, `start_id` no time.
@@ -184,6 +205,7 @@ Role RoleOf(std::string_view name) { return DescribeName(name).role; }
 
 FieldName DescribeField(std::string_view name, const Rules& rules) {
   if (rules.Ignores(name)) return {.is_ignored = true};
+  if (rules.ok_if.contains(name)) return {.is_code = true};
   FieldName field = DescribeName(name);
   const Role guessed = field.role;
   for (const auto& [option, given] : rules.fields) {

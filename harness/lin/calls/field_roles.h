@@ -46,6 +46,10 @@ struct FieldName {
   bool names_result = false;     // The whole name is a result or a condition.
   bool has_result_word = false;  // Even beside a word for metadata.
   bool is_metadata = false;    // Such as a node's name or a latency.
+  bool is_exempt = false;      // Its values never put a failure in doubt.
+  bool is_code = false;        // A number in it is a status.
+  bool is_negative = false;    // True in it is a failure, as in `failed`.
+  bool may_be_key = false;
   bool is_ignored = false;     // By --ignore-fields.
   std::string_view unit = {};  // Of a time: s, ms, us, ns, or empty.
 };

@@ -67,13 +67,7 @@ constexpr auto kNames = std::to_array<Name>({
     {"transaction", Function::kTransaction},
 });
 
-constexpr unsigned kAsk = BitOf(Function::kRead) | BitOf(Function::kContains) |
-                          BitOf(Function::kDequeue) | BitOf(Function::kPop) |
-                          BitOf(Function::kDeleteMin) | BitOf(Function::kDrain);
-
 }  // namespace
-
-bool Asks(Function function) { return (kAsk & BitOf(function)) != 0; }
 
 std::optional<Function> FindFunction(std::string_view name) {
   std::string plain;

@@ -34,12 +34,22 @@ inline constexpr int kFunctions = static_cast<int>(Function::kTransaction) + 1;
 // it.
 std::optional<Function> FindFunction(std::string_view name);
 
-// Whether it asks for what is there: what it gives back is all that it says.
-bool Asks(Function function);
-
 // A bit for each.
 constexpr unsigned BitOf(Function function) {
   return 1u << static_cast<int>(function);
+}
+
+inline constexpr unsigned kAsk =
+    BitOf(Function::kRead) | BitOf(Function::kContains) |
+    BitOf(Function::kDequeue) | BitOf(Function::kPop) |
+    BitOf(Function::kDeleteMin) | BitOf(Function::kDrain);
+
+// Whether it asks for what is there: what it gives back is all that it says.
+constexpr bool Asks(Function function) { return (kAsk & BitOf(function)) != 0; }
+
+constexpr bool MayCount(std::optional<Function> function) {
+  return function == Function::kIncrement || function == Function::kDecrement ||
+         function == Function::kAdd;
 }
 
 }  // namespace harness

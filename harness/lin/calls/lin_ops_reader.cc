@@ -161,7 +161,7 @@ raft::Result<void> LinOpsReader::Add(const Record& record) {
   if (unread_.fields.empty()) return {};
   if (auto loaded = others_.Load(unread_); !loaded) return loaded;
   for (FieldSlot& slot : others_.slots()) slot.role = Role::kNone;
-  others_.Close(&call, /*is_response=*/true);
+  others_.Close(log_.calls.end() - 1, /*is_response=*/true);
   return {};
 }
 

@@ -48,8 +48,10 @@ FieldSlot* OperationReader::FindReturnTime(const FieldSlot& called) {
       });
   if (found != nullptr && inferred_return_ == nullptr) {
     inferred_return_ = found->use;
-    log_.Note(fmt::format("the field '{}' is treated as the return time",
-                          found->use->name));
+    log_.Guess(
+        fmt::format("the field '{0}' is treated as the return time, as "
+                    "with --fields return={0}",
+                    found->use->name));
   }
   return found;
 }
@@ -108,7 +110,7 @@ raft::Result<void> OperationReader::Add(const Record& record) {
     return Bad(UnknownFunctionText(log_.functions[call.function]));
   }
   reader_.ReadRequest(call);
-  if (auto read = reader_.ReadResponse(std::nullopt, call); !read) return read;
+  reader_.ReadResponse(std::nullopt, call);
   if (call.returned_at == lin::kNever && call.ended != Ended::kFailed) {
     call.ended = Ended::kUnknown;
   }

@@ -29,15 +29,6 @@ constexpr auto kOutcomeWords =
          " mismatch errversion versionmismatch wrongversion badversion "},
     });
 
-bool ListHas(std::string_view list, std::string_view folded) {
-  if (folded.empty()) return false;
-  for (size_t at = list.find(folded); at != std::string_view::npos;
-       at = list.find(folded, at + 1)) {
-    if (list[at - 1] == ' ' && list[at + folded.size()] == ' ') return true;
-  }
-  return false;
-}
-
 bool ContainsAny(std::string_view folded,
                  std::initializer_list<std::string_view> parts) {
   return std::ranges::any_of(
@@ -45,6 +36,15 @@ bool ContainsAny(std::string_view folded,
 }
 
 }  // namespace
+
+bool ListHas(std::string_view list, std::string_view folded) {
+  if (folded.empty() || folded.contains(' ')) return false;
+  for (size_t at = list.find(folded); at != std::string_view::npos;
+       at = list.find(folded, at + 1)) {
+    if (list[at - 1] == ' ' && list[at + folded.size()] == ' ') return true;
+  }
+  return false;
+}
 
 std::string Folded(std::string_view word) {
   std::string folded;
@@ -96,7 +96,8 @@ bool ReportsAbsence(std::string_view message) {
   const std::string folded = Folded(message);
   if (ListHas(" 404 404notfound enoent nonode nonodeexception missing empty "
               "errempty queueempty emptyqueue queueisempty doesnotexist "
-              "notexist errnotexist notfounderror notfoundexception ",
+              "notexist errnotexist notfounderror notfoundexception "
+              "recordnotfound itemnotfound entrynotfound valuenotfound ",
               folded)) {
     return true;
   }
@@ -108,6 +109,17 @@ bool ReportsAbsence(std::string_view message) {
   return names_key ||
          ContainsAny(folded, {"keynotfound", "nosuchkey", "keydoesnotexist",
                               "norowsinresult"});
+}
+
+bool MayReportAbsence(std::string_view message) {
+  const std::string folded = Folded(message);
+  return ContainsAny(folded,
+                     {"found", "notexist", "n'texist", "nonexist", "nosuch",
+                      "miss", "absent", "norow", "nodoc", "norecord", "noentry",
+                      "novalue", "nodata", "noresult", "notpresent", "notset",
+                      "unknownkey", "empty"}) &&
+         !ContainsAny(folded, {"leader", "host", "peer", "route", "session",
+                               "quorum", "mission"});
 }
 
 bool ReportsNoError(std::string_view message) {
@@ -164,8 +176,7 @@ std::optional<OutcomeWord> OutcomeOf(const Datum& datum,
   return given ? given : FindOutcome(datum.Word());
 }
 
-std::optional<bool> FlagOf(const Datum& datum, const lin::Values& values) {
-  const std::string spelling = SpellingOf(datum, values);
+std::optional<bool> FlagOf(std::string_view spelling) {
   if (spelling.starts_with('-') || spelling.contains('.')) return std::nullopt;
   const std::string word = Folded(spelling);
   if (ListHas(" true yes y t 1 ", word)) return true;

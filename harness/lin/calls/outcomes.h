@@ -20,6 +20,9 @@ enum class OutcomeWord : uint8_t {
   kMismatch,  // The expected value or version differed.
 };
 
+// `list` has a space before and after each word.
+bool ListHas(std::string_view list, std::string_view folded);
+
 // In small letters, without spaces and punctuation: `notfound` of `Not Found`.
 std::string Folded(std::string_view word);
 
@@ -34,6 +37,8 @@ std::optional<OutcomeWord> FindOutcomeInMessage(std::string_view text);
 
 // Whether an error message reports a missing key or an empty queue.
 bool ReportsAbsence(std::string_view message);
+// The same for a vague one, such as `user 7 does not exist`.
+bool MayReportAbsence(std::string_view message);
 
 // Whether the text of an error field means that there was no error.
 bool ReportsNoError(std::string_view message);
@@ -52,7 +57,15 @@ std::optional<OutcomeWord> OutcomeOf(const Datum& datum,
                                      const Rules& rules);
 
 // Of true, yes and 1, and of false, no and 0.
-std::optional<bool> FlagOf(const Datum& datum, const lin::Values& values);
+std::optional<bool> FlagOf(std::string_view spelling);
+inline std::optional<bool> FlagOf(const Datum& datum,
+                                  const lin::Values& values) {
+  return FlagOf(SpellingOf(datum, values));
+}
+
+inline bool IsDigits(std::string_view text) {
+  return text.find_first_not_of("-0123456789") == std::string_view::npos;
+}
 
 // Whether it is blank, or a language's word for nothing, such as `<nil>`.
 bool IsNullWord(const Datum& datum);

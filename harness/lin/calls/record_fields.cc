@@ -34,11 +34,6 @@ std::string_view MemberName(const lin::Values& values, lin::Value name) {
   return text.substr(text.starts_with(':') ? 1 : 0);
 }
 
-bool MayCount(Function function) {
-  return function == Function::kIncrement || function == Function::kDecrement ||
-         function == Function::kAdd;
-}
-
 }  // namespace
 
 raft::Result<void> RecordFields::Add(std::string_view name, const Datum& datum,
@@ -50,6 +45,10 @@ raft::Result<void> RecordFields::Add(std::string_view name, const Datum& datum,
                     FieldLedger::kNamesMax));
   }
   slots_.push_back({use, datum, use->meaning.role, side});
+  if (use->meaning.role == Role::kVersion &&
+      std::ranges::count(datum.text, '.') > 1) {
+    slots_.back().role = Role::kNone;  // That of a program, such as 1.2.3.
+  }
   roles_ |= RoleBit(use->meaning.role);
   return {};
 }
@@ -75,8 +74,11 @@ bool RecordFields::HoldsFields(const FieldSlot& slot,
   return std::ranges::any_of(names, [&](lin::Value name) {
     const FieldUse* const use =
         log_.fields.Find(slots_.size(), MemberName(log_.values, name), rules_);
-    const Role role = use != nullptr ? use->meaning.role : Role::kNone;
-    return role != Role::kNone && role < Role::kTime;
+    if (use == nullptr) return false;
+    const FieldName& field = use->meaning;
+    return (field.role != Role::kNone && field.role < Role::kTime) ||
+           (slot.role == Role::kOutput && written_names_.empty() &&
+            (field.is_code || field.is_negative || field.is_ignored));
   });
 }
 
@@ -168,10 +170,10 @@ bool RecordFields::HasResultMember(lin::Value value) const {
 bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
                                const Call& call) const {
   const FieldName& name = slot.use->meaning;
-  const std::string spelling = SpellingOf(slot.datum, log_.values);
   if (name.is_metadata && slot.role == Role::kNone) {
     return name.has_result_word && SuggestsFailure(slot.datum.Word());
   }
+  const std::string spelling = SpellingOf(slot.datum, log_.values);
   // A flag such as `completed` has the name of a time.
   if (slot.role == Role::kReturned && TruthOf(spelling) == false) return true;
   if (slot.role == Role::kNone && HasResultMember(slot.datum.value)) {
@@ -204,10 +206,8 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
   }
   // The `true` of an increment is no count.
   const bool has_result =
-      call.has_output &&
-      (!counts || function == Function::kAdd ||
-       !TruthOf(
-           SpellingOf(Datum::From(log_.values, call.result), log_.values)));
+      call.has_output && (!counts || function == Function::kAdd ||
+                          !TruthOf(log_.Spelling(call.result)));
   if (has_result || call.ended != Ended::kOk) return false;
   if (function == Function::kTransaction) {
     return lin::Values::IsList(slot.datum.value);
@@ -216,10 +216,7 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
       log_.values.MarkOf(slot.datum.value) == "{") {
     return true;
   }
-  if (counts &&
-      spelling.find_first_not_of("-0123456789") == std::string::npos) {
-    return true;
-  }
+  if (counts && IsDigits(spelling)) return true;
   return !call.is_confirmed && function != Function::kWrite &&
          function != Function::kAppend && TruthOf(spelling).has_value();
 }
@@ -241,8 +238,7 @@ bool RecordFields::MayBeFlagResult(const FieldSlot& slot, Function function,
     }
     return MayCount(function) && function != Function::kAdd &&
            kCountNames.contains(name) &&
-           SpellingOf(slot.datum, log_.values)
-                   .find_first_not_of("-0123456789") == std::string::npos;
+           IsDigits(SpellingOf(slot.datum, log_.values));
   }
   if (function == Function::kDelete || function == Function::kRemove) {
     return FlagOf(slot.datum, log_.values).has_value();
@@ -282,8 +278,7 @@ bool RecordFields::MayBeValueRead(const FieldSlot& slot, const Call& call) {
   const bool is_server_error = slot.use->meaning.suggests_result &&
                                !slot.use->meaning.suggests_version &&
                                text.size() == 3 && text.starts_with("50");
-  if ((is_server_error || SuggestsFailure(text)) &&
-      IsBlank(Datum::From(log_.values, call.result))) {
+  if (log_.IsEmpty(call.result) && (is_server_error || SuggestsFailure(text))) {
     return FindOutcome(text) != OutcomeWord::kAbsent && !ReportsAbsence(text);
   }
   // `value` may be the one that the test expected.
@@ -305,16 +300,52 @@ std::string RecordFields::Refusal(const FieldSlot& slot,
       log_.functions[call.function]);
 }
 
-void RecordFields::Close(const Call* call, bool is_response) {
+void RecordFields::RefuseStatus(const FieldSlot& slot) {
+  std::string& refusal = slot.use->refusal;
+  if (!refusal.empty()) return;
+  refusal = fmt::format(
+      "{0}:{1}: invalid status {2}: expected ok, fail or unknown; map it to "
+      "one "
+      "with --types {2}=TYPE, or pass --ignore-fields {3}",
+      log_.files.back(), line_, Excerpt(SpellingOf(slot.datum, log_.values)),
+      slot.use->name);
+}
+
+void RecordFields::MarkFlag(const FieldSlot& slot, bool is_set, Call& call) {
+  FieldUse& use = *slot.use;
+  if (use.flag_bit == 0) {
+    use.flag_bit = static_cast<uint8_t>(1 << (log_.flag_fields++ % kFlagsMax));
+  }
+  call.flags |= use.flag_bit;
+  const auto function = log_.meanings[call.function];
+  if (is_set && function) use.set_on |= BitOf(*function);
+}
+
+void RecordFields::ApplyOkValues(Call* call) {
+  for (FieldSlot& slot : slots_) {
+    const auto given = rules_.ok_if.find(slot.use->name);
+    if (given == rules_.ok_if.end()) continue;
+    slot.is_read = true;
+    if (call == nullptr || IsNullWord(slot.datum)) continue;
+    if (!given->second.contains("")) MarkFlag(slot, true, *call);
+    if (call->is_complete() &&
+        !given->second.contains(SpellingOf(slot.datum, log_.values))) {
+      call->ended = Ended::kUnknown;
+    }
+  }
+}
+
+void RecordFields::Close(Call* call, bool is_response) {
   const auto function = call ? log_.meanings[call->function] : std::nullopt;
-  const bool is_complete =
-      call != nullptr && is_response &&
-      (call->ended == Ended::kOk || call->ended == Ended::kDiffered);
+  if (!rules_.ok_if.empty()) ApplyOkValues(is_response ? call : nullptr);
+  const bool is_complete = function && is_response && call->is_complete();
   if (call != nullptr && lin::Values::IsList(call->argument) &&
       log_.values.MarkOf(call->argument) == "{") {
     written_names_ = NamesIn(log_.values.Elements(call->argument));
   }
-  if (is_complete && function && !Asks(*function)) ++log_.completed_updates;
+  if (is_complete && !Asks(*function)) ++log_.completed_updates;
+  std::optional<size_t> id;  // Those of lin-ops-1 may be any numbers.
+  if (is_complete && log_.format != kLinOps) id = call->id;
   for (const FieldSlot& slot : slots_) {
     if (slot.is_read) continue;
     FieldUse& use = *slot.use;
@@ -324,6 +355,8 @@ void RecordFields::Close(const Call* call, bool is_response) {
         IsNullWord(slot.datum)) {
       continue;
     }
+    use.Count(slot.datum, log_.values, is_complete ? BitOf(*function) : 0,
+              !is_response, id);
     bool refuses = false;
     if (Asks(*function)) {
       if (is_complete && (slot.role == Role::kNone || !IsUnset(slot))) {

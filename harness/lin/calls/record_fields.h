@@ -71,7 +71,11 @@ class RecordFields {
 
   // Enters the unread fields in the ledger. `call` is what the record was read
   // into, or null if it is no client's. `is_response`: it has the outcome.
-  void Close(const Call* call, bool is_response);
+  void Close(Call* call, bool is_response);
+  // Refuses the file for this status, unless it turns out to be a constant.
+  void RefuseStatus(const FieldSlot& slot);
+  // Records that the call has this success flag, for ResolveFlags.
+  void MarkFlag(const FieldSlot& slot, bool is_set, Call& call);
 
  private:
   static uint32_t RoleBit(Role role) { return 1U << static_cast<int>(role); }
@@ -82,6 +86,7 @@ class RecordFields {
                          FieldSide side);
   bool HoldsFields(const FieldSlot& slot,
                    const std::vector<lin::Value>& members);
+  void ApplyOkValues(Call* call);
   bool HasResultMember(lin::Value value) const;
   bool MayBeResult(const FieldSlot& slot, Function function,
                    const Call& call) const;

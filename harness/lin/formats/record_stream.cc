@@ -12,7 +12,6 @@
 #include "harness/lin/formats/edn_records.h"
 #include "harness/lin/formats/json_records.h"
 #include "harness/lin/formats/log_records.h"
-#include "harness/lin/formats/wrapper.h"
 
 namespace harness {
 namespace {
@@ -68,7 +67,8 @@ Syntax SyntaxOf(std::string_view text) {
   // An event may be a vector, and a log may begin with `[main] INFO`.
   if (!text.starts_with('[')) return Syntax::kOther;
   const std::string_view first = text.substr(0, text.find(']'));
-  if (first.contains(" :")) return Syntax::kEdn;
+  if (first.contains(" :") || first.contains("\t:") || first.contains(",:"))
+    return Syntax::kEdn;
   return first.contains(',') && first.contains('"') ? Syntax::kJson
                                                     : Syntax::kOther;
 }
@@ -192,7 +192,7 @@ raft::Result<bool> RecordStream::OpenBracketed(std::string_view text,
         });
     if (!is_record && list != outer.members.end()) {
       for (auto other = outer.members.begin(); other != list; ++other) {
-        log_.ListUnused(other->name);
+        ReadMember(*other);
       }
       const std::string_view inner = text.substr(1 + list->begin);
       options.first_line += CountLines(text, inner);
@@ -242,6 +242,13 @@ raft::Result<bool> RecordStream::Next(Record& record) {
   return false;
 }
 
+void RecordStream::ReadMember(const WrapperMember& member) {
+  if (rules_.Ignores(member.name) ||
+      !log_.NameModel(member.name, member.value)) {
+    log_.ListUnused(member.name);
+  }
+}
+
 raft::Result<void> RecordStream::ReadWrapperEnd() {
   if (!is_wrapped_) return {};
   const char* rest = records_->place();
@@ -262,7 +269,7 @@ raft::Result<void> RecordStream::ReadWrapperEnd() {
                       "one in --ignore-fields, or put all in one list",
                       wrapped_in_, member.name));
     }
-    log_.ListUnused(member.name);
+    ReadMember(member);
   }
   if (outer.end == kNotFound) return Refuse(line(), "unterminated object");
   if (AfterComments(text.substr(outer.end)).empty()) return {};

@@ -9,6 +9,7 @@
 #include "harness/lin/calls/calls.h"
 #include "harness/lin/formats/record.h"
 #include "harness/lin/formats/source.h"
+#include "harness/lin/formats/wrapper.h"
 #include "harness/lin/rules.h"
 
 namespace harness {
@@ -33,6 +34,7 @@ class RecordStream {
   raft::Result<bool> OpenBracketed(std::string_view text, bool is_edn,
                                    RecordOptions options);
   bool OpenTable(std::string_view text, size_t title_lines);
+  void ReadMember(const WrapperMember& member);
   raft::Result<void> ReadWrapperEnd();
   bool NamesAnOperation(const std::vector<std::string>& names) const;
   std::unexpected<raft::Error> Refuse(size_t line, std::string_view why) const;

@@ -24,8 +24,8 @@ class MemberScanner {
       if (!SkipSeparators()) break;
       WrapperMember member{std::string(name), at_};
       if (with_elements) member.element_names = ElementNames();
+      member.value = SkipValue();
       found.members.push_back(std::move(member));
-      SkipValue();
     }
     return found;
   }

@@ -14,6 +14,7 @@ struct WrapperMember {
   size_t begin = 0;  // The offset of its value.
   // If the value is a list that starts with a map: the names in that map.
   std::vector<std::string> element_names = {};
+  std::string_view value = {};  // As written, in the scanned text.
 };
 
 struct WrapperMembers {

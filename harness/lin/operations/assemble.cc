@@ -33,39 +33,24 @@ class Assembler {
     if (MakeTransactions(log_)) {
       log_.notes.push_back("reads and writes are treated as transactions");
     }
-    if (auto done = FindFunctions(); !done) {
-      return std::unexpected(done.error());
-    }
-    if (auto done = SortCalls(); !done) return std::unexpected(done.error());
-    if (auto done = TakeShape(); !done) return std::unexpected(done.error());
-    if (auto done = ReadResults(); !done) return std::unexpected(done.error());
-    if (auto done = MakeOperations(); !done) {
-      return std::unexpected(done.error());
+    for (const auto step : {&Assembler::FindFunctions, &Assembler::SortCalls,
+                            &Assembler::TakeShape, &Assembler::ReadResults,
+                            &Assembler::MakeOperations}) {
+      if (auto ok = (this->*step)(); !ok) return std::unexpected(ok.error());
     }
     NoteErrors();
+    if (auto done = CheckOptions(log_, rules_); !done) {
+      return std::unexpected(done.error());
+    }
     log_.calls = {};
     Untie(loaded_.history);
     loaded_.history.values = std::move(log_.values);
     loaded_.model = model_->name;
-    loaded_.left_out = log_.left_out;
-    loaded_.positions = std::move(log_.positions);
-    loaded_.watched = std::move(log_.watched);
-    loaded_.notation = log_.notation;
-    loaded_.times_contradict_lines = log_.times_contradict_lines;
-    loaded_.omits_nil = log_.omits_nil;
-    loaded_.checks_results = log_.checks_results;
-    loaded_.guessed_counts = log_.guessed_counts;
-    loaded_.unused_fields = std::move(log_.unused_fields);
-    loaded_.notes = std::move(log_.notes);
+    static_cast<ReadFacts&>(loaded_) = std::move(log_);
     return std::move(loaded_);
   }
 
  private:
-  std::unexpected<raft::Error> BadCall(const Call& call,
-                                       std::string_view reason) const {
-    return BadLine(log_.files[call.file], call.line, reason);
-  }
-
   raft::Result<void> FindFunctions() {
     for (size_t i = 0; i < log_.functions.size(); ++i) {
       const auto function = log_.meanings[i];
@@ -73,10 +58,21 @@ class Assembler {
       if (function) continue;
       for (const Call& call : log_.calls) {
         if (call.function != i) continue;
-        return BadCall(call, UnknownFunctionText(log_.functions[i]));
+        return log_.BadCall(call, UnknownFunctionText(log_.functions[i]));
       }
     }
-    return {};
+    if (log_.function_2.empty()) return {};
+    log_.Note(fmt::format("the function 2 is treated as {}; see --functions",
+                          log_.function_2));
+    for (const Call& call : log_.calls) {
+      if (log_.functions[call.function] != log_.function_2) continue;
+      for (const lin::Value value : {call.argument, call.second}) {
+        if (value != 0 && !log_.IsEmpty(value)) return {};
+      }
+    }
+    return log_.BadFile(
+        "the function 2 never has a value; name the functions, such as "
+        "--functions 0=get,1=put,2=delete");
   }
 
   // Until when its process cannot go on: after an outcome that it does not know
@@ -105,9 +101,9 @@ class Assembler {
       const uint32_t number = processes.Number(call.process);
       if (number == ends.size()) ends.push_back(lin::kAlways);
       if (ends[number] > call.called_at) {
-        return BadCall(call,
-                       fmt::format("process {} already has a pending operation",
-                                   log_.values.Text(call.process)));
+        return log_.BadCall(
+            call, fmt::format("process {} already has a pending operation",
+                              log_.values.Text(call.process)));
       }
       ends[number] = std::max(ends[number], BusyUntil(call));
     }
@@ -129,11 +125,11 @@ class Assembler {
     if (rules_.independent.value_or(false)) {
       if (keys == Keys::kNone) keys = Keys::kAll;
     } else if (keys == Keys::kAll) {
-      log_.notes.push_back(
+      log_.Guess(
           "values are treated as [key value] pairs, as in jepsen.independent; "
           "use --no-independent to treat each pair as one value");
     } else if (has_pairs && !rules_.independent && keys == Keys::kNone) {
-      log_.notes.push_back(
+      log_.Guess(
           "each pair is treated as one value; use --independent to treat pairs "
           "as [key value]");
     }
@@ -141,14 +137,14 @@ class Assembler {
       for (Call& call : log_.calls) {
         const Function function = functions_[call.function];
         if (TakeKey(log_.values, function, keys, call)) continue;
-        return BadCall(call, "the value is not a [key value] pair");
+        return log_.BadCall(call, "the value is not a [key value] pair");
       }
     }
     if (!rules_.model.empty()) {
       versions_ = rules_.model == "versioned-register" && log_.echoes;
     } else if (AreVersioned(log_, functions_, keys)) {
       versions_ = true;
-      log_.notes.push_back(
+      log_.Guess(
           "values are treated as [version value] pairs; use --model to "
           "override this");
     }
@@ -160,10 +156,15 @@ class Assembler {
     initial_ = Initial::Choose(log_, rules_);
     const bool is_free_form =
         log_.format != kLinOps && log_.format != kEtcdOperations;
-    if (log_.format != kEtcdOperations) {
-      if (auto done = ResolveReads(log_, functions_); !done) return done;
+    JudgeUnreadFields(log_);
+    for (const FieldUse& use : log_.fields.uses()) {
+      if (!use.refusal.empty()) return Bad(use.refusal);
     }
-    if (auto done = ListUnusedFields(log_); !done) return done;
+    if (log_.format != kEtcdOperations) {
+      auto done = ResolveFlags(log_, rules_);
+      if (done) done = ResolveReads(log_, functions_, rules_, initial_);
+      if (!done) return done;
+    }
     for (Call& call : log_.calls) {
       const Function function = functions_[call.function];
       if (Asks(function) && initial_.IsAbsent(call.result)) {
@@ -188,8 +189,9 @@ class Assembler {
   // An error that is none would turn completed operations into unknown ones.
   void NoteErrors() {
     if (log_.has_false_ok) {
-      log_.notes.emplace_back(
-          "a false 'ok' means an unknown outcome; use --fields exists=NAME if "
+      log_.Guess(
+          "a false 'ok' means an unknown outcome, as with --ok-if NAME=true; "
+          "use --fields exists=NAME if "
           "it means a missing value, or output=NAME if it is a lock's result");
     }
     if (log_.errors.empty()) return;
@@ -206,11 +208,11 @@ class Assembler {
     std::string name = !rules_.model.empty() ? rules_.model : log_.model;
     if (has_versioned_puts) {
       if (!name.empty() && name != "versioned-kv") {
-        return BadLine(log_.files[0], 1,
-                       fmt::format("the writes have versions, which the {} "
-                                   "model does not check; omit --model, or "
-                                   "name the field in --ignore-fields",
-                                   name));
+        return log_.BadFile(
+            fmt::format("the writes have versions, which the {} "
+                        "model does not check; omit --model, or "
+                        "name the field in --ignore-fields",
+                        name));
       }
       name = "versioned-kv";
     }
@@ -227,18 +229,17 @@ class Assembler {
     if (name.empty()) name = ChooseModel(log_, functions_, versions_);
     model_ = lin::FindModel(name);
     if (model_ != nullptr) return {};
-    return BadLine(log_.files.empty() ? "" : log_.files[0], 1,
-                   fmt::format("unknown model '{}'", name));
+    return log_.BadFile(fmt::format("unknown model '{}'", name));
   }
 
   raft::Result<void> MakeOperations() {
     Initial initial = initial_;
     if (initial.is_set() && !HoldsValues()) {
       if (!IsEmpty(initial.value())) {
-        return BadLine(log_.files.empty() ? "" : log_.files[0], 1,
-                       fmt::format("only register models take an initial "
-                                   "value, but the model is {}",
-                                   model_->name));
+        return log_.BadFile(
+            fmt::format("only register models take an initial "
+                        "value, but the model is {}",
+                        model_->name));
       }
       Rules rules = rules_;
       rules.initial.reset();
@@ -262,7 +263,7 @@ class Assembler {
       const Call& call = log_.calls[i];
       made.clear();
       const auto done = maker.Make(functions_[call.function], call, made);
-      if (!done) return BadCall(call, done.error().Text());
+      if (!done) return log_.BadCall(call, done.error().Text());
       if (made.empty()) continue;
       const uint32_t key = KeyOf(call.key);
       if (functions_[call.function] == Function::kDrain &&

@@ -3,6 +3,8 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "harness/lin/calls/outcomes.h"
+
 namespace harness {
 namespace {
 
@@ -77,8 +79,9 @@ lin::Verb VerbIn(const lin::Model& model, Function function) {
   return Verb::kRead;
 }
 
-std::string ChooseModel(const CallLog& log,
-                        const std::vector<Function>& functions, bool versions) {
+static std::string InferModel(const CallLog& log,
+                              const std::vector<Function>& functions,
+                              bool versions) {
   unsigned called = 0;
   for (const Call& call : log.calls) called |= BitOf(functions[call.function]);
   const auto any = [&](std::initializer_list<Function> of) {
@@ -111,6 +114,20 @@ std::string ChooseModel(const CallLog& log,
     return counts && ReadsNumbers(log, functions) ? "counter" : "set";
   }
   return HasKeys(log) ? "kv" : "register";
+}
+
+std::string ChooseModel(CallLog& log, const std::vector<Function>& functions,
+                        bool versions) {
+  const std::string inferred = InferModel(log, functions, versions);
+  // Files call any store `kv`, so its functions select the variant.
+  const bool is_variant =
+      ListHas(" register kv list counter ", log.named_model) &&
+      (inferred.ends_with("register") || inferred.ends_with("kv") ||
+       inferred == "list" || inferred == "counter");
+  if (!log.named_model.empty()) return is_variant ? inferred : log.named_model;
+  log.guessed_stack = inferred == "stack";
+  if (log.guessed_stack) log.guess = "pass --model stack or --model queue";
+  return inferred;
 }
 
 }  // namespace harness

@@ -13,11 +13,6 @@
 namespace harness {
 namespace {
 
-bool IsEmptyValue(const CallLog& log, lin::Value value) {
-  return value == lin::kUnseen || value == lin::kNil ||
-         (log.values.IsText(value) && log.values.NameOf(value).empty());
-}
-
 // What the completed calls of one reading function have.
 struct ReadSummary {
   const Call* first = nullptr;
@@ -42,9 +37,23 @@ void EraseWritten(lin::Values& values, lin::Value written,
   }
 }
 
+// Appends may spell a word.
+void EraseAppended(const CallLog& log, const std::vector<Function>& functions,
+                   std::set<lin::Value>& words) {
+  std::erase_if(words, [&](lin::Value word) {
+    return std::ranges::any_of(log.calls, [&](const Call& call) {
+      return !Asks(functions[call.function]) && !log.IsEmpty(call.argument) &&
+             log.values.IsText(call.argument) &&
+             log.values.NameOf(word).starts_with(
+                 log.values.NameOf(call.argument));
+    });
+  });
+}
+
 // A word such as `timeout` or `ok` where a value belongs, and that nobody
 // wrote.
-void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions) {
+void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
+                         const Rules& rules, const Initial& initial) {
   const bool appends =
       std::ranges::find(functions, Function::kAppend) != functions.end();
   const auto outcome_of = [&](lin::Value value) {
@@ -54,34 +63,53 @@ void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions) {
   const auto is_read = [&](const Call& call) {
     return Asks(functions[call.function]) && call.ended == Ended::kOk;
   };
-  std::set<lin::Value> words;
+  std::set<lin::Value> words = log.cas_words;
   for (const Call& call : log.calls) {
-    if (is_read(call) && outcome_of(call.result)) words.insert(call.result);
+    const bool is_refused = call.ended == Ended::kDiffered && !call.has_output;
+    if ((!is_read(call) && !is_refused) || !outcome_of(call.result)) continue;
+    words.insert(call.result);
+    if (is_refused && log.ResultMode(call.function, rules).empty()) {
+      log.cas_words.insert(call.result);
+    }
   }
+  words.erase(initial.value());
   for (const Call& call : log.calls) {
-    if (words.empty()) return;
+    if (words.empty()) break;
     if (!Asks(functions[call.function])) {
       EraseWritten(log.values, call.argument, words);
       words.erase(call.second);
     }
   }
-  // Appends may spell a word.
-  std::erase_if(words, [&](lin::Value word) {
-    return appends && std::ranges::any_of(log.calls, [&](const Call& call) {
-             return !Asks(functions[call.function]) &&
-                    !IsEmptyValue(log, call.argument) &&
-                    log.values.IsText(call.argument) &&
-                    log.values.NameOf(word).starts_with(
-                        log.values.NameOf(call.argument));
-           });
-  });
+  const auto given = [&](lin::Value word) {
+    return GivenOutcome(Datum::From(log.values, word), log.values, rules);
+  };
+  for (const lin::Value word : log.cas_words) {
+    if (words.contains(word) || given(word)) continue;
+    log.doubt = fmt::format(
+        "a cas returns '{0}', which is both a value and an outcome; pass "
+        "--results cas=previous or --types {0}=TYPE",
+        log.Spelling(word));
+  }
+  if (words.empty()) return;
+  if (appends) EraseAppended(log, functions, words);
   for (Call& call : log.calls) {
     if (!is_read(call) || !words.contains(call.result)) continue;
-    const auto outcome = outcome_of(call.result);
+    const auto mapped = given(call.result);
+    const auto outcome = mapped ? mapped : outcome_of(call.result);
     const bool has_value_column =
         call.has_output && !log.echoes && call.argument != lin::kUnseen &&
         functions[call.function] != Function::kContains;
-    if (outcome == OutcomeWord::kUnknown || outcome == OutcomeWord::kFail) {
+    if (mapped == OutcomeWord::kAbsent) {
+      call.result = lin::kNil;
+    } else if (outcome == OutcomeWord::kUnknown ||
+               outcome == OutcomeWord::kFail) {
+      if (!mapped && (call.is_confirmed || rules.strict)) {
+        log.guess = log.doubt = fmt::format(
+            "the completed read on line {0} returns '{1}', which no operation "
+            "writes; pass "
+            "--types '{1}=unknown' if that is an error",
+            call.line, log.Spelling(call.result));
+      }
       log.CountError(std::string(log.values.NameOf(call.result)));
       call.ended = Ended::kUnknown;
     } else if (outcome == OutcomeWord::kOk && call.has_output) {
@@ -97,8 +125,8 @@ raft::Result<void> CheckValuesWereFound(const CallLog& log, Function function,
   if (reads.first == nullptr) return {};
   const std::string& name = log.functions[reads.first->function];
   if (reads.with_map != nullptr && !writes_maps) {
-    return BadLine(
-        log.files[reads.with_map->file], reads.with_map->line,
+    return log.BadCall(
+        *reads.with_map,
         fmt::format("this {} returns the object {}, but no object is written; "
                     "name the member with the value in --fields output=NAME",
                     name, Excerpt(log.values.Text(reads.with_map->result))));
@@ -112,8 +140,8 @@ raft::Result<void> CheckValuesWereFound(const CallLog& log, Function function,
     if (suspect == nullptr || suspect->meaning.is_metadata) suspect = &use;
   }
   if (suspect == nullptr) return {};
-  return BadLine(
-      log.files[reads.first->file], reads.first->line,
+  return log.BadCall(
+      *reads.first,
       fmt::format("no completed {0} has a value, and the field '{1}' is not "
                   "read; pass --fields output={1} if it has the value, or else "
                   "--ignore-fields {1}",
@@ -125,28 +153,33 @@ using ReadSummaries = std::array<ReadSummary, kFunctions>;
 // Go's `omitempty` and JSON.stringify leave out a missing value. To ignore such
 // reads would hide lost writes.
 void ResolveOmittedValues(CallLog& log, const std::vector<Function>& functions,
-                          const ReadSummaries& summaries) {
-  if (log.notation != Notation::kJson || log.format == kLinOps) return;
+                          const ReadSummaries& summaries, const Rules& rules) {
+  if (log.format == kLinOps) return;
   for (Call& call : log.calls) {
     const Function function = functions[call.function];
     const ReadSummary& reads = summaries[static_cast<size_t>(function)];
     if (call.result != lin::kUnseen || call.ended != Ended::kOk ||
-        !reads.has_value || reads.has_nil) {
+        !Asks(function))
       continue;
+    if (rules.strict && !rules.nil_says_nothing) {
+      log.guess =
+          "a completed read has no value; write nil or null, or pass "
+          "--nil-says-nothing";
     }
-    call.result = lin::kNil;
-    log.omits_nil = true;
-  }
-  if (log.omits_nil) {
-    log.Note("a completed read without a value is treated as a read of nil");
+    if (log.notation == Notation::kJson && reads.has_value && !reads.has_nil) {
+      call.result = lin::kNil;
+      log.Note("a completed read without a value is treated as a read of nil");
+    }
   }
 }
 
 }  // namespace
 
 raft::Result<void> ResolveReads(CallLog& log,
-                                const std::vector<Function>& functions) {
-  if (log.format != kLinOps) ResolveOutcomeWords(log, functions);
+                                const std::vector<Function>& functions,
+                                const Rules& rules, const Initial& initial) {
+  if (log.format != kLinOps)
+    ResolveOutcomeWords(log, functions, rules, initial);
   ReadSummaries summaries;
   bool writes_maps = false;
   for (const Call& call : log.calls) {
@@ -155,15 +188,17 @@ raft::Result<void> ResolveReads(CallLog& log,
       writes_maps = writes_maps || lin::Values::IsList(call.argument) ||
                     lin::Values::IsList(call.second);
     }
+    // A read that never returned, or has a `fail` event, has no value to miss.
+    log.lacks_reads |= Asks(function) && call.returned_at != lin::kNever &&
+                       !(log.echoes && call.ended == Ended::kFailed);
     if (!Asks(function) || call.ended != Ended::kOk) continue;
     ReadSummary& reads = summaries[static_cast<size_t>(function)];
     if (reads.first == nullptr) reads.first = &call;
     reads.has_result |= call.result != lin::kUnseen;
-    reads.has_value |= !IsEmptyValue(log, call.result);
-    reads.has_nil |=
-        call.result != lin::kUnseen && IsEmptyValue(log, call.result);
+    reads.has_value |= !log.IsEmpty(call.result);
+    reads.has_nil |= call.result != lin::kUnseen && log.IsEmpty(call.result);
     reads.has_argument |= !log.echoes && function != Function::kContains &&
-                          !IsEmptyValue(log, call.argument);
+                          !log.IsEmpty(call.argument);
     if (reads.with_map == nullptr && call.has_output && log.format != kLinOps &&
         log.values.MarkOf(call.result) == "{") {
       reads.with_map = &call;
@@ -177,7 +212,7 @@ raft::Result<void> ResolveReads(CallLog& log,
     // The output column is only for updates.
     const ReadSummary& reads = summaries[static_cast<size_t>(function)];
     if (!reads.has_value && reads.has_argument) call.result = call.argument;
-    if (call.result != call.argument && !IsEmptyValue(log, call.argument) &&
+    if (call.result != call.argument && !log.IsEmpty(call.argument) &&
         call.ended == Ended::kOk && log.read_argument_field != nullptr) {
       log.ListUnused(log.read_argument_field->name);
     }
@@ -185,11 +220,12 @@ raft::Result<void> ResolveReads(CallLog& log,
   }
   for (size_t i = 0; i < summaries.size(); ++i) {
     summaries[i].has_value |= summaries[i].has_argument;
+    log.lacks_reads &= !summaries[i].has_result && !summaries[i].has_value;
     auto checked = CheckValuesWereFound(log, static_cast<Function>(i),
                                         summaries[i], writes_maps);
     if (!checked) return checked;
   }
-  ResolveOmittedValues(log, functions, summaries);
+  ResolveOmittedValues(log, functions, summaries, rules);
   return {};
 }
 
@@ -211,32 +247,21 @@ raft::Result<bool> ResolveVersions(CallLog& log,
                     (call.ended == Ended::kOk && call.second == 0);
   }
   if (bare != nullptr && !are_expected) {
-    return BadLine(
-        log.files[bare->file], bare->line,
-        fmt::format("the field '{0}' may be the version that this write "
-                    "expects or the one that it creates; pass --fields "
-                    "expected-version={0}, --fields new-version={0} or "
-                    "--ignore-fields {0}",
-                    log.version_field->name));
+    return log.BadCall(
+        *bare, fmt::format("the field '{0}' may be the version that this write "
+                           "expects or the one that it creates; pass --fields "
+                           "expected-version={0}, --fields new-version={0} or "
+                           "--ignore-fields {0}",
+                           log.version_field->name));
+  }
+  if (bare != nullptr) {
+    log.guess = fmt::format("pass --fields expected-version={}",
+                            log.version_field->name);
   }
   if (!has_versions && log.version_field != nullptr) {
     log.ListUnused(log.version_field->name);
   }
   return has_versions;
-}
-
-raft::Result<void> ListUnusedFields(CallLog& log) {
-  for (const FieldUse& use : log.fields.uses()) {
-    if (!use.refusal.empty()) return Bad(use.refusal);
-    if (!use.flag_refusal.empty() && !use.is_general) {
-      return Bad(use.flag_refusal);
-    }
-    if (use.successes != 0 && use.successes < log.completed_updates) {
-      return Bad(use.status_refusal);
-    }
-    if (use.is_unused) log.ListUnused(use.name);
-  }
-  return {};
 }
 
 }  // namespace harness

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/lin/calls/calls.h"
+#include "harness/lin/operations/initial.h"
 #include "harness/lin/rules.h"
 #include "invariants/linearizability/model.h"
 
@@ -17,7 +18,8 @@ namespace harness {
 // Decides which field has the values that were read, and takes words such as
 // `timeout` in their place as outcomes.
 raft::Result<void> ResolveReads(CallLog& log,
-                                const std::vector<Function>& functions);
+                                const std::vector<Function>& functions,
+                                const Rules& rules, const Initial& initial);
 
 // Returns whether writes have versions.
 raft::Result<bool> ResolveVersions(CallLog& log,
@@ -29,8 +31,14 @@ raft::Result<const lin::Model*> ResolveUpdates(
     CallLog& log, const std::vector<Function>& functions,
     const lin::Model& model, const Rules& rules);
 
-// Moves the unused fields of the ledger to CallLog::unused_fields. Fails if one
-// may be a result.
-raft::Result<void> ListUnusedFields(CallLog& log);
+// Lists the unread fields and the suspects among them, and settles each
+// FieldUse::refusal.
+void JudgeUnreadFields(CallLog& log);
+
+// Applies --strict, and checks that the fields of --ok-if exist.
+raft::Result<void> CheckOptions(CallLog& log, const Rules& rules);
+
+// Gives an outcome to the calls that lack a success flag of their function.
+raft::Result<void> ResolveFlags(CallLog& log, const Rules& rules);
 
 }  // namespace harness

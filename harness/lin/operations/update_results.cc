@@ -18,6 +18,23 @@ namespace {
 
 using lin::Verb;
 
+// Redis answers a SET NX with OK or nil, and Go leaves out a false flag. Others
+// leave the result out after a timeout. `what` is missing from the call.
+raft::Result<void> ResolveMissing(const CallLog& log, const Rules& rules,
+                                  std::string_view what, Call& call) {
+  const std::string_view mode = log.ResultMode(call.function, rules);
+  if (mode == "nil-fails") call.ended = Ended::kFailed;
+  if (mode == "nil-unknown") call.ended = Ended::kUnknown;
+  if (mode.starts_with("nil-") || mode == "ignore") return {};
+  return log.BadCall(
+      call,
+      fmt::format("the {1} of this {0} is nil or blank, but others report "
+                  "success; pass --results {0}=nil-fails if it had no "
+                  "effect, {0}=nil-unknown if it may have had one, or "
+                  "{0}=ignore if it succeeded",
+                  log.functions[call.function], what));
+}
+
 class UpdateResolver {
  public:
   UpdateResolver(CallLog& log, const std::vector<Function>& functions,
@@ -33,14 +50,15 @@ class UpdateResolver {
         return std::unexpected(done.error());
       }
       if (!call.has_output || Resolve(call)) continue;
-      return BadLine(
-          log_.files[call.file], call.line,
+      return log_.BadCall(
+          call,
           fmt::format(
               "the result '{0}' of this {1} is not read, and may change the "
               "verdict; pass --results {1}=previous if it is the value before "
               "the operation, --types WORD=ok (or fail, or unknown) if it is a "
               "status, or --results {1}=ignore",
-              Excerpt(Spelling(call.result)), log_.functions[call.function]));
+              Excerpt(log_.Spelling(call.result)),
+              log_.functions[call.function]));
     }
     return model_;
   }
@@ -57,21 +75,15 @@ class UpdateResolver {
     bool any_success = false;  // OK or true.
   };
 
-  static bool IsComplete(const Call& call) {
-    return call.ended == Ended::kOk || call.ended == Ended::kDiffered;
-  }
   Verb VerbOf(const Call& call) const {
     return VerbIn(*model_, functions_[call.function]);
   }
   bool Counts(const Call& call) const {
     return VerbOf(call) == Verb::kAdd && model_->kind != lin::Kind::kSet;
   }
-  std::string Spelling(lin::Value value) const {
-    return SpellingOf(Datum::From(log_.values, value), log_.values);
-  }
   // Of true, false, 1 and 0.
   std::optional<bool> Bit(lin::Value value) const {
-    const std::string word = Spelling(value);
+    const std::string word = log_.Spelling(value);
     return word == "1" ? true : word == "0" ? false : TruthOf(word);
   }
   Summary& SummaryOf(const Call& call) {
@@ -81,8 +93,8 @@ class UpdateResolver {
   // The value of a return event repeats the call, or else is its result.
   void FindResultsInValues() {
     const auto is_said = [&](const Call& call) {
-      return call.ended == Ended::kOk && !call.has_output &&
-             !call.tells_version && call.result != lin::kUnseen &&
+      return call.is_complete() && !call.has_output && !call.tells_version &&
+             call.result != lin::kUnseen &&
              !IsBlank(Datum::From(log_.values, call.result));
     };
     unsigned returning = 0;
@@ -98,11 +110,24 @@ class UpdateResolver {
       const Verb verb = VerbOf(call);
       const bool takes_none = verb == Verb::kDelete || verb == Verb::kAcquire ||
                               verb == Verb::kRelease || Counts(call);
-      if (outcome && (takes_none || !lacks_argument) &&
-          outcome != OutcomeWord::kInvoke && outcome <= OutcomeWord::kUnknown) {
+      if (call.ended == Ended::kDiffered) {
+        // A refused cas may return the value that it found.
+        const bool is_word =
+            IsNullWord(word) || outcome || FindOutcomeInMessage(word.Word());
+        call.has_output = call.may_be_unset =
+            !call.expects_version && call.result != call.second &&
+            !lin::Values::IsList(call.result) &&
+            (call.second != lin::kUnseen ||
+             !BothOf(log_.values, call.result)) &&
+            (!is_word || log_.ResultMode(call.function, rules_) == "previous");
+        log_.checks_results |= call.has_output;
+      } else if (outcome && (takes_none || !lacks_argument) &&
+                 outcome != OutcomeWord::kInvoke &&
+                 outcome <= OutcomeWord::kUnknown) {
         if (outcome == OutcomeWord::kFail) call.ended = Ended::kFailed;
         if (outcome == OutcomeWord::kUnknown) call.ended = Ended::kUnknown;
         call.result = lin::kUnseen;
+        call.is_confirmed = true;
       } else if (verb == Verb::kCompareAndSet) {
         call.has_output = call.result != call.second &&
                           !BothOf(log_.values, call.result).has_value();
@@ -110,7 +135,8 @@ class UpdateResolver {
                  takes_none || (!mode.empty() && !mode.starts_with("nil-"))) {
         returning |= BitOf(function);
       } else {
-        call.has_output = !lacks_argument && TruthOf(Spelling(call.result));
+        call.has_output =
+            !lacks_argument && TruthOf(log_.Spelling(call.result));
       }
     }
     for (Call& call : log_.calls) {
@@ -127,7 +153,7 @@ class UpdateResolver {
         continue;
       }
       Summary& summary = SummaryOf(call);
-      const std::string word = Spelling(call.result);
+      const std::string word = log_.Spelling(call.result);
       summary.any = true;
       summary.any_success |= TruthOf(word) == true;
       summary.all_unset &= call.may_be_unset && Bit(call.result) == false;
@@ -149,28 +175,29 @@ class UpdateResolver {
     return Drop(call);
   }
 
-  // Redis answers a SET NX with OK or nil. Others leave the result out after a
-  // timeout.
   raft::Result<void> ResolveNil(Call& call) {
-    if (!call.has_nil_output || call.ended != Ended::kOk || call.is_confirmed) {
+    const Summary& summary = SummaryOf(call);
+    const bool is_omitted =
+        summary.any_success && !call.has_output && !call.has_ok_output &&
+        (log_.IsEmpty(call.result) || call.result == call.argument) &&
+        (log_.output_field == nullptr ||
+         log_.output_field->meaning.role != Role::kExists);
+    if ((!call.has_nil_output && !is_omitted) || call.ended != Ended::kOk)
       return {};
-    }
+    // A request may succeed without getting the lock or swapping the value.
+    const bool may_refuse =
+        summary.any && (VerbOf(call) == Verb::kAcquire ||
+                        VerbOf(call) == Verb::kCompareAndSet);
+    if (call.is_confirmed && !may_refuse) return {};
     const std::string_view mode = log_.ResultMode(call.function, rules_);
-    if (mode == "nil-fails") call.ended = Ended::kFailed;
-    if (mode == "nil-unknown") call.ended = Ended::kUnknown;
-    if (!mode.empty() || !SummaryOf(call).any_success) return {};
-    return BadLine(
-        log_.files[call.file], call.line,
-        fmt::format("the result of this {0} is nil or blank, but others report "
-                    "success; pass --results {0}=nil-fails if it had no "
-                    "effect, {0}=nil-unknown if it may have had one, or "
-                    "{0}=ignore",
-                    log_.functions[call.function]));
+    if (mode.empty() ? !summary.any_success : !mode.starts_with("nil-"))
+      return {};
+    return ResolveMissing(log_, rules_, "result", call);
   }
 
   // Returns false if the result has no known meaning.
   bool Resolve(Call& call) {
-    if (!IsComplete(call)) return Drop(call);
+    if (!call.is_complete()) return Drop(call);
     std::string_view mode = log_.ResultMode(call.function, rules_);
     if (mode.starts_with("nil-")) mode = {};
     if (mode == "ignore") {
@@ -223,7 +250,7 @@ class UpdateResolver {
 
   // A full queue refuses an element. Of other updates, false may be a timeout.
   bool ResolveFlag(Call& call) {
-    const auto truth = TruthOf(Spelling(call.result));
+    const auto truth = TruthOf(log_.Spelling(call.result));
     if (!truth || *truth) return truth.has_value() && Drop(call);
     return End(call, VerbOf(call) == Verb::kEnqueue ? Ended::kFailed
                                                     : Ended::kUnknown);
@@ -250,7 +277,7 @@ class UpdateResolver {
   }
 
   bool ResolveSwap(Call& call) {
-    const auto truth = TruthOf(Spelling(call.result));
+    const auto truth = TruthOf(log_.Spelling(call.result));
     if (truth == true) return Drop(call);
     if (truth == false) return End(call, Ended::kDiffered);
     const bool is_unset = call.may_be_unset && call.result == 0;
@@ -302,6 +329,31 @@ class UpdateResolver {
 };
 
 }  // namespace
+
+raft::Result<void> ResolveFlags(CallLog& log, const Rules& rules) {
+  if (log.flag_fields > kFlagsMax) {
+    return log.BadFile(fmt::format(
+        "more than {} fields report success; name some in --ignore-fields",
+        kFlagsMax));
+  }
+  for (const FieldUse& use : log.fields.uses()) {
+    if (use.set_on == 0) continue;
+    for (Call& call : log.calls) {
+      const auto function = log.meanings[call.function];
+      if ((call.flags & use.flag_bit) != 0 || call.ended != Ended::kOk ||
+          !function || (use.set_on & BitOf(*function)) == 0) {
+        continue;
+      }
+      if (rules.ok_if.contains(use.name)) {
+        call.ended = Ended::kUnknown;
+        continue;
+      }
+      auto done = ResolveMissing(log, rules, "field '" + use.name + "'", call);
+      if (!done) return done;
+    }
+  }
+  return {};
+}
 
 raft::Result<const lin::Model*> ResolveUpdates(
     CallLog& log, const std::vector<Function>& functions,

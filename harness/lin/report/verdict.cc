@@ -7,7 +7,6 @@
 
 #include "harness/flags/plural.h"
 #include "harness/lin/report/left_out.h"
-#include "invariants/linearizability/transaction.h"
 
 namespace harness {
 namespace {
@@ -20,52 +19,12 @@ lin::Verdict Worse(lin::Verdict a, lin::Verdict b) {
   return lin::Verdict::kLinearizable;
 }
 
-// Whether an operation gave nil, whatever registers hold at first.
-bool SawNil(const lin::Model& model, const lin::History& history,
-            const lin::Operation& operation) {
-  const auto is_nil = [&](lin::Value value) {
-    const std::string text = history.values.Text(value);
-    return text == "nil" || text == "\"\"";  // As a table has it.
-  };
-  if (operation.verb == lin::Verb::kTransaction) {
-    const auto deeds = lin::DeedsOf(history.values, operation.argument);
-    return std::any_of(deeds.begin(), deeds.end(), [&](const lin::Deed& deed) {
-      return deed.what == lin::Deed::What::kRead && is_nil(deed.value);
-    });
-  }
-  if (operation.verb == lin::Verb::kContains) return operation.result == 0;
-  if (operation.verb != lin::Verb::kRead) return false;
-  const lin::Value seen = operation.result;
-  const bool has_version =
-      model.name.starts_with("versioned-") && lin::Values::IsList(seen);
-  return is_nil(has_version ? history.values.Parts(seen).second : seen);
-}
-
-// Whether a read that is part of a conflict gave nil.
-bool BlamesNil(const Verdict& verdict) {
-  if (!verdict.loaded.saw_nil) return false;
-  const lin::History& history = verdict.loaded.history;
-  for (const lin::PartReport& part : verdict.report.parts) {
-    for (const lin::Witness& witness : part.finding.conflict) {
-      const uint32_t blamed = part.part[witness.position];
-      if (SawNil(*verdict.model, history, history.operations[blamed])) {
-        return true;
-      }
-    }
-  }
-  return false;
-}
-
 }  // namespace
 
 std::string HintOf(const Verdict& verdict) {
-  if (!verdict.passes_with.empty()) {
-    return fmt::format("The history is linearizable if {}; for that, use {}",
-                       verdict.passes_if, verdict.passes_with);
-  }
-  return BlamesNil(verdict) ? "If nil means that a read's result is unknown, "
-                              "as in Knossos, use --nil-says-nothing"
-                            : "";
+  if (verdict.passes_with.empty()) return "";
+  return fmt::format("The history is linearizable if {}; for that, use {}",
+                     verdict.passes_if, verdict.passes_with);
 }
 
 std::string WhyNothing(const Loaded& loaded) {

@@ -90,7 +90,7 @@ CASES = [
      "", 2, "'seen'"),
     (operations({"op": "put", "value": 1, "meta": {"error": "x"}}),
      "", 2, "'meta'"),
-    (table("op,value,ok", "put,a,true", "get,,false"), "", 0, "exists=NAME"),
+    (table("op,value,ok", "put,a,true", "get,,false"), "", 3, "exists=NAME"),
     (table("op,value,ok", "put,a,true", "get,,false"), "--fields exists=ok", 1, ""),
     (table("op,ok,n", "incr,true,1", "incr,true,1"), "", 2, "'n'"),
     (table("op,value,seq", "incr,,1", "incr,,1", "get,2,"), "", 2, "'seq'"),
@@ -133,7 +133,7 @@ CASES = [
     (table("op,value,applied", "put,a,false"), "", 2, "'applied'"),
     (table("op,value,info", "put,a,connection refused"), "", 2, "'info'"),
     (table("op,value,timeout", "put,a,5000"), "", 2, "'timeout'"),
-    (table("op,value,status", "put,a,200"), "", 2, "--types"),
+    (table("op,value,status", "put,a,503"), "", 2, "--types"),
     (table("op,value,node,latency_ms,retry", "put,a,n1,3,false"), "", 0,
      "Unused fields: node, latency_ms, retry."),
     (table("op,value,error", "put,a,", "get,,not found"), "", 1, ""),
@@ -238,11 +238,102 @@ CASES = [
     *((table("op,value,error", "put,a,", f"get,,{error}"), "", code, "")
       for error, code in (("rpc error: key not found", 1), ("404", 1),
                           ("key k not found", 1), ("KeyError: 'k'", 1),
-                          ("ENOENT", 1), ("leader not found", 0))),
+                          ("ENOENT", 1), ("leader not found", 3))),
     *((table("op,value,error", f"put,a,{none}", f"put,b,{none}", "get,a,"),
        "", 1, "") for none in ("200", "0.0", "%!s(<nil>)", "\\N", "#N/A")),
     (operations({"op": "get"}, {"op": "put", "value": 1},
                 {"op": "get", "value": 1}), "", 0, "3 operations"),
+    # Constant columns.
+    (operations({"op": "put", "value": 1, "out": {"code": 200}},
+                {"op": "get", "out": {"value": 1, "code": 200}}), "", 0, "code"),
+    *((table(f"op,value,{name}", f"put,a,{value}", f"get,{read},{value}"), "",
+       code, name)
+      for name, value in (("status", 200), ("failed", "false"), ("phase", "x"),
+                          ("version", "1.2.3"), ("done", "true"),
+                          ("timeout", "5s"), ("scenario", "leader-timeout"))
+      for read, code in (("a", 0), ("", 1))),
+    *((table(f"op,value,{name}", f"put,a,{value}", f"get,a,{value}"), "", 2, name)
+      for name, value in (("status", 503), ("failed", "true"), ("code", 14),
+                          ("applied", "false"), ("msg", "connection refused"),
+                          ("nx", "true"), ("revision", 1))),
+    (table("op,value,status", "put,a,200", "get,a,503"), "", 2, "--types"),
+    (table("op,value,ticket", "incr,,1", "incr,,1", "get,2,"), "", 2, "ticket"),
+    (table("op,value,ticket", "incr,,1", "incr,,1", "get,,1"), "", 2, "ticket"),
+    # Suspect columns. The read is stale unless the second put failed.
+    *((table("op,value,x", f"put,1,{a}", f"put,2,{b}", f"get,1,{c}"), "", code, "")
+      for a, b, c, code in ((0, 14, 0, 2), ("", 14, "", 2), (201, 429, 200, 2),
+                            ("true", "", "", 2), (201, 201, 200, 1),
+                            (30, 30, "", 1), (5, 6, 7, 1), ("false", "true", "", 2))),
+    (table("op,slot,value", "put,a,1", "put,b,2", "get,a,1"), "", 2, "key=slot"),
+    (table("op,value,x,y", "put,1,0,0", "put,2,9,0", "get,1,0,0", "get,,0,9"),
+     "", 2, "--ok-if x=0 --ok-if y=0"),
+    *((operations({"op": "put", "value": 1, "out": {"rc": 0}},
+                  {"op": "get", "out": {"value": 1, "rc": 0}},
+                  {"op": "get", "out": {"value": 0, "rc": 4}}), options, code, "")
+      for options, code in (("--ok-if rc=0", 0), ("--ignore-fields rc", 1))),
+    (table("op,value", *STALE), "--ok-if x=0", 2, "no record has the field"),
+    (table("op,value", *STALE), "--ok-if x", 2, "FIELD=VALUE"),
+    # A success flag that is left out.
+    *((operations({"op": "put", "value": 1},
+                  {"op": "cas", "old": 1, "new": 2, flag: True, **more},
+                  {"op": "cas", "old": 2, "new": 3, **more},
+                  {"op": "get", "value": 3}), options, code, "")
+      for flag in ("swapped", "result") for more in ({}, {"ok": True})
+      for options, code in (("", 2), ("--results cas=nil-fails", 1),
+                            ("--results cas=nil-unknown", 0))),
+    (table("op,value,status", "put,1,ok", "put,2,"), "", 2, "'status'"),
+    (table("op,value,ok,err", "put,1,true,", "put,2,,EOF", "get,1,,"), "", 0, ""),
+    # Passes without evidence.
+    (events(({"f": "put", "value": 1}, {}), ({"f": "get"}, {"type": "info"})),
+     "", 0, ""),
+    (operations({"op": "put", "value": 1}, {"op": "get"}), "", 3, "no read"),
+    *((table("op,value,error", "put,a,", "get,a,", f"get,,{error}"), options,
+       code, "")
+      for error, options, code in (
+          ("record not found", "", 1), ("no such user", "", 2),
+          ("no such user", "--types 'no such user=absent'", 1),
+          ("no such user", "--types 'no such user=unknown'", 0),
+          ("no such host", "", 0))),
+    (table("op,value,status,err", "put,a,ok,", "get,a,ok,", "get,,error,404"),
+     "", 1, ""),
+    *((events(({"f": "put", "value": "a"}, {}), ({"f": "get"}, {"value": "a"}),
+              ({"f": "get"}, {"value": "pending"})), options, code, "")
+      for options, code in (("", 2), ("--initial pending", 1),
+                            ("--types pending=unknown", 0))),
+    *((events(({"f": "put", "value": first}, {}), ({"f": "put", "value": "b"}, {}),
+              ({"f": "cas", "old": "q", "value": "z"}, {name: found, "ok": False})),
+       options, code, "")
+      for name in ("value", "result")
+      for first, found, options, code in (
+          ("a", "a", "", 1), ("a", "b", "", 0), ("pending", "pending", "", 2),
+          ("pending", "pending", "--results cas=previous", 1))),
+    *((events(({"f": "get", "ts": start, "process": 1},
+               {"value": None, "ts": 6, "process": 1}),
+              ({"f": "put", "value": 1, "ts": 1}, {"ts": 3})), options, code, "")
+      for start, options, code in ((5, "", 2), (5, "--by-time", 1), (2, "", 0),
+                                   (5, "--ignore-fields ts", 0))),
+    # Guesses.
+    *((operations({"op": 1, "value": "a"}, {"op": 2, "value": value},
+                  {"op": 0, "value": "a" + value}), options, code, "")
+      for value, options, code in (("b", "", 0), ("b", "--strict", 2), ("", "", 2),
+                                   ("", "--functions 0=get,1=put,2=delete", 1))),
+    *((wrapper % operations({"op": "push", "value": 1}, {"op": "push", "value": 2},
+                            {"op": "pop", "value": 2}).strip().replace("\n", ","),
+       options, code, "")
+      for wrapper, options, code in (
+          ('{"model": "queue", "ops": [%s]}', "--strict", 1),
+          ('{"ops": [%s], "Model": "FIFO"}', "", 1),
+          ('{"model": "queue", "ops": [%s]}', "--model stack", 0),
+          ('{"model": "raft", "ops": [%s]}', "", 0), ("[%s]", "--strict", 2))),
+    (table("op,value,model", "push,1,queue", "push,2,queue", "pop,2,queue"),
+     "", 1, "queue model"),
+    (table("op,value,model", "append,a,kv", "get,a,kv"), "", 0, "list model"),
+    (table(RESULTS, "incr,,1"), "--strict", 2, "--results new"),
+    (table(RESULTS, "incr,,1"), "--strict --results new", 0, ""),
+    (table("op,value", "Store.Write,1"), "", 2, "Store.Write=NAME"),
+    ("[0\t:invoke\t:write\t1]\n[0\t:ok\t:write\t1]", "", 0, ""),
+    *((operations(etcd(etcd_put()["Input"], {**etcd_put()["Output"], name: 7})),
+       "", 0, name) for name in ("member-id", "MemberID")),
 ]
 
 # Files that fail, and the options with which they pass.
@@ -250,11 +341,13 @@ HINTS = [
     (table("op,value", "get,0", "put,1", "put,0"), "--initial 0"),
     (table("op,value", "get,-1", "put,1"), "--initial=-1"),
     (table("op,value", "put,a", "del,", "get,Not Found"), "--absent 'Not Found'"),
-    (table("op,value", "put,0", "put,1", "del,", "get,0"), "--absent 0"),
+    (table("op,value", "put,1", "del,", "get,0"), "--absent 0"),
+    (table("op,value", "put,0", "get,0", "get,"), "--nil-says-nothing"),
+    (table("op,value", "push,1", "push,2", "pop,1"), "--model queue"),
     (table("op,value", "pop,<empty>", "push,a"), "--absent '<empty>'"),
     (table("op,value", "get,nil", "append,a", "get,a"), "--absent nil"),
     (table("op,value", "get,7", "del,", "get,gone"), "--initial 7 --absent gone"),
-    (table("op,slot,value", "put,a,1", "put,b,2", "get,a,1"), "--fields key=slot"),
+    (table("op,addr,value", "put,a,1", "put,b,2", "get,a,1"), "--fields key=addr"),
     (table("op,value", "incr,1", "incr,2", "get,2"), "--fields output=value"),
     ("0 :invoke :dequeue nil\n0 :ok :dequeue :empty\n", "--absent :empty"),
     (operations({"op": "put", "value": 1}, {"op": "get", "value": 1},

@@ -106,8 +106,8 @@ TEST(ReadHistory, SaysWhatNobodyKnowsAndWhere) {
             "f:1: unrecognized format: expected JSON, EDN, a Jepsen log or CSV "
             "with a header (use --fields for other column names)");
   EXPECT_EQ(Told("{:process 0, :type :invoke, :f :fly}"),
-            "f:1: unknown function 'fly'; map it with --functions, such as "
-            "fly=read");
+            "f:1: unknown function 'fly'; map it with --functions fly=NAME, "
+            "where NAME is read, write, delete, cas or another known function");
   EXPECT_EQ(Lines(R"({"p":0,"f":"w","k":0,"a":1,"s":"ok","t0":5,"t1":3})"),
             "f:2: the return time 3 is earlier than the call time 5");
   EXPECT_EQ(Told("INFO  jepsen.util - 3 :invoke :read nil\n"

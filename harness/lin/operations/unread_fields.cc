@@ -1,0 +1,215 @@
+// Judges each unread field by its values (docs/history-formats.md).
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/lin/calls/outcomes.h"
+#include "harness/lin/operations/results.h"
+
+namespace harness {
+namespace {
+
+class FieldJudge {
+ public:
+  explicit FieldJudge(const CallLog& log) : log_(log) {
+    for (const Call& call : log.calls) {
+      const auto function = log.meanings[call.function];
+      if (!function || !call.is_complete()) continue;
+      ++rows_[static_cast<size_t>(*function)];
+      has_values_ = has_values_ ||
+                    (Asks(*function) &&
+                     !(log.IsEmpty(call.result) && log.IsEmpty(call.argument)));
+    }
+  }
+
+  bool IsHarmlessConstant(const FieldUse& use) const {
+    const Role role = use.meaning.role;
+    const auto value = std::ranges::max_element(use.values, {}, &Tally::rows);
+    if (use.rows == 0 || value->rows != use.rows ||
+        (use.meaning.names_result &&
+         !(ListHas(" done written ", Folded(use.name)) &&
+           FlagOf(value->text) == true)) ||
+        (role >= Role::kValue && role < Role::kUnknown) ||
+        (role == Role::kType && use.values.size() > 1) ||
+        IsFailureMark(use.meaning, *value)) {
+      return false;
+    }
+    if (use.rows != RowsOf(~0U)) {
+      return role == Role::kNone && has_values_ &&
+             (use.functions & ~kAsk) == 0 && use.rows == RowsOf(kAsk);
+    }
+    return value->on_calls || has_values_ ||
+           (use.meaning.is_code && ReportsNoError(value->text)) ||
+           (RowsOf(kAsk) != 0 && RowsOf(~kAsk) != 0 && !MayBeRead(value->text));
+  }
+
+  // Adds each set of values that most operations have, but not all.
+  void AddSuspects(const FieldUse& use, std::vector<Suspect>& suspects) const {
+    const uint64_t rows = RowsOf(use.functions);
+    const uint64_t blanks = rows - std::min(rows, use.rows);
+    const auto add = [&](bool with_blanks, uint64_t bonus, auto is_usual) {
+      std::set<std::string> usual;
+      if (with_blanks) usual.insert("");
+      uint64_t count = with_blanks ? blanks : 0;
+      for (const Tally& value : use.values) {
+        if (!is_usual(value) && !IsNeutral(use, value)) continue;
+        usual.insert(value.text);
+        count += value.rows;
+      }
+      if (usual.empty() || count >= rows || 2 * count + bonus <= rows) return;
+      Suspect suspect = {{{use.name, usual}}, {}};
+      if (!suspects.empty() && suspects.back().usual == suspect.usual) return;
+      const bool with_first = usual.contains(use.values[0].text);
+      for (size_t id = 0; id < use.has_any.size(); ++id) {
+        suspect.has_usual.push_back(
+            use.has_any[id] ? with_first && use.has_first[id] : with_blanks);
+      }
+      suspects.push_back(std::move(suspect));
+    };
+    uint64_t failures = 0;  // They are no votes against the usual value.
+    const Tally* top = nullptr;
+    for (const Tally& value : use.values) {
+      if (ReportsFailure(value.text)) {
+        failures += value.rows;
+      } else if (top == nullptr || value.rows > top->rows) {
+        top = &value;
+      }
+    }
+    // A field that all writes have, and no read, is not blank in most rows.
+    const uint64_t others = blanks > 0 || rows == 1 ? RowsOf(~0U) - rows : 0;
+    const auto is_unset = [](const Tally& value) {
+      return FlagOf(value.text) == false;
+    };
+    if (top != nullptr) {
+      const bool is_flag = use.values.size() == 1 && TruthOf(top->text) == true;
+      add(false, is_flag ? rows : failures,
+          [&](const Tally& value) { return &value == top; });
+    }
+    // A blank, 0 or false wins a tie, and needs no majority in a status.
+    const bool is_status = use.meaning.is_code || use.meaning.is_negative;
+    const uint64_t bonus = is_status ? rows : failures + (rows > 1 ? 1 : 0);
+    add(blanks + others > 0, others + bonus, is_unset);
+  }
+
+ private:
+  // The number of completed operations of the functions (BitOf).
+  uint64_t RowsOf(unsigned functions) const {
+    uint64_t rows = 0;
+    for (size_t i = 0; i < rows_.size(); ++i) {
+      if ((functions >> i & 1) != 0) rows += rows_[i];
+    }
+    return rows;
+  }
+
+  static bool ReportsFailure(std::string_view text) {
+    return !MayReportAbsence(text) &&
+           (SuggestsFailure(text) ||
+            ListHas(" 408 409 429 500 502 503 504 ", text));
+  }
+
+  // A success, a missing key, or a value that only follows from the function.
+  bool IsNeutral(const FieldUse& use, const Tally& value) const {
+    const auto outcome = FindOutcome(value.text);
+    if (outcome == OutcomeWord::kAbsent || ReportsAbsence(value.text)) {
+      return (value.functions & BitOf(Function::kWrite)) == 0;
+    }
+    constexpr uint64_t kRowsMin = 3;
+    return outcome == OutcomeWord::kOk || ReportsNoError(value.text) ||
+           (value.rows >= kRowsMin && value.rows == RowsOf(value.functions) &&
+            !use.meaning.is_code && !ReportsFailure(value.text));
+  }
+
+  bool IsFailureMark(const FieldName& name, const Tally& value) const {
+    const std::string& text = value.text;
+    if (name.is_exempt) return false;
+    if (name.is_code && IsDigits(text)) {
+      return text != "0" && !(text.size() == 3 && text[0] == '2');
+    }
+    if (const auto flag = FlagOf(text)) {
+      return (name.has_result_word || name.role != Role::kNone) &&
+             *flag == name.is_negative;
+    }
+    // `leader-timeout` is a label if a call or a successful read has it.
+    const std::string folded = Folded(text);
+    const bool is_label =
+        (value.on_calls || has_values_) && !name.has_result_word &&
+        !FindOutcome(text) && folded != text && !folded.starts_with("err") &&
+        !folded.starts_with("connection") && !folded.starts_with("not");
+    return SuggestsFailure(text) && !is_label;
+  }
+
+  // Whether a read could have returned the text.
+  bool MayBeRead(const std::string& text) const {
+    return std::ranges::any_of(log_.calls, [&](const Call& call) {
+      return (MayCount(log_.meanings[call.function]) && IsDigits(text)) ||
+             log_.Spelling(call.argument) == text;
+    });
+  }
+
+  const CallLog& log_;
+  std::array<uint64_t, kFunctions> rows_ = {};
+  bool has_values_ = false;  // Some read has returned a value.
+};
+
+}  // namespace
+
+void JudgeUnreadFields(CallLog& log) {
+  if (log.fields.uses().empty()) return;
+  const FieldJudge judge(log);
+  for (FieldUse& use : log.fields.uses()) {
+    const FieldName& name = use.meaning;
+    if (use.values.size() == 1 && log.NameModel(use.name, use.values[0].text)) {
+      use.is_unused = false;
+    }
+    if (use.is_unused) log.ListUnused(use.name);
+    if (use.refusal.empty() && !use.is_general) use.refusal = use.flag_refusal;
+    if (use.refusal.empty() && use.successes < log.completed_updates) {
+      use.refusal = use.status_refusal;
+    }
+    if (judge.IsHarmlessConstant(use)) {
+      use.refusal.clear();
+      use.unread_on = 0;
+      continue;
+    }
+    // Jepsen copies the fields of a call into its return.
+    const bool is_copied = log.notation == Notation::kEdn &&
+                           std::ranges::any_of(use.values, &Tally::on_calls);
+    const bool is_free =
+        name.role == Role::kNone || name.is_weak || log.format == kLinOps;
+    if (is_free && !name.is_exempt && !is_copied) {
+      judge.AddSuspects(use, log.suspects);
+    }
+    const bool repeats = std::ranges::any_of(
+        use.values, [](const Tally& value) { return value.rows > 1; });
+    if (name.may_be_key && use.values.size() > 1 &&
+        (repeats || !name.is_metadata)) {
+      log.possible_keys.push_back(use.name);
+    }
+  }
+}
+
+raft::Result<void> CheckOptions(CallLog& log, const Rules& rules) {
+  for (const auto& [name, values] : rules.ok_if) {
+    if (log.fields.Has(name)) continue;
+    return log.BadFile(fmt::format("no record has the field '{}'", name));
+  }
+  if (!rules.strict) return {};
+  std::vector<std::string> unread = log.unused_fields;
+  std::erase_if(unread, [&](auto& name) { return rules.Ignores(name); });
+  if (!unread.empty()) {
+    return log.BadFile(fmt::format(
+        "--strict refuses unread fields; map them with --fields or --ok-if, "
+        "or pass --ignore-fields {}",
+        fmt::join(unread, ",")));
+  }
+  if (log.guessed_counts) log.guess = "pass --results new or previous";
+  if (log.guess.empty()) return {};
+  return log.BadFile("--strict refuses to guess: " + log.guess);
+}
+
+}  // namespace harness
