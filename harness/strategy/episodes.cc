@@ -10,6 +10,7 @@ void Episodes::Plan(const World& /*world*/) {
   awaited_ = 0;
   steps_ = {{Operation::kHeal}, {Operation::kHeartbeat}, {Operation::kElect}};
   if (OneIn(2)) steps_.push_front({Operation::kRelease});
+  if (OneIn(5)) return PlanContestedChange();
   const size_t first_request = steps_.size();
   const bool lags = OneIn(2);
   if (lags) steps_.push_back({Operation::kLag});
@@ -49,6 +50,24 @@ void Episodes::PlanBothSides() {
   steps_.push_back(
       {Operation::kRead, OneIn(4) ? Target::kAnyNode : Target::kOldLeader});
   if (OneIn(2)) steps_.push_back({Operation::kRelease});
+}
+
+// Each leader gets a change before it can learn the outcome of its
+// predecessor's, and the predecessor then campaigns among the other nodes.
+void Episodes::PlanContestedChange() {
+  // Most runs start with an odd number of voters, which has no equal halves.
+  if (!OneIn(4)) steps_.push_back({Operation::kEvenVoters});
+  steps_.push_back({Operation::kSplit});
+  steps_.push_back({OneIn(4) ? Operation::kWrite : Operation::kChangeVoter,
+                    Target::kOldLeader});
+  for (uint64_t leaders = OneIn(4) ? 2 : 1; leaders > 0; --leaders) {
+    steps_.insert(steps_.end(), {{Operation::kElect},
+                                 {Operation::kEarlyChange},
+                                 {Operation::kWrite},
+                                 {Operation::kSwapSides}});
+  }
+  steps_.push_back({Operation::kElect});
+  PlanBothSides();
 }
 
 // Each kind of event is equally likely, however rarely it occurs.

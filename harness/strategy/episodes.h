@@ -3,6 +3,8 @@
 //
 // A node whose state the fault has damaged shows the damage only if it competes
 // with the leader before it is repaired. A random walk rarely waits for that.
+//
+// In other episodes, successive leaders compete with membership changes.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +25,7 @@ class Episodes final : public Scenario {
   bool ShouldFault(const World& world, NodeEvents events) override;
   void AtMark() override;
   void PlanBothSides();
+  void PlanContestedChange();
 
   uint64_t seen_ = 0;     // The events of this run, a set of EventBit.
   uint64_t awaited_ = 0;  // The event that triggers the fault, or 0.

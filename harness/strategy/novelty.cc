@@ -43,6 +43,7 @@ void Novelty::Plan(const World& world) {
     steps_ = {{Operation::kHeal}, {Operation::kHeartbeat}, {Operation::kElect}};
   } else if (draw == 2) {
     steps_ = {{Operation::kSplit}, {Operation::kElect}};
+    if (OneIn(4)) steps_.push_back({Operation::kEarlyChange});
   } else if (draw == 3) {
     steps_ = {{Operation::kLag}};
   } else if (draw == 4) {

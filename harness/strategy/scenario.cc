@@ -4,27 +4,14 @@
 #include <bit>
 #include <utility>
 
+#include "harness/strategy/node_masks.h"
+
 namespace harness {
 namespace {
 
 // Bounds the work between two steps, in case the cluster never rests.
 constexpr uint64_t kWorkPerNodeMax = 40;
 constexpr uint64_t kElectionAttempts = 3;
-
-uint64_t NodeMask(raft::NodeId id) {
-  return id == raft::kNone ? 0 : uint64_t{1} << (id - 1);
-}
-
-// The voters in the configuration of `id`; 0 if there is no such node.
-uint64_t VoterMask(const World& world, raft::NodeId id) {
-  if (id == raft::kNone || !world.member(id).up()) return 0;
-  uint64_t mask = 0;
-  for (const raft::NodeId voter :
-       world.member(id).configuration().voters.All()) {
-    mask |= NodeMask(voter);
-  }
-  return mask;
-}
 
 Weights JointChangeWeights() {
   Weights weights{};
@@ -87,11 +74,7 @@ raft::NodeId Scenario::NewestLeader(const World& world) {
 }
 
 raft::NodeId Scenario::DrawNode(uint64_t mask) {
-  if (mask == 0) mask = all_;
-  for (uint64_t skip = random_.Below(std::popcount(mask)); skip > 0; --skip) {
-    mask &= mask - 1;
-  }
-  return static_cast<raft::NodeId>(std::countr_zero(mask)) + 1;
+  return DrawFromMask(mask == 0 ? all_ : mask, random_);
 }
 
 raft::NodeId Scenario::NodeOf(const World& world, Target target) {
@@ -108,7 +91,7 @@ Action Scenario::Next(const World& world) {
 
 Action Scenario::Choose(const World& world) {
   while (due_.empty()) {
-    if (work_left_ > 0) {
+    if (work_left_ > 0 && !EarlyChangeIsDue(world)) {
       --work_left_;
       if (const auto action = traffic_.Next(world)) {
         if (!Faults(world, EventsBefore(*action))) return *action;
@@ -177,14 +160,7 @@ void Scenario::Perform(const World& world, const Step& step) {
       due_.push_back(walk_.Next(world));
       break;
     case Operation::kHeartbeat:
-      if (world.setup().max_skew == 0) {
-        due_.push_back({.verb = Verb::kBeat, .node = node});
-        return;
-      }
-      for (uint64_t i = 0; i < world.setup().heartbeat_tick; ++i) {
-        TickAll(world);
-      }
-      return;
+      return Heartbeat(world, node);
     case Operation::kLag:
       due_.push_back(
           {.verb = Verb::kIsolate,
@@ -205,6 +181,18 @@ void Scenario::Perform(const World& world, const Step& step) {
       return TickAll(world);
     case Operation::kAction:
       return due_.push_back(step.action);
+    case Operation::kEvenVoters:
+      if (std::popcount(VoterMask(world, node)) % 2 == 0) return;
+      [[fallthrough]];
+    case Operation::kChangeVoter:
+      ChangeVoter(world, node);
+      return;
+    case Operation::kEarlyChange:
+      return ChangeEarly(world, node);
+    case Operation::kSwapSides:
+      challenger_ = std::exchange(old_leader_, node);
+      side_ = all_ & ~side_;
+      return;
   }
   if (OneIn(overlap_one_in_)) work_left_ = random_.Below(8);
 }
@@ -256,6 +244,37 @@ void Scenario::ChangeMembership(const World& world, raft::NodeId node) {
                   .option = std::to_underlying(change)});
 }
 
+// A small cluster grows if it can, because a removed node never returns.
+uint64_t Scenario::ChangeVoter(const World& world, raft::NodeId node) {
+  const uint64_t voters = VoterMask(world, node);
+  const uint64_t joiners = JoinerMask(world, voters);
+  const bool adds = joiners != 0 && (std::popcount(voters) <= 3 || OneIn(2));
+  const raft::NodeId peer = DrawNode(adds ? joiners : voters);
+  const Change change = adds ? Change::kAddVoter : Change::kRemove;
+  due_.push_back({.verb = Verb::kChange,
+                  .node = node,
+                  .peer = peer,
+                  .option = std::to_underlying(change)});
+  return voters ^ NodeMask(peer);
+}
+
+bool Scenario::EarlyChangeIsDue(const World& world) const {
+  const auto next = std::ranges::find_if(steps_, [](const Step& step) {
+    return step.operation != Operation::kElect;
+  });
+  return next != steps_.end() && next->operation == Operation::kEarlyChange &&
+         (NodeMask(NewestLeader(world)) & side_) != 0;
+}
+
+void Scenario::ChangeEarly(const World& world, raft::NodeId leader) {
+  const uint64_t voters = ChangeVoter(world, leader);
+  const uint64_t added = voters & ~VoterMask(world, leader);
+  side_ = GrowToMajority(NodeMask(leader) | added, voters,
+                         ~NodeMask(old_leader_), random_);
+  if (world.network.AnyCut()) due_.push_back({.verb = Verb::kMend});
+  if (side_ != all_) CutOffSide();
+}
+
 void Scenario::Heal(const World& world) {
   if (world.network.AnyCut()) due_.push_back({.verb = Verb::kMend});
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
@@ -279,10 +298,7 @@ void Scenario::Split(const World& world) {
   const uint64_t voters = VoterMask(world, challenger_);
   side_ = NodeMask(challenger_);
   if (OneIn(4)) side_ |= others & random_.Next();
-  while (2 * std::popcount(side_ & voters) <= std::popcount(voters) &&
-         (voters & others & ~side_) != 0) {
-    side_ |= NodeMask(DrawNode(voters & others & ~side_));
-  }
+  side_ = GrowToMajority(side_, voters, others, random_);
   if (OneIn(4)) {
     const uint64_t cut_off = side_ & ~NodeMask(DrawNode(side_));
     for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
@@ -292,8 +308,19 @@ void Scenario::Split(const World& world) {
     }
     return;
   }
+  CutOffSide();
+}
+
+void Scenario::CutOffSide() {
   due_.push_back({.verb = Verb::kPartition,
                   .option = (side_ & 1) != 0 ? side_ : all_ & ~side_});
+}
+
+void Scenario::Heartbeat(const World& world, raft::NodeId node) {
+  if (world.setup().max_skew == 0) {
+    return due_.push_back({.verb = Verb::kBeat, .node = node});
+  }
+  for (uint64_t i = 0; i < world.setup().heartbeat_tick; ++i) TickAll(world);
 }
 
 void Scenario::TickAll(const World& world) {

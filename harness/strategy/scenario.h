@@ -45,10 +45,17 @@ class Scenario : public Strategy {
     kMark,      // Calls AtMark.
     kTick,      // One tick on every node.
     kAction,    // The step's own action.
+
+    kChangeVoter,  // Adds or removes one voter.
+    kEvenVoters,   // The same, if the number of voters is odd.
+    // Follows a kElect, and ends it as soon as there is a leader. That leader
+    // gets a kChangeVoter, and keeps only a bare majority of the new voters.
+    kEarlyChange,
+    kSwapSides,  // The old leader becomes the challenger, on its own side.
   };
   enum class Target : uint8_t {
     kNewestLeader,
-    kOldLeader,  // The leader at the last kSplit.
+    kOldLeader,  // The leader at the last kSplit or kSwapSides.
     kAnyNode,
   };
   struct Step {
@@ -83,9 +90,15 @@ class Scenario : public Strategy {
   void Perform(const World& world, const Step& step);
   void Call(const World& world, Verb verb, raft::NodeId node);
   void ChangeMembership(const World& world, raft::NodeId node);
+  // Returns the voters that the change would leave.
+  uint64_t ChangeVoter(const World& world, raft::NodeId node);
+  bool EarlyChangeIsDue(const World& world) const;
+  void ChangeEarly(const World& world, raft::NodeId leader);
+  void CutOffSide();
   void Heal(const World& world);
   void Split(const World& world);
   void Elect(const World& world, uint64_t attempt);
+  void Heartbeat(const World& world, raft::NodeId node);
   void TickAll(const World& world);
   raft::NodeId NodeOf(const World& world, Target target);
   // A random node of `mask`, or of all nodes if `mask` is empty.

@@ -141,7 +141,25 @@ struct RareEvents {
   uint64_t torn_writes = 0;
   // Reads at a leader that lacks an entry that another leader has committed.
   uint64_t deposed_reads = 0;
+  // Changes at a leader that has committed nothing in its term, while an older
+  // leader has an unapplied change.
+  uint64_t contested_changes = 0;
 };
+
+bool IsContestedChange(const World& world, const Action& action) {
+  if (action.verb != Verb::kChange) return false;
+  const Member& leader = world.member(action.node);
+  const auto view = leader.View();
+  if (!leader.leads() || leader.TermAt(view.commit) == view.term) return false;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    const Member& other = world.member(id);
+    if (other.leads() && other.View().term < view.term &&
+        other.UnappliedChanges() != 0) {
+      return true;
+    }
+  }
+  return false;
+}
 
 RareEvents CountRareEvents(std::string_view name, const harness::Setup& setup) {
   constexpr uint64_t kRuns = 100;
@@ -162,6 +180,7 @@ RareEvents CountRareEvents(std::string_view name, const harness::Setup& setup) {
               world.record.highest_commit) {
         ++count.deposed_reads;
       }
+      if (IsContestedChange(world, action)) ++count.contested_changes;
       EXPECT_FALSE(applier.Apply(world, action).has_value());
     }
   }
@@ -180,6 +199,13 @@ TEST(Episodes, ElectsASecondLeaderWithBoundedClockSkew) {
   harness::Setup setup;
   setup.max_skew = 1;
   EXPECT_GT(CountRareEvents("episodes", setup).deposed_reads, 10U);
+}
+
+TEST(Episodes, ContestsChangesOfNewLeadersMoreThanARandomWalk) {
+  harness::Setup setup;
+  setup.spares = 2;
+  EXPECT_GT(CountRareEvents("episodes", setup).contested_changes,
+            20 + 5 * CountRareEvents("random", setup).contested_changes);
 }
 
 TEST(Novelty, InjectsFewerFaultsAsStatesRepeat) {

@@ -52,4 +52,5 @@ class TinyNode(kit.Node):
         return len(self.commands)
 
 
-kit.serve(TinyNode, "tinyraft 1.0", can=["log", "disk"], network="datagrams")
+if __name__ == "__main__":
+    kit.serve(TinyNode, "tinyraft 1.0", can=["log", "disk"], network="datagrams")
