@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "harness/action/host.h"
 #include "harness/strategy/node_masks.h"
 
 namespace harness {
@@ -115,6 +116,7 @@ bool Scenario::Faults(const World& world, NodeEvents events) {
   if (events.events == 0 || !ShouldFault(world, events)) return false;
   const raft::NodeId node = faulted_ = events.node;
   const Member& member = world.member(node);
+  if (MaybeFail(world, node)) return true;
   const bool crashes = member.CanSync() ? !OneIn(8) : OneIn(2);
   const bool splits_next =
       !steps_.empty() && steps_.front().operation == Operation::kSplit;
@@ -131,6 +133,14 @@ bool Scenario::Faults(const World& world, NodeEvents events) {
     due_.push_front({.verb = Verb::kCrash, .node = node, .option = kept});
   }
   if (splits_next && OneIn(2)) work_left_ = 0;
+  return true;
+}
+
+bool Scenario::MaybeFail(const World& world, raft::NodeId node) {
+  if (!AbilitiesOf(world).own_faults || !OneIn(4)) return false;
+  const uint64_t option = random_.Below(world.member(node).fail_options());
+  due_.push_front({.verb = Verb::kFail, .node = node, .option = option});
+  failing_ |= NodeMask(node);
   return true;
 }
 
@@ -278,11 +288,16 @@ void Scenario::ChangeEarly(const World& world, raft::NodeId leader) {
 void Scenario::Heal(const World& world) {
   if (world.network.AnyCut()) due_.push_back({.verb = Verb::kMend});
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    if (world.member(id).up()) continue;
+    if (world.member(id).up()) {
+      // A write error that the node has ignored shows only after a crash.
+      if ((failing_ & NodeMask(id)) == 0 || OneIn(2)) continue;
+      due_.push_back({.verb = Verb::kCrash, .node = id});
+    }
     due_.push_back({.verb = Verb::kRestart, .node = id});
   }
   old_leader_ = challenger_ = raft::kNone;
   side_ = all_;
+  failing_ = 0;
 }
 
 // The challenger's side mostly holds a majority of the voters that the
@@ -299,6 +314,7 @@ void Scenario::Split(const World& world) {
   side_ = NodeMask(challenger_);
   if (OneIn(4)) side_ |= others & random_.Next();
   side_ = GrowToMajority(side_, voters, others, random_);
+  if (AbilitiesOf(world).own_faults) MaybeFail(world, DrawNode(side_));
   if (OneIn(4)) {
     const uint64_t cut_off = side_ & ~NodeMask(DrawNode(side_));
     for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {

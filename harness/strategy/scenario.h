@@ -87,6 +87,8 @@ class Scenario : public Strategy {
  private:
   Action Choose(const World& world);
   bool Faults(const World& world, NodeEvents events);
+  // Sometimes injects one of the backend's own faults, and then returns true.
+  bool MaybeFail(const World& world, raft::NodeId node);
   void Perform(const World& world, const Step& step);
   void Call(const World& world, Verb verb, raft::NodeId node);
   void ChangeMembership(const World& world, raft::NodeId node);
@@ -116,6 +118,7 @@ class Scenario : public Strategy {
   std::optional<Action> last_;
   uint64_t work_left_ = 0;  // Actions of `traffic_` before the next step.
   raft::NodeId faulted_ = raft::kNone;  // Since the last kSplit or kHeal.
+  uint64_t failing_ = 0;  // The nodes of MaybeFail since the last kHeal.
   raft::NodeId old_leader_ = raft::kNone;
   raft::NodeId challenger_ = raft::kNone;
   uint64_t side_;  // The nodes that the challenger can reach.

@@ -1,5 +1,7 @@
 #include "harness/subject/doer.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -22,18 +24,21 @@ SubjectDoer::SubjectDoer(std::shared_ptr<AdapterSession> session,
       holds_events_(cluster.setup.drive != 0 && rules_->Can(Capability::kDisk)),
       resumed_term_(cluster.setup.total()),
       connected_(cluster.setup.total() + 1),
-      overflowed_(cluster.setup.total() + 1) {}
+      overflowed_(cluster.setup.total() + 1),
+      lost_calls_(rules_->Can(Capability::kLostCalls)) {}
 
 World SubjectDoer::Begin(std::shared_ptr<AdapterSession> session,
                          const std::shared_ptr<const Cluster>& cluster,
                          std::string& failure) {
   const Setup& setup = cluster->setup;
+  const auto doer = std::make_shared<SubjectDoer>(std::move(session), *cluster);
+  const uint64_t fail_options =
+      doer->rules_->Can(Capability::kStorageErrors) ? kStorageFaults : 1;
   std::vector<std::shared_ptr<Member>> guests;
   for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-    guests.push_back(std::make_shared<Guest>(setup, id));
+    guests.push_back(std::make_shared<Guest>(setup, id, fail_options));
   }
   World world(setup, std::move(guests));
-  const auto doer = std::make_shared<SubjectDoer>(std::move(session), *cluster);
   world.host = doer;
   doer->Send(world, {.kind = Kind::kBegin, .cluster = cluster});
   for (raft::NodeId id = 1; id <= setup.total(); ++id) doer->Start(world, id);
@@ -53,9 +58,55 @@ void SubjectDoer::Fit(const World& world, Action& action) const {
 
 bool SubjectDoer::Do(World& world, const Action& action) {
   action_ = action;
-  if (abandoned_ || !Interpret(world, action, *this)) return false;
-  UpdateConnections(world);
+  if (abandoned_) return false;
+  lost_calls_.Before(world, action);
+  if (!Interpret(world, action, *this)) return false;
+  FinishAction(world);
   return true;
+}
+
+// A node may stop at any request, also at a `link`. Its connections must break
+// before it starts again.
+void SubjectDoer::FinishAction(World& world) {
+  while (true) {
+    node_stopped_ = false;
+    UpdateConnections(world);
+    if (node_stopped_) continue;
+    if (to_restart_.empty()) return;
+    for (const raft::NodeId id : std::exchange(to_restart_, {})) {
+      notes_.push_back(fmt::format("Node {} restarts.", id));
+      DoOnNode(world, {.verb = Verb::kRestart, .node = id});
+    }
+  }
+}
+
+bool SubjectDoer::HealOwnFaults(World& world, const Action& action) {
+  if (action.option != kHealOwnFaults) return false;
+  bool healed = false;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    if (auto request = storage_faults_.Heal(id)) {
+      healed = Ask(world, *std::move(request));
+    }
+  }
+  return healed;
+}
+
+bool SubjectDoer::ReportLosses(World& world, raft::NodeId id,
+                               raft::NodeId peer) {
+  std::vector<Request> requests = lost_calls_.Take(id, peer);
+  for (Request& request : requests) {
+    if (!world.member(id).up() || stopped()) break;
+    std::string note =
+        request.from == raft::kNone
+            ? fmt::format("Node {} learns that node {} has stopped.", id,
+                          request.peer)
+            : fmt::format("Node {} learns of a lost message {} node {}.", id,
+                          request.from == id ? "to" : "from", request.peer);
+    if (std::ranges::count(notes_, note) == 0)
+      notes_.push_back(std::move(note));
+    Ask(world, std::move(request));
+  }
+  return !requests.empty();
 }
 
 std::unique_ptr<StallWatch> SubjectDoer::WatchStall(
@@ -70,6 +121,7 @@ Abilities SubjectDoer::abilities() const {
           .crashes = rules_->Can(Capability::kCrash),
           .compacts = rules_->Can(Capability::kCompact),
           .transfers = rules_->Can(Capability::kTransfer),
+          .own_faults = rules_->Can(Capability::kStorageErrors),
           .applied_index = false,
           .snapshot_status = false,
           .shows_log = rules_->Can(Capability::kLog),
@@ -94,7 +146,14 @@ bool SubjectDoer::DoOnNode(World& world, const Action& action) {
     case Verb::kCrash:
       Crash(world, id, action.option);
       return true;
+    case Verb::kFail:
+      return rules_->Can(Capability::kStorageErrors) &&
+             action.option < kStorageFaults &&
+             Ask(world, storage_faults_.Inject(action));
+    case Verb::kUnreachable:
+      return world.Knows(action.peer) && ReportLosses(world, id, action.peer);
     case Verb::kRestart:
+      if ((shut_down_ >> id & 1) != 0) return false;
       Start(world, id);
       world.record.milestones.Add(Milestone::kRestarted);
       if (world.member(id).up()) world.CatchUp(id);
@@ -164,6 +223,8 @@ bool SubjectDoer::DoTicks(World& world, const Action& action) {
   // A leader's heartbeats do not end its election timeout.
   const bool until_send = action.verb == (leads ? Verb::kBeat : Verb::kTimeout);
   for (; ticks > 0 && world.MayTick(id, 1) && !stopped(); --ticks) {
+    ReportLosses(world, id, raft::kNone);
+    if (!world.member(id).up()) break;
     Release(world, id, /*stop_at_sync=*/false);
     const invariants::NodeView before = world.member(id).View();
     sends_ = 0;
@@ -229,9 +290,44 @@ void SubjectDoer::Crash(World& world, raft::NodeId id, uint64_t keep) {
   if (keep < guest.disk().unsynced()) {
     world.record.milestones.Add(Milestone::kUnsyncedLost);
   }
+  Stop(world, id, keep);
+}
+
+void SubjectDoer::Stop(World& world, raft::NodeId id, uint64_t keep) {
+  Guest& guest = world.TouchAs<Guest>(id);
   guest.disk().Crash(keep);
   guest.GoDown(rules_->Can(Capability::kLog));
+  storage_faults_.Stopped(id);
+  lost_calls_.Stopped(world, id);
+  node_stopped_ = true;
   Ask(world, {.kind = Kind::kStop, .node = id});
+}
+
+void SubjectDoer::ShutDown(World& world, raft::NodeId id) {
+  if (world.MayJoin(id) || !rules_->Can(Capability::kShutdown)) {
+    return Report(invariants::Violation{
+        "no_panic",
+        fmt::format("node {} shut down, but {}", id,
+                    world.MayJoin(id) ? "its removal was never requested"
+                                      : "the capability shutdown is off"),
+        "unexpected_shutdown"});
+  }
+  notes_.push_back(fmt::format("Node {} shuts down as a removed node.", id));
+  shut_down_ |= uint64_t{1} << id;
+  Stop(world, id, world.member(id).unsynced());
+}
+
+void SubjectDoer::Abort(World& world, raft::NodeId id) {
+  if (!storage_faults_.HasFailed(id)) {
+    return Report(invariants::Violation{
+        "no_panic",
+        fmt::format("node {} aborted without an injected storage error", id),
+        "unexpected_abort"});
+  }
+  notes_.push_back(fmt::format("Node {} aborts after a storage error.", id));
+  // The liveness phase restarts nodes only at its beginning.
+  if (storage_faults_.IsHealed(id)) to_restart_.push_back(id);
+  Stop(world, id, world.member(id).unsynced());
 }
 
 bool SubjectDoer::Connected(raft::NodeId a, raft::NodeId b) const {

@@ -12,6 +12,7 @@
 
 #include "harness/action/host.h"
 #include "harness/subject/adapter_session.h"
+#include "harness/subject/declared_faults.h"
 #include "harness/subject/goal_counter.h"
 #include "harness/subject/guest.h"
 #include "harness/subject/known_violations.h"
@@ -56,9 +57,7 @@ class SubjectDoer final : public Host {
   bool MayTake(const World& world, const Action& action) const;
   void Deliver(World& world, const Action& action, raft::Message message);
   void Dropped(World& world, const Action& action);
-  static bool HealOwnFaults(World& /*world*/, const Action& /*action*/) {
-    return false;
-  }
+  bool HealOwnFaults(World& world, const Action& action);
   bool SendCall(World& world, const Action& action, const Call& call);
   bool DoOnNode(World& world, const Action& action);
 
@@ -68,8 +67,13 @@ class SubjectDoer final : public Host {
   bool DoTicks(World& world, const Action& action);
   bool DoChange(World& world, const Action& action);
   bool DoSync(World& world, raft::NodeId id);
+  bool ReportLosses(World& world, raft::NodeId id, raft::NodeId peer);
+  void FinishAction(World& world);
   void Start(World& world, raft::NodeId id);
   void Crash(World& world, raft::NodeId id, uint64_t keep);
+  void Stop(World& world, raft::NodeId id, uint64_t keep);
+  void ShutDown(World& world, raft::NodeId id);
+  void Abort(World& world, raft::NodeId id);
   bool Connected(raft::NodeId a, raft::NodeId b) const;
   void SetConnection(World& world, raft::NodeId a, raft::NodeId b, bool up);
   void UpdateConnections(World& world);
@@ -107,12 +111,17 @@ class SubjectDoer final : public Host {
   // that overflowed and must break.
   std::vector<uint64_t> connected_;
   std::vector<uint64_t> overflowed_;
+  StorageFaults storage_faults_;
+  LostCalls lost_calls_;
+  uint64_t shut_down_ = 0;  // Bit n: node n never starts again.
   KnownViolations known_;
   std::string panic_;  // The first panic or hang, even if it is ignored.
 
   // Of the current action.
   Action action_;
   uint64_t sends_ = 0;
+  bool node_stopped_ = false;  // Since the connections were last updated.
+  std::vector<raft::NodeId> to_restart_;
   // Of the current step.
   std::vector<raft::Message> labelled_;
   std::vector<invariants::PeerView> peers_before_;

@@ -77,7 +77,8 @@ CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names,
   };
   add_names("--without", settings_.without,
             "switch off a capability of the subject or a fault: log, disk, "
-            "read, compact, change, learners, transfer, crash or duplicate");
+            "read, compact, change, learners, transfer, storage_errors, "
+            "lost_calls, shutdown, crash or duplicate");
   command
       .add_option("--ignore", ignored_,
                   "do not check this invariant on the subject; or skip a known "

@@ -27,10 +27,11 @@ raft::Payload DataOf(int64_t command) {
 
 }  // namespace
 
-Guest::Guest(const Setup& setup, raft::NodeId id)
+Guest::Guest(const Setup& setup, raft::NodeId id, uint64_t fail_options)
     : Member(id),
       election_tick_(setup.election_tick),
-      heartbeat_tick_(setup.heartbeat_tick) {
+      heartbeat_tick_(setup.heartbeat_tick),
+      fail_options_(fail_options) {
   // This stays if the subject reports no voters.
   for (raft::NodeId voter = 1; id <= setup.nodes && voter <= setup.nodes;
        ++voter) {

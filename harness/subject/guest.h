@@ -59,7 +59,7 @@ struct LogDelta {
 class Guest final : public Member {
  public:
   // A node that is down.
-  Guest(const Setup& setup, raft::NodeId id);
+  Guest(const Setup& setup, raft::NodeId id, uint64_t fail_options);
   Guest(const Guest&) = default;
 
   // Takes a reply, whose events are then held. REQUIRES: none are held.
@@ -113,7 +113,7 @@ class Guest final : public Member {
   uint64_t UnappliedChanges() const override;
   size_t unsynced() const override { return disk_.unsynced(); }
   uint64_t crash_options() const override { return unsynced() + 1; }
-  uint64_t fail_options() const override { return 1; }
+  uint64_t fail_options() const override { return fail_options_; }
   bool on_files() const override { return false; }
   size_t unsure() const override { return 0; }
   void AddTo(raft::Fingerprint& fingerprint) const override;
@@ -126,6 +126,7 @@ class Guest final : public Member {
 
   uint64_t election_tick_;
   uint64_t heartbeat_tick_;
+  uint64_t fail_options_;
   invariants::Limits limits_;
   invariants::NodeView view_;
   raft::Index first_ = 1;

@@ -17,11 +17,15 @@ namespace {
 // In one action with the I/O mode `atomic`.
 constexpr uint64_t kFlushesMax = 10'000;
 
-// True if the node does not survive the reply, so that its status is not used.
+bool HasEvent(const Reply& reply, Event::Kind kind) {
+  return std::ranges::find(reply.events, kind, &Event::kind) !=
+         reply.events.end();
+}
+
+// True if the node fails in the reply, so that its status is not used.
 bool EndsNode(const Reply& reply) {
-  return std::ranges::any_of(reply.events, [](const Event& event) {
-    return event.kind == Event::Kind::kPanic;
-  });
+  return HasEvent(reply, Event::Kind::kPanic) ||
+         HasEvent(reply, Event::Kind::kAbort);
 }
 
 HistoryEvent* OperationOf(World& world, uint64_t command) {
@@ -68,10 +72,18 @@ void SubjectDoer::AskOnce(World& world, Request request) {
     }
     return;
   }
-  // A panic is reported at once, so that no crash can hide it.
-  const bool stop_at_sync = holds_events_ && !starts && !EndsNode(*reply);
+  const bool shuts_down = HasEvent(*reply, Event::Kind::kShutdown);
+  const bool aborts = HasEvent(*reply, Event::Kind::kAbort);
+  // A node ends at once, so that no crash can hide it and no request follows.
+  const bool stop_at_sync =
+      holds_events_ && !starts && !shuts_down && !EndsNode(*reply);
   guest.Receive(std::move(reply));
   Release(world, id, stop_at_sync);
+  if (shuts_down) {
+    ShutDown(world, id);
+  } else if (aborts) {
+    Abort(world, id);
+  }
 }
 
 // Returns the valid reply, or null if the run stops.
@@ -162,6 +174,11 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
       return guest.disk().Sync();
     case Event::Kind::kFlush:
       return guest.disk().BeginFlush();
+    case Event::Kind::kStorageError:
+      notes_.push_back(fmt::format("A storage call of node {} fails.", id));
+      return storage_faults_.Failed(id);
+    case Event::Kind::kAbort:  // AskOnce stops the node after the reply.
+    case Event::Kind::kShutdown:
     case Event::Kind::kViolation:  // Send has reported it.
       return;
   }
@@ -180,9 +197,13 @@ void SubjectDoer::Sent(World& world, raft::NodeId from, const Event& event) {
   if (message.term != 0) labelled_.push_back(message);
   message.context = event.data;
   const bool connected = Connected(from, event.to);
+  const size_t lost_before = lost_.size();
   // A connection cannot lose one message and deliver the next.
   if (!Transmit(world, std::move(message), connected) && connected) {
     overflowed_[from] |= uint64_t{1} << event.to;
+  }
+  if (lost_.size() != lost_before) {
+    lost_calls_.Lost(world, from, event.to, event.data);
   }
 }
 

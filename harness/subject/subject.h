@@ -19,6 +19,9 @@ enum class Capability : uint8_t {
   kChange,
   kLearners,
   kTransfer,
+  kStorageErrors,
+  kLostCalls,
+  kShutdown,
   kCrash,      // Never in a hello: every subject can crash.
   kDuplicate,  // Never in a hello: it follows from the network.
   kLibrary,    // It is raft::Node, so this library's settings and invariants

@@ -72,15 +72,16 @@ void CheckLog(Scenario& run) {
               "the leader's `log` up to `commit` lacks the applied " + wanted);
 }
 
+bool SawEvent(const Scenario& run, Event::Kind kind) {
+  return run.Saw([kind](const Event& one) { return one.kind == kind; });
+}
+
 void CheckDisk(Scenario& run) {
   Replicate(run);
+  run.Require(SawEvent(run, Event::Kind::kWrite), "no node emitted a `write`");
   run.Require(
-      run.Saw([](const Event& one) { return one.kind == Event::Kind::kWrite; }),
-      "no node emitted a `write`");
-  run.Require(run.Saw([](const Event& one) {
-    return one.kind == Event::Kind::kSync || one.kind == Event::Kind::kFlush;
-  }),
-              "no node emitted a `sync` or a `flush`");
+      SawEvent(run, Event::Kind::kSync) || SawEvent(run, Event::Kind::kFlush),
+      "no node emitted a `sync` or a `flush`");
 }
 
 void CheckRead(Scenario& run) {
@@ -145,14 +146,18 @@ void AddSpareAsVoter(Scenario& run) {
   run.CatchUp(kSpare);
 }
 
-void CheckChange(Scenario& run) {
-  Replicate(run);
-  AddSpareAsVoter(run);
+void RemoveFollower(Scenario& run) {
   const raft::NodeId removed = run.follower();
   ChangeUntil(run, removed, Change::kRemove,
               "the leader's `voters` did not lose it",
               [&] { return !Votes(run, removed); });
   run.Operate();
+}
+
+void CheckChange(Scenario& run) {
+  Replicate(run);
+  AddSpareAsVoter(run);
+  RemoveFollower(run);
 }
 
 void CheckLearners(Scenario& run) {
@@ -163,12 +168,29 @@ void CheckLearners(Scenario& run) {
   AddSpareAsVoter(run);
 }
 
+void CheckStorageErrors(Scenario& run) {
+  Replicate(run);
+  run.Do({.verb = Verb::kFail, .node = run.follower()});
+  run.Operate();
+  run.Await("a follower emitted no `storage_error` after `fail` and a write",
+            [&] { return SawEvent(run, Event::Kind::kStorageError); });
+}
+
+// A follower may never learn of its removal, so the leader is removed too.
+void CheckShutdown(Scenario& run) {
+  Replicate(run);
+  RemoveFollower(run);
+  ChangeUntil(run, run.leader(), Change::kRemove, "no node emitted `shutdown`",
+              [&] { return SawEvent(run, Event::Kind::kShutdown); });
+}
+
 struct Row {
   std::string_view name;
   std::string_view claim;
   void (*run)(Scenario& run);
   std::optional<Capability> needs = std::nullopt;
   bool restarts = false;
+  bool is_extra = false;  // Not listed unless the subject offers it.
 };
 
 // The others build on the first kBasicRows.
@@ -193,6 +215,10 @@ constexpr auto kRows = std::to_array<Row>({
      Capability::kChange},
     {"learners", "a learner is added and promoted", CheckLearners,
      Capability::kLearners},
+    {"storage", "a storage call fails after `fail`", CheckStorageErrors,
+     Capability::kStorageErrors, false, true},
+    {"shutdown", "a removed node shuts down", CheckShutdown,
+     Capability::kShutdown, false, true},
 });
 
 class AdapterCheck {
@@ -207,6 +233,7 @@ class AdapterCheck {
     for (size_t i = 0; i < kRows.size(); ++i) {
       const Row& row = kRows[i];
       if (row.needs && !rules.Can(*row.needs)) {
+        if (row.is_extra && !rules.Offers(*row.needs)) continue;
         report_({std::string(row.name), Verdict::kSkipped,
                  rules.Offers(*row.needs) ? "switched off with --without"
                                           : "not in the hello's `can`"});

@@ -229,9 +229,15 @@ raft::Result<Hello> ParseHello(std::string_view line) {
   }
   if (!network) return Invalid("`network` is missing");
   hello.network = static_cast<NetworkKind>(*network);
-  if (hello.can.Has(Capability::kLearners) &&
-      !hello.can.Has(Capability::kChange)) {
-    return Invalid("`can` has `learners` without `change`");
+  for (const Capability one : {Capability::kLearners, Capability::kShutdown}) {
+    if (hello.can.Has(one) && !hello.can.Has(Capability::kChange)) {
+      return Invalid(fmt::format("`can` has `{}` without `change`",
+                                 NameIn(kCapabilityNames, one)));
+    }
+  }
+  if (hello.can.Has(Capability::kLostCalls) &&
+      hello.network != NetworkKind::kCalls) {
+    return Invalid("`can` has `lost_calls`, but `network` is not `calls`");
   }
   if (std::string wrong = WrongOptions(hello.options); !wrong.empty()) {
     return Invalid(std::move(wrong));

@@ -164,6 +164,13 @@ void Encode(const Request& request, const Hello& hello, std::string_view folder,
       object.Number("peer", request.peer);
       object.Field("up") += request.up ? "true" : "false";
       return;
+    case Request::Kind::kFail:
+      object.Number("skip", request.skip);
+      return object.Number("count", request.count);
+    case Request::Kind::kLost:
+      object.Number("peer", request.peer);
+      object.Number("from", request.from);
+      return object.RawString("data", request.data.view());
     default:
       return;
   }

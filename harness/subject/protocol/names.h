@@ -11,10 +11,10 @@ namespace harness::subject {
 // Each list is in the order of its enumeration.
 inline constexpr auto kRequestNames = std::to_array<std::string_view>(
     {"begin", "start", "stop", "tick", "deliver", "call", "read", "flushed",
-     "compact", "change", "transfer", "link"});
+     "compact", "change", "transfer", "link", "fail", "lost"});
 inline constexpr auto kEventNames = std::to_array<std::string_view>(
     {"send", "apply", "restore", "answer", "refuse", "panic", "write", "sync",
-     "flush", "violation"});
+     "flush", "storage_error", "abort", "shutdown", "violation"});
 inline constexpr auto kRoleNames = std::to_array<std::string_view>(
     {"follower", "candidate", "leader", "pre_candidate"});
 inline constexpr auto kChangeNames =
@@ -23,7 +23,7 @@ inline constexpr auto kNetworkNames =
     std::to_array<std::string_view>({"datagrams", "calls", "connections"});
 inline constexpr auto kCapabilityNames = std::to_array<std::string_view>(
     {"log", "disk", "read", "compact", "change", "learners", "transfer",
-     "crash", "duplicate"});
+     "storage_errors", "lost_calls", "shutdown", "crash", "duplicate"});
 
 // The labels `kind`, and the message types that stand for them in traces.
 inline constexpr auto kMessageKindNames = std::to_array<std::string_view>(

@@ -41,10 +41,11 @@ void AddStatus(raft::Fingerprint& hash, const Status& status) {
 
 uint64_t HashOf(const Request& request) {
   raft::Fingerprint hash;
-  AddWords(hash, {static_cast<uint64_t>(request.kind), request.node,
-                  request.peer, request.seed, request.call, request.command,
-                  request.keep, static_cast<uint64_t>(request.how),
-                  request.up ? 1U : 0U, request.data.Hash()});
+  AddWords(hash,
+           {static_cast<uint64_t>(request.kind), request.node, request.peer,
+            request.seed, request.call, request.command, request.keep,
+            static_cast<uint64_t>(request.how), request.up ? 1U : 0U,
+            request.data.Hash(), request.from, request.skip, request.count});
   for (const raft::Payload& record : request.disk) hash.Add(record.Hash());
   if (request.cluster != nullptr) {
     const Setup& setup = request.cluster->setup;

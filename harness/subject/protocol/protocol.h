@@ -43,14 +43,19 @@ struct Request {
     kChange,    // `peer`, `how`.
     kTransfer,  // `peer`.
     kLink,      // `peer`, `up`.
+    kFail,      // `skip`, `count`.
+    kLost,      // `peer`; `from` and `data` unless the peer has stopped.
   };
   Kind kind = Kind::kTick;
   raft::NodeId node = raft::kNone;
   raft::NodeId peer = raft::kNone;
+  raft::NodeId from = raft::kNone;
   uint64_t seed = 0;
   uint64_t call = 0;
   uint64_t command = 0;
   uint64_t keep = 0;
+  uint64_t skip = 0;
+  uint64_t count = 0;
   Change how = Change::kAddVoter;
   bool up = false;
   raft::Payload data = {};
@@ -70,6 +75,9 @@ struct Event {
     kWrite,    // `data`.
     kSync,
     kFlush,
+    kStorageError,
+    kAbort,
+    kShutdown,
     // A failure of the child process, without a JSON form: of `invariant`, with
     // `key` and the evidence `text`.
     kViolation,

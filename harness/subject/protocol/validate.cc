@@ -21,6 +21,14 @@ bool IsNode(raft::NodeId id, const ReplyContext& context) {
   return id >= 1 && id <= context.id_max;
 }
 
+std::string Undeclared(const Event& event, Capability needed,
+                       const ReplyContext& context) {
+  if (context.rules.Offers(needed)) return {};
+  return fmt::format("the event `{}` needs `{}` in the hello's `can`",
+                     NameIn(kEventNames, event.kind),
+                     NameIn(kCapabilityNames, needed));
+}
+
 std::string EventProblem(const Event& event, const ReplyContext& context) {
   switch (event.kind) {
     case Event::Kind::kSend:
@@ -38,9 +46,12 @@ std::string EventProblem(const Event& event, const ReplyContext& context) {
     case Event::Kind::kWrite:
     case Event::Kind::kSync:
     case Event::Kind::kFlush:
-      if (context.rules.Offers(Capability::kDisk)) return {};
-      return fmt::format("the event `{}` needs `disk` in the hello's `can`",
-                         NameIn(kEventNames, event.kind));
+      return Undeclared(event, Capability::kDisk, context);
+    case Event::Kind::kStorageError:
+    case Event::Kind::kAbort:
+      return Undeclared(event, Capability::kStorageErrors, context);
+    case Event::Kind::kShutdown:
+      return Undeclared(event, Capability::kShutdown, context);
     default:
       return {};
   }

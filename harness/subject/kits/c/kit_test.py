@@ -92,6 +92,19 @@ class KitAsC(Adapter):
         self.assertEqual(second["events"][0]["commands"], [])
         self.assertEqual(second["events"][2]["call"], 0)
 
+    def test_storage_calls_fail_as_requested_until_a_start(self):
+        lost = {"do": "lost", "node": 1, "peer": 2, "from": 1, "data": "YQ"}
+        fail = {"do": "fail", "node": 1, "skip": 1, "count": 2}
+        parsed = {"is": "answer", "call": 2, "position": 1}
+        good = [parsed, {"is": "write", "data": "YQ"}, {"is": "shutdown"}]
+        bad = [parsed, {"is": "storage_error"}, {"is": "abort"}]
+        replies = self.replies(fail, lost, {**lost, "node": 3}, lost, lost, lost)
+        self.assertEqual([reply["events"] for reply in replies[1:]],
+                         [good, good, bad, bad, good])
+        for end in "start", "fail":
+            replies = self.replies(fail, {"do": end, "node": 1}, lost, lost)
+            self.assertEqual(replies[-1]["events"], good)
+
     def test_records_survive_a_round_trip(self):
         draw = random.Random(1)
         disk = [encoded(draw.randbytes(size)) for size in [*range(9), 10**6]]

@@ -50,6 +50,14 @@ int main(void) {
     }
     if (request->kind == kKitDeliver) {
       ReportLog(request->data);
+    } else if (request->kind == kKitLost) {
+      KitAnswer(request->peer, request->from);
+      if (KitStorageFails()) {
+        KitAbort();
+      } else {
+        KitWrite(request->data.data, request->data.size);
+        KitShutdown();
+      }
     } else if (request->kind == kKitTick) {
       ShowSettings();
     } else if (request->kind == kKitFlushed) {

@@ -28,6 +28,11 @@ typedef struct Option {
   const char* text;
 } Option;
 
+typedef struct Failures {
+  uint64_t skip;  // The storage calls that succeed first.
+  uint64_t count;
+} Failures;
+
 static struct {
   int output;  // The original standard output; 0 before the first request.
   Buffer input;
@@ -35,6 +40,8 @@ static struct {
   char* cursor;     // The parser's position.
   KitRequest request;
   Buffer disk;  // Of KitBytes.
+  Failures requested;
+  Failures failures[kKitMaxNodes + 1];
 
   KitCluster cluster;
   Buffer begin;    // The begin request, into which the settings point.
@@ -178,6 +185,22 @@ void KitWrite(const void* record, size_t size) {
 void KitSync(void) { Put(&kit.reply, "{\"is\":\"sync\"},"); }
 
 void KitFlush(void) { Put(&kit.reply, "{\"is\":\"flush\"},"); }
+
+void KitAbort(void) { Put(&kit.reply, "{\"is\":\"abort\"},"); }
+
+void KitShutdown(void) { Put(&kit.reply, "{\"is\":\"shutdown\"},"); }
+
+bool KitStorageFails(void) {
+  Failures* failures = &kit.failures[kit.request.node];
+  if (failures->count == 0) return false;
+  if (failures->skip > 0) {
+    --failures->skip;
+    return false;
+  }
+  --failures->count;
+  Put(&kit.reply, "{\"is\":\"storage_error\"},");
+  return true;
+}
 
 void KitReport(KitStatus status) { kit.status = status; }
 
@@ -464,6 +487,8 @@ static bool ParseField(const char* key) {
                      : Is(key, "seed")    ? &request->seed
                      : Is(key, "keep")    ? &request->keep
                      : Is(key, "peer")    ? &request->peer
+                     : Is(key, "skip")    ? &kit.requested.skip
+                     : Is(key, "count")   ? &kit.requested.count
                                           : NULL;
   if (number != NULL) {
     *number = (uint64_t)ParseNumber();
@@ -507,12 +532,12 @@ static const char* ParseLine(char* line, bool (*parse)(const char*)) {
 }
 
 static KitKind KindNamed(const char* name) {
-  static const char* const kNames[] = {"begin",   "start",  "stop",     "tick",
-                                       "deliver", "call",   "flushed",  "read",
-                                       "compact", "change", "transfer", "link"};
+  static const char* const kNames[] = {
+      "begin", "start",   "stop",   "tick",     "deliver", "call", "flushed",
+      "read",  "compact", "change", "transfer", "link",    "fail", "lost"};
   size_t kind = 0;
-  while (kind <= kKitLink && !Is(name, kNames[kind])) ++kind;
-  Require(kind <= kKitLink, "unknown request");
+  while (kind <= kKitLost && !Is(name, kNames[kind])) ++kind;
+  Require(kind <= kKitLost, "unknown request");
   return (KitKind)kind;
 }
 
@@ -546,6 +571,7 @@ const KitRequest* KitNext(const char* hello) {
     unparsed.size = 0;
     Append(&unparsed, line, kit.consumed);
     memset(request, 0, sizeof *request);
+    memset(&kit.requested, 0, sizeof kit.requested);
     const char* name = ParseLine(line, ParseField);
     if (Is(name, "hello")) {
       Greet(hello);
@@ -557,6 +583,9 @@ const KitRequest* KitNext(const char* hello) {
             "the request's node is out of range");
     if (request->kind == kKitBegin) Begin(&unparsed);
     if (request->kind == kKitStart) kit.reported[request->node].first = 0;
+    if (request->kind == kKitStart || request->kind == kKitFail) {
+      kit.failures[request->node] = kit.requested;
+    }
     Put(&kit.reply, "{\"events\":[");
     return request;
   }

@@ -41,7 +41,9 @@ typedef enum KitKind {
   kKitCompact,
   kKitChange,
   kKitTransfer,
-  kKitLink
+  kKitLink,
+  kKitFail,  // The kit handles it: only report the status.
+  kKitLost
 } KitKind;
 
 typedef enum KitChange { kKitVoter, kKitLearner, kKitRemove } KitChange;
@@ -62,12 +64,12 @@ typedef struct KitRequest {
   uint64_t seed;         // start
   const KitBytes* disk;  // start: the surviving records, oldest first.
   size_t disk_count;     // start
-  uint64_t from;         // deliver
-  KitBytes data;         // deliver
+  uint64_t from;         // deliver; lost, unless the peer has stopped
+  KitBytes data;         // deliver, lost
   uint64_t call;         // call, read
   uint64_t command;      // call
   uint64_t keep;         // compact
-  uint64_t peer;         // change, transfer, link
+  uint64_t peer;         // change, transfer, link, lost
   KitChange how;         // change
   bool up;               // link
 } KitRequest;
@@ -107,6 +109,13 @@ void KitPanic(const char* text);
 void KitWrite(const void* record, size_t size);
 void KitSync(void);
 void KitFlush(void);
+void KitAbort(void);     // The node stops because of a storage error.
+void KitShutdown(void);  // The node stops for good because it was removed.
+
+// With the capability `storage_errors`, call this before each storage call of
+// the request's node. If it returns true, give the library an error instead of
+// making the call.
+bool KitStorageFails(void);
 
 // Without the capability `log`, set only `role` and `term`.
 typedef struct KitStatus {

@@ -28,6 +28,8 @@ type Host struct {
 
 	commands []int64
 	events   encoder // The events of the current request.
+	skip     uint64  // The storage calls that succeed before the failures.
+	failures uint64
 }
 
 // IsInitialMember reports whether the node is in Voters. Other nodes start
@@ -97,5 +99,27 @@ func (h *Host) Answer(call uint64, position int) {
 // unknown, report nothing.
 func (h *Host) Refuse(call uint64) { h.events.event("refuse").number("call", call).raw("}") }
 
-// Panic reports that the node failed or shut itself down.
+// StorageFails must precede each storage call if the adapter has the capability
+// "storage_errors". If it returns true, give the library an error instead of
+// making the call.
+func (h *Host) StorageFails() bool {
+	if h.failures == 0 {
+		return false
+	}
+	if h.skip > 0 {
+		h.skip--
+		return false
+	}
+	h.failures--
+	h.events.event("storage_error").raw("}")
+	return true
+}
+
+// ReportAbort reports that the node stops because of a storage error.
+func (h *Host) ReportAbort() { h.events.event("abort").raw("}") }
+
+// ReportShutdown reports that the node stops for good because it was removed.
+func (h *Host) ReportShutdown() { h.events.event("shutdown").raw("}") }
+
+// Panic reports that the node failed or stopped for another reason.
 func (h *Host) Panic(text string) { h.events.event("panic").text("text", text).raw("}") }

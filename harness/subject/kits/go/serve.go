@@ -52,6 +52,8 @@ type line struct {
 	Node     uint64
 	Seed     int64
 	Disk     [][]byte
+	Skip     uint64
+	Count    uint64
 }
 
 type server struct {
@@ -94,6 +96,8 @@ func (s *server) serve(text []byte) error {
 		s.reply.raw("{}")
 	case m == nil:
 		return fmt.Errorf("node %d is not up", l.Node)
+	case l.Do == "fail":
+		m.step(&s.reply, func() { m.host.skip, m.host.failures = l.Skip, l.Count })
 	default:
 		m.step(&s.reply, func() { m.node.Handle(l.Request) })
 	}

@@ -12,7 +12,7 @@ type Adapter struct {
 	// Name is the implementation. Without Version, it ends with the version.
 	Name string `json:"name"`
 	// Can lists the capabilities: "log", "disk", "read", "compact", "change",
-	// "learners" and "transfer".
+	// "learners", "transfer", "storage_errors", "lost_calls" and "shutdown".
 	Can []string `json:"can"`
 	// Network is "datagrams", "calls" or "connections".
 	Network string `json:"network"`
@@ -41,12 +41,12 @@ type Node interface {
 // field; "start", "stop", "tick" and "flushed" have only Do.
 type Request struct {
 	Do      string
-	From    uint64 // deliver
-	Data    []byte // deliver
+	From    uint64 // deliver; lost, unless the peer has stopped
+	Data    []byte // deliver, lost
 	Call    uint64 // call, read
 	Command int64  // call
 	Keep    uint64 // compact
-	Peer    uint64 // change, transfer, link
+	Peer    uint64 // change, transfer, link, lost
 	How     string // change: "voter", "learner" or "remove"
 	Up      bool   // link
 }

@@ -100,6 +100,30 @@ func TestRequestsReachTheNode(t *testing.T) {
 		{Do: "compact", Keep: 2}, {Do: "link", Peer: 2, Up: true}, {Do: "stop"}})
 }
 
+func TestStorageCallsFailAsRequestedUntilAStart(t *testing.T) {
+	f := fake{handle: func(h *Host, r Request) {
+		if r.Do == "start" || r.Do == "stop" {
+			return
+		}
+		expect(t, r, Request{Do: "lost", Peer: 2, From: 1, Data: []byte("a")})
+		if h.StorageFails() {
+			h.ReportAbort()
+		} else {
+			h.ReportShutdown()
+		}
+	}}
+	const (
+		fail = `{"do":"fail","node":1,"skip":1,"count":2}`
+		lost = `{"do":"lost","node":1,"peer":2,"from":1,"data":"YQ=="}`
+		rest = `],"status":{"role":"follower","term":0}}`
+		none = `{"events":[` + rest
+		good = `{"events":[{"is":"shutdown"}` + rest
+		bad  = `{"events":[{"is":"storage_error"},{"is":"abort"}` + rest
+	)
+	expect(t, talk(t, f.adapter(), begin, start, fail, lost, lost, lost, lost, fail, start, lost, lost)[2:],
+		[]string{none, good, bad, bad, good, none, none, good, good})
+}
+
 func TestEventsKeepTheirOrderAndAreReportedOnce(t *testing.T) {
 	f := fake{handle: func(h *Host, r Request) {
 		if r.Do == "tick" {

@@ -34,6 +34,8 @@ _FIELDS = {
     "compact": ("keep",),
     "change": ("peer", "how"),
     "transfer": ("peer",),
+    "fail": ("skip", "count"),
+    "lost": ("peer", "from", "data"),
 }
 # The fields that are not numbers. A missing field has its type's empty value.
 _TYPES: dict[str, type] = {"disk": list, "data": str, "how": str, "up": bool}
@@ -90,6 +92,7 @@ class Node:
         on_compact(keep)        can "compact"
         on_change(peer, how)    can "change"
         on_transfer(peer)       can "transfer"
+        on_lost(peer, sender, data)     can "lost_calls"
         on_link(peer, up)       network "connections"
         on_flushed()            if the node calls flush()
 
@@ -104,6 +107,8 @@ class Node:
         self.heartbeat_tick: int = begin.get("heartbeat_tick") or 0
         self.folder: str = begin.get("folder") or ""  # Shared by all nodes.
         self.__events: list[Json] = []
+        self.__skip = self.__failures = 0  # Storage calls.
+        self.__aborted = False
         self.__first = 0
         self.__log: list[Any] = []  # As last reported.
 
@@ -167,14 +172,39 @@ class Node:
         """Starts a sync in the background; on_flushed() reports its end."""
         self.__events.append({"is": "flush"})
 
+    def on_fail(self, skip: int, count: int) -> None:
+        """Plans the results of storage_fails()."""
+        self.__skip, self.__failures = skip, count
+
+    def storage_fails(self) -> bool:
+        """With "storage_errors", call this before each storage call. If it
+        returns True, give the library an error instead of making the call."""
+        if self.__skip or not self.__failures:
+            self.__skip = max(self.__skip - 1, 0)
+            return False
+        self.__failures -= 1
+        self.__events.append({"is": "storage_error"})
+        return True
+
+    def report_abort(self) -> None:
+        """Reports that the node stops because of a storage error."""
+        self.__aborted = True
+        self.__events.append({"is": "abort"})
+
+    def report_shutdown(self) -> None:
+        """Reports that the node stops for good because it was removed."""
+        self.__events.append({"is": "shutdown"})
+
     def _kit_reply(self, request: Json) -> Json:
         fields = [request.get(name) or _TYPES.get(name, int)()
                   for name in _FIELDS[request["do"]]]
         reply: Json = {}
         try:
             getattr(self, "on_" + request["do"])(*fields)
-            self.after_request()
-            reply["status"] = self.__with_log_difference(self.status())
+            if not self.__aborted:
+                self.after_request()
+            if not self.__aborted:
+                reply["status"] = self.__with_log_difference(self.status())
         except (Exception, SystemExit) as error:
             traceback.print_exc()
             self.__events.append({"is": "panic",
@@ -227,6 +257,8 @@ def _check_handlers(node_class: type[Node], can: Sequence[str],
                     network: str) -> None:
     needed = ["on_start", "on_tick", "on_deliver", "on_call", "status"]
     needed += ["on_" + name for name in can if name in _FIELDS]
+    if "lost_calls" in can:
+        needed.append("on_lost")
     if network == "connections":
         needed.append("on_link")
     missing = [name for name in needed if

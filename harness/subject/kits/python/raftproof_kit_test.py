@@ -67,6 +67,23 @@ class KitTest(unittest.TestCase):
         done = run([HELLO], "version='e428eeb'")
         self.assertEqual(json.loads(done.stdout)["version"], "e428eeb")
 
+    def test_storage_calls_fail_as_requested_until_a_start(self):
+        fail = {"do": "fail", "node": 1, "skip": 1, "count": 2}
+        calls = does("self.restore(map(Puppet.storage_fails, [self] * 4))")
+        self.assertEqual(self.replies(fail, calls)[-1]["events"], [
+            {"is": "storage_error"}, {"is": "storage_error"},
+            {"is": "restore", "commands": [False, True, True, False]}])
+        for end in START, {"do": "fail", "node": 1}:
+            self.assertEqual(self.replies(fail, end, calls)[-1]["events"],
+                             [{"is": "restore", "commands": [False] * 4}])
+
+    def test_an_aborted_node_is_not_asked_for_its_status(self):
+        self.assertEqual(self.replies(does("self.report_abort(); del self.state")),
+                         [{"events": [{"is": "abort"}]}])
+
+    def test_lost_calls_need_their_handler(self):
+        self.assertIn("must define on_lost", run([], "['lost_calls']").stderr)
+
     def test_stray_output_goes_to_standard_error(self):
         self.replies(does("print('a print')"),
                      does("os.write(1, b'a descriptor')"),
