@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "raft/base/fingerprint.h"
+
 namespace raft {
 namespace {
 
@@ -22,6 +24,19 @@ TEST(Lease, HoldsWhileAQuorumEchoedYoungHeartbeats) {
   EXPECT_FALSE(lease.Holds(kThree, 1, 3));
   lease.Tick();
   EXPECT_FALSE(lease.Holds(kThree, 1, 4));
+}
+
+TEST(Lease, TheFingerprintCoversTheTimeAndAForfeit) {
+  const auto hash = [](const Lease& lease) {
+    Fingerprint fingerprint;
+    lease.AddTo(fingerprint);
+    return fingerprint.Get();
+  };
+  Lease lease = At(2);
+  EXPECT_EQ(hash(lease), hash(At(2)));
+  EXPECT_NE(hash(lease), hash(At(3)));
+  lease.Forfeit();
+  EXPECT_NE(hash(lease), hash(At(2)));
 }
 
 TEST(Lease, CountsFromWhenTheHeartbeatWasSent) {

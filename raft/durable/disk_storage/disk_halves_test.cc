@@ -369,6 +369,30 @@ TEST_F(DiskHalvesTest, ASnapshotThatANewerOneOvertookIsRemoved) {
   EXPECT_EQ(FileOf(arrived), PathKind::kFile);
 }
 
+TEST_F(DiskHalvesTest, InstalledSnapshotsDisplaceTheOldest) {
+  for (const Index index : {3, 6, 9}) {
+    const auto snapshot = std::make_shared<raft::Snapshot>();
+    snapshot->index = index;
+    snapshot->term = 1;
+    const DiskWrite install =
+        halves_.view.Prepare(snapshot, {}, nullptr, /*waits=*/true);
+    halves_.view.Show(install);
+    ASSERT_TRUE(halves_.writer.WriteAll({&install, 1}));
+  }
+  EXPECT_EQ(halves_.writer.snapshots(), (std::vector<EntryId>{{1, 6}, {1, 9}}));
+}
+
+TEST_F(DiskHalvesTest, KeepingLessBeforeTheSameSnapshotRemovesSegments) {
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_TRUE(halves_.writer.Write(NextWrite(true)));
+  }
+  const SnapshotPtr snapshot = SavedSnapshot(90);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(snapshot, 80)));
+  const size_t before = halves_.writer.log().segments().size();
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(snapshot, 0)));
+  EXPECT_LT(halves_.writer.log().segments().size(), before);
+}
+
 TEST_F(DiskHalvesTest, TheLogIsKeptAsFarAsItIsShown) {
   for (int i = 0; i < 100; ++i) {
     ASSERT_TRUE(halves_.writer.Write(NextWrite(true)));

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -72,6 +73,10 @@ class Story {
   }
 
   Result<LogReading> Read() const {
+    durable::PosixFileSystem files;
+    return Read(files);
+  }
+  Result<LogReading> Read(durable::PosixFileSystem& files) const {
     const std::string path = durable::Join(std::getenv("TEST_TMPDIR"), "log");
     std::filesystem::remove_all(path);
     std::filesystem::create_directory(path);
@@ -79,7 +84,6 @@ class Story {
       std::ofstream(durable::Join(path, FileName(name))) << bytes;
     }
     std::ofstream(durable::Join(path, FileName(name_))) << bytes_;
-    durable::PosixFileSystem files;
     return ReadLog(files, path, 0);
   }
   // Empty if it is read.
@@ -115,6 +119,23 @@ TEST(LateSnapshot, IsReadAsIfItStoodBeforeItsEntries) {
   EXPECT_EQ(contents.last_index(), 54);
   EXPECT_EQ(contents.state().commit, 53);
   EXPECT_EQ(contents.snapshots().size(), 2) << "that of index 0, and it once";
+}
+
+// Otherwise the time to open a log would be quadratic in its terms.
+TEST(LateSnapshot, IsSoughtOncePerRunHoweverManyTermsItHas) {
+  struct CountingFiles : durable::PosixFileSystem {
+    Result<durable::FileHandle> Open(std::string_view path,
+                                     durable::OpenMode mode) override {
+      ++opens;
+      return PosixFileSystem::Open(path, mode);
+    }
+    int opens = 0;
+  };
+  CountingFiles one;
+  CountingFiles two;
+  ASSERT_TRUE(Story().Entries(3, 6, 3).Cut(2).Read(one));
+  ASSERT_TRUE(Story().Entries(3, 4, 2).Entries(5, 6, 3).Cut(2).Read(two));
+  EXPECT_EQ(two.opens, one.opens);
 }
 
 TEST(LateSnapshot, NeedsNoState) {

@@ -1,6 +1,7 @@
 // Reads see all that was applied anywhere before they began.
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <random>
 #include <string>
 #include <vector>
@@ -46,6 +47,23 @@ TEST(Reads, ALeaderThatIsCutOffAnswersNothingOldAndNothingTwice) {
   EXPECT_EQ(patient.answer().value, text);
   cluster.Tick(3 * kElection);
   EXPECT_EQ(patient.times(), 1u);
+}
+
+TEST(Reads, ALostRequestIsNotRepeatedWithinAnElectionTimeout) {
+  std::atomic<int> requests = 0;
+  TestCluster cluster(3);
+  const NodeId follower = cluster.Leader() % 3 + 1;
+  cluster.Tick(2);
+  cluster.network().WatchSends([&](const Message& message) {
+    if (message.type == MessageType::kReadIndex) ++requests;
+  });
+  cluster.network().Lose(100);
+  Ticket read;
+  cluster.node(follower).Read("", kUnlimited / 2, read.TakeDone());
+  cluster.Tick(kElection / 2);
+  EXPECT_EQ(requests, 1);
+  cluster.network().Lose(0);
+  EXPECT_EQ(cluster.Wait(read).outcome, Outcome::kApplied);
 }
 
 // Leadership goes and comes, and confirmations arrive late, twice and in any

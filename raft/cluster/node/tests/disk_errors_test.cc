@@ -1,0 +1,112 @@
+// After an I/O error, a node leaves its directories as they are.
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <future>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "raft/base/error.h"
+#include "raft/cluster/node/disk_log.h"
+#include "raft/cluster/node/identity_file.h"
+#include "raft/cluster/node/worker.h"
+#include "raft/durable/disk_storage/disk_storage.h"
+#include "raft/durable/file_system/file_system.h"
+#include "raft/durable/file_system/paths.h"
+#include "raft/durable/file_system/posix_file_system.h"
+#include "raft/types.h"
+
+namespace raft {
+namespace {
+
+struct DiskState {
+  std::atomic<bool> fails = false;
+  std::atomic<int> space_checks = 0;
+};
+
+class FailingFiles : public durable::PosixFileSystem {
+ public:
+  explicit FailingFiles(DiskState& disk) : disk_(disk) {}
+
+  Result<durable::PathKind> Kind(std::string_view path) override {
+    if (disk_.fails) return Fail(ErrorCode::kIo, "I/O error");
+    return PosixFileSystem::Kind(path);
+  }
+  Result<void> Rename(std::string_view from, std::string_view to) override {
+    if (disk_.fails) return Fail(ErrorCode::kIo, "I/O error");
+    return PosixFileSystem::Rename(from, to);
+  }
+  std::optional<durable::DiskSpace> SpaceAt(std::string_view path) override {
+    ++disk_.space_checks;
+    return PosixFileSystem::SpaceAt(path);
+  }
+
+ private:
+  DiskState& disk_;
+};
+
+durable::DiskOptions OptionsFor(const std::string& name) {
+  durable::DiskOptions options;
+  options.log_directory = durable::Join(testing::TempDir(), name + "-wal");
+  options.snapshot_directory =
+      durable::Join(testing::TempDir(), name + "-snap");
+  options.log.segment_bytes = 4096;
+  return options;
+}
+
+TEST(DiskErrors, ANewIdentityFileStaysIfALogMayExist) {
+  const durable::DiskOptions options = OptionsFor("undo");
+  const std::string path = IdentityPath(options.snapshot_directory);
+  DiskState disk;
+  FailingFiles files(disk);
+  bool created = false;
+  ASSERT_TRUE(OpenIdentityFile(files, options, created));
+  disk.fails = true;
+  UndoIdentityFile(files, options);
+  disk.fails = false;
+  EXPECT_EQ(files.Kind(path).value(), durable::PathKind::kFile);
+  UndoIdentityFile(files, options);
+  EXPECT_EQ(files.Kind(path).value(), durable::PathKind::kNothing);
+}
+
+int SpaceChecksAfterASnapshot(bool fails) {
+  // clang-tidy 19 overlooks the calls that change these variables.
+  // NOLINTBEGIN(misc-const-correctness)
+  DiskState disk;
+  std::promise<bool> written;
+  Worker loop;
+  // NOLINTEND(misc-const-correctness)
+  const auto log = DiskLog::Open(OptionsFor(fails ? "failed" : "saved"), [&] {
+                     return std::make_unique<FailingFiles>(disk);
+                   }).value();
+  log->Start(loop, [&, first = true](const Result<size_t>& writes) mutable {
+    if (!first) return;
+    first = false;
+    disk.space_checks = 0;
+    log->Turn(0, /*outdated=*/false);
+    written.set_value(writes.has_value());
+  });
+  const auto snapshot = std::make_shared<Snapshot>();
+  snapshot->index = snapshot->term = 1;
+  disk.fails = fails;
+  loop.Post([&] { EXPECT_TRUE(log->Write(snapshot, {}, nullptr, true)); });
+  EXPECT_NE(written.get_future().get(), fails);
+  loop.Close();
+  loop.Join();
+  const auto deadline =
+      std::chrono::steady_clock::now() + std::chrono::hours(1);
+  EXPECT_NE(log->Stop(deadline).has_value(), fails);
+  return disk.space_checks;
+}
+
+TEST(DiskErrors, TheReserveIsNotRefilledAfterAFailedWrite) {
+  EXPECT_GT(SpaceChecksAfterASnapshot(/*fails=*/false), 0);
+  EXPECT_EQ(SpaceChecksAfterASnapshot(/*fails=*/true), 0);
+}
+
+}  // namespace
+}  // namespace raft

@@ -1,0 +1,61 @@
+#include "raft/durable/wal/read_log.h"
+
+#include <gtest/gtest.h>
+
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "raft/base/payload.h"
+#include "raft/durable/file_system/paths.h"
+#include "raft/durable/file_system/posix_file_system.h"
+#include "raft/durable/wal/log.h"
+#include "raft/durable/wal/segment_name.h"
+#include "raft/types.h"
+
+namespace raft::wal {
+namespace {
+
+class MissingSegment : public testing::Test {
+ protected:
+  void SetUp() override {
+    std::filesystem::remove_all(path_);
+    LogOptions options;
+    options.segment_bytes = 1000;
+    Log log = Log::Create(files_, path_, options, {}).value();
+    for (Index index = 1; index <= 5; ++index) {
+      const Entry entry = {
+          .term = 1, .index = index, .data = Payload(std::string(1000, 'x'))};
+      ASSERT_TRUE(log.Append({&entry, 1}, nullptr));
+      ASSERT_TRUE(log.Sync());
+    }
+    for (const SegmentName& name : log.segments()) {
+      names_.push_back(FileName(name));
+    }
+    ASSERT_TRUE(log.Close());
+  }
+
+  std::string DamagedFileWithout(size_t segment) {
+    EXPECT_TRUE(files_.Remove(durable::Join(path_, names_.at(segment))));
+    return InspectLog(files_, path_, 0)
+        .value()
+        .damage.value_or(LogDamage())
+        .file;
+  }
+
+  const std::string path_ = durable::Join(testing::TempDir(), "gaps");
+  durable::PosixFileSystem files_;
+  std::vector<std::string> names_;
+};
+
+TEST_F(MissingSegment, AGapIsReportedAtTheSegmentBeforeIt) {
+  EXPECT_EQ(DamagedFileWithout(3), names_.at(2));
+}
+
+TEST_F(MissingSegment, ALostStartIsReportedAtTheFirstSegmentLeft) {
+  EXPECT_EQ(DamagedFileWithout(0), names_.at(1));
+}
+
+}  // namespace
+}  // namespace raft::wal
