@@ -49,6 +49,8 @@ class DiskAppender {
   DiskAnswer DropOlderSnapshots();
   // Finish, and stops in order.
   Result<void> Close();
+  // Closes the files and writes nothing more.
+  void Abandon() { writer_.Abandon(); }
 
   const DiskWriter& writer() const { return writer_; }
 
