@@ -66,7 +66,8 @@ void Loop::PublishIds() {
 }
 
 Result<void> Loop::ApplyToIdentity(const Batch& batch) {
-  if (batch.change) {
+  // A snapshot may have overtaken the batch, and has set newer members.
+  if (batch.change && batch.entries.front().index > snapshots_.newest()) {
     identity_.SetMembers(batch.members, batch.entries.front().index);
   }
   for (const Entry& entry : batch.entries) {
