@@ -1,5 +1,7 @@
 #include "raft/cluster/node/loop/campaign_timer.h"
 
+#include <algorithm>
+
 namespace raft {
 
 // The core restarts its timer in every new term, as etcd/raft does. Without
@@ -9,6 +11,7 @@ void CampaignTimer::CountDiscardedTicks() {
   const Raft& core = node_.core();
   if (core.lead() != kNone || core.role() == Role::kLeader) {
     discarded_ = 0;
+    outran_in_ = 0;
   } else if (core.term() != term_ || core.vote() != vote_ ||
              core.election_elapsed() != elapsed_) {
     const bool only_term = core.term() != term_ && core.vote() == kNone;
@@ -19,11 +22,29 @@ void CampaignTimer::CountDiscardedTicks() {
   elapsed_ = core.election_elapsed();
 }
 
+// A candidate that this member does not know as a voter learns its term only
+// from rejections. With a longer timeout, it would always ask for a term in
+// which this member has voted for itself. A candidate that has not received the
+// last rejection is not waited for.
+void CampaignTimer::OnVoteRequest(const Message& request) {
+  constexpr uint64_t kBackoffMax = 64;
+  const Raft& core = node_.core();
+  if (request.term > core.term() || core.vote() != core.id() ||
+      core.tracker().voters().Contains(request.from) ||
+      !core.log().IsUpToDate({request.log_term, request.index})) {
+    return;
+  }
+  const bool again = outran_in_ != 0 && request.term > outran_in_;
+  backoff_ = again ? std::min(2 * backoff_, kBackoffMax) : 1;
+  outran_in_ = core.term();
+}
+
 void CampaignTimer::Tick(uint64_t timeouts) {
   CountDiscardedTicks();
   ++elapsed_;
   const Raft& core = node_.core();
   if (core.role() == Role::kLeader) return;
+  if (core.term() == outran_in_) timeouts = std::max(timeouts, backoff_);
   // Changing the drawn timeout by whole timeouts keeps its randomness.
   const uint64_t timeout = core.config().election_tick;
   uint64_t drawn = core.drawn_election_timeout();

@@ -25,6 +25,9 @@ class CampaignTimer {
   // between two ticks is missed.
   void CountDiscardedTicks();
 
+  // Before the core steps a kVote.
+  void OnVoteRequest(const Message& request);
+
  private:
   RawNode& node_;
   // The core's state after its last input.
@@ -33,6 +36,10 @@ class CampaignTimer {
   uint64_t elapsed_ = 0;
   // Ticks without a leader that the core discarded only because of a new term.
   uint64_t discarded_ = 0;
+  // The last term in which its own campaign was ahead of a candidate that it
+  // does not know as a voter, and the timeouts that it waits in that term.
+  Term outran_in_ = 0;
+  uint64_t backoff_ = 1;
 };
 
 }  // namespace raft

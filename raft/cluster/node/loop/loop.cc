@@ -178,6 +178,9 @@ void Loop::Deliver(Message&& message) {
   if (message.type == MessageType::kHeartbeatResp) {
     TakeHeartbeatResponse(message);
   }
+  if (message.type == MessageType::kVote) {
+    campaign_timer_.OnVoteRequest(message);
+  }
   // An error means that the node has no use for it.
   (void)Step(std::move(message));
 }
