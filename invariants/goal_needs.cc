@@ -115,6 +115,11 @@ Mechanisms NeedsOf(Milestone goal) {
     case kChunksResumed:
     case kChunksMetRestart:
     case kChunksMetNewLeader:
+    case kChunksDamaged:
+    case kChunksLostReply:
+    case kChunksLostSender:
+    case kChunksMetNewerSnapshot:
+    case kChunksSurvivedPowerCut:
       return kPeers | kSnapshots | kChunks;
     case kProposalsBatched:
       return kBatching;
@@ -131,6 +136,12 @@ Mechanisms NeedsOf(Milestone goal) {
       return kResultLimit;
     case kProposalRefusedForSpace:
       return kAdmission;
+    case kSnapshotRemovedBeforeRead:
+      return kPeers | kSnapshots | kReadThread;
+    case kUnreadableFileRead:
+      return kReadThread;
+    case kIdsLearnedFromSnapshot:
+      return kPeers | kSnapshots | kIds;
   }
   return 0;
 }

@@ -64,6 +64,7 @@ inline constexpr Mechanisms kUnequalTimeouts = kOne << 33;
 inline constexpr Mechanisms kYielding = kOne << 34;
 inline constexpr Mechanisms kResultLimit = kOne << 35;
 inline constexpr Mechanisms kAdmission = kOne << 36;
+inline constexpr Mechanisms kReadThread = kOne << 37;
 
 }  // namespace has
 

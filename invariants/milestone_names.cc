@@ -182,6 +182,27 @@ constexpr auto kRows = std::to_array<Row>({
      "The results that waited for a node's loop reached result_bytes_max."},
     {"proposal refused for space",
      "NodeOptions::admit refused a proposal because of low disk space."},
+    {"chunked snapshot damaged",
+     "A threaded node rejected a snapshot of which a chunk had been corrupted "
+     "in transit."},
+    {"chunked snapshot lost a reply",
+     "The network dropped the reply to a chunk."},
+    {"chunked snapshot lost its sender",
+     "A leader went down after it had sent only a part of a snapshot."},
+    {"chunked snapshot met a newer one",
+     "A leader sent a chunk of a snapshot that was not its newest."},
+    {"chunked snapshot survived a power cut",
+     "After a power cut, a threaded node restarted from a snapshot that it had "
+     "received in chunks."},
+    {"snapshot removed before it was read",
+     "A threaded node tried to open a snapshot for a follower, but had already "
+     "removed the file for a newer one."},
+    {"unreadable file read",
+     "A threaded node tried to read a file that stays unreadable until it "
+     "restarts."},
+    {"ids learned from a snapshot",
+     "A threaded node installed a snapshot in place of an entry that had "
+     "published ids."},
 });
 static_assert(kRows.size() == kMilestones);
 

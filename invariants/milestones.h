@@ -90,8 +90,16 @@ enum class Milestone : uint8_t {
   kSickLeaderYielded,
   kResultsAtLimit,
   kProposalRefusedForSpace,
+  kChunksDamaged,
+  kChunksLostReply,
+  kChunksLostSender,
+  kChunksMetNewerSnapshot,
+  kChunksSurvivedPowerCut,
+  kSnapshotRemovedBeforeRead,
+  kUnreadableFileRead,
+  kIdsLearnedFromSnapshot,
 };
-inline constexpr size_t kMilestones = 74;
+inline constexpr size_t kMilestones = 82;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

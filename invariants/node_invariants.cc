@@ -20,8 +20,8 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
     {"lost_members_stop",
      "A member that receives evidence of its lost data stops, and does not "
-     "start again. A peer that knows a member's directory id refuses another "
-     "one.",
+     "start again. A member knows the directory ids that its applied log has "
+     "published, and refuses a peer with another one.",
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
     {"foreign_peers_are_refused",
      "A node accepts no message from a member of another cluster.", nullptr, 0,

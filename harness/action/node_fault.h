@@ -3,10 +3,11 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 
 namespace harness {
 
-// The `option` of the action is a NodeFault plus kNodeFaults times a parameter.
+// The `option` of the action holds a NodeFault and a parameter: see FailOption.
 // Traces store these numbers.
 enum class NodeFault : uint8_t {
   kDiskError = 0,          // The parameter counts file operations to skip.
@@ -25,9 +26,37 @@ enum class NodeFault : uint8_t {
   kWipedCopy = 13,      // The parameter selects the peer.
   kOlderCopy = 14,
   kForeignMember = 15,  // The parameter selects the peer and the difference.
+  // Reads of a file fail until the process ends.
+  kUnreadableSnapshot = 16,  // The newest. Odd parameter: only its middle byte.
+  kUnreadableSegment = 17,   // The parameter selects the segment.
+  kDamagedChunk = 18,  // The next to arrive. The parameter selects the bit.
+  kSlowReads = 19,     // The parameter indexes kStallTicks.
 };
+// Faults come in groups of so many. Random walks and fuzz inputs select from
+// the first group, so a new fault does not change the meaning of a stored
+// input.
 inline constexpr uint64_t kNodeFaults = 16;
 inline constexpr uint64_t kNodeFaultParameters = 8;
+inline constexpr uint64_t kGroupOptions = kNodeFaults * kNodeFaultParameters;
+
+// REQUIRES: parameter < kNodeFaultParameters.
+constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
+  const auto number = static_cast<uint64_t>(fault);
+  return (number / kNodeFaults * kGroupOptions) + (parameter * kNodeFaults) +
+         (number % kNodeFaults);
+}
+
+// Returns nothing if `option` names no fault.
+constexpr std::optional<NodeFault> NodeFaultOf(uint64_t option) {
+  const uint64_t number =
+      (option / kGroupOptions * kNodeFaults) + (option % kNodeFaults);
+  if (number > static_cast<uint64_t>(NodeFault::kSlowReads)) return {};
+  return static_cast<NodeFault>(number);
+}
+
+constexpr uint64_t FaultParameterOf(uint64_t option) {
+  return option % kGroupOptions / kNodeFaults;
+}
 
 // How long a pause or a stall lasts, in ticks of the node's clock.
 inline constexpr std::array<uint64_t, kNodeFaultParameters> kStallTicks = {

@@ -62,6 +62,7 @@ TEST(Expected, EveryMilestoneIsMissedInSomeSetup) {
   for (int run = 0; run < 10000; ++run) {
     expected.AddNode({}, ~invariants::Mechanisms{0}, "novelty", 2000);
     expected.AddNode({}, ~invariants::Mechanisms{0}, "pct", 2000);
+    expected.AddNode({}, ~invariants::Mechanisms{0}, "episodes", 2000);
   }
   EXPECT_EQ(expected.Missing({}).size(), invariants::kMilestones);
 }

@@ -32,6 +32,17 @@ LIMIT_GOALS = {
     "results at their limit",
     "proposal refused for space",
 }
+# The strategy `episodes` aims at these.
+CATCH_UP_GOALS = {
+    "chunked snapshot damaged",
+    "chunked snapshot lost a reply",
+    "chunked snapshot lost its sender",
+    "chunked snapshot met a newer one",
+    "chunked snapshot survived a power cut",
+    "snapshot removed before it was read",
+    "unreadable file read",
+    "ids learned from a snapshot",
+}
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
     "--strategy=random --runs=24 --steps=8000 drive=node nodes=3 clients=4 "
@@ -121,13 +132,18 @@ class GoalsTest(unittest.TestCase):
         )
         busy = self.report(BUSY_NODE)
         self.assertLessEqual(NODE_GOALS, reached(busy))
+        aimed = self.report(
+            "--strategy=episodes --runs=200 drive=node nodes=3 identity=checked "
+            "snapshot_chunk_bytes=40 snapshot_every=1 log_kept_max=0"
+        )
+        self.assertLessEqual(CATCH_UP_GOALS | CHUNK_GOALS, reached(aimed))
         scripted = self.replay(VOTE_FOR_A_LOST_LOG)
         leases = self.report(
             "--strategy=random --runs=20 drive=node lease_reads=1 unequal_timeouts=1"
         )
         self.assertEqual(
             applicable(drawn),
-            reached(drawn) | reached(busy) | reached(scripted) | reached(leases),
+            set().union(*map(reached, (drawn, busy, aimed, scripted, leases))),
         )
 
     def test_a_mechanism_that_is_off_has_no_goal_and_no_count(self):
@@ -154,7 +170,7 @@ class GoalsTest(unittest.TestCase):
         report = self.report("--runs=100 --strategy=swarm")
         self.assertEqual(
             set(report["milestones"]) - applicable(report),
-            NODE_GOALS | LIMIT_GOALS,
+            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

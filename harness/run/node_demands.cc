@@ -45,9 +45,20 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
      {"episodes", "novelty"}},
 });
 
+// Only the strategy `episodes` aims at these, so no other must reach them.
+constexpr std::array kCatchUpGoals = {
+    Milestone::kChunksDamaged,          Milestone::kChunksLostReply,
+    Milestone::kChunksLostSender,       Milestone::kChunksMetNewerSnapshot,
+    Milestone::kChunksSurvivedPowerCut, Milestone::kSnapshotRemovedBeforeRead,
+    Milestone::kUnreadableFileRead,     Milestone::kIdsLearnedFromSnapshot,
+};
+
 }  // namespace
 
 uint64_t NodeActionsFor(Milestone goal, std::string_view strategy) {
+  if (strategy != "episodes" && std::ranges::count(kCatchUpGoals, goal) > 0) {
+    return 0;
+  }
   const auto* const row = std::ranges::find(kRareGoals, goal, &RareGoal::goal);
   if (row == kRareGoals.end()) return 10 * kMillion;
   return std::ranges::count(row->exempt_strategies, strategy) > 0

@@ -1,7 +1,6 @@
 #include "harness/strategy/stalls.h"
 
 #include <array>
-#include <utility>
 
 #include "harness/action/action.h"
 #include "harness/action/node_fault.h"
@@ -12,13 +11,17 @@ namespace harness {
 void Stalls::Plan(const World& world) {
   healed_ = !healed_;
   if (healed_) {
-    steps_ = {{Operation::kRelease},
-              {Operation::kHeal},
-              {Operation::kHeartbeat},
-              {Operation::kElect}};
+    PlanRecovery();
   } else {
     PlanStall(world);
   }
+}
+
+void Stalls::PlanRecovery() {
+  steps_ = {{Operation::kRelease},
+            {Operation::kHeal},
+            {Operation::kHeartbeat},
+            {Operation::kElect}};
 }
 
 void Stalls::PlanIsolation(raft::NodeId node) {
@@ -49,8 +52,7 @@ void Stalls::PlanStall(const World& world) {
   steps_.push_back({.operation = Operation::kAction,
                     .action = {.verb = Verb::kFail,
                                .node = node,
-                               .option = std::to_underlying(kind) +
-                                         (kNodeFaults * parameter)}});
+                               .option = FailOption(kind, parameter)}});
   PlanLoad(node, kStallTicks.at(parameter));
 }
 

@@ -16,18 +16,22 @@
 
 namespace harness {
 
-class Stalls final : public Scenario {
+class Stalls : public Scenario {
  public:
   Stalls(const Setup& setup, Random random) : Scenario(setup, random) {}
 
- private:
+ protected:
   void Plan(const World& world) override;
+  // Heals the cluster and lets it elect a leader.
+  void PlanRecovery();
+  void PlanIsolation(raft::NodeId node);
+
+ private:
   bool ShouldFault(const World& /*world*/, NodeEvents /*events*/) override {
     return false;
   }
   void PlanStall(const World& world);
   void PlanLoad(raft::NodeId stalled, uint64_t ticks);
-  void PlanIsolation(raft::NodeId node);
 
   bool healed_ = false;  // The last plan only restored the cluster.
 };

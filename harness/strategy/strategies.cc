@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/strategy/bytes.h"
+#include "harness/strategy/catch_ups.h"
 #include "harness/strategy/eager.h"
 #include "harness/strategy/episodes.h"
 #include "harness/strategy/novelty.h"
@@ -113,10 +114,12 @@ std::unique_ptr<Strategy> MakeScenario(const Setup& setup, uint64_t /*steps*/,
 
 std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
                                        Random random) {
-  const bool stalls = setup.drive == static_cast<uint64_t>(Drive::kNode) &&
-                      random.Below(2) == 0;
-  return stalls ? MakeScenario<Stalls>(setup, steps, random)
-                : MakeScenario<Episodes>(setup, steps, random);
+  if (setup.drive == static_cast<uint64_t>(Drive::kNode)) {
+    const uint64_t draw = random.Below(10);
+    if (draw < 3) return MakeScenario<Stalls>(setup, steps, random);
+    if (draw < 6) return MakeScenario<CatchUps>(setup, steps, random);
+  }
+  return MakeScenario<Episodes>(setup, steps, random);
 }
 
 constexpr auto kStrategies = std::to_array<StrategyRow>({

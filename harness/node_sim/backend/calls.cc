@@ -107,6 +107,9 @@ void Calls::Begin(Call call) {
       if (run_.workload.retries && run_.settings.idempotent != 0) {
         node.ProposeIdempotent(std::move(command), ticks, done);
       } else {
+        run_.log_checks.Proposing(
+            *open.operation,
+            run_.workload.retries && run_.settings.delivers_at_most_once != 0);
         node.Propose(std::move(command), ticks, done);
       }
       if (!open.ended && process_.executor().queued(WorkerId::kLoop) == tasks) {

@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <exception>
+#include <string>
 #include <utility>
 
 #include "harness/action/change.h"
+#include "harness/action/node_fault.h"
 #include "harness/node_sim/backend/settings.h"
 #include "invariants/milestones.h"
 #include "raft/base/check.h"
+#include "raft/base/payload.h"
+#include "raft/cluster/node/snapshot_chunk.h"
 
 namespace harness::node_sim {
 
@@ -20,7 +24,8 @@ Host::Life::Life(Host& host, uint64_t seed)
       goals(host.run_, host.id_, host.chunks_),
       probe(host.run_, host.id_, process->executor(), machine, watcher, goals),
       calls(host.run_, host.id_, *process, machine, watcher, goals, probe),
-      bounds(host.run_, host.id_, host.disk_, *process, machine) {}
+      bounds(host.run_, host.id_, host.disk_, *process, machine),
+      failed_reads(host.run_.events, host.id_) {}
 
 Host::Life::~Life() {
   calls.Disconnect();
@@ -72,6 +77,7 @@ bool Host::Act(const Action& action) {
       return DoTicks(action);
     case Verb::kTransfer:
       if (!world.Knows(action.peer)) return false;
+      life_->failed_reads.CountInput();
       life_->calls.Transfer(action.peer);
       return true;
     case Verb::kReady:
@@ -103,6 +109,7 @@ bool Host::Act(const Action& action) {
       return Change(action);
     case Verb::kUnreachable:
       if (!world.Knows(action.peer)) break;
+      life_->failed_reads.CountInput();
       life_->process->receiver().Unreachable(action.peer);
       if (world.member(id_).leads()) {
         run_.events.Reach(Milestone::kPeerUnreachable);
@@ -158,6 +165,7 @@ void Host::Tick(uint64_t ticks) {
   const bool ends_at_campaign =
       run_.settings.setup.max_skew == 0 && !run_.member(id_).leads();
   for (uint64_t tick = 0; tick < ticks; ++tick) {
+    life.failed_reads.CountInput();
     process.executor().Advance(kTickLength);
     ++run_.member(id_).missed_ticks();
     for (uint64_t& stall : life.stalls) stall -= std::min<uint64_t>(stall, 1);
@@ -191,7 +199,7 @@ void Host::Deliver(size_t number) {
                          run_.settings.messages_max / 2) {
     Run(WorkerId::kLoop);
   }
-  if (life_->process->Receive(packet)) {
+  if (Receive(packet)) {
     packet.arrived = true;
     chunks_.Received(message);
   } else {
@@ -199,10 +207,35 @@ void Host::Deliver(size_t number) {
   }
 }
 
+// Another copy of a damaged chunk may still arrive intact.
+bool Host::Receive(const Packet& packet) {
+  Life& life = *life_;
+  life.failed_reads.CountInput();
+  if (!life.chunk_damage || !raft::ChunkIn(packet.message)) {
+    return life.process->Receive(packet);
+  }
+  const uint64_t bit = *life.chunk_damage;
+  life.chunk_damage.reset();
+  std::string bytes(packet.message.entries.front().data.view());
+  const size_t at = bit * (bytes.size() - 1) / (kNodeFaultParameters - 1);
+  bytes[at] = static_cast<char>(static_cast<uint8_t>(bytes[at]) ^ (1U << bit));
+  run_.events.Note("Byte {} of the chunk arrives damaged.", at);
+  Packet damaged = packet;
+  damaged.message.entries.clear();
+  damaged.message.entries.push_back({.data = raft::Payload(bytes)});
+  return life.process->Receive(damaged);
+}
+
+void Host::Send(const Action& action, const Call& call) {
+  life_->failed_reads.CountInput();
+  life_->calls.Send(action, call);
+}
+
 bool Host::Change(const Action& action) {
   std::optional<raft::ConfChangeV2> change = ChangeOf(*run_.world, action);
   if (!change) return false;
   Register(*run_.world, *change);
+  life_->failed_reads.CountInput();
   life_->calls.Change(*std::move(change));
   return true;
 }
@@ -234,7 +267,7 @@ void Host::Flush() {
       run_.events.Violate(kFailuresStopTheNode, "sends",
                           "node {} sends a message after it has failed", id_);
     }
-    chunks_.Sent(message);
+    chunks_.Sent(message, life_->bounds.snapshot());
     if (!run_.events.violated()) Transmit(message, number);
     if (message.type == raft::MessageType::kSnap) {
       life_->shipments.push_back({number, life_->watcher.now()});
@@ -257,7 +290,9 @@ bool Host::ReportShipments(raft::NodeId lost_to) {
       return false;
     }
     life.process->receiver().SnapshotEnded(packet.message.to, packet.arrived);
-    if (!packet.arrived) run_.events.Reach(Milestone::kSnapshotFailed);
+    if (packet.arrived) return true;
+    run_.events.Reach(Milestone::kSnapshotFailed);
+    life.failed_reads.CountInput();
     return true;
   };
   return std::erase_if(life.shipments, report) > 0;

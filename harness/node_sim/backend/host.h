@@ -20,6 +20,7 @@
 #include "harness/node_sim/checks/bounds.h"
 #include "harness/node_sim/checks/checked_machine.h"
 #include "harness/node_sim/checks/core_probe.h"
+#include "harness/node_sim/checks/failed_reads.h"
 #include "harness/node_sim/checks/node_goals.h"
 #include "harness/node_sim/checks/read_checks.h"
 #include "harness/world/disk/sim_file_system.h"
@@ -45,7 +46,7 @@ class Host {
   bool Act(const Action& action);
   // REQUIRES for both: the node is up.
   void Deliver(size_t number);
-  Calls& calls() { return life_->calls; }
+  void Send(const Action& action, const Call& call);
 
  private:
   // A process and its observers. Destroying it is a crash.
@@ -60,6 +61,9 @@ class Host {
     CoreProbe probe;
     Calls calls;
     Bounds bounds;
+    FailedReads failed_reads;
+    // Selects the bit that is flipped in the next chunk that arrives.
+    std::optional<uint64_t> chunk_damage;
     raft::Index applied = 0;  // As the core knew it after its last round.
     // For how many more ticks each worker does not run.
     std::array<uint64_t, kWorkers.size()> stalls = {};
@@ -79,6 +83,7 @@ class Host {
   bool Run(WorkerId worker);
   void Tick(uint64_t ticks);
   bool DoTicks(const Action& action);
+  bool Receive(const Packet& packet);
   bool Change(const Action& action);
   void Flush();
   void Transmit(const raft::Message& message, size_t packet);

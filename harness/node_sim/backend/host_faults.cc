@@ -99,8 +99,9 @@ void Host::Start(uint64_t fault) {
 }
 
 bool Host::Inject(uint64_t option) {
-  if (option >= kNodeFaults * kNodeFaultParameters) return false;
-  const uint64_t parameter = option / kNodeFaults;
+  const std::optional<NodeFault> injected = NodeFaultOf(option);
+  if (!injected) return false;
+  const uint64_t parameter = FaultParameterOf(option);
   const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
     disk_.Arm({.kind = kind, .nth = 1 + parameter});
     power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
@@ -113,7 +114,7 @@ bool Host::Inject(uint64_t option) {
     return true;
   };
   Process* const peer = PeerProcess(parameter / 2);
-  switch (static_cast<NodeFault>(option % kNodeFaults)) {
+  switch (*injected) {
     case NodeFault::kDiskError:
       return arm(DiskFault::Kind::kError, "An error awaits file operation");
     case NodeFault::kSyncError:
@@ -155,6 +156,16 @@ bool Host::Inject(uint64_t option) {
     case NodeFault::kForeignMember:
       return peer != nullptr &&
              TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
+    case NodeFault::kUnreadableSnapshot:
+      return disk_.BreakSnapshot(/*one_byte=*/parameter % 2 == 1);
+    case NodeFault::kUnreadableSegment:
+      return disk_.BreakSegment(parameter);
+    case NodeFault::kDamagedChunk:
+      run_.events.Note("The next chunk for node {} will be damaged.", id_);
+      life_->chunk_damage = parameter;
+      return true;
+    case NodeFault::kSlowReads:
+      return Stall(std::array{WorkerId::kRead}, parameter);
   }
   return false;
 }
@@ -192,6 +203,7 @@ void Host::Heal() {
   if (life_ == nullptr) return;
   life_->stalls = {};
   life_->paused = false;
+  life_->chunk_damage.reset();
   if (life_->machine.failed() || disk_.damage().may_stop) {
     Drain(WorkerId::kSnapshot);
   }
@@ -201,7 +213,7 @@ void Host::Heal() {
 // `newest` that of the newest snapshot file that it found.
 void Host::CountRestart(raft::Index loaded, raft::Index newest) {
   Events& events = run_.events;
-  chunks_.Restarted();
+  chunks_.Restarted(loaded);
   if (loaded > 0) events.Reach(Milestone::kRestartedFromSnapshot);
   if (loaded < newest) events.Reach(Milestone::kOlderSnapshotServed);
   if (life_->process->cut_tail()) events.Reach(Milestone::kTailCut);
@@ -217,9 +229,7 @@ void Host::Inspect() {
   if (const std::string note = disk_.TakeNote(); !note.empty()) {
     run_.events.Note("{}", note);
   }
-  for (uint64_t cuts = disk_.TakeSegmentCuts(); cuts > 0; --cuts) {
-    run_.events.Reach(Milestone::kSegmentCut);
-  }
+  for (const Milestone goal : disk_.TakeGoals()) run_.events.Reach(goal);
   if (life_ == nullptr) return;
   Life& life = *life_;
   Process& process = *life.process;
@@ -240,7 +250,11 @@ void Host::Inspect() {
       return;
     }
     life.bounds.CheckCompaction(life.applied, life.probe.loaded());
-    life.applied = life.probe.driver().node().core().log().applied();
+    const raft::Driver& driver = life.probe.driver();
+    const raft::Index applied = driver.node().core().log().applied();
+    if (std::exchange(life.applied, applied) != applied) {
+      run_.log_checks.CheckIds(process, applied);
+    }
   }
   ReportShipments(raft::kNone);
   life.bounds.CheckQueues();
@@ -251,6 +265,10 @@ void Host::Inspect() {
                         life.machine.failed() ? "state machine" : "disk");
   }
   life.bounds.CheckIdle();
+  if (disk_.has_unreadable_file()) {
+    life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
+                                life.bounds.snapshot());
+  }
 }
 
 void Host::ExpectNoException() {
@@ -301,10 +319,10 @@ void Host::Exit() {
     run_.events.Violate(kFailuresStopTheNode, "stop_succeeds",
                         "Stop succeeds on node {} although a write has failed",
                         id_);
-  } else if (is_sound && disk_.open_files() != 0) {
+  } else if (!damage.power_is_off && !disk_.open_files().empty()) {
     run_.events.Violate(kResourcesAreBounded, "open_after_stop",
                         "node {} has {} open files after it was destroyed", id_,
-                        disk_.open_files());
+                        disk_.open_files().size());
   }
   Crash(damage.power_is_off ? std::optional(power_cut_) : std::nullopt);
 }
@@ -313,6 +331,7 @@ void Host::Crash(std::optional<uint64_t> power_cut) {
   NodeMember& member = run_.member(id_);
   bool loses = life_ != nullptr &&
                member.disk().durable_index() < member.disk().seen().LastIndex();
+  chunks_.WentDown(member, power_cut.has_value());
   member.GoDown();
   member.mutable_disk().Stop();
   life_.reset();

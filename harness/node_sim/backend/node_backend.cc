@@ -115,6 +115,11 @@ void NodeBackend::Deliver(World& /*world*/, const Action& action,
   On(action.peer, [&](node_sim::Host& host) { host.Deliver(label.vote); });
 }
 
+void NodeBackend::Dropped(World& world, const Action& action) {
+  if (action.type != raft::MessageType::kSnapStatus) return;
+  world.record.milestones.Add(invariants::Milestone::kChunksLostReply);
+}
+
 bool NodeBackend::HealOwnFaults(World& world, const Action& action) {
   if (action.option != kHealOwnFaults) return false;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
@@ -126,7 +131,7 @@ bool NodeBackend::HealOwnFaults(World& world, const Action& action) {
 bool NodeBackend::SendCall(World& /*world*/, const Action& action,
                            const Call& call) {
   return On(action.node,
-            [&](node_sim::Host& host) { host.calls().Send(action, call); });
+            [&](node_sim::Host& host) { host.Send(action, call); });
 }
 
 bool NodeBackend::DoOnNode(World& /*world*/, const Action& action) {

@@ -59,7 +59,7 @@ class NodeBackend final : public harness::Host {
     return true;
   }
   void Deliver(World& world, const Action& action, const raft::Message& label);
-  static void Dropped(World& /*world*/, const Action& /*action*/) {}
+  static void Dropped(World& world, const Action& action);
   bool HealOwnFaults(World& world, const Action& action);
   bool SendCall(World& world, const Action& action, const Call& call);
   bool DoOnNode(World& world, const Action& action);

@@ -13,6 +13,7 @@
 namespace harness::node_sim {
 namespace {
 
+using invariants::Milestone;
 using raft::Result;
 using raft::durable::DiskSpace;
 using raft::durable::FileHandle;
@@ -23,6 +24,10 @@ using raft::durable::PathKind;
 constexpr uint64_t kFreeBytes = uint64_t{1} << 30U;
 // A failed write stores this much, which tears a record.
 constexpr uint64_t kShortWriteBytes = 7;
+
+std::string_view BaseName(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
 
 bool IsSync(FileCall call) {
   return call == FileCall::kSyncData || call == FileCall::kSyncDirectory;
@@ -44,10 +49,10 @@ bool ChangesDisk(FileCall call) {
 class NodeDisk::View final : public raft::durable::FileSystem {
   // Runs one operation, unless a fault prevents it.
   template <typename Operation>
-  auto Call(FileCall call, const Operation& operation) {
+  auto Call(FileCall call, const Operation& operation, bool fails = false) {
     SimFileSystem& files = disk_.files_;
     const std::optional<WorkerId> worker = executor_.current();
-    const bool strikes = disk_.Strikes(call, worker);
+    const bool strikes = disk_.Strikes(call, worker) || fails;
     DiskDamage& damage = disk_.damage_;
     if (damage.power_is_off) {
       return decltype(operation(files))(
@@ -74,20 +79,32 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   Result<FileHandle> Open(std::string_view path, OpenMode mode) override {
     auto file = Call(FileCall::kOpen,
                      [&](auto& files) { return files.Open(path, mode); });
-    if (file) ++disk_.open_files_;
+    if (file) {
+      disk_.open_files_[*file] = BaseName(path);
+    } else if (executor_.current() == WorkerId::kRead &&
+               raft::durable::ParseSnapshotFileName(BaseName(path)) &&
+               disk_.files_.Kind(path) == PathKind::kNothing) {
+      disk_.goals_.push_back(Milestone::kSnapshotRemovedBeforeRead);
+    }
     return file;
   }
   void Close(FileHandle file) override {
     disk_.files_.Close(file);
-    --disk_.open_files_;
+    disk_.open_files_.erase(file);
   }
   Result<uint64_t> Size(FileHandle file) override {
     return Call(FileCall::kSize, [&](auto& files) { return files.Size(file); });
   }
   Result<size_t> Read(FileHandle file, uint64_t offset,
                       std::span<char> room) override {
-    return Call(FileCall::kRead,
-                [&](auto& files) { return files.Read(file, offset, room); });
+    const bool fails = disk_.IsUnreadable(file, offset, room.size());
+    if (fails) disk_.goals_.push_back(Milestone::kUnreadableFileRead);
+    if (fails && executor_.current() == WorkerId::kRead) {
+      disk_.failed_read_ = disk_.open_files_.at(file);
+    }
+    return Call(
+        FileCall::kRead,
+        [&](auto& files) { return files.Read(file, offset, room); }, fails);
   }
   Result<void> Write(FileHandle file, uint64_t offset,
                      std::string_view bytes) override {
@@ -115,9 +132,14 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   Result<void> Rename(std::string_view from, std::string_view to) override {
     auto renamed = Call(FileCall::kRename,
                         [&](auto& files) { return files.Rename(from, to); });
-    const auto segment =
-        raft::wal::ParseSegmentName(to.substr(to.rfind('/') + 1));
-    if (renamed && segment && segment->sequence > 0) ++disk_.segment_cuts_;
+    if (!renamed) return renamed;
+    for (auto& [handle, name] : disk_.open_files_) {
+      if (name == BaseName(from)) name = BaseName(to);
+    }
+    const auto segment = raft::wal::ParseSegmentName(BaseName(to));
+    if (segment && segment->sequence > 0) {
+      disk_.goals_.push_back(Milestone::kSegmentCut);
+    }
     return renamed;
   }
   Result<void> Remove(std::string_view path) override {
@@ -180,12 +202,51 @@ bool NodeDisk::Strikes(FileCall call, std::optional<WorkerId> worker) {
   return true;
 }
 
+bool NodeDisk::IsUnreadable(FileHandle file, uint64_t offset,
+                            uint64_t bytes) const {
+  if (unreadable_.empty()) return false;
+  const auto found = unreadable_.find(open_files_.at(file));
+  if (found == unreadable_.end()) return false;
+  const uint64_t bad = found->second.value_or(offset);
+  return bad >= offset && bad - offset < bytes;
+}
+
+bool NodeDisk::BreakSnapshot(bool one_byte) {
+  const raft::Index newest = NewestSnapshot();
+  for (const std::string& name : List(kSnapshotDirectory)) {
+    const auto end = raft::durable::ParseSnapshotFileName(name);
+    if (!end || end->index != newest) continue;
+    const std::string path = fmt::format("{}/{}", kSnapshotDirectory, name);
+    const uint64_t middle = files_.Bytes(path).size() / 2;
+    unreadable_[name] = one_byte ? std::optional(middle) : std::nullopt;
+    note_ = fmt::format("{} {} cannot be read until a restart.",
+                        one_byte ? "The middle of" : "The file", path);
+    return true;
+  }
+  return false;
+}
+
+bool NodeDisk::BreakSegment(uint64_t choice) {
+  std::vector<std::string> names = List(kLogDirectory);
+  std::erase_if(names, [](const std::string& name) {
+    return !raft::wal::ParseSegmentName(name);
+  });
+  if (names.empty()) return false;
+  const std::string& name = names[choice % names.size()];
+  unreadable_[name] = std::nullopt;
+  note_ = fmt::format("The file {}/{} cannot be read until a restart.",
+                      kLogDirectory, name);
+  return true;
+}
+
 void NodeDisk::Fill(uint64_t bytes) {
   files_.SetSpace(files_.used() + std::min(bytes, kFreeBytes));
 }
 
 void NodeDisk::Heal() {
   Disarm();
+  unreadable_.clear();
+  failed_read_.clear();
   files_.SetSpace(std::nullopt);
 }
 
@@ -193,7 +254,7 @@ void NodeDisk::EndProcess() {
   files_.Kill();
   Heal();
   damage_ = {};
-  open_files_ = 0;
+  open_files_.clear();
 }
 
 bool NodeDisk::CutPower(uint64_t choice) {

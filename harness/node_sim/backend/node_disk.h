@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 
 #include "harness/node_sim/backend/sim_executor.h"
 #include "harness/world/disk/sim_file_system.h"
+#include "invariants/milestones.h"
 #include "raft/durable/file_system/file_system.h"
 #include "raft/types.h"
 
@@ -44,6 +46,9 @@ struct DiskDamage {
 // Outlives the file systems that it hands out.
 class NodeDisk {
  public:
+  // The last name of each file, without its directory.
+  using OpenFiles = std::map<raft::durable::FileHandle, std::string>;
+
   // Power cuts with a higher number keep everything.
   static constexpr uint64_t kPowerCuts = 8;
 
@@ -57,7 +62,11 @@ class NodeDisk {
   void Disarm() { fault_.reset(); }
   // Leaves `bytes` of free space.
   void Fill(uint64_t bytes);
-  // Removes the fault and the limit on space.
+  // These make reads of one file fail until Heal, and return false if there is
+  // no such file. The snapshot is the newest; `one_byte` is in its middle.
+  bool BreakSnapshot(bool one_byte);
+  bool BreakSegment(uint64_t choice);
+  // Removes the faults and the limit on space.
   void Heal();
   // Makes all operations fail until EndProcess.
   void Disconnect() { damage_.power_is_off = true; }
@@ -70,11 +79,16 @@ class NodeDisk {
   const DiskDamage& damage() const { return damage_; }
   // Returns and forgets a sentence about the last fault that took effect.
   std::string TakeNote() { return std::exchange(note_, {}); }
-  size_t open_files() const { return open_files_; }
+  bool has_unreadable_file() const { return !unreadable_.empty(); }
+  // Returns and forgets the unreadable file that the read worker has last met.
+  std::string TakeFailedRead() { return std::exchange(failed_read_, {}); }
+  const OpenFiles& open_files() const { return open_files_; }
   // Counts the files that were created, renamed or removed.
   uint64_t name_changes() const { return name_changes_; }
-  // Returns how many segments the log has added since the last call.
-  uint64_t TakeSegmentCuts() { return std::exchange(segment_cuts_, 0); }
+  // Returns the goals that file operations have reached since the last call.
+  std::vector<invariants::Milestone> TakeGoals() {
+    return std::exchange(goals_, {});
+  }
   // The index of the newest snapshot file; 0 if there is none.
   raft::Index NewestSnapshot();
   // The names in `directory`, sorted; none if it is missing.
@@ -86,14 +100,19 @@ class NodeDisk {
   class View;
 
   bool Strikes(FileCall call, std::optional<WorkerId> worker);
+  bool IsUnreadable(raft::durable::FileHandle file, uint64_t offset,
+                    uint64_t bytes) const;
 
   SimFileSystem files_;
   std::optional<DiskFault> fault_;
   DiskDamage damage_;
   std::string note_;
-  size_t open_files_ = 0;
+  // By name, the offset of the byte that cannot be read. Nothing: all bytes.
+  std::map<std::string, std::optional<uint64_t>> unreadable_;
+  std::string failed_read_;
+  OpenFiles open_files_;
   uint64_t name_changes_ = 0;
-  uint64_t segment_cuts_ = 0;
+  std::vector<invariants::Milestone> goals_;
 };
 
 }  // namespace harness::node_sim

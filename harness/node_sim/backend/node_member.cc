@@ -49,9 +49,7 @@ uint64_t NodeMember::crash_options() const {
   return up() || unsynced_ ? NodeDisk::kPowerCuts : 1;
 }
 
-uint64_t NodeMember::fail_options() const {
-  return up() ? kNodeFaults * kNodeFaultParameters : 1;
-}
+uint64_t NodeMember::fail_options() const { return up() ? kGroupOptions : 1; }
 
 // Without the data of snapshots, which a state machine may write in any order.
 // The ghost state has the entries.

@@ -29,10 +29,11 @@ constexpr auto kCoreOnly = std::to_array<uint64_t Setup::*>(
 class NodeSession final : public subject::Session {
  public:
   NodeSession(subject::Hello hello, std::vector<Workload> workloads,
-              uint64_t* undecided)
+              uint64_t* undecided, bool combines = true)
       : Session(std::move(hello)),
         workloads_(std::move(workloads)),
-        undecided_(undecided) {}
+        undecided_(undecided),
+        combines_(combines) {}
 
   // Draws the cluster as for the other I/O modes, without what Node lacks.
   void Draw(Random& random, std::span<const std::string> pinned,
@@ -54,6 +55,8 @@ class NodeSession final : public subject::Session {
         std::min(setup.spares, 2 - std::min<uint64_t>(setup.learners, 2));
     for (const auto field : kCoreOnly) setup.*field = 0;
     setup.keys = kVariants;
+    // A generator of its own leaves the run's other draws as they are.
+    if (combines_) CombineOptions(Random(Random(random).Next()), cluster);
   }
 
   World Make(const Setup& setup, const SubjectSettings& settings) override {
@@ -91,6 +94,7 @@ class NodeSession final : public subject::Session {
 
   const std::vector<Workload> workloads_;
   uint64_t* const undecided_;
+  const bool combines_;
   std::shared_ptr<LiveCluster> last_;
 };
 
@@ -143,6 +147,12 @@ raft::Result<std::shared_ptr<subject::Session>> OpenNodeSession(
   if (workloads.size() > 1) hello.options.push_back(std::move(names));
   return std::make_shared<NodeSession>(std::move(hello), std::move(workloads),
                                        undecided);
+}
+
+subject::Cluster DrawUncombinedCluster(const subject::Hello& hello,
+                                       Random& random) {
+  const NodeSession session(hello, {}, nullptr, /*combines=*/false);
+  return subject::DrawCluster(session, {}, {}, random).value();
 }
 
 }  // namespace harness::node_sim

@@ -11,6 +11,11 @@
 
 namespace harness::node_sim {
 
+// Draws a cluster with independent options. Stored fuzz inputs that begin with
+// a seed rely on this draw. `hello` is that of a session from OpenNodeSession.
+subject::Cluster DrawUncombinedCluster(const subject::Hello& hello,
+                                       Random& random);
+
 // Each run uses one of `workloads`; with several, the option `workload` names
 // it. kBadConfig if one of them lacks a required function. `undecided`, if not
 // null, counts the histories that a workload's model left undecided. The

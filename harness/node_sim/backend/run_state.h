@@ -14,6 +14,7 @@
 #include "harness/node_sim/backend/operations.h"
 #include "harness/node_sim/backend/process.h"
 #include "harness/node_sim/backend/settings.h"
+#include "harness/node_sim/checks/log_checks.h"
 #include "harness/node_sim/checks/oracle.h"
 #include "harness/node_sim/workload.h"
 #include "harness/subject/protocol/protocol.h"
@@ -30,7 +31,8 @@ struct RunState {
       : workload(used),
         settings(SettingsOf(cluster)),
         operations(used, cluster.setup.jitter_seed, cluster.settings.inputs),
-        oracle(used, operations, events) {}
+        oracle(used, operations, events),
+        log_checks(operations, events) {}
 
   // Reports a violation if `change` was made although a node had refused it.
   void CheckNotRefused(const raft::MembershipChange& change) {
@@ -54,6 +56,7 @@ struct RunState {
   invariants::CommandLedger ledger;
   Operations operations;
   Oracle oracle;
+  LogChecks log_checks;
   // All that were sent. The harness's network carries their positions.
   std::deque<Packet> packets;
   // Every entry that a node has written.

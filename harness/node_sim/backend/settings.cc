@@ -1,6 +1,7 @@
 #include "harness/node_sim/backend/settings.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -72,6 +73,30 @@ const std::vector<Row>& Rows() {
   return rows;
 }
 
+// Options that have an effect only together, with the values that have it.
+struct Combination {
+  uint64_t one_in = 0;  // Of the runs.
+  std::map<std::string_view, std::vector<std::string_view>> values;
+};
+
+const std::vector<Combination>& Combinations() {
+  static const std::vector<Combination> combinations = {
+      // A follower that lags soon needs a snapshot, and gets it in chunks.
+      {4,
+       {{"identity", {"checked", "derived"}},
+        {"snapshot_chunk_bytes", {"40"}},
+        {"snapshot_every", {"1", "3"}},
+        {"log_kept", {"0", "1"}},
+        {"log_kept_max", {"0", "0", "6"}}}},
+      // A follower hears that its leader has no space for a proposal.
+      {8,
+       {{"delivers_at_most_once", {"1"}},
+        {"admit", {"1"}},
+        {"reserve_bytes", {"1024"}}}},
+  };
+  return combinations;
+}
+
 raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
                                   const raft::LogLoad& load) {
   if (!load.low_on_space) return {};
@@ -92,6 +117,17 @@ std::vector<subject::Option> SettingsOptions() {
   return options;
 }
 
+void CombineOptions(Random random, subject::Cluster& cluster) {
+  for (const Combination& combination : Combinations()) {
+    if (random.Below(combination.one_in) != 0) continue;
+    for (auto& [name, text] : cluster.settings.options) {
+      const auto found = combination.values.find(name);
+      if (found == combination.values.end()) continue;
+      text = found->second[random.Below(found->second.size())];
+    }
+  }
+}
+
 Settings SettingsOf(const subject::Cluster& cluster) {
   Settings settings = {.setup = cluster.setup};
   for (const Row& row : Rows()) {
@@ -107,8 +143,9 @@ Settings SettingsOf(const subject::Cluster& cluster) {
 
 invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
   namespace has = invariants::has;
-  invariants::Mechanisms mechanisms =
-      has::kCauses | has::kUnsyncedWrites | has::kAsyncWrites | has::kFiles;
+  invariants::Mechanisms mechanisms = has::kCauses | has::kUnsyncedWrites |
+                                      has::kAsyncWrites | has::kFiles |
+                                      has::kReadThread;
   const bool has_ids =
       settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
   if (has_ids) mechanisms |= has::kIds;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "harness/strategy/random.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
 #include "harness/world/setup.h"
@@ -57,6 +58,9 @@ struct Settings {
 
 // Returns all options with the values that a run may draw.
 std::vector<subject::Option> SettingsOptions();
+// In some runs, changes the drawn options of `cluster` so that a mechanism
+// which needs several of them is in use.
+void CombineOptions(Random random, subject::Cluster& cluster);
 // An option that `cluster` does not set has its first value.
 Settings SettingsOf(const subject::Cluster& cluster);
 

@@ -79,6 +79,7 @@ void Bounds::CheckIdle() {
   }
   if (std::exchange(name_changes_, disk_.name_changes()) !=
       disk_.name_changes()) {
+    CheckOpenFiles();
     CheckFiles();
   }
 }
@@ -105,18 +106,31 @@ void Bounds::CheckSnapshotIsNotDue() {
                       node_, entries);
 }
 
+// A transfer in chunks keeps its file open: one for each peer, and one that is
+// received. Each kind of file has its own bound, so that a single leak shows.
+void Bounds::CheckOpenFiles() {
+  const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
+  uint64_t segments = kOpenSegmentsMax;
+  uint64_t sent = chunks ? run_.settings.setup.total() - 1 : 0;
+  uint64_t received = chunks ? 1 : 0;
+  for (const auto& [handle, name] : disk_.open_files()) {
+    if ((raft::wal::ParseSegmentName(name) && segments-- > 0) ||
+        (raft::durable::ParseSnapshotFileName(name) && sent-- > 0) ||
+        (IsReceivedFile(name) && received-- > 0)) {
+      continue;
+    }
+    run_.events.Violate(kResourcesAreBounded, "open_files",
+                        "node {} is idle with {} open files, of which {} is "
+                        "one too many",
+                        node_, disk_.open_files().size(), name);
+    return;
+  }
+}
+
 void Bounds::CheckFiles() {
   Events& events = run_.events;
-  // A transfer in chunks keeps its file open, one for each peer and one that is
-  // received.
   const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
-  const uint64_t transfers = chunks ? run_.settings.setup.total() + 1 : 0;
   uint64_t received = 0;
-  if (disk_.open_files() > kOpenSegmentsMax + transfers) {
-    events.Violate(kResourcesAreBounded, "open_files",
-                   "node {} is idle with {} open files", node_,
-                   disk_.open_files());
-  }
   std::vector<raft::Index> snapshots;
   std::vector<raft::Index> segments;
   for (const auto directory : {kSnapshotDirectory, kLogDirectory}) {

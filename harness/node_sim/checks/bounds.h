@@ -33,8 +33,12 @@ class Bounds {
   // When no worker has a task.
   void CheckIdle();
 
+  // The index of the newest snapshot at the last CheckCompaction.
+  raft::Index snapshot() const { return snapshot_; }
+
  private:
   void CheckSnapshotIsNotDue();
+  void CheckOpenFiles();
   void CheckFiles();
 
   RunState& run_;

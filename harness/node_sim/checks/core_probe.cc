@@ -163,6 +163,7 @@ void CoreProbe::BeginFinishing() {
 }
 
 void CoreProbe::HandedOut(const raft::Batch& batch) {
+  run_.log_checks.HandedOut(id_, batch);
   if (!is_open_) return;
   NodeMember& member = run_.member(id_);
   auto& out = member.handed_out().batches.emplace_back();
@@ -197,6 +198,7 @@ void CoreProbe::Said(const raft::Message& message) {
   output_.sent.push_back(message);
   read_checks_.Said(message);
   goals_.Said(message);
+  run_.log_checks.Said(id_, message);
 }
 
 void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,

@@ -10,8 +10,11 @@ namespace harness::node_sim {
 
 using invariants::Milestone;
 
-void ChunkGoals::Sent(const raft::Message& message) {
+void ChunkGoals::Sent(const raft::Message& message, raft::Index newest) {
   if (const auto reply = raft::ChunkReplyIn(message)) {
+    if (reply->kind == raft::ChunkReply::Kind::kDamaged) {
+      events_.Reach(Milestone::kChunksDamaged);
+    }
     if (reply->kind != raft::ChunkReply::Kind::kContinue) {
       incoming_.reset();
     } else if (reply->next_offset > 0) {
@@ -22,6 +25,9 @@ void ChunkGoals::Sent(const raft::Message& message) {
   if (message.type != raft::MessageType::kSnap) return;
   const auto chunk = raft::ChunkIn(message);
   if (!chunk) return;
+  if (chunk->id.end.index < newest) {
+    events_.Reach(Milestone::kChunksMetNewerSnapshot);
+  }
   Outgoing& last = outgoing_[message.to];
   if (last.id == chunk->id && chunk->offset > last.end) {
     events_.Reach(Milestone::kChunksResumed);
@@ -42,6 +48,7 @@ void ChunkGoals::Received(const raft::Message& message) {
 void ChunkGoals::Installed(raft::Index snapshot) {
   if (incoming_ && incoming_->index == snapshot) {
     events_.Reach(Milestone::kChunksFinished);
+    finished_ = snapshot;
   }
   Committed(snapshot);
 }
@@ -50,10 +57,22 @@ void ChunkGoals::Committed(raft::Index commit) {
   if (incoming_ && incoming_->index <= commit) incoming_.reset();
 }
 
-void ChunkGoals::Restarted() {
+void ChunkGoals::WentDown(const Member& member, bool power_cut) {
+  lost_power_ |= power_cut;
+  for (const auto& [to, last] : std::exchange(outgoing_, {})) {
+    if (last.end < last.id.file_bytes && member.AwaitsSnapshot(to)) {
+      events_.Reach(Milestone::kChunksLostSender);
+    }
+  }
+}
+
+void ChunkGoals::Restarted(raft::Index loaded) {
+  if (std::exchange(lost_power_, false) && loaded != 0 && loaded == finished_) {
+    events_.Reach(Milestone::kChunksSurvivedPowerCut);
+  }
   if (incoming_) events_.Reach(Milestone::kChunksMetRestart);
   incoming_.reset();
-  outgoing_.clear();
+  finished_ = 0;
 }
 
 void NodeGoals::Proposing(const Operation& command) {
@@ -118,9 +137,9 @@ void NodeGoals::Said(const raft::Message& message) {
 void NodeGoals::Wrote(const raft::SnapshotPtr& snapshot,
                       std::span<const raft::Entry> entries) {
   if (snapshot != nullptr) {
-    if (member().disk().seen().LastIndex() == 0) {
-      run_.events.Reach(Milestone::kNodeJoined);
-    }
+    const raft::Index last = member().disk().seen().LastIndex();
+    if (last == 0) run_.events.Reach(Milestone::kNodeJoined);
+    run_.log_checks.Installing(last, snapshot->index);
     chunks_.Installed(snapshot->index);
   }
   size_t joined = 0;

@@ -26,12 +26,15 @@ class ChunkGoals {
   explicit ChunkGoals(Events& events) : events_(events) {}
 
   // Every message that the node hands to its transport, and takes from it.
-  void Sent(const raft::Message& message);
+  // `newest` is the index of its newest snapshot.
+  void Sent(const raft::Message& message, raft::Index newest);
   void Received(const raft::Message& message);
   // The node has written a leader's snapshot to its log.
   void Installed(raft::Index snapshot);
   void Committed(raft::Index commit);
-  void Restarted();
+  void WentDown(const Member& member, bool power_cut);
+  // `loaded` is the index of the snapshot that it has started from.
+  void Restarted(raft::Index loaded);
 
  private:
   // A snapshot of which the node has acknowledged a part.
@@ -48,6 +51,8 @@ class ChunkGoals {
   Events& events_;
   std::optional<Incoming> incoming_;
   std::map<raft::NodeId, Outgoing> outgoing_;
+  raft::Index finished_ = 0;  // The last snapshot in chunks, until a restart.
+  bool lost_power_ = false;   // Since the last start.
 };
 
 // The goals of one process.

@@ -13,6 +13,7 @@
 #include "harness/action/node_fault.h"
 #include "harness/node_sim/backend/host.h"
 #include "harness/node_sim/backend/node_session.h"
+#include "harness/node_sim/backend/settings.h"
 #include "harness/node_sim/service_workload.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
@@ -52,8 +53,7 @@ class Script {
     return *this;
   }
   Script& Inject(NodeFault fault, uint64_t parameter = 0) {
-    return Do(Verb::kFail,
-              static_cast<uint64_t>(fault) + (kNodeFaults * parameter));
+    return Do(Verb::kFail, FailOption(fault, parameter));
   }
   // Runs the workers of node 1 for long enough to apply and save an entry.
   Script& Work() {
@@ -146,6 +146,51 @@ TEST(NodeBackend, TheFileOfAFailedSnapshotIsRemoved) {
       .Do(Verb::kHear)
       .Work();
   EXPECT_TRUE(script.Elect().Write().Shows("cannot sync the directory"));
+}
+
+TEST(NodeBackend, AFileIsUnreadableUntilARestart) {
+  // With 9 members the snapshot exceeds a chunk, so it is read after the start.
+  Script script(9, {{"snapshot_every", "1"},
+                    {"log_kept", "1000"},
+                    {"snapshot_chunk_bytes", "40"}});
+  script.Settle().Work().Do(Verb::kKill).Do(Verb::kRestart);
+  script.Inject(NodeFault::kUnreadableSnapshot).Work();
+  EXPECT_TRUE(script.Shows("Node 1 stops and reports"));
+  EXPECT_FALSE(script.Shows("restores the snapshot"));
+  EXPECT_TRUE(script.Do(Verb::kRestart).Work().Shows("restores the snapshot"));
+}
+
+TEST(NodeBackend, FaultsKeepTheirOptions) {
+  EXPECT_EQ(FailOption(NodeFault::kForeignMember, 7), 127);
+  EXPECT_EQ(FailOption(NodeFault::kDamagedChunk, 3), 178);
+  EXPECT_EQ(NodeFaultOf(178), NodeFault::kDamagedChunk);
+  EXPECT_EQ(FaultParameterOf(178), 3);
+  EXPECT_FALSE(NodeFaultOf(132).has_value());
+  EXPECT_FALSE(NodeFaultOf(UINT64_MAX).has_value());
+  // Fuzz inputs select an option modulo this number.
+  EXPECT_EQ(InitialWorld(Script(1).trace()).member(1).fail_options(), 128);
+}
+
+TEST(NodeBackend, TheOptionsOfChunkedTransfersAreOftenDrawnTogether) {
+  const auto session = OpenSession();
+  const auto transfers = [](const subject::Cluster& cluster) {
+    const Settings drawn = SettingsOf(cluster);
+    return drawn.snapshot_chunk_bytes != kWholeSnapshots &&
+           drawn.log_kept_max == 0 && drawn.log_kept <= 1 &&
+           (drawn.snapshot_every == 1 || drawn.snapshot_every == 3);
+  };
+  int combined = 0;
+  int independent = 0;
+  for (uint64_t seed = 0; seed < 1000; ++seed) {
+    Random random(seed);
+    Random copy = random;
+    const auto cluster = subject::DrawCluster(*session, {}, {}, random);
+    if (transfers(cluster.value())) ++combined;
+    if (transfers(DrawUncombinedCluster(session->hello(), copy))) ++independent;
+    ASSERT_EQ(random.Next(), copy.Next());
+  }
+  EXPECT_GT(combined, 150);
+  EXPECT_LT(independent, 50);
 }
 
 TEST(NodeBackend, ImpostorsAreDetected) {
