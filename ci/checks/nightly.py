@@ -243,9 +243,10 @@ PARTS = {
     "strict": Part(lambda _: test("strict", "//..."), 45,
                    "the mutant tests, the layering check, and all other tests "
                    "with each file compiled alone; ignores --for"),
-    "models": Part(lambda _: counted("ci/explore", "--bugs"), 10,
-                   "model checking finds each mutant that has a model; ignores "
-                   "--for"),
+    "models": Part(lambda _: each(("ci/explore", "--bugs"),
+                                  ("ci/explore", "--huge", "--for", "1h")), 20,
+                   "model checking finds each mutant that has a model, and "
+                   "completes all other models in 8 GB; ignores --for"),
     "reference": Part(
         lambda _: each(("ci/reference",), ("ci/reference", "--tests")), 10,
         "the library with its differences from etcd/raft reverted; ignores "

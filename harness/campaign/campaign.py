@@ -188,6 +188,7 @@ class Campaign:
             milestones=outcome.milestones, could=outcome.could,
             backend=ended.engine.backend, ignored=list(outcome.ignored),
             committed=outcome.committed, undecided=outcome.undecided,
+            incomplete=list(outcome.incomplete),
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
         self.shares.add(ended.engine.name, ended.seconds(), grown, news,

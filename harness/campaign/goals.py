@@ -1,4 +1,4 @@
-"""What campaigns left out: coverage goals, invariants and engines.
+"""What campaigns left out: coverage goals, invariants, engines and models.
 
 Goals and invariants are kept for each backend (the core, the threaded node or a
 subject), so that one backend's runs cannot hide a gap of another.
@@ -54,7 +54,9 @@ class LeftOut:
         self.backends: Record = {}
         offered: dict[str, None] = {}
         used: set[str] = set()
+        self.models: set[str] = set()
         for run in runs:
+            self.models.update(run.get("incomplete_models", ()))
             for name, more in run.get("backends", {UNKNOWN: run}).items():
                 add(self.backends, name, more)
             offered.update(dict.fromkeys(run.get("offered", ())))
@@ -83,6 +85,7 @@ class LeftOut:
             **{key: sorted({item for row in by_backend.values()
                             for item in row[key]})
                for key in ("not_reached", "ignored")},
+            "incomplete_models": sorted(self.models),
             "left_out_by_backend": by_backend, "engines_not_run": self.engines}
 
 
@@ -99,6 +102,7 @@ def lists(facts: Record) -> list[tuple[str, list[str]]]:
           for name, row in backends),
         *((f"Ignored or not checked ({name})", row["ignored"])
           for name, row in backends),
+        ("Incomplete models", facts["incomplete_models"]),
         ("Engines not run", engines)]
     return [(title, items) for title, items in titled if items]
 

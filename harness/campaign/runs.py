@@ -58,6 +58,8 @@ def fold(journal):
             if backend := line.get("backend", goals.UNKNOWN):
                 goals.add(run["backends"], backend, line)
             run["fell"] = sorted({*run["fell"], *line["fell"]})
+            if line.get("incomplete"):
+                run["incomplete_models"] = line["incomplete"]
             actions += line["actions"]
             known = [max(pair) for pair in itertools.zip_longest(
                 known, line["known"], fillvalue=0)]

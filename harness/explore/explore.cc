@@ -236,14 +236,8 @@ class Explorer {
 
   // What a checkpoint must be of to be one of this exploration.
   Checkpoint ForThis() const {
-    Model model = search_.model;
-    model.states.reset();
-    model.semantics.reset();
-    model.fall_depth.reset();
-    model.falls.clear();
-    model.bug.clear();
     Checkpoint checkpoint;
-    checkpoint.model = ToText(model);
+    checkpoint.model = ToText(WithoutExpectations(search_.model));
     checkpoint.signature = search_.options.signature;
     checkpoint.order = search_.options.order;
     checkpoint.nodes = nodes();
@@ -308,6 +302,8 @@ class Explorer {
     }
     result_.counts = Counts();
     result_.milestones = MilestonesReached();
+    result_.milestones.Add(invariants::Milestone::kSettled,
+                           result_.counts.settled);
     result_.levels = levels_;
     if (search_.fall) {
       result_.end = Exploration::End::kFell;

@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "harness/explore/explore.h"
@@ -129,10 +130,11 @@ void ShowReport(const Model& model, const Exploration& found) {
     fmt::print("{:<34} passed from {} states (one in {} sampled)\n", "liveness",
                c.settled, model.settle);
   }
+  std::string_view title = "coverage goals reached";
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
     if (found.milestones.Count(milestone) == 0) continue;
-    fmt::print("{:<34} {}\n", i == 0 ? "coverage goals reached" : "",
+    fmt::print("{:<34} {}\n", std::exchange(title, ""),
                invariants::Name(milestone));
   }
 }
@@ -146,7 +148,8 @@ Setup SetupForFaultModel(const Model& model, const Exploration& found) {
 }
 
 void ShowJson(const Model& model, const Exploration& found,
-              const std::string& trace) {
+              const std::string& trace,
+              const std::vector<std::string>& missed_goals) {
   const ExploreCounts& c = found.counts;
   nlohmann::json report = {
       {"verdict", found.end == Exploration::End::kAll    ? "all"
@@ -167,6 +170,7 @@ void ShowJson(const Model& model, const Exploration& found,
       {"states_with_all_names", c.with_all_names},
       {"bytes", c.bytes},
       {"seconds", c.seconds},
+      {"missed_goals", missed_goals},
       {"levels", found.levels}};
   if (found.trace) {
     report["violation"] = {{"invariant", found.trace->violation->invariant},
@@ -215,8 +219,9 @@ int Finish(const Options& options, const CountedModel& counted,
       return Refuse(std::string(written.error().Text()));
     }
   }
+  const std::vector<std::string> missed = MissedGoals(counted, found);
   if (options.json) {
-    ShowJson(model, found, path);
+    ShowJson(model, found, path, missed);
   } else {
     ShowReport(model, found);
     if (found.trace) {
@@ -241,13 +246,17 @@ int Finish(const Options& options, const CountedModel& counted,
   if (!comparison.message.empty()) {
     fmt::print(stderr, "raftproof explore: {}\n", comparison.message);
   }
-  return comparison.fails ? 1 : 0;
+  for (const std::string& goal : missed) {
+    fmt::print(stderr, "raftproof explore: the goal '{}' was not reached\n",
+               goal);
+  }
+  return comparison.fails || !missed.empty() ? 1 : 0;
 }
 
 // What is wrong with the names of --set, in a line.
 std::string WrongSetting(const Options& options) {
   std::vector<std::string_view> names = {"states", "semantics", "fall_depth",
-                                         "falls", "bug"};
+                                         "falls", "bug", "goals"};
   for (const Bound& bound : Bounds()) names.push_back(bound.name);
   for (const SetupField& field : SetupFields()) names.push_back(field.name);
   return WrongNames(options.set, names);
@@ -307,7 +316,8 @@ void AddExploreCommand(CLI::App& app, int& exit_code) {
   CLI::App* explore = app.add_subcommand(
       "explore", "model-check every schedule within given bounds");
   explore->footer(
-      "Exit codes: 0 no violation, 1 a violation or a state count that differs "
+      "Exit codes: 0 no violation, 1 a violation, a missed goal of goals= or "
+      "a state count that differs "
       "from states=, 2 bad usage or input, 3 stopped by a limit or "
       "interrupted. A differing count is only a warning if the file's "
       "semantics= is missing or from another version. The file's count is "

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
+#include <fstream>
+#include <map>
+#include <ranges>
 #include <system_error>
-
-#include "harness/trace/files.h"
 
 namespace harness {
 namespace {
@@ -115,6 +117,32 @@ bool IsWord(std::string_view text) {
   });
 }
 
+std::optional<invariants::Milestone> FindGoal(std::string_view name) {
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    const auto goal = static_cast<invariants::Milestone>(i);
+    if (invariants::Name(goal) == name) return goal;
+  }
+  return std::nullopt;
+}
+
+raft::Result<void> SetGoals(Model& model, std::string_view list) {
+  if (list.empty()) return Wrong("goals must name at least one coverage goal");
+  model.goals.clear();
+  for (const auto item : std::views::split(list, ',')) {
+    const std::string_view name = Trimmed({item.begin(), item.end()});
+    const auto goal = FindGoal(name);
+    if (!goal) {
+      return Wrong(fmt::format(
+          "unknown coverage goal '{}'; `raftproof explain` lists them", name));
+    }
+    if (std::ranges::count(model.goals, *goal) != 0) {
+      return Wrong(fmt::format("goals has '{}' twice", name));
+    }
+    model.goals.push_back(*goal);
+  }
+  return {};
+}
+
 // What is expected is no bound, and has no range.
 raft::Result<bool> SetExpected(Model& model, std::string_view name,
                                std::string_view value) {
@@ -149,6 +177,16 @@ Model DefaultModel() {
   return model;
 }
 
+Model WithoutExpectations(Model model) {
+  model.states.reset();
+  model.semantics.reset();
+  model.fall_depth.reset();
+  model.falls.clear();
+  model.bug.clear();
+  model.goals.clear();
+  return model;
+}
+
 raft::Result<void> Set(Model& model, std::string_view assignment) {
   const size_t equals = assignment.find('=');
   if (equals == std::string_view::npos) {
@@ -156,6 +194,7 @@ raft::Result<void> Set(Model& model, std::string_view assignment) {
   }
   const std::string_view name = Trimmed(assignment.substr(0, equals));
   const std::string_view value = Trimmed(assignment.substr(equals + 1));
+  if (name == "goals") return SetGoals(model, value);
   const auto expected = SetExpected(model, name, value);
   if (!expected) return std::unexpected(expected.error());
   if (*expected) return {};
@@ -207,27 +246,53 @@ raft::Result<void> Validate(const Model& model) {
 raft::Result<Model> ParseModel(std::string_view text, std::string_view path) {
   Model model = DefaultModel();
   size_t line = 0;
+  const auto wrong = [&](std::string_view why) {
+    return Wrong(fmt::format("{}:{}: {}", path, line, why));
+  };
+  const size_t bytes = text.size();
+  std::map<std::string_view, size_t> lines;  // By name.
   while (!text.empty()) {
     ++line;
     const size_t end = std::min(text.find('\n'), text.size());
+    if (end > kModelLineBytesMax) {
+      return wrong(
+          fmt::format("the line is longer than {} bytes", kModelLineBytesMax));
+    }
     std::string_view content = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
+    if (bytes - text.size() > kModelBytesMax) {
+      return wrong(
+          fmt::format("the file is longer than {} bytes", kModelBytesMax));
+    }
     content = Trimmed(content.substr(0, content.find('#')));
     if (content.empty()) continue;
     if (const auto set = Set(model, content); !set) {
-      return Wrong(fmt::format("{}:{}: {}", path, line, set.error().detail));
+      return wrong(set.error().detail);
+    }
+    const std::string_view name = Trimmed(content.substr(0, content.find('=')));
+    if (const auto [first, is_new] = lines.emplace(name, line); !is_new) {
+      return wrong(
+          fmt::format("{} is already set in line {}", name, first->second));
     }
   }
   if (const auto valid = Validate(model); !valid) {
-    return Wrong(fmt::format("{}:{}: {}", path, line, valid.error().detail));
+    return wrong(valid.error().detail);
   }
   return model;
 }
 
+// Reads only enough to see that a file is too long: a pipe may never end.
 raft::Result<Model> ReadModel(const std::string& path) {
-  const auto text = ReadFile(path);
-  if (!text) return std::unexpected(text.error());
-  return ParseModel(*text, path);
+  std::string text(kModelBytesMax + 1, '\0');
+  std::ifstream file(path == "-" ? "/dev/stdin" : path, std::ios::binary);
+  file.read(text.data(), static_cast<std::streamsize>(text.size()));
+  if (!file.is_open() || file.bad()) {
+    return raft::Fail(
+        raft::ErrorCode::kIo,
+        fmt::format("{}: {}", path, std::generic_category().message(errno)));
+  }
+  text.resize(static_cast<size_t>(file.gcount()));
+  return ParseModel(text, path);
 }
 
 std::string ToText(const Model& model) {
@@ -251,6 +316,11 @@ std::string ToText(const Model& model) {
   }
   if (!model.falls.empty()) text += fmt::format("falls={}\n", model.falls);
   if (!model.bug.empty()) text += fmt::format("bug={}\n", model.bug);
+  for (size_t i = 0; i < model.goals.size(); ++i) {
+    text += fmt::format("{}{}{}", i == 0 ? "goals=" : "",
+                        invariants::Name(model.goals[i]),
+                        i + 1 == model.goals.size() ? "\n" : ", ");
+  }
   return text;
 }
 

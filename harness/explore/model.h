@@ -7,9 +7,11 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
+#include "invariants/milestones.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -45,6 +47,10 @@ inline constexpr uint64_t kMostNodes = 8;
 // of the library or the simulator changes the count of any model.
 inline constexpr uint64_t kCountSemantics = 1;
 
+// The limits of a model file and of each of its lines.
+inline constexpr size_t kModelBytesMax = size_t{1} << 20;
+inline constexpr size_t kModelLineBytesMax = 4096;
+
 // Numbers only, like a setup.
 struct Model {
   Setup setup;
@@ -76,6 +82,7 @@ struct Model {
   std::optional<uint64_t> fall_depth;  // Of the shortest violation.
   std::string falls;                   // The invariant; empty: none.
   std::string bug;  // The planted bug that it is for; empty: none.
+  std::vector<invariants::Milestone> goals;  // The search must reach each.
 
   uint64_t Limit(Budget what) const {
     return budget[static_cast<size_t>(what)];
@@ -97,6 +104,9 @@ std::span<const Bound> Bounds();
 // A model as a file without lines says: no jitter, one client, one key.
 Model DefaultModel();
 
+// Returns `model` without its expected count, goals and violation.
+Model WithoutExpectations(Model model);
+
 // Sets a bound or a field of the setup from `name=value`. kBadConfig, with the
 // name and its range, if it cannot be.
 raft::Result<void> Set(Model& model, std::string_view assignment);
@@ -105,7 +115,7 @@ raft::Result<void> Set(Model& model, std::string_view assignment);
 raft::Result<void> Validate(const Model& model);
 
 // A line `name=value` for what is to be set; after a # all is a remark. Errors
-// begin with `path:line: `.
+// begin with `path:line: `. A name may be set only once.
 raft::Result<Model> ParseModel(std::string_view text, std::string_view path);
 raft::Result<Model> ReadModel(const std::string& path);
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,22 @@ std::vector<std::string> Files() {
 // Without any, the test below would say nothing.
 TEST(SmallModels, AreThere) { EXPECT_GE(Files().size(), 4u); }
 
+// The test below shows that each model reaches the goals that it lists.
+TEST(SmallModels, ListMostGoals) {
+  using enum invariants::Milestone;
+  std::set<invariants::Milestone> listed;
+  for (const std::string& file : Files()) {
+    const Model model = ReadModel(file).value();
+    EXPECT_FALSE(model.goals.empty()) << file << " has no goals=";
+    listed.insert(model.goals.begin(), model.goals.end());
+  }
+  EXPECT_GE(listed.size(), 50u);
+  for (const auto goal : {kReadAnswered, kTransferDone, kLearnerPromoted,
+                          kNodeJoined, kRestartedFromSnapshot}) {
+    EXPECT_TRUE(listed.contains(goal)) << invariants::Name(goal);
+  }
+}
+
 class SmallModel : public testing::TestWithParam<std::string> {};
 
 TEST_P(SmallModel, HasTheStatesThatItSays) {
@@ -38,6 +55,9 @@ TEST_P(SmallModel, HasTheStatesThatItSays) {
   ASSERT_TRUE(found.has_value()) << found.error().Text();
   EXPECT_EQ(found->end, Exploration::End::kAll);
   EXPECT_EQ(found->counts.states, *model->states);
+  for (const invariants::Milestone goal : model->goals) {
+    EXPECT_NE(found->milestones.Count(goal), 0u) << invariants::Name(goal);
+  }
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -11,19 +11,15 @@ namespace {
 Model StateSpaceOf(Model model) {
   model.settle = 0;
   model.partial_order = 0;
-  model.states.reset();
-  model.semantics.reset();
-  model.fall_depth.reset();
-  model.falls.clear();
-  model.bug.clear();
-  return model;
+  return WithoutExpectations(model);
 }
 
 // The order, the threads, the memo and a checkpoint change no count.
-bool DescribesSearch(const CountedModel& model, const Exploration& found) {
+bool DescribesSearch(const Model& described, const CountedModel& model,
+                     const Exploration& found) {
   Model searched = StateSpaceOf(model.searched);
-  if (model.described.depth == 0 && !found.depth_bound) searched.depth = 0;
-  return searched == StateSpaceOf(model.described);
+  if (described.depth == 0 && !found.depth_bound) searched.depth = 0;
+  return searched == StateSpaceOf(described);
 }
 
 }  // namespace
@@ -36,6 +32,7 @@ raft::Result<CountedModel> ReadCountedModel(
   Model searched = *stored;
   searched.states.reset();
   searched.semantics.reset();
+  searched.goals.clear();
   for (const std::string& assignment : assignments) {
     if (auto set = Set(searched, assignment); !set) {
       set.error().detail = "--set: " + set.error().detail;
@@ -46,7 +43,8 @@ raft::Result<CountedModel> ReadCountedModel(
   Model described = searched.states ? searched : *stored;
   if (searched.states) described.semantics = kCountSemantics;
   if (searched.semantics) described.semantics = searched.semantics;
-  return CountedModel{.searched = searched, .described = described};
+  return CountedModel{
+      .searched = searched, .described = described, .stored = *stored};
 }
 
 CountComparison CompareCount(const CountedModel& model,
@@ -54,7 +52,7 @@ CountComparison CompareCount(const CountedModel& model,
   const Model& described = model.described;
   const uint64_t states = found.counts.states;
   if (!described.states) return {};
-  if (!DescribesSearch(model, found)) {
+  if (!DescribesSearch(described, model, found)) {
     return {.message = fmt::format(
                 "the file's states={} is not compared, because --set has "
                 "changed the search",
@@ -75,6 +73,25 @@ CountComparison CompareCount(const CountedModel& model,
                   ? fmt::format("semantics version {}", *described.semantics)
                   : "an unknown semantics version",
               kCountSemantics)};
+}
+
+std::vector<std::string> MissedGoals(const CountedModel& model,
+                                     const Exploration& found) {
+  if (found.end != Exploration::End::kAll) return {};
+  std::vector<invariants::Milestone> goals = model.searched.goals;
+  if (goals.empty() && DescribesSearch(model.stored, model, found)) {
+    goals = model.stored.goals;
+    if (model.searched.settle != model.stored.settle) {
+      std::erase(goals, invariants::Milestone::kSettled);
+    }
+  }
+  std::vector<std::string> missed;
+  for (const invariants::Milestone goal : goals) {
+    if (found.milestones.Count(goal) == 0) {
+      missed.emplace_back(invariants::Name(goal));
+    }
+  }
+  return missed;
 }
 
 }  // namespace harness

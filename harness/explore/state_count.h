@@ -1,8 +1,10 @@
-// The expected state count of a model, and the searches for which it holds.
+// The expected state count and coverage goals of a model, and the searches for
+// which they hold.
 #pragma once
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "harness/explore/explore_options.h"
 #include "harness/explore/model.h"
@@ -13,6 +15,7 @@ namespace harness {
 struct CountedModel {
   Model searched;   // The file's model, changed by --set.
   Model described;  // The model whose `states` and `semantics` are expected.
+  Model stored;     // The file's own model.
 };
 
 // Reads the file `path`, or takes the default model if `path` is empty, and
@@ -29,5 +32,11 @@ struct CountComparison {
 // REQUIRES: `found` has explored all states of `model.searched`.
 CountComparison CompareCount(const CountedModel& model,
                              const Exploration& found);
+
+// Returns the names of the goals that the search had to reach and did not:
+// those of --set, or else the file's if this is the file's search. Empty unless
+// `found` has explored all states.
+std::vector<std::string> MissedGoals(const CountedModel& model,
+                                     const Exploration& found);
 
 }  // namespace harness

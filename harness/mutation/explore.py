@@ -1,14 +1,18 @@
 """Runs the model checker on the models in corpus/models/.
 
     ci/explore                       small/ and large/
+    ci/explore --huge                small/, large/ and huge/
     ci/explore --bugs                bugs/
     ci/explore corpus/models/small/joint.model
 
 small/  Each model must have the number of states that its file specifies.
 large/  Explored up to the time and memory limits. After a complete search, the
         state count is written to the model's file.
+huge/   As small/, with over 100 million states and up to 8 GB.
 bugs/   Each model runs on its mutant, and must give the violation that its
         file specifies.
+
+A complete search must reach the coverage goals that its file lists.
 
 The last line is `N passed, N failed`. Exit codes: 0 all passed, 1 a model or
 the build failed, 2 bad usage.
@@ -77,6 +81,10 @@ def check(model, report):
         print(f"  not fully explored: {report['reason']}", flush=True)
     if report["verdict"] != "all":
         return
+    if not header(model, "goals"):
+        yield f"{model}: the file has no goals="
+    for goal in report["missed_goals"]:
+        yield f"{model}: the goal '{goal}' was not reached"
     said = header(model, "states")
     if large:
         write_states(model, report["states"], report["semantics"])
@@ -144,6 +152,8 @@ def parse_options():
                         help="model files (default: all in small/ and large/)")
     parser.add_argument("--bugs", action="store_true",
                         help="check the models in bugs/ on their mutants")
+    parser.add_argument("--huge", action="store_true",
+                        help="also check the models in huge/")
     parser.add_argument("--jobs", type=int, default=2, metavar="N",
                         help="number of threads (default: 2)")
     parser.add_argument("--for", dest="time", default="10m",
@@ -161,6 +171,8 @@ def parse_options():
 def main():
     options = parse_options()
     folders = ("bugs",) if options.bugs else ("small", "large")
+    if options.huge:
+        folders += ("huge",)
     models = options.model or [
         model for folder in folders
         for model in sorted((MODELS / folder).glob("*.model"))]

@@ -68,6 +68,7 @@ class Outcome:
     milestones: dict = dataclasses.field(default_factory=dict)
     could: dict = dataclasses.field(default_factory=dict)
     ignored: list = ()  # Invariants and signatures that were not checked.
+    incomplete: list = ()  # Models whose search was given up, and why.
     looked: int = 0     # Runs that looked at what they saw:
     seen: dict = dataclasses.field(default_factory=dict)
     settings: list = ()  # All that its runs can have (harness/run/sights.h).

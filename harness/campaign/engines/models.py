@@ -42,8 +42,20 @@ class Explorer(Engine):
             path = self.checkpoint(model)
             return path.stat().st_mtime if path.exists() else 0
         return sorted((model for model in self.models
-                       if not (self.folder / f"{model.stem}.done").exists()),
+                       if not any((self.folder / f"{model.stem}.{end}").exists()
+                                  for end in ("done", "incomplete"))),
                       key=worked)
+
+    def incomplete(self) -> list[str]:
+        """The models that this build has given up, each with the reason."""
+        paths = [self.folder / f"{model.stem}.incomplete"
+                 for model in self.models]
+        return [f"{path.stem} ({path.read_text().strip()})"
+                for path in paths if path.exists()]
+
+    def close(self, end: str, text: str) -> None:
+        (self.folder / f"{self.model.stem}.{end}").write_text(text + "\n")
+        self.checkpoint(self.model).unlink(missing_ok=True)
 
     def is_done(self):
         return not self.unfinished()
@@ -80,13 +92,13 @@ class Explorer(Engine):
         made = report["transitions"] - self.before
         records.write(self.counted(self.model),
                       {"transitions": report["transitions"]})
+        if report["verdict"] != "undecided":
+            self.close("done", f"{report['states']} states")
         # With a full memory each slice would still add a little.
-        if (report["verdict"] == "all" or "memory" in report["reason"] or
-                not made):
-            (self.folder / f"{self.model.stem}.done").write_text(
-                f"{report['states']} states; {report['reason']}\n")
-            self.checkpoint(self.model).unlink(missing_ok=True)
-        outcome = Outcome(end=end, actions=made)
+        elif "memory" in report["reason"] or not made:
+            self.close("incomplete",
+                       f"{report['reason']} at {report['states']} states")
+        outcome = Outcome(end=end, actions=made, incomplete=self.incomplete())
         if report["verdict"] == "fell":
             outcome.falls = [self.fell(report, folder)]
         return outcome

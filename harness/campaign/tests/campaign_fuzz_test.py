@@ -381,14 +381,15 @@ def test_exploring_goes_on_and_counts_nothing_twice(folder, store, program):
 
 
 @with_store
-def test_a_model_that_fills_the_memory_is_done(folder, store, program):
+def test_a_model_that_fills_the_memory_is_incomplete(folder, store, program):
     explorer = Explorer(store, program, [folder / "large.model"])
     explorer.command(Budget(1, [1, 2]), folder)
     (folder / "said").write_text(json.dumps(
         {"verdict": "undecided", "reason": "the memory limit was reached",
          "states": 9, "transitions": 20}))
-    explorer.outcome(Budget(1, [1, 2]), folder, 3)
-    assert explorer.is_done()
+    assert explorer.outcome(Budget(1, [1, 2]), folder, 3).incomplete == [
+        "large (the memory limit was reached at 9 states)"]
+    assert not explorer.unfinished()
 
 
 def main():
