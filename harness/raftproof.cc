@@ -22,6 +22,7 @@
 #include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/service_workload.h"
 #include "harness/run/commands.h"
+#include "harness/run/random_run.h"
 #include "harness/script/script_command.h"
 #include "harness/subject/check/check_command.h"
 #include "harness/subject/session.h"
@@ -106,7 +107,7 @@ int Run(int argc, char** argv) {
   }};
   int exit_code = 0;
   harness::AddRunCommand(app, exit_code, nodes);
-  harness::AddExploreCommand(app, exit_code);
+  harness::AddExploreCommand(app, exit_code, harness::TraceOfRandomRun);
   harness::AddReplayCommand(app, exit_code, nodes);
   harness::AddMinimizeCommand(app, exit_code, nodes);
   harness::AddViewCommand(app, exit_code, nodes);

@@ -87,6 +87,7 @@ bool Expander::Settles(const State& state) {
 void Expander::Expand(std::span<const Waiting> batch, uint64_t distance,
                       bool deviates, const Sink& sink) {
   expanded_ += batch.size();
+  const uint64_t transitions_before = counts_.transitions;
   visits_.clear();
   size_t keyed = 0;
   if (!batch.empty()) MakePlan(batch[0].state, plans_[0]);
@@ -100,6 +101,7 @@ void Expander::Expand(std::span<const Waiting> batch, uint64_t distance,
   }
   while (keyed < visits_.size()) FindKey(keyed++);
   InsertAll(sink);
+  search_.transitions += counts_.transitions - transitions_before;
 }
 
 void Expander::MakePlan(const State& state, Plan& plan) const {

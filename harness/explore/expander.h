@@ -34,6 +34,7 @@ struct Search {
   std::optional<Memo> memo;
   StateSet seen;
   std::atomic<bool> stop = false;
+  std::atomic<uint64_t> transitions = 0;  // Of finished batches.
 
   // The last move of a schedule under which something falls; nothing: a settle
   // phase fails in the state.

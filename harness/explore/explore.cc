@@ -18,6 +18,7 @@
 #include "harness/explore/limits.h"
 #include "harness/explore/restore.h"
 #include "harness/explore/shares.h"
+#include "harness/explore/start/start.h"
 #include "harness/explore/trail.h"
 
 namespace harness {
@@ -183,7 +184,8 @@ class Explorer {
   // Looks at budgets, and lets others see how far it is.
   void Look(size_t worker) {
     const bool is_first = worker == 0;
-    const char* reached = limits_.Reached(search_.seen.size(), is_first);
+    const char* reached =
+        limits_.Reached(search_.seen.size(), search_.transitions, is_first);
     if (reached != nullptr) End(reached);
     if (!is_first) return;
     if (limits_.IsTimeToStore()) pause_ = true;
@@ -238,6 +240,9 @@ class Explorer {
   Checkpoint ForThis() const {
     Checkpoint checkpoint;
     checkpoint.model = ToText(WithoutExpectations(search_.model));
+    if (const auto& start = search_.model.start) {
+      checkpoint.model += fmt::format("from={}\n", start->world.GetFingerprint());
+    }
     checkpoint.signature = search_.options.signature;
     checkpoint.order = search_.options.order;
     checkpoint.nodes = nodes();

@@ -18,8 +18,9 @@
 
 #include "harness/explore/explore.h"
 #include "harness/explore/model.h"
+#include "harness/explore/report_command.h"
+#include "harness/explore/start/start.h"
 #include "harness/explore/state_count.h"
-#include "harness/explore/state_set.h"
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/help_item.h"
@@ -38,6 +39,9 @@ struct Options {
   ExploreOptions explore;
   std::string model;
   std::vector<std::string> set;
+  std::optional<std::string> from;
+  std::optional<uint64_t> step;
+  FromRuns from_runs;
   double seconds = 0;                      // 0 for as long as it takes.
   std::optional<double> checkpoint_every;  // Seconds.
   std::string order = "breadth";
@@ -46,149 +50,6 @@ struct Options {
   bool without_memo = false;
   double shown_at = 0;  // When progress was shown last, in seconds.
 };
-
-double PerSecond(uint64_t count, double seconds) {
-  return static_cast<double>(count) / std::max(seconds, 1e-3);
-}
-
-double Factor(double with, double without) {
-  return with / std::max(without, 1.0);
-}
-
-// How much there may be still to do; empty if nothing is known about that.
-std::string Expected(const ExploreCounts& counts) {
-  if (!counts.expected) return "";
-  const auto states = static_cast<double>(counts.states);
-  const double left = std::max(*counts.expected - states, 0.0);
-  return fmt::format("  estimate: {:.2g} states in total, {:.0f} s left",
-                     std::max(*counts.expected, states),
-                     left * counts.seconds / std::max(states, 1.0));
-}
-
-// On a terminal one line that changes, elsewhere a line now and then.
-void ShowProgress(const ExploreCounts& counts, double& shown_at) {
-  const bool terminal = isatty(STDERR_FILENO) != 0;
-  if (counts.seconds - shown_at < (terminal ? 0.5 : 10)) return;
-  shown_at = counts.seconds;
-  const std::string level =
-      counts.level == 0
-          ? ""
-          : fmt::format("  {} of {} expanded at this depth",
-                        counts.level - counts.waiting, counts.level);
-  ShowProgressLine(fmt::format(
-      "{:.0f} s  {} states  depth {}{}  {:.0f} states/s{}", counts.seconds,
-      counts.states, counts.depth, level,
-      PerSecond(counts.states, counts.seconds), Expected(counts)));
-}
-
-std::string Verdict(const Exploration& found) {
-  switch (found.end) {
-    case Exploration::End::kAll:
-      return Good(
-          found.depth_bound
-              ? "no violation: all states up to the depth limit were explored"
-              : "no violation: all states were explored");
-    case Exploration::End::kFell:
-      return fmt::format("{}: {}",
-                         Bad(found.trace->violation->invariant + " violated"),
-                         found.trace->violation->evidence);
-    case Exploration::End::kUndecided:
-      break;
-  }
-  return "undecided: " + found.reason;
-}
-
-void ShowReport(const Model& model, const Exploration& found) {
-  const ExploreCounts& c = found.counts;
-  const auto states = static_cast<double>(c.states);
-  fmt::print("{}\n", Verdict(found));
-  fmt::print("{:<34} {}\n", "distinct states", c.states);
-  fmt::print("{:<34} {}, {} states left to expand\n", "transitions",
-             c.transitions, c.waiting);
-  fmt::print("{:<34} {}\n", model.deviations != 0 ? "deviations" : "depth",
-             c.depth);
-  fmt::print("{:<34} {}\n", "transitions over the in_flight cap", c.beyond);
-  fmt::print("{:<34} {:.0f} states/s, {:.0f} transitions/s, {:.1f} s\n",
-             "speed", PerSecond(c.states, c.seconds),
-             PerSecond(c.transitions, c.seconds), c.seconds);
-  fmt::print("{:<34} {:.1f} % of the transitions; the rest were cached\n",
-             "executed by the library",
-             100 * Factor(static_cast<double>(c.applied),
-                          static_cast<double>(c.transitions)));
-  fmt::print("{:<34} {:.0f}\n", "bytes per state",
-             Factor(static_cast<double>(c.bytes), states));
-  fmt::print("{:<34} {:.2f}x by node ids, {:.2f}x by client ids\n",
-             "symmetry reduction",
-             Factor(static_cast<double>(c.with_node_names), states),
-             Factor(c.with_all_names, static_cast<double>(c.with_node_names)));
-  fmt::print("{:<34} {:.2f}x fewer transitions\n", "partial-order reduction",
-             Factor(static_cast<double>(c.transitions),
-                    static_cast<double>(c.transitions - c.skipped)));
-  fmt::print("{:<34} {:.1e}\n", "fingerprint collision probability",
-             ChanceOfCollision(c.states));
-  if (model.settle != 0) {
-    fmt::print("{:<34} passed from {} states (one in {} sampled)\n", "liveness",
-               c.settled, model.settle);
-  }
-  std::string_view title = "coverage goals reached";
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    const auto milestone = static_cast<invariants::Milestone>(i);
-    if (found.milestones.Count(milestone) == 0) continue;
-    fmt::print("{:<34} {}\n", std::exchange(title, ""),
-               invariants::Name(milestone));
-  }
-}
-
-// Every model has jitter=off, which matters only for a liveness violation.
-Setup SetupForFaultModel(const Model& model, const Exploration& found) {
-  Setup setup = model.setup;
-  setup.jitter =
-      !found.trace || found.trace->violation->invariant != "progress";
-  return setup;
-}
-
-void ShowJson(const Model& model, const Exploration& found,
-              const std::string& trace,
-              const std::vector<std::string>& missed_goals) {
-  const ExploreCounts& c = found.counts;
-  nlohmann::json report = {
-      {"verdict", found.end == Exploration::End::kAll    ? "all"
-                  : found.end == Exploration::End::kFell ? "fell"
-                                                         : "undecided"},
-      {"reason", found.reason},
-      {"depth_bound", found.depth_bound},
-      {"states", c.states},
-      {"semantics", kCountSemantics},
-      {"waiting", c.waiting},
-      {"transitions", c.transitions},
-      {"applied", c.applied},
-      {"skipped", c.skipped},
-      {"beyond", c.beyond},
-      {"settled", c.settled},
-      {"depth", c.depth},
-      {"states_with_node_names", c.with_node_names},
-      {"states_with_all_names", c.with_all_names},
-      {"bytes", c.bytes},
-      {"seconds", c.seconds},
-      {"missed_goals", missed_goals},
-      {"levels", found.levels}};
-  if (found.trace) {
-    report["violation"] = {{"invariant", found.trace->violation->invariant},
-                           {"evidence", found.trace->violation->evidence}};
-    report["actions"] = found.trace->actions.size();
-    report["trace"] = trace;
-  }
-  report["outside_fault_model"] =
-      OutsideFaultModel(SetupForFaultModel(model, found));
-  report["milestones"] = nlohmann::json::array();
-  for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    const auto milestone = static_cast<invariants::Milestone>(i);
-    if (found.milestones.Count(milestone) == 0) continue;
-    report["milestones"].push_back(std::string(invariants::Name(milestone)));
-  }
-  fmt::print("{}\n", report.dump(-1, ' ', false,
-                                 nlohmann::json::error_handler_t::replace));
-}
 
 int Refuse(const std::string& why) {
   fmt::print(stderr, "raftproof explore: {}\n", why);
@@ -209,7 +70,7 @@ void ShowCheckpoint(const Options& options, const Exploration& found) {
 
 // What is stored, and the trace; then the exit code.
 int Finish(const Options& options, const CountedModel& counted,
-           const Exploration& found) {
+           const Exploration& found, const DrawnSearches* drawn = nullptr) {
   const Model& model = counted.searched;
   std::string path;
   if (found.trace) {
@@ -221,22 +82,30 @@ int Finish(const Options& options, const CountedModel& counted,
   }
   const std::vector<std::string> missed = MissedGoals(counted, found);
   if (options.json) {
-    ShowJson(model, found, path, missed);
+    nlohmann::json report = explore_report::JsonOf(model, found, path, missed);
+    if (drawn != nullptr) report["from_runs"] = explore_report::JsonOf(*drawn);
+    fmt::print("{}\n", report.dump(-1, ' ', false,
+                                   nlohmann::json::error_handler_t::replace));
   } else {
-    ShowReport(model, found);
+    explore_report::ShowReport(model, found);
+    if (drawn != nullptr) explore_report::ShowStarts(*drawn);
     if (found.trace) {
       fmt::print("counterexample: {} actions, {}\nreplay it: {} replay {}\n",
                  found.trace->actions.size(),
-                 model.deviations != 0 || options.order == "depth"
+                 model.deviations != 0 || options.order == "depth" || drawn
                      ? "not necessarily the shortest"
+                 : options.from
+                     ? "the shortest from the starting state"
                      : "the shortest within the bounds",
                  Called(), path);
     }
-    const std::string note = FaultModelNote(SetupForFaultModel(model, found));
+    const std::string note =
+        FaultModelNote(explore_report::SetupForFaultModel(model, found));
     if (!note.empty()) fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
   ShowCheckpoint(options, found);
-  if (found.end == Exploration::End::kAll && found.counts.transitions == 0) {
+  if (found.end == Exploration::End::kAll && found.counts.transitions == 0 &&
+      drawn == nullptr) {
     return Refuse(
         "the bounds allow no action; raise one, as in --set timeouts=1");
   }
@@ -262,11 +131,70 @@ std::string WrongSetting(const Options& options) {
   return WrongNames(options.set, names);
 }
 
-int Run(Options& options) {
-  if (const std::string wrong = WrongSetting(options); !wrong.empty()) {
-    return Refuse("--set: " + wrong);
+// Returns the first cluster setting of the file or of --set, or nothing.
+std::string_view ClusterSettingIn(const Options& options, const Model& model) {
+  for (const SetupField& field : SetupFields()) {
+    const auto names_it = [&](std::string_view assignment) {
+      return assignment.substr(0, assignment.find('=')) == field.name;
+    };
+    if (model.setup.*field.member != DefaultModel().setup.*field.member ||
+        std::ranges::any_of(options.set, names_it)) {
+      return field.name;
+    }
   }
-  const auto model = ReadCountedModel(options.model, options.set);
+  return {};
+}
+
+raft::Result<CountedModel> ModelToSearch(Options& options) {
+  if (const std::string wrong = WrongSetting(options); !wrong.empty()) {
+    return raft::Fail(raft::ErrorCode::kBadConfig, "--set: " + wrong);
+  }
+  auto model = ReadCountedModel(options.model, options.set);
+  if (!model || (!options.from && options.from_runs.seeds == 0)) return model;
+  if (const auto name = ClusterSettingIn(options, model->searched);
+      !name.empty()) {
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        fmt::format("{} cannot be set: the starting state has its own cluster",
+                    name));
+  }
+  if (!options.from) return model;
+  const auto trace = ReadTrace(*options.from);
+  if (!trace) return std::unexpected(trace.error());
+  const auto started = StartFrom(model->searched, *trace, options.step);
+  if (!started) return std::unexpected(started.error());
+  if (started->start->differs_at != 0) {
+    fmt::print(stderr,
+               "raftproof explore: warning: from action {} on, the states "
+               "differ from the recorded ones\n",
+               started->start->differs_at);
+  }
+  SearchInstead(*model, *started);
+  return model;
+}
+
+int SearchAndReport(Options& options, const CountedModel& model) {
+  const auto watch = [&](const ExploreCounts& counts) {
+    explore_report::ShowProgress(counts, options.shown_at);
+  };
+  const auto end_progress = [] {
+    if (isatty(STDERR_FILENO) != 0) fmt::print(stderr, "\n");
+  };
+  if (options.from_runs.seeds != 0) {
+    const auto drawn = ExploreFromRuns(options.from_runs, model.searched,
+                                       options.explore, watch);
+    end_progress();
+    if (!drawn) return Refuse(std::string(drawn.error().Text()));
+    return Finish(options, model, drawn->total, &*drawn);
+  }
+  const auto found = Explore(model.searched, options.explore, watch);
+  end_progress();
+  if (!found) return Refuse(std::string(found.error().Text()));
+  return Finish(options, model, *found);
+}
+
+int Run(Options& options) {
+  const auto model = ModelToSearch(options);
   if (!model) return Refuse(std::string(model.error().Text()));
   options.explore.time = Milliseconds(options.seconds);
   options.explore.remembers = !options.without_memo;
@@ -289,14 +217,7 @@ int Run(Options& options) {
   options.explore.interrupted = &interrupted;
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
-  const auto found =
-      Explore(model->searched, options.explore,
-              [&](const ExploreCounts& counts) {
-                ShowProgress(counts, options.shown_at);
-              });
-  if (isatty(STDERR_FILENO) != 0) fmt::print(stderr, "\n");
-  if (!found) return Refuse(std::string(found.error().Text()));
-  return Finish(options, *model, *found);
+  return SearchAndReport(options, *model);
 }
 
 std::string SetHelp() {
@@ -309,10 +230,37 @@ std::string SetHelp() {
   return text + "\nThe settings of run --set are accepted too.";
 }
 
+void AddStartOptions(CLI::App& explore, Options& options) {
+  explore.add_option("--from", options.from,
+                     "start from a state of this trace; the bounds count from "
+                     "there");
+  explore
+      .add_option("--step", options.step,
+                  "the number of actions before that state; by default all, or "
+                  "all before a violation")
+      ->check(CLI::Range(uint64_t{0}, uint64_t{1} << 32))
+      ->needs("--from");
+  explore
+      .add_option("--from-runs", options.from_runs.seeds,
+                  "search from this many states in which random runs reach "
+                  "rare goals; --states limits each search, 20k by default")
+      ->transform(Count())
+      ->excludes("--from", "--checkpoint", "--resume", "model");
+  explore
+      .add_option("--seed", options.from_runs.first_seed,
+                  "seed of the first of those states")
+      ->capture_default_str()
+      ->check([](const std::string& text) {
+        return text.starts_with('-') ? "must be 0 or more, not " + text : "";
+      })
+      ->needs("--from-runs");
+}
+
 }  // namespace
 
-void AddExploreCommand(CLI::App& app, int& exit_code) {
+void AddExploreCommand(CLI::App& app, int& exit_code, RandomRun random_run) {
   auto options = std::make_shared<Options>();
+  options->from_runs.run = std::move(random_run);
   CLI::App* explore = app.add_subcommand(
       "explore", "model-check every schedule within given bounds");
   explore->footer(
@@ -343,6 +291,10 @@ void AddExploreCommand(CLI::App& app, int& exit_code) {
       ->add_option("--states", options->explore.states,
                    "state limit, like 500k, 20M")
       ->transform(Count());
+  explore
+      ->add_option("--transitions", options->explore.transitions,
+                   "transition limit, like 50M")
+      ->transform(Count());
   explore->add_flag("--without-memo", options->without_memo,
                     "execute every transition; do not cache results");
   explore->add_option(
@@ -355,6 +307,7 @@ void AddExploreCommand(CLI::App& app, int& exit_code) {
   explore->add_option("--resume", options->explore.resume,
                       "continue from this checkpoint and update it; needs the "
                       "same model, order and library");
+  AddStartOptions(*explore, *options);
   explore->add_option("--out", options->folder, "directory for failing traces")
       ->capture_default_str();
   explore->add_flag("--json", options->json,

@@ -26,6 +26,7 @@ struct ExploreOptions {
   std::chrono::milliseconds time{0};
   uint64_t memory = uint64_t{4} << 30;  // Bytes that the process may hold.
   uint64_t states = 0;
+  uint64_t transitions = 0;  // Without those of a resumed checkpoint.
   // If set, only a fall with this signature (harness/trace/minimize.h) counts;
   // what falls otherwise goes no further.
   std::string signature = {};

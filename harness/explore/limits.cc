@@ -28,12 +28,16 @@ uint64_t Limits::Resident() {
   return bytes;
 }
 
-const char* Limits::Reached(uint64_t states, bool is_first) {
+const char* Limits::Reached(uint64_t states, uint64_t transitions,
+                            bool is_first) {
   if (options_.interrupted != nullptr && *options_.interrupted) {
     return "the search was interrupted";
   }
   if (options_.states != 0 && states >= options_.states) {
     return "the state limit was reached";
+  }
+  if (options_.transitions != 0 && transitions >= options_.transitions) {
+    return "the transition limit was reached";
   }
   if (!is_first) return nullptr;
   const Clock::time_point now = Clock::now();

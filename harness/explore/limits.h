@@ -15,7 +15,7 @@ class Limits {
 
   // Why it must end with so many states; null if it need not. Any thread may
   // ask; time and memory are for one thread, whose `is_first` is true.
-  const char* Reached(uint64_t states, bool is_first);
+  const char* Reached(uint64_t states, uint64_t transitions, bool is_first);
   // True at most ten times in a second.
   bool IsTimeToShow();
   // Whether a checkpoint is due that is written now and then.

@@ -224,11 +224,12 @@ raft::Result<void> Validate(const Model& model) {
     return Wrong(fmt::format("the model has {} nodes; the limit is {}",
                              model.setup.total(), kMostNodes));
   }
-  if (model.setup.reuse_ids != 0) {
+  // A start has no symmetry, so it can keep the timeouts of its trace.
+  if (!model.start && model.setup.reuse_ids != 0) {
     return Wrong(
         "reuse_ids must be off: the model checker does not wipe disks");
   }
-  if (model.setup.jitter != 0) {
+  if (!model.start && model.setup.jitter != 0) {
     return Wrong(
         "jitter must be off: each random timeout would be a new state");
   }

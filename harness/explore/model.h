@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -51,9 +52,12 @@ inline constexpr uint64_t kCountSemantics = 1;
 inline constexpr size_t kModelBytesMax = size_t{1} << 20;
 inline constexpr size_t kModelLineBytesMax = 4096;
 
-// Numbers only, like a setup.
+struct Start;  // start/start.h
+
 struct Model {
   Setup setup;
+  // Null: a new cluster of this library. It is in no model file.
+  std::shared_ptr<const Start> start;
   std::array<uint64_t, kBudgets> budget{};  // By Budget; each below 256.
 
   uint64_t terms = 2;      // That may begin: timeouts stop at the last one.

@@ -26,6 +26,7 @@ class Restorer {
     }
     Map(PartKind::kGhost)[first.ghost()] = first.ghost();
     Map(PartKind::kRest)[first.rest()] = first.rest();
+    for (const PartId id : first.messages()) Map(PartKind::kMessage)[id] = id;
   }
 
   // A part is made of others, which may stand later in the list if several

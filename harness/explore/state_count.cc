@@ -47,6 +47,14 @@ raft::Result<CountedModel> ReadCountedModel(
       .searched = searched, .described = described, .stored = *stored};
 }
 
+void SearchInstead(CountedModel& model, const Model& searched) {
+  model.searched = searched;
+  if (!searched.states) return;
+  const auto semantics = model.described.semantics;
+  model.described = searched;
+  model.described.semantics = semantics;
+}
+
 CountComparison CompareCount(const CountedModel& model,
                              const Exploration& found) {
   const Model& described = model.described;
@@ -54,9 +62,10 @@ CountComparison CompareCount(const CountedModel& model,
   if (!described.states) return {};
   if (!DescribesSearch(described, model, found)) {
     return {.message = fmt::format(
-                "the file's states={} is not compared, because --set has "
+                "the file's states={} is not compared, because {} has "
                 "changed the search",
-                *described.states)};
+                *described.states,
+                model.searched.start ? "another start" : "--set")};
   }
   if (*described.states == states) return {};
   if (described.semantics == kCountSemantics) {

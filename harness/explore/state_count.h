@@ -23,6 +23,10 @@ struct CountedModel {
 raft::Result<CountedModel> ReadCountedModel(
     const std::string& path, std::span<const std::string> assignments);
 
+// Replaces the searched model by one with a start. A count from the command
+// line then describes that search, and the file's count does not.
+void SearchInstead(CountedModel& model, const Model& searched);
+
 struct CountComparison {
   bool fails = false;
   std::string message = {};  // One line, or empty.

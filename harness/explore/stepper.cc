@@ -6,6 +6,7 @@
 
 #include "harness/action/look_at.h"
 #include "harness/explore/moves.h"
+#include "harness/explore/start/start.h"
 #include "raft/base/check.h"
 #include "raft/base/fingerprint.h"
 
@@ -39,7 +40,7 @@ Stepper::Stepper(const Model& model, Parts& parts, std::optional<Memo> memo,
 State Stepper::First() {
   const uint64_t total = model_.setup.total();
   State state(total);
-  const World world(model_.setup);
+  const World world = model_.start ? model_.start->world : World(model_.setup);
   for (raft::NodeId id = 1; id <= total; ++id) {
     const Replica& replica = world.replica(id);
     RAFT_CHECK(!replica.broken(), "node {} does not start: {}", id,
@@ -48,6 +49,14 @@ State Stepper::First() {
   }
   state.set_ghost(parts_.Add(world.ghost).first);
   RestPart rest{world.clients, world.counts(), 0};
+  for (raft::NodeId from = 1; from <= total; ++from) {
+    for (raft::NodeId to = 1; to <= total; ++to) {
+      if (world.network.IsCut(from, to)) rest.cut |= LinkBit(from, to);
+      for (const raft::Message& message : world.network.On(from, to)) {
+        state.Put(parts_.Add(from, message).first);
+      }
+    }
+  }
   if (model_.setup.max_skew == 0) rest.counts.ticks.assign(total, 0);
   state.set_rest(parts_.Add(rest).first);
   return state;

@@ -60,7 +60,7 @@ class Stepper {
   Stepper(const Model& model, Parts& parts, std::optional<Memo> memo = Memo(),
           Recipes* recipes = nullptr);
 
-  // The state of a world in which nothing has happened yet.
+  // The state of the model's start, or of a new cluster.
   State First();
   Stepped Step(const State& state, const Move& move, State& next) {
     return Step(state, move, Prepare(state, move), next);

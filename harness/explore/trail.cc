@@ -4,6 +4,7 @@
 
 #include "harness/explore/keys.h"
 #include "harness/explore/moves.h"
+#include "harness/explore/start/start.h"
 #include "harness/explore/stepper.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
@@ -81,7 +82,8 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
   RAFT_CHECK(Follow(search, stepper, search.seen.PathTo(keys.Of(fall.state)),
                     state, way),
              "a state of the counterexample cannot be reproduced");
-  Trace trace;
+  const auto& start = search.model.start;
+  Trace trace = start ? start->prefix : Trace();
   trace.setup = search.model.setup;
   trace.strategy = "explore";
   if (fall.move) {
@@ -90,7 +92,7 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
                "the counterexample's states lead to no violation");
     way.push_back(*last);
   }
-  World world(trace.setup);
+  World world = start ? start->world : World(trace.setup);
   Applier applier;
   for (const Move& move : way) {
     trace.actions.push_back(NamedIn(world, search.parts, move));

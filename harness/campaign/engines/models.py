@@ -1,16 +1,27 @@
-"""Exploration of the large models in slices: each goes on where the last one
-stopped, so that after some nights all their states were seen."""
+"""The model checker as an engine. It first completes the large models, each
+slice going on where the last one stopped. Then it searches from states of random
+runs, which each slice draws from its own seeds."""
 
 import contextlib
+import functools
 import json
+import pathlib
 import shlex
 import time
+from typing import Any
 
 from harness.campaign import called, records
-from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
+from harness.campaign.engines.engine import (
+    Budget,
+    Engine,
+    Fell,
+    Outcome,
+    last_words,
+)
 from harness.campaign.engines.strategies import died
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
+from harness.support.ran import call
 
 EXPLORE = "explore"
 MEMORY = "2G"
@@ -19,15 +30,20 @@ STALE_SECONDS = 86400  # Until the checkpoints of other builds go.
 
 class Explorer(Engine):
     """Proving that nothing falls is no discovery: it has its floor of the time.
-    What is unfinished lies in the store's work/, for this build alone."""
+    What is unfinished lies in the store's work/, for this build alone.
+
+    Without a store, or with `models=[]`, it only draws starting states."""
     name = EXPLORE
     floor_only = True
-    at_a_time = 1  # Two would go on from the same place.
 
     def __init__(self, store, program, models=None):
         self.store, self.program = store, program
-        self.models = models or sorted((ROOT / "corpus/models/large").glob(
-            "*.model"))
+        self.models = []
+        self.model = None  # Of the running slice. None: slices draw starts.
+        if store is None:
+            return
+        self.models = models if models is not None else sorted(
+            (ROOT / "corpus/models/large").glob("*.model"))
         self.folder = store.path / "work/explored" / program.build["sum"]
         self.folder.mkdir(parents=True, exist_ok=True)
         self.folder.touch()
@@ -57,8 +73,19 @@ class Explorer(Engine):
         (self.folder / f"{self.model.stem}.{end}").write_text(text + "\n")
         self.checkpoint(self.model).unlink(missing_ok=True)
 
+    @property
+    def at_a_time(self) -> int | None:
+        """Two slices of a stored model would go on from the same place."""
+        return 1 if self.model or self.unfinished() else None
+
+    @functools.cached_property
+    def can_draw(self) -> bool:
+        """A --program of release 0.4.0 lacks --from-runs and --transitions."""
+        return "--from-runs" in call(self.program.path, "explore", "--help",
+                                     seconds=10).output
+
     def is_done(self):
-        return not self.unfinished()
+        return not self.can_draw and not self.unfinished()
 
     def checkpoint(self, model):
         return self.folder / f"{model.stem}.checkpoint"
@@ -68,27 +95,57 @@ class Explorer(Engine):
         return self.folder / f"{model.stem}.json"
 
     def command(self, budget, folder):
-        self.model = self.unfinished()[0]
+        self.model = next(iter(self.unfinished()), None)
+        limit = (["--transitions", str(budget.actions)]
+                 if budget.actions and self.can_draw else [])
+        return [str(self.program.path), "explore", *self.search(*budget.seeds),
+                "--json", "--jobs", "1", "--for", f"{budget.seconds:.2f}s",
+                "--memory", MEMORY, *limit, *self.resume(), "--out", str(folder)]
+
+    def search(self, first: int, end: int) -> list[str]:
+        if self.model:
+            return [str(self.model)]
+        return ["--from-runs", str(end - first), "--seed", str(first)]
+
+    def resume(self) -> list[str]:
+        if not self.model:
+            return []
         file = self.checkpoint(self.model)
         counted = file.exists() and self.store.read(self.counted(self.model))
         self.before = counted["transitions"] if counted else 0
         goes_on = ["--resume", str(file)] if file.exists() else []
-        return [str(self.program.path), "explore", str(self.model), "--json",
-                "--jobs", "1", "--for", f"{budget.seconds:.1f}s", "--memory",
-                MEMORY, "--checkpoint", str(file), *goes_on, "--out",
-                str(folder)]
+        return ["--checkpoint", str(file), *goes_on]
 
     def outcome(self, budget, folder, code):
-        end = budget.seeds[0] + 1
         try:
             report = json.loads((folder / "said").read_text().splitlines()[-1])
         except (IndexError, ValueError):
+            return self.death(budget, folder, code)
+        first = budget.seeds[0]
+        if self.model:
+            outcome = Outcome(end=first + 1, actions=self.advance(report))
+        else:
+            drawn = report["from_runs"]
+            outcome = Outcome(
+                end=first + drawn["seeds"], runs=drawn["seeds"],
+                actions=report["transitions"] + drawn["run_actions"])
+        outcome.incomplete = self.incomplete()
+        if report["verdict"] == "fell":
+            seed = 0 if self.model else outcome.end - 1
+            outcome.falls = [self.fell(report, folder, seed)]
+        return outcome
+
+    def death(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
+        if self.model:
             # A checkpoint that it cannot read must not stop it for ever.
             self.checkpoint(self.model).unlink(missing_ok=True)
-            signature, words = died(code, last_words(folder))
-            return Outcome(end=end, died=words, falls=[Fell(
-                f"explore {signature}", "died", True, 0, self.again(), words,
-                replays=False)])
+        signature, words = died(code, last_words(folder))
+        return Outcome(end=budget.seeds[1], died=words, falls=[Fell(
+            f"explore {signature}", "died", True, 0, self.again(*budget.seeds),
+            words, replays=False)])
+
+    def advance(self, report: dict[str, Any]) -> int:
+        """Records a slice of a stored model. Returns its transitions."""
         made = report["transitions"] - self.before
         records.write(self.counted(self.model),
                       {"transitions": report["transitions"]})
@@ -98,19 +155,18 @@ class Explorer(Engine):
         elif "memory" in report["reason"] or not made:
             self.close("incomplete",
                        f"{report['reason']} at {report['states']} states")
-        outcome = Outcome(end=end, actions=made, incomplete=self.incomplete())
-        if report["verdict"] == "fell":
-            outcome.falls = [self.fell(report, folder)]
-        return outcome
+        return made
 
-    def again(self):
-        model = self.model.relative_to(ROOT) if HAS_CHECKOUT else self.model
-        return shlex.join([called.RAFTPROOF, "explore", str(model)])
+    def again(self, first, end):
+        words = self.search(first, end)
+        if self.model and HAS_CHECKOUT:
+            words = [str(self.model.relative_to(ROOT))]
+        return shlex.join([called.RAFTPROOF, "explore", *words])
 
-    def fell(self, report, folder):
+    def fell(self, report, folder, seed):
         trace = folder / report["trace"].rsplit("/", 1)[-1]
         shown = self.program.replay(trace) or {}
         fell = shown.get("violation") or report["violation"]
         return Fell(fell.get("signature", fell["invariant"]), "schedule",
-                    shown.get("inside_atlas", True), 0, self.again(),
-                    fell["evidence"], exhibit=trace)
+                    shown.get("inside_atlas", True), seed,
+                    self.again(seed, seed + 1), fell["evidence"], exhibit=trace)

@@ -1,0 +1,159 @@
+#include "harness/explore/start/from_runs.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "harness/action/apply.h"
+#include "harness/explore/explore.h"
+#include "harness/explore/limits.h"
+#include "harness/explore/start/start.h"
+#include "harness/strategy/random.h"
+
+namespace harness {
+namespace {
+
+constexpr size_t kRunsPerStart = 12;
+constexpr uint64_t kStepsPerRun = 500;
+// A start lies up to this many actions before its goal, so that the search
+// also varies the order of the actions that reach the goal.
+constexpr uint64_t kActionsBeforeGoalMax = 3;
+
+struct Occurrence {
+  invariants::Milestone goal = {};
+  size_t run = 0;
+  uint64_t step = 0;  // The action that first reached the goal, from 1 on.
+};
+
+void AddOccurrences(const Trace& trace, size_t run,
+                    std::vector<Occurrence>& occurrences) {
+  World world(trace.setup);
+  Applier applier;
+  std::array<bool, invariants::kMilestones> reached = {};
+  for (size_t step = 1; step <= trace.actions.size(); ++step) {
+    (void)applier.Apply(world, trace.actions[step - 1]);
+    for (size_t i = 0; i < reached.size(); ++i) {
+      const auto goal = static_cast<invariants::Milestone>(i);
+      if (reached[i] || world.record.milestones.Count(goal) == 0) continue;
+      reached[i] = true;
+      occurrences.push_back({goal, run, step});
+    }
+  }
+}
+
+// Draws among the goals that the fewest runs reached. REQUIRES: there is one.
+Occurrence DrawRarest(std::vector<Occurrence> occurrences, Random& random) {
+  std::map<invariants::Milestone, size_t> runs;
+  for (const Occurrence& one : occurrences) ++runs[one.goal];
+  size_t fewest = kRunsPerStart;
+  for (const auto& [goal, count] : runs) fewest = std::min(fewest, count);
+  std::erase_if(occurrences,
+                [&](const Occurrence& one) { return runs[one.goal] > fewest; });
+  return occurrences[random.Below(occurrences.size())];
+}
+
+// Many messages in flight keep a breadth-first search shallow. Half of the
+// searches therefore follow each deviation to its end instead.
+Model DrawBounds(Random& random) {
+  Model bounds = DefaultModel();
+  bounds.budget[static_cast<size_t>(Budget::kTimeouts)] = 1;
+  for (int i = 0; i < 3; ++i) ++bounds.budget[random.Below(kBudgets)];
+  bounds.propose_anywhere = random.Below(2);
+  if (random.Below(2) == 0) {
+    bounds.deviations = 3;
+    bounds.in_flight = 32;
+  }
+  return bounds;
+}
+
+void AddSearch(Exploration one, DrawnSearches& all) {
+  ExploreCounts& sum = all.total.counts;
+  for (const auto field :
+       {&ExploreCounts::states, &ExploreCounts::waiting,
+        &ExploreCounts::transitions, &ExploreCounts::applied,
+        &ExploreCounts::skipped, &ExploreCounts::beyond,
+        &ExploreCounts::settled, &ExploreCounts::with_node_names}) {
+    sum.*field += one.counts.*field;
+  }
+  sum.with_all_names += one.counts.with_all_names;
+  sum.depth = std::max(sum.depth, one.counts.depth);
+  sum.bytes = std::max(sum.bytes, one.counts.bytes);
+  all.total.milestones += one.milestones;
+  all.total.depth_bound |= one.depth_bound;
+  all.total.trace = std::move(one.trace);
+  if (one.end == Exploration::End::kAll) ++all.complete;
+  if (!one.reason.empty()) all.total.reason = one.reason;
+}
+
+raft::Result<void> SearchSeed(const FromRuns& from, const Model& bounds,
+                              const ExploreOptions& options,
+                              DrawnSearches& all) {
+  Random random(from.first_seed + all.seeds++);
+  std::vector<Trace> runs;
+  std::vector<Occurrence> occurrences;
+  while (runs.size() < kRunsPerStart || occurrences.empty()) {
+    Trace run = from.run(random.Next(), kStepsPerRun);
+    all.run_actions += run.actions.size();
+    if (run.violation) {
+      all.violation_in_run = true;
+      all.total.trace = std::move(run);
+      return {};
+    }
+    if (run.setup.total() > kMostNodes) continue;
+    AddOccurrences(run, runs.size(), occurrences);
+    runs.push_back(std::move(run));
+  }
+  const Occurrence rare = DrawRarest(std::move(occurrences), random);
+  ++all.starts_by_goal[std::string(invariants::Name(rare.goal))];
+  const uint64_t before =
+      random.Below(std::min(rare.step, kActionsBeforeGoalMax) + 1);
+  const bool draws = WithoutExpectations(bounds) == DefaultModel();
+  const auto model = StartFrom(draws ? DrawBounds(random) : bounds,
+                               runs[rare.run], rare.step - before);
+  if (!model) return std::unexpected(model.error());
+  auto found = Explore(*model, options);
+  if (!found) return std::unexpected(found.error());
+  AddSearch(*std::move(found), all);
+  return {};
+}
+
+}  // namespace
+
+raft::Result<DrawnSearches> ExploreFromRuns(
+    const FromRuns& from, const Model& bounds, const ExploreOptions& options,
+    const std::function<void(const ExploreCounts&)>& watch) {
+  using std::chrono::milliseconds;
+  DrawnSearches all;
+  Exploration& total = all.total;
+  Limits limits(options);
+  while (all.seeds < from.seeds && !total.trace) {
+    const uint64_t used = total.counts.transitions + all.run_actions;
+    if (const char* reason = limits.Reached(0, used, /*is_first=*/true)) {
+      total.reason = reason;
+      break;
+    }
+    ExploreOptions rest = options;
+    if (rest.states == 0) rest.states = kStatesPerStart;
+    if (rest.transitions != 0) rest.transitions -= used;
+    if (rest.time.count() != 0) {
+      const milliseconds spent(static_cast<int64_t>(limits.Seconds() * 1000));
+      rest.time = std::max(rest.time - spent, milliseconds(1));
+    }
+    if (auto searched = SearchSeed(from, bounds, rest, all); !searched) {
+      return std::unexpected(searched.error());
+    }
+    total.counts.seconds = limits.Seconds();
+    watch(total.counts);
+  }
+  if (total.trace) {
+    total.end = Exploration::End::kFell;
+    total.reason.clear();
+  } else if (total.reason.empty()) {
+    total.end = Exploration::End::kAll;
+  }
+  return all;
+}
+
+}  // namespace harness

@@ -1,0 +1,28 @@
+// Start: the state from which a search begins, and the actions that lead to it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "harness/explore/model.h"
+#include "harness/trace/trace.h"
+#include "harness/world/world.h"
+#include "raft/base/error.h"
+
+namespace harness {
+
+struct Start {
+  Trace prefix;  // Only the cluster and the actions.
+  World world;   // After them.
+  // The first action, from 1 on, whose fingerprint is not the trace's; or 0.
+  uint64_t differs_at = 0;
+};
+
+// Returns the model that searches within `bounds` from the state after `step`
+// actions of `trace`. Without `step`, that is the last state without a
+// violation. `terms` and `in_flight` count beyond what that state has.
+// kBadConfig if the trace has no such state, or it cannot be searched.
+raft::Result<Model> StartFrom(Model bounds, const Trace& trace,
+                              std::optional<uint64_t> step);
+
+}  // namespace harness
