@@ -92,6 +92,22 @@ std::optional<Violation> CommandLedger::Refused(raft::NodeId node,
       "refused_after_applying"};
 }
 
+void CommandLedger::AddTo(raft::Fingerprint& hash) const {
+  hash.Add(calls_.size());
+  for (const auto& [number, call] : calls_) {
+    hash.Add(number);
+    hash.Add(call.command);
+    hash.Add(call.is_read ? call.floor + 1 : 0);
+    hash.Add(call.refused ? 1 : 0);
+  }
+  for (const auto& [command, proposal] : proposals_) {
+    hash.Add(proposal.applied ? 1 : 0);
+  }
+  hash.Add(list_.size());
+  for (const uint64_t command : list_) hash.Add(command);
+  hash.Add(freshest_);
+}
+
 std::optional<Violation> ListsNeverShrink(raft::NodeId node, uint64_t before,
                                           uint64_t after) {
   if (after >= before) return std::nullopt;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "invariants/view.h"
+#include "raft/base/fingerprint.h"
 #include "raft/types.h"
 
 namespace invariants {
@@ -37,6 +38,8 @@ class CommandLedger {
   std::optional<Violation> Answered(raft::NodeId node, uint64_t call,
                                     uint64_t position);
   std::optional<Violation> Refused(raft::NodeId node, uint64_t call);
+
+  void AddTo(raft::Fingerprint& hash) const;
 
  private:
   struct Proposal {

@@ -80,7 +80,7 @@ ROOMS = {
     "harness/fuzz": _CHOSEN,
     "harness/subject": _CHOSEN + ["harness/flags"],
     "harness/view": _SUBJECT + ["harness/flags", "raft/cluster/recording"],
-    "harness/explore": _CHOSEN + ["harness/flags"],
+    "harness/explore": _SUBJECT + ["harness/flags"],
     "harness/run": _SUBJECT + ["harness/flags", "harness/view", "harness/explore"],
     "harness/node_sim": _RUN + ["harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/script": _RUN + ["harness/flags"],

@@ -16,6 +16,7 @@
 #include "harness/explore/expander.h"
 #include "harness/explore/frontier.h"
 #include "harness/explore/limits.h"
+#include "harness/explore/node_states.h"
 #include "harness/explore/restore.h"
 #include "harness/explore/shares.h"
 #include "harness/explore/start/start.h"
@@ -26,6 +27,8 @@ namespace {
 
 // How often, in states, budgets and progress are looked at.
 constexpr uint64_t kLookEvery = 256;
+// Of a subject's memo, before a search without a violation ends.
+constexpr uint64_t kFinalAudits = 100;
 
 class Explorer {
  public:
@@ -54,7 +57,14 @@ class Explorer {
     return Store();
   }
 
-  Exploration Run() {
+  raft::Result<Exploration> Run() {
+    if (NodeMemo* memo = SubjectOf(search_.model)) return RunSubject(*memo);
+    RunInOrder();
+    return Finish();
+  }
+
+ private:
+  void RunInOrder() {
     if (search_.model.deviations != 0) {
       RunByDeviations();
     } else if (search_.options.order == Order::kDepth) {
@@ -62,10 +72,26 @@ class Explorer {
     } else {
       RunByBreadth();
     }
-    return Finish();
   }
 
- private:
+  // An error of the session ends the search like a violation.
+  raft::Result<Exploration> RunSubject(NodeMemo& memo) {
+    memo.reason_to_stop = [this] { return limits_.Reached(0, 0, true); };
+    RunInOrder();
+    if (!search_.fall) memo.Audit(kFinalAudits);
+    memo.reason_to_stop = nullptr;
+    const std::optional<raft::Error>& error = memo.session().error();
+    if (error) search_.fall.reset();
+    Exploration found = Finish();
+    found.milestones = {};  // They depend on the path to a merged state.
+    if (!error) return found;
+    if (error->code != raft::ErrorCode::kStopped) return std::unexpected(*error);
+    found.end = Exploration::End::kUndecided;
+    found.reason = error->Text();
+    found.trace.reset();
+    return found;
+  }
+
   size_t nodes() const { return search_.model.setup.total(); }
 
   // Level by level. The threads take blocks of a level; each has its own part
@@ -236,21 +262,8 @@ class Explorer {
     return milestones;
   }
 
-  // What a checkpoint must be of to be one of this exploration.
-  Checkpoint ForThis() const {
-    Checkpoint checkpoint;
-    checkpoint.model = ToText(WithoutExpectations(search_.model));
-    if (const auto& start = search_.model.start) {
-      checkpoint.model += fmt::format("from={}\n", start->world.GetFingerprint());
-    }
-    checkpoint.signature = search_.options.signature;
-    checkpoint.order = search_.options.order;
-    checkpoint.nodes = nodes();
-    return checkpoint;
-  }
-
   raft::Result<void> Store() {
-    Checkpoint checkpoint = ForThis();
+    Checkpoint checkpoint = EmptyCheckpoint(search_.model, search_.options);
     checkpoint.counts = Counts();
     checkpoint.depth_bound = result_.depth_bound;
     checkpoint.milestones = MilestonesReached();
@@ -276,7 +289,7 @@ class Explorer {
     };
     auto checkpoint = ReadCheckpoint(path, search_.seen);
     if (!checkpoint) return std::unexpected(std::move(checkpoint.error()));
-    const Checkpoint wanted = ForThis();
+    const Checkpoint wanted = EmptyCheckpoint(search_.model, search_.options);
     if (checkpoint->model != wanted.model) {
       return wrong("the checkpoint is for another model");
     }
@@ -310,6 +323,9 @@ class Explorer {
     result_.milestones.Add(invariants::Milestone::kSettled,
                            result_.counts.settled);
     result_.levels = levels_;
+    if (search_.options.lists_node_states) {
+      result_.node_states = ListNodeStates(search_.parts);
+    }
     if (search_.fall) {
       result_.end = Exploration::End::kFell;
       result_.reason.clear();
@@ -347,12 +363,8 @@ class Explorer {
 raft::Result<Exploration> Explore(
     const Model& model, const ExploreOptions& options,
     const std::function<void(const ExploreCounts&)>& watch) {
-  if (const auto valid = Validate(model); !valid) {
+  if (const auto valid = Validate(model, options); !valid) {
     return std::unexpected(valid.error());
-  }
-  if (options.order == Order::kDepth && model.depth == 0) {
-    return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "--order depth needs a bound: --set depth=N");
   }
   Explorer explorer(model, options, watch);
   if (auto begun = explorer.Begin(); !begun) {

@@ -18,15 +18,16 @@
 
 #include "harness/explore/explore.h"
 #include "harness/explore/model.h"
+#include "harness/explore/model_flags_command.h"
 #include "harness/explore/report_command.h"
 #include "harness/explore/start/start.h"
 #include "harness/explore/state_count.h"
-#include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/help_item.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/flags/wrap.h"
+#include "harness/trace/files.h"
 #include "harness/trace/trace.h"
 #include "harness/world/named_values.h"
 
@@ -35,13 +36,9 @@ namespace {
 
 std::atomic<bool> interrupted = false;
 
-struct Options {
+struct Options : ModelFlags {
   ExploreOptions explore;
-  std::string model;
-  std::vector<std::string> set;
-  std::optional<std::string> from;
-  std::optional<uint64_t> step;
-  FromRuns from_runs;
+  std::optional<std::string> node_states;
   double seconds = 0;                      // 0 for as long as it takes.
   std::optional<double> checkpoint_every;  // Seconds.
   std::string order = "breadth";
@@ -80,6 +77,10 @@ int Finish(const Options& options, const CountedModel& counted,
       return Refuse(std::string(written.error().Text()));
     }
   }
+  if (options.node_states) {
+    const auto written = WriteFile(*options.node_states, found.node_states);
+    if (!written) return Refuse(std::string(written.error().Text()));
+  }
   const std::vector<std::string> missed = MissedGoals(counted, found);
   if (options.json) {
     nlohmann::json report = explore_report::JsonOf(model, found, path, missed);
@@ -97,7 +98,7 @@ int Finish(const Options& options, const CountedModel& counted,
                  : options.from
                      ? "the shortest from the starting state"
                      : "the shortest within the bounds",
-                 Called(), path);
+                 Called(), path + options.subject.AsArguments());
     }
     const std::string note =
         FaultModelNote(explore_report::SetupForFaultModel(model, found));
@@ -122,57 +123,6 @@ int Finish(const Options& options, const CountedModel& counted,
   return comparison.fails || !missed.empty() ? 1 : 0;
 }
 
-// What is wrong with the names of --set, in a line.
-std::string WrongSetting(const Options& options) {
-  std::vector<std::string_view> names = {"states", "semantics", "fall_depth",
-                                         "falls", "bug", "goals"};
-  for (const Bound& bound : Bounds()) names.push_back(bound.name);
-  for (const SetupField& field : SetupFields()) names.push_back(field.name);
-  return WrongNames(options.set, names);
-}
-
-// Returns the first cluster setting of the file or of --set, or nothing.
-std::string_view ClusterSettingIn(const Options& options, const Model& model) {
-  for (const SetupField& field : SetupFields()) {
-    const auto names_it = [&](std::string_view assignment) {
-      return assignment.substr(0, assignment.find('=')) == field.name;
-    };
-    if (model.setup.*field.member != DefaultModel().setup.*field.member ||
-        std::ranges::any_of(options.set, names_it)) {
-      return field.name;
-    }
-  }
-  return {};
-}
-
-raft::Result<CountedModel> ModelToSearch(Options& options) {
-  if (const std::string wrong = WrongSetting(options); !wrong.empty()) {
-    return raft::Fail(raft::ErrorCode::kBadConfig, "--set: " + wrong);
-  }
-  auto model = ReadCountedModel(options.model, options.set);
-  if (!model || (!options.from && options.from_runs.seeds == 0)) return model;
-  if (const auto name = ClusterSettingIn(options, model->searched);
-      !name.empty()) {
-    return raft::Fail(
-        raft::ErrorCode::kBadConfig,
-        fmt::format("{} cannot be set: the starting state has its own cluster",
-                    name));
-  }
-  if (!options.from) return model;
-  const auto trace = ReadTrace(*options.from);
-  if (!trace) return std::unexpected(trace.error());
-  const auto started = StartFrom(model->searched, *trace, options.step);
-  if (!started) return std::unexpected(started.error());
-  if (started->start->differs_at != 0) {
-    fmt::print(stderr,
-               "raftproof explore: warning: from action {} on, the states "
-               "differ from the recorded ones\n",
-               started->start->differs_at);
-  }
-  SearchInstead(*model, *started);
-  return model;
-}
-
 int SearchAndReport(Options& options, const CountedModel& model) {
   const auto watch = [&](const ExploreCounts& counts) {
     explore_report::ShowProgress(counts, options.shown_at);
@@ -194,9 +144,10 @@ int SearchAndReport(Options& options, const CountedModel& model) {
 }
 
 int Run(Options& options) {
-  const auto model = ModelToSearch(options);
+  const auto model = ModelToSearch(options, &interrupted);
   if (!model) return Refuse(std::string(model.error().Text()));
   options.explore.time = Milliseconds(options.seconds);
+  options.explore.lists_node_states = options.node_states.has_value();
   options.explore.remembers = !options.without_memo;
   if (options.checkpoint_every) {
     options.explore.checkpoint_every = Milliseconds(*options.checkpoint_every);
@@ -227,7 +178,8 @@ std::string SetHelp() {
     text += HelpItem(fmt::format("{} ({}{}{})", bound.name, bound.help,
                                  choices.empty() ? "" : ": ", choices));
   }
-  return text + "\nThe settings of run --set are accepted too.";
+  return text + "\nThe settings of run --set are accepted too, and the "
+                "options of a --subject.";
 }
 
 void AddStartOptions(CLI::App& explore, Options& options) {
@@ -308,6 +260,12 @@ void AddExploreCommand(CLI::App& app, int& exit_code, RandomRun random_run) {
                       "continue from this checkpoint and update it; needs the "
                       "same model, order and library");
   AddStartOptions(*explore, *options);
+  options->subject.AddTo(*explore)->excludes("--from-runs");
+  explore
+      ->add_option("--node-states", options->node_states,
+                   "write the distinct states of single nodes to this file, as "
+                   "lines of JSON")
+      ->excludes("--from-runs");
   explore->add_option("--out", options->folder, "directory for failing traces")
       ->capture_default_str();
   explore->add_flag("--json", options->json,

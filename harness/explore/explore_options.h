@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/explore/model.h"
 #include "harness/trace/trace.h"
 #include "invariants/milestones.h"
 #include "invariants/view.h"
@@ -31,6 +32,7 @@ struct ExploreOptions {
   // what falls otherwise goes no further.
   std::string signature = {};
   bool remembers = true;  // See Stepper.
+  bool lists_node_states = false;
   // A file (checkpoint.h) for what is unfinished when a budget ends or it is
   // interrupted, and now and then, if `checkpoint_every` says so; empty: none.
   std::string checkpoint = {};
@@ -39,6 +41,9 @@ struct ExploreOptions {
   std::string resume = {};
   const std::atomic<bool>* interrupted = nullptr;
 };
+
+// kBadConfig if the model is not valid, or does not go with the options.
+raft::Result<void> Validate(const Model& model, const ExploreOptions& options);
 
 // How far an exploration is.
 struct ExploreCounts {
@@ -76,6 +81,7 @@ struct Exploration {
                              // were.
   // Breadth-first: how many states there are at each depth.
   std::vector<uint64_t> levels;
+  std::string node_states;  // If requested: see node_states.h.
   uint64_t checkpoints = 0;       // How many were written.
   std::string checkpoint_failed;  // Why the last one was not; empty: it was.
 };

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "raft/base/check.h"
+
 namespace harness {
 namespace {
 
@@ -78,14 +80,18 @@ class Lister {
   void AddTime(raft::NodeId id, const ReplicaPart& part) {
     // The cluster begins in term 1.
     const bool may_begin = part.term < 1 + model_.terms;
-    const bool checks = (model_.setup.check_quorum >> (id - 1) & 1) != 0;
-    if ((part.campaigns && may_begin) || (part.leads && checks)) {
+    // Any subject's leader may check its quorum.
+    const auto checks = [&] {
+      return (model_.setup.check_quorum >> (id - 1) & 1) != 0 ||
+             part.node_state != 0;
+    };
+    if ((part.campaigns && may_begin) || (part.leads && checks())) {
       AddIf(Budget::kTimeouts, At(Verb::kTimeout, id));
     }
     if (part.leads) AddIf(Budget::kBeats, At(Verb::kBeat, id));
     if (!Left(Budget::kTicks)) return;
     if (part.leads || may_begin || !part.campaigns ||
-        part.replica->TicksToTimeout() > 1) {
+        part.member->TicksToTimeout() > 1) {
       AddIf(Budget::kTicks, At(Verb::kTick, id));
     }
   }
@@ -120,7 +126,7 @@ class Lister {
       AddIf(Budget::kTransfers, move);
       move.verb = Verb::kUnreachable;
       AddIf(Budget::kReports, move);
-      if (!part.replica->AwaitsSnapshot(peer)) continue;
+      if (!part.member->AwaitsSnapshot(peer)) continue;
       move.verb = Verb::kReport;
       for (const Fared fared : {Fared::kWell, Fared::kBadly}) {
         move.option = static_cast<uint16_t>(fared);
@@ -131,7 +137,7 @@ class Lister {
 
   void AddChanges(raft::NodeId id, const ReplicaPart& part) {
     if (!part.leads || !Left(Budget::kChanges)) return;
-    if (!part.replica->configuration().voters.outgoing.empty()) {
+    if (!part.member->configuration().voters.outgoing.empty()) {
       AddIf(Budget::kChanges, At(Verb::kLeave, id));
     }
     if (model_.change_voters != 0) {
@@ -142,7 +148,7 @@ class Lister {
       AddIf(Budget::kChanges, move);
       return;
     }
-    const raft::Configuration& members = part.replica->configuration();
+    const raft::Configuration& members = part.member->configuration();
     for (raft::NodeId peer = 1; peer <= model_.setup.total(); ++peer) {
       Move move = At(Verb::kChange, id);
       move.peer = static_cast<uint8_t>(peer);
@@ -215,6 +221,19 @@ Action ActionOf(const Parts& parts, const Move& move) {
           .client = move.client,
           .key = move.key,
           .option = move.option};
+}
+
+Action NamedIn(const World& world, const Parts& parts, const Move& move) {
+  Action action = ActionOf(parts, move);
+  if (move.message == PartTable<MessagePart>::kNone) return action;
+  const MessagePart& part = parts.messages[move.message];
+  const auto link = world.network.On(part.sender, part.message.to);
+  for (size_t i = 0; i < link.size(); ++i) {
+    if (link[i] != part.message) continue;
+    return Action::About(move.verb,
+                         world.network.NameOn(part.sender, part.message.to, i));
+  }
+  RAFT_CHECK(false, "the message of a move is not in flight");
 }
 
 size_t DefaultMove(const Parts& parts, const State& state,

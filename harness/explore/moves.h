@@ -25,6 +25,8 @@ void MovesOf(const Model& model, const Parts& parts, const State& state,
 
 // The action that a move is in a world that has one message of the name.
 Action ActionOf(const Parts& parts, const Move& move);
+// The same in `world`. REQUIRES: the move's message is in flight there.
+Action NamedIn(const World& world, const Parts& parts, const Move& move);
 
 // What all schedules do but for their deviations: work that waits, then the
 // oldest message, then restarts, then what clients want of the latest leader,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/subject/doer.h"
 #include "raft/core/message_hash.h"
 
 namespace harness {
@@ -51,32 +52,61 @@ uint64_t RenamedCut(uint64_t cut, const raft::Fingerprint& fingerprint) {
   return renamed;
 }
 
+// Leaves out the times and the order of the operations, which no step reads.
+uint64_t SumOfOperations(std::span<const HistoryEvent> history,
+                         const raft::Fingerprint& whole) {
+  uint64_t sum = 0;
+  for (const HistoryEvent& operation : history) {
+    raft::Fingerprint one = whole.ForPart();
+    one.Add(CommandNumber(operation.client, operation.sequence));
+    one.Add(operation.is_read);
+    one.AddBytes(kv::Encode(operation.command));
+    sum += one.Get();
+  }
+  return sum;
+}
+
 }  // namespace
 
-ReplicaPart::ReplicaPart(std::shared_ptr<Replica> of) : replica(std::move(of)) {
-  crash_ends = static_cast<uint32_t>(replica->disk().ends());
-  up = replica->up();
-  broken = replica->broken();
-  on_files = replica->disk().on_files();
+ReplicaPart::ReplicaPart(std::shared_ptr<Member> of) : member(std::move(of)) {
+  crash_ends = static_cast<uint32_t>(member->crash_options());
+  up = member->up();
+  broken = member->broken();
+  on_files = member->on_files();
   if (!up) return;
-  const invariants::NodeView view = replica->View();
+  const invariants::NodeView view = member->View();
   term = view.term;
-  leads = replica->leads();
+  leads = member->leads();
   follows = view.lead != raft::kNone && !leads;
-  campaigns = !leads && replica->configuration().voters.Contains(replica->id());
-  can_take = replica->CanTake();
-  can_sync = replica->CanSync();
-  can_hear = replica->CanHear();
-  can_apply = replica->CanApply();
-  can_compact = replica->CanCompact();
-  can_fail = replica->CanFail();
+  campaigns = !leads && member->configuration().voters.Contains(member->id());
+  can_take = member->CanTake();
+  can_sync = member->CanSync();
+  can_hear = member->CanHear();
+  can_apply = member->CanApply();
+  can_compact = member->CanCompact();
 }
 
 Added Parts::Add(const std::shared_ptr<Replica>& replica) {
   const auto add = [&](raft::Fingerprint& f) { replica->AddAllTo(f); };
   return Intern(replicas, renamings_, Hashing(kReplica, add), [&] {
     ReplicaPart part(replica);
+    part.can_fail = replica->CanFail();
     part.durable = AddDurable(*replica);
+    return part;
+  });
+}
+
+Added Parts::Add(const subject::Guest& guest, uint32_t node_state) {
+  const auto add = [&](raft::Fingerprint& f) {
+    guest.AddStateTo(f);
+    f.Add(node_state);
+  };
+  return Intern(replicas, renamings_, Hashing(kReplica, add), [&] {
+    ReplicaPart part(std::make_shared<subject::Guest>(guest));
+    part.node_state = node_state;
+    // Only the subject knows whether these have an effect.
+    part.campaigns = part.up && !part.leads;
+    part.can_compact = part.can_fail = part.up;
     return part;
   });
 }
@@ -93,10 +123,12 @@ PartId Parts::AddDurable(const Replica& replica) {
   return durables_.Add(0, {&key, 1}).first;
 }
 
-Added Parts::Add(raft::NodeId sender, const raft::Message& message) {
+Added Parts::Add(raft::NodeId sender, const raft::Message& message,
+                 std::span<const raft::Message> behind) {
   const auto add = [&](raft::Fingerprint& f) {
     f.AddId(sender);
     raft::AddTo(f, message);
+    for (const raft::Message& later : behind) raft::AddTo(f, later);
   };
   const auto key_under = Hashing(kMessage, add);
   return Intern(messages, renamings_, key_under, [&] {
@@ -104,7 +136,8 @@ Added Parts::Add(raft::NodeId sender, const raft::Message& message) {
     for (const Names& names : renamings_) {
       least = std::min(least, key_under(names));
     }
-    return MessagePart{sender, least.low, message};
+    return MessagePart{sender, least.low, message,
+                       {behind.begin(), behind.end()}};
   });
 }
 
@@ -124,6 +157,9 @@ Added Parts::Add(const RestPart& rest) {
     f.Add(rest.counts.changes);
     f.Add(rest.counts.leaving);
     f.Add(RenamedCut(rest.cut, f));
+    if (rest.host == nullptr) return;
+    static_cast<const subject::SubjectDoer&>(*rest.host).AddStateTo(f);
+    f.Add(SumOfOperations(rest.history, f));
   };
   return Intern(rests, renamings_, Hashing(kRest, add), [&] { return rest; });
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -17,14 +18,24 @@
 
 namespace harness {
 
-// A replica, and what enumerating asks it again and again.
-struct ReplicaPart {
-  explicit ReplicaPart(std::shared_ptr<Replica> of);
+namespace subject {
+class Guest;
+}
 
-  std::shared_ptr<Replica> replica;
+// A node, and what enumerating asks it again and again.
+struct ReplicaPart {
+  explicit ReplicaPart(std::shared_ptr<Member> of);
+
+  // REQUIRES: the node is not a subject's.
+  std::shared_ptr<Replica> replica() const {
+    return std::static_pointer_cast<Replica>(member);
+  }
+
+  std::shared_ptr<Member> member;
   raft::Term term = 0;
   PartId durable = 0;  // Stands for what is durable and promised here.
   uint32_t crash_ends = 1;  // See Disk::ends.
+  uint32_t node_state = 0;  // Above 0 for a subject's node: see NodeMemo.
   bool up = false;
   bool broken = false;
   bool on_files = false;
@@ -43,6 +54,7 @@ struct MessagePart {
   raft::NodeId sender = raft::kNone;
   uint64_t nameless = 0;  // A hash that is the same under all renamings.
   raft::Message message;
+  std::vector<raft::Message> behind = {};  // The rest of an ordered link.
 };
 
 // The messages that one move sent, in that order.
@@ -53,6 +65,9 @@ struct RestPart {
   Clients clients;
   World::Counts counts;
   uint64_t cut = 0;  // Bit (from - 1) * 8 + to - 1 for each link.
+  // Only of a subject:
+  std::shared_ptr<Host> host = nullptr;
+  std::vector<HistoryEvent> history = {};
 };
 
 // The kinds of parts that states have numbers of.
@@ -66,7 +81,9 @@ class Parts {
       : renamings_(std::move(renamings)) {}
 
   Added Add(const std::shared_ptr<Replica>& replica);
-  Added Add(raft::NodeId sender, const raft::Message& message);
+  Added Add(const subject::Guest& guest, uint32_t node_state);
+  Added Add(raft::NodeId sender, const raft::Message& message,
+            std::span<const raft::Message> behind = {});
   Added Add(const invariants::Ghost& ghost);
   Added Add(const RestPart& rest);
   Added Add(const Sending& sending);

@@ -46,7 +46,7 @@ Collected AllOf(const Model& model) {
   Frontier frontier;
   const auto note = [&](const State& state) {
     for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-      const auto& replica = search.parts.replicas[state.replica(id)].replica;
+      const auto& replica = search.parts.replicas[state.replica(id)].replica();
       const auto keys = alike.replicas.keys(alike.Add(replica).first);
       seen.locals.insert(*std::min_element(keys.begin(), keys.end()));
     }

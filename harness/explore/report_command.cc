@@ -99,6 +99,13 @@ void ShowReport(const Model& model, const Exploration& found) {
                     static_cast<double>(c.transitions - c.skipped)));
   fmt::print("{:<34} {:.1e}\n", "fingerprint collision probability",
              ChanceOfCollision(c.states));
+  if (const NodeMemo* memo = SubjectOf(model)) {
+    const NodeMemo::Counts of = memo->counts();
+    fmt::print("{:<34} {}, {} identified by a state hash\n",
+               "states of the subject's nodes", of.states, of.hashed);
+    fmt::print("{:<34} {}, {} repeated with the same reply\n",
+               "requests to the subject", of.requests, of.compared);
+  }
   if (model.settle != 0) {
     fmt::print("{:<34} passed from {} states (one in {} sampled)\n", "liveness",
                c.settled, model.settle);
@@ -147,7 +154,8 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
       {"levels", found.levels}};
   if (found.trace) {
     report["violation"] = {{"invariant", found.trace->violation->invariant},
-                           {"evidence", found.trace->violation->evidence}};
+                           {"evidence", found.trace->violation->evidence},
+                           {"signature", SignatureOf(*found.trace->violation)}};
     report["actions"] = found.trace->actions.size();
     report["trace"] = trace;
   }
@@ -160,6 +168,14 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
     report["milestones"].push_back(std::string(invariants::Name(milestone)));
   }
   if (model.start) report["from_step"] = model.start->prefix.actions.size();
+  if (const NodeMemo* memo = SubjectOf(model)) {
+    const NodeMemo::Counts of = memo->counts();
+    report["subject"] = {{"name", memo->session().hello().name},
+                         {"node_states", of.states},
+                         {"hashed", of.hashed},
+                         {"requests", of.requests},
+                         {"compared", of.compared}};
+  }
   return report;
 }
 

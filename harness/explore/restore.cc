@@ -108,7 +108,7 @@ class Restorer {
     state.Assign(nodes_, fixed);
     for (raft::NodeId id = 1; id <= nodes_; ++id) {
       const auto replica = NumberOf(PartKind::kReplica, old.replica(id));
-      if (!replica || parts_.replicas[*replica].replica->id() != id) {
+      if (!replica || parts_.replicas[*replica].member->id() != id) {
         return std::nullopt;
       }
       state.set_replica(id, *replica);
@@ -163,6 +163,19 @@ raft::Result<void> Restore(const Model& model, Parts& parts, Recipes& recipes,
   return raft::Fail(
       raft::ErrorCode::kBadBytes,
       "this version of raftproof cannot reproduce the checkpoint's states");
+}
+
+Checkpoint EmptyCheckpoint(const Model& model, const ExploreOptions& options) {
+  Checkpoint checkpoint;
+  checkpoint.model = ToText(WithoutExpectations(model));
+  if (model.start) {
+    checkpoint.model +=
+        "from=" + std::to_string(model.start->world.GetFingerprint()) + "\n";
+  }
+  checkpoint.signature = options.signature;
+  checkpoint.order = options.order;
+  checkpoint.nodes = model.setup.total();
+  return checkpoint;
 }
 
 }  // namespace harness

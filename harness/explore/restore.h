@@ -17,4 +17,7 @@ namespace harness {
 raft::Result<void> Restore(const Model& model, Parts& parts, Recipes& recipes,
                            Checkpoint& checkpoint);
 
+// Returns a checkpoint with only the fields that identify its search.
+Checkpoint EmptyCheckpoint(const Model& model, const ExploreOptions& options);
+
 }  // namespace harness

@@ -65,7 +65,7 @@ CountComparison CompareCount(const CountedModel& model,
                 "the file's states={} is not compared, because {} has "
                 "changed the search",
                 *described.states,
-                model.searched.start ? "another start" : "--set")};
+                model.searched.start ? "--from or --subject" : "--set")};
   }
   if (*described.states == states) return {};
   if (described.semantics == kCountSemantics) {

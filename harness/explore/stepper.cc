@@ -6,7 +6,7 @@
 
 #include "harness/action/look_at.h"
 #include "harness/explore/moves.h"
-#include "harness/explore/start/start.h"
+#include "harness/explore/worlds.h"
 #include "raft/base/check.h"
 #include "raft/base/fingerprint.h"
 
@@ -23,10 +23,6 @@ bool ReadsTheNetworkOnly(Verb verb) {
          verb == Verb::kIsolate || verb == Verb::kMend;
 }
 
-uint64_t LinkBit(raft::NodeId from, raft::NodeId to) {
-  return uint64_t{1} << ((from - 1) * 8 + to - 1);
-}
-
 }  // namespace
 
 Stepper::Stepper(const Model& model, Parts& parts, std::optional<Memo> memo,
@@ -34,31 +30,20 @@ Stepper::Stepper(const Model& model, Parts& parts, std::optional<Memo> memo,
     : model_(model),
       parts_(parts),
       recipes_(recipes),
-      memo_(model.setup.max_skew == 0 ? std::move(memo) : std::nullopt),
+      coupled_(model.start && model.start->coupled),
+      memo_(model.setup.max_skew == 0 && !coupled_ ? std::move(memo)
+                                                   : std::nullopt),
       world_(model.setup) {}
 
 State Stepper::First() {
-  const uint64_t total = model_.setup.total();
-  State state(total);
-  const World world = model_.start ? model_.start->world : World(model_.setup);
-  for (raft::NodeId id = 1; id <= total; ++id) {
-    const Replica& replica = world.replica(id);
-    RAFT_CHECK(!replica.broken(), "node {} does not start: {}", id,
-               replica.why_broken());
-    state.set_replica(id, parts_.Add(world.Share(id)).first);
+  State state(model_.setup.total());
+  const World world = FirstWorld(model_);
+  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
+    const Member& member = world.member(id);
+    RAFT_CHECK(!member.broken(), "node {} does not start: {}", id,
+               member.why_broken());
   }
-  state.set_ghost(parts_.Add(world.ghost).first);
-  RestPart rest{world.clients, world.counts(), 0};
-  for (raft::NodeId from = 1; from <= total; ++from) {
-    for (raft::NodeId to = 1; to <= total; ++to) {
-      if (world.network.IsCut(from, to)) rest.cut |= LinkBit(from, to);
-      for (const raft::Message& message : world.network.On(from, to)) {
-        state.Put(parts_.Add(from, message).first);
-      }
-    }
-  }
-  if (model_.setup.max_skew == 0) rest.counts.ticks.assign(total, 0);
-  state.set_rest(parts_.Add(rest).first);
+  AssignWorld(model_, world, parts_, state);
   return state;
 }
 
@@ -81,6 +66,7 @@ StateKey Stepper::Prepare(const State& state, const Move& move) const {
 Stepper::Stepped Stepper::Step(const State& state, const Move& move,
                                const StateKey& prepared, State& next) {
   sent_ = {};
+  if (coupled_) [[unlikely]] return StepWorld(state, move, next);
   if (ReadsTheNetworkOnly(move.verb)) return StepNetwork(state, move, next);
   const raft::NodeId node = move.touched();
   if (Remembers(move)) {
@@ -143,13 +129,15 @@ const Effect* Stepper::Recall(const State& state, const Move& move,
   return find(Sees::kOthers);
 }
 
-// Runs Apply in a world of the parts that it reads. Nothing: something fell.
-std::optional<Effect> Stepper::Make(const State& state, const Move& move,
-                                    raft::NodeId node) {
-  ++applied_;
+// Gives `world_` all parts of the state but its network.
+void Stepper::Load(const State& state) {
+  if (SubjectOf(model_) != nullptr) {
+    world_ = WorldWithoutNetwork(model_, parts_, state);
+    return;
+  }
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    const auto& replica = parts_.replicas[state.replica(id)].replica;
-    if (&world_.replica(id) != replica.get()) world_.Put(replica);
+    const ReplicaPart& part = parts_.replicas[state.replica(id)];
+    if (&world_.member(id) != part.member.get()) world_.Put(part.replica());
   }
   const RestPart& rest = parts_.rests[state.rest()];
   world_.ghost = parts_.ghosts[state.ghost()];
@@ -157,6 +145,13 @@ std::optional<Effect> Stepper::Make(const State& state, const Move& move,
   world_.Put(rest.counts);
   world_.network.Clear();
   world_.record.history.clear();
+}
+
+// Runs Apply in a world of the parts that it reads. Nothing: something fell.
+std::optional<Effect> Stepper::Make(const State& state, const Move& move,
+                                    raft::NodeId node) {
+  ++applied_;
+  Load(state);
   if (move.verb == Verb::kDeliver) {
     const MessagePart& part = parts_.messages[move.message];
     raft::Message copy = part.message;
@@ -180,7 +175,8 @@ std::optional<Effect> Stepper::Make(const State& state, const Move& move,
 Effect Stepper::TakeApart(const State& state, const Move& move,
                           raft::NodeId node) {
   Effect effect;
-  effect.replica = Noted(PartKind::kReplica, parts_.Add(world_.Share(node)));
+  effect.replica =
+      Noted(PartKind::kReplica, AddNode(model_, world_, node, parts_));
   effect.ghost = world_.ghost == parts_.ghosts[state.ghost()]
                      ? state.ghost()
                      : Noted(PartKind::kGhost, parts_.Add(world_.ghost));
@@ -203,11 +199,11 @@ PartId Stepper::AddRest(const State& state) {
   if (model_.setup.max_skew == 0) {
     std::fill(counts.ticks.begin(), counts.ticks.end(), 0);
   }
-  if (world_.clients == before.clients && counts == before.counts) {
+  if (world_.host == nullptr && world_.clients == before.clients &&
+      counts == before.counts) {
     return state.rest();
   }
-  const RestPart rest{world_.clients, std::move(counts), before.cut};
-  return Noted(PartKind::kRest, parts_.Add(rest));
+  return Noted(PartKind::kRest, parts_.Add(RestOf(world_, before.cut)));
 }
 
 PartId Stepper::Noted(PartKind kind, Added added) {
@@ -302,26 +298,25 @@ Stepper::Stepped Stepper::StepNetwork(const State& state, const Move& move,
   return {.outcome = next == state ? Outcome::kNothing : Outcome::kMoved};
 }
 
+Stepper::Stepped Stepper::StepWorld(const State& state, const Move& move,
+                                    State& next) {
+  ++applied_;
+  World world = WorldOf(state);
+  violation_ = applier_.Apply(world, NamedIn(world, parts_, move));
+  if (violation_) return {.outcome = Outcome::kFell};
+  if (world.record.no_ops != 0) return {.outcome = Outcome::kNothing};
+  if (world.network.in_flight() > model_.in_flight) {
+    return {.outcome = Outcome::kBeyond};
+  }
+  next.Become(state);
+  AssignWorld(model_, world, parts_, next);
+  if (move.budget) next.Use(*move.budget);
+  return {.outcome = Outcome::kMoved};
+}
+
 World Stepper::WorldOf(const State& state) const {
-  World world(model_.setup);
-  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    world.Put(parts_.replicas[state.replica(id)].replica);
-  }
-  const RestPart& rest = parts_.rests[state.rest()];
-  world.ghost = parts_.ghosts[state.ghost()];
-  world.clients = rest.clients;
-  world.Put(rest.counts);
-  for (const PartId id : state.messages()) {
-    const MessagePart& part = parts_.messages[id];
-    raft::Message copy = part.message;
-    RAFT_CHECK(world.network.Send(part.sender, std::move(copy)),
-               "a link holds more messages than it can");
-  }
-  for (raft::NodeId from = 1; from <= state.nodes(); ++from) {
-    for (raft::NodeId to = 1; to <= state.nodes(); ++to) {
-      if ((rest.cut & LinkBit(from, to)) != 0) world.network.Cut(from, to);
-    }
-  }
+  World world = WorldWithoutNetwork(model_, parts_, state);
+  FillNetwork(parts_, state, world.network);
   return world;
 }
 

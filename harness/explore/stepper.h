@@ -11,6 +11,7 @@
 #include "harness/explore/model.h"
 #include "harness/explore/parts.h"
 #include "harness/explore/recipes.h"
+#include "harness/explore/start/start.h"
 #include "harness/explore/state.h"
 #include "harness/world/world.h"
 #include "invariants/milestones.h"
@@ -38,6 +39,9 @@ enum class Sees : uint8_t {
 //   that is done here, to the state (as drops, duplicates and cuts are);
 //   with a bound on skew, the clocks of others; for membership changes, ids
 //   that were in use: nothing is remembered then.
+//
+// If the nodes of a subject are coupled (see Start), Apply runs in the whole
+// world instead, and only their replies are remembered.
 //
 // One per thread; all share the parts, and may share a memo.
 class Stepper {
@@ -90,6 +94,7 @@ class Stepper {
 
  private:
   Stepped StepNetwork(const State& state, const Move& move, State& next);
+  Stepped StepWorld(const State& state, const Move& move, State& next);
   Stepped Finish(const State& state, const Move& move, raft::NodeId node,
                  const Effect& effect, State& next);
   bool GetsOnItsLink(const State& state, PartId message, uint64_t cut) const;
@@ -102,6 +107,7 @@ class Stepper {
   std::optional<Effect> Make(const State& state, const Move& move,
                              raft::NodeId node);
   Effect TakeApart(const State& state, const Move& move, raft::NodeId node);
+  void Load(const State& state);
   PartId AddRest(const State& state);
   PartId Noted(PartKind kind, Added added);
   void NoteRecipe(const State& state, const Move& move);
@@ -109,6 +115,7 @@ class Stepper {
   const Model& model_;
   Parts& parts_;
   Recipes* const recipes_;
+  const bool coupled_;
   std::optional<Memo> memo_;
   Applier applier_;
   World world_;  // Its parts are what was looked at last.

@@ -6,6 +6,7 @@
 #include "harness/explore/moves.h"
 #include "harness/explore/start/start.h"
 #include "harness/explore/stepper.h"
+#include "harness/explore/worlds.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 #include "raft/base/check.h"
@@ -58,18 +59,16 @@ std::optional<Move> LastMove(const Search& search, Stepper& stepper,
   return std::nullopt;
 }
 
-// The message of a move by its name in this world.
-Action NamedIn(const World& world, const Parts& parts, const Move& move) {
-  Action action = ActionOf(parts, move);
-  if (move.message == PartTable<MessagePart>::kNone) return action;
-  const MessagePart& part = parts.messages[move.message];
-  const auto link = world.network.On(part.sender, part.message.to);
-  for (size_t i = 0; i < link.size(); ++i) {
-    if (link[i] != part.message) continue;
-    return Action::About(move.verb,
-                         world.network.NameOn(part.sender, part.message.to, i));
-  }
-  RAFT_CHECK(false, "the message of a move is not in flight");
+// Replays a subject's counterexample in a new process, without the memo.
+void Confirm(NodeMemo& memo, const invariants::Violation& found, Trace& trace) {
+  memo.Detach();
+  Complete(trace);
+  if (trace.violation && trace.violation->invariant == found.invariant) return;
+  memo.session().Fail(
+      {raft::ErrorCode::kBadBytes,
+       "a violation of " + found.invariant +
+           " did not recur in a new process: `state_hash` merges different "
+           "states, the nodes share state, or the subject is not deterministic"});
 }
 
 }  // namespace
@@ -92,11 +91,15 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
                "the counterexample's states lead to no violation");
     way.push_back(*last);
   }
-  World world = start ? start->world : World(trace.setup);
+  World world = FirstWorld(search.model);
   Applier applier;
   for (const Move& move : way) {
     trace.actions.push_back(NamedIn(world, search.parts, move));
     (void)applier.Apply(world, trace.actions.back());
+  }
+  if (NodeMemo* memo = SubjectOf(search.model)) {
+    Confirm(*memo, *stepper.violation(), trace);
+    return trace;
   }
   if (!fall.move) trace.actions.push_back({.verb = Verb::kSettle});
   Complete(trace);

@@ -12,7 +12,8 @@ namespace harness {
 // The schedule on which `fall` was found, as a trace with fingerprints: it is
 // made again from the first state, by what is kept of the states on the way,
 // and then by Apply in one world. REQUIRES: the state of `fall` was found, and
-// something falls.
+// something falls. If a subject's violation does not recur, its session has an
+// error.
 Trace TrailOf(Search& search, const Search::Fall& fall);
 
 }  // namespace harness

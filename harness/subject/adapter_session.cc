@@ -52,6 +52,13 @@ World AdapterSession::Make(const Setup& setup,
 std::shared_ptr<const Reply> AdapterSession::Send(Cursor& cursor,
                                                   Request request) {
   if (error_) return nullptr;
+  if (interceptor_) {
+    std::shared_ptr<const Reply> reply = interceptor_(request);
+    cursor.history = std::make_shared<History>();
+    cursor.history->push_back({std::move(request), reply});
+    cursor.length = 1;
+    return reply;
+  }
   const uint64_t inputs = AddInput(request, cursor);
   if (cursor.length < cursor.history->size()) {
     const Exchange& next = (*cursor.history)[cursor.length];

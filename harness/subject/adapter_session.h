@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <unordered_map>
 #include <utility>
@@ -36,16 +37,26 @@ class AdapterSession final
   // Returns the reply and advances `cursor`. Returns null after an error.
   std::shared_ptr<const Reply> Send(Cursor& cursor, Request request);
 
+  // While there is an interceptor, it supplies all replies, and cursors keep
+  // only their last exchange. It returns null after an error.
+  using Interceptor =
+      std::function<std::shared_ptr<const Reply>(const Request&)>;
+  void Intercept(Interceptor interceptor) {
+    interceptor_ = std::move(interceptor);
+  }
+  // Sends a request to the subject in its present state. Null after an error.
+  std::shared_ptr<const Reply> Forward(const Request& request);
+
  private:
   AdapterSession(std::unique_ptr<Subject> subject, Hello hello)
       : Session(std::move(hello)), subject_(std::move(subject)) {}
 
   std::shared_ptr<const Reply> Fetch(const Cursor& cursor,
                                      const Request& request);
-  std::shared_ptr<const Reply> Forward(const Request& request);
   std::shared_ptr<const Reply> CatchUp(const Cursor& cursor, raft::NodeId node);
 
   std::unique_ptr<Subject> subject_;
+  Interceptor interceptor_;
   // The history that the subject is in, if any. For each node id, `received_`
   // has the length of the prefix whose requests that node has received.
   std::shared_ptr<const History> live_;

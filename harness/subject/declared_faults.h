@@ -29,6 +29,7 @@ class StorageFaults {
   // True if the node was healed after its last injection.
   bool IsHealed(raft::NodeId id) const { return (healed_ & Bit(id)) != 0; }
   void Stopped(raft::NodeId id);
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
 
  private:
   static uint64_t Bit(raft::NodeId id) { return uint64_t{1} << id; }
@@ -52,6 +53,7 @@ class LostCalls {
   void Stopped(const World& world, raft::NodeId id);
   // Removes and returns the requests for `id` about `peer` (kNone: any).
   std::vector<Request> Take(raft::NodeId id, raft::NodeId peer);
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
 
  private:
   bool enabled_;

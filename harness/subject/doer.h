@@ -52,6 +52,7 @@ class SubjectDoer final : public Host {
   }
   std::unique_ptr<StallWatch> WatchStall(const Rounds& rounds) const override;
   std::span<const uint64_t> commands() const override { return ledger_.list(); }
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
 
   // For the interpreter: see Backend.
   bool MayTake(const World& world, const Action& action) const;

@@ -40,6 +40,7 @@ class RecordDisk {
     Sync();
     flushes_.clear();
   }
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
 
  private:
   std::vector<raft::Payload> records_;
@@ -117,6 +118,7 @@ class Guest final : public Member {
   bool on_files() const override { return false; }
   size_t unsure() const override { return 0; }
   void AddTo(raft::Fingerprint& fingerprint) const override;
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
   std::string Describe() const override;
 
  private:

@@ -24,6 +24,7 @@ class KnownViolations {
   bool MayCause(std::string_view invariant) const;
   // Any invariant may then be violated.
   bool diverged() const { return diverged_; }
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
 
  private:
   std::vector<std::string> invariants_;  // Without repeats.

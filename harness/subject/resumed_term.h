@@ -33,6 +33,7 @@ class ResumedTerm {
   void ForgetRewritten(const invariants::Step& step, invariants::Ghost& ghost);
   // True if resuming the term explains a violation in the observed step.
   bool Excuses(const invariants::Violation& violation) const;
+  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
 
  private:
   struct Node {

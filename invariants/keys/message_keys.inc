@@ -30,6 +30,9 @@
 {"checkpoint_fuzz-1/2", "the written model does not parse: {}"},
 {"checkpoint_fuzz-2/2", "the model changed in a round trip"},
 
+// harness/explore/moves.cc
+{"trail-1", "the message of a move is not in flight"},
+
 // harness/explore/part_table.h
 {"part_table-1", "{} keys, not {}"},
 
@@ -40,13 +43,14 @@
 // harness/explore/stepper.cc
 {"stepper-1", "node {} does not start: {}"},
 {"stepper-2", "the empty network has no capacity for one message"},
-{"stepper-3", "a link holds more messages than it can"},
 
 // harness/explore/trail.cc
-{"trail-1", "the message of a move is not in flight"},
 {"trail-2", "a state of the counterexample cannot be reproduced"},
 {"trail-3", "the counterexample's states lead to no violation"},
 {"trail-4", "the counterexample has no violation"},
+
+// harness/explore/worlds.cc
+{"stepper-3", "a link holds more messages than it can"},
 
 // harness/fuzz/fuzz_flags.cc
 {"fuzz_flags-1", "{} was not validated"},

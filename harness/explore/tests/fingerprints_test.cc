@@ -36,7 +36,8 @@ class Fingerprints : public testing::TestWithParam<const char*> {
   }
 
   void CompareReplica(const std::shared_ptr<Replica>& replica) {
-    const Replica& known = *parts_.replicas[parts_.Add(replica).first].replica;
+    const Replica& known =
+        *parts_.replicas[parts_.Add(replica).first].replica();
     ASSERT_EQ(known.Describe(), replica->Describe());
     ASSERT_TRUE(known.store() == replica->store());
     ASSERT_TRUE(known.disk().durable() == replica->disk().durable());

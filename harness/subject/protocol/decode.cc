@@ -140,6 +140,8 @@ bool ReadStatus(JsonReader& in, Status& status) {
       ReadList(in, status.voters);
     } else if (field == "peers") {
       ReadPeers(in, status.peers);
+    } else if (field == "state_hash") {
+      if (!in.Null()) status.state_hash = in.Skip();
     } else {
       in.Skip();
     }

@@ -115,6 +115,9 @@ void WriteStatus(const Status& status, std::string& out) {
       out += fmt::format("[{},{}]", entry.term, entry.command);
     });
   }
+  if (!status.state_hash.empty()) {
+    object.Field("state_hash") += status.state_hash;
+  }
   if (!status.voters.empty()) object.Numbers("voters", status.voters);
   if (!status.peers.empty()) {
     object.List("peers", status.peers, [&](const PeerProgress& peer) {
@@ -139,6 +142,7 @@ void Encode(const Request& request, const Hello& hello, std::string_view folder,
       WriteOptions(hello, request.cluster->settings, object.Field("options"));
       object.Number("election_tick", setup.election_tick);
       object.Number("heartbeat_tick", setup.heartbeat_tick);
+      if (request.state_hash) object.Field("state_hash") += "true";
       return object.String("folder", folder);
     }
     case Request::Kind::kStart:

@@ -31,7 +31,7 @@ struct Cluster {
 
 struct Request {
   enum class Kind : uint8_t {
-    kBegin,     // `cluster`; the only request without a node.
+    kBegin,     // `cluster`, `state_hash`; the only request without a node.
     kStart,     // `seed`, `disk`.
     kStop,      //
     kTick,      //
@@ -58,6 +58,7 @@ struct Request {
   uint64_t count = 0;
   Change how = Change::kAddVoter;
   bool up = false;
+  bool state_hash = false;  // Asks for Status::state_hash.
   raft::Payload data = {};
   std::vector<raft::Payload> disk = {};
   std::shared_ptr<const Cluster> cluster = nullptr;
@@ -127,6 +128,7 @@ struct Status {
   std::vector<LogEntry> log = {};
   std::vector<raft::NodeId> voters = {};  // Ascending.
   std::vector<PeerProgress> peers = {};
+  std::string state_hash = {};  // As JSON. Empty: not reported.
 };
 
 struct Reply {
@@ -137,7 +139,8 @@ struct Reply {
 };
 
 // Hashes of the parts that have a JSON form. They leave out free text, which
-// may hold addresses.
+// may hold addresses, and the state hash, which only the model checker
+// requests.
 uint64_t HashOf(const Request& request);
 uint64_t HashOf(const Reply& reply);
 

@@ -271,10 +271,9 @@ class OptionTest(SubjectCase):
         ):
             self.assert_refused(self.search(command, flag), text)
 
-    def test_the_model_checker_and_the_fuzzers_refuse_subjects(self):
+    def test_certification_and_the_fuzzers_refuse_subjects(self):
         command = "--subject=" + fake({})
         for arguments in (
-            ("explore", command),
             ("run", command, "--inputs=."),
             ("minimize", self.script(TICK), command, "--certify"),
         ):

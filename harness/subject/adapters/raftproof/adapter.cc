@@ -16,6 +16,7 @@
 #include "harness/subject/kits/c/raftproof_kit.h"
 #include "raft/base/check.h"
 #include "raft/base/error.h"
+#include "raft/base/fingerprint.h"
 #include "raft/base/payload.h"
 #include "raft/confchange/founding.h"
 #include "raft/core/config.h"
@@ -122,6 +123,7 @@ class Node : public raft::Effects {
     while (Work()) {
     }
     Report(node.core());
+    if (KitSettings()->wants_state_hash) KitReportStateHash(StateHash());
   }
 
   raft::Result<void> Write(const raft::SnapshotPtr& snapshot,
@@ -196,6 +198,9 @@ class Node : public raft::Effects {
   }
 
   void Load(const Message& record) {
+    if (KitSettings()->wants_state_hash) {
+      records_.AddBytes(raft::wire::Encode(record));
+    }
     if (record.type == Type::kApp) {
       storage_.Append(record.entries);
     } else if (record.type == Type::kVote) {
@@ -258,6 +263,19 @@ class Node : public raft::Effects {
     if (open_calls_.erase(call) > 0) KitAnswer(call, commands_.size());
   }
 
+  uint64_t StateHash() const {
+    raft::Fingerprint hash = records_;
+    driver_.AddTo(hash);
+    const auto add = [&](const auto& words) {
+      hash.Add(words.size());
+      for (const uint64_t word : words) hash.Add(word);
+    };
+    add(commands_);
+    add(open_calls_);
+    add(sent_snapshots_);
+    return hash.Get();
+  }
+
   static void Report(const raft::Raft& core) {
     constexpr std::array kRoles = {"follower", "candidate", "leader",
                                    "pre_candidate"};
@@ -279,6 +297,7 @@ class Node : public raft::Effects {
 
   const bool blocks_ = KitOption("io") == kBlocking;
   raft::MemoryStorage storage_;
+  raft::Fingerprint records_;  // Of the records that `storage_` has loaded.
   std::vector<uint64_t> commands_;
   std::set<uint64_t> open_calls_;
   std::vector<raft::NodeId> sent_snapshots_;  // Not yet reported as sent.

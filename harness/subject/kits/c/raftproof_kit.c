@@ -49,6 +49,7 @@ static struct {
 
   Buffer reply;  // Empty unless a reply is due.
   KitStatus status;
+  uint64_t state_hash;
   uint64_t voters;  // Bit id - 1.
   Buffer peers;     // As JSON.
   Log log;
@@ -214,6 +215,8 @@ void KitReportVoter(uint64_t id) {
   kit.voters |= (uint64_t)1 << (id - 1);
 }
 
+void KitReportStateHash(uint64_t hash) { kit.state_hash = hash; }
+
 void KitReportPeer(uint64_t id, uint64_t match, uint64_t next) {
   PutNumber(&kit.peers, "[", id);
   PutNumber(&kit.peers, "", match);
@@ -259,6 +262,7 @@ static void PutStatus(void) {
   PutUnlessZero("\"leader\":", kit.status.leader);
   PutUnlessZero("\"commit\":", kit.status.commit);
   PutUnlessZero("\"before\":", kit.status.before);
+  PutUnlessZero("\"state_hash\":", kit.state_hash);
   if (kit.status.first != 0) PutLog(&kit.reported[kit.request.node]);
   if (kit.voters != 0) {
     Put(&kit.reply, "\"voters\":[");
@@ -291,6 +295,7 @@ static void FinishReply(void) {
   Close(&kit.reply, "}\n");
   WriteReply();
   kit.status.role = NULL;
+  kit.state_hash = 0;
   kit.voters = kit.peers.size = kit.log.entries.size = 0;
 }
 
@@ -454,6 +459,8 @@ static bool ParseSetting(const char* key) {
     cluster->election_tick = (uint64_t)ParseNumber();
   } else if (Is(key, "heartbeat_tick")) {
     cluster->heartbeat_tick = (uint64_t)ParseNumber();
+  } else if (Is(key, "state_hash")) {
+    cluster->wants_state_hash = ParseNumber() != 0;
   } else if (Is(key, "folder")) {
     cluster->folder = ParseString();
   } else if (Is(key, "voters") && Accept('[')) {

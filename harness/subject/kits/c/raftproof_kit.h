@@ -54,7 +54,8 @@ typedef struct KitCluster {
   size_t voter_count;
   uint64_t election_tick;
   uint64_t heartbeat_tick;
-  const char* folder;  // Empty scratch space.
+  const char* folder;     // Empty scratch space.
+  bool wants_state_hash;  // See KitReportStateHash.
 } KitCluster;
 
 // A field is 0 unless the request is of a kind named beside it.
@@ -137,6 +138,9 @@ void KitReport(KitStatus status);
 void KitReportEntry(uint64_t term, int64_t command);
 void KitReportVoter(uint64_t id);
 void KitReportPeer(uint64_t id, uint64_t match, uint64_t next);
+// Optional, for the model checker: a hash of all that can influence the node's
+// later replies. 0 means none.
+void KitReportStateHash(uint64_t hash);
 
 #ifdef __cplusplus
 }

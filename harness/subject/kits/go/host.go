@@ -12,6 +12,8 @@ type Cluster struct {
 	ElectionTick  int            `json:"election_tick"`
 	HeartbeatTick int            `json:"heartbeat_tick"`
 	Folder        string         `json:"folder"` // Empty when the run begins.
+
+	WantsStateHash bool `json:"state_hash"` // See Status.StateHash.
 }
 
 // Host is a node's environment: its network, disk, clients and state machine.

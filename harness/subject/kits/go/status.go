@@ -24,6 +24,7 @@ func (s *Status) unchanged(old *Status) int {
 func (s *Status) encode(e *encoder, old *Status) {
 	e.raw("{").text("role", s.Role).number("term", s.Term)
 	e.nonzero("vote", s.Vote).nonzero("leader", s.Leader).nonzero("commit", s.Commit)
+	e.nonzero("state_hash", s.StateHash)
 	same := s.unchanged(old)
 	e.nonzero("first", s.First).nonzero("before", s.Before).nonzero("from", s.First+uint64(same))
 	if same < len(s.Log) {

@@ -72,6 +72,10 @@ type Status struct {
 	Log    []Entry  // The whole log.
 	Voters []uint64 // In any order.
 	Peers  []Peer   // On a leader, in any order.
+
+	// StateHash is optional, for the model checker: a hash of all that can
+	// influence the node's later replies. 0 means none.
+	StateHash uint64
 }
 
 // Entry is a log entry. Command is a client's command or one of the constants

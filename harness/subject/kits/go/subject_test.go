@@ -79,7 +79,7 @@ func TestAHostHasTheClusterAndTheDisk(t *testing.T) {
 		}
 	}}
 	talk(t, f.adapter(), begin, start, `{"do":"stop","node":1}`, start, `{"do":"start","node":3}`, begin, start)
-	expect(t, hosts[0].Cluster, Cluster{[]uint64{1, 2}, map[string]int{"x": 3}, 10, 2, "f"})
+	expect(t, hosts[0].Cluster, Cluster{[]uint64{1, 2}, map[string]int{"x": 3}, 10, 2, "f", false})
 	expect(t, []any{hosts[0].Seed, hosts[0].Disk}, []any{int64(7), [][]byte{{'a'}, {}}})
 	expect(t, []int{hosts[0].Restarts, hosts[1].Restarts, hosts[2].Restarts, hosts[3].Restarts}, []int{0, 1, 0, 0})
 	expect(t, []bool{hosts[0].IsInitialMember(), hosts[2].IsInitialMember()}, []bool{true, false})
@@ -156,9 +156,10 @@ func TestAStatusIsSortedAndARestartReportsTheWholeLog(t *testing.T) {
 		s.Log = append(s.Log, Entry{2, Membership})
 		s.Voters = append(s.Voters, 2, 1)
 		s.Peers = append(s.Peers, Peer{2, 0, 5}, Peer{1, 5, 6})
+		s.StateHash = 9
 	}}
 	const form = `{"events":[],"status":{"role":"leader","term":2,"vote":1,"leader":1,"commit":4,` +
-		`"first":5,"before":1,%s,"voters":[1,2],"peers":[[1,5,6],[2,0,5]]}}`
+		`"state_hash":9,"first":5,"before":1,%s,"voters":[1,2],"peers":[[1,5,6],[2,0,5]]}}`
 	whole, rest := fmt.Sprintf(form, `"from":5,"log":[[2,-1]]`), fmt.Sprintf(form, `"from":6`)
 	expect(t, talk(t, f.adapter(), begin, start, tick, tick, start)[1:], []string{whole, rest, rest, whole})
 }

@@ -106,6 +106,8 @@ class Node:
         self.election_tick: int = begin.get("election_tick") or 0
         self.heartbeat_tick: int = begin.get("heartbeat_tick") or 0
         self.folder: str = begin.get("folder") or ""  # Shared by all nodes.
+        # If true, status() may have a `state_hash` for the model checker.
+        self.wants_state_hash = bool(begin.get("state_hash"))
         self.__events: list[Json] = []
         self.__skip = self.__failures = 0  # Storage calls.
         self.__aborted = False

@@ -1,6 +1,7 @@
 """Connects tinyraft.py to Raftproof."""
 # mypy: disable-error-code=import
 
+import hashlib
 import json
 
 import raftproof_kit as kit
@@ -8,6 +9,8 @@ import tinyraft
 
 
 class TinyNode(kit.Node):
+    calls: tuple[int, ...] = ()  # For the state hash.
+
     # Requests of the harness.
 
     def on_start(self, seed: int, disk: list[str]) -> None:
@@ -23,13 +26,25 @@ class TinyNode(kit.Node):
         self.raft.receive(sender, json.loads(data))
 
     def on_call(self, call: int, command: int) -> None:
+        self.calls += (call, command)
         if not self.raft.propose(command, lambda n: self.answer(call, n)):
             self.refuse(call)
 
     def status(self) -> kit.Json:
         raft = self.raft
         return {"role": raft.role, "term": raft.term, "vote": raft.vote,
-                "leader": raft.leader, "commit": raft.commit, "log": raft.log}
+                "leader": raft.leader, "commit": raft.commit, "log": raft.log,
+                "state_hash": self.state_hash()}
+
+    def state_hash(self) -> str | None:
+        """Optional: it lets `raftproof explore` merge equal states."""
+        if not self.wants_state_hash:
+            return None
+        raft = self.raft
+        state = dict(vars(raft), host=(self.commands, self.calls),
+                     random=hash(raft.random.getstate()[1]),
+                     callbacks=list(raft.callbacks))
+        return hashlib.sha1(repr(state).encode()).hexdigest()
 
     # The interface tinyraft.Host.
 

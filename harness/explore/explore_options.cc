@@ -1,0 +1,25 @@
+#include "harness/explore/explore_options.h"
+
+#include "harness/explore/start/start.h"
+
+namespace harness {
+
+raft::Result<void> Validate(const Model& model, const ExploreOptions& options) {
+  if (const auto valid = Validate(model); !valid) {
+    return std::unexpected(valid.error());
+  }
+  if (options.order == Order::kDepth && model.depth == 0) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "--order depth needs a bound: --set depth=N");
+  }
+  if (SubjectOf(model) != nullptr &&
+      (options.jobs != 1 || !options.checkpoint.empty() ||
+       !options.resume.empty())) {
+    return raft::Fail(
+        raft::ErrorCode::kBadConfig,
+        "--jobs, --checkpoint and --resume do not apply to a subject");
+  }
+  return {};
+}
+
+}  // namespace harness
