@@ -53,7 +53,7 @@ class NodeSpace final : public ScheduleSpace {
     }
     bytes.remove_prefix(std::min(bytes.size(), sizeof(seed)));
     Random random(seed);
-    const auto drawn = subject::DrawCluster(*session_, {}, {}, random).value();
+    const auto drawn = DrawUncombinedCluster(session_->hello(), random);
     const ClusterSettings cluster = {drawn.setup, drawn.settings.options};
     if (!Contains(cluster)) return std::nullopt;
     return Schedule{.cluster = cluster,

@@ -152,9 +152,9 @@ SimulationResult Simulate(const Workload& workload,
   run.pinned = options.set;
   Guide guide;
   if (!options.vary.empty()) {
-    const raft::Result<Recipe> recipe = ParseRecipe(options.vary);
+    const raft::Result<RunRecipe> recipe = ParseRecipe(options.vary);
     if (!recipe) return WithError(result, recipe.error());
-    run.parent = std::make_shared<Recipe>(*recipe);
+    run.parent = std::make_shared<RunRecipe>(*recipe);
   }
   const bool guided = options.guided && run.parent == nullptr;
   for (; result.runs < options.runs; ++result.runs) {

@@ -59,7 +59,7 @@ struct Fallen {
   // Of a subject, this and the seed are those of the shortest run.
   Trace trace;
   std::string transcript = {};  // Of a subject, if the violation did not recur.
-  std::shared_ptr<const Recipe> parent = nullptr;  // Of the run with `seed`.
+  std::shared_ptr<const RunRecipe> parent = nullptr;  // Of the run with `seed`.
 };
 
 // What the runs of one strategy took.

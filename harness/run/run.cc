@@ -38,7 +38,7 @@ raft::Result<const StrategyRow*> Choose(const RunSpec& spec, bool for_subject,
 raft::Result<std::unique_ptr<Strategy>> MakeStrategy(const RunSpec& spec,
                                                      const World& world,
                                                      Random& random,
-                                                     Recipe& recipe) {
+                                                     RunRecipe& recipe) {
   constexpr uint64_t kInheritPercent = 75;
   const bool from_all =
       world.host != nullptr || (spec.guided && random.Below(2) == 0);

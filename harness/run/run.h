@@ -57,7 +57,7 @@ struct RunSpec {
   bool guided = false;
   // If set, the run is a variation of this recipe. The seed decides what
   // changes; `pinned` and `strategy` still hold.
-  std::shared_ptr<const Recipe> parent;
+  std::shared_ptr<const RunRecipe> parent;
 };
 
 // What a run of a subject adds to its result (subject_runner.h).
@@ -74,7 +74,7 @@ struct SubjectResult {
 struct RunResult {
   Setup setup;
   std::string_view strategy;
-  Recipe recipe;
+  RunRecipe recipe;
   Record record;
   invariants::Milestones scheduled_goals;  // Before the liveness phase.
   RunCoverage coverage;

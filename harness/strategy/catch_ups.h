@@ -84,6 +84,7 @@ class CatchUps final : public Strategy {
   Action Next(const World& world) override {
     return scenario_.NextWithFaults(world);
   }
+  void Reseed(Random random) override { scenario_.Reseed(random); }
 
  private:
   CatchUpScenario scenario_;

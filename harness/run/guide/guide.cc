@@ -18,7 +18,7 @@ constexpr uint64_t kWarmUpRuns = 32;
 
 }  // namespace
 
-std::shared_ptr<const Recipe> Guide::Select(uint64_t seed) {
+std::shared_ptr<const RunRecipe> Guide::Select(uint64_t seed) {
   Random random(~seed);
   if (Discovery::Looks(seed) || random.Below(100) < kFreshPercent) return {};
   std::vector<Goal*> reached;
@@ -42,7 +42,7 @@ std::shared_ptr<const Recipe> Guide::Select(uint64_t seed) {
 
 void Guide::Add(const RunResult& result) {
   if (result.violation || result.cut_short) return;
-  std::shared_ptr<const Recipe> recipe;
+  std::shared_ptr<const RunRecipe> recipe;
   for (size_t i = 0; i < goals_.size(); ++i) {
     const uint64_t score = 100 * result.scheduled_goals.Count(
                                      static_cast<invariants::Milestone>(i));
@@ -50,7 +50,7 @@ void Guide::Add(const RunResult& result) {
     auto& [uses, entries] = goals_[i];
     ++uses;
     if (!entries.empty() && score < entries.back().score) continue;
-    if (recipe == nullptr) recipe = std::make_shared<Recipe>(result.recipe);
+    if (recipe == nullptr) recipe = std::make_shared<RunRecipe>(result.recipe);
     if (entries.size() >= kRecipesPerGoal) entries.erase(entries.begin());
     entries.push_back({.recipe = recipe, .added_at = uses, .score = score});
   }

@@ -24,7 +24,7 @@ class Guide {
   static constexpr size_t kRecipesPerGoal = 2;
 
   struct Entry {
-    std::shared_ptr<const Recipe> recipe;
+    std::shared_ptr<const RunRecipe> recipe;
     uint64_t added_at = 0;  // The goal's `uses` at that time.
     // How often its run reached the goal, in percent of once. It shrinks with
     // each variation, so that no recipe stays for ever.
@@ -41,7 +41,7 @@ class Guide {
 
   // Returns the recipe that the run with this seed varies, or null for a fresh
   // draw. The seeds that sample coverage (discovery.h) are always fresh.
-  std::shared_ptr<const Recipe> Select(uint64_t seed);
+  std::shared_ptr<const RunRecipe> Select(uint64_t seed);
 
   // Learns from a run, unless it failed: variations would repeat its violation.
   void Add(const RunResult& result);

@@ -35,9 +35,9 @@ void GuideFlags::AddTo(CLI::App& command) {
 bool GuideFlags::Load(CampaignSpec& spec) const {
   spec.first.guided = guided_ || path_;
   if (recipe_) {
-    raft::Result<Recipe> recipe = ParseRecipe(*recipe_);
+    raft::Result<RunRecipe> recipe = ParseRecipe(*recipe_);
     if (!recipe) return RefuseOption("--vary", recipe.error());
-    spec.first.parent = std::make_shared<Recipe>(*std::move(recipe));
+    spec.first.parent = std::make_shared<RunRecipe>(*std::move(recipe));
   }
   if (!path_) return true;
   raft::Result<Guide> guide = ReadGuide(*path_);

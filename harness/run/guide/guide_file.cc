@@ -24,10 +24,11 @@ std::string GoalName(size_t goal) {
 Guide::Goal GoalOf(const nlohmann::json& json) {
   Guide::Goal goal = {.uses = json.at("uses").get<uint64_t>(), .entries = {}};
   for (const nlohmann::json& entry : json.at("recipes")) {
-    raft::Result<Recipe> recipe = ParseRecipe(entry.at(1).get<std::string>());
+    raft::Result<RunRecipe> recipe =
+        ParseRecipe(entry.at(1).get<std::string>());
     if (!recipe) throw std::runtime_error(std::string(recipe.error().Text()));
     goal.entries.push_back(
-        {.recipe = std::make_shared<Recipe>(*std::move(recipe)),
+        {.recipe = std::make_shared<RunRecipe>(*std::move(recipe)),
          .added_at = entry.at(0).get<uint64_t>(),
          .score = entry.at(2).get<uint64_t>()});
   }

@@ -8,12 +8,12 @@
 
 namespace harness {
 
-std::string ToText(const Recipe& recipe) {
+std::string ToText(const RunRecipe& recipe) {
   return fmt::format("{}:{} {}", recipe.strategy->name, recipe.weights,
                      ToText(recipe.cluster));
 }
 
-raft::Result<Recipe> ParseRecipe(std::string_view text) {
+raft::Result<RunRecipe> ParseRecipe(std::string_view text) {
   const std::vector<std::string_view> words = SplitAt(" ", text);
   const std::vector<std::string_view> head =
       SplitAt(":", words.empty() ? "" : words.front());
@@ -23,7 +23,7 @@ raft::Result<Recipe> ParseRecipe(std::string_view text) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "a recipe begins with STRATEGY:NUMBER");
   }
-  Recipe recipe = {
+  RunRecipe recipe = {
       .cluster = {}, .strategy = FindStrategy(head[0]), .weights = *weights};
   if (recipe.strategy == nullptr) {
     return raft::Fail(raft::ErrorCode::kBadConfig,

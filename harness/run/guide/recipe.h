@@ -1,4 +1,4 @@
-// Recipe: the parameters of a run that other runs can inherit.
+// RunRecipe: the parameters of a run that other runs can inherit.
 #pragma once
 
 #include <cstdint>
@@ -11,17 +11,17 @@
 
 namespace harness {
 
-struct Recipe {
+struct RunRecipe {
   ClusterSettings cluster;
   const StrategyRow* strategy = nullptr;
   uint64_t weights = 0;  // The seed of what the strategy draws once per run.
-  friend bool operator==(const Recipe&, const Recipe&) = default;
+  friend bool operator==(const RunRecipe&, const RunRecipe&) = default;
 };
 
 // Returns the value of `--vary`: `STRATEGY:WEIGHTS`, and then the settings.
-std::string ToText(const Recipe& recipe);
+std::string ToText(const RunRecipe& recipe);
 
 // The reverse. kBadConfig names the invalid part.
-raft::Result<Recipe> ParseRecipe(std::string_view text);
+raft::Result<RunRecipe> ParseRecipe(std::string_view text);
 
 }  // namespace harness
