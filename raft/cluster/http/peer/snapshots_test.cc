@@ -127,8 +127,8 @@ TEST(Snapshots, SucceedOnceThoughTheyTakeTenTimesThePatience) {
 
 // It may be reading one just then.
 TEST(Snapshots, NoneIsDeliveredOnceTheReceiverHasStopped) {
-  TestNode one(TestOptions(1));
   for (int pause = 0; pause < 5; ++pause) {
+    TestNode one(TestOptions(1));
     TestNode two(TestOptions(2));
     ASSERT_TRUE(one.transport.SetMember(2, two.address()));
     one.transport.Send(SnapshotTo(2, 50 << 20));
@@ -139,7 +139,6 @@ TEST(Snapshots, NoneIsDeliveredOnceTheReceiverHasStopped) {
     EXPECT_EQ(to, 2u);
     EXPECT_LE(arrived, delivered == 1);
     EXPECT_EQ(two.messages.size(), delivered);
-    one.transport.RemoveMember(2);
   }
 }
 
