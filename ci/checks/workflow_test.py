@@ -49,6 +49,10 @@ case "$*" in
   info*) echo "{folder}/built" ;;
 esac
 """
+RAPIDCHECK = """#!/bin/sh
+sleep 0.1
+echo '{"runs": 1, "actions": 100, "violation": null}'
+"""
 # Stands for all programs whose lines are counted.
 COUNTED = """#include <cstring>
 #include <iostream>
@@ -163,6 +167,7 @@ class Host:
     def build(self):
         """What the false Bazel has built."""
         self.write("raft/counted.cc", COUNTED)
+        self.write("built/harness/property/rapidcheck", RAPIDCHECK)
         subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                         "-fcoverage-mapping", "raft/counted.cc", "-o",
                         "bin/counted"), cwd=self.folder, check=True)
@@ -171,9 +176,10 @@ class Host:
             for folder in ("built", "covered"):
                 (self.folder / folder / name).parent.mkdir(parents=True,
                                                            exist_ok=True)
-            write = (fake_fuzzer if name.endswith("_fuzz") else
-                     fake_raftproof).write
-            write(self.folder / "built" / name)
+            if name.endswith("_fuzz"):
+                fake_fuzzer.write(self.folder / "built" / name)
+            else:
+                fake_raftproof.write(self.folder / "built" / name, guides=True)
             os.symlink(self.folder / "bin/counted",
                        self.folder / "covered" / name)
 

@@ -6,9 +6,9 @@ mutants' special options.
     ci/compare --sample 100 --engines all --trials 1 --actions 2M
 
 The baseline is the default campaign without its guided search. Each engine's
-score is the geometric mean of its actions and CPU time per find, relative to the
-baseline, with a 90% interval. Use --held-out only for final figures.
-corpus/bugs/comparison.json lists the mutants. The charts are in out/compare.html.
+score is the geometric mean of its actions and CPU time per find, relative to
+the baseline, with a 90% interval. Use --held-out only for final figures.
+corpus/bugs/comparison.json lists the mutants. out/compare.html has charts.
 
 Exit codes: 0 done, 1 a build failed or the unmodified code has a violation,
 2 bad usage.

@@ -32,7 +32,8 @@ from harness.support.ran import WATCH_SECONDS, Ran, call, ended
 OUT = CACHE / "out"
 SCHEDULES = "schedule_fuzz"
 UNTIL_VIOLATION = ["--until-violation"]
-LIBFUZZER = {"libfuzzer": [], "libfuzzer_plain": ["--no-shapes"]}
+LIBFUZZER: dict[str, list[str]] = {
+    "libfuzzer": [], "libfuzzer_plain": ["--no-shapes"]}
 FELL = re.compile(r"^schedule_fuzz: (\w+) (?:violated|fell) at action (\d+):",
                   re.MULTILINE)
 SO_FAR = re.compile(r"(\d+) runs  (\d+) actions ")  # Progress of a campaign.

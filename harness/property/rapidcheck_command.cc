@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
+#include <exception>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -122,4 +123,11 @@ int Main(int argc, char** argv) {
 }  // namespace
 }  // namespace harness
 
-int main(int argc, char** argv) { return harness::Main(argc, argv); }
+int main(int argc, char** argv) {
+  try {
+    return harness::Main(argc, argv);
+  } catch (const std::exception& error) {
+    std::fprintf(stderr, "rapidcheck: %s\n", error.what());
+    return 2;
+  }
+}

@@ -49,6 +49,8 @@ def run():
     first, most = int(option("--seed", 1)), int(option("--runs", 1000))
     end = time.monotonic() + float(option("--for", "9s")[:-1])
     runs, fell, seeds, looked = 0, [], {{}}, 0
+    if "--guide" in words:
+        open(option("--guide"), "w").write("{{}}")
     if "--inputs" in words:
         open("%s/input" % option("--inputs"), "a").write("%d\\n" % first)
     while runs < most and not stop and time.monotonic() < end:
@@ -94,6 +96,7 @@ if sys.argv[1] == "--version":
 if sys.argv[1] == "explain":
     assert words == ["--json"], words
     print(json.dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
+                          terms=["guided search"] * {guides},
                           invariants=[dict(name="soft")])))
     sys.exit(0)
 if sys.argv[1] == "view":
@@ -116,11 +119,11 @@ print(json.dumps(commands[sys.argv[1]]()))
 
 
 def write(path, bug="", every=300, dies=False, stays=False, enough=10**9,
-          hangs=""):
+          hangs="", guides=False):
     """Writes the program. Returns its path."""
     path = pathlib.Path(path)
     path.write_text(textwrap.dedent(PROGRAM).format(
         python=sys.executable, bug=bug, every=every, dies=dies,
-        stays=stays, enough=enough, hangs=hangs))
+        stays=stays, enough=enough, hangs=hangs, guides=guides))
     path.chmod(0o755)
     return path

@@ -12,6 +12,7 @@ from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table
 from harness.campaign.engines.engine import Budget, Engine, Outcome, last_words
 from harness.campaign.engines.fuzzers import SEARCHED, UNITS
+from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program
 from harness.campaign.slices import Slice
@@ -112,6 +113,8 @@ def engines_of(search: Search, store: Store) -> list[Engine]:
                             binaries=search.programs.binaries)
     if search.engine == CAMPAIGN or search.programs.is_older:
         return list(choose.default_engines(context, print))
+    if search.engine == EXPLORE:
+        return [Explorer(None, program)]
     rows = {**table.simulator_rows(program), **table.property_rows()}
     if search.engine != BASELINE:
         return [rows[search.engine].make(context)]
