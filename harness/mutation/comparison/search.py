@@ -19,7 +19,12 @@ from harness.campaign.slices import Slice
 from harness.campaign.store import Store
 from harness.mutation.comparison.attribution import Mutants
 from harness.mutation.comparison.costs import Trial, Work
-from harness.mutation.engines import CAMPAIGN, LIBFUZZER, SCHEDULES, UNTIL_VIOLATION
+from harness.mutation.engines import (
+    CAMPAIGN,
+    LIBFUZZER,
+    SCHEDULES,
+    UNTIL_VIOLATION,
+)
 from harness.support import crash_report
 from harness.support.building import Failed
 
