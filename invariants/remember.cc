@@ -216,6 +216,8 @@ bool OwesTime(const Step& step, const Ghost& ghost) {
   return AsksForTime(step) && step.delivered->type == MessageType::kVote &&
          !Leads(step.before) && !step.memory->hears_leader &&
          step.memory->promise == 0 &&
+         // A restarted node may ignore requests for longer than it promised.
+         step.delivered->term <= step.after.term &&
          !ghost.GaveTimeIn(step.node, step.after.term);
 }
 

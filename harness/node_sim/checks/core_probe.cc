@@ -76,8 +76,10 @@ void CoreProbe::Started() {
   member.Start(*driver_);
   step_.restarted = true;
   Close();
-  // The lease promise of the last process binds this one, too.
-  if (member.promise_left() > member.memory().promise) {
+  // The lease promise of the last process binds this one, too. A node that has
+  // never stored a term has sent none.
+  if (member.View().term != 0 &&
+      member.promise_left() > member.memory().promise) {
     member.mutable_memory().promise = member.promise_left();
     run_.events.Reach(invariants::Milestone::kPromiseOutlivedTimeout);
   }
