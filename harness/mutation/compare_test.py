@@ -63,7 +63,7 @@ class CompareTest(unittest.TestCase):
             group, = switches.groups(build.switches_in(ROOT, sets[name]))
             self.assertGreaterEqual(len(group), least)
 
-    def search(self, pattern, engine):
+    def search(self, pattern, engine, is_older=False):
         """The program has its mutant if the switches match the pattern."""
         program = self.folder / "raftproof"
         program.write_text(f'#!/bin/sh\ncase ${switches.VARIABLE} in\n'
@@ -71,8 +71,8 @@ class CompareTest(unittest.TestCase):
                            f'exec "{SOUND}" "$@"\n')
         program.chmod(0o755)
         trial = Trial()
-        Search(Programs(Program(program), {}), engine, list("abcde"), 1, 60_000, 600,
-               self.folder).run(trial)
+        Search(Programs(Program(program), {}, is_older), engine, list("abcde"), 1,
+               60_000, 600, self.folder).run(trial)
         return trial
 
     def test_a_find_goes_to_the_mutant_that_causes_it(self):
@@ -88,6 +88,9 @@ class CompareTest(unittest.TestCase):
         self.assertGreater(trial.unattributed, 0)
         with self.assertRaises(FailsWithoutMutants):
             self.search("*", "random")
+        older = self.search("*", BASELINE, is_older=True)
+        self.assertEqual(older.found, set())
+        self.assertGreater(older.unattributed, 0)
 
     def test_the_score_counts_the_work_of_misses(self):
         def trial(a, b, found):

@@ -10,6 +10,7 @@ from harness.support.ran import call
 from harness.support.stored_traces import stripped
 
 SECONDS = 60
+UNDECIDED = 3  # The exit code of a search that a limit has ended.
 MINIMIZE_FOR = "2s"
 
 
@@ -33,12 +34,14 @@ class Mutants:
 
     A mutant counts as found, and is switched off, only if a failure occurs with
     it alone and does not occur without it. Both `blame` methods return that
-    mutant or None, and raise FailsWithoutMutants.
+    mutant or None, and raise FailsWithoutMutants. An older commit's own failures
+    cannot be fixed any more, so they count as unattributed instead.
     """
 
     def __init__(self, program: pathlib.Path, names: Sequence[str],
-                 folder: pathlib.Path) -> None:
+                 folder: pathlib.Path, is_older: bool = False) -> None:
         self.program, self.active, self.folder = program, list(names), folder
+        self.is_older = is_older
         self.unattributed = 0
         os.environ.update(switches.environment(names))
 
@@ -68,11 +71,11 @@ class Mutants:
         return self.conclude(suspects, fails, f"replay {trace}")
 
     def blame_crash(self, arguments: list[str]) -> str | None:
-        """`arguments` of raftproof repeat a run that crashed or hung."""
+        """`arguments` of raftproof repeat a search that crashed or hung."""
         def fails(names: list[str]) -> bool:
-            return bool(call(self.program, *arguments, "--no-minimize", "--out",
-                             self.folder, seconds=SECONDS,
-                             environment=switches.environment(names)).code)
+            ran = call(self.program, *arguments, "--out", self.folder,
+                       seconds=SECONDS, environment=switches.environment(names))
+            return ran.code not in (0, UNDECIDED)
 
         return self.conclude(narrowed(self.active, fails), fails,
                              " ".join(arguments))
@@ -80,7 +83,9 @@ class Mutants:
     def conclude(self, suspects: list[str], fails: Callable[[list[str]], bool],
                  command: str) -> str | None:
         if fails([]):
-            raise FailsWithoutMutants(f"ci/raftproof {command}")
+            if not self.is_older:
+                raise FailsWithoutMutants(f"ci/raftproof {command}")
+            suspects = []
         found = suspects[0] if len(suspects) == 1 and fails(suspects) else None
         if found:
             self.active.remove(found)

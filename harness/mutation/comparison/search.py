@@ -53,7 +53,8 @@ class Search:
     out: pathlib.Path  # Holds the last failure.
 
     def switch_on(self) -> Mutants:
-        return Mutants(self.programs.raftproof.path, self.mutants, self.out)
+        return Mutants(self.programs.raftproof.path, self.mutants, self.out,
+                       self.programs.is_older)
 
     def run(self, trial: Trial) -> None:
         """Adds its results. Raises Failed or FailsWithoutMutants."""
@@ -92,7 +93,13 @@ class Watch:
         if crash := crash_report.parse(outcome.died):
             runs = crash.seed + 1 - piece.budget.seeds[0]
             tally.work = tally.work.plus(runs * STEPS, 0)
-            found = self.mutants.blame_crash(crash.arguments)
+            found = self.mutants.blame_crash([*crash.arguments, "--no-minimize"])
+        elif outcome.died and isinstance(piece.engine, Explorer):
+            # It does not report how far it came, so its whole budget counts.
+            tally.work = tally.work.plus(piece.budget.actions, 0)
+            found = self.mutants.blame_crash([
+                EXPLORE, *piece.engine.search(*piece.budget.seeds), "--jobs", "1",
+                "--transitions", str(piece.budget.actions)])
         elif outcome.died:
             raise Failed(f"{piece.engine.name}: {outcome.died}")
         elif outcome.falls:
