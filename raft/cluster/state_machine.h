@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -42,8 +43,9 @@ class SnapshotSource {
 // An exception from any of these functions stops the node. The library's own
 // entries are skipped, so the indexes of commands have gaps.
 //
-// Restart: the node restores the newest snapshot and applies what follows, so
-// nothing that is kept elsewhere may tell the state machine what it has seen.
+// Restart: the node restores the newest snapshot and applies what follows. A
+// state machine whose state survives a restart must therefore implement
+// DurableIndex and FlushState (docs/state-on-disk.md).
 class StateMachine {
  public:
   virtual ~StateMachine() = default;
@@ -102,6 +104,15 @@ class StateMachine {
   // Return true if RestoreFrom is implemented. The node may then make snapshots
   // of over 2 GiB. Called from any thread, and the same on all members.
   virtual bool RestoresInPieces() const { return false; }
+
+  // A state machine on disk stores the index of each Apply, Changed and Restore
+  // atomically with its effects, and returns the stored index: 0 for a new
+  // state. The node passes only later entries. Node::Start calls this in its
+  // own thread, and the apply thread after each FlushState.
+  virtual std::optional<Index> DurableIndex() { return std::nullopt; }
+  // Makes the state and its index survive a power cut. The node calls it before
+  // it compacts the log, if there is a DurableIndex. An error stops the node.
+  virtual Result<void> FlushState() { return {}; }
 };
 
 }  // namespace raft

@@ -32,7 +32,10 @@ struct PictureAt {
 // Single-threaded: it belongs to the apply thread.
 class Applier {
  public:
-  explicit Applier(StateMachine& machine) : machine_(&machine) {}
+  // The state already has the entries up to `durable`. They and older snapshots
+  // only advance the place.
+  explicit Applier(StateMachine& machine, Index durable = 0)
+      : machine_(&machine), state_index_(durable) {}
 
   // Returns an answer for each entry. After an error, of this or of Install,
   // there is no state that anything could follow on: each call says it again.
@@ -47,6 +50,8 @@ class Applier {
   // `data`, if any, stands in for the snapshot's own.
   Result<void> Install(const Snapshot& snapshot,
                        SnapshotSource* data = nullptr);
+  // Makes a state on disk durable, and checks the index that it then reports.
+  Result<void> Flush();
   std::string Query(std::string_view question) {
     return machine_->Query(question);
   }
@@ -62,6 +67,7 @@ class Applier {
 
  private:
   StateMachine* machine_;
+  Index state_index_;  // Of the last entry or snapshot in the state.
   std::optional<Error> failure_;
   EntryId place_;
   ConfState members_;

@@ -26,6 +26,8 @@ struct SnapshotCounts {
   uint64_t failed = 0;    // Could not be saved.
   uint64_t sent = 0;      // Attempts, successful or not.
   uint64_t received = 0;  // Installed from a leader.
+  // Compactions for a state machine on disk, which copy no state.
+  uint64_t checkpoints = 0;
 };
 
 // What anybody may know of a node at any time; a little behind.

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/identity_record.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/file_system/file_system.h"
 
@@ -25,5 +26,10 @@ Result<std::optional<std::string>> OpenIdentityFile(
 // Removes the file that was just created, unless there is a log by now.
 void UndoIdentityFile(durable::FileSystem& files,
                       const durable::DiskOptions& options);
+
+// For a recovery, which replaces the ids: returns an empty record if the file
+// in the snapshot `directory` is missing or damaged.
+Result<IdentityRecord> ReadIdentityRecord(durable::FileSystem& files,
+                                          std::string_view directory);
 
 }  // namespace raft

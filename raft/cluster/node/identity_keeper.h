@@ -75,6 +75,11 @@ class IdentityKeeper : public IdentityGate {
   // the one that has the data.
   bool DefersToRecovery() const;
 
+  // The refusals of a state machine on disk. Old ones before `first`, the log's
+  // first index, are dropped. REQUIRES: the record has `state_on_disk`.
+  void AddRefusedChange(Index index, Index first);
+  bool IsRefusedChange(Index index) const;
+
   // Stops the member for good, because of `evidence`.
   void StopForGood(const std::string& evidence);
   // Empty unless the member must stop.

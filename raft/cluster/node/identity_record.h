@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -31,6 +32,15 @@ struct IdRegistry {
   friend bool operator==(const IdRegistry&, const IdRegistry&) = default;
 };
 
+// The membership changes that a state machine on disk has refused. After a
+// restart its state is past them, so it cannot decide again.
+struct RefusedChanges {
+  Index since = 0;  // `indexes` has every refusal above this index.
+  std::set<Index> indexes = {};
+  friend bool operator==(const RefusedChanges&,
+                         const RefusedChanges&) = default;
+};
+
 // The contents of a member's identity file. PeerIdentity explains the ids.
 struct IdentityRecord {
   std::optional<uint64_t> cluster = {};  // None: the transport's own.
@@ -41,6 +51,7 @@ struct IdentityRecord {
   std::string stop_reason = {};  // One line. Not empty: the member never runs.
   bool recovered = false;
   LeasePromise promise = {};  // The longest that a peer may still rely on.
+  std::optional<RefusedChanges> state_on_disk = {};  // None: it is in memory.
   friend bool operator==(const IdentityRecord&,
                          const IdentityRecord&) = default;
 };

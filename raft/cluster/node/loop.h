@@ -24,6 +24,7 @@
 #include "raft/cluster/node/loop/campaign_timer.h"
 #include "raft/cluster/node/loop/disk_health.h"
 #include "raft/cluster/node/loop/forwarding.h"
+#include "raft/cluster/node/loop/leader_watch.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/loop/read_queue.h"
 #include "raft/cluster/node/loop/snapshot_schedule.h"
@@ -52,7 +53,7 @@ class Loop : private Effects {
   // Without `identity`, which outlives it, the loop exchanges no ids.
   Loop(const NodeOptions& options, Driver driver, LogStore& log,
        Transport& transport, StateMachine& machine, Workers workers,
-       IdentityKeeper* identity = nullptr);
+       IdentityKeeper* identity = nullptr, DurableStart durable = {});
 
   // Restores the newest snapshot. Until then nothing is written, sent or
   // applied, whatever else is called.
@@ -80,6 +81,8 @@ class Loop : private Effects {
   void ReadLocally(std::string question, uint64_t ticks, Reply reply);
   void Transfer(NodeId to, uint64_t ticks, Reply reply);
   void Capture(std::shared_ptr<PictureAt> state, uint64_t ticks, Reply reply);
+  void TakeSnapshot(uint64_t ticks, Reply reply);
+  void AwaitLeader(std::shared_ptr<NodeId> leader, uint64_t ticks, Reply reply);
   Result<Status> GetStatus() const;
 
   Glance GetGlance() const;
@@ -125,6 +128,7 @@ class Loop : private Effects {
   void SendOrDefer(Message&& message);
   void AddToHeartbeatResponse(Message& response) const;
   void FinishBatch(const Batch& batch);
+  Result<void> StoreRaisedCommit();
   void RestoreAtStart(const SnapshotPtr& snapshot);
   void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
   void OnSaved(const Result<SavedSnapshot>& saved);
@@ -137,6 +141,7 @@ class Loop : private Effects {
   Result<void> ApplyToIdentity(const Batch& batch);
 
   const NodeOptions& options_;
+  const DurableStart durable_;
   Driver driver_;
   LogStore& log_;
   Transport& transport_;
@@ -163,8 +168,9 @@ class Loop : private Effects {
                              .calls = calls_,
                              .stopped = ended_,
                              .now = now_,
-                             .halt = std::bind_front(&Loop::Halt, this)};
-  ApplyPipeline apply_{context_, machine_,
+                             .halt = std::bind_front(&Loop::Halt, this),
+                             .durable = durable_};
+  ApplyPipeline apply_{context_, machine_, identity_,
                        std::bind_front(&Loop::FinishBatch, this)};
   SnapshotSchedule snapshots_{context_, apply_,
                               std::bind_front(&Loop::OnSaved, this)};
@@ -174,6 +180,7 @@ class Loop : private Effects {
                    apply_.queue(), apply_.applier(), life_};
   DiskHealth health_{options_, driver_.node(), log_};
   CampaignTimer campaign_timer_{driver_.node()};
+  LeaderWatch leader_watch_{context_};
   std::vector<loop_state::Handover> transfers_;
 
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.

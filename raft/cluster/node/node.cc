@@ -52,7 +52,7 @@ uint64_t PayloadBytes(const Message& message) {
 
 Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
            PeerTransport& transport, StateMachine& machine, Driver driver,
-           IdentityRecord identity)
+           IdentityRecord identity, DurableStart durable)
     : options_(std::move(options)),
       transport_(transport),
       stop_on_exception_([this](const Error& error) {
@@ -74,7 +74,7 @@ Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
           [this](const Error& error) { loop_->Abort(error); }) {
   loop_ = std::make_unique<Loop>(
       options_, std::move(driver), *log_, transport_, machine,
-      Workers{loop_thread_, apply_, pictures_}, &identity_);
+      Workers{loop_thread_, apply_, pictures_}, &identity_, std::move(durable));
   log_->Start(loop_thread_,
               [this](const Result<size_t>& writes) { loop_->Written(writes); });
 }
@@ -261,6 +261,32 @@ void Node::Transfer(NodeId to, uint64_t ticks, Done done) {
 
 Answer Node::Transfer(NodeId to, uint64_t ticks) {
   return Wait([&](Done done) { Transfer(to, ticks, std::move(done)); });
+}
+
+void Node::TakeSnapshot(uint64_t ticks, Done done) {
+  Begin(std::move(done), [this, ticks](Reply reply) {
+    loop_->TakeSnapshot(ticks, std::move(reply));
+  });
+}
+
+Answer Node::TakeSnapshot(uint64_t ticks) {
+  return Wait([&](Done done) { TakeSnapshot(ticks, std::move(done)); });
+}
+
+Result<NodeId> Node::WaitForLeader(uint64_t ticks) {
+  const auto leader = std::make_shared<NodeId>(kNone);
+  const Answer answer = Wait([&](Done done) {
+    Begin(std::move(done), [this, leader, ticks](Reply reply) {
+      loop_->AwaitLeader(leader, ticks, std::move(reply));
+    });
+  });
+  if (answer.outcome == Outcome::kApplied) return *leader;
+  if (answer.reason == Reason::kDeadline) {
+    return raft::Fail(ErrorCode::kUnavailable, "no leader was known in time");
+  }
+  const bool stopped = answer.reason == Reason::kStopped;
+  return raft::Fail(stopped ? ErrorCode::kStopped : ErrorCode::kUnavailable,
+                    answer.detail);
 }
 
 Result<Status> Node::GetStatus() {

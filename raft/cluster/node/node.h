@@ -47,8 +47,8 @@ namespace raft {
 class Node : private Receiver {
  public:
   // Starts, or restarts from what `log` holds, and starts `transport`. It and
-  // `machine`, which must be as it was born, outlive the node. kBadConfig,
-  // kBadState, or what log and transport say.
+  // `machine`, which is new or has a DurableIndex, outlive the node.
+  // kBadConfig, kBadState, or what log and transport say.
   static Result<std::unique_ptr<Node>> Start(NodeOptions options,
                                              std::unique_ptr<LogStore> log,
                                              PeerTransport& transport,
@@ -90,6 +90,13 @@ class Node : private Receiver {
   // Read, it includes all that the read has seen. `done` is called as a Done
   // is, with kUnavailable if the call fails or nothing is applied yet.
   void Capture(uint64_t ticks, std::function<void(Result<PictureAt>)> done);
+  // Saves a snapshot of all that this node has applied, unless it has one, and
+  // compacts the log. The answer's place is the snapshot's end.
+  void TakeSnapshot(uint64_t ticks, Done done);
+  Answer TakeSnapshot(uint64_t ticks);
+  // Waits until this node knows a leader, and returns its id. kStopped, or
+  // kUnavailable for any other failure, such as the deadline.
+  Result<NodeId> WaitForLeader(uint64_t ticks);
 
   // All that the node knows, after all that was handed to it before. Waits for
   // the loop only. kStopped.
@@ -104,7 +111,7 @@ class Node : private Receiver {
  private:
   Node(NodeOptions options, std::unique_ptr<LogStore> log,
        PeerTransport& transport, StateMachine& machine, Driver driver,
-       IdentityRecord identity);
+       IdentityRecord identity, DurableStart durable);
 
   Result<void> Deliver(Message&& message) override;
   void Unreachable(NodeId id) override;

@@ -73,7 +73,8 @@ struct NodeOptions {
   size_t command_bytes_max = 8 << 20;
 
   // A snapshot is made after so many entries; 0: only when a peer needs one;
-  // kSnapshotAutomatically: by the size of the log.
+  // kSnapshotAutomatically: by the size of the log. A state machine on disk is
+  // flushed instead.
   uint64_t snapshot_every = kSnapshotAutomatically;
   // So many entries before a snapshot are kept, for those who lag a little, and
   // as many more as a peer that is heard from still needs, up to the second.
@@ -141,6 +142,11 @@ struct NodeOptions {
   // member, and a follower with such a disk lets the others campaign first
   // (disk_health.h). Glance::complaint reports the disk in either case.
   bool yields_when_sick = true;
+
+  // Called from the loop when this node learns of a leader or of its new term,
+  // and with kNone when it loses the leader or stops. It must not wait. Another
+  // node may already lead, so this does not replace Read.
+  std::function<void(NodeId leader, Term term)> on_leader_change = nullptr;
 };
 
 }  // namespace raft

@@ -7,6 +7,7 @@
 
 #include "raft/base/check.h"
 #include "raft/base/logger.h"
+#include "raft/cluster/node/durable_state.h"
 #include "raft/cluster/node/identity_record.h"
 #include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/cluster/node/node.h"
@@ -14,14 +15,14 @@
 namespace raft {
 namespace {
 
-Result<Driver> MakeDriver(NodeOptions& options, LogStore& log) {
-  const Result<SnapshotPtr> snapshot = log.view().Snapshot();
+Result<Driver> MakeDriver(NodeOptions& options, const Storage& log) {
+  const Result<SnapshotPtr> snapshot = log.Snapshot();
   if (!snapshot) return std::unexpected(snapshot.error());
   options.config.async_storage_writes = true;
   options.config.applied = (*snapshot)->index;
-  Result<RawNode> node = RawNode::Create(options.config, log.view());
+  Result<RawNode> node = RawNode::Create(options.config, log);
   if (!node) return std::unexpected(std::move(node.error()));
-  if (!options.founders.empty() && log.view().LastIndex() == 0) {
+  if (!options.founders.empty() && log.LastIndex() == 0) {
     const Result<void> founded = node->Bootstrap(options.founders);
     if (!founded) return std::unexpected(founded.error());
   }
@@ -89,21 +90,24 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
   FitToTransport(options, transport.limits());
   if (options.old_changes) options.identity = IdentityMode::kOff;
   log->StreamSnapshots();  // Before anything asks for the snapshot.
-  if (options.watcher != nullptr) {
-    options.watcher->Began(log->view());
-  }
   Result<StartIdentity> identity = LoadIdentity(options, *log);
   if (!identity) return std::unexpected(std::move(identity.error()));
-  Result<Driver> driver = MakeDriver(options, *log);
+  const bool was_on_disk = identity->record.state_on_disk.has_value();
+  auto durable = LoadDurableStart(machine, *log, identity->record);
+  if (!durable) return std::unexpected(std::move(durable.error()));
+  identity->must_save |= durable->index && !was_on_disk;
+  const Storage& view = durable->view ? *durable->view : log->view();
+  if (options.watcher != nullptr) options.watcher->Began(view);
+  Result<Driver> driver = MakeDriver(options, view);
   if (!driver) return std::unexpected(std::move(driver.error()));
   if (identity->must_save) {
     const Result<void> saved =
         log->SaveIdentity(EncodeIdentityRecord(identity->record));
     if (!saved) return std::unexpected(saved.error());
   }
-  std::unique_ptr<Node> node(new Node(std::move(options), std::move(log),
-                                      transport, machine, std::move(*driver),
-                                      std::move(identity->record)));
+  std::unique_ptr<Node> node(new Node(
+      std::move(options), std::move(log), transport, machine,
+      std::move(*driver), std::move(identity->record), *std::move(durable)));
   if (node->options_.identity != IdentityMode::kOff) {
     const auto cluster = transport.CarryIdentity(node->identity_);
     const bool is_explicit =

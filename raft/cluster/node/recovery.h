@@ -58,6 +58,8 @@ Result<LoadedState> RestoreBackup(durable::FileSystem& files,
 // every entry of its log, committed or not. Entries that only other members
 // have are lost. kBadState if there is no log. On a full disk it gives up the
 // member's reserve, which the next start fills again. REQUIRES: one member.
+// A state machine on disk gets the uncommitted entries too, even if the call
+// fails, so open it on a copy of the member's state and keep that on success.
 Result<LoadedState> ForceNewCluster(durable::FileSystem& files,
                                     const NewCluster& cluster,
                                     StateMachine& machine);

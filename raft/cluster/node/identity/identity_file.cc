@@ -88,4 +88,15 @@ void UndoIdentityFile(durable::FileSystem& files,
   (void)files.Remove(IdentityPath(options.snapshot_directory));
 }
 
+Result<IdentityRecord> ReadIdentityRecord(durable::FileSystem& files,
+                                          std::string_view directory) {
+  const std::string path = IdentityPath(directory);
+  const Result<durable::PathKind> kind = files.Kind(path);
+  if (!kind) return std::unexpected(kind.error());
+  if (*kind == durable::PathKind::kNothing) return IdentityRecord();
+  const Result<std::string> bytes = durable::ReadFile(files, path);
+  if (!bytes) return std::unexpected(bytes.error());
+  return DecodeIdentityRecord(*bytes).value_or(IdentityRecord());
+}
+
 }  // namespace raft

@@ -48,6 +48,11 @@ IdentityRecord ParseLines(std::string_view text) {
         key == "promise" && words >> record.promise.ticks >> tick) {
       record.promise.tick = std::chrono::milliseconds(tick);
     }
+    if (key == "state-on-disk-1") {
+      RefusedChanges& refused = record.state_on_disk.emplace();
+      words >> refused.since;
+      for (Index index = 0; words >> index;) refused.indexes.insert(index);
+    }
     if (key == "founders") words >> record.founders;
     if (key == "directory") words >> record.directory;
     if (key == "stopped") std::getline(words >> std::ws, record.stop_reason);
@@ -76,6 +81,13 @@ std::string EncodeIdentityRecord(const IdentityRecord& record) {
     text += fmt::format("promise {:x} {:x}\n", record.promise.ticks,
                         record.promise.tick.count());
   }
+  if (record.state_on_disk) {
+    text += fmt::format("state-on-disk-1 {:x}", record.state_on_disk->since);
+    for (const Index index : record.state_on_disk->indexes) {
+      text += fmt::format(" {:x}", index);
+    }
+    text += '\n';
+  }
   if (!record.stop_reason.empty()) {
     text += fmt::format("stopped {}\n", record.stop_reason);
   }
@@ -92,7 +104,8 @@ IdentityRecord IdentityOfCopy(const IdentityRecord& source) {
   return {.cluster = source.cluster,
           .founders = source.founders,
           .registry = {.history = source.registry.history},
-          .recovered = source.recovered};
+          .recovered = source.recovered,
+          .state_on_disk = source.state_on_disk};
 }
 
 bool IsLibraryEntry(std::string_view data) {

@@ -135,8 +135,10 @@ Result<void> RemoveUnfinishedRestore(FileSystem& files,
 
 // `origin` is equal on all members of the new cluster, and on no others.
 Result<void> SaveNewIdentity(FileSystem& files, const NewCluster& cluster,
-                             uint64_t origin) {
-  IdentityRecord record{.directory = DerivedId("directory", cluster.random)};
+                             uint64_t origin,
+                             std::optional<RefusedChanges> state_on_disk = {}) {
+  IdentityRecord record{.directory = DerivedId("directory", cluster.random),
+                        .state_on_disk = std::move(state_on_disk)};
   if (cluster.identity != IdentityMode::kOff) {
     const uint64_t founders = HashOfFounders(
         cluster.members, cluster.identity != IdentityMode::kExplicitClusterId);
@@ -167,6 +169,9 @@ Snapshot FirstSnapshot(const NewCluster& cluster, EntryId end) {
 Result<void> SaveState(FileSystem& files, const NewCluster& cluster,
                        const Snapshot& head, StateMachine& machine) {
   cluster.reset_members();
+  if (machine.DurableIndex()) {
+    if (Result<void> flushed = machine.FlushState(); !flushed) return flushed;
+  }
   const StateMachine::Picture picture = machine.TakePicture();
   return durable::SaveSnapshotOfAnySize(files, cluster.disk.snapshot_directory,
                                         head, PiecesOf(picture));
@@ -309,9 +314,15 @@ Result<LoadedState> ForceNewCluster(FileSystem& files,
       FirstSnapshot(cluster, {.term = survivor->storage.hard_state().term + 1,
                               .index = survivor->state.last.index + 1});
   durable::DiskHalves log = std::move(survivor->storage).Split(files);
-  const auto commit = [&] {
+  // After a crash in between, the old log is replayed with the new identity.
+  const auto commit = [&]() -> Result<void> {
+    const auto old = ReadIdentityRecord(files, cluster.disk.snapshot_directory);
+    if (!old) return std::unexpected(old.error());
     return InOrder(
-        [&] { return SaveNewIdentity(files, cluster, cluster.random); },
+        [&] {
+          return SaveNewIdentity(files, cluster, cluster.random,
+                                 old->state_on_disk);
+        },
         [&] { return RecordAndClose(log, head); });
   };
   // A disk without room for the snapshot stays unmarked.

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/durable_state.h"
+#include "raft/cluster/node/identity_file.h"
 #include "raft/core/config.h"
 #include "raft/driver.h"
 #include "raft/durable/file_system/paths.h"
@@ -43,36 +45,50 @@ Result<LoadedState> InstallFile(durable::FileSystem& files,
                      .checksum = (*reader)->checksum()};
 }
 
-// Shows a log as if all its entries were committed.
-class AllCommitted : public Storage {
- public:
-  explicit AllCommitted(const Storage& log) : log_(log) {}
+Result<bool> IsCheckpointFile(durable::FileSystem& files,
+                              std::string_view path) {
+  const auto reader = durable::SnapshotReader::Open(files, path);
+  if (!reader) return std::unexpected(reader.error());
+  if ((*reader)->data_bytes() != kCheckpointData.size()) return false;
+  const Result<std::string_view> data = (*reader)->Next();
+  if (!data) return std::unexpected(data.error());
+  return *data == kCheckpointData;
+}
 
-  Result<InitialState> Load() const override {
-    Result<InitialState> state = log_.Load();
-    if (state) state->hard_state.commit = LastIndex();
-    return state;
-  }
-  Result<void> Entries(Index low, Index high, uint64_t max_bytes,
-                       EntryList& entries) const override {
-    return log_.Entries(low, high, max_bytes, entries);
-  }
-  Result<raft::Term> TermAt(Index index) const override {
-    return log_.TermAt(index);
-  }
-  Index FirstIndex() const override { return log_.FirstIndex(); }
-  Index LastIndex() const override { return log_.LastIndex(); }
-  Result<SnapshotPtr> Snapshot() const override { return log_.Snapshot(); }
-
- private:
-  const Storage& log_;
+// The part of a log that a state on disk already has.
+struct AppliedPrefix {
+  Index end = 0;
+  RefusedChanges refused;
 };
+
+Result<AppliedPrefix> PrefixIn(StateMachine& machine,
+                               durable::FileSystem& files,
+                               std::string_view directory, EntryId snapshot,
+                               Index last) {
+  DurableStart start = {.index = machine.DurableIndex()};
+  if (snapshot.index > 0) {
+    const Result<bool> is_checkpoint = IsCheckpointFile(
+        files, durable::Join(directory, durable::SnapshotFileName(snapshot)));
+    if (!is_checkpoint) return std::unexpected(is_checkpoint.error());
+    start.from_checkpoint = *is_checkpoint;
+  }
+  const Result<IdentityRecord> record = ReadIdentityRecord(files, directory);
+  if (!record) return std::unexpected(record.error());
+  const auto fits = CheckDurableStart(start, *record, snapshot.index, last);
+  if (!fits) return std::unexpected(fits.error());
+  return AppliedPrefix{start.index.value_or(0),
+                       record->state_on_disk.value_or(RefusedChanges())};
+}
 
 // A driver that gets no input only applies entries.
 class ApplyOnly : public Effects {
  public:
-  ApplyOnly(const Driver& driver, StateMachine& machine, Applier& applier)
-      : driver_(driver), machine_(machine), applier_(applier) {}
+  ApplyOnly(const Driver& driver, StateMachine& machine, Applier& applier,
+            const AppliedPrefix& prefix)
+      : driver_(driver),
+        machine_(machine),
+        applier_(applier),
+        prefix_(prefix) {}
 
   Result<void> Write(const SnapshotPtr& /*snapshot*/,
                      std::span<const Entry> /*entries*/,
@@ -84,7 +100,10 @@ class ApplyOnly : public Effects {
   void Read(const Payload& /*context*/) override {}
 
   bool Accepts(const Entry& entry, const ConfChangeV2& change) override {
-    const bool made = !applier_.failed() && machine_.Accepts(entry, change);
+    const bool made =
+        entry.index <= prefix_.end
+            ? !prefix_.refused.indexes.contains(entry.index)
+            : !applier_.failed() && machine_.Accepts(entry, change);
     change_ = {.change = change, .made = made};
     return made;
   }
@@ -105,6 +124,7 @@ class ApplyOnly : public Effects {
   const Driver& driver_;
   StateMachine& machine_;
   Applier& applier_;
+  const AppliedPrefix& prefix_;
   std::optional<MembershipChange> change_;
 };
 
@@ -113,6 +133,12 @@ class ApplyOnly : public Effects {
 Result<LoadedState> LoadSnapshotFile(durable::FileSystem& files,
                                      std::string_view path,
                                      StateMachine& machine) {
+  const Result<bool> is_checkpoint = IsCheckpointFile(files, path);
+  if (!is_checkpoint) return std::unexpected(is_checkpoint.error());
+  if (*is_checkpoint) {
+    return Fail(ErrorCode::kBadBytes,
+                std::string(path) + " is a checkpoint, which holds no state");
+  }
   Applier applier(machine);
   return InstallFile(files, path, applier);
 }
@@ -124,7 +150,10 @@ Result<LoadedState> ReplayLog(durable::FileSystem& files,
   const Result<SnapshotPtr> snapshot = storage.Snapshot();
   if (!snapshot) return std::unexpected(snapshot.error());
   const EntryId end = {.term = (*snapshot)->term, .index = (*snapshot)->index};
-  Applier applier(machine);
+  const Result<AppliedPrefix> prefix =
+      PrefixIn(machine, files, snapshot_directory, end, storage.LastIndex());
+  if (!prefix) return std::unexpected(prefix.error());
+  Applier applier(machine, prefix->end);
   Result<LoadedState> state;
   if (end.index > 0) {
     const std::string name = durable::SnapshotFileName(end);
@@ -134,11 +163,11 @@ Result<LoadedState> ReplayLog(durable::FileSystem& files,
   }
   Config config = Config::Recommended(id);
   config.applied = end.index;
-  const AllCommitted log(storage);
-  Result<RawNode> node = RawNode::Create(config, log);
+  const auto log = WithCommit(storage, storage.LastIndex());
+  Result<RawNode> node = RawNode::Create(config, *log);
   if (!node) return std::unexpected(node.error());
   Driver driver(*std::move(node));
-  ApplyOnly effects(driver, machine, applier);
+  ApplyOnly effects(driver, machine, applier, *prefix);
   driver.Run(effects);
   if (const auto& failure = driver.node().failure()) {
     return std::unexpected(*failure);

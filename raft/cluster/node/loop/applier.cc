@@ -1,9 +1,12 @@
 #include "raft/cluster/node/applier.h"
 
+#include <fmt/format.h>
+
 #include <span>
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/durable_state.h"
 #include "raft/cluster/node/identity_record.h"
 
 namespace raft {
@@ -36,7 +39,9 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
                "cannot apply entry {} after entry {}", entry.index,
                place_.index);
     Result<std::string> answer;
-    if (entry.type != EntryType::kNormal) {
+    if (entry.index <= state_index_) {
+      answer = std::string();
+    } else if (entry.type != EntryType::kNormal) {
       RAFT_CHECK(batch.change && entry.index == batch.entries.front().index,
                  "the membership change at index {} has no result",
                  entry.index);
@@ -52,6 +57,9 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
                          " cannot be applied: " + std::string(failure_->Text());
       return std::unexpected(*failure_);
     }
+    if (entry.index > state_index_ && ReachesStateMachine(entry)) {
+      state_index_ = entry.index;
+    }
     bytes += answer->size();
     answers.push_back(std::move(*answer));
     place_ = {entry.term, entry.index};
@@ -63,9 +71,12 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
 Result<void> Applier::Install(const Snapshot& snapshot, SnapshotSource* data) {
   if (failure_) return std::unexpected(*failure_);
   if (snapshot.index <= place_.index) return {};
-  Result<void> restored = data == nullptr
-                              ? machine_->Restore(snapshot)
-                              : RestoreChecked(*machine_, snapshot, *data);
+  Result<void> restored;
+  if (snapshot.index > state_index_) {
+    state_index_ = snapshot.index;
+    restored = data == nullptr ? machine_->Restore(snapshot)
+                               : RestoreChecked(*machine_, snapshot, *data);
+  }
   if (!restored) {
     failure_ = restored.error();
     return restored;
@@ -73,6 +84,20 @@ Result<void> Applier::Install(const Snapshot& snapshot, SnapshotSource* data) {
   place_ = {snapshot.term, snapshot.index};
   members_ = snapshot.conf_state;
   return {};
+}
+
+Result<void> Applier::Flush() {
+  if (failure_) return std::unexpected(*failure_);
+  Result<void> flushed = machine_->FlushState();
+  const Index durable = flushed ? machine_->DurableIndex().value_or(0) : 0;
+  if (flushed && durable != state_index_) {
+    flushed = Fail(ErrorCode::kBadState,
+                   fmt::format("DurableIndex returns {} after FlushState, but "
+                               "the state machine has applied index {}",
+                               durable, state_index_));
+  }
+  if (!flushed) failure_ = flushed.error();
+  return flushed;
 }
 
 }  // namespace raft

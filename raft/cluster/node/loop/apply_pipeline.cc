@@ -27,6 +27,7 @@ bool ApplyPipeline::NextIsChange() const {
 // StateMachine::Accepts runs in the loop and reads the state, so a membership
 // change waits until the apply thread is idle. The driver sees to its batches.
 void ApplyPipeline::HandOut(Effects& effects, bool others_use_machine) {
+  if (held_) return;
   while (restoring_ == 0 && batches_out_ < loop_.options.batches_max &&
          loop_.driver.CanStartApplying() &&
          !(batches_out_ == 0 && others_use_machine && NextIsChange())) {
@@ -47,24 +48,59 @@ void ApplyPipeline::HandOut(Effects& effects, bool others_use_machine) {
     if (loop_.options.watcher != nullptr)
       loop_.options.watcher->HandedOut(batch);
     ++batches_out_;
-    queue_.PostInSteps([this, next = size_t{0},
-                        whole = std::make_shared<const Batch>(
-                            std::move(batch))](uint64_t room) mutable {
-      const size_t first = next;
-      auto answers = applier_.Apply(*whole, first, room);
-      next = answers ? first + answers->size() : whole->entries.size();
-      const uint64_t bytes = answers ? BytesOfResults(*answers) : 0;
-      queue_.Deliver(
-          bytes, [this, whole, first, answers = std::move(answers)]() mutable {
-            Applied(*whole, first, std::move(answers));
-          });
-      return next == whole->entries.size();
-    });
+    if (!std::exchange(must_store_refusal_, false)) {
+      Post(std::move(batch));
+      continue;
+    }
+    held_ = {std::move(batch), loop_.driver.unsynced()};
+    if (const Result<void> stored = StoreRefusal(last_change_); !stored) {
+      loop_.halt(stored.error());
+    }
+    return;
   }
 }
 
+// A log reports no completion for its identity, but stores it before any later
+// write.
+Result<void> ApplyPipeline::StoreRefusal(Index index) {
+  LogStore& log = loop_.log;
+  identity_.AddRefusedChange(index, log.view().FirstIndex());
+  Result<void> saved = log.SaveIdentity(identity_.TakeUnsaved().value());
+  if (!saved) return saved;
+  const Result<InitialState> state = log.view().Load();
+  if (!state) return std::unexpected(state.error());
+  return log.Write(nullptr, {}, &state->hard_state, /*waits=*/true);
+}
+
+bool ApplyPipeline::TakeOwnWrite() {
+  if (!held_ || held_->earlier_writes-- > 0) return false;
+  Post(std::move(held_->batch));
+  held_.reset();
+  return true;
+}
+
+void ApplyPipeline::Post(Batch batch) {
+  queue_.PostInSteps([this, next = size_t{0},
+                      whole = std::make_shared<const Batch>(
+                          std::move(batch))](uint64_t room) mutable {
+    const size_t first = next;
+    auto answers = applier_.Apply(*whole, first, room);
+    next = answers ? first + answers->size() : whole->entries.size();
+    const uint64_t bytes = answers ? BytesOfResults(*answers) : 0;
+    queue_.Deliver(
+        bytes, [this, whole, first, answers = std::move(answers)]() mutable {
+          Applied(*whole, first, std::move(answers));
+        });
+    return next == whole->entries.size();
+  });
+}
+
 bool ApplyPipeline::Accepts(const Entry& entry, const ConfChangeV2& change) {
-  change_ = {.change = change, .made = machine_.Accepts(entry, change)};
+  const bool replayed = entry.index <= loop_.durable.index.value_or(0);
+  change_ = {.change = change,
+             .made = replayed ? !identity_.IsRefusedChange(entry.index)
+                              : machine_.Accepts(entry, change)};
+  must_store_refusal_ = loop_.state_on_disk() && !replayed && !change_->made;
   if (!change_->made) change_->refusal = "the application rejected the change";
   return change_->made;
 }

@@ -11,6 +11,7 @@
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/applier.h"
+#include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/loop/apply_queue.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/snapshot_store.h"
@@ -26,8 +27,12 @@ class ApplyPipeline {
   // The references outlive it. `finish` is called for each applied batch,
   // before its last calls end.
   ApplyPipeline(const LoopContext& loop, StateMachine& machine,
+                IdentityKeeper& identity,
                 std::function<void(const Batch&)> finish)
-      : loop_(loop), machine_(machine), finish_(std::move(finish)) {}
+      : loop_(loop),
+        machine_(machine),
+        identity_(identity),
+        finish_(std::move(finish)) {}
 
   // Hands out the committed entries that may go. `others_use_machine` is true
   // while the apply thread has a query or takes a snapshot.
@@ -37,6 +42,9 @@ class ApplyPipeline {
   void ChangeFailed(const Error& error);
   // `file`, unless it is null, has the data.
   void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
+  // The log's oldest write is durable. Returns false if it is the driver's.
+  bool TakeOwnWrite();
+  size_t own_writes() const { return held_ ? 1 : 0; }
 
   bool restoring() const { return restoring_ > 0; }
   // True while the apply thread has a membership change.
@@ -46,14 +54,23 @@ class ApplyPipeline {
   Applier& applier() { return applier_; }
 
  private:
+  // A batch that begins with a refusal, until the refusal is durable.
+  struct Held {
+    Batch batch;
+    size_t earlier_writes = 0;
+  };
+
   bool NextIsChange() const;
+  void Post(Batch batch);
+  Result<void> StoreRefusal(Index index);
   void Applied(const Batch& batch, size_t first,
                Result<std::vector<std::string>> answers);
 
   const LoopContext& loop_;
   StateMachine& machine_;
+  IdentityKeeper& identity_;
   const std::function<void(const Batch&)> finish_;
-  Applier applier_{machine_};
+  Applier applier_{machine_, loop_.durable.index.value_or(0)};
   ApplyQueue queue_{loop_.workers.loop, loop_.workers.apply,
                     loop_.options.result_bytes_max};
   // The batches and the snapshots that the apply thread has.
@@ -61,6 +78,8 @@ class ApplyPipeline {
   size_t restoring_ = 0;
   std::optional<MembershipChange> change_;  // Of the batch that is handed out.
   Index last_change_ = 0;                   // That was handed out.
+  bool must_store_refusal_ = false;         // Of `change_`.
+  std::optional<Held> held_;
 };
 
 }  // namespace raft

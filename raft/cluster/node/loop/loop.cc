@@ -18,8 +18,9 @@ void AddProblem(std::string& line, const std::string& problem) {
 
 Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
            Transport& transport, StateMachine& machine, Workers workers,
-           IdentityKeeper* identity)
+           IdentityKeeper* identity, DurableStart durable)
     : options_(options),
+      durable_(std::move(durable)),
       driver_(std::move(driver)),
       log_(log),
       transport_(transport),
@@ -44,6 +45,9 @@ Driver& Loop::DriverFor(DriverInput input, const Message* message) {
 void Loop::Begin() {
   RAFT_CHECK(!begun_, "node {:x} started twice", core().id());
   begun_ = true;
+  if (const Result<void> stored = StoreRaisedCommit(); !stored) {
+    return Halt(stored.error());
+  }
   const Result<SnapshotPtr> snapshot = log_.view().Snapshot();
   if (!snapshot) {
     Halt(snapshot.error());
@@ -62,6 +66,7 @@ void Loop::End(const std::string& why) {
   calls_.FailAll(Reason::kStopped, why);
   batcher_.Close();
   Publish();
+  leader_watch_.Report();
 }
 
 void Loop::Halt(const Error& error) {
@@ -81,6 +86,7 @@ void Loop::Abort(const Error& error) {
     glance_.stopped = true;
     glance_.complaint = complaint_;
   }
+  CatchInto([](const Error&) {}, [this] { leader_watch_.Report(); });
   if (stopped_in_order || std::exchange(failure_reported_, true)) return;
   // The node has ended, so nothing is left to stop if this throws too.
   CatchInto([](const Error&) {}, [&] { options_.on_failure(error); });
@@ -101,13 +107,13 @@ void Loop::Work() {
     while (driver_.CanTake()) DriverFor(DriverInput::kTake).Take(*this);
     apply_.HandOut(*this, reads_.querying() || snapshots_.taking_picture());
     snapshots_.ReportUnnamed();
-  } while (driver_.CanTake() || driver_.CanHear());
+  } while (!ended_ && (driver_.CanTake() || driver_.CanHear()));
   if (driver_.halted()) {
     Halt(write_failure_ ? *write_failure_ : *driver_.node().failure());
   }
   if (ended_) return;
   proposed_bytes_ = 0;
-  reads_.StartQueries();
+  if (!context_.replaying()) reads_.StartQueries();
   EndTransfers();
   if (snapshots_.IsReady()) {
     snapshots_.Make(AllowsLargeSnapshots() ? kUnlimited
@@ -117,6 +123,8 @@ void Loop::Work() {
   log_.Turn(core().log().applied(),
             snapshots_.making_wanted() || apply_.changing());
   Publish();
+  leader_watch_.Report();
+  snapshots_.EndRequests();
 }
 
 void Loop::Tick(uint64_t missed) {
@@ -247,10 +255,11 @@ void Loop::Written(const Result<size_t>& writes) {
     Halt(writes.error());
     return;
   }
-  RAFT_CHECK(*writes <= driver_.unsynced(),
+  RAFT_CHECK(*writes <= driver_.unsynced() + apply_.own_writes(),
              "{} writes completed, but {} were pending", *writes,
              driver_.unsynced());
   for (size_t i = 0; i < *writes; ++i) {
+    if (apply_.TakeOwnWrite()) continue;
     health_.OnWriteDurable();
     DriverFor(DriverInput::kDurable).Durable(*this);
   }

@@ -183,6 +183,20 @@ void Loop::Capture(std::shared_ptr<PictureAt> state, uint64_t ticks,
   reads_.AddCapture(Open(ticks, std::move(reply)), std::move(state));
 }
 
+void Loop::TakeSnapshot(uint64_t ticks, Reply reply) {
+  if (ended_) return;
+  const Index index = std::max(driver_.applied(), durable_.index.value_or(0));
+  if (index == 0) return reply.Fail(Reason::kBusy, "no entry is applied yet");
+  reply.SetBegun();
+  snapshots_.Request(Open(ticks, std::move(reply)), index);
+}
+
+void Loop::AwaitLeader(std::shared_ptr<NodeId> leader, uint64_t ticks,
+                       Reply reply) {
+  if (ended_) return;
+  leader_watch_.Await(Open(ticks, std::move(reply)), std::move(leader));
+}
+
 void Loop::RunBatch(bool early) {
   if (ended_ || options_.batch_delay_max.count() == 0) return;
   if (early) commits_.Flush();

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/durable_state.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
@@ -23,8 +24,14 @@ struct LoopContext {
   const bool& stopped;
   const uint64_t& now;  // In ticks.
   std::function<void(const Error&)> halt;
+  const DurableStart& durable;
 
   const Raft& core() const { return driver.node().core(); }
+  bool state_on_disk() const { return durable.index.has_value(); }
+  // True while the state is ahead of the driver, after a restart.
+  bool replaying() const {
+    return driver.applied() < durable.index.value_or(0);
+  }
 };
 
 }  // namespace raft

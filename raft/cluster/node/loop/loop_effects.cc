@@ -83,6 +83,14 @@ void Loop::Install(const Snapshot& snapshot) {
           store_ == nullptr ? nullptr : store_->TakeAccepted(snapshot.index));
 }
 
+// The core takes the commit index that it started with as written.
+Result<void> Loop::StoreRaisedCommit() {
+  if (durable_.view == nullptr) return {};
+  const Result<InitialState> state = durable_.view->Load();
+  if (!state) return std::unexpected(state.error());
+  return log_.Write(nullptr, {}, &state->hard_state, /*waits=*/false);
+}
+
 // The file is opened before anything is written, so nothing can remove it.
 void Loop::RestoreAtStart(const SnapshotPtr& snapshot) {
   if (store_ == nullptr || !snapshot->data.empty()) {

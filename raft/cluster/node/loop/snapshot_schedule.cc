@@ -1,6 +1,8 @@
 #include "raft/cluster/node/loop/snapshot_schedule.h"
 
 #include <algorithm>
+#include <optional>
+#include <string>
 
 #include "raft/base/check.h"
 
@@ -29,6 +31,7 @@ bool NamesAll(const Storage& log, const ConfState& members) {
 
 void SnapshotSchedule::OnApplied(const Batch& batch) {
   applied_sizes_.Add(batch.entries);
+  if (loop_.state_on_disk()) return AdvanceCheckpoint(batch);
   // Who joins has nothing: where the log has lost its beginning it needs a
   // snapshot, and one that names it.
   snapshot_wanted_ |= batch.change && loop_.core().role() == Role::kLeader &&
@@ -36,10 +39,28 @@ void SnapshotSchedule::OnApplied(const Batch& batch) {
                       !NamesAll(loop_.log.view(), batch.members);
 }
 
+// A checkpoint ends just before the last entry that the state machine has seen.
+void SnapshotSchedule::AdvanceCheckpoint(const Batch& batch) {
+  const std::vector<Entry>& entries = batch.entries;
+  if (entries.empty()) return;
+  size_t seen = entries.size();
+  while (seen > 0 && !ReachesStateMachine(entries[seen - 1])) --seen;
+  if (seen == 1) {
+    checkpoint_.place = applied_;
+    checkpoint_.members = applied_members_;
+  } else if (seen > 1) {
+    checkpoint_.place = {entries[seen - 2].term, entries[seen - 2].index};
+    checkpoint_.members = batch.members;
+  }
+  applied_ = {entries.back().term, entries.back().index};
+  applied_members_ = batch.members;
+}
+
 void SnapshotSchedule::OnRestore(Index index, uint64_t bytes) {
   RAFT_CHECK(index > snapshot_,
              "the snapshot at index {} is not newer than the one at {}", index,
              snapshot_);
+  newest_is_checkpoint_ = snapshot_ == 0 && loop_.durable.from_checkpoint;
   snapshot_ = index;
   snapshot_bytes_ = bytes;
   applied_sizes_.DropThrough(snapshot_);
@@ -51,11 +72,14 @@ void SnapshotSchedule::OnContact(NodeId peer) {
 }
 
 // A peer that a snapshot does not name would ignore it, and get it again for
-// ever. It waits for a new one.
+// ever. It waits for a new one, as does a peer that would get a checkpoint.
 bool SnapshotSchedule::MaySend(const Message& message) {
   RAFT_CHECK(message.snapshot != nullptr,
              "MsgSnap to node {:x} has no snapshot", message.to);
-  if (!Names(message.snapshot->conf_state, message.to)) {
+  const bool may_be_checkpoint =
+      loop_.state_on_disk() &&
+      (newest_is_checkpoint_ || message.snapshot->index != snapshot_);
+  if (may_be_checkpoint || !Names(message.snapshot->conf_state, message.to)) {
     unnamed_.push_back(message.to);
     return false;
   }
@@ -91,22 +115,92 @@ bool SnapshotSchedule::IsSnapshotDue() const {
                   last_failed ? snapshot_bytes_ / 8 : snapshot_bytes_);
 }
 
+bool SnapshotSchedule::IsRequested() const {
+  return !requests_.empty() && requests_.rbegin()->second > snapshot_;
+}
+
+void SnapshotSchedule::EndRequests() {
+  std::erase_if(requests_, [this](const auto& request) {
+    if (request.second <= snapshot_) {
+      const Term term = loop_.log.view().TermAt(snapshot_).value_or(0);
+      loop_.calls.Give(request.first, {.outcome = Outcome::kApplied,
+                                       .place = {term, snapshot_}});
+    }
+    return !loop_.calls.Has(request.first);
+  });
+}
+
+bool SnapshotSchedule::PeerNeedsSnapshot() const {
+  if (loop_.core().role() != Role::kLeader) return false;
+  return std::ranges::any_of(contacts_, [this](const auto& contact) {
+    const Progress* const progress =
+        loop_.core().tracker().progress().Find(contact.first);
+    return progress != nullptr && loop_.now < contact.second.awaited_until &&
+           (progress->state == ProgressState::kSnapshot ||
+            progress->next < loop_.log.view().FirstIndex());
+  });
+}
+
+// A checkpoint must not replace a snapshot that a peer has yet to receive.
+bool SnapshotSchedule::NeedsFullSnapshot() const {
+  return !loop_.state_on_disk() || snapshot_wanted_ || IsRequested() ||
+         (!newest_is_checkpoint_ && PeerNeedsSnapshot());
+}
+
+// A start verifies the newest snapshot, so a large one is replaced at once.
+bool SnapshotSchedule::IsCheckpointDue() const {
+  const NodeOptions& options = loop_.options;
+  const Index last = std::max(snapshot_, checkpoint_tried_);
+  const Index end = checkpoint_.place.index;
+  if (options.snapshot_every == 0 || end <= last) return false;
+  if (last == snapshot_ && bytes() > options.snapshot_log_bytes_min) {
+    return true;
+  }
+  if (loop_.log.low_on_space() &&
+      loop_.now >= tried_tick_ + options.config.election_tick) {
+    return true;
+  }
+  return options.snapshot_every == kSnapshotAutomatically
+             ? applied_sizes_.BytesAfter(last) >= options.snapshot_log_bytes_min
+             : end - last >= options.snapshot_every;
+}
+
 bool SnapshotSchedule::IsReady() const {
   return !making_snapshot_ && !apply_.restoring() &&
-         loop_.driver.applied() > snapshot_ &&
-         (snapshot_wanted_ || IsSnapshotDue());
+         loop_.driver.applied() > snapshot_ && !loop_.replaying() &&
+         (snapshot_wanted_ || IsRequested() ||
+          (NeedsFullSnapshot() ? IsSnapshotDue() : IsCheckpointDue()));
+}
+
+bool SnapshotSchedule::FlushStateOnDisk() {
+  if (!loop_.state_on_disk()) return true;
+  const Result<void> flushed = apply_.applier().Flush();
+  if (flushed) return true;
+  loop_.workers.loop.Post([this, flushed] { loop_.halt(flushed.error()); });
+  return false;
 }
 
 void SnapshotSchedule::Make(uint64_t bytes_max) {
   const Index applied = loop_.driver.applied();
+  making_checkpoint_ = !NeedsFullSnapshot();
+  std::optional<PictureAt> checkpoint;
+  if (making_checkpoint_) {
+    checkpoint = checkpoint_;
+    checkpoint->picture = []() -> Result<std::string> {
+      return std::string(kCheckpointData);
+    };
+    checkpoint_tried_ = checkpoint_.place.index;
+    bytes_max = kUnlimited;
+  }
   making_snapshot_ = true;
   taking_picture_ = true;
   making_wanted_ = std::exchange(snapshot_wanted_, false);
   tried_ = applied;
   tried_tick_ = loop_.now;
-  apply_.queue().Post([this, bytes_max] {
+  apply_.queue().Post([this, bytes_max, checkpoint = std::move(checkpoint)] {
     if (apply_.applier().failed()) return;
-    PictureAt taken = apply_.applier().TakePicture();
+    if (!FlushStateOnDisk()) return;
+    PictureAt taken = checkpoint ? *checkpoint : apply_.applier().TakePicture();
     loop_.workers.loop.Post([this] { taking_picture_ = false; });
     loop_.workers.pictures.Post([this, bytes_max, taken = std::move(taken)] {
       auto saved = SavePicture(loop_.log, taken, bytes_max);
@@ -122,7 +216,16 @@ void SnapshotSchedule::Saved(const Result<SavedSnapshot>& saved) {
   making_wanted_ = false;
   if (!loop_.stopped) on_saved_(saved);
   if (loop_.stopped) return;
-  ++(saved ? counts_.saved : counts_.failed);
+  uint64_t& made = making_checkpoint_ ? counts_.checkpoints : counts_.saved;
+  ++(saved ? made : counts_.failed);
+  // A peer that still lacks a snapshot asks again, and a spare one is costly.
+  if (loop_.state_on_disk() && !making_checkpoint_) snapshot_wanted_ = false;
+  if (!saved && !making_checkpoint_) {
+    for (const auto& [call, index] : std::exchange(requests_, {})) {
+      loop_.calls.Give(
+          call, Refused(Reason::kRejected, std::string(saved.error().Text())));
+    }
+  }
   // The leader's snapshot has overtaken this one. The log removes its file.
   if (saved && saved->snapshot->index < snapshot_) {
     loop_.log.Compact(saved->snapshot, kUnlimited);
@@ -132,7 +235,8 @@ void SnapshotSchedule::Saved(const Result<SavedSnapshot>& saved) {
              "snapshot index {} exceeds applied index {}",
              saved->snapshot->index, loop_.driver.applied());
   snapshot_ = saved->snapshot->index;
-  snapshot_bytes_ = saved->data_bytes;
+  newest_is_checkpoint_ = making_checkpoint_;
+  if (!making_checkpoint_) snapshot_bytes_ = saved->data_bytes;
   loop_.log.Compact(saved->snapshot, LogToKeep(snapshot_));
   applied_sizes_.DropThrough(loop_.log.view().FirstIndex() - 1);
 }

@@ -1,5 +1,5 @@
-// SnapshotSchedule: decides when a node makes a snapshot, and how much of the
-// log it keeps afterwards.
+// SnapshotSchedule: decides when a node makes a snapshot or a checkpoint
+// (durable_state.h), and how much of the log it keeps afterwards.
 #pragma once
 
 #include <cstdint>
@@ -41,10 +41,13 @@ class SnapshotSchedule {
   // True if a snapshot is due or wanted, and Make may begin it.
   bool IsReady() const;
   void Make(uint64_t bytes_max);
+  // `call` waits for a snapshot that reaches `index`.
+  void Request(CallId call, Index index) { requests_[call] = index; }
+  void EndRequests();
 
   // The end of the newest snapshot.
   const Index& newest() const { return snapshot_; }
-  uint64_t bytes() const { return snapshot_bytes_; }
+  uint64_t bytes() const { return newest_is_checkpoint_ ? 0 : snapshot_bytes_; }
   const SnapshotCounts& counts() const { return counts_; }
   uint64_t AppliedBytesAfter(Index index) const {
     return applied_sizes_.BytesAfter(index);
@@ -55,6 +58,13 @@ class SnapshotSchedule {
 
  private:
   bool IsSnapshotDue() const;
+  bool IsRequested() const;
+  bool PeerNeedsSnapshot() const;
+  bool NeedsFullSnapshot() const;
+  bool IsCheckpointDue() const;
+  void AdvanceCheckpoint(const Batch& batch);
+  // In the apply thread. Returns false if the node stops instead.
+  bool FlushStateOnDisk();
   void Saved(const Result<SavedSnapshot>& saved);
   uint64_t LogToKeep(Index end) const;
 
@@ -71,8 +81,17 @@ class SnapshotSchedule {
   Index snapshot_ = 0;
   Index tried_ = 0;              // Where the last one was begun.
   uint64_t tried_tick_ = 0;      // When it was begun.
-  uint64_t snapshot_bytes_ = 0;  // Of the newest one's data.
+  uint64_t snapshot_bytes_ = 0;  // Of the newest full one's data.
   SnapshotCounts counts_;
+  std::map<CallId, Index> requests_;
+
+  // For a state machine on disk.
+  EntryId applied_;  // The end of the last batch, and its members.
+  ConfState applied_members_;
+  PictureAt checkpoint_;  // The newest one that could be made.
+  Index checkpoint_tried_ = 0;
+  bool making_checkpoint_ = false;
+  bool newest_is_checkpoint_ = false;
 };
 
 }  // namespace raft
