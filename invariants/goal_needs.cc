@@ -142,6 +142,12 @@ Mechanisms NeedsOf(Milestone goal) {
       return kReadThread;
     case kIdsLearnedFromSnapshot:
       return kPeers | kSnapshots | kIds;
+    case kRestartedFromCheckpoint:
+      return kStateOnDisk | kCrashes | kSnapshots;
+    case kRefusalReplayed:
+      return kStateOnDisk | kCrashes | kChanges;
+    case kStateOnDiskRestored:
+      return kStateOnDisk | kPeers | kSnapshots;
   }
   return 0;
 }

@@ -65,6 +65,7 @@ inline constexpr Mechanisms kYielding = kOne << 34;
 inline constexpr Mechanisms kResultLimit = kOne << 35;
 inline constexpr Mechanisms kAdmission = kOne << 36;
 inline constexpr Mechanisms kReadThread = kOne << 37;
+inline constexpr Mechanisms kStateOnDisk = kOne << 38;
 
 }  // namespace has
 

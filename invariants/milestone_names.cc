@@ -203,6 +203,13 @@ constexpr auto kRows = std::to_array<Row>({
     {"ids learned from a snapshot",
      "A threaded node installed a snapshot in place of an entry that had "
      "published ids."},
+    {"restarted from a checkpoint",
+     "A threaded node restarted with a state on disk and a log that was "
+     "compacted without a snapshot of that state."},
+    {"refused change replayed",
+     "A restarted threaded node passed a membership change that its state on "
+     "disk had refused before the restart."},
+    {"state on disk restored", "A snapshot replaced a state on disk."},
 });
 static_assert(kRows.size() == kMilestones);
 

@@ -98,8 +98,11 @@ enum class Milestone : uint8_t {
   kSnapshotRemovedBeforeRead,
   kUnreadableFileRead,
   kIdsLearnedFromSnapshot,
+  kRestartedFromCheckpoint,
+  kRefusalReplayed,
+  kStateOnDiskRestored,
 };
-inline constexpr size_t kMilestones = 82;
+inline constexpr size_t kMilestones = 85;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

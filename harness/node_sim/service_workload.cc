@@ -6,11 +6,15 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "harness/node_sim/backend/operations.h"
+#include "harness/node_sim/checks/machine_history.h"
 #include "raft/base/error.h"
+#include "raft/base/payload.h"
+#include "raft/durable/file_system/paths.h"
 #include "raft/example/kv/command.h"
 #include "raft/example/kv_server/store/exchange.h"
 #include "raft/example/kv_server/store/machine.h"
@@ -20,6 +24,7 @@ namespace harness::node_sim {
 namespace {
 
 constexpr uint64_t kServiceKeys = 3;
+constexpr std::string_view kRefusedAddress = "refused";
 constexpr auto kCommandNames =
     std::to_array<std::string_view>({"put", "delete", "compare-and-set", "get",
                                      "create", "replace", "delete-equal"});
@@ -39,7 +44,87 @@ class ServiceMachine final : private WithRoster, public kv::Machine {
  public:
   explicit ServiceMachine(size_t clients_kept)
       : kv::Machine({.clients_kept = clients_kept}, roster) {}
+
+  // The entries of the initial members have term 1.
+  bool Accepts(const raft::Entry& entry,
+               const raft::ConfChangeV2& change) override {
+    return (entry.term == 1 || change.context.view() != kRefusedAddress) &&
+           kv::Machine::Accepts(entry, change);
+  }
 };
+
+// Keeps its index and a snapshot in one file. It saves after some entries only,
+// so a restart finds the state anywhere from the last flush on.
+class SavedServiceMachine final : public raft::StateMachine {
+ public:
+  explicit SavedServiceMachine(const NodeStorage& storage)
+      : files_(storage.make_files()),
+        path_(raft::durable::Join(storage.directory, "store")) {}
+
+  raft::Result<void> Load() {
+    const auto kind = files_->Kind(path_);
+    if (!kind) return std::unexpected(kind.error());
+    if (*kind == raft::durable::PathKind::kNothing) return {};
+    const auto bytes = raft::durable::ReadFile(*files_, path_);
+    if (!bytes) return std::unexpected(bytes.error());
+    index_ = std::stoull(*bytes);
+    const raft::Payload data(bytes->substr(bytes->find(' ') + 1));
+    return machine_.Restore({.data = data, .index = index_});
+  }
+
+  raft::Result<std::string> Apply(const raft::Entry& entry) override {
+    return Advance(entry.index, machine_.Apply(entry));
+  }
+  bool Accepts(const raft::Entry& entry,
+               const raft::ConfChangeV2& change) override {
+    return machine_.Accepts(entry, change);
+  }
+  raft::Result<std::string> Changed(
+      const raft::Entry& entry, const raft::MembershipChange& change) override {
+    return Advance(entry.index, machine_.Changed(entry, change));
+  }
+  std::string Query(std::string_view query) override {
+    return machine_.Query(query);
+  }
+  Picture TakePicture() override { return machine_.TakePicture(); }
+  raft::Result<void> Restore(const raft::Snapshot& snapshot) override {
+    return Advance(snapshot.index, machine_.Restore(snapshot));
+  }
+  std::optional<raft::Index> DurableIndex() override { return index_; }
+  raft::Result<void> FlushState() override {
+    return raft::durable::ReplaceFile(
+        *files_, path_,
+        fmt::format("{} {}", index_, BytesOf(machine_.TakePicture()).value()));
+  }
+
+ private:
+  template <typename T>
+  raft::Result<T> Advance(raft::Index index, raft::Result<T> result) {
+    index_ = index;
+    if (!result || index % 2 == 0) return result;
+    const raft::Result<void> saved = FlushState();
+    if (!saved) return std::unexpected(saved.error());
+    return result;
+  }
+
+  const std::unique_ptr<raft::durable::FileSystem> files_;
+  const std::string path_;
+  ServiceMachine machine_{kv::MachineOptions().clients_kept};
+  raft::Index index_ = 0;
+};
+
+raft::Result<std::unique_ptr<raft::StateMachine>> OpenSaved(
+    const NodeStorage& storage) {
+  auto machine = std::make_unique<SavedServiceMachine>(storage);
+  const raft::Result<void> loaded = machine->Load();
+  if (!loaded) return std::unexpected(loaded.error());
+  return machine;
+}
+
+std::string DrawAddress(const raft::ConfChangeV2& change, Draw& draw) {
+  const bool refused = !change.changes.empty() && draw.Below(3) == 0;
+  return std::string(refused ? kRefusedAddress : "address");
+}
 
 std::string DrawKey(Draw& draw) {
   return fmt::format("k{}", draw.Below(kServiceKeys));
@@ -123,7 +208,11 @@ std::vector<Workload> ServiceWorkloads() {
   };
   eviction.retries = false;
   eviction.name = "eviction";
-  return {sessions, eviction};
+  Workload on_disk = sessions;
+  on_disk.open = OpenSaved;
+  on_disk.change_context = DrawAddress;
+  on_disk.name = "on_disk";
+  return {sessions, eviction, on_disk};
 }
 
 }  // namespace harness::node_sim

@@ -13,7 +13,10 @@
 #include "invariants/linearizability/history.h"
 #include "invariants/linearizability/model.h"
 #include "raft/base/check.h"
+#include "raft/cluster/node/executor.h"
+#include "raft/cluster/node/log_store.h"
 #include "raft/cluster/state_machine.h"
+#include "raft/durable/file_system/file_system.h"
 
 namespace harness {
 // The benchmarks have another harness::Workload.
@@ -58,8 +61,16 @@ struct HistoryModel {
       translate = nullptr;
 };
 
-// `make` and `command` are required. With several jobs, the functions are
-// called from several threads, each with its own state machines.
+// A directory that survives the restarts of one node. Copy what you keep.
+struct NodeStorage {
+  // Returns a view of the node's disk. Any of its operations may fail.
+  std::function<std::unique_ptr<raft::durable::FileSystem>()> make_files;
+  // It exists. Different simulated disks use the same path.
+  std::string directory;
+};
+
+// `command` is required, and so is `make` or `open`. With several jobs, the
+// functions are called from several threads, each with its own state machines.
 struct Workload {
   // Returns a state machine in its initial state.
   std::function<std::unique_ptr<raft::StateMachine>()> make = nullptr;
@@ -78,6 +89,23 @@ struct Workload {
   HistoryModel model = {};
   // Traces record the name, and only a workload of that name replays them.
   std::string name = "workload";
+
+  // Opens or creates a state machine on disk. Nodes use it instead of `make`.
+  // It also opens copies of their disks, and references if `make` is null.
+  std::function<raft::Result<std::unique_ptr<raft::StateMachine>>(
+      const NodeStorage&)>
+      open = nullptr;
+  // Opens or creates a node's log. Null: a raft::DiskLog. Its only threads are
+  // workers of the executor named raft::kAppendWorker and raft::kReadWorker.
+  std::function<raft::Result<std::unique_ptr<raft::LogStore>>(
+      const NodeStorage&, raft::Executor&)>
+      open_log = nullptr;
+  // If true, `open` and `open_log` get temporary folders of this machine. They
+  // keep unsynced writes, as after `kill -9`, and have no disk faults.
+  bool real_folders = false;
+  // Returns the context of a membership change, or of an initial member.
+  std::function<std::string(const raft::ConfChangeV2&, Draw&)> change_context =
+      nullptr;
 };
 
 }  // namespace simulation

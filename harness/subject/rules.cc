@@ -246,7 +246,7 @@ raft::Result<Cluster> DrawCluster(const Session& session,
                assignment != "max_skew=0";
       });
   for (const Option& option : hello.options) {
-    const uint64_t drawn = random.Below(option.values.size());
+    const uint64_t drawn = random.Below(option.values.size() - option.undrawn);
     // A lease is unsafe by design if clocks drift without a bound.
     const bool unsafe = option.name == "lease_reads" && !bounded_skew;
     cluster.settings.options.emplace_back(

@@ -52,6 +52,8 @@ struct Option {
   };
   std::string name;
   std::vector<Value> values;  // The plainest first; at least one.
+  // So many of the last values are left to Session::Draw and to --set.
+  size_t undrawn = 0;
   friend bool operator==(const Option&, const Option&) = default;
 };
 

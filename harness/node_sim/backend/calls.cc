@@ -171,7 +171,7 @@ void Calls::Refused(const Call& call, const raft::Answer& answer) {
   if (call.kind == Kind::kChange) {
     run_.refused_changes.insert(std::string(call.change.context.view()));
     for (const Committed& committed : run_.oracle.log()) {
-      if (committed.change) run_.CheckNotRefused(*committed.change);
+      run_.CheckNotRefused(committed);
     }
   }
   if (call.operation == nullptr) return;
@@ -238,7 +238,7 @@ void Calls::ReadAnswered(const Call& call, const raft::Answer& answer) {
 void Calls::ChangeApplied(const Call& call, const raft::Answer& answer) {
   const Committed* const committed = EntryAt(answer.place);
   if (committed != nullptr && committed->change && committed->change->made &&
-      committed->change->change == call.change) {
+      committed->proposed == call.change) {
     return;
   }
   run_.events.Violate("answers_are_true", "node.change_not_made",

@@ -19,7 +19,8 @@ using invariants::Milestone;
 
 Host::Life::Life(Host& host, uint64_t seed)
     : process(std::make_unique<Process>(host.disk_, seed)),
-      machine(host.run_, host.id_, process->executor(), host.machine_faults_),
+      machine(host.run_, host.id_, process->executor(), host.machine_faults_,
+              host.stored_),
       watcher(host.run_, host.id_, process->executor()),
       goals(host.run_, host.id_, host.chunks_),
       probe(host.run_, host.id_, process->executor(), machine, watcher, goals),
@@ -29,6 +30,8 @@ Host::Life::Life(Host& host, uint64_t seed)
 
 Host::Life::~Life() {
   calls.Disconnect();
+  process->Halt();
+  machine.Close();
   process.reset();
 }
 

@@ -17,12 +17,14 @@
 #include "harness/node_sim/backend/process.h"
 #include "harness/node_sim/backend/run_state.h"
 #include "harness/node_sim/backend/sim_executor.h"
+#include "harness/node_sim/backend/workload_files.h"
 #include "harness/node_sim/checks/bounds.h"
 #include "harness/node_sim/checks/checked_machine.h"
 #include "harness/node_sim/checks/core_probe.h"
 #include "harness/node_sim/checks/failed_reads.h"
 #include "harness/node_sim/checks/node_goals.h"
 #include "harness/node_sim/checks/read_checks.h"
+#include "harness/node_sim/checks/stored_state.h"
 #include "harness/world/disk/sim_file_system.h"
 #include "raft/types.h"
 
@@ -88,8 +90,11 @@ class Host {
   void Flush();
   void Transmit(const raft::Message& message, size_t packet);
   bool ReportShipments(raft::NodeId lost_to);
-  // host_faults.cc
+  // host_start.cc
   void Found();
+  void FoundOwnLog(const raft::durable::DiskBirth& birth);
+  Process::OpenLog OwnLog();
+  // host_faults.cc
   bool Inject(uint64_t option);
   Process* PeerProcess(uint64_t parameter) const;
   bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
@@ -105,6 +110,8 @@ class Host {
   const All& hosts_;
   const raft::NodeId id_;
   NodeDisk disk_;
+  WorkloadFiles files_{run_.workload, disk_};
+  StoredState stored_{run_, id_, disk_, files_};
   MachineFaults machine_faults_;
   ChunkGoals chunks_;
   std::optional<SimFileSystem> backup_;   // From the last start.

@@ -1,4 +1,4 @@
-// The part of Host that starts and ends processes, injects faults, and checks
+// The part of Host that ends processes, injects faults, and checks
 // how the node reacts to them.
 #include <fmt/format.h>
 
@@ -11,92 +11,13 @@
 #include "harness/action/node_fault.h"
 #include "harness/node_sim/backend/events.h"
 #include "harness/node_sim/backend/host.h"
-#include "harness/node_sim/backend/settings.h"
 #include "harness/node_sim/checks/impostors.h"
-#include "harness/subject/session.h"
 #include "invariants/milestones.h"
-#include "raft/base/check.h"
 #include "raft/base/error.h"
-#include "raft/cluster/node/identity_file.h"
-#include "raft/cluster/node/node_options.h"
-#include "raft/confchange/founding.h"
-#include "raft/durable/disk_storage/start_disk.h"
 
 namespace harness::node_sim {
 
 using invariants::Milestone;
-
-// Records the entries that list the initial members. Node::Start takes only
-// voters, so a cluster with learners gets its log from here.
-void Host::Found() {
-  const Setup& setup = run_.settings.setup;
-  std::vector<raft::ConfChange> additions;
-  for (raft::NodeId id = 1; id <= setup.members(); ++id) {
-    additions.push_back({.type = id <= setup.nodes
-                                     ? raft::ConfChangeType::kAddNode
-                                     : raft::ConfChangeType::kAddLearnerNode,
-                         .node_id = id,
-                         .context = raft::Payload(std::to_string(id))});
-  }
-  raft::durable::DiskBirth birth;
-  for (const raft::Entry& entry : raft::FoundingEntries(additions)) {
-    run_.entries.try_emplace({entry.index, entry.term}, entry);
-    birth.entries.push_back(entry);
-  }
-  if (setup.learners == 0 || id_ > setup.members()) return;
-  birth.state = {.term = 1, .vote = raft::kNone, .commit = setup.members()};
-  raft::durable::DiskOptions options = DiskOptionsOf(run_.settings);
-  options.log.number = id_;
-  const SimExecutor executor(0);
-  const auto files = disk_.Mount(executor);
-  bool created = false;
-  RAFT_CHECK(raft::OpenIdentityFile(*files, options, created) &&
-                 raft::durable::StartDisk(*files, options, birth),
-             "cannot create the log of node {}", id_);
-  disk_.EndProcess();
-}
-
-void Host::Start(uint64_t fault) {
-  constexpr uint64_t kOperationsMax = 24;
-  if (attempts_ == 0) Found();
-  const uint64_t seed =
-      subject::StartSeed(run_.settings.setup, id_, attempts_++);
-  if (fault != 0) {
-    disk_.Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
-                                      : DiskFault::Kind::kPowerCut,
-               .nth = 1 + (fault / 2 % kOperationsMax)});
-    power_cut_ = fault / 2 % NodeDisk::kPowerCuts;
-  }
-  const raft::Index newest_snapshot = disk_.NewestSnapshot();
-  life_ = std::make_unique<Life>(*this, seed);
-  raft::NodeOptions options = NodeOptionsOf(run_.settings, id_);
-  uint64_t& timeout = options.config.election_tick;
-  if (!run_.healed) timeout = DrawTimeout(run_.settings, seed);
-  run_.member(id_).SetElectionTimeout(timeout);
-  options.watcher = &life_->probe;
-  Process& process = *life_->process;
-  const raft::Result<void> started = process.Launch(
-      std::move(options), DiskOptionsOf(run_.settings), life_->machine);
-  disk_.Disarm();
-  if (disk_.damage().power_is_off) return;
-  if (!started) {
-    if (!disk_.damage().any) {
-      run_.events.Panic(
-          id_, fmt::format("cannot start: {}", started.error().Text()));
-    }
-    run_.events.Note("Node {} cannot start: {}.", id_, started.error().Text());
-    (void)disk_.TakeNote();
-    Crash(std::nullopt);
-    return;
-  }
-  life_->probe.Started();
-  if (starts_ > 0) CountRestart(life_->probe.loaded(), newest_snapshot);
-  backup_ = disk_.Backup();
-  // A compaction here would hide entries from the protocol invariants.
-  if (starts_++ == 0 && run_.settings.cold_start == 0) {
-    Drain(WorkerId::kSnapshot);
-  }
-}
 
 bool Host::Inject(uint64_t option) {
   const std::optional<NodeFault> injected = NodeFaultOf(option);
@@ -216,6 +137,9 @@ void Host::CountRestart(raft::Index loaded, raft::Index newest) {
   chunks_.Restarted(loaded);
   if (loaded > 0) events.Reach(Milestone::kRestartedFromSnapshot);
   if (loaded < newest) events.Reach(Milestone::kOlderSnapshotServed);
+  if (life_->process->from_checkpoint()) {
+    events.Reach(Milestone::kRestartedFromCheckpoint);
+  }
   if (life_->process->cut_tail()) events.Reach(Milestone::kTailCut);
   if (std::exchange(killed_, false)) events.Reach(Milestone::kKillSurvived);
 }
@@ -273,6 +197,12 @@ void Host::Inspect() {
 
 void Host::ExpectNoException() {
   const std::string text = life_->process->executor().TakeException();
+  // A workload's log may report a disk fault by throwing.
+  const DiskDamage& damage = disk_.damage();
+  if (damage.own_log ||
+      (damage.power_is_off && run_.workload.open_log != nullptr)) {
+    return;
+  }
   if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(id_, text);
 }
 
@@ -328,13 +258,18 @@ void Host::Exit() {
 }
 
 void Host::Crash(std::optional<uint64_t> power_cut) {
+  // After a failed fsync, reads show data that no later fsync makes durable.
+  // Few stores survive that, so the cache is dropped for a workload's files.
+  if (!power_cut && (disk_.damage().own_log || disk_.damage().state)) {
+    power_cut = power_cut_;
+  }
   NodeMember& member = run_.member(id_);
   bool loses = life_ != nullptr &&
                member.disk().durable_index() < member.disk().seen().LastIndex();
   chunks_.WentDown(member, power_cut.has_value());
   member.GoDown();
   member.mutable_disk().Stop();
-  life_.reset();
+  files_.Kill([this] { life_.reset(); });
   unsynced_ = !power_cut.has_value();
   if (power_cut) {
     killed_ = false;

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "harness/strategy/random.h"
+#include "raft/base/check.h"
 #include "raft/base/error.h"
 #include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/segment_name.h"
@@ -51,12 +52,23 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   template <typename Operation>
   auto Call(FileCall call, const Operation& operation, bool fails = false) {
     SimFileSystem& files = disk_.files_;
-    const std::optional<WorkerId> worker = executor_.current();
-    const bool strikes = disk_.Strikes(call, worker) || fails;
+    const std::optional<WorkerId> worker = CurrentWorker();
+    const bool shielded = owner_ == FileOwner::kState && !disk_.state_exposed_;
+    const bool strikes = !shielded && (disk_.Strikes(call, worker) || fails);
     DiskDamage& damage = disk_.damage_;
-    if (damage.power_is_off) {
+    if (damage.power_is_off && (!shielded || ChangesDisk(call))) {
       return decltype(operation(files))(
           raft::Fail(raft::ErrorCode::kIo, "the power is off"));
+    }
+    if (shielded) {
+      const std::optional<uint64_t> space = files.space();
+      files.SetSpace(std::nullopt);
+      auto result = operation(files);
+      files.SetSpace(space);
+      return result;
+    }
+    if (disk_.records_ && ChangesDisk(call)) {
+      disk_.images_.push_back(disk_.Backup());
     }
     if (strikes) files.SetFault({.short_bytes = kShortWriteBytes});
     auto result = operation(files);
@@ -64,6 +76,8 @@ class NodeDisk::View final : public raft::durable::FileSystem {
     if (ChangesNames(call)) ++disk_.name_changes_;
     if (result || !(strikes || files.space())) return result;
     damage.any = true;
+    damage.own_log |= owner_ == FileOwner::kOwnLog;
+    damage.state |= owner_ == FileOwner::kState;
     damage.full |= !strikes && ChangesDisk(call);
     damage.may_stop |= worker != WorkerId::kSnapshot;
     damage.must_stop |= strikes && worker == WorkerId::kAppend &&
@@ -73,15 +87,16 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   }
 
  public:
-  View(NodeDisk& disk, const SimExecutor& executor)
-      : disk_(disk), executor_(executor) {}
+  View(NodeDisk& disk, const SimExecutor* executor, FileOwner owner)
+      : disk_(disk), executor_(executor), owner_(owner) {}
 
   Result<FileHandle> Open(std::string_view path, OpenMode mode) override {
     auto file = Call(FileCall::kOpen,
                      [&](auto& files) { return files.Open(path, mode); });
+    if (owner_ != FileOwner::kDiskLog) return file;
     if (file) {
       disk_.open_files_[*file] = BaseName(path);
-    } else if (executor_.current() == WorkerId::kRead &&
+    } else if (CurrentWorker() == WorkerId::kRead &&
                raft::durable::ParseSnapshotFileName(BaseName(path)) &&
                disk_.files_.Kind(path) == PathKind::kNothing) {
       disk_.goals_.push_back(Milestone::kSnapshotRemovedBeforeRead);
@@ -97,9 +112,10 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   }
   Result<size_t> Read(FileHandle file, uint64_t offset,
                       std::span<char> room) override {
-    const bool fails = disk_.IsUnreadable(file, offset, room.size());
+    const bool fails = owner_ == FileOwner::kDiskLog &&
+                       disk_.IsUnreadable(file, offset, room.size());
     if (fails) disk_.goals_.push_back(Milestone::kUnreadableFileRead);
-    if (fails && executor_.current() == WorkerId::kRead) {
+    if (fails && CurrentWorker() == WorkerId::kRead) {
       disk_.failed_read_ = disk_.open_files_.at(file);
     }
     return Call(
@@ -132,7 +148,7 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   Result<void> Rename(std::string_view from, std::string_view to) override {
     auto renamed = Call(FileCall::kRename,
                         [&](auto& files) { return files.Rename(from, to); });
-    if (!renamed) return renamed;
+    if (!renamed || owner_ != FileOwner::kDiskLog) return renamed;
     for (auto& [handle, name] : disk_.open_files_) {
       if (name == BaseName(from)) name = BaseName(to);
     }
@@ -176,13 +192,28 @@ class NodeDisk::View final : public raft::durable::FileSystem {
   }
 
  private:
+  std::optional<WorkerId> CurrentWorker() const {
+    return executor_ == nullptr ? std::nullopt : executor_->current();
+  }
+
   NodeDisk& disk_;
-  const SimExecutor& executor_;
+  const SimExecutor* const executor_;  // Null for a workload's files.
+  const FileOwner owner_;
 };
 
 std::unique_ptr<raft::durable::FileSystem> NodeDisk::Mount(
     const SimExecutor& executor) {
-  return std::make_unique<View>(*this, executor);
+  return std::make_unique<View>(*this, &executor, FileOwner::kDiskLog);
+}
+
+std::unique_ptr<raft::durable::FileSystem> NodeDisk::Mount(FileOwner owner) {
+  return std::make_unique<View>(*this, nullptr, owner);
+}
+
+void NodeDisk::EnsureDirectory(std::string_view directory) {
+  if (files_.Kind(directory) == PathKind::kDirectory) return;
+  RAFT_CHECK(files_.MakeDirectory(directory) && files_.SyncDirectory("."),
+             "cannot create the simulated directory {}", directory);
 }
 
 bool NodeDisk::Strikes(FileCall call, std::optional<WorkerId> worker) {

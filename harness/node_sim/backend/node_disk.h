@@ -22,6 +22,12 @@ namespace harness::node_sim {
 inline constexpr std::string_view kLogDirectory = "log";
 inline constexpr std::string_view kSnapshotDirectory = "snapshots";
 
+// Those of a workload's own state machine and log.
+inline constexpr std::string_view kStateDirectory = "state";
+inline constexpr std::string_view kOwnLogDirectory = "own-log";
+
+enum class FileOwner : uint8_t { kDiskLog, kOwnLog, kState };
+
 // A fault that waits for a file operation.
 struct DiskFault {
   enum class Kind : uint8_t {
@@ -41,6 +47,8 @@ struct DiskDamage {
   bool must_stop = false;     // A write or fsync of the log failed.
   bool full = false;          // An operation found no free space.
   bool any = false;
+  bool own_log = false;  // An operation of FileOwner::kOwnLog failed.
+  bool state = false;    // One of FileOwner::kState did.
 };
 
 // Outlives the file systems that it hands out.
@@ -57,6 +65,22 @@ class NodeDisk {
 
   // Returns a view for one thread of the process that runs on `executor`.
   std::unique_ptr<raft::durable::FileSystem> Mount(const SimExecutor& executor);
+  // The same for a workload's files, which are not among `open_files`.
+  std::unique_ptr<raft::durable::FileSystem> Mount(FileOwner owner);
+  // Creates a directory durably, unless it exists. No fault strikes.
+  void EnsureDirectory(std::string_view directory);
+
+  // Faults strike a state machine only between these two calls, because its
+  // other functions cannot return an error. With `records`, ShieldState returns
+  // a Backup from before each operation that changed the disk.
+  void ExposeState(bool records) {
+    state_exposed_ = true;
+    records_ = records;
+  }
+  std::vector<SimFileSystem> ShieldState() {
+    state_exposed_ = records_ = false;
+    return std::exchange(images_, {});
+  }
 
   void Arm(const DiskFault& fault) { fault_ = fault; }
   void Disarm() { fault_.reset(); }
@@ -106,6 +130,9 @@ class NodeDisk {
   SimFileSystem files_;
   std::optional<DiskFault> fault_;
   DiskDamage damage_;
+  bool state_exposed_ = false;
+  bool records_ = false;
+  std::vector<SimFileSystem> images_;
   std::string note_;
   // By name, the offset of the byte that cannot be read. Nothing: all bytes.
   std::map<std::string, std::optional<uint64_t>> unreadable_;

@@ -56,7 +56,13 @@ class NodeSession final : public subject::Session {
     for (const auto field : kCoreOnly) setup.*field = 0;
     setup.keys = kVariants;
     // A generator of its own leaves the run's other draws as they are.
-    if (combines_) CombineOptions(Random(Random(random).Next()), cluster);
+    if (!combines_) return;
+    Random seeds = random;
+    CombineOptions(Random(seeds.Next()), cluster);
+    if (hello().options.back().undrawn > 0 &&
+        Random(seeds.Next()).Below(kOnDiskOneIn) == 0) {
+      cluster.settings.options.back().second = workloads_.back().name;
+    }
   }
 
   World Make(const Setup& setup, const SubjectSettings& settings) override {
@@ -85,12 +91,13 @@ class NodeSession final : public subject::Session {
 
   invariants::Mechanisms OwnMechanisms() const override {
     if (last_ == nullptr) return 0;
-    return MechanismsOf(last_->run.settings, last_->run.workload.retries);
+    return MechanismsOf(last_->run.settings, last_->run.workload);
   }
 
  private:
   // The `key` of a client's action selects one of so many draws.
   static constexpr uint64_t kVariants = 16;
+  static constexpr uint64_t kOnDiskOneIn = 8;  // Of the runs.
 
   const std::vector<Workload> workloads_;
   uint64_t* const undecided_;
@@ -135,15 +142,19 @@ raft::Result<std::shared_ptr<subject::Session>> OpenNodeSession(
   }
   subject::Option names = {.name = std::string(kWorkloadOption), .values = {}};
   for (const Workload& workload : workloads) {
-    if (workload.make == nullptr || workload.command == nullptr ||
+    if ((workload.make == nullptr && workload.open == nullptr) ||
+        workload.command == nullptr ||
         (workload.model.model == nullptr) !=
             (workload.model.translate == nullptr)) {
       return raft::Fail(raft::ErrorCode::kBadConfig,
-                        "a workload needs `make` and `command`, and its "
+                        "a workload needs `make` and `command`, or `open` in "
+                        "place of `make`, and its "
                         "`model` needs both of its fields or neither");
     }
     names.values.push_back({.text = workload.name});
   }
+  // Stored fuzz inputs choose only among the workloads in memory.
+  names.undrawn = workloads.back().open != nullptr ? 1 : 0;
   if (workloads.size() > 1) hello.options.push_back(std::move(names));
   return std::make_shared<NodeSession>(std::move(hello), std::move(workloads),
                                        undecided);

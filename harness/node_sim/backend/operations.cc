@@ -7,6 +7,8 @@
 
 #include "raft/base/check.h"
 #include "raft/base/fingerprint.h"
+#include "raft/base/payload.h"
+#include "raft/wire/conf_change_codec.h"
 
 namespace harness::node_sim {
 namespace {
@@ -68,6 +70,19 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
   return operations_.emplace_back(std::move(operation));
 }
 
+// The name includes the change, so a shorter trace cannot give it the context
+// of another one.
+const std::string& Operations::ContextOf(const raft::ConfChangeV2& change) {
+  const uint64_t hash = raft::Payload(raft::wire::Encode(change)).Hash();
+  const std::string name = fmt::format("context {:x}", hash);
+  if (contexts_.contains(name)) return contexts_[name];
+  if (stored_.contains(name)) return contexts_[name] = stored_[name];
+  raft::ConfChangeV2 bare = change;
+  bare.context = {};
+  Draw draw(seed_ ^ hash, 1, contexts_.size() + 1);
+  return contexts_[name] = workload_.change_context(bare, draw);
+}
+
 void Operations::Respond(Operation& operation, std::string_view response) {
   if (operation.returned_at != 0) return;
   operation.returned_at = ++now_;
@@ -102,6 +117,9 @@ std::vector<std::string> Operations::Store() const {
   draws.reserve(operations_.size());
   for (const Operation& operation : operations_) {
     draws.push_back(operation.name + kSeparator + operation.bytes);
+  }
+  for (const auto& [name, context] : contexts_) {
+    draws.push_back(fmt::format("{}{}{}", name, kSeparator, context));
   }
   return draws;
 }

@@ -47,6 +47,10 @@ class Operations {
   // Returns null unless `data` came from Wrap.
   const Operation* Unwrap(std::string_view data) const;
 
+  // Returns the workload's context in place of the unique one of `change`.
+  // REQUIRES: the workload has `change_context`.
+  const std::string& ContextOf(const raft::ConfChangeV2& change);
+
   std::string Describe(const Operation& operation) const;
   const std::deque<Operation>& all() const { return operations_; }
   // Returns all draws, for the constructor.
@@ -62,6 +66,7 @@ class Operations {
   const Workload& workload_;
   const uint64_t seed_;
   std::map<std::string, std::string> stored_;
+  std::map<std::string, std::string> contexts_;  // By the name of the draw.
   std::deque<Operation> operations_;
   std::map<uint64_t, First> firsts_;
   std::map<uint64_t, uint64_t> sequences_;  // By client.

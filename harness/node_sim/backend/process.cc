@@ -4,36 +4,53 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/disk_log.h"
+#include "raft/cluster/node/durable_state.h"
 
 namespace harness::node_sim {
 
 Process::~Process() {
+  Halt();
+  disk_.EndProcess();
+}
+
+void Process::Halt() {
   disk_.Disconnect();
   executor_.Abandon();
   node_.reset();
-  disk_.EndProcess();
+}
+
+raft::Result<std::unique_ptr<raft::LogStore>> Process::OpenDiskLog(
+    const raft::NodeOptions& options,
+    const raft::durable::DiskOptions& disk_options) {
+  auto log = raft::DiskLog::Open(
+      disk_options, [this] { return disk_.Mount(executor_); }, options.founders,
+      executor_);
+  if (!log) return std::unexpected(log.error());
+  cut_tail_ = std::ranges::any_of((*log)->warnings(), [](const auto& line) {
+    return line.starts_with("cut ");
+  });
+  return *std::move(log);
 }
 
 raft::Result<void> Process::Launch(
     raft::NodeOptions options, const raft::durable::DiskOptions& disk_options,
-    raft::StateMachine& machine) {
+    raft::StateMachine& machine, const OpenLog& open_log) {
   id_ = options.config.id;
   options.executor = &executor_;
   options.on_failure = [this](const raft::Error& error) {
     failures_.push_back(error);
   };
-  auto log = raft::DiskLog::Open(
-      disk_options, [this] { return disk_.Mount(executor_); }, options.founders,
-      executor_);
+  auto log = open_log != nullptr ? open_log(executor_)
+                                 : OpenDiskLog(options, disk_options);
   if (!log) return std::unexpected(log.error());
   log_ = &(*log)->view();
-  cut_tail_ = std::ranges::any_of((*log)->warnings(), [](const auto& line) {
-    return line.starts_with("cut ");
-  });
   auto node =
       raft::Node::Start(std::move(options), *std::move(log), *this, machine);
   if (!node) return std::unexpected(node.error());
   node_ = *std::move(node);
+  const raft::Result<raft::SnapshotPtr> snapshot = log_->Snapshot();
+  from_checkpoint_ =
+      snapshot && (*snapshot)->data.view() == raft::kCheckpointData;
   return {};
 }
 

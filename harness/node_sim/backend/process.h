@@ -43,10 +43,17 @@ class Process final : private raft::PeerTransport {
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
 
+  using OpenLog = std::function<raft::Result<std::unique_ptr<raft::LogStore>>(
+      raft::Executor&)>;
+
   // Opens the log and starts the node. `machine` outlives the process.
+  // `open_log`, if any, replaces the DiskLog.
   raft::Result<void> Launch(raft::NodeOptions options,
                             const raft::durable::DiskOptions& disk_options,
-                            raft::StateMachine& machine);
+                            raft::StateMachine& machine,
+                            const OpenLog& open_log = nullptr);
+  // The first half of a crash: the disk is cut off, but files can be closed.
+  void Halt();
   // Stops and destroys the node, as a program does when it exits.
   raft::Result<void> Exit();
 
@@ -70,10 +77,14 @@ class Process final : private raft::PeerTransport {
   std::vector<Packet>& sent() { return sent_; }
   // The arguments of the calls of `on_failure`.
   const std::vector<raft::Error>& failures() const { return failures_; }
+  bool from_checkpoint() const { return from_checkpoint_; }
   // True if Launch has cut a torn tail off the log.
   bool cut_tail() const { return cut_tail_; }
 
  private:
+  raft::Result<std::unique_ptr<raft::LogStore>> OpenDiskLog(
+      const raft::NodeOptions& options,
+      const raft::durable::DiskOptions& disk_options);
   raft::Result<void> Start(raft::Receiver& receiver) override;
   void Send(raft::Message&& message) override;
   raft::Result<void> SetMember(raft::NodeId /*id*/,
@@ -92,6 +103,7 @@ class Process final : private raft::PeerTransport {
   raft::IdentityGate* gate_ = nullptr;  // Null: no ids are exchanged.
   const raft::Storage* log_ = nullptr;
   bool cut_tail_ = false;
+  bool from_checkpoint_ = false;
   std::vector<Packet> sent_;
   std::vector<raft::Error> failures_;
   std::unique_ptr<raft::Node> node_;

@@ -34,10 +34,12 @@ struct RunState {
         oracle(used, operations, events),
         log_checks(operations, events) {}
 
-  // Reports a violation if `change` was made although a node had refused it.
-  void CheckNotRefused(const raft::MembershipChange& change) {
-    const std::string context(change.change.context.view());
-    if (!change.made || !refused_changes.contains(context)) return;
+  // Reports a violation if a change was made although a node had refused it.
+  void CheckNotRefused(const Committed& committed) {
+    const std::string context(committed.proposed.context.view());
+    if (!committed.change || !committed.change->made ||
+        !refused_changes.contains(context))
+      return;
     events.Violate("refused_calls_stay_out", "node.change",
                    "membership {} is both refused and made", context);
   }
@@ -66,6 +68,7 @@ struct RunState {
   std::map<uint64_t, uint64_t> read_requests;
   uint64_t changes = 0;                   // How many were proposed.
   std::set<std::string> refused_changes;  // Their contexts.
+  std::map<raft::Index, bool> accepted;   // The results of Accepts.
   uint64_t calls = 0;                     // How many the clients have made.
   bool healed = false;                    // The liveness phase is running.
 };

@@ -141,7 +141,9 @@ Settings SettingsOf(const subject::Cluster& cluster) {
   return settings;
 }
 
-invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
+invariants::Mechanisms MechanismsOf(const Settings& settings,
+                                    const Workload& workload) {
+  const bool retries = workload.retries;
   namespace has = invariants::has;
   invariants::Mechanisms mechanisms = has::kCauses | has::kUnsyncedWrites |
                                       has::kAsyncWrites | has::kFiles |
@@ -164,6 +166,11 @@ invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries) {
   if (settings.result_bytes_max != kAnyResults) mechanisms |= has::kResultLimit;
   if (settings.admit != 0 && settings.reserve_bytes != 0) {
     mechanisms |= has::kAdmission;
+  }
+  if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
+  if (workload.open_log != nullptr) {
+    mechanisms &=
+        ~(has::kFiles | has::kReadThread | has::kChunks | has::kAdmission);
   }
   return mechanisms;
 }

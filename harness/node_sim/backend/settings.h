@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "harness/node_sim/workload.h"
 #include "harness/strategy/random.h"
 #include "harness/subject/protocol/protocol.h"
 #include "harness/subject/subject.h"
@@ -65,8 +66,8 @@ void CombineOptions(Random random, subject::Cluster& cluster);
 Settings SettingsOf(const subject::Cluster& cluster);
 
 // Returns what the nodes have besides the mechanisms that their Setup selects.
-// `retries` is that of the workload.
-invariants::Mechanisms MechanismsOf(const Settings& settings, bool retries);
+invariants::Mechanisms MechanismsOf(const Settings& settings,
+                                    const Workload& workload);
 
 // The election timeout for one start of a node: up to 3 times the setup's.
 uint64_t DrawTimeout(const Settings& settings, uint64_t seed);

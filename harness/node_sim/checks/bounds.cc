@@ -90,7 +90,10 @@ void Bounds::CheckSnapshotIsNotDue() {
   if (every == 0) return;
   const size_t from = machine_.snapshot_position();
   const size_t entries = machine_.position() - from;
-  bool is_due = entries >= every;
+  // A checkpoint ends one entry early.
+  const size_t slack = machine_.opened_at() ? 1 : 0;
+  if (entries <= slack) return;
+  bool is_due = entries - slack >= every;
   if (every == raft::kSnapshotAutomatically) {
     uint64_t bytes = 0;
     for (size_t at = from; at < machine_.position(); ++at) {

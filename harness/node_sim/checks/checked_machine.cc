@@ -11,6 +11,7 @@
 #include "harness/node_sim/backend/operations.h"
 #include "harness/node_sim/checks/diagnosis.h"
 #include "raft/base/payload.h"
+#include "raft/wire/conf_change_codec.h"
 
 namespace harness::node_sim {
 namespace {
@@ -27,14 +28,72 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
   std::string text = "an exception of an unknown type";
   try {
     return call();
+  } catch (const StateDiskFailure& failure) {
+    failed_ = true;
+    disk_error_ = failure.error;
+    return decltype(call())();
   } catch (const std::exception& exception) {
     text = Excerpt(exception.what());
   } catch (...) {  // NOLINT(bugprone-empty-catch): reported below.
+  }
+  if (run_.workload.open != nullptr && stored_.disk_failed()) {
+    failed_ |= executor_.current() == WorkerId::kApply;
+    throw std::runtime_error(std::string(kInjected));
   }
   run_.events.Violate(kNoMachineFailure, "exception",
                       "{} throws on node {}, which stops the node: {}", method,
                       instance_.node, text);
   return decltype(call())();
+}
+
+raft::Result<void> CheckedMachine::Open() {
+  if (run_.workload.open == nullptr) {
+    instance_ = run_.oracle.NewInstance(instance_.node);
+    if (!instance_.machine->DurableIndex()) return {};
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "a state machine with a DurableIndex needs "
+                      "Workload::open");
+  }
+  raft::Result<Instance> opened = stored_.Open();
+  if (!opened) return std::unexpected(opened.error());
+  instance_ = *std::move(opened);
+  opened_at_ = instance_.machine->DurableIndex();
+  snapshot_position_ = instance_.position;
+  return {};
+}
+
+std::optional<raft::Index> CheckedMachine::DurableIndex() {
+  return Guarded("DurableIndex",
+                 [&] { return instance_.machine->DurableIndex(); });
+}
+
+raft::Result<void> CheckedMachine::FlushState() {
+  if (!MayRun("FlushState", WorkerId::kApply)) return {};
+  MaybeThrow("FlushState");
+  snapshot_position_ = instance_.position;
+  raft::Result<void> flushed =
+      Guarded("FlushState", [&] { return stored_.Flush(instance_); });
+  if (disk_error_) return std::unexpected(*disk_error_);
+  if (!flushed) {
+    run_.events.Violate(kNoMachineFailure, "flush_error",
+                        "FlushState fails on node {}, which stops the node: {}",
+                        instance_.node, flushed.error().Text());
+  }
+  return flushed;
+}
+
+// The entry that leaves a joint configuration by itself has no context.
+Committed CheckedMachine::WithWorkloadContext(const raft::Entry& entry,
+                                              raft::MembershipChange change) {
+  Committed committed = {.entry = entry, .proposed = change.change};
+  raft::Payload& context = change.change.context;
+  if (run_.workload.change_context != nullptr && !context.empty()) {
+    context = raft::Payload(run_.operations.ContextOf(committed.proposed));
+    committed.entry.type = raft::EntryType::kConfChangeV2;
+    committed.entry.data = raft::Payload(raft::wire::Encode(change.change));
+  }
+  committed.change = std::move(change);
+  return committed;
 }
 
 bool CheckedMachine::MayRun(std::string_view method, WorkerId worker) {
@@ -106,6 +165,7 @@ raft::Result<std::string> CheckedMachine::Apply(const raft::Entry& entry) {
   std::string result = Guarded("Apply", [&] {
     return run_.oracle.Apply(instance_, std::move(committed));
   });
+  if (disk_error_) return std::unexpected(*disk_error_);
   AddToList(*operation);
   CountResult(result);
   return result;
@@ -121,20 +181,31 @@ bool CheckedMachine::Accepts(const raft::Entry& entry,
                         instance_.node, entry.index);
     return true;
   }
-  last_asked_ = {.index = entry.index, .accepted = Guarded("Accepts", [&] {
-                                         return instance_.machine->Accepts(
-                                             entry, change);
-                                       })};
+  if (entry.index <= opened_at_.value_or(0)) {
+    run_.events.Violate("membership_agrees", "node.asked_again",
+                        "node {} calls Accepts for entry {}, but its state is "
+                        "already past that entry",
+                        instance_.node, entry.index);
+  }
+  const bool accepted = Guarded("Accepts", [&] {
+    const Committed shown = WithWorkloadContext(entry, {.change = change});
+    return instance_.machine->Accepts(shown.entry, shown.change.value().change);
+  });
+  run_.accepted.emplace(entry.index, accepted);
+  last_asked_ = {.index = entry.index, .accepted = accepted};
   return last_asked_.accepted;
 }
 
 raft::Result<std::string> CheckedMachine::Changed(
     const raft::Entry& entry, const raft::MembershipChange& change) {
   if (!MayRun("Changed", WorkerId::kApply)) return {};
-  run_.CheckNotRefused(change);
-  return Guarded("Changed", [&] {
-    return run_.oracle.Apply(instance_, {.entry = entry, .change = change});
+  std::string result = Guarded("Changed", [&] {
+    Committed committed = WithWorkloadContext(entry, change);
+    run_.CheckNotRefused(committed);
+    return run_.oracle.Apply(instance_, std::move(committed));
   });
+  if (disk_error_) return std::unexpected(*disk_error_);
+  return result;
 }
 
 std::string CheckedMachine::Query(std::string_view question) {
@@ -209,6 +280,7 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
     }
     raft::Result<std::string> bytes =
         Guarded("A snapshot's function", [&] { return BytesOf(picture); });
+    if (!bytes && stored_.disk_failed()) return bytes;
     if (!bytes) {
       run_.events.Violate(kNoMachineFailure, "snapshot_error",
                           "a snapshot fails on node {}: {}", instance_.node,
@@ -266,8 +338,14 @@ raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
   if (failed_) return InjectedError();
   Guarded("Restore",
           [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); });
+  if (disk_error_) return std::unexpected(*disk_error_);
   snapshot_position_ = instance_.position;
   snapshot_bytes_ = std::max(snapshot_bytes_, snapshot.data.size());
+  ListCommands();
+  return {};
+}
+
+void CheckedMachine::ListCommands() {
   std::vector<uint64_t>& list = run_.member(instance_.node).list();
   const size_t before = std::exchange(list, {}).size();
   for (size_t at = 0; at < instance_.position; ++at) {
@@ -276,7 +354,6 @@ raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
   }
   run_.events.Report(
       invariants::ListsNeverShrink(instance_.node, before, list.size()));
-  return {};
 }
 
 }  // namespace harness::node_sim

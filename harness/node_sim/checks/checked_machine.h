@@ -14,6 +14,7 @@
 #include "harness/node_sim/backend/sim_executor.h"
 #include "harness/node_sim/checks/machine_history.h"
 #include "harness/node_sim/checks/oracle.h"
+#include "harness/node_sim/checks/stored_state.h"
 #include "raft/base/error.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
@@ -40,11 +41,18 @@ class CheckedMachine final : public raft::StateMachine {
 
   // The references outlive it.
   CheckedMachine(RunState& run, raft::NodeId node, const SimExecutor& executor,
-                 MachineFaults& faults)
+                 MachineFaults& faults, StoredState& stored)
       : run_(run),
         executor_(executor),
         faults_(faults),
-        instance_(run.oracle.NewInstance(node)) {}
+        stored_(stored),
+        instance_{.node = node, .machine = nullptr} {}
+
+  // Creates or opens the workload's state machine, before any other call.
+  raft::Result<void> Open();
+  void Close() { instance_.machine.reset(); }
+  // Shows the commands in the state to the invariants.
+  void ListCommands();
 
   raft::Result<std::string> Apply(const raft::Entry& entry) override;
   bool Accepts(const raft::Entry& entry,
@@ -59,11 +67,15 @@ class CheckedMachine final : public raft::StateMachine {
   bool RestoresInPieces() const override {
     return instance_.machine->RestoresInPieces();
   }
+  std::optional<raft::Index> DurableIndex() override;
+  raft::Result<void> FlushState() override;
 
+  // The result of DurableIndex at Open.
+  const std::optional<raft::Index>& opened_at() const { return opened_at_; }
   // True after an injected failure that must stop the node.
   bool failed() const { return failed_; }
   size_t position() const { return instance_.position; }
-  // The position at the last TakePicture or Restore.
+  // The position at the last TakePicture, FlushState or Restore.
   size_t snapshot_position() const { return snapshot_position_; }
   // The size of the largest snapshot that it has written or restored.
   uint64_t snapshot_bytes() const { return snapshot_bytes_; }
@@ -77,6 +89,8 @@ class CheckedMachine final : public raft::StateMachine {
  private:
   // Returns false if the call is a violation.
   bool MayRun(std::string_view method, WorkerId worker);
+  Committed WithWorkloadContext(const raft::Entry& entry,
+                                raft::MembershipChange change);
   void AddToList(const Operation& command);
   void CountResult(const std::string& result);
   bool Fails(bool& fault, std::string_view method);
@@ -91,7 +105,10 @@ class CheckedMachine final : public raft::StateMachine {
   RunState& run_;
   const SimExecutor& executor_;
   MachineFaults& faults_;
+  StoredState& stored_;
   Instance instance_;
+  std::optional<raft::Index> opened_at_;
+  std::optional<raft::Error> disk_error_;  // It has ended the last call.
   invariants::AskedChange last_asked_;
   bool failed_ = false;
   size_t snapshot_position_ = 0;

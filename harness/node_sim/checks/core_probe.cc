@@ -134,11 +134,12 @@ void CoreProbe::BeginCall(const raft::Message& call) {
   }
 }
 
-// The log's report counts only if the append worker has taken the write. The
+// A DiskLog's report counts only if the append worker has taken the write. The
 // next start shows whether it was true.
 void CoreProbe::BeginDurable() {
   if (!waiting_writes_.empty() &&
-      waiting_writes_.front() <= executor_.taken(WorkerId::kAppend)) {
+      (run_.workload.open_log != nullptr ||
+       waiting_writes_.front() <= executor_.taken(WorkerId::kAppend))) {
     waiting_writes_.pop_front();
     NodeMember& member = run_.member(id_);
     (void)member.mutable_disk().Sync(output_);
@@ -176,6 +177,13 @@ void CoreProbe::HandedOut(const raft::Batch& batch) {
   output_.applied.push_back(batch.entries.front());
   member.HandOutChange(batch.entries.front().index);
   invariants::AskedChange asked = machine_.last_asked();
+  const raft::Index index = batch.entries.front().index;
+  if (index <= machine_.opened_at().value_or(0)) {
+    asked = {.index = index, .accepted = run_.accepted[index]};
+    if (!asked.accepted) {
+      run_.events.Reach(invariants::Milestone::kRefusalReplayed);
+    }
+  }
   asked.failed = asked.accepted && !batch.change->made;
   output_.asked_changes.push_back(asked);
 }

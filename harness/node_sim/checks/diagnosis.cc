@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/node_sim/backend/workload_files.h"
 #include "raft/base/payload.h"
 
 namespace harness::node_sim {
@@ -79,7 +80,6 @@ constexpr Finding kUnrepeatable = {
 // An experiment runs on so many instances, so that chance rarely decides it.
 constexpr size_t kInstances = 4;
 
-using Machine = std::unique_ptr<raft::StateMachine>;
 using CallSpan = std::span<const MachineCall>;
 
 bool HasSameBytes(std::string a, std::string b) {
@@ -156,10 +156,11 @@ class Repeater {
   // disagree. They exist at the same time, so their addresses differ.
   std::optional<std::string> Agreed(CallSpan calls,
                                     const Observer& observe) const {
-    std::vector<Machine> machines;
+    std::vector<MachinePtr> machines;
     std::optional<std::string> agreed;
     while (machines.size() < kInstances) {
-      raft::StateMachine& machine = *machines.emplace_back(workload_.make());
+      raft::StateMachine& machine =
+          *machines.emplace_back(NewMachine(workload_));
       std::string seen = ResultOf([&] {
         Repeat(machine, calls);
         return observe(machine);
@@ -175,7 +176,7 @@ class Repeater {
   }
 
   Pictures PicturesOf(const WrittenSnapshot& written) const {
-    const Machine machine = workload_.make();
+    const MachinePtr machine = NewMachine(workload_);
     Pictures pictures;
     pictures.late = ResultOf([&] {
       Repeat(*machine, CallsBefore(written));
@@ -190,7 +191,7 @@ class Repeater {
 
   // True if a new instance returns the reference's results up to `position`.
   bool ResultsRecur(size_t position) const {
-    const Machine machine = workload_.make();
+    const MachinePtr machine = NewMachine(workload_);
     return std::ranges::all_of(
         std::span(log_).first(position), [&](const Committed& committed) {
           return committed.is_repeat ||
@@ -338,7 +339,7 @@ Finding Diagnose(const Workload& workload, const CommittedLog& log,
 std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
                          const MachineHistory& history,
                          const Observer& observe) {
-  const Machine machine = workload.make();
+  const MachinePtr machine = NewMachine(workload);
   Repeater(workload, log).Repeat(*machine, history);
   return observe(*machine);
 }

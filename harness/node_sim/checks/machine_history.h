@@ -38,6 +38,9 @@ struct Committed {
   // The first replica that applied it had made `calls` of this history.
   const MachineHistory* first_replica = nullptr;
   size_t calls = 0;
+  bool was_applied = false;  // By a replica, without a disk fault.
+  // As the nodes see it. `entry` and `change` have the workload's context.
+  raft::ConfChangeV2 proposed = {};
 };
 
 // A state machine's *position* is the number of these that it has applied.

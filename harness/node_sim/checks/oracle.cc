@@ -54,11 +54,14 @@ MachineHistory CallsOfFirstReplica(const Committed& committed) {
 
 }  // namespace
 
+Instance Oracle::InstanceOf(raft::NodeId node, MachinePtr machine) {
+  return {.node = node,
+          .machine = std::move(machine),
+          .history = &histories_.emplace_back()};
+}
+
 Instance Oracle::NewInstance(raft::NodeId node) {
-  Instance instance = {.node = node,
-                       .machine = workload_.make(),
-                       .history = &histories_.emplace_back()};
-  RAFT_CHECK(instance.machine != nullptr, "Workload::make returned null");
+  Instance instance = InstanceOf(node, NewMachine(workload_));
   if (!started_.insert(node).second) {
     events_.NoteCall("Node {} gets a new state machine.", node);
   }
@@ -109,7 +112,7 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
       return false;
     }
   }
-  if (reference_ == nullptr) reference_ = workload_.make();
+  if (reference_ == nullptr) reference_ = NewMachine(workload_);
   if (!committed.is_repeat) {
     committed.result = TextOf(ApplyTo(*reference_, committed));
   }
@@ -166,16 +169,18 @@ void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
 }
 
 std::string Oracle::Apply(Instance& instance, Committed committed) {
-  const bool is_first = instance.position == log_.size();
   if (!Append(instance, std::move(committed))) return {};
   Committed& known = log_[instance.position];
-  const raft::Result<std::string> result = ApplyTo(*instance.machine, known);
+  const raft::Result<std::string> result =
+      instance.write({.position = instance.position + 1}, known.entry.index,
+                     [&] { return ApplyTo(*instance.machine, known); });
   if (!result) {
     events_.Violate(kNoMachineFailure, "apply_error",
                     "{} fails on node {}, which stops the node: {}",
                     Describe(known), instance.node, result.error().Text());
     return {};
   }
+  const bool is_first = !std::exchange(known.was_applied, true);
   if (known.is_repeat && is_first) known.result = *result;
   NoteApplied(instance, known, *result);
   if (*result != known.result) {
@@ -199,7 +204,7 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
 std::string Oracle::ExpectedResult(Instance& instance, const Operation& query) {
   if (instance.shadow == nullptr ||
       instance.shadow_queries * kAppliesPerQuery >= instance.position) {
-    instance.shadow = workload_.make();
+    instance.shadow = NewMachine(workload_);
     instance.shadow_history.clear();
     instance.shadow_position = 0;
     instance.shadow_queries = 0;
@@ -287,8 +292,15 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
   events_.NoteCall("Node {} restores the snapshot at index {}: {}.",
                    instance.node, snapshot.index,
                    Excerpt(snapshot.data.view()));
-  const raft::Result<void> restored =
-      RestoreTo(*instance.machine, snapshot, in_pieces);
+  const MachineCall call = {.position = written->position,
+                            .restored = written,
+                            .in_pieces = in_pieces};
+  const auto restored =
+      instance.write(call, snapshot.index, [&]() -> raft::Result<std::string> {
+        const auto done = RestoreTo(*instance.machine, snapshot, in_pieces);
+        if (!done) return std::unexpected(done.error());
+        return {};
+      });
   if (!restored) {
     events_.Violate(kNoMachineFailure, "restore_error",
                     "Restore on node {} rejects the snapshot that the state "
@@ -298,9 +310,7 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
   }
   instance.position = written->position;
   instance.shadow = nullptr;
-  instance.history->push_back({.position = instance.position,
-                               .restored = written,
-                               .in_pieces = in_pieces});
+  instance.history->push_back(call);
   if (workload_.check != nullptr) {
     RunCheck(instance, fmt::format("the snapshot at index {}", snapshot.index));
   }

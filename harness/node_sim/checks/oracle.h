@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -13,6 +14,7 @@
 
 #include "harness/node_sim/backend/events.h"
 #include "harness/node_sim/backend/operations.h"
+#include "harness/node_sim/backend/workload_files.h"
 #include "harness/node_sim/checks/machine_history.h"
 #include "harness/node_sim/workload.h"
 #include "raft/cluster/state_machine.h"
@@ -23,14 +25,21 @@ namespace harness::node_sim {
 // One instance of the workload's state machine on a node.
 struct Instance {
   raft::NodeId node = raft::kNone;
-  std::unique_ptr<raft::StateMachine> machine;
+  MachinePtr machine;
   MachineHistory* history = nullptr;  // The oracle owns it.
   size_t position = 0;
   // Gives the expected results of queries at this instance's position.
-  std::unique_ptr<raft::StateMachine> shadow = nullptr;
+  MachinePtr shadow = nullptr;
   MachineHistory shadow_history = {};
   size_t shadow_position = 0;
   size_t shadow_queries = 0;
+  // Runs each Apply, Changed and Restore, which leads to the given index.
+  using Call = std::function<raft::Result<std::string>()>;
+  std::function<raft::Result<std::string>(const MachineCall&, raft::Index,
+                                          const Call&)>
+      write = [](const MachineCall&, raft::Index, const Call& call) {
+        return call();
+      };
 };
 
 // It reports violations to `events`. Whatever the workload throws passes
@@ -42,6 +51,7 @@ class Oracle {
       : workload_(workload), operations_(operations), events_(events) {}
 
   Instance NewInstance(raft::NodeId node);
+  Instance InstanceOf(raft::NodeId node, MachinePtr machine);
 
   // These call the instance and check the result. `committed` has its entry,
   // and its operation or change.
@@ -71,7 +81,7 @@ class Oracle {
   const Workload& workload_;
   const Operations& operations_;
   Events& events_;
-  std::unique_ptr<raft::StateMachine> reference_;
+  MachinePtr reference_;
   CommittedLog log_;
   std::map<uint32_t, raft::Index> applied_;  // By operation, its first entry.
   std::set<raft::NodeId> started_;

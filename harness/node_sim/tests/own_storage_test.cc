@@ -1,0 +1,289 @@
+// Workloads with a state machine on disk, a log of their own, or contexts.
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include "harness/node_sim/simulation.h"
+#include "raft/cluster/node/disk_log.h"
+#include "raft/cluster/node/memory_log.h"
+#include "raft/durable/file_system/paths.h"
+#include "raft/wire/codec.h"
+
+namespace harness {
+namespace {
+
+using raft::Result;
+
+enum class DiskBug : uint8_t {
+  kNone,
+  kNoIndex,
+  kIndexAtFlush,
+  kIndexAtClose,
+  kIndexFirst,
+  kIndexLast,
+  kNoSync,
+  kRestoresIndexFirst,
+  kLogWithoutSync,
+};
+
+// One file that is replaced as a whole. Errors are exceptions.
+class WholeFile {
+ public:
+  explicit WholeFile(const NodeStorage& storage)
+      : files_(storage.make_files()), directory_(storage.directory) {}
+
+  std::string Read() const {
+    if (!Exists(path_)) return "";
+    return raft::durable::ReadFile(*files_, path_).value();
+  }
+  // Atomic, and durable after Sync.
+  void Write(const std::string& bytes) const {
+    const std::string next = path_ + ".new";
+    if (Exists(next)) files_->Remove(next).value();
+    const auto file =
+        files_->Open(next, raft::durable::OpenMode::kCreate).value();
+    files_->Write(file, 0, bytes).value();
+    files_->SyncData(file).value();
+    files_->Close(file);
+    files_->Rename(next, path_).value();
+  }
+  Result<void> Sync() const { return files_->SyncDirectory(directory_); }
+
+ private:
+  bool Exists(const std::string& path) const {
+    return files_->Kind(path).value() != raft::durable::PathKind::kNothing;
+  }
+
+  const std::unique_ptr<raft::durable::FileSystem> files_;
+  const std::string directory_;
+  const std::string path_ = directory_ + "/file";
+};
+
+class StoredSum final : public raft::StateMachine {
+ public:
+  StoredSum(const NodeStorage& storage, DiskBug bug)
+      : file_(storage), bug_(bug) {
+    std::istringstream(file_.Read()) >> stored_index_ >> sum_;
+    index_ = stored_index_;
+  }
+  ~StoredSum() override {
+    if (bug_ == DiskBug::kIndexAtClose) Store(index_, sum_);
+  }
+
+  Result<std::string> Apply(const raft::Entry& entry) override {
+    const uint64_t sum = sum_ + std::stoull(std::string(entry.data.view()));
+    index_ = entry.index;
+    if (bug_ == DiskBug::kIndexFirst) Store(index_, sum_);
+    if (bug_ == DiskBug::kIndexLast) Store(stored_index_, sum);
+    const bool later =
+        bug_ == DiskBug::kIndexAtFlush || bug_ == DiskBug::kIndexAtClose;
+    Store(later ? stored_index_ : index_, sum);
+    return Query("");
+  }
+  bool Accepts(const raft::Entry& /*entry*/,
+               const raft::ConfChangeV2& change) override {
+    return change.changes.empty() || sum_ % 3 != 1;
+  }
+  Result<std::string> Changed(const raft::Entry& entry,
+                              const raft::MembershipChange& made) override {
+    if (!made.change.changes.empty() &&
+        !made.change.context.view().starts_with("host")) {
+      return raft::Fail(raft::ErrorCode::kBadBytes, "not an address");
+    }
+    Store(index_ = entry.index, sum_);
+    return std::string(made.change.context.view());
+  }
+  std::string Query(std::string_view /*query*/) override {
+    return std::to_string(sum_);
+  }
+  Picture TakePicture() override {
+    return [sum = Query("")]() -> Result<std::string> { return sum; };
+  }
+  // The first write leaves a wrong state, which is harmless with the old index.
+  Result<void> Restore(const raft::Snapshot& snapshot) override {
+    Store(bug_ == DiskBug::kRestoresIndexFirst ? snapshot.index : index_, 0);
+    index_ = snapshot.index;
+    Store(index_, std::stoull(std::string(snapshot.data.view())));
+    return {};
+  }
+  std::optional<raft::Index> DurableIndex() override {
+    return bug_ == DiskBug::kNoIndex ? std::nullopt : std::optional(index_);
+  }
+  Result<void> FlushState() override {
+    Store(index_, sum_);
+    return bug_ == DiskBug::kNoSync ? Result<void>() : file_.Sync();
+  }
+
+ private:
+  void Store(raft::Index index, uint64_t sum) {
+    stored_index_ = index;
+    sum_ = sum;
+    file_.Write(fmt::format("{} {}", index, sum));
+  }
+
+  const WholeFile file_;
+  const DiskBug bug_;
+  raft::Index index_ = 0;
+  raft::Index stored_index_ = 0;
+  uint64_t sum_ = 0;
+};
+
+// Stores the whole log as one message, without a worker.
+class OneFileLog final : public raft::MemoryLog {
+ public:
+  OneFileLog(const NodeStorage& storage, const raft::Message& stored,
+             DiskBug bug)
+      : MemoryLog(StorageIn(stored)),
+        file_(storage),
+        bug_(bug),
+        identity_(stored.context.view()) {}
+
+  Result<void> Write(const raft::SnapshotPtr& snapshot,
+                     std::span<const raft::Entry> entries,
+                     const raft::HardState* state, bool waits) override {
+    MemoryLog::Write(snapshot, entries, state, waits).value();
+    return waits ? Store() : Result<void>();
+  }
+  bool is_volatile() const override { return false; }
+  bool keeps_identity() const override { return true; }
+  std::optional<std::string> identity() const override { return identity_; }
+  Result<void> SaveIdentity(std::string bytes) override {
+    identity_ = std::move(bytes);
+    return Store();
+  }
+
+ private:
+  static raft::MemoryStorage StorageIn(const raft::Message& stored) {
+    raft::MemoryStorage log;
+    if (stored.snapshot != nullptr) log.ApplySnapshot(stored.snapshot).value();
+    log.Append(stored.entries);
+    log.SetHardState(
+        {.term = stored.term, .vote = stored.vote, .commit = stored.commit});
+    return log;
+  }
+  Result<void> Store() const {
+    raft::Message all;
+    all.term = storage().hard_state().term;
+    all.vote = storage().hard_state().vote;
+    all.commit = storage().hard_state().commit;
+    all.context = raft::Payload(identity_);
+    all.snapshot = view().Snapshot().value();
+    for (raft::Index i = all.snapshot->index; i < view().LastIndex(); ++i) {
+      view().Entries(i + 1, i + 2, 0, all.entries).value();
+    }
+    file_.Write(raft::wire::Encode(all));
+    const bool skips = bug_ == DiskBug::kLogWithoutSync && all.term > 1;
+    return skips ? Result<void>() : file_.Sync();
+  }
+
+  const WholeFile file_;
+  const DiskBug bug_;
+  std::string identity_;
+};
+
+Workload Sums(DiskBug bug, bool real_folders = false) {
+  return {
+      .command = [](Draw& draw) { return std::to_string(1 + draw.Below(9)); },
+      .query = [](Draw&) { return "sum"; },
+      .open =
+          [bug](const NodeStorage& storage) {
+            return std::make_unique<StoredSum>(storage, bug);
+          },
+      .real_folders = real_folders,
+      .change_context =
+          [](const raft::ConfChangeV2&, Draw& draw) {
+            return fmt::format("host{}", draw.Below(100));
+          }};
+}
+
+Workload WithOwnLog(DiskBug bug, bool real_folders = false) {
+  Workload workload = Sums(bug, real_folders);
+  workload.open_log = [bug](const NodeStorage& storage, raft::Executor&) {
+    const auto stored = raft::wire::DecodeMessage(WholeFile(storage).Read());
+    return std::make_unique<OneFileLog>(storage, stored.value(), bug);
+  };
+  return workload;
+}
+
+void ExpectCause(const Workload& workload, const std::string& cause) {
+  const SimulationResult result = Simulate(workload, {.steps = 600});
+  EXPECT_TRUE(result.evidence.contains("Cause: " + cause)) << result.evidence;
+  EXPECT_EQ(ReplayTrace(workload, result.trace_path).evidence, result.evidence);
+}
+
+TEST(OwnStorage, ACorrectStateMachinePasses) {
+  EXPECT_TRUE(Simulate(Sums(DiskBug::kNone), {.runs = 60}));
+}
+
+TEST(OwnStorage, ACorrectLogPasses) {
+  EXPECT_TRUE(Simulate(WithOwnLog(DiskBug::kNone), {.runs = 60}));
+}
+
+TEST(OwnStorage, ALogWithWorkersPasses) {
+  Workload workload = Sums(DiskBug::kNone);
+  workload.open_log = [](const NodeStorage& storage, raft::Executor& executor) {
+    return raft::DiskLog::Open({.log_directory = storage.directory + "/log",
+                                .snapshot_directory = storage.directory + "/s",
+                                .log = {.segment_bytes = 2048},
+                                .reserve_bytes = 0},
+                               storage.make_files, {}, executor);
+  };
+  EXPECT_TRUE(Simulate(workload, {.runs = 30}));
+}
+
+TEST(OwnStorage, RealFoldersSurviveAsAfterAKill) {
+  EXPECT_TRUE(Simulate(WithOwnLog(DiskBug::kNoSync, /*real_folders=*/true),
+                       {.runs = 4}));
+  ExpectCause(Sums(DiskBug::kIndexAtClose, /*real_folders=*/true),
+              "a command is applied twice");
+}
+
+TEST(OwnStorage, FindsACommandThatIsAppliedTwice) {
+  ExpectCause(Sums(DiskBug::kNoIndex), "a command is applied twice");
+  ExpectCause(Sums(DiskBug::kIndexAtFlush), "a command is applied twice");
+}
+
+TEST(OwnStorage, FindsAnIndexApartFromTheData) {
+  ExpectCause(Sums(DiskBug::kIndexFirst), "the index is stored apart");
+  ExpectCause(Sums(DiskBug::kIndexLast), "the index is stored apart");
+}
+
+TEST(OwnStorage, FindsAnIndexThatIsNotDurable) {
+  ExpectCause(Sums(DiskBug::kNoSync), "the index was reported before");
+}
+
+TEST(OwnStorage, FindsAHalfFinishedRestore) {
+  ExpectCause(Sums(DiskBug::kRestoresIndexFirst), "Restore was left half");
+}
+
+TEST(OwnStorage, FindsALogWithoutFsync) {
+  const std::string violated =
+      Simulate(WithOwnLog(DiskBug::kLogWithoutSync)).invariant;
+  EXPECT_TRUE(violated == "persists_before_sending" ||
+              violated == "term_never_retreats")
+      << violated;
+}
+
+TEST(OwnStorage, ATraceKeepsTheContextsOfItsChanges) {
+  Workload workload = Sums(DiskBug::kNone);
+  workload.change_context = [](const raft::ConfChangeV2& change, Draw&) {
+    const bool removes =
+        !change.changes.empty() &&
+        change.changes[0].type == raft::ConfChangeType::kRemoveNode;
+    return removes ? "" : "host";
+  };
+  const SimulationResult result = Simulate(workload);
+  EXPECT_TRUE(result.evidence.contains("not an address")) << result.evidence;
+  EXPECT_EQ(ReplayTrace(Sums(DiskBug::kNone), result.trace_path).evidence,
+            result.evidence);
+}
+
+}  // namespace
+}  // namespace harness
