@@ -83,6 +83,12 @@ Result<std::unique_ptr<DiskLog>> DiskLog::Open(durable::DiskOptions options,
       std::move(disk->warnings), *std::move(identity), executor));
   const Result<void> opened = log->OpenStore(with_reserve(), chunk_bytes);
   if (!opened) return std::unexpected(opened.error());
+  // A killed process may have renamed the identity file without an fsync.
+  if (!log->identity_.value_or("").empty()) {
+    const Result<void> synced =
+        log->files_.writer->SyncDirectory(options.snapshot_directory);
+    if (!synced) return std::unexpected(synced.error());
+  }
   return log;
 }
 

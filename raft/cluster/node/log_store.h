@@ -1,5 +1,6 @@
 // LogStore: where a Node keeps its log. The interface says where writes go, and
 // how their completion comes back; memory_log.h and disk_log.h are two.
+// harness/conformance/log_store.h tests an implementation.
 #pragma once
 
 #include <chrono>
@@ -40,9 +41,11 @@ class LogStore {
   // tasks that are handed to `loop`.
   virtual void Start(Worker& loop, Written written) = 0;
   // What the node reads: shows each write at once. At first it has a state that
-  // one may start from (RepairedHardState, raft/driver.h).
+  // one may start from (RepairedHardState, raft/driver.h). That state and
+  // identity() are durable, also after a kill.
   virtual const Storage& view() const = 0;
   // As Effects::Write (raft/driver.h). `written` hears of those that wait.
+  // The first write to a new log, with the initial members, must be atomic.
   virtual Result<void> Write(const SnapshotPtr& snapshot,
                              std::span<const Entry> entries,
                              const HardState* hard_state, bool waits) = 0;
@@ -55,7 +58,8 @@ class LogStore {
   // Makes the file of a snapshot of the state machine; durable on return.
   // `head` is all of it but its data. Returns what Compact is to show, which
   // need not have the data. Called from the node's snapshot thread, and may
-  // wait.
+  // wait. A store may instead write the snapshot in Compact, if it is durable
+  // no later than the removal of its entries.
   virtual Result<SnapshotPtr> Save(Snapshot head,
                                    const StateMachine::Pieces& data) = 0;
   // Shows what Save has returned, and forgets the log up to its end but for the
@@ -75,7 +79,8 @@ class LogStore {
   virtual LogRoom room() const { return {}; }
 
   // True if the store keeps what SaveIdentity is given. A member without that
-  // has no directory id, and its peers cannot tell when it was wiped.
+  // has no directory id, and its peers cannot tell when it was wiped. A state
+  // machine on disk requires it.
   virtual bool keeps_identity() const { return false; }
   // What was saved last before the store was opened. Empty for a new log, and
   // nothing for a log that was created without it.
