@@ -72,6 +72,11 @@ Result<std::optional<std::string>> OpenIdentityFile(
   }
   Result<std::string> bytes = durable::ReadFile(files, path);
   if (!bytes) return std::unexpected(std::move(bytes.error()));
+  if (!*has_log && bytes->empty()) {
+    // A killed process may have created the file without an fsync.
+    const Result<void> synced = files.SyncDirectory(options.snapshot_directory);
+    if (!synced) return std::unexpected(synced.error());
+  }
   if (*has_log || bytes->empty()) return *std::move(bytes);
   return Fail(
       ErrorCode::kBadState,
