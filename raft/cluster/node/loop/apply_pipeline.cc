@@ -130,6 +130,8 @@ void ApplyPipeline::Applied(const Batch& batch, size_t first,
   }
   for (size_t i = first; i < end && !loop_.stopped; ++i) {
     const Entry& entry = batch.entries[i];
+    // A replayed entry has no result. A retry of it waits for its own copy.
+    if (entry.index <= loop_.durable.index.value_or(0)) continue;
     Answer answer = {.outcome = Outcome::kApplied,
                      .place = {entry.term, entry.index},
                      .value = std::move((*answers)[i - first])};

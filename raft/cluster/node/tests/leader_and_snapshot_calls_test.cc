@@ -25,6 +25,7 @@ Result<NodeId> WaitWhileTicking(TestCluster& cluster, uint64_t ticks) {
 }
 
 TEST(WaitForLeader, EndsWithTheDeadlineTheLeaderOrTheStop) {
+  // NOLINTNEXTLINE(misc-const-correctness): clang-tidy 19 misses the calls.
   TestCluster cluster(2);
   cluster.Stop(2);
   EXPECT_EQ(WaitWhileTicking(cluster, 3).error().code, ErrorCode::kUnavailable);

@@ -169,6 +169,7 @@ class StateOnDisk : public testing::Test {
     member.line = std::make_unique<Exchange::Line>(exchange, id);
     member.machine = std::make_unique<Journal>(PathOf("state", id), traffic);
     member.machine->reports_index = reports_index;
+    const Index durable = member.machine->DurableIndex().value_or(0);
     auto log = DiskLog::Open(
         DiskOf(id), [this] { return std::make_unique<CountingFiles>(traffic); },
         options.founders);
@@ -176,6 +177,7 @@ class StateOnDisk : public testing::Test {
                                *member.machine);
     if (!started) return std::string(started.error().Text());
     member.node = *std::move(started);
+    EXPECT_GE(node(id).ReadLocally("size", kDeadline).place.index, durable);
     if (id == 1) Query(1, "size");
     return "";
   }
