@@ -37,7 +37,8 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
     {"replicas_match_reference",
      "Every command and query returns the same on each replica as on a "
      "reference instance that applies each committed command once and never "
-     "restarts.",
+     "restarts. After a crash, a state on disk matches the index that it "
+     "reports, and has all that it has flushed.",
      nullptr, 0, Topic::kApplying, Level::kBlackBox},
     {"workload_check",
      "The workload's own check holds after every Apply and Restore.", nullptr,

@@ -43,6 +43,11 @@ CATCH_UP_GOALS = {
     "unreadable file read",
     "ids learned from a snapshot",
 }
+STATE_GOALS = {
+    "restarted from a checkpoint",
+    "refused change replayed",
+    "state on disk restored",
+}
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
     "--strategy=random --runs=24 --steps=8000 drive=node nodes=3 clients=4 "
@@ -170,7 +175,7 @@ class GoalsTest(unittest.TestCase):
         report = self.report("--runs=100 --strategy=swarm")
         self.assertEqual(
             set(report["milestones"]) - applicable(report),
-            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS,
+            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

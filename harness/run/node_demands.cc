@@ -43,6 +43,11 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kProposalRefusedForSpace,
      10 * kMillion,
      {"episodes", "novelty"}},
+    // Estimated from the counts in 1,200 runs with workload=on_disk.
+    {Milestone::kRefusalReplayed,
+     20 * kMillion,
+     {"swarm", "pct", "timed", "bytes"}},
+    {Milestone::kStateOnDiskRestored, 20 * kMillion},
 });
 
 // Only the strategy `episodes` aims at these, so no other must reach them.

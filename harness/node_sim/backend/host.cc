@@ -59,7 +59,8 @@ bool Host::Handle(const std::function<bool()>& work) {
   return true;
 }
 
-// Node has no call that compacts, campaigns or forgets the leader.
+// Node has no call that campaigns or forgets the leader. Stored traces rely on
+// `compact` doing nothing.
 bool Host::Act(const Action& action) {
   World& world = *run_.world;
   if (action.verb == Verb::kCrash && (life_ != nullptr || unsynced_)) {

@@ -199,6 +199,9 @@ bool CheckedMachine::Accepts(const raft::Entry& entry,
 raft::Result<std::string> CheckedMachine::Changed(
     const raft::Entry& entry, const raft::MembershipChange& change) {
   if (!MayRun("Changed", WorkerId::kApply)) return {};
+  if (opened_at_ && !run_.accepted[entry.index]) {
+    stored_.CheckRefusalIsDurable(entry.index);
+  }
   std::string result = Guarded("Changed", [&] {
     Committed committed = WithWorkloadContext(entry, change);
     run_.CheckNotRefused(committed);

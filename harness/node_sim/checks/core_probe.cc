@@ -69,6 +69,13 @@ void CoreProbe::Started() {
                         "but index {} was durable",
                         id_, log_->LastIndex(), durable);
   }
+  const raft::Index state = machine_.opened_at().value_or(0);
+  if (core().log().committed() < state) {
+    run_.events.Violate("commit_never_retreats", "node.behind_state",
+                        "node {} restarts with the commit index {}, but its "
+                        "state has applied index {}",
+                        id_, core().log().committed(), state);
+  }
   loaded_ = driver_->applied();
   Open();
   member.mutable_memory() = {};

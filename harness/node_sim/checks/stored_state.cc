@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "raft/base/fingerprint.h"
+#include "raft/cluster/node/identity_file.h"
 
 namespace harness::node_sim {
 namespace {
@@ -68,6 +69,21 @@ raft::Result<Instance> StoredState::Open() {
     run_.events.NoteCall("Node {} opens its state at index {}.", node_, index_);
   }
   return instance;
+}
+
+// With a workload's own log, only a scheduled crash shows this.
+void StoredState::CheckRefusalIsDurable(raft::Index index) {
+  if (run_.workload.open_log != nullptr) return;
+  NodeDisk disk(disk_.Backup());
+  disk.CutPower(0);
+  SimFileSystem files = disk.Backup();
+  const auto refused =
+      raft::ReadIdentityRecord(files, kSnapshotDirectory).value().state_on_disk;
+  if (refused && refused->indexes.contains(index)) return;
+  run_.events.Violate("membership_agrees", "node.refusal_not_durable",
+                      "node {} applies the refused change at index {} before "
+                      "the refusal is durable, so a restart could make it",
+                      node_, index);
 }
 
 Random StoredState::RandomForCall() const {

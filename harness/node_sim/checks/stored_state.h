@@ -39,6 +39,8 @@ class StoredState {
   // Returns the state machine for a new process, at the position that it kept.
   raft::Result<Instance> Open();
   raft::Result<void> Flush(Instance& instance);
+  // The state is about to pass the change at `index`, which it has refused.
+  void CheckRefusalIsDurable(raft::Index index);
   // True if a disk fault may have made the state machine fail.
   bool disk_failed() const {
     return disk_.damage().state || disk_.damage().power_is_off;
