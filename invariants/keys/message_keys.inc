@@ -64,8 +64,12 @@
 // harness/node_sim/backend/host.cc
 {"host-1", "it sends to the unknown node {}"},
 
-// harness/node_sim/backend/host_faults.cc
+// harness/node_sim/backend/host_start.cc
+{"host_start-1", "the workload's log fails on the initial members of node {}: {}"},
 {"host_faults-1", "cannot create the log of node {}"},
+
+// harness/node_sim/backend/node_disk.cc
+{"node_disk-1", "cannot create the simulated directory {}"},
 
 // harness/node_sim/backend/operations.cc
 {"operations-1", "the workload returned an empty command, which a node refuses"},
@@ -77,6 +81,10 @@
 {"sim_executor-1", "the simulator has no action for another worker named '{}'"},
 {"sim_executor-2", "the simulator supports one timer per node"},
 
+// harness/node_sim/backend/workload_files.cc
+{"oracle-1", "Workload::make returned null"},
+{"workload_files-1", "Workload::open fails on an empty directory: {}"},
+
 // harness/node_sim/checks/core_probe.cc
 {"core_probe-1", "the log has an entry at index {} that no node wrote"},
 
@@ -85,9 +93,6 @@
 
 // harness/node_sim/checks/impostors.cc
 {"impostors-1", "a copy of node {} cannot start: {}"},
-
-// harness/node_sim/checks/oracle.cc
-{"oracle-1", "Workload::make returned null"},
 
 // harness/node_sim/workload.h
 {"workload-1", "Draw::Below needs a positive bound"},
@@ -315,6 +320,9 @@
 // raft/cluster/node/identity/recovery.cc
 {"recovery-1", "a forced cluster has 1 member, not {}"},
 {"recovery-2", "cannot restore {} without members"},
+
+// raft/cluster/node/identity/refused_changes.cc
+{"refused_changes-1", "cannot record the refusal at index {} without a state on disk"},
 
 // raft/cluster/node/lean_view.cc
 {"lean_view-1", "the replacement for the snapshot at index {} is null or older"},
@@ -614,6 +622,16 @@
 {"paths-2", ": the file does not fit in memory"},
 {"parser-2/2", "read {} bytes from an input of {}"},
 {"paths-3", "empty file name in {}"},
+
+// raft/durable/file_system/posix_file_system.cc
+{"posix_file_system-1", "unknown open mode {}"},
+{"sim_file_system-5/2", "file {} is not open"},
+{"posix_file_system-2", "descriptor {} is in use for {}, but was returned for {}"},
+{"posix_file_system-3", "allocate space for"},
+{"posix_file_system-4", "{} is locked: another node uses it"},
+{"posix_file_system-5", "create the directory"},
+{"posix_file_system-6", "open the directory"},
+{"sim_file_system-14/2", "sync the directory"},
 
 // raft/durable/snapshots/snapshot_directory.cc
 {"snapshot_directory-3", "cannot save {}: its data changed while it was written"},
