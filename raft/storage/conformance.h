@@ -6,7 +6,8 @@
 //   }
 //
 // where `make` makes an empty storage, with what writes to it, anew. To add a
-// check, write a row in conformance.cc.
+// check, write a row in conformance.cc. These checks are for users of the core
+// alone: harness/conformance/log_store.h tests the log of a Node, with crashes.
 #pragma once
 
 #include <functional>
@@ -39,7 +40,7 @@ class StorageSubject {
   virtual Result<void> Compact(Index index, const ConfState& conf_state,
                                const Payload& data) = 0;
   // Closes it, and opens what the disk has. Storage that has no disk does
-  // nothing.
+  // nothing. It may repair the hard state (RepairedHardState, raft/driver.h).
   virtual Result<void> Reopen() = 0;
 };
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "raft/describe/describe.h"
+
 namespace raft {
 
 ConfState ConformanceMembers(uint64_t number) {
@@ -65,6 +67,17 @@ void StorageModel::Compact(Index index, const ConfState& conf_state,
   snapshot_ = std::make_shared<const Snapshot>(std::move(snapshot));
 }
 
+void StorageModel::AcceptRepair(const Storage& storage) {
+  HardState repaired = hard_state_;
+  if (TermAt(last()) > repaired.term) {
+    repaired.term = TermAt(last());
+    repaired.vote = kNone;
+  }
+  repaired.commit = std::max(repaired.commit, snapshot_index());
+  const auto state = storage.Load();
+  if (state && state->hard_state == repaired) hard_state_ = repaired;
+}
+
 std::string StorageModel::Complaint(const Storage& storage) const {
   if (std::string wrong = ComplaintOfState(storage); !wrong.empty()) {
     return wrong;
@@ -87,11 +100,16 @@ std::string StorageModel::Complaint(const Storage& storage) const {
 std::string StorageModel::ComplaintOfState(const Storage& storage) const {
   const auto state = storage.Load();
   if (!state) return fmt::format("Load: {}", state.error().Text());
-  if (state->hard_state != hard_state_)
-    return "Load returned the wrong hard state";
+  if (state->hard_state != hard_state_) {
+    return fmt::format("Load returned the hard state {}, expected {}",
+                       Describe(state->hard_state), Describe(hard_state_));
+  }
   const ConfState members =
       snapshot_ == nullptr ? ConfState() : snapshot_->conf_state;
-  if (state->conf_state != members) return "Load returned the wrong membership";
+  if (state->conf_state != members) {
+    return fmt::format("Load returned the membership {}, expected {}",
+                       Describe(state->conf_state), Describe(members));
+  }
   if (snapshot_ == nullptr) return {};
   const auto snapshot = storage.Snapshot();
   if (!snapshot) return fmt::format("Snapshot: {}", snapshot.error().Text());
@@ -160,6 +178,7 @@ void StoragePair::Compact(Index index) {
 void StoragePair::Reopen() {
   if (!complaint_.empty()) return;
   Done("Reopen", subject_->Reopen());
+  if (complaint_.empty()) model_.AcceptRepair(storage());
   Check();
 }
 

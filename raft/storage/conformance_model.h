@@ -26,6 +26,8 @@ class StorageModel {
   void Write(const SnapshotPtr& snapshot, std::span<const Entry> entries,
              const HardState* hard_state);
   void Compact(Index index, const ConfState& conf_state, const Payload& data);
+  // Takes the hard state of a reopened `storage` if that is the repaired one.
+  void AcceptRepair(const Storage& storage);
 
   Index first() const { return start_.index + 1; }
   Index last() const { return start_.index + log_.size(); }

@@ -16,6 +16,7 @@ namespace {
 // A way to be wrong; none of them is the storage that ships.
 enum class Fault {
   kNone,
+  kRepairsTheHardState,  // At a restart, which is allowed.
   kKeepsConflictingEntries,
   kForgetsTheHardState,   // At a restart.
   kKeepsTheLogBeneath,    // An installed snapshot.
@@ -86,6 +87,13 @@ class Subject : public StorageSubject {
   }
 
   Result<void> Reopen() override {
+    if (fault_ == Fault::kRepairsTheHardState) {
+      HardState state = storage_.hard_state();
+      const Term last = *storage_.TermAt(storage_.LastIndex());
+      if (last > state.term) state = {last, kNone, state.commit};
+      state.commit = std::max(state.commit, storage_.snapshot_index());
+      storage_.SetHardState(state);
+    }
     if (fault_ == Fault::kForgetsTheHardState) storage_.SetHardState({});
     if (fault_ == Fault::kLosesTheLastEntry &&
         storage_.LastIndex() > storage_.FirstIndex()) {
@@ -128,6 +136,10 @@ TEST(Conformance, TheMemoryStorageConforms) {
   for (const StorageCheck& check : StorageChecks()) {
     EXPECT_EQ(check.run(MakerOf(Fault::kNone)), "") << check.claim;
   }
+}
+
+TEST(Conformance, AStorageMayRepairItsHardStateWhenItOpens) {
+  EXPECT_EQ(Complaining(Fault::kRepairsTheHardState), std::set<size_t>());
 }
 
 TEST(Conformance, EachFaultIsSeenByTheCheckOfItsKind) {
