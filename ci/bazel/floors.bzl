@@ -62,7 +62,9 @@ ROOMS = {
     "raft/cluster/recording": _STORED + ["raft/cluster/node"],
     "raft/example/start_counter": _LIBRARY + _DURABLE,
     "raft/example/durable_nodes": _LIBRARY + _DURABLE + ["raft/cluster/state_machine", "raft/cluster/node"],
-    "raft/example/guide": _LIBRARY + ["raft/cluster/state_machine", "raft/cluster/node"],
+    "raft/example/one_node": _LIBRARY + ["raft/cluster/state_machine", "raft/cluster/node"],
+    "raft/example/sqlite": _LIBRARY + _FILES + _HTTP + ["raft/cluster/http/peer", "raft/cluster/state_machine", "raft/cluster/node"],
+    "raft/example/guide": _LIBRARY + _FILES + ["raft/cluster/state_machine", "raft/cluster/node"],
     "raft/example/kv_server": _LIBRARY + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/state_machine", "raft/cluster/node", "raft/cluster/recording"],
     "raft/behaviour": _DRIVEN,
     "invariants": _WORDS,
@@ -83,6 +85,7 @@ ROOMS = {
     "harness/explore": _SUBJECT + ["harness/flags"],
     "harness/run": _SUBJECT + ["harness/flags", "harness/view", "harness/explore"],
     "harness/node_sim": _RUN + ["harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/conformance": _CHOSEN + _HTTP + ["harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,
     "harness/property": _SEARCH + ["harness/fuzz", "harness/node_sim"],
@@ -103,6 +106,7 @@ SEALED = {
     "raft/raw_node.h": [
         "raft/",
         "harness/world/replica.",
+        "harness/conformance/log_store.h",
         "harness/node_sim/",
         "harness/script/",
         "harness/bench/library_workload.",
@@ -154,6 +158,7 @@ _FILE_ROOMS = {
     "raft/cluster/state_machine": "raft/cluster",
     "raft/example/start_counter": "raft/example",
     "raft/example/durable_nodes": "raft/example",
+    "raft/example/one_node": "raft/example",
     "harness/raftproof": "harness",
 }
 

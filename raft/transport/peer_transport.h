@@ -2,6 +2,7 @@
 // it also brings in what peers send, says what it could not do, and learns who
 // the members are while it runs. raft/cluster/http/peer/http_transport.h is the
 // field's; a test's own may hand messages over inside a process.
+// harness/conformance/peer_transport.h tests an implementation.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +33,7 @@ class Receiver {
   virtual void Unreachable(NodeId id) = 0;
   // The end of each snapshot that was sent: RawNode::ReportSnapshot, with
   // kFinished if it `arrived`, else kFailed. A failure may be said without one.
+  // `arrived` means that the peer's Deliver took it, not that it is durable.
   virtual void SnapshotEnded(NodeId id, bool arrived) = 0;
   // A peer says that this node was removed from the cluster. Said once. It is
   // for people and for an orderly end: nothing rests on it.

@@ -1,0 +1,19 @@
+// ConformanceResult: the verdict of a conformance suite.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace harness {
+
+// The suites also print both lists to stderr.
+struct ConformanceResult {
+  // One per failed check: its claim, then the expected and actual values.
+  std::vector<std::string> failures;
+  // The claims that could not be checked, each with the reason.
+  std::vector<std::string> not_checked;
+
+  explicit operator bool() const { return failures.empty(); }
+};
+
+}  // namespace harness
