@@ -23,6 +23,7 @@ dependencies:
   - nlohmann_json
   - openssl
   - rapidcheck
+  - sqlite
   - xxhash
   - zlib
   # Scripts and tests.

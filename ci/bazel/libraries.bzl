@@ -57,6 +57,7 @@ _LIBRARIES = {
         "librapidcheck-dev",
         {"rapidcheck": {"linkopts": ["-lrapidcheck"]}},
     ),
+    "sqlite": _library("sqlite3.h", "libsqlite3-dev", {"sqlite": {"linkopts": ["-lsqlite3"]}}),
     "xxhash": _library(
         "xxhash.h",
         "libxxhash-dev",
