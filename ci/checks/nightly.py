@@ -252,8 +252,9 @@ PARTS = {
         "the library with its differences from etcd/raft reverted; ignores "
         "--for"),
     "toolchains": Part(
-        lambda _: each(toolchain_test("build_rules"), toolchain_test("embedder")),
-        10, "the build rules, and an embedder's workspace; ignores --for"),
+        lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
+        15, "the build rules, embedding with Bazel and CMake, and the examples "
+        "on aarch64; ignores --for"),
     "conda": Part(lambda _: counted(*toolchain_test("conda")), 25,
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
                   "modules and libc++; needs micromamba; ignores --for",

@@ -10,7 +10,7 @@ import sys
 import tempfile
 import unittest
 
-from ci.packaging import installed
+from ci.packaging import installed, layout
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -104,6 +104,16 @@ class InstallTest(unittest.TestCase):
             program = build(tool("clang++"), "simulator", source)
             self.assertIn("no violation", self.succeeds(
                 program, "run", "--runs", "3", "--out", self.scratch / "out"))
+
+    def test_a_copy_of_the_examples_builds_and_passes(self):
+        copy = self.scratch / "examples"
+        layout.install_examples(copy)
+        self.succeeds("cmake", "-S", "raft/example", "-B", "out",
+                      f"-DCMAKE_CXX_COMPILER={tool('g++')}",
+                      f"-DCMAKE_PREFIX_PATH={self.prefix}", cwd=copy)
+        self.succeeds("cmake", "--build", "out", cwd=copy)
+        self.assertIn("0 tests failed out of 6", self.succeeds(
+            "ctest", "--output-on-failure", cwd=copy / "out"))
 
     def test_what_is_not_there_is_named(self):
         only_core = self.scratch / "only_core"

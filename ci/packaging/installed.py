@@ -5,6 +5,7 @@ A component is an archive with the code of one library of raft/embed and a list
 of its headers (ci/bazel/embed.bzl), and stands on the components before it.
 """
 
+import pathlib
 import re
 import shutil
 import typing
@@ -31,69 +32,14 @@ COMPONENTS = {
     "simulator": Component(
         "cluster", ("protobuf",), ("protobuf::libprotobuf",),
         finds=("Protobuf",), package="harness/node_sim"),
+    "conformance": Component("simulator", (), (), package="harness/conformance"),
 }
 
-PKG_CONFIG = """\
-prefix=${{pcfiledir}}/../..
-Name: raftproof-{name}
-Description: Raft consensus library ({name})
-Version: {version}
-Requires: {requires}
-Cflags: {flags}
-Libs: -L${{prefix}}/lib -lraftproof-{name}{threads}
-"""
 
-CMAKE = """\
-# find_package(Raftproof REQUIRED COMPONENTS core) gives Raftproof::core.
-include(CMakeFindDependencyMacro)
-set(_raftproof_wanted ${Raftproof_FIND_COMPONENTS})
-if(NOT _raftproof_wanted)
-  set(_raftproof_wanted core)
-endif()
-foreach(_raftproof_part IN LISTS _raftproof_wanted)
-  set(_raftproof_file
-      "${CMAKE_CURRENT_LIST_DIR}/Raftproof-${_raftproof_part}.cmake")
-  if(EXISTS "${_raftproof_file}")
-    include("${_raftproof_file}")
-    set(Raftproof_${_raftproof_part}_FOUND TRUE)
-  elseif(Raftproof_FIND_REQUIRED_${_raftproof_part} OR
-         NOT Raftproof_FIND_COMPONENTS)
-    set(Raftproof_FOUND FALSE)
-    set(Raftproof_NOT_FOUND_MESSAGE
-        "component ${_raftproof_part} is not installed")
-    return()
-  endif()
-endforeach()
-"""
-
-CMAKE_COMPONENT = """\
-if(TARGET Raftproof::{name})
-  return()
-endif()
-{before}
-get_filename_component(_raftproof_prefix "${{CMAKE_CURRENT_LIST_DIR}}/../../.."
-                       ABSOLUTE)
-add_library(Raftproof::{name} STATIC IMPORTED)
-set_target_properties(Raftproof::{name} PROPERTIES
-  IMPORTED_LOCATION "${{_raftproof_prefix}}/lib/libraftproof-{name}.a"
-  INTERFACE_INCLUDE_DIRECTORIES "${{_raftproof_prefix}}/include/raftproof"
-  INTERFACE_COMPILE_FEATURES cxx_std_23
-  INTERFACE_COMPILE_DEFINITIONS "{defines}"
-  INTERFACE_LINK_LIBRARIES "{libraries}")
-"""
-
-CMAKE_VERSION = """\
-set(PACKAGE_VERSION {version})
-if(PACKAGE_FIND_VERSION VERSION_EQUAL PACKAGE_VERSION)
-  set(PACKAGE_VERSION_EXACT TRUE)
-endif()
-# Every version keeps the interfaces of those since 0.3.0.
-if(PACKAGE_FIND_VERSION VERSION_LESS_EQUAL PACKAGE_VERSION AND
-   PACKAGE_FIND_VERSION_MAJOR EQUAL {major} AND
-   PACKAGE_FIND_VERSION VERSION_GREATER_EQUAL 0.3)
-  set(PACKAGE_VERSION_COMPATIBLE TRUE)
-endif()
-"""
+def filled(root: pathlib.Path, template: str, **values: str) -> str:
+    """Fills in a template as raft/CMakeLists.txt does."""
+    text = (root / f"raft/cmake/{template}.in").read_text()
+    return re.sub(r"@(\w+)@", lambda found: values[found[1]], text)
 
 
 def version_of(root):
@@ -128,8 +74,8 @@ def install_component(root, name, archive, headers, prefix, version):
     requires = [f"raftproof-{one} = {version}" for one in above]
     flags = ["-I${prefix}/include/raftproof"]
     flags += [f"-D{define}" for define in component.defines]
-    write(prefix / f"lib/pkgconfig/raftproof-{name}.pc", PKG_CONFIG.format(
-        name=name, version=version, flags=" ".join(flags),
+    write(prefix / f"lib/pkgconfig/raftproof-{name}.pc", filled(
+        root, "component.pc", name=name, version=version, flags=" ".join(flags),
         requires=", ".join([*requires, *component.packages]),
         threads=" -pthread" if "Threads" in component.finds else ""))
     before = [f'include("${{CMAKE_CURRENT_LIST_DIR}}/Raftproof-{one}.cmake")'
@@ -137,8 +83,8 @@ def install_component(root, name, archive, headers, prefix, version):
     before += [f"find_dependency({one})" for one in component.finds]
     libraries = [f"Raftproof::{one}" for one in above]
     write(prefix / f"lib/cmake/Raftproof/Raftproof-{name}.cmake",
-          CMAKE_COMPONENT.format(
-              name=name, before="\n".join(before),
+          filled(
+              root, "component.cmake", name=name, before="\n".join(before),
               defines=";".join(component.defines),
               libraries=";".join([*libraries, *component.libraries])))
 
@@ -156,8 +102,8 @@ def install(root, archives, prefix, names=tuple(COMPONENTS)):
         install_component(root, name, built / f"lib{name}_archive.a",
                           built / f"{name}_archive.headers", prefix, version)
     folder = prefix / "lib/cmake/Raftproof"
-    write(folder / "RaftproofConfig.cmake", CMAKE)
+    write(folder / "RaftproofConfig.cmake", filled(root, "config.cmake"))
     major = version.split(".")[0]
     write(folder / "RaftproofConfigVersion.cmake",
-          CMAKE_VERSION.format(version=version, major=major))
+          filled(root, "version.cmake", version=version, major=major))
     return names

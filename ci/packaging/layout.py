@@ -28,6 +28,10 @@ RUNTIME = (
 NOT_RUNTIME = re.compile(r"(^|/)(tests|testdata|__pycache__)/|_test\.\w+$|"
                          r"BUILD\.bazel$")
 KITS = ROOT / "harness/subject/kits"  # Installed as SHARE/kits.
+# These keep their paths below SHARE/examples, as their #include lines expect.
+EXAMPLES = ("raft/example/CMakeLists.txt", "raft/example/*.cc", "raft/example/kv/*",
+            "raft/example/sqlite/*", "harness/conformance/sqlite/*",
+            "harness/node_sim/example/*.cc", "harness/node_sim/*_main.cc")
 MANUAL = ("README.md", "CHANGELOG.md", "LICENSE", "docs/**/*")
 IMAGE = re.compile(r"!\[[^\]]*\]\((?!\w+:)([^)\s]+)\)")
 # The programs contain code of these libraries. The patterns match the license
@@ -68,6 +72,12 @@ def install_runtime(share: pathlib.Path) -> None:
             copy(ROOT / path, share / (ROOT / path).relative_to(KITS.parent))
 
 
+def install_examples(folder: pathlib.Path) -> None:
+    for path in sources(EXAMPLES):
+        if not NOT_RUNTIME.search(path.as_posix()) and not path.match("*_fuzz.cc"):
+            copy(ROOT / path, folder / path)
+
+
 def install_manual(docs: pathlib.Path) -> None:
     for path in sources(MANUAL):
         copy(ROOT / path, docs / path)
@@ -92,6 +102,7 @@ def install(products: Products, prefix: pathlib.Path) -> None:
     """Raises OSError or PackagingError."""
     installed.install(ROOT, products.archives, prefix)
     install_runtime(prefix / SHARE)
+    install_examples(prefix / SHARE / "examples")
     install_manual(prefix / DOCS)
     for name, text in third_party_licenses().items():
         if text:

@@ -350,7 +350,7 @@ class ReleaseTest(PackageTest):
     """Adds what holds only for the configurations that ci/package builds."""
 
     def test_a_program_links_the_packaged_library(self):
-        source = shutil.copy(ROOT / "raft/example/three_nodes.cc", self.work)
+        source = self.prefix / "share/raftproof/examples/raft/example/three_nodes.cc"
         environment = {"PATH": os.environ["PATH"],
                        "PKG_CONFIG_PATH": self.prefix / "lib/pkgconfig"}
         flags = self.expect(0, "pkg-config", "--cflags", "--libs",

@@ -69,9 +69,10 @@ struct Member {
     raft::durable::DiskOptions disk;
     disk.log_directory = directory + "/log-" + std::to_string(id);
     disk.snapshot_directory = directory + "/snapshots-" + std::to_string(id);
-    auto log = raft::DiskLog::Open(disk, [] {
+    const auto files = [] {
       return std::make_unique<raft::durable::PosixFileSystem>();
-    });
+    };
+    auto log = raft::DiskLog::Open(disk, files, options.founders);
     node = raft::Node::Start(options, std::move(log).value(), line, machine)
                .value();
   }

@@ -11,10 +11,7 @@ class EmbedderTest(scratch.ScratchTest):
     def setUpClass(cls):
         super().setUpClass()
         call(ROOT, "ci/setup", "--build")
-        git = ("git", "-c", "user.name=test", "-c", "user.email=test@localhost")
-        for words in (("add", "--all"), ("commit", "--allow-empty", "-m", "Test")):
-            call(cls.checkout, *git, *words)
-        commit = call(cls.checkout, "git", "rev-parse", "HEAD").strip()
+        commit = cls.commit()
         cls.embedder = cls.scratch / "embedder"
         scratch.write_embedder(cls.embedder, {
             "WORKSPACE": scratch.example("WORKSPACE", URL=f"file://{cls.checkout}",

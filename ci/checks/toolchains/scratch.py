@@ -56,6 +56,14 @@ class ScratchTest(unittest.TestCase):
         copy_checkout(ROOT, cls.checkout)
 
     @classmethod
+    def commit(cls) -> str:
+        """Commits the copy's changes, and returns the commit's hash."""
+        git = ("git", "-c", "user.name=test", "-c", "user.email=test@localhost")
+        for words in (("add", "--all"), ("commit", "--allow-empty", "-m", "Test")):
+            call(cls.checkout, *git, *words)
+        return call(cls.checkout, "git", "rev-parse", "HEAD").strip()
+
+    @classmethod
     def expunge_afterwards(cls, folder: pathlib.Path,
                            bazel: Sequence[str | pathlib.Path]) -> None:
         """Removes a workspace's outputs and server when the class ends."""

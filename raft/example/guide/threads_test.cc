@@ -57,9 +57,7 @@ TEST(Threads, ANodeAnswersCallsFromAnyThread) {
       raft::Node::Start(options, std::make_unique<raft::MemoryLog>(), line,
                         counter)
           .value();
-  // Somebody leads when a read is answered.
-  while (node->Read("", 100).outcome != raft::Outcome::kApplied) {
-  }
+  ASSERT_TRUE(node->WaitForLeader(100'000));
 
   std::atomic<int> applied = 0;
   std::vector<std::thread> clients;

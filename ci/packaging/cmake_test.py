@@ -1,0 +1,78 @@
+"""Compares raft/CMakeLists.txt with Bazel, without compiling the library.
+
+    cmake_test.py SOURCES      the output of //raft/embed:sources
+
+ci/checks/toolchains/cmake_test.py builds and runs programs with it.
+"""
+
+import json
+import pathlib
+import re
+import sys
+import tempfile
+import unittest
+
+from ci.checks.toolchains.scratch import call, write
+from ci.packaging import installed
+from harness.support.paths import ROOT
+from harness.support.toolchain import tool
+
+NO_OPENSSL = "-DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON"
+
+
+def texts(prefix):
+    return {str(path.relative_to(prefix)): path.read_text()
+            for path in prefix.rglob("*")
+            if path.is_file() and path.suffix != ".a"}
+
+
+class CMakeTest(unittest.TestCase):
+    def setUp(self):
+        self.work = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def configure(self, source, *options, succeeds=True):
+        return " ".join(call(
+            self.work, "cmake", "-S", source, "-B", "out",
+            f"-DCMAKE_CXX_COMPILER={tool('g++')}", *options,
+            succeeds=succeeds).split())
+
+    def test_it_compiles_what_bazel_compiles(self):
+        self.configure(ROOT / "raft", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON")
+        commands = json.loads((self.work / "out/compile_commands.json").read_text())
+        labels = re.findall(r"^@*//(raft.*):(.*\.cc)$", SOURCES.read_text(), re.M)
+        self.assertCountEqual(
+            [row["file"] for row in commands if row["file"].endswith(".cc")],
+            [str(ROOT / package / name) for package, name in labels])
+
+    def test_it_installs_what_ci_install_installs(self):
+        self.configure(ROOT / "raft")
+        call(self.work, "cmake", "--install", "out", "--component", "headers",
+             "--prefix", self.work / "cmake")
+        installed.install(ROOT, SOURCES.parent, self.work / "bazel", ["cluster"])
+        ours, theirs = texts(self.work / "cmake"), texts(self.work / "bazel")
+        self.assertCountEqual(ours, theirs)
+        for name, text in ours.items():
+            self.assertEqual(text, theirs[name], name)
+
+    def test_only_a_linked_component_needs_its_dependencies(self):
+        write(self.work, {"main.cc": "", "CMakeLists.txt": f"""
+            cmake_minimum_required(VERSION 3.25)
+            project(Mine CXX)
+            add_subdirectory("{ROOT}/raft" raft)
+            add_executable(mine main.cc)
+            target_link_libraries(mine Raftproof::${{PART}})"""})
+        self.configure(".", NO_OPENSSL, "-DPART=durable")
+        self.assertIn("Raftproof::cluster needs OpenSSL",
+                      self.configure(".", "-DPART=cluster", succeeds=False))
+
+    def test_only_an_installed_component_needs_its_dependencies(self):
+        self.assertIn("Raftproof::cluster needs OpenSSL",
+                      self.configure(ROOT / "raft", NO_OPENSSL, succeeds=False))
+        self.configure(ROOT / "raft", "-DRAFTPROOF_INSTALL=durable")
+        self.assertIn("not 'all'", self.configure(
+            ROOT / "raft", "-DRAFTPROOF_INSTALL=all", succeeds=False))
+
+
+if __name__ == "__main__":
+    SOURCES = pathlib.Path(sys.argv[1]).resolve()
+    unittest.main(argv=sys.argv[:1], verbosity=2)
