@@ -127,7 +127,8 @@ void PrintSubjects() {
 
 void PrintNodes() {
   fmt::print(
-      "\n## The threaded node\n\n[Runs of `raft::Node`](node-simulation.md) "
+      "\n## The threaded node\n\n"
+      "[Runs of `raft::Node`](contributing/node-simulation.md) "
       "check the invariants above, with this exception:\n\n");
   for (const Invariant& row : All()) {
     const std::string_view why = WhyNotForNode(row.name);

@@ -1,6 +1,6 @@
 """cc_folder: one library and globbed tests for the files of a package.
 
-See docs/build-time.md.
+See docs/contributing/build-time.md.
 """
 
 load("//ci/bazel:test_units.bzl", "cc_test")

@@ -1,4 +1,6 @@
-"""One test program per package in a unity build. See docs/build-time.md.
+"""One test program per package in a unity build.
+
+See docs/contributing/build-time.md.
 
 Each test keeps its label, data, size and log. In a unity build it is a link to
 the package's program, which runs only the test cases of the file that the link

@@ -52,7 +52,8 @@ class ForeignLocale : public testing::Environment {
 };
 
 int Refuse(const std::string& reason) {
-  std::cerr << reason << "; see `unit = False` in docs/build-time.md\n";
+  std::cerr << reason
+            << "; see `unit = False` in docs/contributing/build-time.md\n";
   return 1;
 }
 

@@ -5,7 +5,7 @@ together is several times faster. `--define=units=1` turns this on (.bazelrc).
 Without it, `cc_library` below is the ordinary rule.
 
 A BUILD file loads `cc_library` from here and ends with `compile_as_units()`.
-See docs/build-time.md.
+See docs/contributing/build-time.md.
 """
 
 load("@rules_cc//cc:defs.bzl", plain_cc_library = "cc_library")

@@ -1,4 +1,4 @@
-"""Checks docs/etcd-differences.md against corpus/reference/.
+"""Checks docs/etcd-differences.md and its evidence against corpus/reference/.
 
 Every difference has a patch and every patch has a difference. The patches apply
 in order, and the listed evidence exists. Every script that differs from
@@ -44,13 +44,13 @@ def wrong_rows(root, rows):
         if row.id != f"R{number:02}":
             yield f"{series.TABLE}: expected R{number:02}, found {row.id}"
         for column, cell in row.cells.items():
-            if not cell:
+            if not cell and column in series.COLUMNS:
                 yield f"{series.TABLE}: {row.id} has nothing under {column}"
         if not row.shown_by:
-            yield f"{series.TABLE}: {row.id} has no evidence"
+            yield f"{series.EVIDENCE}: {row.id} has no evidence"
         for name in row.shown_by:
             if not exists(root, name, known_tests):
-                yield f"{series.TABLE}: {row.id}: {name} does not exist"
+                yield f"{series.EVIDENCE}: {row.id}: {name} does not exist"
         for path in re.findall(r"`([^`]+\.(?:cc|h))`", row.cells["Raftproof"]):
             if not (root / path).is_file():
                 yield f"{series.TABLE}: {row.id}: {path} does not exist"
@@ -79,7 +79,7 @@ def wrong_bugs(root, rows):
     for bug in planted_bugs(root).values():
         source = bug.header.get("source", "")
         if IN_ETCD in source and bug.patch.name not in named:
-            yield f"{series.TABLE}: no difference lists {bug.patch.name}"
+            yield f"{series.EVIDENCE}: no difference lists {bug.patch.name}"
 
 
 def wrong_scripts(root, rows):

@@ -316,6 +316,7 @@ class PackageTest(unittest.TestCase):
             "lib/cmake/Raftproof/RaftproofConfig.cmake",
             "share/doc/raftproof/LICENSE", "share/doc/raftproof/README.md",
             "share/doc/raftproof/docs/install.md",
+            "share/doc/raftproof/docs/contributing/README.md",
             "share/doc/raftproof/third-party/protobuf.txt"},
             self.unpacked.keys())
         self.assertEqual([path for path in self.unpacked if re.search(

@@ -201,11 +201,11 @@ def judge_tests():
                 fell |= fallen(label, path)
     for name in sorted(fell | named):
         if name not in named:
-            yield name, (f"{name} fails with the patches, but {series.TABLE} "
-                         "does not list it\n")
+            yield name, (f"{name} fails with the patches, but "
+                         f"{series.EVIDENCE} does not list it\n")
         elif name not in fell:
-            yield name, (f"{name} passes with the patches, but {series.TABLE} "
-                         "lists it as evidence\n")
+            yield name, (f"{name} passes with the patches, but "
+                         f"{series.EVIDENCE} lists it as evidence\n")
         else:
             yield name, None
 

@@ -16,9 +16,10 @@ import subprocess
 from harness.mutation.planted_bugs import read_header
 
 TABLE = "docs/etcd-differences.md"
+EVIDENCE = "docs/contributing/etcd-evidence.md"
 SCRIPTS = "corpus/reference/scripts.txt"
 NAME = re.compile(r"(\d\d)_[a-z0-9_]+")
-COLUMNS = ("etcd/raft", "Scenario", "Raftproof", "Evidence")
+COLUMNS = ("etcd/raft", "Scenario", "Raftproof")
 SECTION = re.compile(r"^### (R\d.*?)\n(.*?)(?=^#|\Z)", re.MULTILINE | re.DOTALL)
 LABEL = re.compile(r"^\*\*(.+?)\.\*\*", re.MULTILINE)
 
@@ -26,7 +27,7 @@ LABEL = re.compile(r"^\*\*(.+?)\.\*\*", re.MULTILINE)
 @dataclasses.dataclass
 class Row:
     id: str
-    cells: dict  # By the names of COLUMNS.
+    cells: dict  # By the names of COLUMNS, and "Evidence".
 
     @property
     def shown_by(self):
@@ -80,16 +81,30 @@ def apply_all(series, tree):
     return None
 
 
-def rows(root):
-    """A row for each section `### RNN: title` of the page, sorted by id."""
-    found = []
-    for heading, body in SECTION.findall((root / TABLE).read_text()):
+def sections(root: pathlib.Path, page: str,
+             labels: tuple[str, ...]) -> dict[str, dict[str, str]]:
+    """Returns the paragraphs of each section `### RNN: title`, by heading."""
+    found = {}
+    for heading, body in SECTION.findall((root / page).read_text()):
         _, *parts = map(str.strip, LABEL.split(body))
-        if not re.match(r"R\d\d: \S", heading) or tuple(parts[::2]) != COLUMNS:
-            raise ValueError(f"{TABLE}: {heading}: expected `RNN: title` and "
-                             f"the paragraphs {', '.join(COLUMNS)}")
-        found.append(Row(heading[:3], dict(zip(COLUMNS, parts[1::2]))))
-    return sorted(found, key=lambda row: row.id)
+        if not re.match(r"R\d\d: \S", heading) or tuple(parts[::2]) != labels:
+            raise ValueError(f"{page}: {heading}: expected `RNN: title` and "
+                             f"the paragraphs {', '.join(labels)}")
+        if heading in found:
+            raise ValueError(f"{page}: {heading}: duplicate section")
+        found[heading] = dict(zip(labels, parts[1::2]))
+    return found
+
+
+def rows(root):
+    """A row for each difference, with its evidence, sorted by id."""
+    differences = sections(root, TABLE, COLUMNS)
+    evidence = sections(root, EVIDENCE, ("Evidence",))
+    if unpaired := differences.keys() ^ evidence.keys():
+        raise ValueError(f"{min(unpaired)}: expected this heading in both "
+                         f"{TABLE} and {EVIDENCE}")
+    return [Row(heading[:3], differences[heading] | evidence[heading])
+            for heading in sorted(differences)]
 
 
 def entries(root):

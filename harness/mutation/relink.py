@@ -2,9 +2,9 @@
 
 Bazel builds the unmodified programs once, and reports its compile and link
 commands. Each mutant then repeats two of those commands outside Bazel, and
-leaves the checkout unchanged. A file of a unity build (docs/build-time.md)
-cannot be replaced alone, so the other files of its unit are compiled
-separately, once.
+leaves the checkout unchanged. A file of a unity build
+(docs/contributing/build-time.md) cannot be replaced alone, so the other files
+of its unit are compiled separately, once.
 """
 
 import dataclasses

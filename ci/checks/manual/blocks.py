@@ -70,7 +70,7 @@ def block_error(root: pathlib.Path, page: Page, index: int) -> str | None:
         if any(COMMAND.match(line) for line in block.lines):
             return "commands belong in an `sh` block"
     elif not block.is_shell:
-        return f"no test covers `{block.info}`; see docs/contributing.md"
+        return f"no test covers `{block.info}`; see docs/contributing/README.md"
     return None
 
 

@@ -9,7 +9,7 @@ INLINE_CODE = re.compile(r"`([^`]+)`")
 
 @dataclasses.dataclass
 class Block:
-    """A fenced block. docs/contributing.md lists the info strings."""
+    """A fenced block. docs/contributing/README.md lists the info strings."""
 
     place: str  # "path:line" of the opening fence.
     info: str

@@ -43,7 +43,7 @@ class ManualTest(unittest.TestCase):
                           for error in links.errors(ROOT, page)])
 
     def test_pages_named_in_the_code_exist(self):
-        mentions = git("grep", "-IoE", r"\bdocs/[a-z-]+\.md", "--", ".",
+        mentions = git("grep", "-IoE", r"\bdocs/[A-Za-z/-]+\.md", "--", ".",
                        ":!*_test.py")
         self.assert_none([mention for mention in mentions
                           if not (ROOT / mention.split(":")[-1]).is_file()])

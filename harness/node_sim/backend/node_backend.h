@@ -1,5 +1,5 @@
 // NodeBackend: what happens on a node that is a raft::Node with its DiskLog.
-// docs/node-simulation.md describes its actions and faults.
+// docs/contributing/node-simulation.md describes its actions and faults.
 #pragma once
 
 #include <cstddef>

@@ -26,8 +26,8 @@ inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
 // The `result_bytes_max` that no run reaches.
 inline constexpr uint64_t kAnyResults = uint64_t{16} << 20U;
 
-// docs/node-simulation.md describes each option. Most have the name of the
-// field of NodeOptions or DiskOptions that they set.
+// docs/contributing/node-simulation.md describes each option. Most have the
+// name of the field of NodeOptions or DiskOptions that they set.
 struct Settings {
   Setup setup;
   uint64_t identity = 0;  // A raft::IdentityMode.

@@ -3,7 +3,8 @@
 //
 // The leader sends one chunk, and waits for the reply, which says what to send
 // next. After a loss the core sends the snapshot again, and the reply to its
-// first chunk resumes the transfer. docs/compatibility.md has the encoding.
+// first chunk resumes the transfer.
+// docs/contributing/formats.md has the encoding.
 #pragma once
 
 #include <cstdint>
