@@ -59,7 +59,9 @@ void DiskHealth::OnHeartbeatResponse(const Message& response) {
 
 void DiskHealth::Tick() {
   ++now_;
-  const bool is_low = log_.low_on_space() || now_ < no_room_until_;
+  // A hung disk is not measured again after writes have used up its room.
+  const bool is_low = log_.low_on_space() || log_.room().until_low == 0 ||
+                      now_ < no_room_until_;
   full_ticks_ = is_low ? full_ticks_ + 1 : 0;
   if (full_ticks_ > 0 || HasWriteOlderThan(kSlowTimeouts)) {
     unfit_until_ = now_ + (kUnfitTimeouts * timeout());
