@@ -41,6 +41,7 @@ from harness.support.paths import ROOT
 SETS = ROOT / "corpus/bugs/comparison.json"
 TRIALS = ROOT / "corpus/bugs/trials.json"
 OUT = ROOT / "out/compare"
+VIOLATIONS_MAX = 5
 ROW = "{:<16} {:>11}  {:<22} {:<22} {:>12}"
 
 Results = dict[str, list[costs.Trial]]  # By engine.
@@ -93,17 +94,31 @@ def mutants_of(options: argparse.Namespace) -> list[str]:
 
 
 def measure(options: argparse.Namespace, groups: list[list[str]],
-            programs: dict[str, Programs]) -> Results:
-    """The engines take turns, so that the machine's load affects all alike."""
+            programs: dict[str, Programs], violations: list[str]) -> Results:
+    """The engines take turns, so that the machine's load affects all alike.
+
+    A search that finds a bug of the unmodified code is added to `violations`,
+    and repeated with the next seed. Raises Failed.
+    """
+    def search(engine: str, group: list[str], trial: costs.Trial) -> None:
+        while len(violations) < VIOLATIONS_MAX:
+            out = OUT / str(len(violations))
+            out.mkdir(parents=True, exist_ok=True)
+            try:
+                return Search(programs[engine], engine, group, next(seeds),
+                              options.actions, options.seconds, out).run(trial)
+            except FailsWithoutMutants as command:
+                violations.append(f"the unmodified code has a violation: {command}")
+                say(violations[-1])
+        raise Failed("\n".join(violations))
+
     results: Results = {engine: [] for engine in programs}
     seeds = itertools.count(options.seed)
-    OUT.mkdir(parents=True, exist_ok=True)
     for number in range(options.trials):
-        for engine, its_programs in programs.items():
+        for engine in programs:
             trial = costs.Trial()
             for group in groups:
-                Search(its_programs, engine, group, next(seeds), options.actions,
-                       options.seconds, OUT).run(trial)
+                search(engine, group, trial)
             results[engine].append(trial)
             say(f"trial {number + 1} of {options.trials}: {engine} found "
                 f"{len(trial.found)} of {len(trial.work)}")
@@ -172,14 +187,15 @@ def main() -> None:
     groups = [[name] for name in mutants] if options.alone else switches.groups(mutants)
     say(f"--seed {options.seed}; building {len(mutants)} mutants (the first build "
         "takes minutes) ...")
+    violations: list[str] = []
     try:
         with Workshop("compare"):
             programs = programs_of(parser, options, mutants)
-            report(options, measure(options, groups, programs))
+            report(options, measure(options, groups, programs, violations))
     except Failed as error:
         sys.exit(f"ci/compare: {error}")
-    except FailsWithoutMutants as command:
-        sys.exit(f"ci/compare: the unmodified code has a violation: {command}")
+    if violations:
+        sys.exit("ci/compare: " + "\n".join(violations))
 
 
 if __name__ == "__main__":
