@@ -147,12 +147,11 @@ constexpr auto kStrategies = std::to_array<StrategyRow>({
     // A share would change the run that each seed gives in this library.
     {"episodes",
      "sends a few requests, crashes or isolates a node at a change of its "
-     "state, partitions the cluster and uses both sides; by default only for "
-     "subjects",
+     "state, partitions the cluster and uses both sides",
      MakeEpisodes, 0, nullptr, 14},
     {"novelty",
      "crashes or isolates nodes in the abstract states that the run has seen "
-     "least; by default only for subjects",
+     "least",
      MakeScenario<Novelty>, 0, nullptr, 4},
 });
 
