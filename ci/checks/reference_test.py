@@ -29,6 +29,8 @@ ROW = """### R01: a title
 **Scenario.** Causes b.
 
 **Raftproof.** Does c (`raft/core/x.cc`).
+"""
+EVIDENCE = """### R01: a title
 
 **Evidence.** `odd.txt`
 """
@@ -52,6 +54,7 @@ class ReferenceTest(unittest.TestCase):
         self.root = pathlib.Path(scratch.name).resolve()
         self.write("raft/core/x.cc", "c\n")
         self.write(series.TABLE, ROW)
+        self.write(series.EVIDENCE, EVIDENCE)
         self.write("corpus/reference/01_says_a.patch", PATCH)
         self.write("corpus/reference/scripts/odd.txt", "")
         self.write(series.SCRIPTS, "corpus/reference/scripts/odd.txt R01\n")
@@ -98,15 +101,15 @@ class ReferenceTest(unittest.TestCase):
         bug = self.write("corpus/bugs/says_a.patch",
                          "# source: read; in etcd/raft\n")
         self.assertEqual(self.wrong_table(),
-                         [f"{series.TABLE}: no difference lists says_a.patch"])
-        self.write(series.TABLE,
-                   ROW.replace("`odd.txt`", f"`odd.txt` `{bug.name}`"))
+                         [f"{series.EVIDENCE}: no difference lists says_a.patch"])
+        self.write(series.EVIDENCE,
+                   EVIDENCE.replace("`odd.txt`", f"`odd.txt` `{bug.name}`"))
         self.assertEqual(self.wrong_table(), [])
 
     def test_what_shows_a_row_must_be_there(self):
         for name in ("no.txt", "no.textproto", "no.patch", "No.Test"):
-            self.write(series.TABLE, ROW.replace("odd.txt", name))
-            self.assertIn(f"{series.TABLE}: R01: {name} does not exist",
+            self.write(series.EVIDENCE, EVIDENCE.replace("odd.txt", name))
+            self.assertIn(f"{series.EVIDENCE}: R01: {name} does not exist",
                           self.wrong_table())
 
     def test_a_section_needs_all_paragraphs_and_a_unique_id(self):
@@ -116,7 +119,11 @@ class ReferenceTest(unittest.TestCase):
         self.write(series.TABLE, ROW.replace("Causes b.", ""))
         self.assertEqual(self.wrong_table(),
                          [f"{series.TABLE}: R01 has nothing under Scenario"])
-        self.write(series.TABLE, ROW + ROW)
+        self.write(series.TABLE, ROW + ROW.replace("a title", "another"))
+        with self.assertRaisesRegex(ValueError, "this heading in both"):
+            series.rows(self.root)
+        self.write(series.EVIDENCE,
+                   EVIDENCE + EVIDENCE.replace("a title", "another"))
         self.assertEqual(self.wrong_table(),
                          [f"{series.TABLE}: expected R02, found R01"])
 
