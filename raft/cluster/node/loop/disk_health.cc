@@ -34,6 +34,18 @@ bool DiskHealth::IsStalled() const {
   return HasWriteOlderThan(kStalledTimeouts);
 }
 
+void DiskHealth::OnWantedSnapshot(bool saved) {
+  ++snapshot_failures_;
+  if (saved) snapshot_failures_ = snapshot_yields_ = 0;
+}
+
+// A follower cannot tell whether a snapshot would fit on its disk. In case none
+// has the room, a member tries twice as long in each leadership.
+bool DiskHealth::CannotSnapshot() const {
+  constexpr uint64_t kFailuresMax = 8;
+  return (snapshot_failures_ >> snapshot_yields_) >= kFailuresMax;
+}
+
 DiskHealth::Condition DiskHealth::OwnCondition() const {
   if (!options_.yields_when_sick) return Condition::kHealthy;
   if (HasWriteOlderThan(kSlowTimeouts)) return Condition::kSlow;
@@ -61,7 +73,11 @@ void DiskHealth::Tick() {
   ++now_;
   // A hung disk is not measured again after writes have used up its room.
   const bool is_low = log_.low_on_space() || log_.room().until_low == 0 ||
-                      now_ < no_room_until_;
+                      now_ < no_room_until_ || CannotSnapshot();
+  if (core().role() != Role::kLeader) {
+    if (CannotSnapshot()) ++snapshot_yields_;
+    snapshot_failures_ = 0;
+  }
   full_ticks_ = is_low ? full_ticks_ + 1 : 0;
   if (full_ticks_ > 0 || HasWriteOlderThan(kSlowTimeouts)) {
     unfit_until_ = now_ + (kUnfitTimeouts * timeout());

@@ -31,6 +31,8 @@ class DiskHealth {
   void OnWriteDurable() { write_ticks_.pop_front(); }
   // A command was refused, and it would not have fitted on the disk.
   void OnNoRoom() { no_room_until_ = now_ + (2 * timeout()); }
+  // A snapshot that a peer waits for was saved, or has met an I/O error.
+  void OnWantedSnapshot(bool saved);
 
   void ReportIn(Message& heartbeat_response) const;
   void OnHeartbeatResponse(const Message& response);
@@ -62,6 +64,7 @@ class DiskHealth {
   bool HasWriteOlderThan(uint64_t timeouts) const;
   bool IsStalled() const;
   bool IsFull() const { return full_ticks_ > timeout(); }
+  bool CannotSnapshot() const;
   Condition OwnCondition() const;
   NodeId Successor() const;
   void TransferLeadership();
@@ -74,6 +77,8 @@ class DiskHealth {
   uint64_t full_ticks_ = 0;           // For how long space has been low.
   uint64_t no_room_until_ = 0;
   uint64_t unfit_until_ = 0;
+  uint64_t snapshot_failures_ = 0;    // In a row, as leader.
+  uint64_t snapshot_yields_ = 0;      // Leaderships that ended with too many.
   std::map<NodeId, Report> reports_;  // Of the last election timeout.
   // Of transfers since this member was last healthy or a follower.
   uint64_t attempts_ = 0;

@@ -113,6 +113,10 @@ void Loop::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
 void Loop::OnSaved(const Result<SavedSnapshot>& saved) {
   SaveIdentity();
   if (!ended_) complaint_ = saved ? "" : saved.error().Text();
+  if (snapshots_.making_wanted() &&
+      (saved || saved.error().code == ErrorCode::kIo)) {
+    health_.OnWantedSnapshot(saved.has_value());
+  }
 }
 
 void Loop::AddToHeartbeatResponse(Message& response) const {

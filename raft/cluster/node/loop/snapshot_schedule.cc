@@ -213,8 +213,8 @@ void SnapshotSchedule::Make(uint64_t bytes_max) {
 void SnapshotSchedule::Saved(const Result<SavedSnapshot>& saved) {
   RAFT_CHECK(making_snapshot_, "snapshot saved with none in progress");
   making_snapshot_ = false;
-  making_wanted_ = false;
   if (!loop_.stopped) on_saved_(saved);
+  making_wanted_ = false;
   if (loop_.stopped) return;
   uint64_t& made = making_checkpoint_ ? counts_.checkpoints : counts_.saved;
   ++(saved ? made : counts_.failed);

@@ -2,11 +2,15 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <atomic>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "raft/cluster/node/answer.h"
+#include "raft/cluster/node/memory_log.h"
 #include "raft/cluster/node/testing/cluster.h"
 #include "raft/types.h"
 
@@ -87,6 +91,43 @@ TEST(DiskHealth, ALeaderWithoutRoomForACommandYields) {
   EXPECT_EQ(write("abcd"), Outcome::kRefused);
   EXPECT_NE(cluster.Leader(), leader);
   EXPECT_EQ(write("abcd"), Outcome::kApplied);
+}
+
+// Saves no snapshot while `full` is its member's id.
+class CrampedLog : public MemoryLog {
+ public:
+  CrampedLog(NodeId id, const std::atomic<NodeId>& full)
+      : id_(id), full_(full) {}
+
+  Result<SnapshotPtr> Save(Snapshot head,
+                           const StateMachine::Pieces& data) override {
+    if (full_ == id_) return Fail(ErrorCode::kIo, "no space left");
+    return MemoryLog::Save(std::move(head), data);
+  }
+
+ private:
+  NodeId id_;
+  const std::atomic<NodeId>& full_;
+};
+
+TEST(DiskHealth, ALeaderWithoutRoomForAPeersSnapshotYields) {
+  std::atomic<NodeId> full = kNone;
+  TestCluster cluster(
+      3, [](NodeOptions& options) { options.log_kept = 0; },
+      [&full](NodeId id) { return std::make_unique<CrampedLog>(id, full); });
+  const NodeId leader = cluster.Leader();
+  cluster.Converge();
+  Node& node = cluster.node(leader);
+  ASSERT_EQ(node.TakeSnapshot(kElection).outcome, Outcome::kApplied);
+  full = leader;
+  cluster.Start(4, /*founds=*/false);
+  Ticket added;
+  node.Change(ChangeOf(ConfChangeType::kAddLearnerNode, 4), kUnlimited / 2,
+              added.TakeDone());
+  ASSERT_EQ(cluster.Wait(added).outcome, Outcome::kApplied);
+  EXPECT_TRUE(
+      cluster.Until([&] { return cluster.node(4).GetGlance().last > 0; }));
+  EXPECT_NE(cluster.Leader(), leader);
 }
 
 TEST_F(SickMember, ALeaderStaysUnlessTheOthersAreAQuorum) {
