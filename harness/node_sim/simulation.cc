@@ -182,6 +182,11 @@ SimulationResult Simulate(const Workload& workload,
   }
   result.not_reached = coverage.NotReached();
   if (result) fmt::print(stderr, "{}", TextOf(coverage, TerminalWidth()));
+  if (result && workload.real_folders) {
+    fmt::print(stderr,
+               "Not checked in real folders: power cuts, I/O errors, and "
+               "crashes inside a call.\n");
+  }
   if (result.undecided != 0) {
     fmt::print(stderr, "raftproof: the model left {} histories undecided\n",
                result.undecided);
