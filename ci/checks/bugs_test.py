@@ -42,6 +42,12 @@ def has_door(root, name):
             trace.read_text().count("\nactions") <= DOOR_ACTIONS_MAX)
 
 
+def has_searched_trace(root, name):
+    """Whether a long search of the node has left a trace of the bug."""
+    trace = root / f"harness/node_sim/{name}.textproto"
+    return trace.exists() and "\nstrategy: " in trace.read_text()
+
+
 def unshown(root, bugs, board):
     """Yields the bugs of which the scoreboard does not show what they say."""
     for name, bug in bugs.items():
@@ -53,7 +59,8 @@ def unshown(root, bugs, board):
             continue
         rows = board[name]["engines"].values()
         fell = {row["invariant"] for row in rows if row["found"]}
-        if not fell and board[name].get("trace") and has_door(root, name):
+        if not fell and board[name].get("trace") and (
+                has_door(root, name) or has_searched_trace(root, name)):
             fell = {board[name]["trace"]}
         if not bug.equivalent and bug.header.get("invariant") not in fell:
             shown = " and ".join(sorted(fell)) or "none"
