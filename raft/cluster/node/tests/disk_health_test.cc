@@ -113,7 +113,11 @@ class CrampedLog : public MemoryLog {
 TEST(DiskHealth, ALeaderWithoutRoomForAPeersSnapshotYields) {
   std::atomic<NodeId> full = kNone;
   TestCluster cluster(
-      3, [](NodeOptions& options) { options.log_kept = 0; },
+      3,
+      [](NodeOptions& options) {
+        options.log_kept = options.log_kept_max = 0;
+        options.yields_when_sick = true;
+      },
       [&full](NodeId id) { return std::make_unique<CrampedLog>(id, full); });
   const NodeId leader = cluster.Leader();
   cluster.Converge();
