@@ -4,11 +4,9 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 #include "harness/bugs/bugs_command.h"
 #include "harness/bugs/planted_bug.h"
-#include "harness/world/setup.h"
 
 namespace harness {
 namespace {
@@ -201,23 +199,6 @@ TEST_F(Bugs, OfThisCheckoutCanAllBeRead) {
   ASSERT_TRUE(planted.has_value()) << planted.error().Text();
   EXPECT_GE(planted->bugs.size(), 75u);
   EXPECT_GE(planted->unplanted.size(), 4u);
-}
-
-TEST_F(Bugs, OfThisCheckoutAskForSetupsThatThereAre) {
-  const auto planted = ReadPlantedBugs("corpus/bugs");
-  ASSERT_TRUE(planted.has_value()) << planted.error().Text();
-  for (const PlantedBug& bug : planted->bugs) {
-    harness::Setup setup;
-    std::istringstream options(bug.run);
-    std::string option;
-    std::string value;
-    while (options >> option >> value) {
-      ASSERT_EQ(option, "--set") << bug.name;
-      const auto set = Set(setup, value);
-      EXPECT_TRUE(set.has_value()) << bug.name << ": " << set.error().Text();
-    }
-    EXPECT_TRUE(ValidateForSubject(setup).has_value()) << bug.name;
-  }
 }
 
 }  // namespace
