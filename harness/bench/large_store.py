@@ -94,15 +94,33 @@ def check_store(writing_server: str, server: str, size: int) -> None:
             cluster.__exit__()
 
 
-def check_synthetic(test: str, size: int) -> None:
+def run_test(test: str, cases: str, variables: dict[str, str], figures: str) -> str:
+    """Requires that the cases pass. Returns their line that starts with `figures`."""
     with tempfile.TemporaryDirectory() as scratch:
         done = subprocess.run(
-            (test, "--gtest_filter=LargeState.*"),
-            env={**os.environ, "RAFT_STATE_BYTES": str(size), "TEST_TMPDIR": scratch},
+            (test, f"--gtest_filter={cases}"),
+            env={**os.environ, **variables, "TEST_TMPDIR": scratch},
             stdout=subprocess.PIPE,
             text=True,
             check=False,
         )
-    peak = re.search("peak memory.*", done.stdout)
-    require(done.returncode == 0 and peak is not None, done.stdout[-2000:])
-    print(f"{size >> 20:,} MiB saved, restored and sent; {peak and peak[0]}")
+    lines = [line for line in done.stdout.splitlines() if line.startswith(figures)]
+    require(done.returncode == 0 and bool(lines), done.stdout[-2000:])
+    return lines[0]
+
+
+def check_synthetic(test: str, size: int) -> None:
+    peak = run_test(
+        test, "LargeState.*", {"RAFT_STATE_BYTES": str(size)}, "peak memory"
+    )
+    print(f"{size >> 20:,} MiB saved, restored and sent; {peak}")
+
+
+def check_on_disk(test: str, size: int) -> None:
+    counts = run_test(
+        test,
+        "StateOnDisk.IsCopiedOnlyForANewMember",
+        {"RAFTPROOF_STATE_MB": str(size >> 20)},
+        "state ",
+    )
+    print(f"on disk, in bytes: {counts}")

@@ -9,6 +9,8 @@ in $TMPDIR.
                peak memory is at most 1.3 times the steady state
     release    the same for a store of 2.1 GiB that release 0.3.0 has written
     synthetic  a generated state of 5 GiB is saved, restored and transferred
+    on-disk    a state of 1 GiB on disk is copied only for a new member, and a
+               restart reads less than 5% of it
 
 The last line is `N passed, N failed`. The exit code is 1 if a check failed,
 and 2 if a program is not available.
@@ -27,15 +29,15 @@ from harness.compat import upgrade_command
 from harness.support import building, children
 from raft.example.kv_server import processes
 
-CHECKS = ("writes", "limit", "stream", "release", "synthetic")
-DEFAULT_MIB = {"stream": 3072, "release": 2150, "synthetic": 5120}
+CHECKS = ("writes", "limit", "stream", "release", "synthetic", "on-disk")
+DEFAULT_MIB = {"stream": 3072, "release": 2150, "synthetic": 5120, "on-disk": 1024}
 PACKAGE = "//raft/example/kv_server"
 
 
 @functools.cache
-def build(name: str, *config: str) -> str:
+def build(label: str, *config: str) -> str:
     subprocess.run([building.ROOT / "ci/setup", "--build"], check=True)
-    return str(building.build(f"{PACKAGE}:{name}", config=config)[0])
+    return str(building.build(label, config=config)[0])
 
 
 def program(path: str) -> str:
@@ -48,9 +50,12 @@ def prepare(name: str, options: argparse.Namespace) -> Callable[[], None]:
     """Builds what the check needs, and returns the check."""
     size = (options.mib or DEFAULT_MIB.get(name, 0)) << 20
     if name == "synthetic":
-        test = options.state_test or build("large_state_test")
+        test = options.state_test or build(f"{PACKAGE}:large_state_test")
         return lambda: large_store.check_synthetic(test, size)
-    server = options.server or build("kv_server", "--config=opt")
+    if name == "on-disk":
+        test = build("//raft/cluster/node:state_on_disk_test")
+        return lambda: large_store.check_on_disk(test, size)
+    server = options.server or build(f"{PACKAGE}:kv_server", "--config=opt")
     if name == "writes":
         return lambda: store_size.check_writes(server)
     if name == "limit":
@@ -68,7 +73,8 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--only", choices=CHECKS, metavar="CHECK",
                         help="run only this check")
     parser.add_argument("--mib", type=int, metavar="N",
-                        help="the size for stream, release and synthetic, in MiB")
+                        help="the size for stream, release, synthetic and on-disk, "
+                        "in MiB")
     parser.add_argument("--server", type=program, metavar="FILE",
                         help="use this kv_server instead of building one")
     parser.add_argument("--old", type=program, metavar="FILE",
