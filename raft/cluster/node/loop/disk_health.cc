@@ -112,9 +112,12 @@ NodeId DiskHealth::Successor() const {
   };
   if (CommittedIndex(tracker.voters(), can_vote) != 1) return kNone;
   // A peer of an older version reports nothing, but it has to show a faster
-  // disk as well.
+  // disk as well, unless the stalled write has no entries.
   const Progress* const own = tracker.progress().Find(core().id());
-  const Index match_min = IsStalled() && own != nullptr ? own->match + 1 : 0;
+  const Index match_min =
+      IsStalled() && own != nullptr
+          ? std::min(own->match + 1, core().log().LastIndex())
+          : 0;
   NodeId best = kNone;
   std::pair<bool, Index> best_rank;
   for (const auto& [id, report] : reports_) {

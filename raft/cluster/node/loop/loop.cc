@@ -105,7 +105,9 @@ void Loop::Work() {
   do {
     while (driver_.CanHear()) DriverFor(DriverInput::kHear).Hear();
     while (driver_.CanTake()) DriverFor(DriverInput::kTake).Take(*this);
+    const size_t own_writes = apply_.own_writes();
     apply_.HandOut(*this, reads_.querying() || snapshots_.taking_picture());
+    if (apply_.own_writes() > own_writes) health_.OnWriteBegan();
     snapshots_.ReportUnnamed();
   } while (!ended_ && (driver_.CanTake() || driver_.CanHear()));
   if (driver_.halted()) {
@@ -259,8 +261,8 @@ void Loop::Written(const Result<size_t>& writes) {
              "{} writes completed, but {} were pending", *writes,
              driver_.unsynced());
   for (size_t i = 0; i < *writes; ++i) {
-    if (apply_.TakeOwnWrite()) continue;
     health_.OnWriteDurable();
+    if (apply_.TakeOwnWrite()) continue;
     DriverFor(DriverInput::kDurable).Durable(*this);
   }
 }
