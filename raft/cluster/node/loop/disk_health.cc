@@ -90,6 +90,7 @@ void DiskHealth::Tick() {
     TransferLeadership();
   } else {
     attempts_ = 0;
+    tried_in_.clear();
   }
 }
 
@@ -103,6 +104,8 @@ uint64_t DiskHealth::TimeoutsBeforeCampaign() const {
 }
 
 // The other voters must be able to elect the successor without this member.
+// Voters take turns: a change that this member has not applied may have removed
+// all but one of them.
 NodeId DiskHealth::Successor() const {
   const Tracker& tracker = core().tracker();
   const auto can_vote = [this](NodeId id) -> uint64_t {
@@ -119,7 +122,7 @@ NodeId DiskHealth::Successor() const {
           ? std::min(own->match + 1, core().log().LastIndex())
           : 0;
   NodeId best = kNone;
-  std::pair<bool, Index> best_rank;
+  std::pair<uint64_t, Index> best_rank;
   for (const auto& [id, report] : reports_) {
     const Progress* const progress = tracker.progress().Find(id);
     if (report.condition != Condition::kHealthy ||
@@ -128,8 +131,10 @@ NodeId DiskHealth::Successor() const {
         progress->match < match_min) {
       continue;
     }
-    const std::pair rank(attempts_ == 0 || id != last_successor_,
-                         progress->match);
+    const auto tried = tried_in_.find(id);
+    const std::pair rank(
+        tried == tried_in_.end() ? attempts_ : attempts_ - tried->second,
+        progress->match);
     if (best != kNone && rank <= best_rank) continue;
     best = id;
     best_rank = rank;
@@ -146,8 +151,7 @@ void DiskHealth::TransferLeadership() {
   if (successor == kNone) return;
   Log(options_.config.logger, LogLevel::kWarn,
       "transferring leadership to member {}, because {}", successor, Problem());
-  last_successor_ = successor;
-  ++attempts_;
+  tried_in_[successor] = ++attempts_;
   next_attempt_ =
       now_ + (timeout() << std::min(attempts_, kBackoffDoublingsMax));
   Announce(options_.watcher, DriverInput::kCall);

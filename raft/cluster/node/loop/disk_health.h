@@ -83,7 +83,7 @@ class DiskHealth {
   // Of transfers since this member was last healthy or a follower.
   uint64_t attempts_ = 0;
   uint64_t next_attempt_ = 0;
-  NodeId last_successor_ = kNone;
+  std::map<NodeId, uint64_t> tried_in_;  // Each successor's last attempt.
 };
 
 }  // namespace raft
