@@ -25,7 +25,7 @@ class CampaignTimer {
   // between two ticks is missed.
   void CountDiscardedTicks();
 
-  // Before the core steps a kVote.
+  // Before the core steps a kVote or a kPreVote.
   void OnVoteRequest(const Message& request);
 
  private:

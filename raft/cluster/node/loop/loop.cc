@@ -188,7 +188,8 @@ void Loop::Deliver(Message&& message) {
   if (message.type == MessageType::kHeartbeatResp) {
     TakeHeartbeatResponse(message);
   }
-  if (message.type == MessageType::kVote) {
+  if (message.type == MessageType::kVote ||
+      message.type == MessageType::kPreVote) {
     campaign_timer_.OnVoteRequest(message);
   }
   // An error means that the node has no use for it.
