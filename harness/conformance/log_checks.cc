@@ -7,14 +7,15 @@
 #include <string_view>
 
 #include "harness/conformance/check.h"
-#include "harness/conformance/folder_image.h"
 #include "harness/conformance/log_run.h"
 #include "harness/conformance/log_store.h"
+#include "harness/node_sim/backend/folder_image.h"
 
 namespace harness::conformance {
 namespace {
 
 using node_sim::DiskFault;
+using node_sim::FolderImage;
 using node_sim::WorkerId;
 
 constexpr int kRestarts = 5;
@@ -75,15 +76,15 @@ void KillInFolder(LogRun& run) {
   run.Run(WorkerId::kLoop);
   const FolderImage image = RunUntilPost(
       run, run.random().Below(2) == 0 ? WorkerId::kAppend : WorkerId::kLoop,
-      [&] { return ReadImage(run.folder()); });
+      [&] { return node_sim::ReadImage(run.folder()); });
   run.End("kill -9");
-  WriteImage(run.folder(), image);
+  node_sim::WriteImage(run.folder(), image);
 }
 
 // The page cache does not show what an earlier fsync wrote to a dirty page, so
 // only the last write is put at risk.
 void CutPowerInFolder(LogRun& run) {
-  if (!ReportsDirtyPages(run.folder())) {
+  if (!node_sim::ReportsDirtyPages(run.folder())) {
     throw NotChecked(
         "a missing fsync shows only with cachestat(2): use Linux 6.5 or later, "
         "and a $TMPDIR that is on neither tmpfs nor overlayfs");
@@ -93,13 +94,13 @@ void CutPowerInFolder(LogRun& run) {
   FolderImage synced;
   do {
     run.Drain();
-    synced = SyncImage(run.folder());
+    synced = node_sim::SyncImage(run.folder());
   } while (!run.Write());
   const FolderImage image = RunUntilPost(run, WorkerId::kAppend, [&] {
-    return ReadCleanImage(run.folder(), synced);
+    return node_sim::ReadCleanImage(run.folder(), synced);
   });
-  run.End("power cut, which loses all pages without an fsync");
-  WriteImage(run.folder(), image);
+  run.End("power cut, which loses the unsynced pages of the last write");
+  node_sim::WriteImage(run.folder(), image);
 }
 
 // Runs a process on the simulated disk, with a fault at a random operation.

@@ -60,9 +60,11 @@ bool LogRun::Open() {
   history_.emplace_back("open");
   process_ = std::make_unique<LogProcess>(random_.Next());
   node_sim::SimExecutor& executor = process_->executor();
-  const NodeStorage simulated = {
-      [this, &executor] { return disk_.Mount(executor); },
-      std::string(node_sim::kLogDirectory)};
+  const NodeStorage simulated = {[this, &executor] {
+                                   made_files_ = true;
+                                   return disk_.Mount(executor);
+                                 },
+                                 std::string(node_sim::kLogDirectory)};
   const NodeStorage real = {
       [] { return std::make_unique<raft::durable::PosixFileSystem>(); },
       folder_};
@@ -280,6 +282,11 @@ std::string LogRun::History() const {
   for (size_t i = history_.size() - std::min(history_.size(), kEventsMax);
        i < history_.size(); ++i) {
     text += "\n    " + history_[i];
+  }
+  if (folder_.empty() && !made_files_) {
+    text +=
+        "\n  The store did not call make_files(). If it opens files itself, "
+        "set real_folder.";
   }
   return text;
 }

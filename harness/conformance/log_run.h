@@ -42,7 +42,7 @@ class LogRun {
   node_sim::NodeDisk& disk() { return disk_; }
   LogProcess& process() { return *process_; }
   const std::string& folder() const { return folder_; }  // Empty: simulated.
-  // The last events, one per line.
+  // The last events, one per line, and a hint if the store ignores its disk.
   std::string History() const;
 
  private:
@@ -60,6 +60,7 @@ class LogRun {
   const OpenLogStore open_;
   Random random_;
   std::string folder_;
+  bool made_files_ = false;
   node_sim::NodeDisk disk_;
   ExpectedLog expected_;
   raft::Index applied_ = 0;      // In this process.

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/conformance/folder_image.h"
+#include "harness/node_sim/backend/folder_image.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/cluster/node/memory_log.h"
 #include "raft/driver.h"
@@ -257,13 +257,23 @@ TEST(LogSuite, FindsLossesInACrash) {
   ExpectFailure(Bug::kIgnoresErrors, "A failed write is reported");
 }
 
+TEST(LogSuite, SuggestsARealFolderToAStoreThatIgnoresItsDisk) {
+  const auto open =
+      [](const NodeStorage&,
+         raft::Executor&) -> raft::Result<std::unique_ptr<raft::LogStore>> {
+    return raft::Fail(raft::ErrorCode::kIo, "no such directory");
+  };
+  EXPECT_THAT(CheckLogStore(open, {.runs = 1}).failures,
+              testing::Contains(ContainsRegex("set real_folder")));
+}
+
 TEST(LogSuite, FindsAnEarlyAcknowledgementInARealFolder) {
   ExpectFailure(Bug::kAcknowledgesEarly, "survive kill -9", kInFolder);
 }
 
 TEST(LogSuite, FindsAMissingFsyncInARealFolderOrReportsThatItCannot) {
   const ConformanceResult result = Check(Bug::kNoFsync, kInFolder);
-  if (conformance::ReportsDirtyPages(testing::TempDir())) {
+  if (node_sim::ReportsDirtyPages(testing::TempDir())) {
     EXPECT_THAT(result.failures, ElementsAre(ContainsRegex("a power cut")));
   } else {
     EXPECT_THAT(result.not_checked,

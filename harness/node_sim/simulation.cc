@@ -13,6 +13,7 @@
 #include "harness/flags/terminal.h"
 #include "harness/fuzz/fuzzer.h"
 #include "harness/node_sim/backend/node_session.h"
+#include "harness/node_sim/backend/workload_files.h"
 #include "harness/node_sim/node_space.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/guide/guide.h"
@@ -59,7 +60,7 @@ std::string HowToRepeat(const RunSpec& run) {
 
 // Minimizing takes far less time if a short run has the same violation.
 Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
-                      const RunResult& failed) {
+                      const RunResult& failed, double seconds) {
   constexpr uint64_t kShortSteps = 300;
   constexpr int kShortRuns = 200;
   if (!failed.subject.trace || !failed.violation) {
@@ -68,8 +69,10 @@ Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
   Trace shortest = *failed.subject.trace;
   const std::string signature = SignatureOf(*failed.violation);
   run.steps = kShortSteps;
+  minimize::Budget budget(kReplaysInATest, seconds, nullptr);
   for (int i = 0; i < kShortRuns && shortest.actions.size() > kShortSteps + 1;
        ++i) {
+    if (!budget.Proceed(shortest.actions.size())) break;
     ++run.seed;
     const raft::Result<RunResult> done = runner.Run(run);
     if (!done) continue;
@@ -174,8 +177,11 @@ SimulationResult Simulate(const Workload& workload,
     result.invariant = violation->invariant;
     result.evidence = violation->evidence;
     result.seed = run.seed;
-    ReportViolation(*session, ShortestFailure(runner, run, *done), options,
-                    result);
+    fmt::print(stderr, "Seed {} violates {}. Minimizing the trace ...\n",
+               run.seed, result.invariant);
+    ReportViolation(
+        *session, ShortestFailure(runner, run, *done, options.minimize_seconds),
+        options, result);
     if (run.parent) result.vary = ToText(*run.parent);
     fmt::print(stderr, "  run it again: {}\n", HowToRepeat(run));
     break;
@@ -183,9 +189,11 @@ SimulationResult Simulate(const Workload& workload,
   result.not_reached = coverage.NotReached();
   if (result) fmt::print(stderr, "{}", TextOf(coverage, TerminalWidth()));
   if (result && workload.real_folders) {
-    fmt::print(stderr,
-               "Not checked in real folders: power cuts, I/O errors, and "
-               "crashes inside a call.\n");
+    fmt::print(stderr, "Not checked in real folders: I/O errors, and {}.\n",
+               node_sim::CanCutPowerInRealFolders()
+                   ? "power cuts other than after FlushState"
+                   : "power cuts, which need Linux 6.5 and a $TMPDIR that is "
+                     "on neither tmpfs nor overlayfs");
   }
   if (result.undecided != 0) {
     fmt::print(stderr, "raftproof: the model left {} histories undecided\n",

@@ -101,7 +101,8 @@ struct Workload {
       const NodeStorage&, raft::Executor&)>
       open_log = nullptr;
   // If true, `open` and `open_log` get temporary folders of this machine. They
-  // keep unsynced writes, as after `kill -9`, and have no disk faults.
+  // keep unsynced writes, as after `kill -9`, and have no disk faults. Crashes
+  // inside a call are observed through inotify and a handler for SIGURG.
   bool real_folders = false;
   // Returns the context of a membership change, or of an initial member.
   std::function<std::string(const raft::ConfChangeV2&, Draw&)> change_context =

@@ -1,4 +1,4 @@
-#include "harness/conformance/folder_image.h"
+#include "harness/node_sim/backend/folder_image.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -8,7 +8,7 @@
 #include <system_error>
 #include <utility>
 
-namespace harness::conformance {
+namespace harness::node_sim {
 namespace {
 
 namespace fs = std::filesystem;
@@ -69,9 +69,9 @@ class PagedFile {
 FolderImage ReadImage(const fs::path& folder) {
   FolderImage image;
   for (const auto& entry : fs::recursive_directory_iterator(folder)) {
-    image[entry.path()] = entry.is_directory()
-                              ? FileImage{.is_directory = true}
-                              : PagedFile(entry.path(), O_RDONLY).Read();
+    image[entry.path().lexically_relative(folder)] =
+        entry.is_directory() ? FileImage{.is_directory = true}
+                             : PagedFile(entry.path(), O_RDONLY).Read();
   }
   return image;
 }
@@ -80,23 +80,25 @@ void WriteImage(const fs::path& folder, const FolderImage& image) {
   for (const auto& old : fs::directory_iterator(folder)) fs::remove_all(old);
   for (const auto& [path, file] : image) {
     if (file.is_directory) {
-      fs::create_directory(path);
+      fs::create_directory(folder / path);
     } else {
-      PagedFile(path, O_WRONLY | O_CREAT).Write(file);
+      PagedFile(folder / path, O_WRONLY | O_CREAT).Write(file);
     }
   }
 }
 
 FolderImage SyncImage(const fs::path& folder) {
   FolderImage image = ReadImage(folder);
-  for (const auto& [path, file] : image) PagedFile(path, O_RDONLY).Sync();
+  for (const auto& [path, file] : image) {
+    PagedFile(folder / path, O_RDONLY).Sync();
+  }
   return image;
 }
 
 FolderImage ReadCleanImage(const fs::path& folder, const FolderImage& synced) {
   FolderImage image = ReadImage(folder);
   for (auto& [path, file] : image) {
-    const PagedFile real(path, O_RDONLY);
+    const PagedFile real(folder / path, O_RDONLY);
     const auto old = synced.find(path);
     for (auto& [at, page] : file.pages) {
       if (!real.IsDirty(at)) continue;
@@ -122,4 +124,4 @@ bool ReportsDirtyPages(const fs::path& folder) {
   return works;
 }
 
-}  // namespace harness::conformance
+}  // namespace harness::node_sim

@@ -6,20 +6,21 @@
 #include <map>
 #include <string>
 
-namespace harness::conformance {
+namespace harness::node_sim {
 
 struct FileImage {
   bool is_directory = false;
   uint64_t size = 0;
   std::map<uint64_t, std::string> pages = {};  // By offset, without holes.
 };
+// By path within the folder.
 using FolderImage = std::map<std::filesystem::path, FileImage>;
 
 // All of these throw if a system call fails.
 
 // Returns what a killed process would leave.
 FolderImage ReadImage(const std::filesystem::path& folder);
-// Replaces the contents of the folder that `image` was read from.
+// Replaces the contents of `folder`.
 void WriteImage(const std::filesystem::path& folder, const FolderImage& image);
 // Syncs all files, and returns them.
 FolderImage SyncImage(const std::filesystem::path& folder);
@@ -31,4 +32,4 @@ FolderImage ReadCleanImage(const std::filesystem::path& folder,
 // True if cachestat(2) tells synced pages from others in this folder.
 bool ReportsDirtyPages(const std::filesystem::path& folder);
 
-}  // namespace harness::conformance
+}  // namespace harness::node_sim

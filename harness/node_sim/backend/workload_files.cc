@@ -31,7 +31,7 @@ std::string NewTemporaryFolder() {
 
 struct ScratchMachine {
   ScratchMachine(const Workload& workload, SimFileSystem image)
-      : disk(std::move(image)), files(workload, disk) {}
+      : disk(std::move(image)), files(workload, disk, /*scratch=*/true) {}
 
   NodeDisk disk;
   WorkloadFiles files;
@@ -51,6 +51,7 @@ raft::Result<MachinePtr> OpenScratch(
 WorkloadFiles::~WorkloadFiles() {
   std::error_code ignored;
   if (!folder_.empty()) std::filesystem::remove_all(folder_, ignored);
+  if (!copies_.empty()) std::filesystem::remove_all(copies_, ignored);
 }
 
 NodeStorage WorkloadFiles::StorageOf(FileOwner owner) {
@@ -64,26 +65,52 @@ NodeStorage WorkloadFiles::StorageOf(FileOwner owner) {
   if (folder_.empty()) folder_ = NewTemporaryFolder();
   directory = raft::durable::Join(folder_, directory);
   std::filesystem::create_directory(directory);
-  const auto make_files = [] {
-    return std::make_unique<raft::durable::PosixFileSystem>(/*syncs=*/false);
+  const auto make_files = [syncs = owner == FileOwner::kState && !is_scratch_] {
+    return std::make_unique<raft::durable::PosixFileSystem>(syncs);
   };
   return {.make_files = make_files, .directory = directory};
 }
 
 raft::Result<MachinePtr> WorkloadFiles::OpenState() {
-  auto opened = TryToOpen(workload_.open, StorageOf(FileOwner::kState));
+  const NodeStorage storage = StorageOf(FileOwner::kState);
+  auto opened = TryToOpen(workload_.open, storage);
   if (!opened) return std::unexpected(opened.error());
+  if (workload_.real_folders && !is_scratch_) {
+    opened_ = ReadImage(storage.directory);
+  }
   return MachinePtr(*std::move(opened));
 }
 
 raft::Result<MachinePtr> WorkloadFiles::OpenCopy(SimFileSystem image) {
-  const auto copy =
-      std::make_shared<ScratchMachine>(workload_, std::move(image));
   if (workload_.real_folders) {
-    std::filesystem::copy(StorageOf(FileOwner::kState).directory,
-                          copy->files.StorageOf(FileOwner::kState).directory,
-                          kWholeTree);
+    return OpenFolder(StorageOf(FileOwner::kState).directory);
   }
+  return OpenScratch(
+      std::make_shared<ScratchMachine>(workload_, std::move(image)));
+}
+
+std::vector<FolderCopy> WorkloadFiles::Record(
+    const std::function<void()>& write) {
+  if (!copies_.empty()) std::filesystem::remove_all(copies_);
+  copies_ = NewTemporaryFolder();
+  FolderRecorder recorder(StorageOf(FileOwner::kState).directory, copies_);
+  write();
+  return recorder.Finish();
+}
+
+raft::Result<MachinePtr> WorkloadFiles::OpenFolder(const std::string& path) {
+  const auto copy =
+      std::make_shared<ScratchMachine>(workload_, SimFileSystem());
+  std::filesystem::copy(
+      path, copy->files.StorageOf(FileOwner::kState).directory, kWholeTree);
+  return OpenScratch(copy);
+}
+
+raft::Result<MachinePtr> WorkloadFiles::OpenSyncedPages() {
+  const auto copy =
+      std::make_shared<ScratchMachine>(workload_, SimFileSystem());
+  WriteImage(copy->files.StorageOf(FileOwner::kState).directory,
+             ReadCleanImage(StorageOf(FileOwner::kState).directory, opened_));
   return OpenScratch(copy);
 }
 
@@ -94,6 +121,16 @@ void WorkloadFiles::Kill(const std::function<void()>& destroy) {
   destroy();
   std::filesystem::remove_all(folder_);
   std::filesystem::rename(kept, folder_);
+}
+
+bool CanCutPowerInRealFolders() {
+  static const bool can = [] {
+    const std::string folder = NewTemporaryFolder();
+    const bool reports = ReportsDirtyPages(folder);
+    std::filesystem::remove(folder);
+    return reports;
+  }();
+  return can;
 }
 
 MachinePtr NewMachine(const Workload& workload) {

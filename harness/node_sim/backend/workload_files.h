@@ -5,7 +5,10 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
+#include "harness/node_sim/backend/folder_image.h"
+#include "harness/node_sim/backend/folder_recorder.h"
 #include "harness/node_sim/backend/node_disk.h"
 #include "harness/node_sim/workload.h"
 #include "harness/world/disk/sim_file_system.h"
@@ -21,9 +24,9 @@ using MachinePtr = std::shared_ptr<raft::StateMachine>;
 // Errors of the real file system are exceptions.
 class WorkloadFiles {
  public:
-  // The references outlive it.
-  WorkloadFiles(const Workload& workload, NodeDisk& disk)
-      : workload_(workload), disk_(disk) {}
+  // The references outlive it. A scratch folder never loses power.
+  WorkloadFiles(const Workload& workload, NodeDisk& disk, bool scratch = false)
+      : workload_(workload), disk_(disk), is_scratch_(scratch) {}
   ~WorkloadFiles();
   WorkloadFiles(const WorkloadFiles&) = delete;
   WorkloadFiles& operator=(const WorkloadFiles&) = delete;
@@ -32,6 +35,16 @@ class WorkloadFiles {
   raft::Result<MachinePtr> OpenState();
   // Opens a state machine on `image`, or on a copy of the real folder.
   raft::Result<MachinePtr> OpenCopy(SimFileSystem image);
+
+  // The next three are for real folders.
+  // Calls `write`, and returns copies of the state's folder from inside the
+  // call. They last until the next recording.
+  std::vector<FolderCopy> Record(const std::function<void()>& write);
+  raft::Result<MachinePtr> OpenFolder(const std::string& path);
+  // Opens a copy of the state's folder in which each unsynced page is as it was
+  // after OpenState. REQUIRES: CanCutPowerInRealFolders().
+  raft::Result<MachinePtr> OpenSyncedPages();
+
   // Calls `destroy` and undoes its changes to the real folder, because a killed
   // process runs no destructors.
   void Kill(const std::function<void()>& destroy);
@@ -39,8 +52,13 @@ class WorkloadFiles {
  private:
   const Workload& workload_;
   NodeDisk& disk_;
+  const bool is_scratch_;
   std::string folder_;  // Empty until a real folder is used.
+  std::string copies_;  // Empty until the first recording.
+  FolderImage opened_;
 };
+
+bool CanCutPowerInRealFolders();
 
 // Returns a state machine in its initial state, which belongs to no node.
 MachinePtr NewMachine(const Workload& workload);

@@ -133,7 +133,13 @@ raft::Result<void> StoredState::Flush(Instance& instance) {
            fmt::format("it has applied index {}", index_),
            flushed_ < index_ ? kAppliedTwice : kIndexNotDurable);
   }
-  if (checks) CheckPowerCut(disk_.Backup(), 0, "that follows FlushState");
+  if (!checks || run_.events.violated()) return {};
+  if (!run_.workload.real_folders) {
+    CheckPowerCut(disk_.Backup(), 0, "that follows FlushState");
+  } else if (CanCutPowerInRealFolders()) {
+    CheckOpened(files_.OpenSyncedPages(),
+                {.text = "a power cut that follows FlushState"});
+  }
   return {};
 }
 
@@ -141,9 +147,14 @@ raft::Result<std::string> StoredState::Perform(const Instance::Call& perform,
                                                const std::string& name,
                                                size_t crashes) {
   raft::Result<std::string> result;
+  std::vector<FolderCopy> copies;
   disk_.ExposeState(/*records=*/crashes > 0);
   try {
-    result = perform();
+    if (run_.workload.real_folders && crashes > 0) {
+      copies = files_.Record([&] { result = perform(); });
+    } else {
+      result = perform();
+    }
   } catch (...) {
     disk_.ShieldState();
     throw;
@@ -154,9 +165,16 @@ raft::Result<std::string> StoredState::Perform(const Instance::Call& perform,
   if (!result || crashes == 0) return result;
   CheckImage(disk_.Backup(),
              {.text = "a kill that follows " + name, .is_clean = true});
+  Random random(RandomForCall().Next());
+  for (size_t i = 0; i < crashes && !copies.empty() && !run_.events.violated();
+       ++i) {
+    const FolderCopy& copy = copies[random.Below(copies.size())];
+    CheckOpened(files_.OpenFolder(copy.path),
+                {.text = fmt::format("a kill at file operation {} of {}",
+                                     copy.operation, name)});
+  }
   if (images.empty()) return result;
   images.push_back(disk_.Backup());
-  Random random(RandomForCall().Next());
   for (; crashes > 0; --crashes) {
     const size_t done = 1 + random.Below(images.size() - 1);
     CheckPowerCut(images[done], random.Below(NodeDisk::kPowerCuts + 2),
@@ -168,14 +186,18 @@ raft::Result<std::string> StoredState::Perform(const Instance::Call& perform,
 void StoredState::CheckPowerCut(SimFileSystem image, uint64_t choice,
                                 const std::string& when) {
   NodeDisk disk(std::move(image));
-  const bool loses = disk.CutPower(choice) && !run_.workload.real_folders;
+  const bool loses = disk.CutPower(choice);
   CheckImage(disk.Backup(),
              {.text = (loses ? "a power cut " : "a kill ") + when});
 }
 
 void StoredState::CheckImage(SimFileSystem image, const Crash& crash) {
   if (run_.events.violated()) return;
-  const raft::Result<MachinePtr> machine = files_.OpenCopy(std::move(image));
+  CheckOpened(files_.OpenCopy(std::move(image)), crash);
+}
+
+void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,
+                              const Crash& crash) {
   if (!machine) {
     run_.events.Violate(kNoMachineFailure, "open_error",
                         "after {}, node {} cannot open its state: {}",

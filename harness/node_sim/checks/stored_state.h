@@ -66,6 +66,7 @@ class StoredState {
   void CheckPowerCut(SimFileSystem image, uint64_t choice,
                      const std::string& when);
   void CheckImage(SimFileSystem image, const Crash& crash);
+  void CheckOpened(const raft::Result<MachinePtr>& machine, const Crash& crash);
   void CheckData(raft::StateMachine& machine, raft::Index index,
                  const Crash& crash);
   void Report(const Crash& crash, raft::Index index, std::string_view evidence,

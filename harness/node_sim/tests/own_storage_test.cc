@@ -1,5 +1,6 @@
 // Workloads with a state machine on disk, a log of their own, or contexts.
 #include <fmt/format.h>
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "harness/node_sim/backend/workload_files.h"
 #include "harness/node_sim/simulation.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/cluster/node/memory_log.h"
@@ -20,6 +22,7 @@ namespace harness {
 namespace {
 
 using raft::Result;
+using testing::HasSubstr;
 
 enum class DiskBug : uint8_t {
   kNone,
@@ -54,6 +57,20 @@ class WholeFile {
     files_->Close(file);
     files_->Rename(next, path_).value();
   }
+  void Overwrite(const std::string& bytes) const {
+    using raft::durable::OpenMode;
+    const auto mode = Exists(path_) ? OpenMode::kWrite : OpenMode::kCreate;
+    const auto file = files_->Open(path_, mode).value();
+    files_->Write(file, 0, fmt::format("{:48}", bytes)).value();
+    files_->Close(file);
+  }
+  Result<void> SyncData() const {
+    const auto file =
+        files_->Open(path_, raft::durable::OpenMode::kWrite).value();
+    Result<void> synced = files_->SyncData(file);
+    files_->Close(file);
+    return synced;
+  }
   Result<void> Sync() const { return files_->SyncDirectory(directory_); }
 
  private:
@@ -68,8 +85,8 @@ class WholeFile {
 
 class StoredSum final : public raft::StateMachine {
  public:
-  StoredSum(const NodeStorage& storage, DiskBug bug)
-      : file_(storage), bug_(bug) {
+  StoredSum(const NodeStorage& storage, DiskBug bug, bool in_place)
+      : file_(storage), bug_(bug), in_place_(in_place) {
     std::istringstream(file_.Read()) >> stored_index_ >> sum_;
     index_ = stored_index_;
   }
@@ -119,18 +136,21 @@ class StoredSum final : public raft::StateMachine {
   }
   Result<void> FlushState() override {
     Store(index_, sum_);
-    return bug_ == DiskBug::kNoSync ? Result<void>() : file_.Sync();
+    if (bug_ == DiskBug::kNoSync) return {};
+    return in_place_ ? file_.SyncData() : file_.Sync();
   }
 
  private:
   void Store(raft::Index index, uint64_t sum) {
     stored_index_ = index;
     sum_ = sum;
-    file_.Write(fmt::format("{} {}", index, sum));
+    const std::string bytes = fmt::format("{} {}", index, sum);
+    in_place_ ? file_.Overwrite(bytes) : file_.Write(bytes);
   }
 
   const WholeFile file_;
   const DiskBug bug_;
+  const bool in_place_;  // Spares a real disk an fsync per command.
   raft::Index index_ = 0;
   raft::Index stored_index_ = 0;
   uint64_t sum_ = 0;
@@ -194,8 +214,8 @@ Workload Sums(DiskBug bug, bool real_folders = false) {
       .command = [](Draw& draw) { return std::to_string(1 + draw.Below(9)); },
       .query = [](Draw&) { return "sum"; },
       .open =
-          [bug](const NodeStorage& storage) {
-            return std::make_unique<StoredSum>(storage, bug);
+          [=](const NodeStorage& storage) {
+            return std::make_unique<StoredSum>(storage, bug, real_folders);
           },
       .real_folders = real_folders,
       .change_context =
@@ -214,7 +234,9 @@ Workload WithOwnLog(DiskBug bug, bool real_folders = false) {
 }
 
 void ExpectCause(const Workload& workload, const std::string& cause) {
-  const SimulationResult result = Simulate(workload, {.steps = 600});
+  const SimulationResult result = Simulate(
+      workload,
+      {.steps = 600, .minimize_seconds = workload.real_folders ? 1.0 : 0.0});
   EXPECT_TRUE(result.evidence.contains("Cause: " + cause)) << result.evidence;
   EXPECT_EQ(ReplayTrace(workload, result.trace_path).evidence, result.evidence);
 }
@@ -240,10 +262,32 @@ TEST(OwnStorage, ALogWithWorkersPasses) {
 }
 
 TEST(OwnStorage, RealFoldersSurviveAsAfterAKill) {
-  EXPECT_TRUE(Simulate(WithOwnLog(DiskBug::kNoSync, /*real_folders=*/true),
-                       {.runs = 4}));
+  EXPECT_TRUE(
+      Simulate(WithOwnLog(DiskBug::kLogWithoutSync, /*real_folders=*/true),
+               {.runs = 4}));
   ExpectCause(Sums(DiskBug::kIndexAtClose, /*real_folders=*/true),
               "a command is applied twice");
+}
+
+TEST(OwnStorage, FindsCrashesInsideACallInRealFolders) {
+  ExpectCause(Sums(DiskBug::kIndexFirst, /*real_folders=*/true),
+              "the index is stored apart");
+  ExpectCause(Sums(DiskBug::kRestoresIndexFirst, /*real_folders=*/true),
+              "Restore was left half");
+}
+
+TEST(OwnStorage, FindsAMissingFsyncInRealFoldersOrReportsThatItCannot) {
+  testing::internal::CaptureStderr();
+  const std::string evidence =
+      Simulate(Sums(DiskBug::kNoSync, /*real_folders=*/true),
+               {.runs = 4, .minimize_seconds = 1})
+          .evidence;
+  const std::string printed = testing::internal::GetCapturedStderr();
+  if (node_sim::CanCutPowerInRealFolders()) {
+    EXPECT_THAT(evidence, HasSubstr("Cause: the index was reported before"));
+  } else {
+    EXPECT_THAT(printed, HasSubstr("power cuts, which need Linux 6.5"));
+  }
 }
 
 TEST(OwnStorage, FindsACommandThatIsAppliedTwice) {
