@@ -40,18 +40,13 @@ class HistoryChecker {
       verdict.loaded.notes.emplace_back(
           "the memory limit ended the analysis of the failure");
     }
-    auto confirmed = Confirm(
-        SuspectReadings(verdict.loaded, verdict.report, rules_), verdict);
-    if (confirmed || !verdict.passes_with.contains("key=")) return confirmed;
-    return Bad(
-        fmt::format("{}. {}", confirmed.error().Text(), HintOf(verdict)));
+    return ConfirmFailure(verdict);
   }
 
  private:
-  // Fails if one of the readings has the opposite verdict.
-  raft::Result<void> Confirm(const std::vector<OtherReading>& readings,
-                             Verdict& verdict) {
-    for (const OtherReading& reading : readings) {
+  raft::Result<void> ConfirmFailure(Verdict& verdict) {
+    for (const OtherReading& reading :
+         SuspectReadings(verdict.loaded, verdict.report, rules_)) {
       Verdict other;
       const auto decided = DecideCounts(reading.rules, other);
       const int code = other.nothing.empty() ? ExitCodeOf(other) : 0;
@@ -59,8 +54,11 @@ class HistoryChecker {
         verdict.loaded.notes.push_back(fmt::format(
             "the verdict could not be confirmed with {}: {}", reading.options,
             decided ? "the search reached its limit" : decided.error().Text()));
-      } else if (code != ExitCodeOf(verdict)) {
-        return BadLine(verdict.name, 1, reading.meaning);
+      } else if (code == 0) {
+        const bool has_key = verdict.passes_with.contains("key=");
+        return BadLine(
+            verdict.name, 1,
+            reading.meaning + (has_key ? ". " + HintOf(verdict) : ""));
       }
     }
     return {};
@@ -69,13 +67,34 @@ class HistoryChecker {
   raft::Result<void> ConfirmPass(Verdict& verdict) {
     const Loaded& loaded = verdict.loaded;
     if (!loaded.doubt.empty()) return BadLine(verdict.name, 1, loaded.doubt);
-    auto confirmed =
-        Confirm(StricterReadings(loaded, verdict.report, rules_), verdict);
-    if (loaded.lacks_reads) {
-      verdict.report = {};
-      verdict.nothing = "no read has a result to check";
+    if (loaded.lacks_reads) verdict.nothing = "no read has a result to check";
+    for (const OtherReading& reading :
+         StricterReadings(loaded, verdict.report, rules_)) {
+      Verdict other;
+      const auto decided = DecideCounts(reading.rules, other);
+      if (decided && ExitCodeOf(other) == 1) {
+        return BadLine(
+            verdict.name, 1,
+            fmt::format("the history {}; pass {} if so, or else {}",
+                        reading.meaning, reading.options, reading.dismissal));
+      }
+      if (decided && (ExitCodeOf(other) == 0 || !other.nothing.empty()))
+        continue;
+      std::string doubt = fmt::format(
+          "the pass could not be confirmed with {} ({}); {} skips that check",
+          reading.options,
+          decided ? "the search reached its limit" : decided.error().Text(),
+          reading.dismissal);
+      if (decided) {
+        verdict.nothing = std::move(doubt);
+      } else if (decided.error().code == raft::ErrorCode::kIo) {
+        verdict.loaded.notes.push_back(std::move(doubt));  // A long pipe.
+      } else {
+        return BadLine(verdict.name, 1, doubt);
+      }
     }
-    return confirmed;
+    if (!verdict.nothing.empty()) verdict.report = {};
+    return {};
   }
 
   raft::Result<void> Decide(const Rules& rules, lin::Budget budget,

@@ -151,23 +151,12 @@ bool FitsTimes(const Loaded& loaded, const lin::Report& report) {
     lin::Time now = lin::kAlways;
     for (const uint32_t position : part.finding.order) {
       const auto& operation = loaded.history.operations[part.part[position]];
-      now = std::max(now, time_at(operation.called_at));
+      const lin::Time called = time_at(operation.called_at);
+      if (called != lin::kNever) now = std::max(now, called);
       if (time_at(operation.returned_at) < now) return false;
     }
   }
   return true;
-}
-
-// Quotes a word for a POSIX shell, and keeps it from looking like an option.
-std::string OptionWith(std::string_view option, std::string_view word) {
-  const bool is_plain = !word.empty() && std::ranges::all_of(word, [](char c) {
-    return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') ||
-           std::string_view("-_.:=/").contains(c);
-  });
-  std::string quoted;
-  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return fmt::format("{}{}{}", option, word.starts_with('-') ? '=' : ' ',
-                     is_plain ? quoted : "'" + quoted + "'");
 }
 
 OtherReading Joined(OtherReading reading, const std::string& options,
@@ -188,6 +177,17 @@ OtherReading WithAbsent(OtherReading reading, const std::string& word) {
   reading.rules.absent.push_back(word);
   return Joined(std::move(reading), OptionWith("--absent", word),
                 fmt::format("'{}' means that there is no value", word));
+}
+
+OtherReading ByTime(const Loaded& loaded, const Rules& rules) {
+  OtherReading reading{"--by-time", "the times order the events", rules};
+  reading.rules.by_time = true;
+  if (loaded.positions.event_times.empty()) {  // The field is unread.
+    reading.rules.fields["time"] = loaded.contradicting_time;
+    reading.options +=
+        OptionWith(" --fields", "time=" + loaded.contradicting_time);
+  }
+  return reading;
 }
 
 OtherReading WithoutNil(OtherReading reading) {
@@ -243,7 +243,7 @@ std::vector<OtherReading> OtherReadings(const Loaded& loaded,
     return readings.emplace_back(Joined(given, options, meaning)).rules;
   };
   if (!loaded.contradicting_time.empty()) {
-    add("--by-time", "the times order the events").by_time = true;
+    readings.push_back(ByTime(loaded, rules));
   }
   if (loaded.guessed_stack) {
     add("--model queue", "pop returns the oldest element").model = "queue";
@@ -323,15 +323,21 @@ std::vector<OtherReading> StricterReadings(const Loaded& loaded,
                                            const lin::Report& report,
                                            const Rules& rules) {
   std::vector<OtherReading> readings;
-  if (!loaded.contradicting_time.empty() && !FitsTimes(loaded, report)) {
+  if (!loaded.contradicting_time.empty() &&
+      (loaded.positions.event_times.empty() || !FitsTimes(loaded, report))) {
+    OtherReading& reading = readings.emplace_back(ByTime(loaded, rules));
+    reading.meaning =
+        "passes in the order of its lines, but fails in the order of its "
+        "times, if those are from one clock";
+    reading.dismissal =
+        OptionWith("--ignore-fields", loaded.contradicting_time);
+  }
+  if (loaded.drops_found) {
     readings.push_back(
-        {"--by-time",
-         "the history passes in the order of its lines, but fails in the order "
-         "of its times; pass --by-time if the times are from one clock, or "
-         "else " +
-             OptionWith("--ignore-fields", loaded.contradicting_time),
-         rules});
-    readings.back().rules.by_time = true;
+        {"--results cas=previous",
+         "fails if a refused cas returns the value that it found", rules,
+         "--results cas=ignore"});
+    readings.back().rules.trusts_refused_cas = true;
   }
   Rules absent = rules;
   std::string example;
@@ -339,14 +345,11 @@ std::vector<OtherReading> StricterReadings(const Loaded& loaded,
     if (absent.types.try_emplace(error, "absent").second) example = error;
   }
   if (example.empty()) return readings;
-  const std::string option = OptionWith("--types", example + "=absent");
   readings.push_back(
-      {option,
-       fmt::format("the history fails if errors such as '{}' report a missing "
-                   "key; pass {} if so, or else {}",
-                   example, option,
-                   OptionWith("--types", example + "=unknown")),
-       absent});
+      {OptionWith("--types", example + "=absent"),
+       fmt::format("fails if errors such as '{}' report a missing key",
+                   example),
+       absent, OptionWith("--types", example + "=unknown")});
   return readings;
 }
 

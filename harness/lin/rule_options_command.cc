@@ -35,6 +35,24 @@ std::string WrongChoice(const std::string& word,
   return fmt::format("'{}' is not one of {}", word, fmt::join(choices, ", "));
 }
 
+// Splits at commas, except inside a word such as `no such user, sorry`.
+std::vector<std::string> SplitList(const std::string& list,
+                                   const WrongPair& wrong) {
+  std::vector<std::string> pairs = {""};
+  for (size_t i = 0; i < list.size(); ++i) {
+    if (list[i] == ',') {
+      if (pairs.back().empty() || i + 1 == list.size()) continue;
+      const auto [key, value] = SplitPair(pairs.back());
+      if (wrong(key, value).empty() || (!key.empty() && list[i + 1] != ' ')) {
+        pairs.emplace_back();
+        continue;
+      }
+    }
+    pairs.back() += list[i];
+  }
+  return pairs;
+}
+
 // An option that takes NAME=VALUE,... and may be repeated.
 void AddMapOption(CLI::App& command, const std::string& name,
                   std::map<std::string, std::string>& map,
@@ -42,19 +60,18 @@ void AddMapOption(CLI::App& command, const std::string& name,
   command
       .add_option_function<std::vector<std::string>>(
           name,
-          [&map](const std::vector<std::string>& pairs) {
-            for (const std::string& pair : pairs) {
-              auto [key, value] = SplitPair(pair);
-              map[key] = std::move(value);
+          [&map, name, wrong](const std::vector<std::string>& lists) {
+            for (const std::string& list : lists) {
+              for (const std::string& pair : SplitList(list, wrong)) {
+                auto [key, value] = SplitPair(pair);
+                const std::string error = wrong(key, value);
+                if (!error.empty()) throw CLI::ValidationError(name, error);
+                map[key] = std::move(value);
+              }
             }
           },
           help)
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->check([wrong](const std::string& pair) {
-        const auto [key, value] = SplitPair(pair);
-        return wrong(key, value);
-      });
+      ->allow_extra_args(false);
 }
 
 void AddWordOptions(CLI::App& command, Rules& rules) {

@@ -41,6 +41,8 @@ struct Rules {
   std::map<std::string, std::string> results = {};
   OkValues ok_if = {};  // Any other value means an unknown outcome.
   bool strict = false;  // Unread fields and guesses are errors.
+  // A refused cas returns the value that it found, even if that is nil or 0.
+  bool trusts_refused_cas = false;
   ReadLimits limits = {};
 
   bool Ignores(std::string_view field) const {

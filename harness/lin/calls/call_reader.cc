@@ -285,7 +285,7 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
     ending.Add(*outcome);
     call.is_confirmed |= outcome == OutcomeWord::kOk;
     call.has_ok_output |= outcome == OutcomeWord::kOk;
-    slot.is_read = true;
+    slot.is_read = log_.has_outcome_results = true;
   }
   FieldSlot* output = PeekOutput();
   FieldSlot* const previous = fields_.Peek(Role::kPrevious, IsAnywhere);

@@ -67,10 +67,12 @@ void CallLog::Guess(std::string note) {
 }
 
 bool CallLog::NameModel(std::string_view field, std::string_view value) {
-  if (!ListHas(" model modelname datatype ", Folded(field))) return false;
   std::string name = Folded(value);
   std::erase(name, '"');
+  if (name.ends_with("model")) name.erase(name.rfind("model"));
   if (name == "fifo" || name == "fifoqueue") name = "queue";
+  mentions_queue |= name == "queue";
+  if (!ListHas(" model modelname datatype ", Folded(field))) return false;
   for (const lin::Model& known : lin::Models()) {
     if (Folded(known.name) != name) continue;
     named_model = known.name;
@@ -92,11 +94,22 @@ std::unexpected<raft::Error> CallLog::BadFile(std::string_view reason) const {
   return BadLine(files.empty() ? "" : files[0], 1, reason);
 }
 
+std::string OptionWith(std::string_view option, std::string_view word) {
+  const bool is_plain = !word.empty() && std::ranges::all_of(word, [](char c) {
+    return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') ||
+           std::string_view("-_.:=/,").contains(c);
+  });
+  std::string quoted;
+  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
+  return fmt::format("{}{}{}", option, word.starts_with('-') ? '=' : ' ',
+                     is_plain ? quoted : "'" + quoted + "'");
+}
+
 std::string UnknownFunctionText(std::string_view name) {
   return fmt::format(
-      "unknown function '{0}'; map it with --functions {0}=NAME, where NAME "
+      "unknown function '{}'; map it with {}, where NAME "
       "is read, write, delete, cas or another known function",
-      Excerpt(name));
+      Excerpt(name), OptionWith("--functions", Excerpt(name) + "=NAME"));
 }
 
 std::unexpected<raft::Error> BadLine(std::string_view path, size_t line,

@@ -66,6 +66,7 @@ struct Call {
   bool tells_existence : 1 = false;  // `second` is 1 if a delete found the key.
   bool has_ok_output : 1 = false;   // An update's output is a word for success,
   bool has_nil_output : 1 = false;  // or it is blank or a word for nothing.
+  bool may_be_filler : 1 = false;  // A refused cas may not have found `result`.
   uint8_t flags = 0;  // The success flags that it has; see FieldUse::flag_bit.
 
   bool is_complete() const {
@@ -109,6 +110,7 @@ struct ReadFacts {
   bool guessed_counts = false;  // Increments are taken to return the new count.
   bool guessed_stack = false;
   bool lacks_reads = false;  // There are reads, and none has a result.
+  bool drops_found = false;  // A refused cas may have found its dropped result.
   std::string doubt;         // An error that replaces a pass; or empty.
   std::set<std::string> absence_errors;  // They may report a missing key.
   std::vector<Suspect> suspects;         // Unread fields that may be outcomes,
@@ -148,9 +150,11 @@ struct CallLog : ReadFacts {
   // By message, how many operations have an unknown outcome because of it.
   std::map<std::string, uint64_t> errors;
   bool has_false_ok = false;  // That made an outcome unknown.
+  bool has_outcome_results = false;  // An update returns a word such as `ok`.
   uint64_t completed_updates = 0;  // Of records with free field names.
   int flag_fields = 0;             // Fields with a FieldUse::flag_bit.
   std::string named_model;         // By a wrapper or a column.
+  bool mentions_queue = false;     // Under another name, such as `workload`.
   std::string_view function_2;  // What that number was taken for, if anything.
   std::set<lin::Value> cas_words;  // Results of a cas, taken for its outcome.
   std::string guess;               // The first one; --strict refuses it.
@@ -178,6 +182,9 @@ struct CallLog : ReadFacts {
 };
 
 std::string UnknownFunctionText(std::string_view name);
+
+// Quotes a word for a POSIX shell, and keeps it from looking like an option.
+std::string OptionWith(std::string_view option, std::string_view word);
 
 // `FILE:LINE: reason`.
 std::unexpected<raft::Error> BadLine(std::string_view path, size_t line,

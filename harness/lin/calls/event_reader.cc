@@ -97,10 +97,10 @@ raft::Result<std::optional<EventReader::Event>> EventReader::ReadUntyped() {
         "the operation has no call time; name its fields with --fields "
         "call=NAME,return=NAME");
   }
-  return Bad(fmt::format(
-      "unknown event type {0}: expected invoke, ok, fail or info; map it with "
-      "--types {0}=TYPE",
-      word));
+  return Bad(
+      fmt::format("unknown event type {}: expected invoke, ok, fail or info; "
+                  "map it with {}",
+                  word, OptionWith("--types", word + "=TYPE")));
 }
 
 // Whatever breaks things has a keyword for a name, as :nemesis, or at least no
@@ -167,7 +167,7 @@ raft::Result<std::optional<EventReader::Event>> EventReader::Parse(
   }
   if (!IsClient(process, event)) {
     if (invokes && !foreign_call_ && process != nullptr &&
-        process->datum.kind == Datum::Kind::kText &&
+        (process->datum.kind == Datum::Kind::kText || rules_.strict) &&
         !process->datum.text.contains("nemesis") &&
         event.function != CallReader::kNoFunction) {
       foreign_call_ = event;
@@ -198,13 +198,18 @@ raft::Result<void> EventReader::Add(const Record& record) {
   // The number of the line, if it is the only event there.
   last_ = std::max(last_ + 1, static_cast<lin::Time>(record.line));
   log_.positions.are_lines &= last_ == static_cast<lin::Time>(record.line);
-  CountTime();
+  CountTime(**event);
   (*event)->time = last_;
   return Take(**event);
 }
 
-void EventReader::CountTime() {
+void EventReader::CountTime(const Event& event) {
   FieldSlot* const slot = fields_.Peek(Role::kTime);
+  if (slot == nullptr && !clocks_.is_done()) {
+    OpenCallOf(event.pair);
+    clocks_.Add(fields_.slots(), log_.values, pairs_.Find(event.pair),
+                event.type != OutcomeWord::kInvoke);
+  }
   if (slot == nullptr) return;
   Positions& positions = log_.positions;
   const int digits = positions.times.fraction_digits();
@@ -376,11 +381,12 @@ raft::Result<void> EventReader::Return(const Event& event, size_t& open) {
 raft::Result<void> EventReader::Finish() {
   if (auto put = PutInOrder(); !put) return put;
   // Where clients have names, a misspelled function looks like a nemesis.
-  if (foreign_call_ && !has_numbers_) {
+  if (foreign_call_ && (!has_numbers_ || rules_.strict)) {
     return BadLine(
         log_.files.back(), foreign_call_->line,
         UnknownFunctionText(log_.functions[foreign_call_->function]));
   }
+  if (times_ == 0) log_.contradicting_time = clocks_.Contradicting();
   if (back_ != 0) {
     log_.notes.push_back(
         fmt::format("{} of {} times {} earlier than a preceding time; events "

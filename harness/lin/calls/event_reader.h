@@ -10,6 +10,7 @@
 
 #include "harness/lin/calls/call_reader.h"
 #include "harness/lin/calls/calls.h"
+#include "harness/lin/calls/clock_finder.h"
 #include "harness/lin/calls/outcomes.h"
 #include "harness/lin/calls/record_fields.h"
 #include "harness/lin/formats/record.h"
@@ -56,7 +57,7 @@ class EventReader {
   bool IsClient(const FieldSlot* process, const Event& event) const;
   raft::Result<void> Hold(Event event, const Record& record);
   raft::Result<void> PutInOrder();
-  void CountTime();
+  void CountTime(const Event& event);
   raft::Result<void> Take(const Event& event);
   raft::Result<void> Invoke(const Event& event, size_t& open);
   raft::Result<void> Return(const Event& event, size_t& open);
@@ -69,6 +70,7 @@ class EventReader {
   const bool by_time_;
   RecordFields fields_;
   CallReader reader_;
+  ClockFinder clocks_;
   std::vector<Held> held_;
   std::deque<HeldField> held_fields_;
   lin::ValueIndex pairs_;

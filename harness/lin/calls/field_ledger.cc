@@ -9,15 +9,17 @@ namespace harness {
 void FieldUse::Count(const Datum& datum, const lin::Values& known,
                      unsigned completed, bool is_call,
                      std::optional<size_t> id) {
-  constexpr size_t kValuesMax = 12;
   constexpr uint64_t kEvictionPeriod = 31;
   rows += completed != 0 ? 1 : 0;
   functions |= completed;
-  const bool is_full = values.size() == kValuesMax;
+  const bool is_full = values.size() == kTalliesMax;
   if (is_full && meaning.is_exempt) return;
   const std::string_view word = datum.Word();
   auto tally = std::ranges::find_if(values, [&](const Tally& other) {
-    return other.value == datum.value && (word.empty() || other.text == word);
+    // Times and ids differ in their last character.
+    return other.value == datum.value &&
+           (word.empty() ||
+            (other.text.ends_with(word.back()) && other.text == word));
   });
   if (id && completed != 0 && !meaning.is_exempt) {
     if (*id >= has_any.size()) {

@@ -18,6 +18,8 @@ namespace harness {
 
 inline constexpr int kFlagsMax = 8;  // The bits of Call::flags.
 
+inline constexpr size_t kTalliesMax = 12;  // Of one field.
+
 // One value of an unread field.
 struct Tally {
   lin::Value value = lin::kNil;  // Nil for a text or a word.
@@ -34,7 +36,8 @@ struct FieldUse {
   // The functions (BitOf) whose completed reads have it unread and not blank.
   unsigned unread_on = 0;
   // `FILE:LINE: ...` of the first update of which it may be the unread result,
-  // error or version; empty if there is none.
+  // error or version; empty if there is none. If it ends with `;`,
+  // JudgeUnreadFields adds the advice.
   std::string refusal = {};
   // The same for a flag such as 0 or `no`. It counts only if the field is not
   // general, as it is if a read, a write or a call event has it.

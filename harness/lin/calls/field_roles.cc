@@ -86,8 +86,8 @@ constexpr std::string_view kMetadataWords =
     "severity "
     "cached redirected forwarded retried fault faults nemesis ";
 
-// A name that consists only of these, a unit and `id` never puts a failure in
-// doubt.
+// These never put a failure in doubt. A name matches whole, apart from a unit,
+// `id` and kAffixes.
 constexpr std::string_view kExemptNames =
     " node host server replica member shard partition peer endpoint target "
     "addr address ip port region zone dc index idx uuid seq sequence latency "
@@ -96,7 +96,10 @@ constexpr std::string_view kExemptNames =
     "column conn connection size bytes len length test scenario workload "
     "cached redirected forwarded fault faults nemesis final hops experiment "
     "coordinator servedby currentterm logindex commitindex appliedindex "
-    "name count num ";
+    "name count num hostname lat retrycount attemptcount leadernode leaderterm "
+    "targetnode instance pod url session tid ballot round view redirects ";
+constexpr std::string_view kAffixes =
+    " n no num number name addr address ip port index idx ";
 
 // In small letters; `clientId`, `client_id` and `client-id` are two words.
 std::vector<std::string> WordsOf(std::string_view name) {
@@ -107,7 +110,7 @@ std::vector<std::string> WordsOf(std::string_view name) {
     const bool is_capital = c >= 'A' && c <= 'Z';
     begins |= is_capital && !was_capital;
     was_capital = is_capital;
-    if (std::string_view("_- .()[]?").contains(c)) {
+    if (std::string_view("_- .()[]?@").contains(c)) {
       begins = true;
       continue;
     }
@@ -135,12 +138,19 @@ std::string_view UnitOf(std::string_view word) {
 }
 
 FieldName DescribeName(std::string_view name) {
-  FieldName field = {.is_exempt = true};
+  FieldName field;
   std::string whole;
   std::string telling;  // Without words for time,
   bool has_time = false;
   bool has_id = false;  // and without `id`.
+  std::string previous;
+  std::string stem;  // Also without kAffixes.
   for (const std::string& word : WordsOf(name)) {
+    // The last word says what the field is, unless that is just some code.
+    field.may_be_setting =
+        !whole.empty() && (previous == "on" || !ListHas(kResultWords, word) ||
+                           (word == "code" && !field.suggests_result));
+    previous = word;
     whole += word;
     if (ListHas(kTimeWords, word)) {
       has_time = true;
@@ -149,7 +159,7 @@ FieldName DescribeName(std::string_view name) {
       has_id = true;
     } else {
       telling += word;
-      field.is_exempt &= ListHas(kExemptNames, word);
+      if (!ListHas(kAffixes, word)) stem += word;
     }
     field.suggests_version |= ListHas(kVersionWords, word);
     field.suggests_result |= ListHas(kResultWords, word);
@@ -159,7 +169,12 @@ FieldName DescribeName(std::string_view name) {
   }
   field.is_metadata = (field.is_metadata || has_time) &&
                       !name.contains("err") && !name.contains("Err");
-  field.is_exempt |= ListHas(kExemptNames, telling);
+  field.is_exempt = telling.empty() || ListHas(kExemptNames, telling) ||
+                    ListHas(kExemptNames, stem);
+  const std::string verb = whole.substr(whole.starts_with("is") ? 2 : 0);
+  field.is_success = FindOutcome(verb) == OutcomeWord::kOk ||
+                     ListHas(" written saved persisted ", verb);
+  field.has_time_word = has_time;
   field.names_result = ListHas(kResultNames, whole);
   field.has_result_word = field.suggests_result;
   field.suggests_version &= !field.is_metadata;

@@ -49,6 +49,9 @@ struct FieldName {
   bool is_exempt = false;      // Its values never put a failure in doubt.
   bool is_code = false;        // A number in it is a status.
   bool is_negative = false;    // True in it is a failure, as in `failed`.
+  bool is_success = false;     // True in it is a success, as in `stored`.
+  bool may_be_setting = false;  // Such as `fail_fast`, despite its result word.
+  bool has_time_word = false;
   bool may_be_key = false;
   bool is_ignored = false;     // By --ignore-fields.
   std::string_view unit = {};  // Of a time: s, ms, us, ns, or empty.

@@ -62,9 +62,10 @@ raft::Result<void> OperationReader::ReadTimes(Call& call) {
   FieldSlot* const returned = FindReturnTime(*called);
   if (has_return_field_ && inferred_return_ != nullptr) {
     return Bad(fmt::format(
-        "'{0}' is the return time of earlier records, but this one has "
-        "another; pass --fields output={0} if it is a result",
-        inferred_return_->name));
+        "'{}' is the return time of earlier records, but this one has "
+        "another; pass {} if it is a result",
+        inferred_return_->name,
+        OptionWith("--fields", "output=" + inferred_return_->name)));
   }
   for (FieldSlot* const slot : {called, returned}) {
     if (slot == nullptr) continue;

@@ -46,8 +46,9 @@ raft::Result<void> RecordFields::Add(std::string_view name, const Datum& datum,
   }
   slots_.push_back({use, datum, use->meaning.role, side});
   if (use->meaning.role == Role::kVersion &&
-      std::ranges::count(datum.text, '.') > 1) {
-    slots_.back().role = Role::kNone;  // That of a program, such as 1.2.3.
+      (datum.text.starts_with('v') ||
+       std::ranges::count(datum.text, '.') > datum.text.ends_with(".0"))) {
+    slots_.back().role = Role::kNone;  // That of a program: 1.2, 1.2.0 or v3.
   }
   roles_ |= RoleBit(use->meaning.role);
   return {};
@@ -198,7 +199,15 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
   const bool is_jepsen = log_.echoes && log_.notation == Notation::kEdn &&
                          call.result != lin::kUnseen;
   const bool counts = MayCount(function);
-  if (is_jepsen) return counts && (text == "count" || text == "total");
+  if (is_jepsen) {
+    // Two increments return the same number, which their calls do not have.
+    const auto repeats = [](const Tally& value) {
+      return value.rows > 1 && !value.on_calls && IsDigits(value.text);
+    };
+    return counts && (text == "count" || text == "total" ||
+                      (function != Function::kAdd && !name.is_exempt &&
+                       std::ranges::any_of(slot.use->values, repeats)));
+  }
   if (name.names_result && !IsUnset(slot)) {
     const std::string whole = Folded(text);
     const bool is_flag = whole == "done" || whole == "written";
@@ -292,23 +301,21 @@ bool RecordFields::MayBeValueRead(const FieldSlot& slot, const Call& call) {
 std::string RecordFields::Refusal(const FieldSlot& slot,
                                   const Call& call) const {
   return fmt::format(
-      "{0}:{1}: the field '{2}' ({3}) of this {4} is not read, and may "
-      "change the verdict; map it with --fields (such as output={2} or "
-      "error={2}), or pass --ignore-fields {2}",
+      "{}:{}: the field '{}' ({}) of this {} is not read, and may change the "
+      "verdict;",
       log_.files.back(), line_, Excerpt(slot.use->name),
       Excerpt(SpellingOf(slot.datum, log_.values)),
       log_.functions[call.function]);
 }
 
 void RecordFields::RefuseStatus(const FieldSlot& slot) {
-  std::string& refusal = slot.use->refusal;
-  if (!refusal.empty()) return;
-  refusal = fmt::format(
-      "{0}:{1}: invalid status {2}: expected ok, fail or unknown; map it to "
-      "one "
-      "with --types {2}=TYPE, or pass --ignore-fields {3}",
-      log_.files.back(), line_, Excerpt(SpellingOf(slot.datum, log_.values)),
-      slot.use->name);
+  if (!slot.use->refusal.empty()) return;
+  const std::string word = Excerpt(SpellingOf(slot.datum, log_.values));
+  slot.use->refusal = fmt::format(
+      "{}:{}: invalid status {}: expected ok, fail or unknown; map it to one "
+      "with {}, or pass {}",
+      log_.files.back(), line_, word, OptionWith("--types", word + "=TYPE"),
+      OptionWith("--ignore-fields", slot.use->name));
 }
 
 void RecordFields::MarkFlag(const FieldSlot& slot, bool is_set, Call& call) {
@@ -357,6 +364,10 @@ void RecordFields::Close(Call* call, bool is_response) {
     }
     use.Count(slot.datum, log_.values, is_complete ? BitOf(*function) : 0,
               !is_response, id);
+    if (use.meaning.is_success && is_complete) {
+      const auto truth = TruthOf(SpellingOf(slot.datum, log_.values));
+      if (truth) MarkFlag(slot, *truth, *call);
+    }
     bool refuses = false;
     if (Asks(*function)) {
       if (is_complete && (slot.role == Role::kNone || !IsUnset(slot))) {

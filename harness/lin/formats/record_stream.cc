@@ -174,6 +174,7 @@ bool RecordStream::OpenTable(std::string_view text, size_t title_lines) {
 raft::Result<bool> RecordStream::OpenBracketed(std::string_view text,
                                                bool is_edn,
                                                RecordOptions options) {
+  log_.notation = is_edn ? Notation::kEdn : Notation::kJson;
   if (text.starts_with('{')) {
     const WrapperMembers outer = ScanMembers(text.substr(1), is_edn);
     std::vector<std::string> names;
@@ -203,7 +204,6 @@ raft::Result<bool> RecordStream::OpenBracketed(std::string_view text,
       return false;
     }
   }
-  log_.notation = is_edn ? Notation::kEdn : Notation::kJson;
   if (is_edn) {
     records_ = std::make_unique<EdnRecords>(text, log_.values, options);
   } else {
@@ -243,9 +243,15 @@ raft::Result<bool> RecordStream::Next(Record& record) {
 }
 
 void RecordStream::ReadMember(const WrapperMember& member) {
-  if (rules_.Ignores(member.name) ||
-      !log_.NameModel(member.name, member.value)) {
-    log_.ListUnused(member.name);
+  const bool is_ignored = rules_.Ignores(member.name);
+  if (!is_ignored && log_.NameModel(member.name, member.value)) return;
+  log_.ListUnused(member.name);
+  if (is_ignored || !member.value.starts_with('{')) return;
+  // An object such as `config` may name the model.
+  for (const WrapperMember& inner :
+       ScanMembers(member.value.substr(1), log_.notation == Notation::kEdn)
+           .members) {
+    if (log_.named_model.empty()) log_.NameModel(inner.name, inner.value);
   }
 }
 

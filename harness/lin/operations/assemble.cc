@@ -285,6 +285,7 @@ class Assembler {
     }
     if (history.keys.empty()) KeyOf(lin::kUnseen);
     loaded_.initial = initial.value();
+    log_.lacks_reads |= maker.dropped_all_reads();
     loaded_.saw_nil = maker.saw_nil();
     return {};
   }

@@ -127,6 +127,11 @@ std::string ChooseModel(CallLog& log, const std::vector<Function>& functions,
   if (!log.named_model.empty()) return is_variant ? inferred : log.named_model;
   log.guessed_stack = inferred == "stack";
   if (log.guessed_stack) log.guess = "pass --model stack or --model queue";
+  if (log.guessed_stack && log.mentions_queue) {
+    log.guessed_stack = false;
+    log.Note("the file names a queue, so pop returns the oldest element");
+    return "queue";
+  }
   return inferred;
 }
 

@@ -76,6 +76,8 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeTransaction(
       const bool is_empty = appends_ && deed.value == log_.values.EmptyList();
       deed.value = is_empty ? kNil : initial_.In(deed.value);
     }
+    has_reads_ |= reads;
+    observes_ |= reads && deed.value != kUnseen;
     says |= !reads || deed.value != kUnseen;
   }
   if (!says) return Fate::kSilent;

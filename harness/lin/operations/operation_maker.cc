@@ -99,6 +99,8 @@ raft::Result<void> OperationMaker::Make(Function function, const Call& told,
                            log_.functions[told.function]));
   }
   const Call call = WithoutBlanks(verb, told);
+  has_reads_ |= Asks(function);
+  observes_ |= function == Function::kDrain && call.ended == Ended::kOk;
   if (call.ended == Ended::kFailed &&
       !(verb == Verb::kCompareAndSet && rules_.failed_cas_differs)) {
     ++log_.left_out.failed;
@@ -129,6 +131,9 @@ raft::Result<void> OperationMaker::Make(Function function, const Call& told,
   }
   const std::string_view wrong = model_.wrong(operation, log_.values);
   if (!wrong.empty()) return Bad(std::string(wrong));
+  observes_ |= operation.status != Status::kUnknown &&
+               (operation.result != kUnseen || call.tells_existence ||
+                verb == Verb::kCompareAndSet || verb == Verb::kAcquire);
   made.push_back(operation);
   return {};
 }

@@ -46,6 +46,8 @@ class OperationMaker {
                           std::vector<lin::Operation>& made);
   // Whether a read gave nil, and it was taken for a value.
   bool saw_nil() const { return saw_nil_; }
+  // Whether there were reads, but no operation observed the state.
+  bool dropped_all_reads() const { return has_reads_ && !observes_; }
 
  private:
   enum class Fate : unsigned char { kKept, kFailed, kSilent };
@@ -91,6 +93,8 @@ class OperationMaker {
   const bool is_versioned_;
   const bool joins_;  // and whether it is one of transactions.
   bool saw_nil_ = false;
+  bool has_reads_ = false;
+  bool observes_ = false;
   lin::Value drains_ = 0;
 };
 

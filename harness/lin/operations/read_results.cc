@@ -78,6 +78,9 @@ void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
     if (!Asks(functions[call.function])) {
       EraseWritten(log.values, call.argument, words);
       words.erase(call.second);
+      log.has_outcome_results |= call.result != call.argument &&
+                                 call.result != call.second &&
+                                 outcome_of(call.result);
     }
   }
   const auto given = [&](lin::Value word) {
@@ -86,9 +89,10 @@ void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
   for (const lin::Value word : log.cas_words) {
     if (words.contains(word) || given(word)) continue;
     log.doubt = fmt::format(
-        "a cas returns '{0}', which is both a value and an outcome; pass "
-        "--results cas=previous or --types {0}=TYPE",
-        log.Spelling(word));
+        "a cas returns '{}', which is both a value and an outcome; pass "
+        "--results cas=previous or {}",
+        log.Spelling(word),
+        OptionWith("--types", log.Spelling(word) + "=TYPE"));
   }
   if (words.empty()) return;
   if (appends) EraseAppended(log, functions, words);
@@ -103,12 +107,14 @@ void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
       call.result = lin::kNil;
     } else if (outcome == OutcomeWord::kUnknown ||
                outcome == OutcomeWord::kFail) {
-      if (!mapped && (call.is_confirmed || rules.strict)) {
+      // The results of updates may show that the field holds outcomes.
+      if (!mapped &&
+          (call.is_confirmed || rules.strict || !log.has_outcome_results)) {
         log.guess = log.doubt = fmt::format(
-            "the completed read on line {0} returns '{1}', which no operation "
-            "writes; pass "
-            "--types '{1}=unknown' if that is an error",
-            call.line, log.Spelling(call.result));
+            "the completed read on line {} returns '{}', which no operation "
+            "writes; pass {} if that is an error",
+            call.line, log.Spelling(call.result),
+            OptionWith("--types", log.Spelling(call.result) + "=unknown"));
       }
       log.CountError(std::string(log.values.NameOf(call.result)));
       call.ended = Ended::kUnknown;
@@ -142,10 +148,11 @@ raft::Result<void> CheckValuesWereFound(const CallLog& log, Function function,
   if (suspect == nullptr) return {};
   return log.BadCall(
       *reads.first,
-      fmt::format("no completed {0} has a value, and the field '{1}' is not "
-                  "read; pass --fields output={1} if it has the value, or else "
-                  "--ignore-fields {1}",
-                  name, Excerpt(suspect->name)));
+      fmt::format("no completed {} has a value, and the field '{}' is not "
+                  "read; pass {} if it has the value, or else {}",
+                  name, Excerpt(suspect->name),
+                  OptionWith("--fields", "output=" + suspect->name),
+                  OptionWith("--ignore-fields", suspect->name)));
 }
 
 using ReadSummaries = std::array<ReadSummary, kFunctions>;
@@ -246,17 +253,16 @@ raft::Result<bool> ResolveVersions(CallLog& log,
     are_expected |= call.ended == Ended::kDiffered ||
                     (call.ended == Ended::kOk && call.second == 0);
   }
-  if (bare != nullptr && !are_expected) {
-    return log.BadCall(
-        *bare, fmt::format("the field '{0}' may be the version that this write "
-                           "expects or the one that it creates; pass --fields "
-                           "expected-version={0}, --fields new-version={0} or "
-                           "--ignore-fields {0}",
-                           log.version_field->name));
-  }
   if (bare != nullptr) {
-    log.guess = fmt::format("pass --fields expected-version={}",
-                            log.version_field->name);
+    const std::string& name = log.version_field->name;
+    log.guess = "pass " + OptionWith("--fields", "expected-version=" + name);
+    if (are_expected) return has_versions;
+    return log.BadCall(
+        *bare, fmt::format("the field '{}' may be the version that this write "
+                           "expects or the one that it creates; {}, {} or {}",
+                           name, log.guess,
+                           OptionWith("--fields", "new-version=" + name),
+                           OptionWith("--ignore-fields", name)));
   }
   if (!has_versions && log.version_field != nullptr) {
     log.ListUnused(log.version_field->name);

@@ -4,6 +4,7 @@
 // Errors are kBadBytes with file, line, cause, and the option that resolves it.
 #pragma once
 
+#include <string_view>
 #include <vector>
 
 #include "harness/lin/calls/calls.h"
@@ -37,6 +38,11 @@ void JudgeUnreadFields(CallLog& log);
 
 // Applies --strict, and checks that the fields of --ok-if exist.
 raft::Result<void> CheckOptions(CallLog& log, const Rules& rules);
+
+// Redis answers a SET NX with OK or nil, and Go leaves out a false flag. Others
+// leave the result out after a timeout. `what` is missing from the call.
+raft::Result<void> ResolveMissing(const CallLog& log, const Rules& rules,
+                                  std::string_view what, Call& call);
 
 // Gives an outcome to the calls that lack a success flag of their function.
 raft::Result<void> ResolveFlags(CallLog& log, const Rules& rules);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/lin/calls/outcomes.h"
+#include "harness/lin/formats/unicode.h"
 #include "harness/lin/operations/results.h"
 
 namespace harness {
@@ -30,8 +31,12 @@ class FieldJudge {
   bool IsHarmlessConstant(const FieldUse& use) const {
     const Role role = use.meaning.role;
     const auto value = std::ranges::max_element(use.values, {}, &Tally::rows);
-    if (use.rows == 0 || value->rows != use.rows ||
-        (use.meaning.names_result &&
+    if (use.rows == 0 || value->rows != use.rows) return false;
+    if (ListHas(" deleted removed ", Folded(use.name)) &&
+        RowsOf(BitOf(Function::kDelete) | BitOf(Function::kRemove)) == 0) {
+      return has_values_ && FlagOf(value->text) == false;
+    }
+    if ((use.meaning.names_result &&
          !(ListHas(" done written ", Folded(use.name)) &&
            FlagOf(value->text) == true)) ||
         (role >= Role::kValue && role < Role::kUnknown) ||
@@ -80,6 +85,10 @@ class FieldJudge {
         top = &value;
       }
     }
+    if (top == nullptr && use.rows == RowsOf(~0U) && use.rows > 0 &&
+        !use.meaning.is_exempt) {
+      suspects.push_back({{{use.name, {"200"}}}, {}});  // All have failed.
+    }
     // A field that all writes have, and no read, is not blank in most rows.
     const uint64_t others = blanks > 0 || rows == 1 ? RowsOf(~0U) - rows : 0;
     const auto is_unset = [](const Tally& value) {
@@ -94,6 +103,32 @@ class FieldJudge {
     const bool is_status = use.meaning.is_code || use.meaning.is_negative;
     const uint64_t bonus = is_status ? rows : failures + (rows > 1 ? 1 : 0);
     add(blanks + others > 0, others + bonus, is_unset);
+  }
+
+  // The options that resolve a refusal.
+  static std::string Advice(const FieldUse& use) {
+    const FieldName& name = use.meaning;
+    const std::string field = Excerpt(use.name);
+    bool has_failure = false;
+    bool has_result = false;  // A value that is no outcome.
+    std::string ok_if;
+    for (const Tally& value : use.values) {
+      if (ReportsSuccess(value)) {
+        ok_if += OptionWith(" --ok-if", field + "=" + Excerpt(value.text));
+      } else {
+        (ReportsFailure(value.text) ? has_failure : has_result) = true;
+      }
+    }
+    const bool is_error =
+        name.is_code || name.is_negative || (has_failure && !has_result);
+    return fmt::format(
+        " pass{}, or else {}",
+        is_error && !ok_if.empty()
+            ? ok_if + " if other values mean an unknown outcome"
+        : is_error
+            ? OptionWith(" --fields", "error=" + field) + " if it is an error"
+            : OptionWith(" --fields", "output=" + field) + " if it is a result",
+        OptionWith("--ignore-fields", field));
   }
 
  private:
@@ -112,6 +147,11 @@ class FieldJudge {
             ListHas(" 408 409 429 500 502 503 504 ", text));
   }
 
+  static bool ReportsSuccess(const Tally& value) {
+    return value.text == "0" || ReportsNoError(value.text) ||
+           FindOutcome(value.text) == OutcomeWord::kOk;
+  }
+
   // A success, a missing key, or a value that only follows from the function.
   bool IsNeutral(const FieldUse& use, const Tally& value) const {
     const auto outcome = FindOutcome(value.text);
@@ -119,26 +159,43 @@ class FieldJudge {
       return (value.functions & BitOf(Function::kWrite)) == 0;
     }
     constexpr uint64_t kRowsMin = 3;
+    // Beside a success code, even the value of a whole function is a status.
+    const bool is_status = use.meaning.is_code ||
+                           (!use.meaning.is_metadata && !FlagOf(value.text) &&
+                            std::ranges::any_of(use.values, ReportsSuccess));
     return outcome == OutcomeWord::kOk || ReportsNoError(value.text) ||
            (value.rows >= kRowsMin && value.rows == RowsOf(value.functions) &&
-            !use.meaning.is_code && !ReportsFailure(value.text));
+            !is_status && !ReportsFailure(value.text));
   }
 
   bool IsFailureMark(const FieldName& name, const Tally& value) const {
     const std::string& text = value.text;
     if (name.is_exempt) return false;
+    const bool has_successes = value.on_calls || has_values_;
+    const bool is_setting = name.may_be_setting && has_successes;
     if (name.is_code && IsDigits(text)) {
-      return text != "0" && !(text.size() == 3 && text[0] == '2');
+      if (text == "0" || (text.size() == 3 && text[0] == '2')) return false;
+      // The failures of gRPC and HTTP.
+      const bool is_known = text.size() == 1 ||
+                            (text.size() == 2 && text <= "16") ||
+                            (text.size() == 3 && text >= "400" && text < "600");
+      return !is_setting || (is_known && !name.suggests_version);
+    }
+    if (IsDigits(text) && ReportsFailure(text)) {
+      return !has_successes && !name.is_metadata && RowsOf(kAsk) != 0;
     }
     if (const auto flag = FlagOf(text)) {
-      return (name.has_result_word || name.role != Role::kNone) &&
+      return !is_setting &&
+             (name.has_result_word || name.role != Role::kNone) &&
              *flag == name.is_negative;
     }
     // `leader-timeout` is a label if a call or a successful read has it.
     const std::string folded = Folded(text);
     const bool is_label =
-        (value.on_calls || has_values_) && !name.has_result_word &&
-        !FindOutcome(text) && folded != text && !folded.starts_with("err") &&
+        has_successes && !name.has_result_word && !FindOutcome(text) &&
+        folded != text &&
+        (!folded.starts_with("err") ||
+         (text.starts_with("error-") && !SuggestsFailure(text.substr(6)))) &&
         !folded.starts_with("connection") && !folded.starts_with("not");
     return SuggestsFailure(text) && !is_label;
   }
@@ -176,12 +233,27 @@ void JudgeUnreadFields(CallLog& log) {
       use.unread_on = 0;
       continue;
     }
-    // Jepsen copies the fields of a call into its return.
-    const bool is_copied = log.notation == Notation::kEdn &&
-                           std::ranges::any_of(use.values, &Tally::on_calls);
+    if (use.refusal.ends_with(';')) use.refusal += FieldJudge::Advice(use);
+    // Jepsen copies the fields of a call into its return. A full list of values
+    // may have missed a call.
+    const auto on_calls = static_cast<size_t>(
+        std::ranges::count(use.values, true, &Tally::on_calls));
+    const bool is_copied =
+        log.notation == Notation::kEdn && on_calls > 0 &&
+        (on_calls == use.values.size() || use.values.size() == kTalliesMax);
+    // No node or connection has such a name.
+    const bool is_exempt =
+        name.is_exempt &&
+        std::ranges::none_of(use.values, [](const Tally& value) {
+          return ListHas(" timeout timedout error fail failed reset refused ",
+                         Folded(value.text));
+        });
     const bool is_free =
         name.role == Role::kNone || name.is_weak || log.format == kLinOps;
-    if (is_free && !name.is_exempt && !is_copied) {
+    // ResolveFlags judges the blanks of a success flag that is never false.
+    const bool is_flag =
+        name.is_success && use.set_on != 0 && use.values.size() == 1;
+    if (is_free && !is_exempt && !is_copied && !is_flag) {
       judge.AddSuspects(use, log.suspects);
     }
     const bool repeats = std::ranges::any_of(
@@ -193,6 +265,46 @@ void JudgeUnreadFields(CallLog& log) {
   }
 }
 
+raft::Result<void> ResolveMissing(const CallLog& log, const Rules& rules,
+                                  std::string_view what, Call& call) {
+  const std::string_view mode = log.ResultMode(call.function, rules);
+  if (mode == "nil-fails") call.ended = Ended::kFailed;
+  if (mode == "nil-unknown") call.ended = Ended::kUnknown;
+  if (mode.starts_with("nil-") || mode == "ignore") return {};
+  return log.BadCall(
+      call,
+      fmt::format("the {1} of this {0} is nil or blank, but others report "
+                  "success; pass --results {0}=nil-fails if it had no "
+                  "effect, {0}=nil-unknown if it may have had one, or "
+                  "{0}=ignore if it succeeded",
+                  log.functions[call.function], what));
+}
+
+raft::Result<void> ResolveFlags(CallLog& log, const Rules& rules) {
+  if (log.flag_fields > kFlagsMax) {
+    return log.BadFile(fmt::format(
+        "more than {} fields report success; name some in --ignore-fields",
+        kFlagsMax));
+  }
+  for (const FieldUse& use : log.fields.uses()) {
+    if (use.set_on == 0) continue;
+    for (Call& call : log.calls) {
+      const auto function = log.meanings[call.function];
+      if ((call.flags & use.flag_bit) != 0 || call.ended != Ended::kOk ||
+          !function || (use.set_on & BitOf(*function)) == 0) {
+        continue;
+      }
+      if (rules.ok_if.contains(use.name)) {
+        call.ended = Ended::kUnknown;
+        continue;
+      }
+      auto done = ResolveMissing(log, rules, "field '" + use.name + "'", call);
+      if (!done) return done;
+    }
+  }
+  return {};
+}
+
 raft::Result<void> CheckOptions(CallLog& log, const Rules& rules) {
   for (const auto& [name, values] : rules.ok_if) {
     if (log.fields.Has(name)) continue;
@@ -202,10 +314,10 @@ raft::Result<void> CheckOptions(CallLog& log, const Rules& rules) {
   std::vector<std::string> unread = log.unused_fields;
   std::erase_if(unread, [&](auto& name) { return rules.Ignores(name); });
   if (!unread.empty()) {
-    return log.BadFile(fmt::format(
+    return log.BadFile(
         "--strict refuses unread fields; map them with --fields or --ok-if, "
-        "or pass --ignore-fields {}",
-        fmt::join(unread, ",")));
+        "or pass " +
+        OptionWith("--ignore-fields", fmt::to_string(fmt::join(unread, ","))));
   }
   if (log.guessed_counts) log.guess = "pass --results new or previous";
   if (log.guess.empty()) return {};

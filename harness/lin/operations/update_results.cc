@@ -18,23 +18,6 @@ namespace {
 
 using lin::Verb;
 
-// Redis answers a SET NX with OK or nil, and Go leaves out a false flag. Others
-// leave the result out after a timeout. `what` is missing from the call.
-raft::Result<void> ResolveMissing(const CallLog& log, const Rules& rules,
-                                  std::string_view what, Call& call) {
-  const std::string_view mode = log.ResultMode(call.function, rules);
-  if (mode == "nil-fails") call.ended = Ended::kFailed;
-  if (mode == "nil-unknown") call.ended = Ended::kUnknown;
-  if (mode.starts_with("nil-") || mode == "ignore") return {};
-  return log.BadCall(
-      call,
-      fmt::format("the {1} of this {0} is nil or blank, but others report "
-                  "success; pass --results {0}=nil-fails if it had no "
-                  "effect, {0}=nil-unknown if it may have had one, or "
-                  "{0}=ignore if it succeeded",
-                  log.functions[call.function], what));
-}
-
 class UpdateResolver {
  public:
   UpdateResolver(CallLog& log, const std::vector<Function>& functions,
@@ -42,6 +25,7 @@ class UpdateResolver {
       : log_(log), functions_(functions), model_(&model), rules_(rules) {}
 
   raft::Result<const lin::Model*> Run() {
+    if (rules_.failed_cas_differs) KeepFailedSwaps();
     if (log_.echoes) FindResultsInValues();
     Summarize();
     for (Call& call : log_.calls) {
@@ -73,6 +57,8 @@ class UpdateResolver {
     bool any = false;
     bool any_other_than_bit = false;
     bool any_success = false;  // OK or true.
+    bool any_found = false;    // A refused cas returns a value of its own.
+    uint64_t refusals = 0;     // Those with a result.
   };
 
   Verb VerbOf(const Call& call) const {
@@ -90,6 +76,26 @@ class UpdateResolver {
     return summaries_[static_cast<size_t>(functions_[call.function])];
   }
 
+  // Whether the result of a cas is its expected value, and its new value.
+  std::pair<bool, bool> Repeats(const Call& call) {
+    auto values = std::pair(call.argument, call.second);
+    if (call.second == lin::kUnseen) {
+      if (call.result == call.argument) return {true, true};
+      values = BothOf(log_.values, call.argument).value_or(values);
+    }
+    return {call.result == values.first, call.result == values.second};
+  }
+
+  void KeepFailedSwaps() {
+    for (Call& call : log_.calls) {
+      if (call.ended == Ended::kFailed && !log_.IsEmpty(call.result) &&
+          VerbOf(call) == Verb::kCompareAndSet) {
+        call.ended = Ended::kDiffered;
+        call.may_be_filler = true;
+      }
+    }
+  }
+
   // The value of a return event repeats the call, or else is its result.
   void FindResultsInValues() {
     const auto is_said = [&](const Call& call) {
@@ -98,8 +104,11 @@ class UpdateResolver {
              !IsBlank(Datum::From(log_.values, call.result));
     };
     unsigned returning = 0;
+    bool is_nil_usual = false;
     for (Call& call : log_.calls) {
       const Function function = functions_[call.function];
+      is_nil_usual |= call.result == lin::kNil && call.ended == Ended::kOk &&
+                      !Asks(function);
       if (Asks(function) || call.result == call.argument || !is_said(call)) {
         continue;
       }
@@ -114,7 +123,8 @@ class UpdateResolver {
         // A refused cas may return the value that it found.
         const bool is_word =
             IsNullWord(word) || outcome || FindOutcomeInMessage(word.Word());
-        call.has_output = call.may_be_unset =
+        call.may_be_filler |= call.result == 0;
+        call.has_output =
             !call.expects_version && call.result != call.second &&
             !lin::Values::IsList(call.result) &&
             (call.second != lin::kUnseen ||
@@ -140,6 +150,10 @@ class UpdateResolver {
       }
     }
     for (Call& call : log_.calls) {
+      if (call.ended == Ended::kDiffered && call.result == lin::kNil &&
+          !call.has_output && !is_nil_usual && !call.expects_version) {
+        call.has_output = call.may_be_filler = true;
+      }
       if ((returning & BitOf(functions_[call.function])) == 0) continue;
       call.has_output = call.has_output || is_said(call);
     }
@@ -148,6 +162,14 @@ class UpdateResolver {
   void Summarize() {
     for (const Call& call : log_.calls) {
       SummaryOf(call).any_success |= call.has_ok_output;
+      if (call.ended == Ended::kDiffered && call.has_output) {
+        ++SummaryOf(call).refusals;
+        SummaryOf(call).any_found =
+            SummaryOf(call).any_found ||
+            (call.result != lin::kNil && call.result != 0 &&
+             !TruthOf(log_.Spelling(call.result)) &&
+             Repeats(call) == std::pair(false, false));
+      }
       if (Asks(functions_[call.function]) || !call.has_output ||
           call.ended != Ended::kOk) {
         continue;
@@ -174,14 +196,22 @@ class UpdateResolver {
     call.ended = ended;
     return Drop(call);
   }
+  // Drops a result that is taken for a status, which --strict refuses.
+  bool Guess(Call& call, Ended ended) {
+    if (log_.guess.empty()) {
+      log_.guess = fmt::format(
+          "pass {} if that result is a status, or else --results {}=ignore",
+          OptionWith("--types", log_.Spelling(call.result) + "=TYPE"),
+          log_.functions[call.function]);
+    }
+    return End(call, ended);
+  }
 
   raft::Result<void> ResolveNil(Call& call) {
     const Summary& summary = SummaryOf(call);
     const bool is_omitted =
         summary.any_success && !call.has_output && !call.has_ok_output &&
-        (log_.IsEmpty(call.result) || call.result == call.argument) &&
-        (log_.output_field == nullptr ||
-         log_.output_field->meaning.role != Role::kExists);
+        (log_.IsEmpty(call.result) || call.result == call.argument);
     if ((!call.has_nil_output && !is_omitted) || call.ended != Ended::kOk)
       return {};
     // A request may succeed without getting the lock or swapping the value.
@@ -226,25 +256,21 @@ class UpdateResolver {
     const Summary& summary = SummaryOf(call);
     const auto bit = Bit(call.result);
     if (verb == Verb::kAcquire || verb == Verb::kRelease) {
-      if (summary.all_repeat || (summary.all_unset && summary.all_zero)) {
-        return Drop(call);
-      }
+      if (summary.all_repeat) return Drop(call);
+      if (summary.all_unset && summary.all_zero) return Guess(call, call.ended);
       if (summary.any_other_than_bit || summary.all_zero) return false;
       return bit == true ? Drop(call) : End(call, Ended::kFailed);
     }
     if (model_->kind == lin::Kind::kSet) {
-      if (summary.all_unset ||
-          (summary.all_repeat && summary.any_other_than_bit)) {
-        return Drop(call);
-      }
+      if (summary.all_repeat && summary.any_other_than_bit) return Drop(call);
+      if (summary.all_unset) return Guess(call, call.ended);
       if (!bit) return false;
       call.result = *bit ? 1 : 0;
       call.tells_previous = log_.checks_results = true;
       return true;
     }
-    if (summary.all_repeat || summary.all_zero || summary.all_unset) {
-      return Drop(call);
-    }
+    if (summary.all_repeat) return Drop(call);
+    if (summary.all_zero || summary.all_unset) return Guess(call, call.ended);
     return ResolveFlag(call);
   }
 
@@ -252,8 +278,8 @@ class UpdateResolver {
   bool ResolveFlag(Call& call) {
     const auto truth = TruthOf(log_.Spelling(call.result));
     if (!truth || *truth) return truth.has_value() && Drop(call);
-    return End(call, VerbOf(call) == Verb::kEnqueue ? Ended::kFailed
-                                                    : Ended::kUnknown);
+    return Guess(call, VerbOf(call) == Verb::kEnqueue ? Ended::kFailed
+                                                      : Ended::kUnknown);
   }
 
   bool ResolveCount(Call& call, std::string_view mode) {
@@ -281,18 +307,24 @@ class UpdateResolver {
     if (truth == true) return Drop(call);
     if (truth == false) return End(call, Ended::kDiffered);
     const bool is_unset = call.may_be_unset && call.result == 0;
-    auto values = std::pair(call.argument, call.second);
-    if (call.second == lin::kUnseen) {
-      values = BothOf(log_.values, call.argument).value_or(values);
-    }
-    const bool returns_new =
-        call.result == values.second ||
-        (call.second == lin::kUnseen && call.result == call.argument);
-    const bool repeats = returns_new || call.result == values.first;
+    const auto [returns_expected, returns_new] = Repeats(call);
+    const bool repeats = returns_expected || returns_new;
     if (call.ended == Ended::kDiffered) {
-      if (is_unset || repeats || call.expects_version) return Drop(call);
-      call.tells_previous = true;  // The value that it found.
-      return true;
+      if (call.expects_version || (returns_expected && returns_new)) {
+        return Drop(call);
+      }
+      const Summary& summary = SummaryOf(call);
+      call.tells_previous =  // The value that it found.
+          rules_.trusts_refused_cas ||
+          (!is_unset && !call.may_be_filler && (!repeats || summary.any_found));
+      if (call.tells_previous) return true;
+      // So many refusals without a value of their own show a convention.
+      constexpr uint64_t kRefusalsMin = 3;
+      log_.drops_found |=
+          summary.any_found || (!is_unset && summary.refusals < kRefusalsMin);
+      if (log_.guess.empty())
+        log_.guess = "pass --results cas=previous or cas=ignore";
+      return Drop(call);
     }
     if (call.is_confirmed) return (repeats || is_unset) && Drop(call);
     // A cas that returns its new value has succeeded, unless that is a status.
@@ -305,7 +337,7 @@ class UpdateResolver {
     // Where writes return true as well, it only means success.
     if (deletes.all_unset ||
         (deletes.all_true && writes.any && writes.all_true)) {
-      return Drop(call);
+      return Guess(call, call.ended);
     }
     const bool is_store =
         model_->kind == lin::Kind::kRegister || model_->name == "extended-kv";
@@ -329,31 +361,6 @@ class UpdateResolver {
 };
 
 }  // namespace
-
-raft::Result<void> ResolveFlags(CallLog& log, const Rules& rules) {
-  if (log.flag_fields > kFlagsMax) {
-    return log.BadFile(fmt::format(
-        "more than {} fields report success; name some in --ignore-fields",
-        kFlagsMax));
-  }
-  for (const FieldUse& use : log.fields.uses()) {
-    if (use.set_on == 0) continue;
-    for (Call& call : log.calls) {
-      const auto function = log.meanings[call.function];
-      if ((call.flags & use.flag_bit) != 0 || call.ended != Ended::kOk ||
-          !function || (use.set_on & BitOf(*function)) == 0) {
-        continue;
-      }
-      if (rules.ok_if.contains(use.name)) {
-        call.ended = Ended::kUnknown;
-        continue;
-      }
-      auto done = ResolveMissing(log, rules, "field '" + use.name + "'", call);
-      if (!done) return done;
-    }
-  }
-  return {};
-}
 
 raft::Result<const lin::Model*> ResolveUpdates(
     CallLog& log, const std::vector<Function>& functions,

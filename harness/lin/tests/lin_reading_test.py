@@ -284,7 +284,14 @@ CASES = [
     (table("op,value,status", "put,1,ok", "put,2,"), "", 2, "'status'"),
     (table("op,value,ok,err", "put,1,true,", "put,2,,EOF", "get,1,,"), "", 0, ""),
     # Passes without evidence.
-    (events(({"f": "put", "value": 1}, {}), ({"f": "get"}, {"type": "info"})),
+    *((events(({"f": "put", "value": 1}, {}), ({"f": "get"}, end)), options, 3,
+       "no read")
+      for end, options in (({"type": "info"}, ""), ({"type": "fail"}, ""),
+                           ({"value": None}, "--nil-says-nothing"))),
+    (operations({"op": "txn", "value": [["w", "x", 1], ["w", "y", 1]]},
+                {"op": "txn", "value": [["r", "x", None]], "error": "boom"}),
+     "", 3, "no read"),
+    (events(({"f": "cas", "value": [None, 1]}, {}), ({"f": "get"}, {"type": "info"})),
      "", 0, ""),
     (operations({"op": "put", "value": 1}, {"op": "get"}), "", 3, "no read"),
     *((table("op,value,error", "put,a,", "get,a,", f"get,,{error}"), options,
@@ -334,6 +341,131 @@ CASES = [
     ("[0\t:invoke\t:write\t1]\n[0\t:ok\t:write\t1]", "", 0, ""),
     *((operations(etcd(etcd_put()["Input"], {**etcd_put()["Output"], name: 7})),
        "", 0, name) for name in ("member-id", "MemberID")),
+]
+
+
+def late_read(name, *times):
+    """A read of nil, a write and maybe its read. A time may be None."""
+    read, write = {"f": "get", "process": 1}, {"f": "put", "value": 1}
+    stamps = [{} if time is None else {name: time} for time in times]
+    steps = [(read, {"value": None}), (write, {}), (read, {"value": 1})]
+    return events(*(({**call, **stamps[i]}, {**call, **end, **stamps[i + 1]})
+                    for i, (call, end) in zip(range(0, len(times), 2), steps)))
+
+
+def refused_cas(end):
+    return events(({"f": "put", "value": 1}, {}),
+                  ({"f": "cas", "value": 9, "expect": 7}, end))
+
+
+def jepsen(*steps):
+    """Each step has a function, and the fields of its call and of its return."""
+    return "".join(f"{{:process 0 :type :invoke :f :{f} {call}}}\n"
+                   f"{{:process 0 :type :ok :f :{f} {end}}}\n"
+                   for f, call, end in steps)
+
+
+TIMES = (50, 55, 10, 20, 57, 58)
+SWAPS = "op,value,expected,new,swapped,output"
+POPS_NEWEST = [{"op": op, "value": value, "start": 2 * i, "end": 2 * i + 1}
+               for i, (op, value) in enumerate([("push", 1), ("push", 2), ("pop", 2)])]
+
+CASES += [
+    # Times that contradict the lines.
+    (late_read("time", 50, None, 10, 20), "", 2, "--ignore-fields time"),
+    (late_read("time", 50, None, 10, 20), "--ignore-fields time", 0, ""),
+    (late_read("time", None, 60, 10, 20), "", 0, ""),
+    *((late_read(name, 50, 60, 10, 20), options, code, "")
+      for name in ("event_time", "mono_ns", "@timestamp")
+      for options, code in (("", 2), (f"--by-time --fields time={name}", 1),
+                            (f"--ignore-fields {name}", 0))),
+    *((late_read("when", *map(form, TIMES)), "", 2, "--by-time --fields time=when")
+      for form in ("10:00:{}.5".format, "2026-01-31T10:00:00.{}Z".format,
+                   "31.01.2026 10:00:{}".format, lambda s: 1_800_000_000 + s,
+                   lambda s: 1_800_000_000 + s / 100)),
+    (late_read("step", *TIMES), "", 0, ""),
+    (late_read("deadline_ms", 50, 50, 10, 10), "", 0, ""),
+    (late_read("wait_ms", 50, 60, 20, 10), "", 0, ""),
+    # The value that a refused cas found.
+    *((refused_cas({"value": found, "swapped": False}), options, code, "")
+      for found in (0, None)
+      for options, code in (("", 2), ("--results cas=ignore", 0))),
+    *((refused_cas({"value": found, "type": "fail"}), options, code, "")
+      for found, options, code in ((5, "", 0), (5, "--failed-cas-differs", 2),
+                                   (1, "--failed-cas-differs", 0))),
+    *((table(SWAPS, "put,1,,,,", "put,2,,,,", *swaps), options, code, "")
+      for swaps, options, code in (
+          (["cas,,1,3,false,1"], "", 2), (["cas,,7,1,false,1"], "", 2),
+          (["cas,,7,1,false,1"], "--results cas=previous", 1),
+          (["cas,,7,2,false,2"], "", 0), (["cas,,7,1,false,1"] * 3, "", 0),
+          (["cas,,7,1,false,1"] * 3, "--strict", 2),
+          (["cas,,7,8,false,2", "cas,,7,1,false,1"], "", 1))),
+    # An error word in a field that has no other outcome.
+    *((table("op,value", "put,a", "get,a", f"get,{word}"), options, code, "")
+      for word in ("pending", "payment failed")
+      for options, code in (("", 2), (f"--types '{word}=unknown'", 0))),
+    *((jepsen(*(("incr", f":value 1 {call}", f":value 1 :ticket {ticket}")
+                for ticket in tickets)), "", code, "ticket")
+      for call, tickets, code in (("", (1, 1), 2), ("", (1, 2), 0),
+                                  (":ticket 1", (1, 1), 0))),
+    *((json.dumps({**members, "ops": POPS_NEWEST}), "", 1, "queue model")
+      for members in ({"meta": {"model": "queue"}}, {"workload": "queue"},
+                      {"model": "QueueModel"})),
+    (json.dumps({"workload": "set", "ops": POPS_NEWEST}), "", 0, "stack model"),
+    # Omitted flags under other names.
+    *((table(f"op,value,{name}", "put,1,true", "put,2,", "get,2,"), options, code, "")
+      for name in ("done", "written", "is_stored", "completed")
+      for options, code in (("", 2), ("--results put=nil-fails", 1))),
+    (table("op,value,slow", "put,1,true", "put,2,", "get,2,"), "", 0, ""),
+    (operations({"op": "put", "value": 1}, {"op": "delete", "found": True},
+                {"op": "put", "value": 2}, {"op": "delete"}), "", 2, "delete=nil-fails"),
+    # Suspects.
+    *((table("op,value,x", *[f"put,1,{ok}", f"del,,{odd}", f"get,1,{ok}"] * 3),
+       "", code, "")
+      for ok, odd, code in ((0, 14, 2), (200, 403, 2), (0, 1, 1), ("a", "b", 1))),
+    *((table(f"op,value,{name}", "put,1,503", "get,,503"), "", 2, name)
+      for name in ("server_status", "sc")),
+    (table("op,value,batch", "put,1,500", "put,2,500", "get,1,500"), "", 1, ""),
+    *((jepsen(("put", ":value 1 :x 0", ":value 1 :x 0"),
+              ("get", f":x {asked}", ":value nil :x 14"),
+              ("get", ":x 0", ":value 1 :x 0")), "", code, "")
+      for asked, code in ((0, 2), (14, 1))),
+    *((table(f"op,value,{name}", f"put,1,{usual}", f"get,1,{usual}", f"get,,{odd}"),
+       "", code, name)
+      for name, usual, odd, code in (
+          ("replica_count", 3, 1, 2), ("fault", "", "timeout", 2),
+          ("conn", "up", "reset", 2), ("conn", 1, 2, 1), ("fault", "", "kill", 1),
+          ("hostname", "a", "b", 1), ("attempt_no", 1, 2, 1), ("lat_ms", 1, 9, 1),
+          ("n_retries", 0, 3, 1), ("server_addr", "a", "b", 1))),
+    *((table(f"op,value,{name}", f"put,a,{value}", f"get,a,{value}"), "", code, name)
+      for name, value, code in (
+          ("fail_fast", "true", 0), ("retry_on_error", "true", 0),
+          ("timeout_enabled", "true", 0), ("country_code", 49, 0),
+          ("http_version", 2, 0), ("profile", "error-injection", 0),
+          ("version", "v3", 0), ("version", "1.2", 0), ("version", "1.0", 2),
+          ("deleted", "false", 0), ("grpc_code", 14, 2),
+          ("write_failed", "true", 2), ("msg", "error-timeout", 2))),
+    # Advice that can be followed.
+    *((table("op,value,error", "put,1,", "get,1,", 'get,,"no such user, sorry"'),
+       options, code, part)
+      for options, code, part in (
+          ("", 2, "--types 'no such user, sorry=absent'"),
+          ("--types 'a=ok,no such user, sorry=absent,b=ok'", 1, ""),
+          ("--types a=bogus,b=ok", 2, "'bogus' is not one of"))),
+    (table("op,value,my tag", "put,1,a"), "--strict", 2, "--ignore-fields 'my tag'"),
+    *((table("op,value,my code", "put,1,0", "put,2,14", "get,1,0"), options, code, part)
+      for options, code, part in (("", 2, "pass --ok-if 'my code=0'"),
+                                  ("", 2, "--ignore-fields 'my code'"),
+                                  ("--ok-if 'my code=0'", 0, ""))),
+    # Guesses that --strict refuses.
+    *((table(RESULTS, *rows), options, code, "")
+      for rows, types in ((["put,1,true", "del,,true"], "true=ok"),
+                          (["put,1,0", "get,1,"], "0=ok"),
+                          (["put,1,false", "get,1,"], "false=unknown"))
+      for options, code in (("", 0), ("--strict", 2), (f"--strict --types {types}", 0))),
+    *((events(({"f": "put", "value": 1}, {}),
+              ({"f": "fetch", "process": "a"},) * 2), options, code, "")
+      for options, code in (("", 0), ("--strict", 2))),
 ]
 
 # Files that fail, and the options with which they pass.
