@@ -78,21 +78,27 @@ class ClockFinder {
   // Orders times of one form. Parsing each date would double the reading time.
   static Rank RankOf(std::string_view text) {
     const size_t colon = text.find(':');
-    const size_t date_size = colon == std::string_view::npos ? 0 : colon;
-    Rank rank;
-    uint64_t unit = 0;  // Of the previous digit of the fraction.
-    for (const char& c : text) {
-      const auto digit = static_cast<uint64_t>(c - '0');
-      if (digit <= 9 && unit == 0) {
-        rank.first = 10 * rank.first + digit;
-      } else if (digit <= 9 && unit > 1) {
-        rank.second += (unit /= 10) * digit;
-      } else if (c != ':' && &c > text.data() + date_size) {
-        if (unit != 0 || (c != '.' && c != ',')) break;
-        unit = 1'000'000'000;
+    auto at = text.begin();
+    const auto date_end = colon == std::string_view::npos ? at : at + colon;
+    const auto digit = [&] { return static_cast<uint64_t>(*at - '0'); };
+    uint64_t whole = 0;
+    for (; at != text.end(); ++at) {
+      if (digit() <= 9) {
+        whole = 10 * whole + digit();
+      } else if (*at != ':' && at > date_end) {
+        break;
       }
     }
-    return rank;
+    if (at == text.end() || (*at != '.' && *at != ',')) return {whole, 0};
+    uint64_t nanos = 0;
+    ++at;
+    for (int place = 0; place < 9; ++place) {
+      nanos *= 10;
+      if (at == text.end() || digit() > 9) continue;
+      nanos += digit();
+      ++at;
+    }
+    return {whole, nanos};
   }
 
   std::vector<Clock> clocks_;

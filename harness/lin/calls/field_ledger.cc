@@ -16,10 +16,7 @@ void FieldUse::Count(const Datum& datum, const lin::Values& known,
   if (is_full && meaning.is_exempt) return;
   const std::string_view word = datum.Word();
   auto tally = std::ranges::find_if(values, [&](const Tally& other) {
-    // Times and ids differ in their last character.
-    return other.value == datum.value &&
-           (word.empty() ||
-            (other.text.ends_with(word.back()) && other.text == word));
+    return other.value == datum.value && (word.empty() || other.text == word);
   });
   if (id && completed != 0 && !meaning.is_exempt) {
     if (*id >= has_any.size()) {
