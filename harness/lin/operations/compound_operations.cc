@@ -69,6 +69,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeTransaction(
     const bool reads = deed.what == lin::Deed::What::kRead;
     if (reads && initial_.IsAbsent(deed.value)) deed.value = kNil;
     if (reads && deed.value == kNil && rules_.nil_says_nothing) {
+      observes_ = true;
       deed.value = kUnseen;
     }
     saw_nil_ |= reads && deed.value == kNil;

@@ -172,7 +172,10 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeContains(
   // Some repeat what was asked for, and the answer behind it.
   const auto pair = PairOf(log_.values, call.result);
   const lin::Value told = pair ? pair->second : call.result;
-  if (told == kNil && rules_.nil_says_nothing) return Fate::kSilent;
+  if (told == kNil && rules_.nil_says_nothing) {
+    observes_ = true;
+    return Fate::kSilent;
+  }
   saw_nil_ |= told == kNil;
   operation.result = told == kNil ? 0 : Number(Bit(told));
   return Fate::kKept;
@@ -203,6 +206,7 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeRead(
   const bool saw_nothing = seen == kNil || seen == blank_;
   saw_nil_ |= saw_nothing;
   if (saw_nothing && rules_.nil_says_nothing) {
+    observes_ = true;
     if (version == kUnseen) return Fate::kSilent;
     seen = kUnseen;
   } else if (saw_nothing && !initial_.is_set()) {

@@ -46,7 +46,8 @@ class OperationMaker {
                           std::vector<lin::Operation>& made);
   // Whether a read gave nil, and it was taken for a value.
   bool saw_nil() const { return saw_nil_; }
-  // Whether there were reads, but no operation observed the state.
+  // Whether there were reads, but no operation observed the state. A nil that
+  // --nil-says-nothing drops counts as observed, because the user chose that.
   bool dropped_all_reads() const { return has_reads_ && !observes_; }
 
  private:

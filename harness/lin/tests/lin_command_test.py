@@ -114,10 +114,9 @@ class LinCommandTest(unittest.TestCase):
 
     def test_a_conflict_names_the_option_for_nil(self):
         file = HISTORIES / "cases/lost-write.edn"
-        # The option would drop the only read.
-        self.assertNotIn("--nil-says-nothing", lin(file).stdout)
+        self.assertIn("--nil-says-nothing", lin(file).stdout)
         self.assertNotIn("Knossos", lin(file, "--nil-says-nothing").stdout)
-        table = "start,end,op,value\n1,2,write,1\n3,4,read,\n5,6,read,1\n"
+        table = "start,end,op,value\n1,2,write,1\n3,4,read,\n"
         told = json.loads(self.lin_of(table, "--json").stdout)["files"][0]
         self.assertIn("--nil-says-nothing", told["hint"])
         for initial in ((), ("--initial", 0)):

@@ -284,10 +284,8 @@ CASES = [
     (table("op,value,status", "put,1,ok", "put,2,"), "", 2, "'status'"),
     (table("op,value,ok,err", "put,1,true,", "put,2,,EOF", "get,1,,"), "", 0, ""),
     # Passes without evidence.
-    *((events(({"f": "put", "value": 1}, {}), ({"f": "get"}, end)), options, 3,
-       "no read")
-      for end, options in (({"type": "info"}, ""), ({"type": "fail"}, ""),
-                           ({"value": None}, "--nil-says-nothing"))),
+    *((events(({"f": "put", "value": 1}, {}), ({"f": "get"}, {"type": end})), "", 3,
+       "no read") for end in ("info", "fail")),
     (operations({"op": "txn", "value": [["w", "x", 1], ["w", "y", 1]]},
                 {"op": "txn", "value": [["r", "x", None]], "error": "boom"}),
      "", 3, "no read"),
