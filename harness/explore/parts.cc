@@ -1,7 +1,9 @@
 #include "harness/explore/parts.h"
 
 #include <algorithm>
+#include <array>
 
+#include "harness/explore/model.h"
 #include "harness/subject/doer.h"
 #include "raft/core/message_hash.h"
 
@@ -153,7 +155,11 @@ Added Parts::Add(const invariants::Ghost& ghost) {
 Added Parts::Add(const RestPart& rest) {
   const auto add = [&](raft::Fingerprint& f) {
     rest.clients.AddTo(f);
-    for (const uint64_t ticks : rest.counts.ticks) f.Add(ticks);
+    std::array<uint64_t, kMostNodes> clocks = {};
+    for (raft::NodeId id = 1; id <= rest.counts.ticks.size(); ++id) {
+      clocks[f.NameOf(id) - 1] = rest.counts.ticks[id - 1];
+    }
+    for (size_t i = 0; i < rest.counts.ticks.size(); ++i) f.Add(clocks[i]);
     f.Add(rest.counts.changes);
     f.Add(rest.counts.leaving);
     f.Add(RenamedCut(rest.cut, f));

@@ -21,6 +21,8 @@ constexpr auto kModels = std::to_array<std::string_view>({
     "nodes=2\nlearners=1\ntimeouts=1\nterms=1\nproposals=1\nin_flight=3\n",
     "nodes=2\ndrive=1\ntimeouts=1\nterms=1\nin_flight=3\ncrashes=1\n",
     "nodes=2\ndrive=3\ntimeouts=1\nterms=1\nin_flight=3\ncrashes=1\n",
+    "nodes=2\nticks=14\nelection_tick=4\nheartbeat_tick=2\nmax_skew=1\n"
+    "terms=1\nin_flight=2\n",
 });
 
 Model ModelOf(std::string_view text, bool reduced) {
