@@ -1,9 +1,9 @@
 #include "harness/explore/parts.h"
 
 #include <algorithm>
-#include <array>
+#include <ranges>
+#include <vector>
 
-#include "harness/explore/model.h"
 #include "harness/subject/doer.h"
 #include "raft/core/message_hash.h"
 
@@ -155,11 +155,10 @@ Added Parts::Add(const invariants::Ghost& ghost) {
 Added Parts::Add(const RestPart& rest) {
   const auto add = [&](raft::Fingerprint& f) {
     rest.clients.AddTo(f);
-    std::array<uint64_t, kMostNodes> clocks = {};
-    for (raft::NodeId id = 1; id <= rest.counts.ticks.size(); ++id) {
-      clocks[f.NameOf(id) - 1] = rest.counts.ticks[id - 1];
-    }
-    for (size_t i = 0; i < rest.counts.ticks.size(); ++i) f.Add(clocks[i]);
+    const std::vector<uint64_t>& ticks = rest.counts.ticks;
+    raft::ForEachById(
+        f, std::views::iota(size_t{0}, ticks.size()),
+        [](size_t i) { return i + 1; }, [&](size_t i) { f.Add(ticks[i]); });
     f.Add(rest.counts.changes);
     f.Add(rest.counts.leaving);
     f.Add(RenamedCut(rest.cut, f));
