@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/flags/shell_word.h"
 #include "harness/lin/calls/outcomes.h"
 #include "harness/lin/formats/unicode.h"
 #include "invariants/linearizability/model.h"
@@ -95,14 +96,8 @@ std::unexpected<raft::Error> CallLog::BadFile(std::string_view reason) const {
 }
 
 std::string OptionWith(std::string_view option, std::string_view word) {
-  const bool is_plain = !word.empty() && std::ranges::all_of(word, [](char c) {
-    return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') ||
-           std::string_view("-_.:=/,").contains(c);
-  });
-  std::string quoted;
-  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
   return fmt::format("{}{}{}", option, word.starts_with('-') ? '=' : ' ',
-                     is_plain ? quoted : "'" + quoted + "'");
+                     word.empty() ? "''" : ShellWord(word));
 }
 
 std::string UnknownFunctionText(std::string_view name) {
