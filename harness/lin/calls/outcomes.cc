@@ -29,6 +29,12 @@ constexpr auto kOutcomeWords =
          " mismatch errversion versionmismatch wrongversion badversion "},
     });
 
+constexpr auto kIsPunctuation = [] {
+  std::array<bool, 256> table = {};
+  for (const unsigned char c : std::string_view(" _-:.<>()")) table[c] = true;
+  return table;
+}();
+
 bool ContainsAny(std::string_view folded,
                  std::initializer_list<std::string_view> parts) {
   return std::ranges::any_of(
@@ -38,23 +44,27 @@ bool ContainsAny(std::string_view folded,
 }  // namespace
 
 bool ListHas(std::string_view list, std::string_view folded) {
-  if (folded.empty() || folded.contains(' ')) return false;
+  if (folded.empty() || folded.front() == ' ' || folded.back() == ' ') {
+    return false;
+  }
   for (size_t at = list.find(folded); at != std::string_view::npos;
        at = list.find(folded, at + 1)) {
-    if (list[at - 1] == ' ' && list[at + folded.size()] == ' ') return true;
+    if (list[at - 1] == ' ' && list[at + folded.size()] == ' ') {
+      return !folded.contains(' ');
+    }
   }
   return false;
 }
 
 std::string Folded(std::string_view word) {
-  std::string folded;
+  std::string folded(word);
+  char* end = folded.data();
   for (const char c : word) {
-    if (c >= 'A' && c <= 'Z') {
-      folded += static_cast<char>(c - 'A' + 'a');
-    } else if (!std::string_view(" _-:.<>()").contains(c)) {
-      folded += c;
+    if (!kIsPunctuation[static_cast<unsigned char>(c)]) {
+      *end++ = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
     }
   }
+  folded.resize(static_cast<size_t>(end - folded.data()));
   return folded;
 }
 
@@ -191,8 +201,9 @@ bool IsNullWord(const Datum& datum) {
     return false;
   }
   const std::string word = Folded(datum.text);
-  return word.empty() ||
-         ListHas(" nil null none nan na n/a nat undefined nullptr ", word);
+  return word.empty() || word == "undefined" ||
+         (word[0] == 'n' &&
+          ListHas(" nil null none nan na n/a nat nullptr ", word));
 }
 
 bool IsAbsentWord(std::string_view word) {

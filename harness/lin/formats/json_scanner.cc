@@ -1,8 +1,21 @@
 #include "harness/lin/formats/json_scanner.h"
 
+#include <array>
+
 #include "harness/lin/formats/collections.h"
 
 namespace harness {
+namespace {
+
+// The bytes that stand for themselves in a string.
+constexpr auto kIsPlain = [] {
+  std::array<bool, 256> table = {};
+  for (size_t c = ' '; c < table.size(); ++c) table[c] = c != '"' && c != '\\';
+  table[0x7f] = false;
+  return table;
+}();
+
+}  // namespace
 
 bool JsonScanner::Object(std::vector<Field>& fields) {
   if (!Take('{')) return false;
@@ -22,15 +35,12 @@ bool JsonScanner::Word(std::string_view word) {
 
 bool JsonScanner::Text(std::string_view& text) {
   if (!Take('"')) return false;
-  const char* const begin = at_;
-  while (at_ != end_ && *at_ != '"') {
-    if (*at_ == '\\' || static_cast<unsigned char>(*at_) < ' ' || *at_ > '~') {
-      return false;
-    }
-    ++at_;
-  }
-  text = {begin, at_};
-  return Take('"');
+  const char* stop = at_;
+  while (stop != end_ && kIsPlain[static_cast<unsigned char>(*stop)]) ++stop;
+  if (stop == end_ || *stop != '"') return false;
+  text = {at_, stop};
+  at_ = stop + 1;
+  return true;
 }
 
 bool JsonScanner::Read(Datum& datum, int depth) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <string_view>
 
 namespace harness {
 
@@ -13,7 +14,8 @@ class LineCounter {
 
   // REQUIRES: `place` is not before the one asked for last.
   size_t At(const char* place) {
-    line_ += static_cast<size_t>(std::count(counted_, place, '\n'));
+    const std::string_view text(counted_, place);
+    for (size_t at = 0; (at = text.find('\n', at)) != text.npos; ++at) ++line_;
     counted_ = place;
     return line_;
   }
