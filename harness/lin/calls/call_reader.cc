@@ -1,5 +1,7 @@
 #include "harness/lin/calls/call_reader.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string_view>
 
@@ -277,6 +279,11 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
     if (!outcome && !returns_previous &&
         fields_.ValueOf(slot) != call.argument) {
       outcome = FindOutcomeInMessage(slot.datum.Word());
+      if (rules_.strict && outcome && !FindOutcome(slot.datum.Word())) {
+        log_.guess = fmt::format(
+            "pass {} if that result is an error",
+            OptionWith("--types", std::string(slot.datum.Word()) + "=unknown"));
+      }
     }
     if (!outcome || outcome == OutcomeWord::kInvoke) continue;
     if (log_.meanings[call.function] == Function::kCompareAndSet) {

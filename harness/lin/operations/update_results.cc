@@ -259,7 +259,10 @@ class UpdateResolver {
       if (summary.all_repeat) return Drop(call);
       if (summary.all_unset && summary.all_zero) return Guess(call, call.ended);
       if (summary.any_other_than_bit || summary.all_zero) return false;
-      return bit == true ? Drop(call) : End(call, Ended::kFailed);
+      if (bit == true) return Drop(call);
+      // 0 is a success in C.
+      return log_.Spelling(call.result) == "0" ? Guess(call, Ended::kFailed)
+                                               : End(call, Ended::kFailed);
     }
     if (model_->kind == lin::Kind::kSet) {
       if (summary.all_repeat && summary.any_other_than_bit) return Drop(call);

@@ -459,7 +459,9 @@ CASES += [
     *((table(RESULTS, *rows), options, code, "")
       for rows, types in ((["put,1,true", "del,,true"], "true=ok"),
                           (["put,1,0", "get,1,"], "0=ok"),
-                          (["put,1,false", "get,1,"], "false=unknown"))
+                          (["put,1,false", "get,1,"], "false=unknown"),
+                          (["put,1,io_error", "get,1,"], "io_error=unknown"),
+                          (["lock,,0", "lock,,1"], "0=fail,1=ok"))
       for options, code in (("", 0), ("--strict", 2), (f"--strict --types {types}", 0))),
     *((events(({"f": "put", "value": 1}, {}),
               ({"f": "fetch", "process": "a"},) * 2), options, code, "")
