@@ -1,7 +1,5 @@
 #include "harness/lin/calls/call_reader.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <string_view>
 
@@ -69,8 +67,7 @@ uint16_t CallReader::ReadFunction(bool false_is_read) {
 }
 
 void CallReader::ReadRequest(Call& call) {
-  const Function function =
-      log_.meanings[call.function].value_or(Function::kRead);
+  const Function function = log_.MeaningOf(call);
   FieldSlot* const key = fields_.Peek(Role::kKey);
   const bool lacks_key =
       key != nullptr && of_events_ &&
@@ -278,12 +275,8 @@ void CallReader::ReadUpdateResult(Ending& ending, Call& call) {
     if (returns_previous && outcome == OutcomeWord::kAbsent) continue;
     if (!outcome && !returns_previous &&
         fields_.ValueOf(slot) != call.argument) {
-      outcome = FindOutcomeInMessage(slot.datum.Word());
-      if (rules_.strict && outcome && !FindOutcome(slot.datum.Word())) {
-        log_.guess = fmt::format(
-            "pass {} if that result is an error",
-            OptionWith("--types", std::string(slot.datum.Word()) + "=unknown"));
-      }
+      outcome = rules_.strict ? FindOutcome(slot.datum.Word())
+                              : FindOutcomeInMessage(slot.datum.Word());
     }
     if (!outcome || outcome == OutcomeWord::kInvoke) continue;
     if (log_.meanings[call.function] == Function::kCompareAndSet) {
@@ -389,8 +382,7 @@ Ended CallReader::EndOf(Function function, const Ending& ending, Call& call) {
 }
 
 void CallReader::ReadResponse(std::optional<OutcomeWord> type, Call& call) {
-  const Function function =
-      log_.meanings[call.function].value_or(Function::kRead);
+  const Function function = log_.MeaningOf(call);
   Ending ending;
   if (type) ending.Add(*type);
   ReadStatus(type.has_value(), ending, call);

@@ -8,6 +8,7 @@
 // same for all of them, and is found out afterwards (assemble.h).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -161,6 +162,13 @@ struct CallLog : ReadFacts {
 
   uint16_t FunctionOf(std::string_view name);
   std::optional<Function> MeaningOf(std::string_view name) const;
+  // A function without a meaning counts as a read until it is refused.
+  Function MeaningOf(const Call& call) const {
+    return meanings[call.function].value_or(Function::kRead);
+  }
+  bool Mentions(Function function) const {
+    return std::ranges::find(meanings, function) != meanings.end();
+  }
   // What Rules::results has for the function; empty if nothing.
   std::string_view ResultMode(uint16_t function, const Rules& rules) const;
   // These two add their text unless it is there.

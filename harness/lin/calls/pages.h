@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <new>
 #include <type_traits>
@@ -34,8 +33,6 @@ class Pages {
 
   size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  T* data() { return data_; }
-  const T* data() const { return data_; }
   T* begin() { return data_; }
   T* end() { return data_ + size_; }
   const T* begin() const { return data_; }
@@ -46,11 +43,6 @@ class Pages {
   void Add(const T& element) {
     if ((size_ + 1) * sizeof(T) > bytes_) Reserve(size_ + size_ / 16 + 1024);
     data_[size_++] = element;
-  }
-  // What is new has any value.
-  void Resize(size_t size) {
-    if (size * sizeof(T) > bytes_) Reserve(std::max(size, 2 * size_));
-    size_ = size;
   }
   void Reserve(size_t size) {
     const size_t page = PageSize();

@@ -53,9 +53,7 @@ class Assembler {
  private:
   raft::Result<void> FindFunctions() {
     for (size_t i = 0; i < log_.functions.size(); ++i) {
-      const auto function = log_.meanings[i];
-      functions_.push_back(function.value_or(Function::kRead));
-      if (function) continue;
+      if (log_.meanings[i]) continue;
       for (const Call& call : log_.calls) {
         if (call.function != i) continue;
         return log_.BadCall(call, UnknownFunctionText(log_.functions[i]));
@@ -114,12 +112,11 @@ class Assembler {
     bool has_pairs = false;
     Keys keys = Keys::kNone;
     if (rules_.independent.value_or(true)) {
-      keys = FindKeys(log_, functions_, has_pairs);
+      keys = FindKeys(log_, has_pairs);
     }
     // A version that nobody was told is nil, and no key.
     if (keys == Keys::kAll && !rules_.independent &&
-        rules_.model == "versioned-register" &&
-        AreVersioned(log_, functions_, keys)) {
+        rules_.model == "versioned-register" && AreVersioned(log_, keys)) {
       keys = Keys::kNone;
     }
     if (rules_.independent.value_or(false)) {
@@ -135,14 +132,14 @@ class Assembler {
     }
     if (keys != Keys::kNone) {
       for (Call& call : log_.calls) {
-        const Function function = functions_[call.function];
+        const Function function = log_.MeaningOf(call);
         if (TakeKey(log_.values, function, keys, call)) continue;
         return log_.BadCall(call, "the value is not a [key value] pair");
       }
     }
     if (!rules_.model.empty()) {
       versions_ = rules_.model == "versioned-register" && log_.echoes;
-    } else if (AreVersioned(log_, functions_, keys)) {
+    } else if (AreVersioned(log_, keys)) {
       versions_ = true;
       log_.Guess(
           "values are treated as [version value] pairs; use --model to "
@@ -162,11 +159,11 @@ class Assembler {
     }
     if (log_.format != kEtcdOperations) {
       auto done = ResolveFlags(log_, rules_);
-      if (done) done = ResolveReads(log_, functions_, rules_, initial_);
+      if (done) done = ResolveReads(log_, rules_, initial_);
       if (!done) return done;
     }
     for (Call& call : log_.calls) {
-      const Function function = functions_[call.function];
+      const Function function = log_.MeaningOf(call);
       if (Asks(function) && initial_.IsAbsent(call.result)) {
         call.result = lin::kNil;
       }
@@ -177,10 +174,10 @@ class Assembler {
       }
     }
     if (!is_free_form) return FindModel(false);
-    const auto has_versions = ResolveVersions(log_, functions_);
+    const auto has_versions = ResolveVersions(log_);
     if (!has_versions) return std::unexpected(has_versions.error());
     if (auto done = FindModel(*has_versions); !done) return done;
-    const auto model = ResolveUpdates(log_, functions_, *model_, rules_);
+    const auto model = ResolveUpdates(log_, *model_, rules_);
     if (!model) return std::unexpected(model.error());
     model_ = *model;
     return {};
@@ -222,11 +219,11 @@ class Assembler {
         name.empty() ||
         (model_ != nullptr && (model_->kind == lin::Kind::kRegister ||
                                model_->kind == lin::Kind::kList));
-    if (may_be_plain && MakePlain(log_, functions_)) {
+    if (may_be_plain && MakePlain(log_)) {
       log_.notes.push_back(
           "each transaction has one step and is treated as a plain operation");
     }
-    if (name.empty()) name = ChooseModel(log_, functions_, versions_);
+    if (name.empty()) name = ChooseModel(log_, versions_);
     model_ = lin::FindModel(name);
     if (model_ != nullptr) return {};
     return log_.BadFile(fmt::format("unknown model '{}'", name));
@@ -247,11 +244,9 @@ class Assembler {
       log_.values.CallNil("nil");
       initial = Initial::Choose(log_, rules);
     }
-    const bool appends =
-        model_->name == "multi-register" && HaveAppends(log_, functions_);
-    const TextLists texts = model_->kind == lin::Kind::kList
-                                ? TextLists::Of(log_, functions_)
-                                : TextLists();
+    const bool appends = model_->name == "multi-register" && HaveAppends(log_);
+    const TextLists texts =
+        model_->kind == lin::Kind::kList ? TextLists::Of(log_) : TextLists();
     OperationMaker maker(log_, *model_, rules_, initial, texts, versions_,
                          appends);
     const std::vector<lin::Value> drained = CountDrained();
@@ -262,11 +257,11 @@ class Assembler {
     for (size_t i = 0; i < log_.calls.size(); ++i) {
       const Call& call = log_.calls[i];
       made.clear();
-      const auto done = maker.Make(functions_[call.function], call, made);
+      const auto done = maker.Make(log_.MeaningOf(call), call, made);
       if (!done) return log_.BadCall(call, done.error().Text());
       if (made.empty()) continue;
       const uint32_t key = KeyOf(call.key);
-      if (functions_[call.function] == Function::kDrain &&
+      if (log_.MeaningOf(call) == Function::kDrain &&
           call.ended != Ended::kOk) {
         SpreadDrain(static_cast<size_t>(
                         std::max<lin::Value>(drained[DrainedKey(call)], 0)),
@@ -320,14 +315,11 @@ class Assembler {
   // as were put in and not seen to come out.
   std::vector<lin::Value> CountDrained() {
     std::vector<lin::Value> counts;
-    if (std::find(functions_.begin(), functions_.end(), Function::kDrain) ==
-        functions_.end()) {
-      return counts;
-    }
+    if (!log_.Mentions(Function::kDrain)) return counts;
     for (const Call& call : log_.calls) {
       const size_t key = DrainedKey(call);
       if (key == counts.size()) counts.push_back(0);
-      switch (functions_[call.function]) {
+      switch (log_.MeaningOf(call)) {
         case Function::kEnqueue:
         case Function::kPush:
         case Function::kInsert:
@@ -364,7 +356,6 @@ class Assembler {
 
   CallLog log_;
   const Rules& rules_;
-  std::vector<Function> functions_;  // By number in the log.
   bool versions_ = false;            // Values are [version value].
   const lin::Model* model_ = nullptr;
   Initial initial_;

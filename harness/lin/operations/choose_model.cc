@@ -9,12 +9,12 @@ namespace harness {
 namespace {
 
 // Whether a read gave a number: of what is added to, that is the sum.
-bool ReadsNumbers(const CallLog& log, const std::vector<Function>& functions) {
+bool ReadsNumbers(const CallLog& log) {
   bool has_digits = false;
   for (const Call& call : log.calls) {
     if (call.ended != Ended::kOk) continue;
     // An add to a set returns at most whether the element was new.
-    const bool reads = functions[call.function] == Function::kRead;
+    const bool reads = log.MeaningOf(call) == Function::kRead;
     if (!reads && (!call.has_output || call.result == call.argument)) continue;
     if (lin::Values::IsInteger(call.result) && (reads || call.result > 1)) {
       return true;
@@ -80,10 +80,9 @@ lin::Verb VerbIn(const lin::Model& model, Function function) {
 }
 
 static std::string InferModel(const CallLog& log,
-                              const std::vector<Function>& functions,
                               bool versions) {
   unsigned called = 0;
-  for (const Call& call : log.calls) called |= BitOf(functions[call.function]);
+  for (const Call& call : log.calls) called |= BitOf(log.MeaningOf(call));
   const auto any = [&](std::initializer_list<Function> of) {
     for (const Function function : of) {
       if ((called & BitOf(function)) != 0) return true;
@@ -100,7 +99,7 @@ static std::string InferModel(const CallLog& log,
   if (any({Function::kAppend})) return "list";
   if (any({Function::kWrite, Function::kCompareAndSet, Function::kDelete}) &&
       (any({Function::kIncrement, Function::kDecrement}) ||
-       (any({Function::kAdd}) && ReadsNumbers(log, functions)))) {
+       (any({Function::kAdd}) && ReadsNumbers(log)))) {
     return "extended-kv";
   }
   if (any({Function::kIncrement, Function::kDecrement})) return "counter";
@@ -111,14 +110,13 @@ static std::string InferModel(const CallLog& log,
            Function::kContains})) {
     const bool counts =
         any({Function::kAdd}) && !any({Function::kRemove, Function::kContains});
-    return counts && ReadsNumbers(log, functions) ? "counter" : "set";
+    return counts && ReadsNumbers(log) ? "counter" : "set";
   }
   return HasKeys(log) ? "kv" : "register";
 }
 
-std::string ChooseModel(CallLog& log, const std::vector<Function>& functions,
-                        bool versions) {
-  const std::string inferred = InferModel(log, functions, versions);
+std::string ChooseModel(CallLog& log, bool versions) {
+  const std::string inferred = InferModel(log, versions);
   // Files call any store `kv`, so its functions select the variant.
   const bool is_variant =
       ListHas(" register kv list counter ", log.named_model) &&

@@ -11,8 +11,7 @@ namespace harness {
 
 // The name of one that lin::FindModel knows. `versions`: values are pairs of a
 // version and a value.
-std::string ChooseModel(CallLog& log, const std::vector<Function>& functions,
-                        bool versions);
+std::string ChooseModel(CallLog& log, bool versions);
 
 // The model's verb for a function; a verb that the model does not know if there
 // is none.

@@ -26,10 +26,7 @@ bool IsCompaction(const lin::Values& values, lin::Value argument) {
 }  // namespace
 
 bool OperationMaker::HasAdds(const CallLog& log) {
-  return std::ranges::any_of(log.meanings, [](const auto& function) {
-    return function == Function::kAdd || function == Function::kIncrement ||
-           function == Function::kDecrement;
-  });
+  return std::ranges::any_of(log.meanings, MayCount);
 }
 
 raft::Result<OperationMaker::Fate> OperationMaker::MakeVersionedPut(

@@ -92,10 +92,10 @@ raft::Result<void> ReadDeeds(CallLog& log, Function function, const Call& call,
   return {};
 }
 
-bool HaveAppends(CallLog& log, const std::vector<Function>& functions) {
+bool HaveAppends(CallLog& log) {
   std::vector<lin::Deed> deeds;
   for (const Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     if (function == Function::kAppend) return true;
     deeds.clear();
     if (function != Function::kTransaction ||
@@ -130,11 +130,11 @@ bool MakeTransactions(CallLog& log) {
   return true;
 }
 
-bool MakePlain(CallLog& log, std::vector<Function>& functions) {
+bool MakePlain(CallLog& log) {
   std::vector<lin::Deed> deeds;
   bool has_one = false;
   for (const Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     if (function != Function::kTransaction) continue;
     has_one = true;
     deeds.clear();
@@ -144,15 +144,12 @@ bool MakePlain(CallLog& log, std::vector<Function>& functions) {
   }
   if (!has_one) return false;
   const auto number_of = [&](What what) {
-    const uint16_t number = log.FunctionOf(what == What::kRead    ? "read"
-                                           : what == What::kWrite ? "write"
-                                                                  : "append");
-    functions.resize(log.functions.size());
-    functions[number] = *log.meanings[number];
-    return number;
+    return log.FunctionOf(what == What::kRead    ? "read"
+                          : what == What::kWrite ? "write"
+                                                 : "append");
   };
   for (Call& call : log.calls) {
-    if (functions[call.function] != Function::kTransaction) continue;
+    if (log.MeaningOf(call) != Function::kTransaction) continue;
     deeds.clear();
     if (!ReadDeeds(log, Function::kTransaction, call, deeds)) return false;
     const lin::Deed deed = deeds[0];

@@ -15,7 +15,7 @@ raft::Result<void> ReadDeeds(CallLog& log, Function function, const Call& call,
                              std::vector<lin::Deed>& deeds);
 
 // Whether a transaction appends something: then keys hold lists.
-bool HaveAppends(CallLog& log, const std::vector<Function>& functions);
+bool HaveAppends(CallLog& log);
 
 // Makes transactions of all reads and writes if the first read asks as one does,
 // `[[:r :x nil]]`, with a key before that or without. True if so.
@@ -23,6 +23,6 @@ bool MakeTransactions(CallLog& log);
 
 // Makes a plain read, write or append of each transaction that is one alone, if
 // there are some and all of them are. True if so.
-bool MakePlain(CallLog& log, std::vector<Function>& functions);
+bool MakePlain(CallLog& log);
 
 }  // namespace harness

@@ -38,11 +38,10 @@ void EraseWritten(lin::Values& values, lin::Value written,
 }
 
 // Appends may spell a word.
-void EraseAppended(const CallLog& log, const std::vector<Function>& functions,
-                   std::set<lin::Value>& words) {
+void EraseAppended(const CallLog& log, std::set<lin::Value>& words) {
   std::erase_if(words, [&](lin::Value word) {
     return std::ranges::any_of(log.calls, [&](const Call& call) {
-      return !Asks(functions[call.function]) && !log.IsEmpty(call.argument) &&
+      return !Asks(log.MeaningOf(call)) && !log.IsEmpty(call.argument) &&
              log.values.IsText(call.argument) &&
              log.values.NameOf(word).starts_with(
                  log.values.NameOf(call.argument));
@@ -52,16 +51,15 @@ void EraseAppended(const CallLog& log, const std::vector<Function>& functions,
 
 // A word such as `timeout` or `ok` where a value belongs, and that nobody
 // wrote.
-void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
-                         const Rules& rules, const Initial& initial) {
-  const bool appends =
-      std::ranges::find(functions, Function::kAppend) != functions.end();
+void ResolveOutcomeWords(CallLog& log, const Rules& rules,
+                         const Initial& initial) {
+  const bool appends = log.Mentions(Function::kAppend);
   const auto outcome_of = [&](lin::Value value) {
     const std::string_view text = Datum::From(log.values, value).Word();
     return appends ? FindOutcome(text) : FindOutcomeInMessage(text);
   };
   const auto is_read = [&](const Call& call) {
-    return Asks(functions[call.function]) && call.ended == Ended::kOk;
+    return Asks(log.MeaningOf(call)) && call.ended == Ended::kOk;
   };
   std::set<lin::Value> words = log.cas_words;
   for (const Call& call : log.calls) {
@@ -75,7 +73,7 @@ void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
   words.erase(initial.value());
   for (const Call& call : log.calls) {
     if (words.empty()) break;
-    if (!Asks(functions[call.function])) {
+    if (!Asks(log.MeaningOf(call))) {
       EraseWritten(log.values, call.argument, words);
       words.erase(call.second);
       log.has_outcome_results |= call.result != call.argument &&
@@ -95,14 +93,14 @@ void ResolveOutcomeWords(CallLog& log, const std::vector<Function>& functions,
         OptionWith("--types", log.Spelling(word) + "=TYPE"));
   }
   if (words.empty()) return;
-  if (appends) EraseAppended(log, functions, words);
+  if (appends) EraseAppended(log, words);
   for (Call& call : log.calls) {
     if (!is_read(call) || !words.contains(call.result)) continue;
     const auto mapped = given(call.result);
     const auto outcome = mapped ? mapped : outcome_of(call.result);
-    const bool has_value_column =
-        call.has_output && !log.echoes && call.argument != lin::kUnseen &&
-        functions[call.function] != Function::kContains;
+    const bool has_value_column = call.has_output && !log.echoes &&
+                                  call.argument != lin::kUnseen &&
+                                  log.MeaningOf(call) != Function::kContains;
     if (mapped == OutcomeWord::kAbsent) {
       call.result = lin::kNil;
     } else if (outcome == OutcomeWord::kUnknown ||
@@ -159,11 +157,11 @@ using ReadSummaries = std::array<ReadSummary, kFunctions>;
 
 // Go's `omitempty` and JSON.stringify leave out a missing value. To ignore such
 // reads would hide lost writes.
-void ResolveOmittedValues(CallLog& log, const std::vector<Function>& functions,
-                          const ReadSummaries& summaries, const Rules& rules) {
+void ResolveOmittedValues(CallLog& log, const ReadSummaries& summaries,
+                          const Rules& rules) {
   if (log.format == kLinOps) return;
   for (Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     const ReadSummary& reads = summaries[static_cast<size_t>(function)];
     if (call.result != lin::kUnseen || call.ended != Ended::kOk ||
         !Asks(function))
@@ -182,15 +180,13 @@ void ResolveOmittedValues(CallLog& log, const std::vector<Function>& functions,
 
 }  // namespace
 
-raft::Result<void> ResolveReads(CallLog& log,
-                                const std::vector<Function>& functions,
-                                const Rules& rules, const Initial& initial) {
-  if (log.format != kLinOps)
-    ResolveOutcomeWords(log, functions, rules, initial);
+raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
+                                const Initial& initial) {
+  if (log.format != kLinOps) ResolveOutcomeWords(log, rules, initial);
   ReadSummaries summaries;
   bool writes_maps = false;
   for (const Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     if (!Asks(function)) {
       writes_maps = writes_maps || lin::Values::IsList(call.argument) ||
                     lin::Values::IsList(call.second);
@@ -212,7 +208,7 @@ raft::Result<void> ResolveReads(CallLog& log,
     }
   }
   for (Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     if (log.echoes || !Asks(function) || function == Function::kContains) {
       continue;
     }
@@ -232,18 +228,17 @@ raft::Result<void> ResolveReads(CallLog& log,
                                         summaries[i], writes_maps);
     if (!checked) return checked;
   }
-  ResolveOmittedValues(log, functions, summaries, rules);
+  ResolveOmittedValues(log, summaries, rules);
   return {};
 }
 
-raft::Result<bool> ResolveVersions(CallLog& log,
-                                   const std::vector<Function>& functions) {
+raft::Result<bool> ResolveVersions(CallLog& log) {
   const Call* bare = nullptr;
   bool has_versions = false;
   bool are_expected = false;
   for (Call& call : log.calls) {
     if (call.tells_version) call.result = NumberInText(log.values, call.result);
-    if (call.expects_version || functions[call.function] == Function::kRead) {
+    if (call.expects_version || log.MeaningOf(call) == Function::kRead) {
       call.second = NumberInText(log.values, call.second);
     }
     has_versions |= call.expects_version || call.tells_version;

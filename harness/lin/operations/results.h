@@ -14,23 +14,19 @@
 
 namespace harness {
 
-// `functions` are those of the log, by number.
-
 // Decides which field has the values that were read, and takes words such as
 // `timeout` in their place as outcomes.
-raft::Result<void> ResolveReads(CallLog& log,
-                                const std::vector<Function>& functions,
-                                const Rules& rules, const Initial& initial);
+raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
+                                const Initial& initial);
 
 // Returns whether writes have versions.
-raft::Result<bool> ResolveVersions(CallLog& log,
-                                   const std::vector<Function>& functions);
+raft::Result<bool> ResolveVersions(CallLog& log);
 
 // Afterwards a completed update has a result only if the model checks it.
 // Returns the model, which is extended-kv if deletes report a missing key.
-raft::Result<const lin::Model*> ResolveUpdates(
-    CallLog& log, const std::vector<Function>& functions,
-    const lin::Model& model, const Rules& rules);
+raft::Result<const lin::Model*> ResolveUpdates(CallLog& log,
+                                               const lin::Model& model,
+                                               const Rules& rules);
 
 // Lists the unread fields and the suspects among them, and settles each
 // FieldUse::refusal.

@@ -88,14 +88,13 @@ std::optional<Pair> BothOf(lin::Values& values, lin::Value value) {
                               : PairOf(values, value);
 }
 
-Keys FindKeys(const CallLog& log, const std::vector<Function>& functions,
-              bool& has_pairs) {
+Keys FindKeys(const CallLog& log, bool& has_pairs) {
   if (!log.may_be_keyed || log.calls.empty()) return Keys::kNone;
   const lin::Values& values = log.values;
   bool all = true;
   bool tagged = false;
   for (const Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     const auto asked = KeyIn(values, function, call.argument);
     has_pairs |= asked.has_value() && function != Function::kTransaction;
     tagged |= values.MarkOf(call.argument) == kTuple ||
@@ -137,14 +136,13 @@ bool TakeKey(lin::Values& values, Function function, Keys keys, Call& call) {
          HasOwnResult(function, call) || call.result == lin::kUnseen;
 }
 
-bool AreVersioned(const CallLog& log, const std::vector<Function>& functions,
-                  Keys keys) {
+bool AreVersioned(const CallLog& log, Keys keys) {
   if (!log.may_be_keyed || log.calls.empty()) return false;
   bool tells = keys != Keys::kNone;
   for (const Call& call : log.calls) {
     const auto asked = PairOf(log.values, call.argument);
     if (!asked || asked->first != lin::kNil) return false;
-    if (functions[call.function] == Function::kCompareAndSet &&
+    if (log.MeaningOf(call) == Function::kCompareAndSet &&
         !PairOf(log.values, asked->second)) {
       return false;
     }

@@ -25,18 +25,16 @@ enum class Keys : uint8_t {
 
 }  // namespace parsed
 
-// By all calls; `functions` are those of the log by number. `has_pairs` becomes
-// true if a value is a pair, taken apart or not.
-Keys FindKeys(const CallLog& log, const std::vector<Function>& functions,
-              bool& has_pairs);
+// By all calls. `has_pairs` becomes true if a value is a pair, taken apart or
+// not.
+Keys FindKeys(const CallLog& log, bool& has_pairs);
 
 // Takes the key of a call out of its values. False if one is no such pair.
 bool TakeKey(lin::Values& values, Function function, Keys keys, Call& call);
 
 // Whether all values, without keys, are pairs of a version and a value:
 // whoever calls knows no version, so that it is nil.
-bool AreVersioned(const CallLog& log, const std::vector<Function>& functions,
-                  Keys keys);
+bool AreVersioned(const CallLog& log, Keys keys);
 
 // The two elements of a list of two, or of a tuple of jepsen.independent;
 // nothing if it is neither.

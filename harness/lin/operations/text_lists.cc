@@ -7,14 +7,13 @@
 
 namespace harness {
 
-TextLists TextLists::Of(const CallLog& log,
-                        const std::vector<Function>& functions) {
+TextLists TextLists::Of(const CallLog& log) {
   TextLists lists;
   bool differ = false;
   bool appends = false;
   bool all_in_brackets = log.notation == Notation::kTexts;
   for (const Call& call : log.calls) {
-    const Function function = functions[call.function];
+    const Function function = log.MeaningOf(call);
     if (function == Function::kRead) {
       if (lin::Values::IsList(call.result)) return {};
       if (!log.values.IsText(call.result)) continue;

@@ -16,8 +16,7 @@ class TextLists {
   // else behind each character with which all pieces end, if there is one, else
   // behind every character. Then one text put behind another is cut where each
   // of them is.
-  static TextLists Of(const CallLog& log,
-                      const std::vector<Function>& functions);
+  static TextLists Of(const CallLog& log);
 
   bool are_texts() const { return are_texts_; }
   // The list that a text is.

@@ -20,16 +20,15 @@ using lin::Verb;
 
 class UpdateResolver {
  public:
-  UpdateResolver(CallLog& log, const std::vector<Function>& functions,
-                 const lin::Model& model, const Rules& rules)
-      : log_(log), functions_(functions), model_(&model), rules_(rules) {}
+  UpdateResolver(CallLog& log, const lin::Model& model, const Rules& rules)
+      : log_(log), model_(&model), rules_(rules) {}
 
   raft::Result<const lin::Model*> Run() {
     if (rules_.failed_cas_differs) KeepFailedSwaps();
     if (log_.echoes) FindResultsInValues();
     Summarize();
     for (Call& call : log_.calls) {
-      if (Asks(functions_[call.function])) continue;
+      if (Asks(log_.MeaningOf(call))) continue;
       if (auto done = ResolveNil(call); !done) {
         return std::unexpected(done.error());
       }
@@ -62,7 +61,7 @@ class UpdateResolver {
   };
 
   Verb VerbOf(const Call& call) const {
-    return VerbIn(*model_, functions_[call.function]);
+    return VerbIn(*model_, log_.MeaningOf(call));
   }
   bool Counts(const Call& call) const {
     return VerbOf(call) == Verb::kAdd && model_->kind != lin::Kind::kSet;
@@ -73,7 +72,7 @@ class UpdateResolver {
     return word == "1" ? true : word == "0" ? false : TruthOf(word);
   }
   Summary& SummaryOf(const Call& call) {
-    return summaries_[static_cast<size_t>(functions_[call.function])];
+    return summaries_[static_cast<size_t>(log_.MeaningOf(call))];
   }
 
   // Whether the result of a cas is its expected value, and its new value.
@@ -106,7 +105,7 @@ class UpdateResolver {
     unsigned returning = 0;
     bool is_nil_usual = false;
     for (Call& call : log_.calls) {
-      const Function function = functions_[call.function];
+      const Function function = log_.MeaningOf(call);
       is_nil_usual |= call.result == lin::kNil && call.ended == Ended::kOk &&
                       !Asks(function);
       if (Asks(function) || call.result == call.argument || !is_said(call)) {
@@ -154,7 +153,7 @@ class UpdateResolver {
           !call.has_output && !is_nil_usual && !call.expects_version) {
         call.has_output = call.may_be_filler = true;
       }
-      if ((returning & BitOf(functions_[call.function])) == 0) continue;
+      if ((returning & BitOf(log_.MeaningOf(call))) == 0) continue;
       call.has_output = call.has_output || is_said(call);
     }
   }
@@ -170,7 +169,7 @@ class UpdateResolver {
              !TruthOf(log_.Spelling(call.result)) &&
              Repeats(call) == std::pair(false, false));
       }
-      if (Asks(functions_[call.function]) || !call.has_output ||
+      if (Asks(log_.MeaningOf(call)) || !call.has_output ||
           call.ended != Ended::kOk) {
         continue;
       }
@@ -235,7 +234,7 @@ class UpdateResolver {
                             log_.functions[call.function]));
       return Drop(call);
     }
-    if (functions_[call.function] == Function::kTransaction) {
+    if (log_.MeaningOf(call) == Function::kTransaction) {
       return lin::Values::IsList(call.result) ||
              call.result == log_.values.EmptyList();
     }
@@ -299,7 +298,7 @@ class UpdateResolver {
     log_.guessed_counts |= mode.empty();
     lin::Value amount = NumberInText(log_.values, call.argument);
     if (!lin::Values::IsInteger(amount)) amount = 1;
-    const bool subtracts = functions_[call.function] == Function::kDecrement;
+    const bool subtracts = log_.MeaningOf(call) == Function::kDecrement;
     call.result = subtracts ? count + amount : count - amount;
     call.tells_previous = true;
     return lin::Values::IsInteger(call.result);
@@ -357,7 +356,6 @@ class UpdateResolver {
   }
 
   CallLog& log_;
-  const std::vector<Function>& functions_;
   const lin::Model* model_;
   const Rules& rules_;
   std::array<Summary, kFunctions> summaries_;
@@ -365,10 +363,10 @@ class UpdateResolver {
 
 }  // namespace
 
-raft::Result<const lin::Model*> ResolveUpdates(
-    CallLog& log, const std::vector<Function>& functions,
-    const lin::Model& model, const Rules& rules) {
-  return UpdateResolver(log, functions, model, rules).Run();
+raft::Result<const lin::Model*> ResolveUpdates(CallLog& log,
+                                               const lin::Model& model,
+                                               const Rules& rules) {
+  return UpdateResolver(log, model, rules).Run();
 }
 
 }  // namespace harness

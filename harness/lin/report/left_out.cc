@@ -9,18 +9,16 @@ namespace harness {
 std::string InWords(const LeftOut& left_out) {
   std::string words;
   const auto add = [&](uint64_t count, std::string_view noun,
-                       std::string_view one, std::string_view many) {
+                       std::string_view which) {
     if (count == 0) return;
     if (!words.empty()) words += ", ";
     words += Plural(count, noun);
-    words += count == 1 ? one : many;
+    words += which;
   };
-  add(left_out.failed, "operation", " that failed", " that failed");
-  add(left_out.silent, "operation", " without an effect or result",
-      " without an effect or result");
-  add(left_out.of_others, "event", " from a non-client process",
-      " from a non-client process");
-  add(left_out.lines, "line", " without an operation", " without an operation");
+  add(left_out.failed, "operation", " that failed");
+  add(left_out.silent, "operation", " without an effect or result");
+  add(left_out.of_others, "event", " from a non-client process");
+  add(left_out.lines, "line", " without an operation");
   return words;
 }
 
