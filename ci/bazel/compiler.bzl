@@ -53,6 +53,33 @@ _HEADERS = {
     "tests": ["gtest/gtest.h", "rapidcheck/gtest.h", "gmock/gmock.h"] + _SOURCES,
 }
 
+# The precompiled header holds the templates that this code uses, so that each
+# file does not instantiate them again. No program contains the code.
+_COMMON_USES = """
+template <typename Json>
+void RaftproofPrecompiledJson(std::string& text, std::vector<std::string>& list) {
+  Json json = {{"a", text}, {"b", list}, {"c", uint64_t{1}}, {"d", 1}, {"e", 0.5}};
+  json["f"] = true;
+  json[text] = std::string_view(text);
+  json.push_back(Json::object());
+  json.push_back(Json::array());
+  text = json.dump();
+}
+inline void RaftproofPrecompiled(std::string& text) {
+  std::vector<std::string> list = {text};
+  list.push_back(text);
+  std::vector<uint64_t> numbers(1);
+  numbers.push_back(numbers[0]);
+  std::optional<std::string> optional_text = text;
+  std::optional<uint64_t> optional_number = numbers[0];
+  std::map<std::string, std::string> map = {{text, *optional_text}};
+  std::set<std::string> set = {map[text]};
+  text = fmt::format("{}{}", fmt::join(list, ""), *optional_number);
+  RaftproofPrecompiledJson<nlohmann::json>(text, list);
+  RaftproofPrecompiledJson<nlohmann::ordered_json>(text, list);
+}
+"""
+
 # A precompiled header fits only the same macros, so all files get Boost's.
 _COMPILE_FLAGS = ["-D" + name for name in BOOST_DEFINES] + [
     "-U_FORTIFY_SOURCE",
@@ -152,7 +179,9 @@ def _precompile(ctx, compiler, is_clang):
     commands = []
     for name, variants in ctx.attr.precompiled.items():
         header = "tools/%s.h" % name
-        ctx.file(header, "".join(["#include <%s>\n" % h for h in _HEADERS[name]]))
+        lines = [] if ctx.attr.checks_formats else ["#define FMT_CONSTEVAL"]
+        lines += ["#include <%s>" % h for h in _HEADERS[name]]
+        ctx.file(header, "\n".join(lines + [_COMMON_USES]))
         for number, flags in enumerate(variants):
             commands.append(_PRECOMPILE.format(
                 command = " ".join([_quote(word) for word in common] + [flags]),
@@ -224,6 +253,10 @@ def _compiler_impl(ctx):
 compiler = repository_rule(
     implementation = _compiler_impl,
     attrs = {
+        "checks_formats": attr.bool(
+            default = True,
+            doc = "whether fmt checks format strings while compiling",
+        ),
         "checks_layering": attr.bool(),
         "flags": attr.string_list(doc = "options for compiling and linking"),
         "precompiled": attr.string_list_dict(

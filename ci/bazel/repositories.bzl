@@ -40,6 +40,7 @@ def debian_repositories():
     for name, precompiled in _CLANG_TOOLCHAINS.items():
         compiler(
             name = name,
+            checks_formats = name != "clang_opt",
             checks_layering = name == "clang_strict",
             precompiled = precompiled,
             programs = CLANG,

@@ -54,7 +54,14 @@ _unit_source = rule(
     attrs = {"out": attr.output(), "sources": attr.string_list()},
 )
 
-def cc_library(name, srcs = [], hdrs = [], deps = [], visibility = None, **kwargs):
+def cc_library(
+        name,
+        srcs = [],
+        hdrs = [],
+        deps = [],
+        visibility = None,
+        own_unit = False,
+        **kwargs):
     """A cc_library whose sources join the package's unit in a unity build.
 
     Args:
@@ -63,12 +70,15 @@ def cc_library(name, srcs = [], hdrs = [], deps = [], visibility = None, **kwarg
       hdrs: as in cc_library, without select().
       deps: as in cc_library, without select().
       visibility: as in cc_library.
+      own_unit: True compiles the library as a unit of its own, so that its
+        users do not link the rest of the package.
       **kwargs: any other attribute, such as `testonly`, `alwayslink` or `copts`,
         keeps the library out of the unit.
     """
     sources = [source for source in srcs if source.endswith(".cc")]
     if sources and not kwargs:
         is_command = any([source.endswith("_command.cc") for source in sources])
+        shared_unit = _COMMAND_UNIT if is_command else _LIBRARY_UNIT
         _unit_member(
             name = name + "_unit_member",
             library = name,
@@ -78,7 +88,7 @@ def cc_library(name, srcs = [], hdrs = [], deps = [], visibility = None, **kwarg
             tags = ["manual"],
             unit = "//%s:%s" % (
                 native.package_name(),
-                _COMMAND_UNIT if is_command else _LIBRARY_UNIT,
+                "%s_%s" % (name, shared_unit) if own_unit else shared_unit,
             ),
             visibility = ["//visibility:private"],
         )
@@ -194,15 +204,13 @@ def compile_as_units(apart = []):
     """
     rules = native.existing_rules()
     declare_test_unit(rules, _normalize)
+    units = {}
+    for rule in rules.values():
+        if rule["kind"] == "_unit_member":
+            units.setdefault(rule["unit"].rpartition(":")[2], []).append(rule)
     sources = []
-    for name in (_LIBRARY_UNIT, _COMMAND_UNIT):
-        members = [
-            rule
-            for rule in rules.values()
-            if rule["kind"] == "_unit_member" and rule["unit"].endswith(":" + name)
-        ]
-        if members:
-            sources += _declare_unit(name, members, rules, apart)
+    for name, members in units.items():
+        sources += _declare_unit(name, members, rules, apart)
     for group in apart:
         for source in group:
             if source not in sources:

@@ -28,6 +28,7 @@
 #include "harness/trace/trace.h"
 
 namespace harness {
+namespace minimize_command {
 namespace {
 
 std::atomic<bool> interrupted = false;
@@ -179,9 +180,11 @@ int Run(Options& options) {
 }
 
 }  // namespace
+}  // namespace minimize_command
 
 void AddMinimizeCommand(CLI::App& app, int& exit_code,
                         const subject::BuiltIn& built_in) {
+  using namespace minimize_command;
   auto options = std::make_shared<Options>();
   CLI::App* minimize =
       app.add_subcommand("minimize", "shrink a failing trace and explain it");

@@ -29,6 +29,7 @@
 #include "invariants/subject_invariants.h"
 
 namespace harness {
+namespace replay_command {
 namespace {
 
 // Exit codes.
@@ -279,9 +280,11 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
 }
 
 }  // namespace
+}  // namespace replay_command
 
 void AddReplayCommand(CLI::App& app, int& exit_code,
                       const subject::BuiltIn& built_in) {
+  using namespace replay_command;
   auto options = std::make_shared<Options>();
   CLI::App* replay =
       app.add_subcommand("replay", "replay a trace and check the invariants");

@@ -39,6 +39,7 @@
 #include "raft/base/error.h"
 
 namespace harness {
+namespace run_command {
 namespace {
 
 std::atomic<bool> interrupted = false;
@@ -314,9 +315,11 @@ std::string SetupHelp() {
 }
 
 }  // namespace
+}  // namespace run_command
 
 void AddRunCommand(CLI::App& app, int& exit_code,
                    const subject::BuiltIn& built_in) {
+  using namespace run_command;
   auto options = std::make_shared<Options>();
   CampaignSpec& spec = options->spec;
   CLI::App* run = app.add_subcommand(
