@@ -9,7 +9,6 @@
 namespace harness {
 namespace {
 
-constexpr uint64_t kKeepAll = 1000000;  // Operations.
 // etcd's new members reject a snapshot from before they were added.
 constexpr uint64_t kCompactEveryRounds = 50;
 

@@ -18,6 +18,9 @@ namespace harness {
 // for ever: whole phases of sound clusters have some three hundred on average.
 inline constexpr uint64_t kActionsInRound = 100000;
 
+// A crash that keeps this many disk operations loses none.
+inline constexpr uint64_t kKeepAll = 1000000;
+
 // A slow node (lasting.h) hears and works in one round of so many.
 inline constexpr uint64_t kRoundsOfASlowNode = 5;
 

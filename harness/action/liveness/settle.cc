@@ -13,7 +13,6 @@
 namespace harness {
 namespace {
 
-constexpr uint64_t kKeepAll = 1000000;  // Operations.
 constexpr int kWritesToFill = 16;  // Until a leader notices its full disk.
 constexpr std::string_view kStorm = "message_storm";
 // After so many election timeouts, a guessed core must have a sure quorum.

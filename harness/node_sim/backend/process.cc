@@ -60,13 +60,6 @@ raft::Result<void> Process::Exit() {
   return stopped;
 }
 
-// Any other thread would block until the loop has answered.
-raft::Result<raft::Status> Process::GetStatus() {
-  raft::Result<raft::Status> status;
-  executor_.RunAs(WorkerId::kLoop, [&] { status = node_->GetStatus(); });
-  return status;
-}
-
 raft::PeerIdentity Process::IdentityFor(raft::NodeId to) const {
   if (gate_ != nullptr) return gate_->IdentityFor(to);
   return {.from = id_, .to = to, .cluster = cluster_};

@@ -61,7 +61,6 @@ class Process final : private raft::PeerTransport {
   raft::Node& node() { return *node_; }
   raft::Receiver& receiver() { return *receiver_; }
   const raft::Storage& log() const { return *log_; }
-  raft::Result<raft::Status> GetStatus();
   raft::PeerIdentity IdentityFor(raft::NodeId to) const;
   // Returns true if the node accepts the sender's ids and the message.
   bool Receive(const Packet& packet);
