@@ -126,12 +126,14 @@ std::vector<std::string> Operations::Store() const {
 
 std::string Excerpt(std::string_view bytes) {
   constexpr size_t kBytesMax = 80;
+  constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text = "\"";
   for (const char byte : bytes.substr(0, kBytesMax)) {
     if (byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\') {
       text += byte;
     } else {
-      text += fmt::format("\\x{:02x}", static_cast<uint8_t>(byte));
+      const auto code = static_cast<uint8_t>(byte);
+      text += {'\\', 'x', kDigits[code / 16], kDigits[code % 16]};
     }
   }
   text += '"';

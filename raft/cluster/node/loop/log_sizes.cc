@@ -37,7 +37,8 @@ uint64_t LogSizes::TotalThrough(Index index) const {
 }
 
 uint64_t LogSizes::BytesAfter(Index index) const {
-  return TotalThrough(kMaxIndex) - TotalThrough(index);
+  if (steps_.empty() || steps_.back().last <= index) return 0;
+  return steps_.back().total - TotalThrough(index);
 }
 
 Index LogSizes::FirstWithin(Index end, uint64_t bytes_max) const {
