@@ -11,10 +11,8 @@
 #include <utility>
 
 #include "harness/flags/terminal.h"
-#include "harness/fuzz/fuzzer.h"
 #include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/backend/workload_files.h"
-#include "harness/node_sim/node_space.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/guide/recipe.h"
@@ -130,10 +128,6 @@ void ReportViolation(const SessionPtr& session, Trace trace,
              kept->trace);
 }
 
-ScheduleFuzzer FuzzerOf(const Workload& workload) {
-  return {"simulation", node_sim::MakeNodeSpace({workload})};
-}
-
 }  // namespace
 
 SimulationResult Simulate(const Workload& workload,
@@ -237,16 +231,6 @@ SimulationResult ReplayTrace(const Workload& workload,
   result.explanation = StoryText(FramesOf(*trace, ""));
   fmt::print(stderr, "{}", result.explanation);
   return result;
-}
-
-void FuzzSimulation(const Workload& workload, const uint8_t* data,
-                    size_t size) {
-  FuzzerOf(workload).Test({data, size});
-}
-
-size_t MutateSimulation(const Workload& workload, uint8_t* data, size_t size,
-                        size_t size_max, unsigned int seed) {
-  return FuzzerOf(workload).Mutate({data, size_max}, size, seed);
 }
 
 }  // namespace harness
