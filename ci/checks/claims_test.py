@@ -129,7 +129,7 @@ class ReadmeTest(unittest.TestCase):
             (f"{written['Scored mutants that are run with special options']} of "
              "them with special options"),
             f"A search found {bugs['search']} bugs",
-            f"{bugs['script']} more were scripted",
+            f"Scripted traces confirm {bugs['script']} more",
             f"in {sum(differences.values())} places",
             f"{differences['Safety']} of them prevent lost commits or stale reads",
             f"{differences['Liveness']} prevent stalls",
@@ -151,7 +151,7 @@ class ReadmeTest(unittest.TestCase):
     def test_the_time_of_the_first_build_is_in_the_manual(self):
         elapsed = table(benchmark("Build time"))[
             "The build of the first `ci/campaign"][1]
-        self.assertIn(f"The first build takes about {elapsed} on 2 cores",
+        self.assertIn(f"`ci/campaign` takes about {elapsed} on 2 cores",
                       flat(section("README.md", "Quick start")))
 
 
