@@ -204,7 +204,7 @@ raft::Result<void> EventReader::Add(const Record& record) {
 }
 
 void EventReader::CountTime(const Event& event) {
-  FieldSlot* const slot = fields_.Peek(Role::kTime);
+  FieldSlot* const slot = PeekTime(event);
   if (slot == nullptr && !clocks_.is_done()) {
     OpenCallOf(event.pair);
     clocks_.Add(fields_.slots(), log_.values, pairs_.Find(event.pair),
@@ -232,7 +232,7 @@ void EventReader::CountTime(const Event& event) {
 }
 
 raft::Result<void> EventReader::Hold(Event event, const Record& record) {
-  const FieldSlot* const slot = fields_.Peek(Role::kTime);
+  const FieldSlot* const slot = PeekTime(event);
   if (slot == nullptr) {
     return Bad(
         "the event has no time, which --by-time and --join need; name its "

@@ -55,6 +55,17 @@ class EventReader {
   std::optional<OutcomeWord> ReadType();
   raft::Result<std::optional<Event>> ReadUntyped();
   bool IsClient(const FieldSlot* process, const Event& event) const;
+  // Some files call the time of a call `start`, and that of a return `end`.
+  FieldSlot* PeekTime(const Event& event) {
+    if (FieldSlot* const time = fields_.Peek(Role::kTime)) return time;
+    const bool invokes = event.type == OutcomeWord::kInvoke;
+    FieldSlot* const time = fields_.Peek(
+        invokes ? Role::kCalled : Role::kReturned, [](const FieldSlot& slot) {
+          return slot.side == FieldSide::kTop && !slot.use->meaning.is_weak;
+        });
+    has_call_times_ |= invokes && time != nullptr;
+    return has_call_times_ ? time : nullptr;
+  }
   raft::Result<void> Hold(Event event, const Record& record);
   raft::Result<void> PutInOrder();
   void CountTime(const Event& event);
@@ -79,6 +90,7 @@ class EventReader {
   // Whether `value` or `data` holds the request and the response.
   std::optional<bool> is_wrapped_;
   bool pairs_by_id_ = false;
+  bool has_call_times_ = false;
   bool has_numbers_ = false;  // Some process is a number.
   // The first call of a named process with an unknown function.
   std::optional<Event> foreign_call_;

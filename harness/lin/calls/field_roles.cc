@@ -164,7 +164,11 @@ FieldName DescribeName(std::string_view name) {
     field.suggests_version |= ListHas(kVersionWords, word);
     field.suggests_result |= ListHas(kResultWords, word);
     field.is_metadata |= ListHas(kMetadataWords, word);
-    field.is_code |= ListHas(" code status statuscode http rc errno ", word);
+    field.is_code |=
+        ListHas(" code status statuscode http grpc rc errno ", word);
+    field.is_past |= ListHas(" did was got held had ", word) ||
+                     (word.ends_with("ed") && !word.ends_with("abled") &&
+                      !word.ends_with("eed"));
     field.is_negative |= SuggestsFailure(word) || ListHas(" timed exc ", word);
   }
   field.is_metadata = (field.is_metadata || has_time) &&

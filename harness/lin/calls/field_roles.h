@@ -50,6 +50,7 @@ struct FieldName {
   bool is_code = false;        // A number in it is a status.
   bool is_negative = false;    // True in it is a failure, as in `failed`.
   bool is_success = false;     // True in it is a success, as in `stored`.
+  bool is_past = false;        // It states what happened, as `did_swap` does.
   bool may_be_setting = false;  // Such as `fail_fast`, despite its result word.
   bool has_time_word = false;
   bool may_be_key = false;

@@ -178,6 +178,29 @@ void ResolveOmittedValues(CallLog& log, const ReadSummaries& summaries,
   }
 }
 
+// The element of a contains is not its result, even if it is 0 or 1.
+raft::Result<void> ResolveOmittedFlags(CallLog& log) {
+  const bool has_flags = std::ranges::any_of(
+      log.fields.uses(),
+      [](const FieldUse& use) { return use.meaning.role == Role::kExists; });
+  if (log.format == kLinOps || (log.echoes && !has_flags)) return {};
+  for (Call& call : log.calls) {
+    if (log.MeaningOf(call) != Function::kContains ||
+        call.ended != Ended::kOk || call.has_output ||
+        call.result != call.argument) {
+      continue;
+    }
+    if (!has_flags || log.notation != Notation::kJson) {
+      return log.BadCall(call,
+                         "the operation has no result; name its field with "
+                         "--fields output=NAME");
+    }
+    call.result = lin::kNil;
+    log.Guess("a contains without its flag is treated as false; write false");
+  }
+  return {};
+}
+
 }  // namespace
 
 raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
@@ -229,7 +252,8 @@ raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
     if (!checked) return checked;
   }
   ResolveOmittedValues(log, summaries, rules);
-  return {};
+  if (!log.Mentions(Function::kContains)) return {};
+  return ResolveOmittedFlags(log);
 }
 
 raft::Result<bool> ResolveVersions(CallLog& log) {

@@ -44,6 +44,14 @@ class FieldJudge {
         IsFailureMark(use.meaning, *value)) {
       return false;
     }
+    // Go writes an unset result as false in every row.
+    constexpr unsigned kMayRefuse =
+        BitOf(Function::kCompareAndSet) | BitOf(Function::kAcquire) |
+        BitOf(Function::kDelete) | BitOf(Function::kRemove);
+    if (use.meaning.is_past && !use.meaning.is_negative &&
+        FlagOf(value->text) == false && RowsOf(kMayRefuse) != 0) {
+      return false;
+    }
     if (use.rows != RowsOf(~0U)) {
       return role == Role::kNone && has_values_ &&
              (use.functions & ~kAsk) == 0 && use.rows == RowsOf(kAsk);
@@ -106,21 +114,28 @@ class FieldJudge {
   }
 
   // The options that resolve a refusal.
-  static std::string Advice(const FieldUse& use) {
+  std::string Advice(const FieldUse& use) const {
     const FieldName& name = use.meaning;
     const std::string field = Excerpt(use.name);
     bool has_failure = false;
     bool has_result = false;  // A value that is no outcome.
+    bool may_be_status = name.is_success;
     std::string ok_if;
     for (const Tally& value : use.values) {
-      if (ReportsSuccess(value)) {
+      may_be_status |=
+          name.role == Role::kNone && !name.names_result && !FlagOf(value.text);
+      if (IsSuccess(use, value) ||
+          (name.is_success && TruthOf(value.text) == true)) {
         ok_if += OptionWith(" --ok-if", field + "=" + Excerpt(value.text));
       } else {
         (ReportsFailure(value.text) ? has_failure : has_result) = true;
       }
     }
-    const bool is_error =
-        name.is_code || name.is_negative || (has_failure && !has_result);
+    // Reads that have it beside their value show that it is no result.
+    const bool is_error = name.is_code || name.is_negative ||
+                          (has_failure && !has_result) ||
+                          (may_be_status && !ok_if.empty() && has_values_ &&
+                           (use.functions & kAsk) != 0);
     return fmt::format(
         " pass{}, or else {}",
         is_error && !ok_if.empty()
@@ -152,6 +167,12 @@ class FieldJudge {
            FindOutcome(value.text) == OutcomeWord::kOk;
   }
 
+  // Beside another success code, 0 means that there was no response.
+  static bool IsSuccess(const FieldUse& use, const Tally& value) {
+    if (value.text != "0") return ReportsSuccess(value);
+    return std::ranges::count_if(use.values, ReportsSuccess) == 1;
+  }
+
   // A success, a missing key, or a value that only follows from the function.
   bool IsNeutral(const FieldUse& use, const Tally& value) const {
     const auto outcome = FindOutcome(value.text);
@@ -163,7 +184,12 @@ class FieldJudge {
     const bool is_status = use.meaning.is_code ||
                            (!use.meaning.is_metadata && !FlagOf(value.text) &&
                             std::ranges::any_of(use.values, ReportsSuccess));
-    return outcome == OutcomeWord::kOk || ReportsNoError(value.text) ||
+    // 0 beside 1 may be false.
+    const bool may_succeed =
+        value.text != "0" ||
+        (use.meaning.is_code &&
+         std::ranges::count(use.values, "1", &Tally::text) == 0);
+    return (may_succeed && IsSuccess(use, value)) ||
            (value.rows >= kRowsMin && value.rows == RowsOf(value.functions) &&
             !is_status && !ReportsFailure(value.text));
   }
@@ -186,14 +212,15 @@ class FieldJudge {
     }
     if (const auto flag = FlagOf(text)) {
       return !is_setting &&
-             (name.has_result_word || name.role != Role::kNone) &&
+             (name.has_result_word || name.is_success ||
+              name.role != Role::kNone) &&
              *flag == name.is_negative;
     }
     // `leader-timeout` is a label if a call or a successful read has it.
     const std::string folded = Folded(text);
     const bool is_label =
-        has_successes && !name.has_result_word && !FindOutcome(text) &&
-        folded != text &&
+        has_successes && !name.has_result_word && !name.is_code &&
+        !FindOutcome(text) && folded != text &&
         (!folded.starts_with("err") ||
          (text.starts_with("error-") && !SuggestsFailure(text.substr(6)))) &&
         !folded.starts_with("connection") && !folded.starts_with("not");
@@ -233,7 +260,7 @@ void JudgeUnreadFields(CallLog& log) {
       use.unread_on = 0;
       continue;
     }
-    if (use.refusal.ends_with(';')) use.refusal += FieldJudge::Advice(use);
+    if (use.refusal.ends_with(';')) use.refusal += judge.Advice(use);
     // Jepsen copies the fields of a call into its return. A full list of values
     // may have missed a call.
     const auto on_calls = static_cast<size_t>(
@@ -288,10 +315,15 @@ raft::Result<void> ResolveFlags(CallLog& log, const Rules& rules) {
   }
   for (const FieldUse& use : log.fields.uses()) {
     if (use.set_on == 0) continue;
+    // Every cas may have been refused, so that none has the flag.
+    const unsigned expected_on =
+        use.meaning.role == Role::kDone ? BitOf(Function::kCompareAndSet) : 0;
     for (Call& call : log.calls) {
       const auto function = log.meanings[call.function];
+      const unsigned functions =
+          use.set_on | (call.has_output || call.is_confirmed ? 0 : expected_on);
       if ((call.flags & use.flag_bit) != 0 || call.ended != Ended::kOk ||
-          !function || (use.set_on & BitOf(*function)) == 0) {
+          !function || (functions & BitOf(*function)) == 0) {
         continue;
       }
       if (rules.ok_if.contains(use.name)) {

@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -24,7 +26,7 @@ class UpdateResolver {
       : log_(log), model_(&model), rules_(rules) {}
 
   raft::Result<const lin::Model*> Run() {
-    if (rules_.failed_cas_differs) KeepFailedSwaps();
+    KeepFailedSwaps();
     if (log_.echoes) FindResultsInValues();
     Summarize();
     for (Call& call : log_.calls) {
@@ -86,13 +88,32 @@ class UpdateResolver {
   }
 
   void KeepFailedSwaps() {
+    constexpr size_t kSampleSize = 16;
+    std::set<lin::Value> dropped;
     for (Call& call : log_.calls) {
-      if (call.ended == Ended::kFailed && !log_.IsEmpty(call.result) &&
-          VerbOf(call) == Verb::kCompareAndSet) {
+      if (call.ended != Ended::kFailed || log_.IsEmpty(call.result) ||
+          VerbOf(call) != Verb::kCompareAndSet) {
+        continue;
+      }
+      const std::string_view mode = log_.ResultMode(call.function, rules_);
+      // A result of its own is what it found, unless that is a filler.
+      const bool has_found = call.has_output && Bit(call.result) != false &&
+                             !call.expects_version && mode != "ignore" &&
+                             Repeats(call) == std::pair(false, false);
+      if (rules_.failed_cas_differs ||
+          (has_found && (mode == "previous" || rules_.trusts_refused_cas))) {
         call.ended = Ended::kDiffered;
         call.may_be_filler = true;
+      } else if (has_found && dropped.size() < kSampleSize) {
+        dropped.insert(call.result);
       }
     }
+    if (dropped.empty()) return;
+    log_.guess = "pass --results cas=previous or cas=ignore";
+    // A result that nothing writes is a message.
+    log_.drops_found = std::ranges::any_of(log_.calls, [&](const Call& call) {
+      return dropped.contains(call.argument) || dropped.contains(call.second);
+    });
   }
 
   // The value of a return event repeats the call, or else is its result.

@@ -398,6 +398,41 @@ CASES += [
           (["cas,,7,2,false,2"], "", 0), (["cas,,7,1,false,1"] * 3, "", 0),
           (["cas,,7,1,false,1"] * 3, "--strict", 2),
           (["cas,,7,8,false,2", "cas,,7,1,false,1"], "", 1))),
+    *((table("op,value,expected,output,status", "put,1,,,ok", "put,2,,,ok",
+             f"cas,3,9,{found},fail"), options, code, "")
+      for found, options, code in ((1, "", 2), (2, "", 0), (2, "--strict", 2),
+                                   ("stale", "", 0), (1, "--results cas=previous", 1),
+                                   (1, "--results cas=ignore --strict", 0))),
+    # Go writes a result that is never set as false in every row.
+    *((table(f"op,value,expected,{name}", "put,1,,false", "cas,2,1,false",
+             "get,2,,false"), "", code, "")
+      for name, code in (("didSwap", 2), ("matched", 2), ("stored", 2), ("tls", 0),
+                         ("failed", 0), ("retried", 0), ("tls_enabled", 0))),
+    (events(*[({"f": "lock", "held": False},) * 2] * 2), "", 2, "'held'"),
+    (operations({"op": "put", "value": 1, "ok": True},
+                {"op": "cas", "expected": 5, "new": 2}), "", 2, "cas=nil-fails"),
+    # The element of a contains is not its result.
+    *((operations({"op": "add", "value": 1},
+                  {"op": "contains", "value": 1, "found": True},
+                  {"op": last, "value": 1}, {"op": "contains", "value": 1}),
+       options, code, "")
+      for last, options, code in (("add", "", 1), ("remove", "", 0),
+                                  ("remove", "--strict", 2))),
+    (table("op,value", "add,1", "contains,1"), "", 2, "has no result"),
+    # A call with `start`, and a return with `end`.
+    *((events(({"f": "write", "value": 1, "start": 1}, {"end": 2}),
+              ({"f": "read", "start": start}, {"value": 1, "end": start + 1}),
+              ({"f": "write", "value": 2, "start": 5}, {"end": 6})), options, code, "")
+      for start, options, code in ((3, "", 0), (7, "", 2), (7, "--by-time", 1))),
+    # Which code is the success.
+    (table("op,value,grpc", "put,1,0", "put,2,0", "get,1,0", *["get,,14"] * 4), "", 1, ""),
+    *((table("op,value,grpc", f"put,1,{mark}", f"get,{seen},{mark}"), "", 2, "'grpc'")
+      for mark, seen in ((14, ""), ("Unavailable", 1))),
+    (table("op,value,prior", "put,1,0", "put,2,1", "get,2,0"), "", 2, "output=prior"),
+    *((table(f"op,value,{name}", f"put,1,{good}", f"put,2,{bad}", f"get,1,{good}"), *case)
+      for name, good, bad in (("acked", "true", "false"), ("http_status", 200, 0))
+      for case in (("", 2, f"pass --ok-if {name}={good} if"),
+                   (f"--ok-if {name}={good}", 0, ""))),
     # An error word in a field that has no other outcome.
     *((table("op,value", "put,a", "get,a", f"get,{word}"), options, code, "")
       for word in ("pending", "payment failed")
