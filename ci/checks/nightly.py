@@ -237,14 +237,14 @@ PARTS = {
                        "million keys and of up to 5 GiB; ignores --for",
                        weekly=True, large=True),
     "slurm": Part(lambda _: counted("ci/run_module.sh",
-                                    "ci.slurm.campaign_slurm_cluster_test"), 2,
+                                    "ci.slurm.campaign_slurm_cluster_test"), 9,
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
     "strict": Part(lambda _: test("strict", "//..."), 45,
                    "the mutant tests, the layering check, and all other tests "
                    "with each file compiled alone; ignores --for"),
     "models": Part(lambda _: each(("ci/explore", "--bugs"),
-                                  ("ci/explore", "--huge", "--for", "1h")), 20,
+                                  ("ci/explore", "--huge", "--for", "1h")), 35,
                    "model checking finds each mutant that has a model, and "
                    "completes all other models in 8 GB; ignores --for"),
     "reference": Part(
