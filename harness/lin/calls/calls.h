@@ -162,8 +162,7 @@ struct CallLog : ReadFacts {
 
   uint16_t FunctionOf(std::string_view name);
   std::optional<Function> MeaningOf(std::string_view name) const;
-  // A function without a meaning counts as a read until it is refused.
-  Function MeaningOf(const Call& call) const {
+  Function MeaningOf(const Call& call) const {  // A read, if it has none.
     return meanings[call.function].value_or(Function::kRead);
   }
   bool Mentions(Function function) const {
