@@ -79,8 +79,7 @@ lin::Verb VerbIn(const lin::Model& model, Function function) {
   return Verb::kRead;
 }
 
-static std::string InferModel(const CallLog& log,
-                              bool versions) {
+static std::string InferModel(const CallLog& log, bool versions) {
   unsigned called = 0;
   for (const Call& call : log.calls) called |= BitOf(log.MeaningOf(call));
   const auto any = [&](std::initializer_list<Function> of) {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "harness/lin/calls/calls.h"
 #include "invariants/linearizability/model.h"

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <string_view>
-#include <vector>
 
 #include "harness/lin/calls/calls.h"
 #include "harness/lin/operations/initial.h"

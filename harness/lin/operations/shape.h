@@ -7,7 +7,6 @@
 
 #include <optional>
 #include <utility>
-#include <vector>
 
 #include "harness/lin/calls/calls.h"
 
