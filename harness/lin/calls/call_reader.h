@@ -16,6 +16,8 @@ namespace harness {
 class CallReader {
  public:
   static constexpr uint16_t kNoFunction = 0xffff;
+  static constexpr const char* kNoFunctionText =
+      "the operation has no function name; name its field with --fields f=NAME";
 
   // All must outlive it. `of_events`: a record is a call or a return.
   CallReader(CallLog& log, const Rules& rules, RecordFields& fields,

@@ -12,6 +12,12 @@
 
 namespace harness {
 
+Call CallLog::NewCall(size_t line) const {
+  return {.id = static_cast<uint32_t>(calls.size()),
+          .line = static_cast<uint32_t>(line),
+          .file = static_cast<uint16_t>(files.size() - 1)};
+}
+
 uint16_t CallLog::FunctionOf(std::string_view name) {
   for (size_t i = 0; i < functions.size(); ++i) {
     if (functions[i] == name) return static_cast<uint16_t>(i);

@@ -132,11 +132,8 @@ struct CallLog : ReadFacts {
   // What a header says.
   std::string model;
   std::optional<lin::Value> initial;
-  // Whether values may be pairs of a key and a value, as jepsen.independent
-  // makes them.
-  bool may_be_keyed = false;
-  // Whether the result of a mutation only repeats what was asked for; else it
-  // is what was there before.
+  // The records are events. A return repeats the value of its call, and values
+  // may be pairs of a key and a value, as jepsen.independent makes them.
   bool echoes = false;
   // Whether an empty text is what a key holds at first.
   bool empty_text_is_initial = false;
@@ -160,6 +157,7 @@ struct CallLog : ReadFacts {
   std::set<lin::Value> cas_words;  // Results of a cas, taken for its outcome.
   std::string guess;               // The first one; --strict refuses it.
 
+  Call NewCall(size_t line) const;  // The next one, in the last file.
   uint16_t FunctionOf(std::string_view name);
   std::optional<Function> MeaningOf(std::string_view name) const;
   Function MeaningOf(const Call& call) const {  // A read, if it has none.

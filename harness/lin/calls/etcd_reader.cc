@@ -304,13 +304,10 @@ raft::Result<void> EtcdReader::Add(const Record& record) {
   const auto request = ReadRequest(input->In(log_.values));
   if (!request) return std::unexpected(request.error());
   const lin::Value told = output->In(log_.values);
-  Call call;
+  Call call = log_.NewCall(record.line);
   if (client != nullptr) call.process = client->In(log_.values);
   call.argument = lin::etcd::PutRequest(log_.values, *request);
   call.called_at = called->value;
-  call.id = static_cast<uint32_t>(log_.calls.size());
-  call.line = static_cast<uint32_t>(record.line);
-  call.file = static_cast<uint16_t>(log_.files.size() - 1);
   call.function = log_.FunctionOf("txn");
   const lin::Value nothing = log_.values.Name("");
   const bool wrong = Member(told, "Error").value_or(nothing) != nothing ||

@@ -26,7 +26,6 @@ EventReader::EventReader(CallLog& log, const Rules& rules, bool by_time)
       reader_(log, rules, fields_, true),
       pairs_(64),
       pairs_by_id_(rules.fields.contains("id")) {
-  log.may_be_keyed = true;
   log.echoes = true;
   log.empty_text_is_initial = log.notation == Notation::kTexts;
   log.positions.by_place = !by_time;
@@ -314,9 +313,7 @@ raft::Result<void> EventReader::Take(const Event& event) {
 
 raft::Result<void> EventReader::Invoke(const Event& event, size_t& open) {
   if (event.function == CallReader::kNoFunction) {
-    return Bad(
-        "the operation has no function name; name its field with --fields "
-        "f=NAME");
+    return Bad(CallReader::kNoFunctionText);
   }
   invoked_ = true;
   if (open != kNone) {
@@ -328,12 +325,9 @@ raft::Result<void> EventReader::Invoke(const Event& event, size_t& open) {
         has_id ? "; --fields id=NAME pairs events by an id instead" : ""));
   }
   open = log_.calls.size();
-  Call call;
+  Call call = log_.NewCall(event.line);
   call.process = event.process;
   call.called_at = event.time;
-  call.id = static_cast<uint32_t>(log_.calls.size());
-  call.line = event.line;
-  call.file = static_cast<uint16_t>(log_.files.size() - 1);
   call.function = event.function;
   reader_.ReadRequest(call);
   fields_.Close(&call, /*is_response=*/false);

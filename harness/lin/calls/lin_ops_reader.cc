@@ -115,11 +115,10 @@ raft::Result<void> LinOpsReader::ReadField(std::string_view name,
 
 raft::Result<void> LinOpsReader::Add(const Record& record) {
   constexpr uint16_t kNone = 0xffff;
-  Call call;
+  Call call = log_.NewCall(record.line);
   call.process = lin::kUnseen;
   call.function = kNone;
   call.called_at = lin::kNever;
-  call.id = static_cast<uint32_t>(joined_ ? log_.calls.size() : count_);
   ++count_;
   bool ended = false;
   unread_.fields.clear();
@@ -154,8 +153,6 @@ raft::Result<void> LinOpsReader::Add(const Record& record) {
                     log_.positions.times.Text(call.returned_at),
                     log_.positions.times.Text(call.called_at)));
   }
-  call.line = static_cast<uint32_t>(record.line);
-  call.file = static_cast<uint16_t>(log_.files.size() - 1);
   call.has_output = call.result != lin::kUnseen;
   log_.calls.Add(call);
   if (unread_.fields.empty()) return {};

@@ -93,19 +93,14 @@ raft::Result<void> OperationReader::Add(const Record& record) {
   auto expanded =
       fields_.Expand(has_function ? FieldSide::kTop : FieldSide::kRequest);
   if (!expanded) return expanded;
-  Call call;
-  call.id = static_cast<uint32_t>(log_.calls.size());
-  call.line = static_cast<uint32_t>(record.line);
-  call.file = static_cast<uint16_t>(log_.files.size() - 1);
+  Call call = log_.NewCall(record.line);
   if (auto read = ReadTimes(call); !read) return read;
   if (FieldSlot* const process = fields_.Peek(Role::kProcess)) {
     call.process = fields_.Take(process);
   }
   call.function = reader_.ReadFunction();
   if (call.function == CallReader::kNoFunction) {
-    return Bad(
-        "the operation has no function name; name its field with --fields "
-        "f=NAME");
+    return Bad(CallReader::kNoFunctionText);
   }
   if (!log_.meanings[call.function]) {
     return Bad(UnknownFunctionText(log_.functions[call.function]));

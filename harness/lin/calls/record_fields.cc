@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "harness/lin/calls/outcomes.h"
+#include "harness/lin/formats/collections.h"
 #include "harness/lin/formats/unicode.h"
 
 namespace harness {
@@ -16,22 +17,10 @@ constexpr std::string_view kCountNames =
     " id newid nextid seq seqno seqnum sequence sequencenumber index idx size "
     "len length ";
 
-// Names and values by turns, behind the mark; empty if it is no map.
-std::vector<lin::Value> MembersOf(const lin::Values& values, lin::Value map) {
-  return values.MarkOf(map) == "{" ? values.Elements(map)
-                                   : std::vector<lin::Value>();
-}
-
 std::vector<lin::Value> NamesIn(const std::vector<lin::Value>& members) {
   std::vector<lin::Value> names;
   for (size_t i = 1; i < members.size(); i += 2) names.push_back(members[i]);
   return names;
-}
-
-std::string_view MemberName(const lin::Values& values, lin::Value name) {
-  if (!lin::Values::IsName(name)) return "?";
-  const std::string_view text = values.NameOf(name);
-  return text.substr(text.starts_with(':') ? 1 : 0);
 }
 
 }  // namespace

@@ -148,17 +148,22 @@ std::optional<std::pair<lin::Value, lin::Value>> PairInText(lin::Values& values,
   return std::pair(first, values.Name((*parts)[1]));
 }
 
+std::vector<lin::Value> MembersOf(const lin::Values& values, lin::Value map) {
+  return values.MarkOf(map) == "{" ? values.Elements(map)
+                                   : std::vector<lin::Value>();
+}
+
+std::string_view MemberName(const lin::Values& values, lin::Value name) {
+  if (!lin::Values::IsName(name)) return "?";
+  const std::string_view text = values.NameOf(name);
+  return text.substr(text.starts_with(':') ? 1 : 0);
+}
+
 std::optional<lin::Value> Get(const lin::Values& values, lin::Value map,
                               std::string_view name) {
-  if (values.MarkOf(map) != "{") return std::nullopt;
-  const std::vector<lin::Value> elements = values.Elements(map);
-  for (size_t i = 1; i + 1 < elements.size(); i += 2) {
-    if (!lin::Values::IsName(elements[i])) continue;
-    std::string_view found = values.NameOf(elements[i]);
-    if (!values.IsText(elements[i]) && found.starts_with(':')) {
-      found.remove_prefix(1);
-    }
-    if (found == name) return elements[i + 1];
+  const std::vector<lin::Value> members = MembersOf(values, map);
+  for (size_t i = 1; i + 1 < members.size(); i += 2) {
+    if (MemberName(values, members[i]) == name) return members[i + 1];
   }
   return std::nullopt;
 }

@@ -44,6 +44,12 @@ lin::Value ListInText(lin::Values& values, lin::Value text);
 std::optional<std::pair<lin::Value, lin::Value>> PairInText(lin::Values& values,
                                                             lin::Value text);
 
+// A mark, and then names and values by turns; empty if it is no map.
+std::vector<lin::Value> MembersOf(const lin::Values& values, lin::Value map);
+
+// Without a keyword's colon; `?` if it is no text or word.
+std::string_view MemberName(const lin::Values& values, lin::Value name);
+
 // The value of that name in a map; nothing if it is none, or has no such name.
 std::optional<lin::Value> Get(const lin::Values& values, lin::Value map,
                               std::string_view name);

@@ -92,11 +92,8 @@ class Builder : public nlohmann::json_sax<Json> {
   }
   bool PutFields(const std::vector<lin::Value>& elements) {
     for (size_t i = 0; i + 1 < elements.size(); i += 2) {
-      Datum datum = Datum::Of(elements[i + 1]);
-      if (values_.IsText(datum.value)) {
-        datum = {Datum::Kind::kText, lin::kNil, values_.NameOf(datum.value)};
-      }
-      fields_->push_back({values_.NameOf(elements[i]), datum});
+      fields_->push_back(
+          {values_.NameOf(elements[i]), Datum::From(values_, elements[i + 1])});
     }
     return true;
   }

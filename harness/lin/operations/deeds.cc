@@ -110,7 +110,7 @@ bool HaveAppends(CallLog& log) {
 }
 
 bool MakeTransactions(CallLog& log) {
-  if (!log.may_be_keyed) return false;
+  if (!log.echoes) return false;
   const auto reads = [&](const Call& call) {
     return log.meanings[call.function] == Function::kRead;
   };

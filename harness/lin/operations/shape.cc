@@ -89,7 +89,7 @@ std::optional<Pair> BothOf(lin::Values& values, lin::Value value) {
 }
 
 Keys FindKeys(const CallLog& log, bool& has_pairs) {
-  if (!log.may_be_keyed || log.calls.empty()) return Keys::kNone;
+  if (!log.echoes || log.calls.empty()) return Keys::kNone;
   const lin::Values& values = log.values;
   bool all = true;
   bool tagged = false;
@@ -137,7 +137,7 @@ bool TakeKey(lin::Values& values, Function function, Keys keys, Call& call) {
 }
 
 bool AreVersioned(const CallLog& log, Keys keys) {
-  if (!log.may_be_keyed || log.calls.empty()) return false;
+  if (!log.echoes || log.calls.empty()) return false;
   bool tells = keys != Keys::kNone;
   for (const Call& call : log.calls) {
     const auto asked = PairOf(log.values, call.argument);
