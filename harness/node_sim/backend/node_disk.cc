@@ -8,6 +8,7 @@
 #include "harness/strategy/random.h"
 #include "raft/base/check.h"
 #include "raft/base/error.h"
+#include "raft/durable/reserve/reserve_file_system.h"
 #include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/segment_name.h"
 
@@ -80,7 +81,9 @@ class NodeDisk::View final : public raft::durable::FileSystem {
     damage.state |= owner_ == FileOwner::kState;
     damage.full |= !strikes && ChangesDisk(call);
     damage.may_stop |= worker != WorkerId::kSnapshot;
+    // A torn write can fill the disk first, and that error permits a retry.
     damage.must_stop |= strikes && worker == WorkerId::kAppend &&
+                        !raft::durable::IsOutOfSpace(result.error()) &&
                         (IsSync(call) || call == FileCall::kWrite);
     disk_.note_ = fmt::format("The disk fails: {}.", result.error().Text());
     return result;
