@@ -115,26 +115,36 @@ bool IsWritten(const Loaded& loaded, const std::string& word) {
   return found;
 }
 
-// Indexes of History::operations.
-std::vector<uint32_t> InConflicts(const lin::Report& report) {
-  std::vector<uint32_t> indexes;
-  for (const lin::PartReport& part : report.parts) {
-    for (const lin::Witness& witness : part.finding.conflict) {
-      indexes.push_back(part.part[witness.position]);
-    }
+// Whether an unusual operation precedes the end of a conflict on its key. The
+// conflict need not list it: two reads conflict because of a completed write.
+bool MayExplain(const Suspect& suspect, const lin::History& history,
+                const lin::PartReport& part) {
+  lin::Time end = lin::kAlways;
+  for (const lin::Witness& witness : part.finding.conflict) {
+    end = std::max(end,
+                   history.operations[part.part[witness.position]].returned_at);
   }
-  return indexes;
+  return std::ranges::any_of(part.part, [&](uint32_t index) {
+    const lin::Operation& operation = history.operations[index];
+    const size_t id = history.IdOf(index);
+    return operation.called_at <= end &&
+           operation.status != lin::Status::kUnknown &&
+           (id >= suspect.has_usual.size() || !suspect.has_usual[id]);
+  });
 }
 
 bool BlamesNil(const Loaded& loaded, const lin::Report& report) {
   bool found = false;
-  for (const uint32_t index : InConflicts(report)) {
-    const lin::Operation& blamed = loaded.history.operations[index];
-    found |= blamed.verb == lin::Verb::kContains && blamed.result == 0;
-    ForEachValue(loaded, blamed, [&](lin::Value value, bool wrote) {
-      found |=
-          !wrote && ListHas(R"( nil "" )", loaded.history.values.Text(value));
-    });
+  for (const lin::PartReport& part : report.parts) {
+    for (const lin::Witness& witness : part.finding.conflict) {
+      const lin::Operation& blamed =
+          loaded.history.operations[part.part[witness.position]];
+      found |= blamed.verb == lin::Verb::kContains && blamed.result == 0;
+      ForEachValue(loaded, blamed, [&](lin::Value value, bool wrote) {
+        found |=
+            !wrote && ListHas(R"( nil "" )", loaded.history.values.Text(value));
+      });
+    }
   }
   return found;
 }
@@ -289,9 +299,8 @@ std::vector<OtherReading> SuspectReadings(const Loaded& loaded,
   OkValues all;  // Reads and writes may each have a field of their own.
   for (const Suspect& suspect : loaded.suspects) {
     all.insert(*suspect.usual.begin());
-    if (std::ranges::any_of(InConflicts(report), [&](uint32_t index) {
-          const size_t id = loaded.history.IdOf(index);
-          return id >= suspect.has_usual.size() || !suspect.has_usual[id];
+    if (std::ranges::any_of(report.parts, [&](const lin::PartReport& part) {
+          return MayExplain(suspect, loaded.history, part);
         })) {
       suspects.push_back(suspect.usual);
     }

@@ -64,10 +64,11 @@ class ClockFinder {
   };
 
   // A date or a Unix time. A small number may be a client's own counter, so it
-  // needs a word for time in its name.
+  // needs a word for time in its name. The time field counts in any form.
   static bool MayBeTime(const FieldSlot& slot, const lin::Values& values) {
     constexpr size_t kUnixDigitsMin = 10;
     const FieldName& name = slot.use->meaning;
+    if (slot.role == Role::kTime) return true;
     const std::string text = SpellingOf(slot.datum, values);
     return slot.role == Role::kNone && !name.is_ignored &&
            (name.has_time_word || text.contains(':') ||

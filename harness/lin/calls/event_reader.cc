@@ -204,16 +204,17 @@ raft::Result<void> EventReader::Add(const Record& record) {
 
 void EventReader::CountTime(const Event& event) {
   FieldSlot* const slot = PeekTime(event);
-  if (slot == nullptr && !clocks_.is_done()) {
+  const auto find_clock = [&] {
+    if (clocks_.is_done()) return;
     OpenCallOf(event.pair);
     clocks_.Add(fields_.slots(), log_.values, pairs_.Find(event.pair),
                 event.type != OutcomeWord::kInvoke);
-  }
-  if (slot == nullptr) return;
+  };
+  if (slot == nullptr) return find_clock();
   Positions& positions = log_.positions;
   const int digits = positions.times.fraction_digits();
   const auto time = positions.times.Read(slot->datum, log_.values);
-  if (!time) return;
+  if (!time) return find_clock();
   slot->is_read = true;
   if (const int now = positions.times.fraction_digits(); now != digits) {
     if (latest_ != lin::kAlways) Lengthen(latest_, now);

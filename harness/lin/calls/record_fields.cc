@@ -55,19 +55,33 @@ raft::Result<void> RecordFields::Load(const Record& record) {
   return {};
 }
 
+bool RecordFields::WritesPlainValues() {
+  const auto is_plain = [&](const FieldSlot& slot) {
+    if (slot.side == FieldSide::kResponse || IsUnset(slot)) return false;
+    return slot.role == Role::kValue
+               ? !lin::Values::IsList(slot.datum.value)
+               : slot.role == Role::kFunction &&
+                     MayCount(log_.MeaningOf(slot.datum.Word()));
+  };
+  return writes_plain_ = writes_plain_ || std::ranges::any_of(slots_, is_plain);
+}
+
 // Whether the map in a slot has fields of the operation, or is one value.
 bool RecordFields::HoldsFields(const FieldSlot& slot,
                                const std::vector<lin::Value>& members) {
   if (members.size() == 1) return true;
   const std::vector<lin::Value> names = NamesIn(members);
   if (slot.role == Role::kOutput && names == written_names_) return false;
+  const bool may_be_response =
+      slot.role == Role::kOutput && written_names_.empty();
+  if (may_be_response && WritesPlainValues()) return true;
   return std::ranges::any_of(names, [&](lin::Value name) {
     const FieldUse* const use =
         log_.fields.Find(slots_.size(), MemberName(log_.values, name), rules_);
     if (use == nullptr) return false;
     const FieldName& field = use->meaning;
     return (field.role != Role::kNone && field.role < Role::kTime) ||
-           (slot.role == Role::kOutput && written_names_.empty() &&
+           (may_be_response &&
             (field.is_code || field.is_negative || field.is_ignored));
   });
 }
@@ -186,7 +200,8 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
   // These functions usually return something, under whatever name. In
   // Jepsen's events that name is `value`.
   const bool is_jepsen = log_.echoes && log_.notation == Notation::kEdn &&
-                         call.result != lin::kUnseen;
+                         call.result != lin::kUnseen &&
+                         call.ended != Ended::kDiffered;
   const bool counts = MayCount(function);
   if (is_jepsen) {
     // Two increments return the same number, which their calls do not have.
@@ -198,8 +213,7 @@ bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
                        std::ranges::any_of(slot.use->values, repeats)));
   }
   if (name.names_result && !IsUnset(slot)) {
-    const std::string whole = Folded(text);
-    const bool is_flag = whole == "done" || whole == "written";
+    const bool is_flag = ListHas(" done written ", Folded(text));
     if (!is_flag || FlagOf(slot.datum, log_.values) == false) return true;
   }
   // The `true` of an increment is no count.
@@ -281,9 +295,7 @@ bool RecordFields::MayBeValueRead(const FieldSlot& slot, const Call& call) {
   }
   // `value` may be the one that the test expected.
   if (!slot.use->meaning.names_result || call.has_output) return false;
-  const std::string name = Folded(slot.use->name);
-  return (name == "actual" || name == "observed" || name == "seen" ||
-          name == "got") &&
+  return ListHas(" actual observed seen got ", Folded(slot.use->name)) &&
          ValueOf(slot) != call.result;
 }
 

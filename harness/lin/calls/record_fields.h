@@ -84,6 +84,8 @@ class RecordFields {
   }
   raft::Result<void> Add(std::string_view name, const Datum& datum,
                          FieldSide side);
+  // Whether a record so far has a number or a text as its value, or counts.
+  bool WritesPlainValues();
   bool HoldsFields(const FieldSlot& slot,
                    const std::vector<lin::Value>& members);
   void ApplyOkValues(Call* call);
@@ -102,6 +104,7 @@ class RecordFields {
   uint32_t roles_ = 0;  // Of the slots.
   size_t line_ = 0;
   std::vector<lin::Value> written_names_;  // Of the last map that was written.
+  bool writes_plain_ = false;
 };
 
 }  // namespace harness

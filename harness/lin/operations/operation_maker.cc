@@ -317,7 +317,10 @@ raft::Result<OperationMaker::Fate> OperationMaker::MakeMutation(
     return Fate::kKept;
   }
   if (verb == Verb::kDelete) {
-    if (IsSaid(asked)) return Bad("a delete takes no value");
+    // Go prints an unset integer as 0.
+    const bool is_unset =
+        call.key != kUnseen && log_.format != kLinOps && Number(asked) == 0;
+    if (IsSaid(asked) && !is_unset) return Bad("a delete takes no value");
     if (call.tells_existence) operation.expected = call.second;
     // Nothing is there afterwards, which may not be how it was at first.
     if (initial_.is_set()) {

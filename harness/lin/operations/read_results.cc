@@ -23,20 +23,6 @@ struct ReadSummary {
   bool has_nil = false;  // Or an empty string.
 };
 
-// A cas or a transaction has its values in a list.
-void EraseWritten(lin::Values& values, lin::Value written,
-                  std::set<lin::Value>& words) {
-  words.erase(written);
-  if (lin::Values::IsList(written)) {
-    for (const lin::Value element : values.Elements(written)) {
-      EraseWritten(values, element, words);
-    }
-  } else if (values.IsText(written)) {
-    if (const auto pair = PairInText(values, written))
-      words.erase(pair->second);
-  }
-}
-
 // Appends may spell a word.
 void EraseAppended(const CallLog& log, std::set<lin::Value>& words) {
   std::erase_if(words, [&](lin::Value word) {
@@ -139,8 +125,10 @@ raft::Result<void> CheckValuesWereFound(const CallLog& log, Function function,
   const FieldUse* suspect = nullptr;
   for (const FieldUse& use : log.fields.uses()) {
     if ((use.unread_on & BitOf(function)) == 0) continue;
-    const bool is_index = use.meaning.role == Role::kId || use.name == "index";
-    if (is_index || (reads.has_result && use.meaning.is_metadata)) continue;
+    const bool is_order = use.meaning.role == Role::kId ||
+                          use.name == "index" ||
+                          use.name == log.contradicting_time;
+    if (is_order || (reads.has_result && use.meaning.is_metadata)) continue;
     if (suspect == nullptr || suspect->meaning.is_metadata) suspect = &use;
   }
   if (suspect == nullptr) return {};
@@ -178,30 +166,56 @@ void ResolveOmittedValues(CallLog& log, const ReadSummaries& summaries,
   }
 }
 
-// The element of a contains is not its result, even if it is 0 or 1.
-raft::Result<void> ResolveOmittedFlags(CallLog& log) {
+// The element of a contains is not its result, even if it is 0 or 1. An event
+// may return 0 or 1 in its place, if some other event shows that.
+raft::Result<void> ResolveOmittedFlags(CallLog& log, const Rules& rules,
+                                       bool has_values) {
   const bool has_flags = std::ranges::any_of(
       log.fields.uses(),
       [](const FieldUse& use) { return use.meaning.role == Role::kExists; });
-  if (log.format == kLinOps || (log.echoes && !has_flags)) return {};
+  const auto is_contains = [&](const Call& call) {
+    return log.MeaningOf(call) == Function::kContains &&
+           call.ended == Ended::kOk;
+  };
+  const bool returns_in_place =
+      log.echoes && !has_flags &&
+      std::ranges::any_of(log.calls, [&](const Call& call) {
+        return is_contains(call) && !call.has_output &&
+               !log.IsEmpty(call.result) && call.result != call.argument;
+      });
   for (Call& call : log.calls) {
-    if (log.MeaningOf(call) != Function::kContains ||
-        call.ended != Ended::kOk || call.has_output ||
-        call.result != call.argument) {
-      continue;
-    }
+    if (!is_contains(call)) continue;
+    const bool is_element =
+        !returns_in_place && !call.has_output && call.result == call.argument;
+    const bool is_blank = has_values && log.values.IsText(call.result) &&
+                          log.IsEmpty(call.result);
+    if (!is_element && !is_blank) continue;
+    call.result = lin::kNil;
+    if (rules.nil_says_nothing) continue;
     if (!has_flags || log.notation != Notation::kJson) {
       return log.BadCall(call,
                          "the operation has no result; name its field with "
-                         "--fields output=NAME");
+                         "--fields output=NAME, or pass --nil-says-nothing");
     }
-    call.result = lin::kNil;
     log.Guess("a contains without its flag is treated as false; write false");
   }
   return {};
 }
 
 }  // namespace
+
+void EraseWritten(lin::Values& values, lin::Value written,
+                  std::set<lin::Value>& words) {
+  words.erase(written);
+  if (lin::Values::IsList(written)) {
+    for (const lin::Value element : values.Elements(written)) {
+      EraseWritten(values, element, words);
+    }
+  } else if (values.IsText(written)) {
+    if (const auto pair = PairInText(values, written))
+      words.erase(pair->second);
+  }
+}
 
 raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
                                 const Initial& initial) {
@@ -252,8 +266,10 @@ raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
     if (!checked) return checked;
   }
   ResolveOmittedValues(log, summaries, rules);
-  if (!log.Mentions(Function::kContains)) return {};
-  return ResolveOmittedFlags(log);
+  if (!log.Mentions(Function::kContains) || log.format == kLinOps) return {};
+  return ResolveOmittedFlags(
+      log, rules,
+      summaries[static_cast<size_t>(Function::kContains)].has_value);
 }
 
 raft::Result<bool> ResolveVersions(CallLog& log) {

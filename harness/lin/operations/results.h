@@ -4,6 +4,7 @@
 // Errors are kBadBytes with file, line, cause, and the option that resolves it.
 #pragma once
 
+#include <set>
 #include <string_view>
 
 #include "harness/lin/calls/calls.h"
@@ -17,6 +18,11 @@ namespace harness {
 // `timeout` in their place as outcomes.
 raft::Result<void> ResolveReads(CallLog& log, const Rules& rules,
                                 const Initial& initial);
+
+// Erases an argument from `words`, and the values in it if it is that of a cas
+// or a transaction.
+void EraseWritten(lin::Values& values, lin::Value written,
+                  std::set<lin::Value>& words);
 
 // Returns whether writes have versions.
 raft::Result<bool> ResolveVersions(CallLog& log);

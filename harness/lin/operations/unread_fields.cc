@@ -58,6 +58,7 @@ class FieldJudge {
     }
     return value->on_calls || has_values_ ||
            (use.meaning.is_code && ReportsNoError(value->text)) ||
+           (use.meaning.is_negative && FlagOf(value->text) == false) ||
            (RowsOf(kAsk) != 0 && RowsOf(~kAsk) != 0 && !MayBeRead(value->text));
   }
 

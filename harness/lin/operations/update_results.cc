@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <optional>
 #include <set>
@@ -20,6 +19,8 @@ namespace {
 
 using lin::Verb;
 
+constexpr const char* kCasAdvice = "pass --results cas=previous or cas=ignore";
+
 class UpdateResolver {
  public:
   UpdateResolver(CallLog& log, const lin::Model& model, const Rules& rules)
@@ -35,15 +36,17 @@ class UpdateResolver {
         return std::unexpected(done.error());
       }
       if (!call.has_output || Resolve(call)) continue;
+      const std::string& name = log_.functions[call.function];
+      const std::string previous = fmt::format(
+          "--results {}=previous if it is the value before the operation, ",
+          name);
       return log_.BadCall(
-          call,
-          fmt::format(
-              "the result '{0}' of this {1} is not read, and may change the "
-              "verdict; pass --results {1}=previous if it is the value before "
-              "the operation, --types WORD=ok (or fail, or unknown) if it is a "
-              "status, or --results {1}=ignore",
-              Excerpt(log_.Spelling(call.result)),
-              log_.functions[call.function]));
+          call, fmt::format(
+                    "the result '{}' of this {} is not read, and may change "
+                    "the verdict; pass {}--types WORD=ok (or fail, or unknown) "
+                    "if it is a status, or --results {}=ignore",
+                    Excerpt(log_.Spelling(call.result)), name,
+                    ChecksPrevious() ? previous : "", name));
     }
     return model_;
   }
@@ -68,6 +71,13 @@ class UpdateResolver {
   bool Counts(const Call& call) const {
     return VerbOf(call) == Verb::kAdd && model_->kind != lin::Kind::kSet;
   }
+  bool IsStore() const {
+    return model_->kind == lin::Kind::kRegister ||
+           model_->name == "extended-kv";
+  }
+  bool ChecksPrevious() const {
+    return IsStore() || model_->kind == lin::Kind::kList;
+  }
   // Of true, false, 1 and 0.
   std::optional<bool> Bit(lin::Value value) const {
     const std::string word = log_.Spelling(value);
@@ -88,7 +98,6 @@ class UpdateResolver {
   }
 
   void KeepFailedSwaps() {
-    constexpr size_t kSampleSize = 16;
     std::set<lin::Value> dropped;
     for (Call& call : log_.calls) {
       if (call.ended != Ended::kFailed || log_.IsEmpty(call.result) ||
@@ -104,16 +113,19 @@ class UpdateResolver {
           (has_found && (mode == "previous" || rules_.trusts_refused_cas))) {
         call.ended = Ended::kDiffered;
         call.may_be_filler = true;
-      } else if (has_found && dropped.size() < kSampleSize) {
+      } else if (has_found) {
         dropped.insert(call.result);
       }
     }
-    if (dropped.empty()) return;
-    log_.guess = "pass --results cas=previous or cas=ignore";
+    const size_t count = dropped.size();
+    if (count == 0) return;
+    log_.guess = kCasAdvice;
     // A result that nothing writes is a message.
-    log_.drops_found = std::ranges::any_of(log_.calls, [&](const Call& call) {
-      return dropped.contains(call.argument) || dropped.contains(call.second);
-    });
+    for (const Call& call : log_.calls) {
+      EraseWritten(log_.values, call.argument, dropped);
+      dropped.erase(call.second);
+    }
+    log_.drops_found = dropped.size() < count;
   }
 
   // The value of a return event repeats the call, or else is its result.
@@ -261,9 +273,7 @@ class UpdateResolver {
     }
     if (Counts(call)) return ResolveCount(call, mode);
     const Verb verb = VerbOf(call);
-    if ((mode == "previous" || call.tells_previous) &&
-        (model_->kind == lin::Kind::kRegister ||
-         model_->kind == lin::Kind::kList || model_->name == "extended-kv")) {
+    if ((mode == "previous" || call.tells_previous) && ChecksPrevious()) {
       if (IsNullWord(Datum::From(log_.values, call.result))) {
         call.result = lin::kNil;
       }
@@ -345,8 +355,7 @@ class UpdateResolver {
       constexpr uint64_t kRefusalsMin = 3;
       log_.drops_found |=
           summary.any_found || (!is_unset && summary.refusals < kRefusalsMin);
-      if (log_.guess.empty())
-        log_.guess = "pass --results cas=previous or cas=ignore";
+      if (log_.guess.empty()) log_.guess = kCasAdvice;
       return Drop(call);
     }
     if (call.is_confirmed) return (repeats || is_unset) && Drop(call);
@@ -362,9 +371,7 @@ class UpdateResolver {
         (deletes.all_true && writes.any && writes.all_true)) {
       return Guess(call, call.ended);
     }
-    const bool is_store =
-        model_->kind == lin::Kind::kRegister || model_->name == "extended-kv";
-    if (deletes.any_other_than_bit || !is_store || rules_.initial ||
+    if (deletes.any_other_than_bit || !IsStore() || rules_.initial ||
         log_.initial) {
       return false;
     }

@@ -501,6 +501,42 @@ CASES += [
     *((events(({"f": "put", "value": 1}, {}),
               ({"f": "fetch", "process": "a"},) * 2), options, code, "")
       for options, code in (("", 0), ("--strict", 2))),
+    # The write takes effect late, so only the reads are in the conflict.
+    *((table("op,value,sc", "put,1,200", "put,2,503", "get,1,200", "get,2,200"),
+       options, code, part)
+      for options, code, part in (("", 2, "--ok-if sc=200"), ("--ok-if sc=200", 0, ""),
+                                  ("--ignore-fields sc", 1, "two values"))),
+    *((events(({"f": "add", "value": 1}, {}),
+              *(({"f": "contains", "value": asked}, {"value": told})
+                for asked, told in pairs)), options, code, "")
+      for pairs, options, code in (([(1, 1)], "", 2), ([(0, 0)], "", 2),
+                                   ([(1, 1), (2, 0)], "--strict", 0),
+                                   ([(1, 1), (2, 1)], "", 1))),
+    *((table(RESULTS, "add,1,", "contains,1,true", "contains,1,"), options, code, "")
+      for options, code in (("", 2), ("--nil-says-nothing", 0))),
+    *((events(({"f": "get", name: f"{clock}5"}, {"value": None, name: f"{clock}6"}),
+              ({"f": "put", "value": 1, "process": 1, name: f"{clock}1"},
+               {"process": 1, name: f"{clock}2"})), "", 2, f"time={name}")
+      for name, clock in (("time", "10:00:00:12"), ("when", "2026-01-01 10:00:0"))),
+    *((operations({"Input": update, "Output": {"Term": 1}},
+                  {"Input": {"Op": "get"}, "Output": {"Value": seen, "Term": 1}}),
+       "", code, "Term")
+      for update in ({"Op": "put", "Value": 1}, {"Op": "incr"})
+      for seen, code in ((1, 0), (2, 1))),
+    (operations(*[{"Input": {"Op": "incr"}, "Output": {"ticket": 1}}] * 2),
+     "", 2, "output=ticket"),
+    (table(RESULTS, "enqueue,1,17"), "", 2, "verdict; pass --types"),
+    *((operations({"Op": 1, "Key": "x", "Value": 5}, {"Op": 2, "Key": "x", "Value": unset},
+                  {"Op": 0, "Key": "x", "Output": 5}),
+       "--functions 0=get,1=put,2=delete", code, "")
+      for unset, code in ((0, 1), (7, 2))),
+    *((table("op,failed", f"lock,{failed}", f"unlock,{failed}"), "", code, "failed")
+      for failed, code in (("false", 0), ("true", 2))),
+    ("{:process 0 :type :invoke :f :cas :value [5 6]}\n"
+     "{:process 0 :type :ok :f :cas :value nil :swapped false :actual 1}",
+     "", 2, "output=actual"),
+    (table("op,value,output,status", "put,1,,ok", "cas,[1 2],,ok", "cas,[2 3],,ok",
+           "cas,[5 6],2,fail"), "", 2, "cas=previous"),
 ]
 
 # Files that fail, and the options with which they pass.
