@@ -148,6 +148,8 @@ Mechanisms NeedsOf(Milestone goal) {
       return kStateOnDisk | kCrashes | kChanges;
     case kStateOnDiskRestored:
       return kStateOnDisk | kPeers | kSnapshots;
+    case kRemovedMemberCampaigned:
+      return kPeers | kChanges | kVoteFilter;
   }
   return 0;
 }

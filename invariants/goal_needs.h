@@ -66,6 +66,7 @@ inline constexpr Mechanisms kResultLimit = kOne << 35;
 inline constexpr Mechanisms kAdmission = kOne << 36;
 inline constexpr Mechanisms kReadThread = kOne << 37;
 inline constexpr Mechanisms kStateOnDisk = kOne << 38;
+inline constexpr Mechanisms kVoteFilter = kOne << 39;  // Of removed members.
 
 }  // namespace has
 

@@ -210,6 +210,9 @@ constexpr auto kRows = std::to_array<Row>({
      "A restarted threaded node passed a membership change that its state on "
      "disk had refused before the restart."},
     {"state on disk restored", "A snapshot replaced a state on disk."},
+    {"removed member campaigned",
+     "A threaded node received a vote request with a higher term from a member "
+     "whose removal it had applied."},
 });
 static_assert(kRows.size() == kMilestones);
 

@@ -101,8 +101,9 @@ enum class Milestone : uint8_t {
   kRestartedFromCheckpoint,
   kRefusalReplayed,
   kStateOnDiskRestored,
+  kRemovedMemberCampaigned,
 };
-inline constexpr size_t kMilestones = 85;
+inline constexpr size_t kMilestones = 86;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

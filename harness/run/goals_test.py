@@ -48,6 +48,7 @@ STATE_GOALS = {
     "refused change replayed",
     "state on disk restored",
 }
+CHANGE_GOALS = {"removed member campaigned"}
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
     "--strategy=random --runs=24 --steps=8000 drive=node nodes=3 clients=4 "
@@ -175,7 +176,7 @@ class GoalsTest(unittest.TestCase):
         report = self.report("--runs=100 --strategy=swarm")
         self.assertEqual(
             set(report["milestones"]) - applicable(report),
-            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS,
+            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS | CHANGE_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

@@ -48,6 +48,9 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
      20 * kMillion,
      {"swarm", "pct", "timed", "bytes"}},
     {Milestone::kStateOnDiskRestored, 20 * kMillion},
+    {Milestone::kRemovedMemberCampaigned,
+     10 * kMillion,
+     {"random", "swarm", "pct", "timed", "bytes", "turns"}},
 });
 
 // Only the strategy `episodes` aims at these, so no other must reach them.

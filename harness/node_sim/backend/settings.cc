@@ -147,7 +147,7 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   namespace has = invariants::has;
   invariants::Mechanisms mechanisms = has::kCauses | has::kUnsyncedWrites |
                                       has::kAsyncWrites | has::kFiles |
-                                      has::kReadThread;
+                                      has::kReadThread | has::kVoteFilter;
   const bool has_ids =
       settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
   if (has_ids) mechanisms |= has::kIds;

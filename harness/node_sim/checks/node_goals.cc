@@ -1,6 +1,7 @@
 #include "harness/node_sim/checks/node_goals.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "invariants/milestones.h"
@@ -115,6 +116,18 @@ void NodeGoals::Heard(const raft::Message& message) {
       message.reject_hint != 0 &&
       message.reject_hint < member().setup().election_tick) {
     run_.events.Reach(Milestone::kLeaseLimited);
+  }
+  if (message.type != raft::MessageType::kVote) return;
+  const invariants::NodeView view = member().View();
+  const raft::ConfState& members = member().membership();
+  const auto has_sender = [&](const raft::IdList* ids) {
+    return std::ranges::count(*ids, message.from) != 0;
+  };
+  if (message.term > view.term && message.index < view.applied &&
+      std::ranges::none_of(std::array{&members.voters, &members.voters_outgoing,
+                                      &members.learners},
+                           has_sender)) {
+    run_.events.Reach(Milestone::kRemovedMemberCampaigned);
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include "raft/base/check.h"
 #include "raft/cluster/node/executor.h"
@@ -12,6 +13,19 @@ namespace {
 
 void AddProblem(std::string& line, const std::string& problem) {
   if (!problem.empty()) line += (line.empty() ? "" : "; ") + problem;
+}
+
+// A candidate is a voter of its own membership. If its log ends before what
+// this member has applied, and it is no member here, it has missed its removal.
+// Without pre-vote, its terms could keep deposing a leader that it never asks.
+bool IsRemovedCandidate(const Raft& core, const Message& message) {
+  if (message.type != MessageType::kVote || message.term <= core.term() ||
+      core.tracker().progress().Find(message.from) != nullptr) {
+    return false;
+  }
+  const Index applied = core.log().applied();
+  return std::pair(message.log_term, message.index) <
+         std::pair(core.log().TermOrZero(applied), applied);
 }
 
 }  // namespace
@@ -185,6 +199,7 @@ void Loop::Deliver(Message&& message) {
   }
   if (options_.watcher != nullptr) options_.watcher->Heard(message);
   if (ShowsLostData(message)) return SaveIdentity();
+  if (IsRemovedCandidate(core(), message)) return;
   if (message.type == MessageType::kHeartbeatResp) {
     TakeHeartbeatResponse(message);
   }
