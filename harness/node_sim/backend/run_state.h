@@ -1,6 +1,7 @@
 // RunState: what the simulated nodes of one run share.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -44,6 +45,10 @@ struct RunState {
                    "membership {} is both refused and made", context);
   }
 
+  void NoteSnapshot(raft::NodeId id, uint64_t bytes) {
+    snapshot_bytes[id] = std::max(snapshot_bytes[id], bytes);
+  }
+
   // REQUIRES: the action has touched the node.
   NodeMember& member(raft::NodeId id) const {
     return world->TouchAs<NodeMember>(id);
@@ -71,6 +76,9 @@ struct RunState {
   std::map<raft::Index, bool> accepted;   // The results of Accepts.
   uint64_t calls = 0;                     // How many the clients have made.
   bool healed = false;                    // The liveness phase is running.
+  // The largest snapshot that each node has written or restored. It outlives a
+  // process, because a state on disk restarts without a Restore.
+  std::map<raft::NodeId, uint64_t> snapshot_bytes;
 };
 
 // Reports a violation if the history is not linearizable. Returns false if the

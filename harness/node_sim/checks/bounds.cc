@@ -100,7 +100,7 @@ void Bounds::CheckSnapshotIsNotDue() {
       bytes += raft::LogSizes::kOverheadBytes +
                run_.oracle.log()[at].entry.data.size();
     }
-    is_due = bytes >= std::max(kSnapshotLogBytes, machine_.snapshot_bytes());
+    is_due = bytes >= std::max(kSnapshotLogBytes, run_.snapshot_bytes[node_]);
   }
   if (!is_due) return;
   run_.events.Violate(kResourcesAreBounded, "snapshot_due",

@@ -290,7 +290,7 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
                           bytes.error().Text());
     } else if (!first->has_value()) {
       *first = *bytes;
-      snapshot_bytes_ = std::max<uint64_t>(snapshot_bytes_, bytes->size());
+      run_.NoteSnapshot(instance_.node, bytes->size());
       run_.oracle.Wrote(written, *bytes);
       run_.events.NoteCall("Node {} writes its snapshot: {}.", instance_.node,
                            Excerpt(*bytes));
@@ -343,7 +343,7 @@ raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
           [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); });
   if (disk_error_) return std::unexpected(*disk_error_);
   snapshot_position_ = instance_.position;
-  snapshot_bytes_ = std::max(snapshot_bytes_, snapshot.data.size());
+  run_.NoteSnapshot(instance_.node, snapshot.data.size());
   ListCommands();
   return {};
 }

@@ -77,8 +77,6 @@ class CheckedMachine final : public raft::StateMachine {
   size_t position() const { return instance_.position; }
   // The position at the last TakePicture, FlushState or Restore.
   size_t snapshot_position() const { return snapshot_position_; }
-  // The size of the largest snapshot that it has written or restored.
-  uint64_t snapshot_bytes() const { return snapshot_bytes_; }
   // The last call of Accepts.
   const invariants::AskedChange& last_asked() const { return last_asked_; }
   // How often Query was called.
@@ -112,7 +110,6 @@ class CheckedMachine final : public raft::StateMachine {
   invariants::AskedChange last_asked_;
   bool failed_ = false;
   size_t snapshot_position_ = 0;
-  uint64_t snapshot_bytes_ = 0;
   uint64_t queries_ = 0;
   // The bytes of the results since the loop ran last, in this round.
   uint64_t result_bytes_ = 0;
