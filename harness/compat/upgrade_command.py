@@ -40,7 +40,7 @@ def build_release(release: str) -> pathlib.Path:
         raise building.Failed(f"the git history lacks commit {commit}: "
                               "run `git fetch --unshallow`, or pass --old DIR")
     print(f"ci/upgrade: building {commit}", flush=True)
-    subprocess.run([ROOT / "ci/setup", "--build"], check=True)
+    subprocess.run([ROOT / "ci/setup", "--releases"], check=True)
     server.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=server.parent) as scratch:
         tree = pathlib.Path(scratch, "tree")
