@@ -3,12 +3,14 @@
 guided_test.py RAFTPROOF ADAPTER
 """
 
+import collections
 import itertools
 import json
 import pathlib
 import random
 import re
 import shlex
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -47,14 +49,23 @@ class Case(unittest.TestCase):
 
 
 class RunTest(Case):
-    def test_the_rarest_goals_are_reached_far_more_often(self):
+    def goals(self, *words):
+        counts = collections.Counter()
+        for seed in ("1", "1001", "2001"):
+            counts.update(self.report(*words, "--seed", seed, "--runs", "500",
+                                      "--steps", "1000")["milestones"])
+        return counts
+
+    def test_the_rarest_goals_are_reached_more_often(self):
         for backend in ("jitter=on", "drive=node"):
-            words = "--set", backend, "--runs", "500", "--steps", "1000"
-            fresh = self.report(*words)["milestones"]
-            guided = self.report(*words, "--guided")["milestones"]
-            rarest = sorted(filter(fresh.get, fresh), key=fresh.get)[:15]
-            self.assertGreater(sum(map(guided.get, rarest)),
-                               2 * sum(map(fresh.get, rarest)), backend)
+            fresh = self.goals("--set", backend)
+            guided = self.goals("--set", backend, "--guided")
+            rarest = sorted(fresh + guided, key=(fresh & guided).__getitem__)[:45]
+            gain = statistics.geometric_mean(
+                (guided[goal] + 1) / (fresh[goal] + 1) for goal in rarest)
+            # With other seeds, the gain is about 1.6 and rarely below 1.3. Between
+            # two unguided searches, it is rarely above 1.2.
+            self.assertGreater(gain, 1.25, backend)
 
     def test_a_file_continues_the_search_exactly(self):
         words = "--guide", self.guide, "--steps", "200"
