@@ -22,19 +22,35 @@ void CampaignTimer::CountDiscardedTicks() {
   elapsed_ = core.election_elapsed();
 }
 
-// A candidate that this member does not know as a voter learns its term only
-// from rejections. With a longer timeout, it would always ask for a term in
-// which this member has voted for itself. A candidate that has not received the
-// last rejection is not waited for.
-void CampaignTimer::OnVoteRequest(const Message& request) {
+// Whether only this member's term stands in the way of a candidate or a leader.
+// A leader repeats its messages, so only its first one in a term counts.
+bool CampaignTimer::IsAheadOf(const Message& message) const {
+  const Raft& core = node_.core();
+  switch (message.type) {
+    case MessageType::kVote:
+    case MessageType::kPreVote:
+      return message.term <= core.term() &&
+             core.log().IsUpToDate({message.log_term, message.index});
+    case MessageType::kApp:
+    case MessageType::kHeartbeat:
+      return message.term < core.term() && outran_in_ != core.term();
+    default:
+      return false;
+  }
+}
+
+// A node that this member does not know as a voter learns its term only from
+// rejections. With a longer timeout, it would always campaign or lead in a term
+// that this member has already reached. A node that has not received the last
+// rejection is not waited for.
+void CampaignTimer::OnMessage(const Message& message) {
   constexpr uint64_t kBackoffMax = 64;
   const Raft& core = node_.core();
-  if (request.term > core.term() || core.vote() != core.id() ||
-      core.tracker().voters().Contains(request.from) ||
-      !core.log().IsUpToDate({request.log_term, request.index})) {
+  if (core.vote() != core.id() || !IsAheadOf(message) ||
+      core.tracker().voters().Contains(message.from)) {
     return;
   }
-  const bool again = outran_in_ != 0 && request.term > outran_in_;
+  const bool again = outran_in_ != 0 && message.term > outran_in_;
   backoff_ = again ? std::min(2 * backoff_, kBackoffMax) : 1;
   outran_in_ = core.term();
 }

@@ -25,10 +25,12 @@ class CampaignTimer {
   // between two ticks is missed.
   void CountDiscardedTicks();
 
-  // Before the core steps a kVote or a kPreVote.
-  void OnVoteRequest(const Message& request);
+  // Before the core steps a peer's message.
+  void OnMessage(const Message& message);
 
  private:
+  [[nodiscard]] bool IsAheadOf(const Message& message) const;
+
   RawNode& node_;
   // The core's state after its last input.
   Term term_ = 0;
@@ -36,8 +38,8 @@ class CampaignTimer {
   uint64_t elapsed_ = 0;
   // Ticks without a leader that the core discarded only because of a new term.
   uint64_t discarded_ = 0;
-  // The last term in which its own campaign was ahead of a candidate that it
-  // does not know as a voter, and the timeouts that it waits in that term.
+  // The last term in which its own campaign was ahead of a node that it does
+  // not know as a voter, and the timeouts that it waits in that term.
   Term outran_in_ = 0;
   uint64_t backoff_ = 1;
 };

@@ -203,10 +203,7 @@ void Loop::Deliver(Message&& message) {
   if (message.type == MessageType::kHeartbeatResp) {
     TakeHeartbeatResponse(message);
   }
-  if (message.type == MessageType::kVote ||
-      message.type == MessageType::kPreVote) {
-    campaign_timer_.OnVoteRequest(message);
-  }
+  campaign_timer_.OnMessage(message);
   // An error means that the node has no use for it.
   (void)Step(std::move(message));
 }
