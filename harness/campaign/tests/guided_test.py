@@ -118,7 +118,7 @@ class RunTest(Case):
 class CampaignTest(Case):
     def command(self, store, *words):
         return (ROOT / "ci/campaign", "--program", PROGRAM, "--for", "9m", "--jobs", "1",
-                "--no-minimize", "--store", self.folder / store, *words)
+                "--seed", "1", "--no-minimize", "--store", self.folder / store, *words)
 
     def learned(self, store):
         """By options: the most uses of any goal."""
@@ -145,7 +145,7 @@ class CampaignTest(Case):
 
     def test_the_stored_command_of_a_violation_reproduces_it(self):
         self.call(*self.command("a", "--engines", "guided", "--set", "reuse_ids=on",
-                                "--seed", "1", "--runs", "600"), code=1)
+                                "--runs", "600"), code=1)
         commands = {record["signature"]: shlex.split(falls.sample(record)["command"])
                     for record in Store(self.folder / "a").falls().values()}
         self.assertTrue(any("--vary" in command for command in commands.values()))
