@@ -30,7 +30,8 @@ namespace raft::http {
 class HttpTransport : public PeerTransport {
  public:
   // `loop` outlives it. The server's options say where to listen, and with
-  // which certificate; members with an https address are called with the same.
+  // which certificate; members with an https address are called with that of
+  // `options.tls`.
   // peer_routes.h describes which certificates count as a peer's. The Origin of
   // web pages is always checked.
   HttpTransport(Loop& loop, PeerOptions options, ServerOptions server);
