@@ -3,9 +3,9 @@
 
 import json
 import os
-import select
 import signal
 import subprocess
+import time
 import unittest
 
 from harness.subject.tests.case import (
@@ -204,6 +204,9 @@ class CleanupTest(SubjectCase):
         trace = self.script(TICK, TICK)
         self.assertRegex(self.signature(command, trace), "^no_panic.*exited")
 
+    def processes(self):
+        return [name for name in self.leftovers() if name.startswith("/proc/")]
+
     def signalled(self, number):
         """Signals the harness while its adapter hangs. Returns the exit code."""
         fifo = self.folder / "ready"
@@ -217,17 +220,13 @@ class CleanupTest(SubjectCase):
             start_new_session=True,
         ) as harness:
             fifo.read_text()
-            started = [
-                os.pidfd_open(int(name.removeprefix("/proc/")))
-                for name in self.leftovers()
-                if name.startswith("/proc/")
-            ]
-            # The harness, the supervisor, the adapter and the daemon.
-            self.assertGreaterEqual(len(started), 4)
+            started = self.processes()
             os.killpg(harness.pid, number)
-        for process in started:
-            select.select([process], [], [], 60)
-            os.close(process)
+        # The harness, the supervisor, the adapter and the daemon.
+        self.assertGreaterEqual(len(started), 4)
+        deadline = time.monotonic() + 60
+        while self.processes() and time.monotonic() < deadline:
+            time.sleep(0.01)
         return harness.returncode
 
     def test_sigint_ends_a_wait(self):
