@@ -285,7 +285,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 130
+    timeout-minutes: 110
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
@@ -372,7 +372,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 120
+    timeout-minutes: 110
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
@@ -389,7 +389,7 @@ jobs:
       volumes:
         - /usr/local/lib/android:/runner-sdks/android
         - /usr/local/.ghcup:/runner-sdks/haskell
-    timeout-minutes: 140
+    timeout-minutes: 170
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

@@ -226,7 +226,7 @@ PARTS = {
                                        "threaded tests under tsan; ignores "
                                        "--for", large=True),
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
-    "upgrade": Part(lambda _: counted("ci/upgrade"), 20, "a rolling upgrade "
+    "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
                     "from each release; ignores --for", output="out/upgrade"),
     "package": Part(package, 10, "build the tarball and the .deb, and test "
                     "them without the checkout; ignores --for"),
@@ -253,9 +253,9 @@ PARTS = {
         "--for"),
     "toolchains": Part(
         lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
-        15, "the build rules, embedding with Bazel and CMake, and the examples "
+        10, "the build rules, embedding with Bazel and CMake, and the examples "
         "on aarch64; ignores --for"),
-    "conda": Part(lambda _: counted(*toolchain_test("conda")), 25,
+    "conda": Part(lambda _: counted(*toolchain_test("conda")), 40,
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
                   "modules and libc++; needs micromamba; ignores --for",
                   large=True),
