@@ -79,7 +79,7 @@ class Fake:
 
     def __init__(self, folder, seeds=1):
         self.folder = pathlib.Path(folder)
-        engines.OUT = hunting.OUT = self.folder / "cache"
+        engines.OUT = self.folder / "cache"
         hunting.TRACES = self.folder / "traces"
         self.bug = types.SimpleNamespace(
             name="bad", equivalent=None, run_options=lambda: [],

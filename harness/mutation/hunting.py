@@ -9,7 +9,7 @@ import time
 
 from harness.campaign.store import Refused
 from harness.mutation import engines, scoreboard
-from harness.mutation.engines import OUT, Budget, minimize, replay
+from harness.mutation.engines import Budget, minimize, replay
 from harness.support.paths import ROOT
 from harness.support.ran import call, ended
 from harness.support.stored_traces import (KEPT_ACTIONS_MAX, NODE_TRACES,
@@ -89,7 +89,7 @@ class Hunt:
         """What is wrong if something falls in the plain library, too."""
         shown = found
         if found.suffix:  # A trace, not libFuzzer's bytes.
-            shown = OUT / "actions_only.textproto"
+            shown = engines.OUT / "actions_only.textproto"
             shown.write_text(stripped(found.read_text()))
         if not replay(self.plain.program, shown):
             return None
@@ -108,7 +108,7 @@ class Hunt:
             ran = hunted.ran
             # The campaign that made the folder after --out may have ended.
             words = ran.command[1:]
-            words[words.index("--out") + 1] = OUT / "without_the_mutant"
+            words[words.index("--out") + 1] = engines.OUT / "without_the_mutant"
             again = call(self.plain.program, *words, seconds=ran.seconds + 10)
             if not again.hung and again.code in (0, 1, 3):
                 return None
@@ -217,7 +217,7 @@ class Hunt:
         if (old.exists() and old.read_text().count("\nactions") <= length
                 and replay(program, old) == expected_under(old, bug)):
             return
-        kept = OUT / "kept.textproto"
+        kept = engines.OUT / "kept.textproto"
         kept.write_text(trace)
         ran = call(self.plain.program, "replay", "--json", kept, seconds=60)
         try:

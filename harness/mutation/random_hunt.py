@@ -2,15 +2,16 @@
 
 import argparse
 import collections
+import contextlib
 import dataclasses
 import json
+import os
 import pathlib
-import shutil
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
-from harness.mutation import relink, scoreboard, token_mutants
+from harness.mutation import engines, relink, scoreboard, token_mutants, workers
 from harness.mutation.engines import Budget
 from harness.mutation.hunt_tree import Built
 from harness.mutation.hunting import KEPT, Hunt, say
@@ -42,6 +43,8 @@ class Result:
     outcome: str = SURVIVED  # Or what detected the mutant: CAMPAIGN or TEST.
     detail: str = ""         # The invariant, the test, or a survivor's patch.
     seconds: float = 0
+    # Failures that the search met, and that also occur without the mutant.
+    problems: list[str] = dataclasses.field(default_factory=list)
 
 
 def sources_below(paths: Sequence[str]) -> list[str]:
@@ -60,9 +63,26 @@ def sources_below(paths: Sequence[str]) -> list[str]:
     return sorted(sources)
 
 
+def package_of(source: str) -> str:
+    """The Bazel package of a source file, which may be in a subfolder."""
+    return next(folder.as_posix() for folder in pathlib.Path(source).parents
+                if (ROOT / folder / "BUILD.bazel").exists())
+
+
+def patch_name(source: str, start: int | str, end: int | str) -> str:
+    return f"{source.replace('/', '_')}_{start}_{end}.patch"
+
+
+def forget_survivors(sources: Sequence[str]) -> None:
+    """Removes the saved patches of these files, and keeps those of others."""
+    for source in sources:
+        for patch in (KEPT / "random").glob(patch_name(source, "*", "*")):
+            patch.unlink()
+
+
 def tests_of(source: str) -> list[str]:
     """The labels of the C++ tests of a source file's module."""
-    patterns = [f"//{source.rpartition('/')[0]}:all"]
+    patterns = [f"//{package_of(source)}:all"]
     for folder, further in FURTHER_TESTS.items():
         patterns += further if source.startswith(folder) else []
     tests = f"kind('cc_test|_linked_test', {' + '.join(patterns)})"
@@ -105,6 +125,13 @@ class RandomHunt:
         self.hunt.plain = Built(relinker.program(PROGRAM))
         self.test_seconds: dict[str, float] = {}  # Without a mutant.
 
+    def start_worker(self) -> Callable[[Mutant], Result | None]:
+        """Gives a forked copy a folder of its own. Returns `judge`."""
+        folder = pathlib.Path(tempfile.mkdtemp(dir=self.relinker.folder))
+        self.relinker = relink.Relinker(self.relinker.plan, folder)
+        engines.OUT = folder / "out"
+        return self.judge
+
     def campaign(self, objects: dict[str, pathlib.Path]) -> str | None:
         """Returns the invariant that the default campaign finds violated."""
         if not all(self.relinker.is_linked(path, PROGRAM) for path in objects):
@@ -128,7 +155,7 @@ class RandomHunt:
 
     def failing_test(self, path: str, compiled: pathlib.Path) -> str | None:
         programs: dict[pathlib.Path, pathlib.Path] = {}
-        for label in self.tests[path.rpartition("/")[0]]:
+        for label in self.tests[package_of(path)]:
             if not self.relinker.is_linked(path, label):
                 continue
             original = self.relinker.program(label)
@@ -158,10 +185,11 @@ class RandomHunt:
         elif test := self.failing_test(path, compiled):
             result.outcome, result.detail = TEST, test
         else:
-            name = f"{path.replace('/', '_')}_{mutant.start}_{mutant.end}.patch"
+            name = patch_name(path, mutant.start, mutant.end)
             self.hunt.kept.mkdir(parents=True, exist_ok=True)
             (self.hunt.kept / name).write_text(mutant.patch(text))
             result.detail = str(self.hunt.kept / name)
+        result.problems, self.hunt.wrong = self.hunt.wrong, []
         result.seconds = round(time.monotonic() - began, 1)
         return result
 
@@ -182,18 +210,20 @@ def score(options: argparse.Namespace, hunt: RandomHunt,
     """Judges mutants until there are enough results. Returns the exit code."""
     results: list[Result] = []
     skipped = 0
-    problems = hunt.hunt.wrong
+    problems: list[str] = []
     try:
-        for mutant in mutants:
-            if len(results) == options.random:
-                break
-            if (result := hunt.judge(mutant)) is None:
-                skipped += 1
-                continue
-            results.append(result)
-            print(f"[{len(results)}/{options.random}] {result.path}:"
-                  f"{result.line}: {result.change}: {result.outcome} "
-                  f"({result.detail}, {result.seconds} s)", flush=True)
+        with contextlib.closing(workers.first_results(
+                hunt.start_worker, mutants, options.random,
+                jobs=len(os.sched_getaffinity(0)))) as judged:
+            for result in judged:
+                if result is None:
+                    skipped += 1
+                    continue
+                results.append(result)
+                problems += result.problems
+                print(f"[{len(results)}/{options.random}] {result.path}:"
+                      f"{result.line}: {result.change}: {result.outcome} "
+                      f"({result.detail}, {result.seconds} s)", flush=True)
     except KeyboardInterrupt:
         problems.append("interrupted")
     except Failed as error:
@@ -211,11 +241,11 @@ def score(options: argparse.Namespace, hunt: RandomHunt,
 
 def run(options: argparse.Namespace, sources: Sequence[str]) -> int:
     say("building the unmodified program and tests ...")
-    packages = {source.rpartition("/")[0]: source for source in sources}
+    packages = {package_of(source): source for source in sources}
     tests = {package: tests_of(source) for package, source in packages.items()}
     labels = sorted({label for each in tests.values() for label in each})
     plan = relink.build_and_plan([PROGRAM, *labels])
-    shutil.rmtree(KEPT / "random", ignore_errors=True)
+    forget_survivors(sources)
     with tempfile.TemporaryDirectory() as folder:
         relinker = relink.Relinker(plan, pathlib.Path(folder))
         built = [source for source in sources if source in relinker.units]

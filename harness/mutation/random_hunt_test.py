@@ -53,6 +53,11 @@ class TokenMutants(unittest.TestCase):
         self.assertNotEqual(first, token_mutants.shuffled(ROOT, paths, 2))
         self.assertFalse([path for path in paths if path.endswith("_test.cc")])
 
+    def test_a_file_in_a_subfolder_meets_the_tests_of_its_package(self):
+        with mock.patch.object(relink, "bazel", return_value="") as bazel:
+            random_hunt.tests_of("raft/cluster/node/loop/loop.cc")
+        self.assertIn("//raft/cluster/node:all ", bazel.call_args.args[1])
+
     def test_bad_usage_is_refused(self):
         for words, error in [(["--random", "3", "docs"], "no source file"),
                              (["--random", "0"], "must be a number"),
@@ -95,6 +100,7 @@ int main(int count, char** words) {
 }
 """
 FILES = {
+    "lib/BUILD.bazel": "",
     "lib/a.cc": LIBRARY,
     "lib/b.cc": "bool Simulated(int);\nint Other() { return Simulated(1); }\n",
     "lib/part0_unit.cc": '#include "lib/a.cc"\n#include "lib/b.cc"\n',
@@ -123,8 +129,7 @@ class SmallProject(unittest.TestCase):
         for name, value in [("relink.ROOT", self.root),
                             ("random_hunt.ROOT", self.root),
                             ("random_hunt.KEPT", self.root / "kept"),
-                            ("engines.OUT", self.root / "out"),
-                            ("hunting.OUT", self.root / "out")]:
+                            ("engines.OUT", self.root / "out")]:
             self.enterContext(mock.patch(f"harness.mutation.{name}", value))
         self.relinker = relink.Relinker(relink.Plan(self.root, compiles, links),
                                         self.root / "work")
@@ -175,8 +180,24 @@ class SmallProject(unittest.TestCase):
             [(2, "campaign"), (3, "test"), (1, "survived")])
         self.assertIn("Survivors:\nlib/a.cc:1: > 9 -> > 20: int Limit",
                       printed.getvalue())
-        self.assertIn("+int Limit(int n) { return n > 20",
-                      pathlib.Path(result["mutants"][2]["detail"]).read_text())
+        patch = pathlib.Path(result["mutants"][2]["detail"])
+        random_hunt.forget_survivors(["lib/b.cc"])
+        self.assertIn("+int Limit(int n) { return n > 20", patch.read_text())
+        random_hunt.forget_survivors(["lib/a.cc"])
+        self.assertFalse(patch.exists())
+
+    def test_a_failure_without_the_mutant_fails_the_command(self):
+        at = LIBRARY.index("==")
+        options = argparse.Namespace(random=1, seed=5, seconds=60, actions=1,
+                                     json=None)
+        hunt = random_hunt.RandomHunt(options, self.relinker, {"lib": [TEST]})
+        printed = io.StringIO()
+        with (contextlib.redirect_stdout(printed),
+              mock.patch("harness.mutation.hunting.replay")):
+            code = random_hunt.score(
+                options, hunt, [Mutant("lib/a.cc", at, at + 4, "== 3")])
+        self.assertEqual(code, 1)
+        self.assertIn("also violated without the mutant", printed.getvalue())
 
 
 if __name__ == "__main__":

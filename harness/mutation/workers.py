@@ -1,0 +1,71 @@
+"""Calls a function on many inputs, in forked processes.
+
+Threads would not do: a campaign handles signals, so it needs a main thread.
+"""
+
+import collections
+import concurrent.futures
+import itertools
+import multiprocessing
+import os
+import signal
+from collections.abc import Callable, Generator, Iterable
+from typing import Any, TypeVar
+
+from harness.campaign.signals import on_signals
+from harness.campaign.slices import dies_with_its_parent
+from harness.support.building import Failed
+
+Input = TypeVar("Input")
+Output = TypeVar("Output")
+
+_function: Callable[[Any], Any]  # Set in each worker.
+
+
+def _start(make: Callable[[], Callable[[Any], Any]]) -> None:
+    global _function
+    dies_with_its_parent()
+    for number in (signal.SIGINT, signal.SIGTERM):  # While the worker is idle.
+        signal.signal(number, signal.SIG_DFL)
+    _function = make()
+
+
+def _call(value: Any) -> Any:
+    signals = itertools.count()
+
+    def interrupt_once(_: str) -> None:
+        # The pool sends a signal too, which must not interrupt the cleanup.
+        if next(signals) == 0:
+            raise KeyboardInterrupt
+
+    try:
+        with on_signals(interrupt_once):
+            return _function(value)
+    except KeyboardInterrupt:
+        os._exit(130)  # The pool would catch SystemExit and go on.
+
+
+def first_results(make: Callable[[], Callable[[Input], Output | None]],
+                  inputs: Iterable[Input], count: int,
+                  jobs: int) -> Generator[Output | None, None, None]:
+    """Yields the inputs' results in order, until `count` of them are not None.
+
+    Each worker calls `make` once for its function. No later input is started,
+    so `jobs` does not change the results. Closing the generator ends the
+    workers. Raises what the function raises, and Failed if a worker is killed.
+    """
+    with concurrent.futures.ProcessPoolExecutor(
+            jobs, multiprocessing.get_context("fork"), _start, (make,)) as pool:
+        futures = (pool.submit(_call, value) for value in inputs)
+        try:
+            pending = collections.deque(itertools.islice(futures, count))
+            while pending:
+                result = pending.popleft().result()
+                if result is None:
+                    pending.extend(itertools.islice(futures, 1))
+                yield result
+        except concurrent.futures.BrokenExecutor as error:
+            raise Failed("a worker process was killed") from error
+        finally:
+            for worker in multiprocessing.active_children():
+                worker.terminate()

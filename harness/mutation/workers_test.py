@@ -1,0 +1,66 @@
+"""Tests the order of results, and that no worker or child outlives a run."""
+
+import multiprocessing
+import os
+import signal
+import subprocess
+import unittest
+
+from harness.mutation.workers import first_results
+from harness.support.building import Failed
+
+
+def results(function, inputs, count, jobs=2):
+    return first_results(lambda: function, inputs, count, jobs)
+
+
+class Workers(unittest.TestCase):
+    def tearDown(self):
+        self.assertEqual(multiprocessing.active_children(), [])
+
+    def test_the_results_do_not_depend_on_the_number_of_workers(self):
+        for jobs in (1, 2, 7):
+            inputs = iter(range(5000))
+            found = list(results(lambda n: n % 2 or None, inputs, 1000, jobs))
+            self.assertEqual(found, [None, 1] * 1000)
+            self.assertEqual(next(inputs), 2000)
+
+    def test_the_inputs_may_end_early(self):
+        self.assertEqual(list(results(str, [1, 2], 5)), ["1", "2"])
+        self.assertEqual(list(results(str, [], 5)), [])
+
+    def test_workers_run_at_the_same_time(self):
+        barrier = multiprocessing.Barrier(2)
+        self.assertCountEqual(results(barrier.wait, [30, 30], 2), [0, 1])
+
+    def test_an_error_reaches_the_caller(self):
+        with self.assertRaisesRegex(ValueError, "'x'"):
+            list(results(int, ["1", "x", "3"], 3))
+
+    def test_a_killed_worker_is_an_error(self):
+        with self.assertRaisesRegex(Failed, "was killed"):
+            list(results(signal.raise_signal, [signal.SIGKILL], 1))
+
+    def test_a_busy_worker_cleans_up_when_the_caller_stops(self):
+        started = multiprocessing.SimpleQueue()
+
+        def run(is_slow):
+            if is_slow:
+                with subprocess.Popen(["sleep", "600"]) as child:
+                    try:
+                        started.put(child.pid)
+                        child.wait()
+                    finally:
+                        child.kill()
+                        child.wait()
+            return is_slow
+
+        running = results(run, [False, True], 2)
+        self.assertFalse(next(running))
+        child = started.get()
+        running.close()
+        self.assertRaises(ProcessLookupError, os.kill, child, 0)
+
+
+if __name__ == "__main__":
+    unittest.main()
