@@ -15,6 +15,7 @@ from harness.campaign.slices import Slice
 from harness.campaign.store import Refused, Store
 from harness.campaign.subject import claim
 from harness.support import units
+from harness.support.ran import ended
 
 CONFIG = "--config=cover"
 SECONDS = 10
@@ -23,7 +24,7 @@ each engine covers. Builds instrumented programs, runs each strategy and the
 threaded node for a short time, and replays the corpus of each fuzz target. `pr`
 uses the result to choose engines, and `report` lists the uncovered code."""
 EXIT_CODES = """Exit codes: 0 success, 2 bad usage or a failed build, 3 an engine
-wrote no coverage data."""
+failed or wrote no coverage data."""
 
 
 def profile(folder, engine, binary, seconds):
@@ -31,7 +32,11 @@ def profile(folder, engine, binary, seconds):
     work = folder / "slice"
     engine.environment = {**engine.environment,
                           "LLVM_PROFILE_FILE": f"{work}/%p.raw"}
-    Slice(engine, Budget(seconds, [1, seeds.BLOCK]), work).wait()
+    ran = Slice(engine, Budget(seconds, [1, seeds.BLOCK]), work).wait()
+    # A program that refuses its input still writes a profile.
+    if ran.code not in (0, 1, 3):
+        print(f"{engine.name}: {ended(ran)}", file=sys.stderr)
+        return None
     raw = list(work.glob("*.raw"))
     return coverage.export(binary, raw, folder) if raw else None
 
@@ -83,7 +88,7 @@ def main(words, _):
             data = profile(pathlib.Path(folder), engine, binary,
                            options.seconds)
             if data is None:
-                print(f"{name}: wrote no coverage data", file=sys.stderr)
+                print(f"{name}: has no complete coverage data", file=sys.stderr)
                 return 3
             found.add(data, name)
     record = found.record(round(time.time(), 3), program.commit())

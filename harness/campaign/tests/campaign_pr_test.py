@@ -10,7 +10,8 @@ import tempfile
 from unittest import mock
 
 from harness.campaign import bisect, coverage, falls
-from harness.campaign.commands import batch, options, pr_command
+from harness.campaign.commands import (batch, coverage_command, options,
+                                       pr_command)
 from harness.campaign.engines import choose, engine, targets
 from harness.campaign.report import overview
 from harness.campaign.store import Store
@@ -62,6 +63,15 @@ def test_lines_functions_and_branches_are_counted(folder):
         {"calm"}, ["Used(int)"])
     assert coverage.reached_by(record, [("raft/a.cc", 5, 5)]) == (
         set(), ["Never()"])
+
+
+def test_the_coverage_of_an_engine_that_failed_is_refused(folder):
+    counted(folder)
+    for code, is_kept in ((0, True), (1, True), (2, False)):
+        program = mock.Mock(environment={}, cwd=None)
+        program.command.return_value = ["sh", "-c", f"../a; exit {code}"]
+        data = coverage_command.profile(folder, program, folder / "a", 1)
+        assert bool(data) == is_kept, code
 
 
 def test_a_diff_says_which_lines_changed(_):
