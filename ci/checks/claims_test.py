@@ -128,6 +128,8 @@ class ReadmeTest(unittest.TestCase):
              f"{written['Scored']} written mutants within 60 s"),
             (f"{written['Scored mutants that are run with special options']} of "
              "them with special options"),
+            "omits {} mutants".format(
+                written["Not scored: out of the simulator's reach"]),
             f"A search found {bugs['search']} bugs",
             f"Scripted traces confirm {bugs['script']} more",
             f"in {sum(differences.values())} places",
