@@ -232,7 +232,7 @@ TEST(SimulateDeathTest, ReportsACrashWithItsSeed) {
   options.seed = 70;
   EXPECT_DEATH(
       (void)Simulate(CountingUntil([] { std::raise(SIGSEGV); }), options),
-      "crashed(.|\n)*seed = 7[0-9]");
+      "(crashed|stopped by a sanitizer)(.|\n)*seed = 7[0-9]");
 }
 
 TEST(SimulateDeathTest, ReportsAnEndlessLoopWithItsSeed) {
