@@ -237,6 +237,8 @@ void Host::Exit() {
   const raft::Result<void> stopped = process.node().Stop();
   life.calls.ExpectAllEnded();
   life.calls.Disconnect();
+  // The member is still read after Exit has destroyed the node's driver.
+  run_.member(id_).Freeze();
   (void)process.Exit();
   ExpectNoException();
   Flush();
