@@ -39,6 +39,18 @@ def fuzz_target(name, srcs, deps = [], size = "small", tags = [], **kwargs):
         tags = ["manual"],
         visibility = ["//ci/oss-fuzz:__pkg__"],
     )
+    native.genquery(
+        name = name + "_units",
+        testonly = True,
+        expression = "kind(_unit_source, deps(//%s:%s))" % (
+            native.package_name(),
+            name,
+        ),
+        opts = ["--output=build"],
+        scope = [":" + name],
+        tags = ["manual"],
+        visibility = ["//ci/oss-fuzz:__pkg__"],
+    )
     cc_test(
         name = name,
         size = size,

@@ -45,12 +45,28 @@ main_of() {
   sed -n "s/^main $1 //p" "$here/sources.txt"
 }
 
+# Prints the first source of each unit, which gives the unit its name.
 sources_of() {
   awk -v target="$1" '
     /^for / { wanted = index($0 " ", " " target " ") }
-    /^  / && wanted { print $1 }
-    $1 == "raft/durable/crc32c.cc" && wanted {
+    /^  [^+]/ && wanted { print $1 }
+    $NF == "raft/durable/crc32c.cc" && wanted {
       print "ci/oss-fuzz/crc32_iscsi.cc" }' "$here/sources.txt"
+}
+
+# Writes the unit that starts with this source, and prints its path.
+unit_of() {
+  local first=$1 unit=$WORK/generated/${1//\//-}
+  if [[ $first == *.proto ]]; then
+    echo "$WORK/generated/${first%.proto}.pb.cc"
+    return
+  fi
+  awk -v first="$first" '
+    BEGIN { print "#include \"" first "\"" }
+    $1 != "+" { inside = $1 == first }
+    $1 == "+" && inside { print "#include \"" $2 "\"" }' \
+    "$here/sources.txt" >"$unit"
+  echo "$unit"
 }
 
 object_of() {
@@ -106,9 +122,12 @@ find raft harness -name '*.proto' -exec \
 all_sources() {
   for target in "${targets[@]}"; do
     echo "$target $(main_of "$target")"
-    sources_of "$target" |
-      sed -E "s|.*|& &|; s| (.*)\.proto$| $WORK/generated/\1.pb.cc|"
   done | sort -u
+  for target in "${targets[@]}"; do
+    sources_of "$target"
+  done | sort -u | while read -r source; do
+    echo "$source $(unit_of "$source")"
+  done
 }
 
 for target in "${targets[@]}"; do

@@ -4,7 +4,8 @@
     sources.py [--rewrite] QUERIED...
 
 QUERIED are files with the labels that a fuzz target is made of, as fuzz.bzl has
-them made: NAME_sources. `bazel run //ci/oss-fuzz:rewrite` makes the list anew.
+them made: NAME_sources, and NAME_units with the rules of its unity build.
+`bazel run //ci/oss-fuzz:rewrite` makes the list anew.
 """
 
 import pathlib
@@ -16,10 +17,15 @@ LIST = ROOT / "ci/oss-fuzz/sources.txt"
 HEAD = """# What the fuzz targets are compiled of, for build.sh; see sources.py.
 # main TARGET ITS_SOURCE DEFINES...
 # for TARGETS..., and below it what all of these share
+# A source after `+` is compiled in one unit with the source above it.
 """
 SOURCE = re.compile(
     r"^//((?:raft|harness|invariants)[^:]*):(.*\.(?:cc|proto))$", re.M)
 TARGET = re.compile(r"^fuzz_target\(\n(.*?)^\)", re.M | re.S)
+UNIT = re.compile(r"^_unit_source\(\n(.*?)^\)", re.M | re.S)
+# This file needs a source that Bazel generates. No fuzz target calls it, so the
+# linker leaves it out as long as it is in no unit.
+UNLINKED = "harness/lin/report/history_page.cc"
 
 
 def mains():
@@ -42,10 +48,33 @@ def sources_in(queried):
             for folder, name in SOURCE.findall(queried.read_text())}
 
 
+def units_in(queried: list[pathlib.Path]) -> dict[str, str]:
+    """The unit in which Bazel compiles each source, if it is in one."""
+    units = {}
+    for path in queried:
+        for rule in UNIT.findall(path.read_text()):
+            (package, unit), = re.findall(r'^  out = "@*//(.*):(.*)"', rule, re.M)
+            sources, = re.findall(r"^  sources = (.*)", rule, re.M)
+            for name in re.findall(r'"([^"]+)"', sources):
+                units[f"{package}/{name}"] = f"{package}/{unit}"
+    del units[UNLINKED]
+    return units
+
+
+def lines_of(sources: list[str], units: dict[str, str]) -> list[str]:
+    """Lists the sources, with those of one unit together."""
+    together: dict[str, list[str]] = {}
+    for source in sources:
+        together.setdefault(units.get(source, source), []).append(source)
+    return ["  " + "\n  + ".join(unit) for unit in together.values()]
+
+
 def listed(queried):
     """The text of the list."""
     targets, users = mains(), {}
-    names = {path.name.removesuffix("_sources"): path for path in queried}
+    names = {path.name.removesuffix("_sources"): path for path in queried
+             if path.name.endswith("_sources")}
+    units = units_in([path for path in queried if path.name.endswith("_units")])
     if wrong := names.keys() ^ targets.keys():
         sys.exit("ci/oss-fuzz/BUILD.bazel: must list exactly the fuzz "
                  f"targets; missing or extra: {' '.join(sorted(wrong))}")
@@ -58,7 +87,7 @@ def listed(queried):
     lines = [" ".join(["main", name, *words])
              for name, words in sorted(targets.items())]
     for some, sources in sorted(groups.items()):
-        lines += [f"for {some}", *(f"  {source}" for source in sources)]
+        lines += [f"for {some}", *lines_of(sources, units)]
     return HEAD + "\n".join(lines) + "\n"
 
 
