@@ -127,6 +127,12 @@ def sanitizers(_):
     return passed, failed
 
 
+def fuzz_edges(_: float) -> tuple[int, int]:
+    """The other configurations instrument the same files as --fast."""
+    check = ("ci/fuzz", "--check-coverage")
+    return each(check, (*check, "--fast"), (*check, "--all-configs", "log_fuzz"))
+
+
 def huge_limits(_):
     subprocess.run([ROOT / "ci/setup"], check=True)
     return counted("bazel", "test", "//harness/durable:huge_limits_test")
@@ -191,9 +197,9 @@ PARTS = {
                                f"{length:g}s"),
         10, "RapidCheck's schedules from fresh seeds", output="out/campaign"),
     "fuzz-edges": Part(
-        lambda _: counted("ci/fuzz", "--check-coverage", "--all-configs"), 90,
-        "edge coverage grows for every fuzz target in every fuzz "
-        "configuration; ignores --for", large=True),
+        fuzz_edges, 90,
+        "edge coverage grows for every fuzz target with and without sanitizers, "
+        "and for one in every fuzz configuration; ignores --for", large=True),
     "campaign": Part(
         lambda length: counted("ci/campaign", "--for", f"{length:g}s"), 60,
         "simulated clusters (ci/campaign)", weekly=True, output="out/campaign"),
