@@ -107,7 +107,9 @@ class Host {
   }
   // Puts a node's message on its link. Returns false if the link is full. Over
   // a cut link, or unless `connected`, the message is lost, too.
-  bool Transmit(World& world, raft::Message message, bool connected = true) {
+  // If it is inlined, gcc 12 takes an empty list of entries for uninitialized.
+  [[gnu::noinline]] bool Transmit(World& world, raft::Message message,
+                                  bool connected = true) {
     const raft::NodeId from = message.from;
     const bool is_cut = world.network.IsCut(from, message.to);
     const bool is_full = !is_cut && !world.network.HasRoom(from, message.to);
