@@ -344,7 +344,8 @@ void RecordFields::ApplyOkValues(Call* call) {
 }
 
 void RecordFields::Close(Call* call, bool is_response) {
-  const auto function = call ? log_.meanings[call->function] : std::nullopt;
+  static constexpr std::optional<Function> kNoCall;  // gcc 12 warns of nullopt.
+  const auto function = call ? log_.meanings[call->function] : kNoCall;
   if (!rules_.ok_if.empty()) ApplyOkValues(is_response ? call : nullptr);
   const bool is_complete = function && is_response && call->is_complete();
   if (call != nullptr && lin::Values::IsList(call->argument) &&
@@ -359,10 +360,8 @@ void RecordFields::Close(Call* call, bool is_response) {
     FieldUse& use = *slot.use;
     // The records of a nemesis have the same fields as those of clients.
     use.is_unused |= slot.role == Role::kNone || (call && !IsUnset(slot));
-    if (!function || use.meaning.is_ignored || slot.is_harmless ||
-        IsNullWord(slot.datum)) {
-      continue;
-    }
+    if (!function || use.meaning.is_ignored || slot.is_harmless) continue;
+    if (IsNullWord(slot.datum)) continue;
     use.Count(slot.datum, log_.values, is_complete ? BitOf(*function) : 0,
               !is_response, id);
     if (use.meaning.is_success && is_complete) {
