@@ -228,9 +228,9 @@ PARTS = {
                                                       "targets as OSS-Fuzz "
                                                       "does; ignores --for",
         large=True),
-    "sanitizers": Part(sanitizers, 60, "all tests under asan and gcc, and "
-                                       "threaded tests under tsan; ignores "
-                                       "--for", large=True),
+    "sanitizers": Part(sanitizers, 120, "all tests under asan and gcc, and "
+                                        "threaded tests under tsan; ignores "
+                                        "--for", large=True),
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
     "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
                     "from each release; ignores --for", output="out/upgrade"),
