@@ -64,7 +64,9 @@ def units_in(queried: list[pathlib.Path]) -> dict[str, str]:
 def lines_of(sources: list[str], units: dict[str, str]) -> list[str]:
     """Lists the sources, with those of one unit together."""
     together: dict[str, list[str]] = {}
-    for source in sources:
+    # Local names can clash unless a unit keeps Bazel's order.
+    position = {source: number for number, source in enumerate(units)}
+    for source in sorted(sources, key=lambda source: position.get(source, -1)):
         together.setdefault(units.get(source, source), []).append(source)
     return ["  " + "\n  + ".join(unit) for unit in together.values()]
 
