@@ -23,9 +23,9 @@ SOURCE = re.compile(
     r"^//((?:raft|harness|invariants)[^:]*):(.*\.(?:cc|proto))$", re.M)
 TARGET = re.compile(r"^fuzz_target\(\n(.*?)^\)", re.M | re.S)
 UNIT = re.compile(r"^_unit_source\(\n(.*?)^\)", re.M | re.S)
-# This file needs a source that Bazel generates. No fuzz target calls it, so the
-# linker leaves it out as long as it is in no unit.
-UNLINKED = "harness/lin/report/history_page.cc"
+# These files need sources that Bazel generates. No fuzz target calls them, so
+# the linker leaves them out as long as they are in no unit.
+UNLINKED = ("harness/lin/report/history_page.cc", "harness/view/html.cc")
 
 
 def mains():
@@ -57,7 +57,8 @@ def units_in(queried: list[pathlib.Path]) -> dict[str, str]:
             sources, = re.findall(r"^  sources = (.*)", rule, re.M)
             for name in re.findall(r'"([^"]+)"', sources):
                 units[f"{package}/{name}"] = f"{package}/{unit}"
-    del units[UNLINKED]
+    for source in UNLINKED:
+        del units[source]
     return units
 
 
