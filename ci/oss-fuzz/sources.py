@@ -69,7 +69,7 @@ def lines_of(sources: list[str], units: dict[str, str]) -> list[str]:
     position = {source: number for number, source in enumerate(units)}
     for source in sorted(sources, key=lambda source: position.get(source, -1)):
         together.setdefault(units.get(source, source), []).append(source)
-    return ["  " + "\n  + ".join(unit) for unit in together.values()]
+    return ["  " + "\n  + ".join(unit) for unit in sorted(together.values())]
 
 
 def listed(queried):
