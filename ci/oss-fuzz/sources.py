@@ -31,7 +31,8 @@ UNLINKED = ("harness/lin/report/history_page.cc", "harness/view/html.cc")
 def mains():
     """The source and the defines of each fuzz target, by name."""
     found = {}
-    for file in sorted(ROOT.glob("[a-z]*/**/BUILD.bazel")):
+    for file in sorted(path for folder in ("harness", "invariants", "raft")
+                       for path in (ROOT / folder).rglob("BUILD.bazel")):
         for block in TARGET.findall(file.read_text()):
             name, = re.findall(r'^    name = "(\w+)"', block, re.M)
             source, = re.findall(r'^    srcs = \["([^"]+)"\]', block, re.M)
