@@ -3,6 +3,8 @@ them.
 
     ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
 
+If a mutant's patch has a `# chaos:` line, only a failure with that text counts.
+
 The last line is `N passed, N failed`. Exit codes: 0 all mutants were found, 1 a
 mutant was missed or did not build, 2 bad usage or the test could not run.
 """
@@ -66,24 +68,39 @@ def raftproof():
                           ).stdout.strip() + "/harness/raftproof"
 
 
-def hunt(server, checker, bug, options):
-    """Runs chaos until something falls. Returns what, or None."""
+def run_trials(server, checker, bug, seed, limit):
+    """Runs trials until one fails or the time is up. Returns the report."""
     out = OUT / bug.name
     chosen = bug.header.get("faults")
     done = children.run(
         [sys.executable, "-P", "-m", "harness.chaos.chaos", server, checker,
-         "--for", f"{options.seconds:g}", "--seed", str(options.seed),
+         "--for", f"{limit:g}", "--seed", str(seed),
          "--until-fall", "--out", out,
          *([f"--faults={chosen}"] if chosen else [])],
         stdout=subprocess.DEVNULL)
     if done.returncode not in (0, 1, 3):
         refuse(f"the test of {bug.name} exited with code {done.returncode}")
-    report = json.loads((out / "report.json").read_text())
-    if not report["fell"]:
-        return None
-    fall = report["fell"][0]
-    return {"seconds": round(report["seconds"]), "seed": fall["seed"],
-            "fell": fall["what"].replace(f"{out}/", "")}
+    return json.loads((out / "report.json").read_text())
+
+
+def hunt(server, checker, bug, options):
+    """Returns the first failure that fits the mutant's header, or None."""
+    expected = bug.header.get("chaos", "")
+    seed, spent = options.seed, 0
+    while spent < options.seconds:
+        report = run_trials(server, checker, bug, seed, options.seconds - spent)
+        if not report["fell"]:
+            break
+        # The report rounds, so a trial that fails at once can take no time.
+        spent += max(report["seconds"], 1)
+        fall = report["fell"][0]
+        what = fall["what"].replace(f"{OUT / bug.name}/", "")
+        if expected in what:
+            return {"seconds": round(spent), "seed": fall["seed"], "fell": what}
+        print(f"{bug.name}: seed {fall['seed']} does not count: expected "
+              f"'{expected}', but got: {what}", flush=True)
+        seed = fall["seed"] + 1
+    return None
 
 
 def store(name, fall):
