@@ -16,7 +16,7 @@ from ci.linting.tools import ROOT, WORK, findings, run
 GENERATED = WORK / "generated"
 PASSED = WORK / "clang-tidy-passed"
 BATCHES = WORK / "batches"
-TIDY = ("clang-tidy-19", "--quiet", "--warnings-as-errors=*",
+TIDY = ("clang-tidy-22", "--quiet", "--warnings-as-errors=*",
         "--config-file=.clang-tidy")
 # The static analyzer is off because it takes four times as long as the rest.
 CHECKS = "--checks=-clang-analyzer-*"

@@ -18,6 +18,7 @@ using raft::durable::OpenMode;
 using raft::durable::PathKind;
 
 struct Vfs : sqlite3_vfs {
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): the base is copied.
   Vfs() : sqlite3_vfs(*sqlite3_vfs_find(nullptr)) {}
   Vfs(const Vfs&) = delete;
   ~Vfs() { sqlite3_vfs_unregister(this); }

@@ -58,6 +58,7 @@ bool ListHas(std::string_view list, std::string_view folded) {
 
 std::string Folded(std::string_view word) {
   std::string folded(word);
+  // NOLINTNEXTLINE(misc-const-correctness): the loop writes through it.
   char* end = folded.data();
   for (const char c : word) {
     if (!kIsPunctuation[static_cast<unsigned char>(c)]) {

@@ -65,8 +65,8 @@ MachinePtr NewMachine(const Workload& workload);
 
 // Calls the workload's `open` or `open_log`. An exception or null is an error.
 template <typename Open, typename... Args>
-auto TryToOpen(const Open& open, const NodeStorage& storage, Args&... args) ->
-    typename Open::result_type {
+auto TryToOpen(const Open& open, const NodeStorage& storage, Args&... args)
+    -> Open::result_type {
   try {
     auto opened = open(storage, args...);
     if (!opened || *opened != nullptr) return opened;

@@ -78,7 +78,8 @@ void KillOrphans() {
     DIR* const processes = opendir("/proc");
     if (processes == nullptr) return;
     while (const dirent* entry = readdir(processes)) {
-      const pid_t pid = std::atoi(entry->d_name);
+      const auto pid =
+          static_cast<pid_t>(std::strtol(entry->d_name, nullptr, 10));
       // waitpid returns 0 only for a living child of this process.
       if (pid > 0 && waitpid(pid, nullptr, WNOHANG) == 0 &&
           kill(pid, SIGKILL) == 0) {

@@ -40,7 +40,7 @@ void AppendUtf8(uint32_t code, std::string& out) {
 
 // REQUIRES: the escapes in `raw` are valid.
 std::string_view Unescape(std::string_view raw, std::string& out) {
-  if (raw.find('\\') == std::string_view::npos) return raw;
+  if (!raw.contains('\\')) return raw;
   out.clear();
   while (!raw.empty()) {
     size_t length = 1;
@@ -159,7 +159,7 @@ std::string_view JsonReader::RawString() {
     if (c != '\\') {
       ++at_;
     } else if (at_ + 1 < text_.size() &&
-               kEscapeLetters.find(text_[at_ + 1]) != std::string_view::npos) {
+               kEscapeLetters.contains(text_[at_ + 1])) {
       at_ += 2;
     } else if (CodeUnit(text_.substr(at_))) {
       at_ += 6;

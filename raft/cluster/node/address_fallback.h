@@ -42,8 +42,8 @@ class AddressFallback {
     std::string logged;
     bool dials_configured = false;
     bool reported = false;
-    Clock::time_point since;        // Of the last connection or switch.
-    std::chrono::seconds patience;  // Until the next switch.
+    Clock::time_point since;          // Of the last connection or switch.
+    std::chrono::seconds patience{};  // Until the next switch.
   };
 
   const Addresses configured_;
