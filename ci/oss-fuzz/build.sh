@@ -22,7 +22,7 @@ done
 read -ra flags <<<"${CXXFLAGS:-}"
 flags=("${flags[@]/-stdlib=libc++/}")
 mapfile -t flags < <(printf '%s\n' "${flags[@]}" | sed '/^$/d')
-flags+=(-std=c++23 -I. "-I$WORK/generated" -DFMT_HEADER_ONLY
+flags+=(-std=c++23 -I. "-I$WORK/generated"
   -DBOOST_ASIO_NO_DEPRECATED -DBOOST_ASIO_SEPARATE_COMPILATION)
 
 knows_expected() {
@@ -47,6 +47,7 @@ main_of() {
 
 # Prints the first source of each unit, which gives the unit its name.
 sources_of() {
+  echo ci/bazel/third_party/static_fmt.cc
   awk -v target="$1" '
     /^for / { wanted = index($0 " ", " " target " ") }
     /^  [^+]/ && wanted { print $1 }
