@@ -7,6 +7,8 @@ The last line is `N passed, N failed`.
 """
 
 import argparse
+import concurrent.futures
+import os
 import pathlib
 import re
 import subprocess
@@ -20,7 +22,7 @@ from harness.support import fuzz_coverage, oss_fuzz
 # What glibc consists of.
 LIBC = re.compile(r"(?:lib(?:c|m|dl|rt|pthread|resolv)\.so\.\d|ld-linux.*)")
 RUNS = 2000
-CENTIPEDE = "__centipede_extra_features"  # What schedules have reached.
+GOALS = "__libfuzzer_extra_counters"  # The coverage goals that a run reached.
 COUNTERS = {"coverage": "__llvm_prf_cnts"}  # Others: __sancov_cntrs.
 
 
@@ -69,7 +71,7 @@ def check_files(out, name, sanitizer):
     sections = output_of("readelf", "-SW", out / name).stdout
     wanted = [COUNTERS.get(sanitizer, "__sancov_cntrs")]
     if name.startswith("schedule"):
-        wanted.append(CENTIPEDE)
+        wanted.append(GOALS)
     for section in wanted:
         if section not in sections:
             raise Wrong(f"the binary has no section {section}")
@@ -112,6 +114,17 @@ def check_coverage(out, binary, words):
         raise Wrong(evidence)
 
 
+def passes(out: pathlib.Path, name: str, sanitizer: str) -> bool:
+    """Checks one target, and prints the result."""
+    try:
+        check(out, name, sanitizer)
+    except Wrong as wrong:
+        print(f"{sanitizer}: {name}: {wrong}", flush=True)
+        return False
+    print(f"{sanitizer}: {name} runs", flush=True)
+    return True
+
+
 def check_all(sanitizer, targets):
     """Returns how many passed and failed."""
     with tempfile.TemporaryDirectory() as folder:
@@ -120,16 +133,13 @@ def check_all(sanitizer, targets):
         except oss_fuzz.Unbuilt as unbuilt:
             print(f"{sanitizer}: build failed:\n{unbuilt}")
             return 0, 1
-        failed, found = 0, sorted(out.glob("*_seed_corpus.zip"))
-        for path in found:
-            name = path.name.removesuffix("_seed_corpus.zip")
-            try:
-                check(out, name, sanitizer)
-                print(f"{sanitizer}: {name} runs", flush=True)
-            except Wrong as wrong:
-                failed += 1
-                print(f"{sanitizer}: {name}: {wrong}", flush=True)
-    return len(found) - failed, failed
+        names = [path.name.removesuffix("_seed_corpus.zip")
+                 for path in sorted(out.glob("*_seed_corpus.zip"))]
+        with concurrent.futures.ThreadPoolExecutor(
+                len(os.sched_getaffinity(0))) as pool:
+            passed = sum(pool.map(lambda name: passes(out, name, sanitizer),
+                                  names))
+    return passed, len(names) - passed
 
 
 def main():
