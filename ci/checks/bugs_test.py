@@ -76,7 +76,7 @@ def unfired(bugs, found):
             continue
         if name not in found:
             yield f"{name} is not in chaos.json: ci/chaos --bugs {name} --store"
-        elif expected not in found[name]["fell"]:
+        elif not bug.explains(found[name]["fell"]):
             yield (f"{bug.patch.name} expects ci/chaos to report '{expected}', "
                    f"but chaos.json has '{found[name]['fell']}'")
     for name in found:

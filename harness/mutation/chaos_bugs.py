@@ -3,7 +3,7 @@ them.
 
     ci/chaos --bugs NAME,NAME [--for 10m] [--seed N] [--store]
 
-If a mutant's patch has a `# chaos:` line, only a failure with that text counts.
+If a mutant's patch has a `# chaos:` line, only a failure that it names counts.
 
 The last line is `N passed, N failed`. Exit codes: 0 all mutants were found, 1 a
 mutant was missed or did not build, 2 bad usage or the test could not run.
@@ -85,7 +85,6 @@ def run_trials(server, checker, bug, seed, limit):
 
 def hunt(server, checker, bug, options):
     """Returns the first failure that fits the mutant's header, or None."""
-    expected = bug.header.get("chaos", "")
     seed, spent = options.seed, 0
     while spent < options.seconds:
         report = run_trials(server, checker, bug, seed, options.seconds - spent)
@@ -95,10 +94,10 @@ def hunt(server, checker, bug, options):
         spent += max(report["seconds"], 1)
         fall = report["fell"][0]
         what = fall["what"].replace(f"{OUT / bug.name}/", "")
-        if expected in what:
+        if bug.explains(what):
             return {"seconds": round(spent), "seed": fall["seed"], "fell": what}
         print(f"{bug.name}: seed {fall['seed']} does not count: expected "
-              f"'{expected}', but got: {what}", flush=True)
+              f"'{bug.header['chaos']}', but got: {what}", flush=True)
         seed = fall["seed"] + 1
     return None
 

@@ -34,6 +34,11 @@ class ExpectedFailure(unittest.TestCase):
         self.assertEqual(found, {"seconds": 120, "seed": 1, "fell": LOST})
         self.assertIn(UNRELATED, output)
 
+    def test_each_alternative_counts(self):
+        for texts in ("are lost | twice", "twice | are lost"):
+            found, _ = hunt({"chaos": texts}, [UNRELATED, LOST])
+            self.assertEqual(found["fell"], LOST)
+
     def test_other_failures_use_up_the_time(self):
         for trials, seconds in ((2, 60), (120, 0)):
             found, _ = hunt({"chaos": "are lost"}, [UNRELATED] * trials + [LOST],

@@ -9,7 +9,7 @@
     # test: who can, though no run can or runs need long for it. The label of
         a `falling_test` of the bug (ci/bazel/planted.bzl)
     # chaos: what `ci/chaos --bugs` says of it, or a piece of that; all of it is
-        in chaos.json, with the time that it took
+        in chaos.json, with the time that it took. ` | ` separates alternatives
     # faults: the only ones that it is hunted with there; `-disk`: all but that
 """
 
@@ -51,6 +51,11 @@ class PlantedBug:
         if (name != f"{self.name}_falls_test" or
                 not re.search(rf'\bbug = "{self.name}"', text)):
             yield f"{self.patch.name}: unknown test {label}"
+
+    def explains(self, failure: str) -> bool:
+        """Whether a chaos failure fits `# chaos:`. Without the line, all do."""
+        return any(text in failure
+                   for text in self.header.get("chaos", "").split(" | "))
 
     @property
     def equivalent(self):
