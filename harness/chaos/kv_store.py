@@ -21,6 +21,14 @@ def key_of_once(name):
     return f"once/{writer}/{int(number) // LISTED_MAX}/{name}"
 
 
+def definite_statuses(method: str, headers: dict[str, str]) -> tuple[int, ...]:
+    """The statuses with which a server may report the result of a request."""
+    if method == "GET":
+        return 200, 404
+    conditional = "If-Match" in headers or "If-None-Match" in headers
+    return (204, 412) if conditional else (204,)
+
+
 class KvStore:
 
     compares = True  # Whether a write may have a condition.
@@ -76,7 +84,7 @@ class KvStore:
             member = client.random.choice(self.members.offered())
             answer = self.members.ask(member, method, f"/-/kv/{key}", body,
                                       headers, patience=PATIENCE_SECONDS)
-            if answer and answer[0] in (200, 204, 404, 412):
+            if answer and answer[0] in definite_statuses(method, headers):
                 return answer
             if answer and answer[0] not in (503, 504, 507):
                 raise AssertionError(f"{method} {key} returned status "
@@ -100,6 +108,9 @@ class KvStore:
     def read(self, member, key):
         """What that member says, when it says something."""
         answer = self.members.retry("GET", f"/-/kv/{key}", members=[member])
+        if answer[0] not in definite_statuses("GET", {}):
+            raise AssertionError(f"GET {key} returned status {answer[0]}: "
+                                 f"{answer[2]!r}")
         return name_of(answer[2]) if answer[0] == 200 else None
 
     def pairs(self, member, prefixes):
