@@ -68,6 +68,14 @@ REFUSES = PRELUDE + """
 print("raftproof run: --set: no such thing", file=sys.stderr)
 sys.exit(2)
 """
+# Like raftproof, it refuses a --guide in a missing folder.
+CHECKS_GUIDE = PRELUDE + """
+if "--guide" in words and not os.path.isdir(
+        os.path.dirname(words[words.index("--guide") + 1])):
+    sys.exit(2)
+if "fatal" in words:
+    os.abort()
+"""
 STUBBORN = """#!/bin/sh
 trap '' TERM
 while :; do sleep 0.05; done
@@ -180,6 +188,23 @@ def test_a_program_that_dies_without_the_bug_too_is_wrong(fake):
     row, said = fake.run(DIES)
     assert row["found"] == 0, row
     assert "crashes without the mutant" in fake.hunt.wrong[0], fake.hunt.wrong
+
+
+@with_fake
+def test_a_guided_crash_is_repeated_after_its_folder_is_gone(fake):
+    def problem(script, errors=""):
+        gone = fake.folder / "gone"
+        crashed = ran.Ran(["bad", "run", "--out", str(gone), "--guide",
+                           f"{gone}/guide.json"], errors=errors)
+        fake.hunt.plain = fake.built("plain", script)
+        return fake.hunt.dies_without(engines.Hunted(None, crashed))
+
+    engines.OUT.mkdir()
+    report = "raftproof: the run hangs\n  reproduce it: bad run --seed 5 --vary "
+    assert problem(CHECKS_GUIDE) is None
+    assert problem(CHECKS_GUIDE, report + "harmless") is None
+    assert "also crashes" in problem(CHECKS_GUIDE, report + "fatal")
+    assert "cannot repeat a crash" in problem(REFUSES)
 
 
 @with_fake

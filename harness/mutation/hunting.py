@@ -2,6 +2,7 @@
 
 import filecmp
 import json
+import pathlib
 import re
 import shutil
 import sys
@@ -10,8 +11,9 @@ import time
 from harness.campaign.store import Refused
 from harness.mutation import engines, scoreboard
 from harness.mutation.engines import Budget, minimize, replay
+from harness.support import crash_report
 from harness.support.paths import ROOT
-from harness.support.ran import call, ended
+from harness.support.ran import Ran, call, ended
 from harness.support.stored_traces import (KEPT_ACTIONS_MAX, NODE_TRACES,
                                            TRACES, is_of_the_node, named,
                                            stripped)
@@ -28,6 +30,18 @@ def expected_under(trace, bug):
     """Which invariant must fall under a stored trace of the bug."""
     named = re.search(r'^  invariant: "(\w+)"', trace.read_text(), re.M)
     return named[1] if named else bug.header["invariant"]
+
+
+def repeating(ran: Ran, folder: pathlib.Path) -> list[str]:
+    """Returns arguments that repeat a crashed search, with files in `folder`.
+
+    The search's own folder, with the state of its guidance, may be gone.
+    """
+    folder.mkdir(exist_ok=True)
+    if crash := crash_report.parse(ran.errors):
+        return [*crash.arguments, "--no-minimize", "--out", str(folder)]
+    old = ran.command[ran.command.index("--out") + 1]
+    return [word.replace(old, str(folder)) for word in ran.command[1:]]
 
 
 class Hunt:
@@ -106,10 +120,11 @@ class Hunt:
                 return None
         else:
             ran = hunted.ran
-            # The campaign that made the folder after --out may have ended.
-            words = ran.command[1:]
-            words[words.index("--out") + 1] = engines.OUT / "without_the_mutant"
+            words = repeating(ran, engines.OUT / "without_the_mutant")
             again = call(self.plain.program, *words, seconds=ran.seconds + 10)
+            if again.code == engines.REFUSED:
+                return ("cannot repeat a crash without the mutant: the program "
+                        f"{ended(again)}")
             if not again.hung and again.code in (0, 1, 3):
                 return None
         return f"the program also crashes without the mutant: it {hunted.death}"
