@@ -234,7 +234,7 @@ jobs:
       volumes:
         - /usr/local/lib/android:/runner-sdks/android
         - /usr/local/.ghcup:/runner-sdks/haskell
-    timeout-minutes: 270
+    timeout-minutes: 240
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
@@ -358,7 +358,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 110
+    timeout-minutes: 100
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
@@ -406,7 +406,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 130
+    timeout-minutes: 170
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

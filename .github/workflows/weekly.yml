@@ -39,7 +39,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 150
+    timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
@@ -70,7 +70,7 @@ jobs:
       volumes:
         - /usr/local/lib/android:/runner-sdks/android
         - /usr/local/.ghcup:/runner-sdks/haskell
-    timeout-minutes: 130
+    timeout-minutes: 150
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

@@ -220,11 +220,11 @@ PARTS = {
         "kill and merge campaigns while a bug is found, fixed and "
         "reintroduced"),
     "coverage": Part(
-        lambda length: counted("ci/campaign", "coverage"), 30,
+        lambda length: counted("ci/campaign", "coverage"), 15,
         "code coverage of each engine; ignores --for", weekly=True),
     "afl": Part(afl, 1, "AFL++ on one target; needs afl++", packages=("afl++",)),
     "oss-fuzz": Part(
-        lambda _: counted("ci/oss_fuzz_test.py"), 90, "build and run all fuzz "
+        lambda _: counted("ci/oss_fuzz_test.py"), 75, "build and run all fuzz "
                                                       "targets as OSS-Fuzz "
                                                       "does; ignores --for",
         large=True),
@@ -239,7 +239,7 @@ PARTS = {
     "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
                                         "12 GiB of memory; ignores --for",
                         weekly=True),
-    "store-size": Part(lambda _: counted("ci/store_size"), 20, "stores of a "
+    "store-size": Part(lambda _: counted("ci/store_size"), 30, "stores of a "
                        "million keys and of up to 5 GiB; ignores --for",
                        weekly=True, large=True),
     "slurm": Part(lambda _: counted("ci/run_module.sh",
@@ -254,7 +254,7 @@ PARTS = {
                    "model checking finds each mutant that has a model, and "
                    "completes all other models in 8 GB; ignores --for"),
     "reference": Part(
-        lambda _: each(("ci/reference",), ("ci/reference", "--tests")), 10,
+        lambda _: each(("ci/reference",), ("ci/reference", "--tests")), 5,
         "the library with its differences from etcd/raft reverted; ignores "
         "--for"),
     "toolchains": Part(
@@ -271,7 +271,7 @@ PARTS = {
         "of the checkout; ignores --for", weekly=True, large=True),
     "control": Part(
         lambda _: counted("ci/subject_control", "--seed", str(int(time.time()))),
-        20, "this library and its mutants through the subject protocol; ignores "
+        40, "this library and its mutants through the subject protocol; ignores "
         "--for"),
     "mutants": Part(
         lambda _: each(*(("ci/hunt", "--random", "100", path) for path in (
