@@ -28,6 +28,7 @@
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/loop/read_queue.h"
 #include "raft/cluster/node/loop/snapshot_schedule.h"
+#include "raft/cluster/node/loop/vote_filter.h"
 #include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
@@ -180,6 +181,7 @@ class Loop : private Effects {
                    apply_.queue(), apply_.applier(), life_};
   DiskHealth health_{options_, driver_.node(), log_};
   CampaignTimer campaign_timer_{driver_.node()};
+  VoteFilter vote_filter_{driver_.node().core()};
   LeaderWatch leader_watch_{context_};
   std::vector<loop_state::Handover> transfers_;
 

@@ -15,19 +15,6 @@ void AddProblem(std::string& line, const std::string& problem) {
   if (!problem.empty()) line += (line.empty() ? "" : "; ") + problem;
 }
 
-// A candidate is a voter of its own membership. If its log ends before what
-// this member has applied, and it is no member here, it has missed its removal.
-// Without pre-vote, its terms could keep deposing a leader that it never asks.
-bool IsRemovedCandidate(const Raft& core, const Message& message) {
-  if (message.type != MessageType::kVote || message.term <= core.term() ||
-      core.tracker().progress().Find(message.from) != nullptr) {
-    return false;
-  }
-  const Index applied = core.log().applied();
-  return std::pair(message.log_term, message.index) <
-         std::pair(core.log().TermOrZero(applied), applied);
-}
-
 }  // namespace
 
 Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
@@ -169,7 +156,8 @@ void Loop::Tick(uint64_t missed) {
 // Once the promises of earlier runs have expired, a restart need not keep them.
 void Loop::TickHealthAndPromise() {
   health_.Tick();
-  campaign_timer_.Tick(identity_.DefersToRecovery()
+  vote_filter_.Tick();
+  campaign_timer_.Tick(identity_.DefersToRecovery() || vote_filter_.HoldsTerm()
                            ? kUnlimited
                            : health_.TimeoutsBeforeCampaign());
   if (now_ == options_.config.earlier_promise) {
@@ -199,7 +187,7 @@ void Loop::Deliver(Message&& message) {
   }
   if (options_.watcher != nullptr) options_.watcher->Heard(message);
   if (ShowsLostData(message)) return SaveIdentity();
-  if (IsRemovedCandidate(core(), message)) return;
+  if (vote_filter_.Drops(message)) return;
   if (message.type == MessageType::kHeartbeatResp) {
     TakeHeartbeatResponse(message);
   }
