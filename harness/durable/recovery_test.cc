@@ -358,5 +358,21 @@ TEST(Recovery, OnlyTheSameBackupAndMembersGiveTheSameClusterId) {
   EXPECT_NE(id("x", 2, 1), id("x", 3, 1));
 }
 
+TEST(Recovery, LeavesNoFileOpen) {
+  for (const auto recovery : {Restore, Force, Convert}) {
+    SimFileSystem files = Fixture();
+    ASSERT_TRUE(recovery(files));
+    EXPECT_EQ(files.open_files(), 0U);
+  }
+}
+
+TEST(Recovery, AForcedClusterStartsAfterTheLastEntryAndTerm) {
+  SimFileSystem files = Fixture();
+  ASSERT_TRUE(Force(files));
+  const auto disk = raft::durable::StartDisk(files, DiskAt("old")).value();
+  EXPECT_EQ(disk.storage.LastIndex(), 5U);
+  EXPECT_EQ(disk.storage.TermAt(5), 6U);
+}
+
 }  // namespace
 }  // namespace harness

@@ -57,5 +57,10 @@ TEST(Config, ARefusalNamesAllThatIsWrongAndTheReferencesFirstErrorFirst) {
             "ReadOnlyLeaseBased");
 }
 
+TEST(Config, TheRecommendedOneUsesPreVoteAndCheckQuorum) {
+  EXPECT_TRUE(Config::Recommended(1).pre_vote);
+  EXPECT_TRUE(Config::Recommended(1).check_quorum);
+}
+
 }  // namespace
 }  // namespace raft

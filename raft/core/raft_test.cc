@@ -4,11 +4,13 @@
 
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <utility>
 
 #include "raft/base/fingerprint.h"
 #include "raft/base/jitter.h"
+#include "raft/base/logger.h"
 #include "raft/base/payload.h"
 #include "raft/core/config.h"
 #include "raft/storage/memory_storage.h"
@@ -41,6 +43,7 @@ class CoreTest : public testing::Test {
     Config config = Config::Recommended(id);
     config.pre_vote = false;
     config.async_storage_writes = true;
+    config.logger = logger_;
     config.jitter = [](const JitterInput& input) { return input.draw; };
     return Raft::Create(config, storage_).value();
   }
@@ -63,6 +66,7 @@ class CoreTest : public testing::Test {
   }
 
   MemoryStorage storage_;
+  Logger* logger_ = nullptr;
 };
 
 TEST_F(CoreTest, ARecommendedLeaderStepsDownWhenItIsRemoved) {
@@ -137,6 +141,42 @@ TEST_F(CoreTest, TheFingerprintCoversTheContextsOfConfirmedReads) {
   };
   EXPECT_EQ(with_read("a"), with_read("a"));
   EXPECT_NE(with_read("a"), with_read("b"));
+}
+
+TEST_F(CoreTest, TheFingerprintCoversTheDrawnTimeout) {
+  Raft node = Follower(1);
+  node.SetElectionTimeout(node.drawn_election_timeout() + 1);
+  EXPECT_NE(FingerprintOf(node), FingerprintOf(Follower(1)));
+}
+
+TEST_F(CoreTest, AnEntryIsAppliedOnlyIfItWasHandedOut) {
+  Raft node = Leader();
+  Message applied = {
+      .type = kStorageApplyResp, .to = 1, .from = kLocalApplyThread};
+  applied.entries.push_back({.term = 2, .index = 2});
+  EXPECT_FALSE(node.Step(std::move(applied)));
+  EXPECT_EQ(node.log().applied(), 1);
+}
+
+TEST_F(CoreTest, ASentSnapshotIsLogged) {
+  struct Lines : Logger {
+    bool Wants(LogLevel /*level*/) const override { return true; }
+    void Write(LogLevel /*level*/, std::string_view line) override {
+      text += line;
+    }
+    std::string text;
+  } lines;
+  logger_ = &lines;
+  Raft node = Leader();
+  ConfChangeV2 change;
+  change.changes.push_back({ConfChangeType::kAddNode, 4});
+  ASSERT_TRUE(node.ApplyConfChange(change));
+  Message rejection = {
+      .type = kAppResp, .to = 1, .from = 4, .term = 2, .index = 1};
+  rejection.reject = true;
+  ASSERT_TRUE(node.Step(std::move(rejection)));
+  EXPECT_TRUE(lines.text.contains("sent snapshot[index: 1, term: 1] to 4"))
+      << lines.text;
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "raft/base/check.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
+#include "raft/durable/disk_storage/disk_appender.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/disk_storage/disk_view.h"
 #include "raft/durable/disk_storage/disk_write.h"
@@ -404,6 +405,25 @@ TEST_F(DiskHalvesTest, TheLogIsKeptAsFarAsItIsShown) {
   EXPECT_EQ(halves_.view.FirstIndex(), 31);
   EXPECT_LE(halves_.writer.log().segments().front().index, 31);
   EXPECT_GT(halves_.writer.log().segments().front().index, 1);
+}
+
+TEST_F(DiskHalvesTest, AnAppenderWritesAllThatItWasGiven) {
+  DiskAppender appender(std::move(halves_.writer));
+  appender.Add(Shown(1, 2, 1));
+  appender.Add(Shown(3, 4, 1));
+  ASSERT_TRUE(appender.Write());
+  ASSERT_TRUE(appender.Close());
+  EXPECT_EQ(DiskStorage::Open(files_, options_).value().storage.LastIndex(), 4);
+}
+
+TEST_F(DiskHalvesTest, AWantedEntryThatWasCompactedIsNotRead) {
+  WriteWithoutMemory(20);
+  DiskView& view = halves_.view;
+  view.SetApplied(10);
+  EntryList entries;
+  EXPECT_FALSE(view.Entries(5, 8, kUnlimited, entries));
+  view.Compact(SavedSnapshot(10), 0);
+  EXPECT_FALSE(view.TakeWanted());
 }
 
 }  // namespace

@@ -2,12 +2,19 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <array>
+#include <cerrno>
 #include <csignal>
+#include <cstddef>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -221,6 +228,37 @@ TEST_F(PosixFileSystemTest, APipeInThePlaceOfAFileLetsNobodyWait) {
   ASSERT_TRUE(file);
   std::string room(1, '?');
   EXPECT_FALSE(files_.Read(*file, 0, room));
+}
+
+TEST_F(PosixFileSystemTest, AFileMayGetDescriptorZero) {
+  const auto opens = [&] {
+    ::close(0);
+    return files_.Open(Path("a"), OpenMode::kCreate) == 0;
+  };
+  EXPECT_EXIT(std::_Exit(opens() ? 0 : 1), testing::ExitedWithCode(0), "");
+}
+
+// For the rest of this process.
+bool DisableFallocate() {
+  auto code = std::to_array<sock_filter>({
+      {BPF_LD | BPF_W | BPF_ABS, 0, 0, offsetof(seccomp_data, nr)},
+      {BPF_JMP | BPF_JEQ | BPF_K, 0, 1, SYS_fallocate},
+      {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ERRNO | EOPNOTSUPP},
+      {BPF_RET | BPF_K, 0, 0, SECCOMP_RET_ALLOW},
+  });
+  const sock_fprog program = {code.size(), code.data()};
+  return ::prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0 &&
+         ::prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
+}
+
+TEST_F(PosixFileSystemTest, AFileIsExtendedWithoutFallocate) {
+  const FileHandle file = Create("a", "hello");
+  const auto extends = [&] {
+    return DisableFallocate() && files_.Preallocate(file, 50) &&
+           files_.Preallocate(file, 3);
+  };
+  EXPECT_EXIT(std::_Exit(extends() ? 0 : 1), testing::ExitedWithCode(0), "");
+  EXPECT_EQ(files_.Size(file), 50);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
 #include "raft/durable/forgetful/forgetful_file.h"
+#include "raft/durable/forgetful/forgetful_names.h"
 
 namespace raft::durable {
 namespace {
@@ -243,6 +244,14 @@ TEST_F(Forgetful, EachSectorIsAsOneOfTheWritesLeftIt) {
       if (HasFatalFailure()) FAIL() << "seed " << seed << ", step " << i;
     }
   }
+}
+
+TEST(ForgetfulNames, AChangeOvertakesOnlyChangesOfOtherNames) {
+  ForgetfulNode directory;
+  directory.changes = {{"a", "b"}, {"", "c"}, {"", "a"}, {"b", ""}};
+  EXPECT_TRUE(ForgetfulNames::MayGoFirst(directory, 1));
+  EXPECT_FALSE(ForgetfulNames::MayGoFirst(directory, 2));
+  EXPECT_FALSE(ForgetfulNames::MayGoFirst(directory, 3));
 }
 
 }  // namespace

@@ -87,6 +87,9 @@ class SmallFiles : public PosixFileSystem {
     return PosixFileSystem::Write(file, offset, bytes);
   }
   Result<void> Preallocate(FileHandle file, uint64_t size) override {
+    if (!machine_.write_error.empty()) {
+      return Fail(ErrorCode::kIo, machine_.write_error);
+    }
     if (!Fits(file, size)) return NoSpace("allocate space for");
     if (!paths_[file].ends_with(kReserveFile)) ++machine_.preallocations;
     return Truncate(file, std::max(size, Size(file).value()));
@@ -331,8 +334,10 @@ TEST_F(DiskReserveTest, ReserveBytesSetsTheLogPartUpToAnEighthOfTheVolume) {
 }
 
 TEST_F(DiskReserveTest, ReserveBytesOfZeroTurnsItOff) {
+  EXPECT_TRUE(reserve->IsActive());
   options.reserve_bytes = 0;
   Restart();
+  EXPECT_FALSE(reserve->IsActive());
   EXPECT_FALSE(reserve->Refill());
   EXPECT_EQ(Reserved(), 0);
   Disk().Fill();
@@ -388,6 +393,23 @@ TEST_F(DiskReserveTest, AStartWithoutRoomForACopyOfATornTailWarns) {
   ASSERT_TRUE(disk) << disk.error().detail;
   EXPECT_EQ(disk->storage.LastIndex(), 1);
   EXPECT_THAT(disk->warnings, Contains(HasSubstr("no copy of the torn tail")));
+}
+
+TEST_F(DiskReserveTest, APreallocationIgnoresOnlyALackOfSpace) {
+  const FileHandle file =
+      files->Open(root + "/log/segment", OpenMode::kCreate).value();
+  machine.write_error = "Input/output error";
+  EXPECT_FALSE(files->Preallocate(file, kMiB));
+  machine.write_error = NoSpace("allocate space for").error().Text();
+  EXPECT_TRUE(files->Preallocate(file, kMiB));
+  EXPECT_EQ(files->Size(file), kMiB);
+}
+
+TEST_F(DiskReserveTest, AnUnrecordedSnapshotReplacesThePartForTheNextStart) {
+  reserve->Refill();
+  ASSERT_TRUE(Save(1, 1));
+  EXPECT_TRUE(reserve->Release(root + "/log/segment", kUnlimited));
+  EXPECT_EQ(Reserved(), 0);
 }
 
 }  // namespace

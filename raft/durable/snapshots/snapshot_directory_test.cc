@@ -141,5 +141,17 @@ TEST_F(SnapshotDirectoryTest, ADamagedOneIsNamed) {
             ErrorCode::kIo);
 }
 
+TEST_F(SnapshotDirectoryTest, SeveralAreSetAside) {
+  const std::vector<EntryId> ends = {{2, 5}, {2, 6}};
+  for (const EntryId& end : ends) {
+    ASSERT_TRUE(SaveSnapshot(files_, directory_, SnapshotAt(end.index, 2)));
+  }
+  ASSERT_TRUE(SetAsideSnapshots(files_, directory_, ends));
+  for (const EntryId& end : ends) {
+    EXPECT_EQ(files_.Kind(PathOf(end) + ".broken"), PathKind::kFile);
+  }
+  EXPECT_FALSE(SetAsideSnapshots(files_, directory_, ends));
+}
+
 }  // namespace
 }  // namespace raft::durable

@@ -1,3 +1,5 @@
+#include "raft/durable/wal/late_snapshot.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -9,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "raft/base/error.h"
@@ -19,6 +22,7 @@
 #include "raft/durable/wal/record.h"
 #include "raft/durable/wal/record_data.h"
 #include "raft/durable/wal/segment_name.h"
+#include "raft/durable/wal/segment_reader.h"
 #include "raft/durable/wal/segment_writer.h"
 #include "raft/types.h"
 
@@ -99,6 +103,15 @@ class Story {
     return std::to_string(contents.base().index) + "@" +
            std::to_string(contents.base().term) + ".." +
            std::to_string(contents.last_index());
+  }
+  // A reader of the first segment that has just read entry `index`.
+  SegmentReader After(Index index) const {
+    SegmentReader reader(bytes_, 0, 0);
+    while (const auto record = reader.Next()) {
+      const auto* const entry = std::get_if<Entry>(&record->content);
+      if (entry != nullptr && entry->index == index) break;
+    }
+    return reader;
   }
 
  private:
@@ -216,6 +229,17 @@ TEST(LateSnapshot, ALocalSnapshotKeepsTheLogBeforeIt) {
   EXPECT_EQ(
       Story().Entries(3, 50, 2).Entries(51, 53).State(53).Snapshot(50, 2).Range(),
       "0@0..53");
+}
+
+TEST(LateSnapshot, IsSoughtAgainInEachSegment) {
+  Story story = Story().Entries(3, 30).State(30).Cut(30);
+  EXPECT_EQ(story.Entries(51, 53).State(53).Snapshot(50).Range(), "50@3..53");
+}
+
+TEST(LateSnapshot, IsReturnedOnlyForTheEntryThatFollowsIt) {
+  const Story story = Story().Entries(51, 53).State(53).Snapshot(50);
+  EXPECT_TRUE(LateSnapshot(51, story.After(51)));
+  EXPECT_FALSE(LateSnapshot(52, story.After(52)));
 }
 
 }  // namespace

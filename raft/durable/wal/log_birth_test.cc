@@ -2,8 +2,11 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <iterator>
 #include <string>
+#include <string_view>
 
+#include "raft/base/error.h"
 #include "raft/durable/file_system/posix_file_system.h"
 #include "raft/durable/wal/log.h"
 
@@ -24,6 +27,21 @@ TEST(LogBirth, RemovesOlderAttemptsAndNothingThatOnlyLooksSo) {
   EXPECT_TRUE(log->Close());
   for (const char* end : attempts) EXPECT_FALSE(fs::exists(path + end)) << end;
   for (const char* end : others) EXPECT_TRUE(fs::exists(path + end)) << end;
+}
+
+TEST(LogBirth, AFailureLeavesNoFileOpen) {
+  struct Files : durable::PosixFileSystem {
+    Result<void> SyncDirectory(std::string_view /*path*/) override {
+      return Fail(ErrorCode::kIo, "I/O error");
+    }
+  } files;
+  const auto open_files = [] {
+    return std::distance(fs::directory_iterator("/proc/self/fd"), {});
+  };
+  const auto before = open_files();
+  EXPECT_FALSE(Log::Create(files, ::testing::TempDir() + "/failed",
+                           {.preallocate = false}, {}));
+  EXPECT_EQ(open_files(), before);
 }
 
 }  // namespace

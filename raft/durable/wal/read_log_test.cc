@@ -4,14 +4,19 @@
 
 #include <cstddef>
 #include <filesystem>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "raft/base/error.h"
 #include "raft/base/payload.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
 #include "raft/durable/wal/log.h"
 #include "raft/durable/wal/segment_name.h"
+#include "raft/durable/wal/segment_reader.h"
+#include "raft/durable/wal/tail_file.h"
 #include "raft/types.h"
 
 namespace raft::wal {
@@ -55,6 +60,30 @@ TEST_F(MissingSegment, AGapIsReportedAtTheSegmentBeforeIt) {
 
 TEST_F(MissingSegment, ALostStartIsReportedAtTheFirstSegmentLeft) {
   EXPECT_EQ(DamagedFileWithout(0), names_.at(1));
+}
+
+TEST_F(MissingSegment, AnUnreadableTailFileIsAnError) {
+  struct Files : durable::PosixFileSystem {
+    Result<durable::FileHandle> Open(std::string_view path,
+                                     durable::OpenMode mode) override {
+      if (path.ends_with(kTailFile)) return Fail(ErrorCode::kIo, "I/O error");
+      return PosixFileSystem::Open(path, mode);
+    }
+  } files;
+  const Result<LogReading> reading = ReadLog(files, path_, 0);
+  ASSERT_FALSE(reading);
+  EXPECT_EQ(reading.error().code, ErrorCode::kIo);
+}
+
+TEST_F(MissingSegment, ALastSegmentThatEndsInItsHeaderIsDamaged) {
+  const std::string last = durable::Join(path_, names_.back());
+  const std::string bytes = durable::ReadFile(files_, last).value();
+  SegmentReader reader(bytes, names_.size() - 1, std::nullopt);
+  while (reader.records() < 2) ASSERT_TRUE(reader.Next());
+  std::filesystem::resize_file(last, reader.position());
+  const Result<LogReading> reading = ReadLog(files_, path_, 0);
+  ASSERT_FALSE(reading);
+  EXPECT_TRUE(reading.error().Text().contains("header is incomplete"));
 }
 
 }  // namespace

@@ -26,6 +26,7 @@ namespace {
 struct DiskState {
   std::atomic<bool> fails = false;
   std::atomic<int> space_checks = 0;
+  std::string unsyncable;  // A directory.
 };
 
 class FailingFiles : public durable::PosixFileSystem {
@@ -39,6 +40,10 @@ class FailingFiles : public durable::PosixFileSystem {
   Result<void> Rename(std::string_view from, std::string_view to) override {
     if (disk_.fails) return Fail(ErrorCode::kIo, "I/O error");
     return PosixFileSystem::Rename(from, to);
+  }
+  Result<void> SyncDirectory(std::string_view path) override {
+    if (path == disk_.unsyncable) return Fail(ErrorCode::kIo, "I/O error");
+    return PosixFileSystem::SyncDirectory(path);
   }
   std::optional<durable::DiskSpace> SpaceAt(std::string_view path) override {
     ++disk_.space_checks;
@@ -106,6 +111,35 @@ int SpaceChecksAfterASnapshot(bool fails) {
 TEST(DiskErrors, TheReserveIsNotRefilledAfterAFailedWrite) {
   EXPECT_GT(SpaceChecksAfterASnapshot(/*fails=*/false), 0);
   EXPECT_EQ(SpaceChecksAfterASnapshot(/*fails=*/true), 0);
+}
+
+TEST(DiskErrors, AnIdentityFileOfAnInterruptedFirstStartIsSynced) {
+  const durable::DiskOptions options = OptionsFor("interrupted");
+  DiskState disk;
+  FailingFiles files(disk);
+  bool created = false;
+  ASSERT_TRUE(OpenIdentityFile(files, options, created));
+  disk.unsyncable = options.snapshot_directory;
+  EXPECT_FALSE(OpenIdentityFile(files, options, created));
+  disk.unsyncable.clear();
+  EXPECT_TRUE(OpenIdentityFile(files, options, created));
+}
+
+TEST(DiskErrors, AStoredIdentityIsSyncedBeforeItIsUsed) {
+  const durable::DiskOptions options = OptionsFor("renamed");
+  DiskState disk;
+  const auto open = [&] {
+    return DiskLog::Open(options,
+                         [&] { return std::make_unique<FailingFiles>(disk); });
+  };
+  ASSERT_TRUE(open());
+  FailingFiles files(disk);
+  ASSERT_TRUE(durable::ReplaceFile(
+      files, IdentityPath(options.snapshot_directory), "identity"));
+  disk.unsyncable = options.snapshot_directory;
+  EXPECT_FALSE(open());
+  disk.unsyncable.clear();
+  EXPECT_TRUE(open());
 }
 
 }  // namespace

@@ -419,5 +419,20 @@ TEST(DiskLog, ALogThatIsInUseIsRefused) {
   EXPECT_NE(second.error().Text(), "");
 }
 
+TEST(DiskLog, TheReserveCoversTheLastSnapshotAndTheLogSince) {
+  constexpr size_t kLogPart = 1 << 20;
+  constexpr size_t kCommand = 512 << 10;
+  TestCluster cluster(1, [](auto&) {}, [](NodeId) { return Open("covers"); });
+  Node& node = cluster.node(cluster.Leader());
+  const Payload command(std::string(kCommand, 'x'));
+  ASSERT_EQ(node.Propose(command, kUnlimited).outcome, Outcome::kApplied);
+  ASSERT_EQ(node.TakeSnapshot(kUnlimited).outcome, Outcome::kApplied);
+  ASSERT_EQ(node.Propose(command, kUnlimited).outcome, Outcome::kApplied);
+  const std::string path = OptionsFor("covers").snapshot_directory + "/reserve";
+  EXPECT_TRUE(cluster.Until([&] {
+    return std::filesystem::file_size(path) >= kLogPart + (2 * kCommand);
+  }));
+}
+
 }  // namespace
 }  // namespace raft

@@ -64,6 +64,16 @@ TEST(Membership, WhatCannotOrMayNotBeMadeIsRefused) {
   EXPECT_EQ(cluster.Wait(second).outcome, Outcome::kRefused);
 }
 
+TEST(Membership, AChangeThatDoesNotFitIsRejectedAndNotBusy) {
+  TestCluster cluster(3);
+  ASSERT_EQ(Change(cluster, ConfChangeType::kAddLearnerNode, 4).outcome,
+            Outcome::kApplied);
+  cluster.Tick(kElection);
+  Ticket leave_joint;
+  cluster.node(cluster.Leader()).Change({}, kUnlimited, leave_joint.TakeDone());
+  EXPECT_EQ(cluster.Wait(leave_joint).reason, Reason::kRejected);
+}
+
 // The newest snapshot is older than the joiner, and the log begins behind it.
 TEST(Membership, ASnapshotThatDoesNotNameAJoinerIsMadeAnew) {
   TestCluster cluster(3, [](NodeOptions& options) {

@@ -37,6 +37,9 @@ TEST(Promotion, IsRefusedUntilTheLearnerHasTheCommittedEntries) {
   }));
   EXPECT_GE(StatusAt(cluster, cluster.Leader()).progress.Find(4)->match,
             committed);
+  const Status after = StatusAt(cluster, cluster.Leader());
+  EXPECT_TRUE(CheckPromotion(after, 4, committed, /*can_dial=*/true));
+  EXPECT_FALSE(CheckPromotion(after, 4, committed, /*can_dial=*/false));
 }
 
 TEST(Promotion, NeedsTheLeadersStatusAndALearner) {

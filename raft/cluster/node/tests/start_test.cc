@@ -3,7 +3,9 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -15,6 +17,7 @@
 #include "raft/cluster/node/testing/cluster.h"
 #include "raft/cluster/node/testing/list_machine.h"
 #include "raft/storage/memory_storage.h"
+#include "raft/transport/peer_identity.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
 
@@ -90,6 +93,23 @@ TEST(Start, NorOfThoseInASnapshot) {
   MemoryStorage storage;
   ASSERT_TRUE(storage.ApplySnapshot(snapshot));
   ExpectToMeet(2, std::make_unique<MemoryLog>(std::move(storage)));
+}
+
+TEST(Start, TheFirstPeerLearnsThatTheLogIsUnused) {
+  struct Transport : LateTransport {
+    std::optional<uint64_t> CarryIdentity(IdentityGate& gate) override {
+      log = gate.IdentityFor(2).log;
+      return 0;
+    }
+    LogUse log = LogUse::kUnknown;
+  } transport;
+  struct Log : MemoryLog {
+    bool keeps_identity() const override { return true; }
+  };
+  ListMachine machine;
+  ASSERT_TRUE(Node::Start(TestOptions(1, 3), std::make_unique<Log>(), transport,
+                          machine));
+  EXPECT_EQ(transport.log, LogUse::kUnused);
 }
 
 }  // namespace
