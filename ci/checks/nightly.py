@@ -275,7 +275,7 @@ PARTS = {
         "--for"),
     "mutants": Part(
         lambda _: each(*(("ci/hunt", "--random", "100", path) for path in (
-            "raft/core", "raft/durable", "raft/cluster/node"))), 120,
+            "raft/core", "raft/durable", "raft/cluster/node"))), 130,
         "100 random mutants of each of 3 modules, from a fresh seed; ignores "
         "--for", output="out/hunt/random"),
     "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
