@@ -197,7 +197,7 @@ PARTS = {
                                f"{length:g}s"),
         10, "RapidCheck's schedules from fresh seeds", output="out/campaign"),
     "fuzz-edges": Part(
-        fuzz_edges, 90,
+        fuzz_edges, 60,
         "edge coverage grows for every fuzz target with and without sanitizers, "
         "and for one in every fuzz configuration; ignores --for", large=True),
     "campaign": Part(
@@ -278,7 +278,7 @@ PARTS = {
             "raft/core", "raft/durable", "raft/cluster/node"))), 130,
         "100 random mutants of each of 3 modules, from a fresh seed; ignores "
         "--for", output="out/hunt/random"),
-    "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 60,
+    "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 35,
                  "chaos tests on mutants; ignores --for", weekly=True,
                  output="out/chaos-bugs"),
 }
