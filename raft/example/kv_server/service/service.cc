@@ -106,7 +106,10 @@ void Service::Stop() {
     WeighAgain();
     long_reads_.Close();
   });
-  loop_.RunAndWait([] {});  // For the long reads that had started.
+  // For the long reads that had started.
+  for (bool sent = false; !sent;) {
+    loop_.RunAndWait([&] { sent = long_results_.empty(); });
+  }
 }
 
 std::optional<Response> Service::Refuse(const Request& request) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -90,6 +91,7 @@ class Service : public raft::http::Handler {
   void FinishRead(const Call& call, const AnswerPtr& answer,
                   const raft::Answer& came);
   void ReadAgain(const Call& call, const AnswerPtr& answer, uint64_t bytes);
+  void SendNextLongResult();
   // service_operations.cc
   std::optional<raft::http::Response> RefuseToOperate(const Call& call) const;
   std::string QuorumAdvice() const;
@@ -131,6 +133,7 @@ class Service : public raft::http::Handler {
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
   LongReads long_reads_{32 << 20};
+  std::deque<std::function<void()>> long_results_;  // Each sends one.
   QuorumWatch quorum_;
   mutable LoopWatch loop_watch_;  // Of the waits in GetReport.
   BackupSender backups_{loop_};

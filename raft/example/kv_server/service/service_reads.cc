@@ -4,6 +4,7 @@
 // one is queried again, locally, when it is its turn. That read is as
 // consistent as the first, because the local state only moves forward.
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -85,11 +86,28 @@ void Service::ReadAgain(const Call& call, const AnswerPtr& answer,
   node_.ReadLocally(
       QuestionFor(call, bytes), options_.patience_ticks,
       [this, call, answer, bytes](raft::Answer&& came) {
-        loop_.Post([this, call, answer, bytes, came = std::move(came)] {
+        auto send = [this, call, answer, bytes, came = std::move(came)] {
           long_reads_.End(bytes);
           FinishRead(call, answer, came);
+        };
+        loop_.Post([this, send = std::move(send)]() mutable {
+          long_results_.emplace_back(std::move(send));
+          if (long_results_.size() > 1) return;
+          loop_.Post([this] { SendNextLongResult(); });
         });
       });
+}
+
+// A response may displace that of a slow client, which a later task of the loop
+// frees. The next response must be built after that task.
+void Service::SendNextLongResult() {
+  const std::function<void()> send = std::move(long_results_.front());
+  long_results_.pop_front();
+  if (!long_results_.empty()) {
+    // The inner task follows all that `send` posts, even if `send` throws.
+    loop_.Post([this] { loop_.Post([this] { SendNextLongResult(); }); });
+  }
+  send();
 }
 
 }  // namespace kv
