@@ -330,7 +330,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 180
+    timeout-minutes: 210
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

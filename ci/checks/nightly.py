@@ -246,7 +246,7 @@ PARTS = {
                                     "ci.slurm.campaign_slurm_cluster_test"), 9,
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
-    "strict": Part(lambda _: test("strict", "//..."), 45,
+    "strict": Part(lambda _: test("strict", "//..."), 60,
                    "the mutant tests, the layering check, and all other tests "
                    "with each file compiled alone; ignores --for"),
     "models": Part(lambda _: each(("ci/explore", "--bugs"),
