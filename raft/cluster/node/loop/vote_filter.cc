@@ -52,8 +52,7 @@ void VoteFilter::CountIfLate(const Message& message) {
   // A leader has an entry of its own term.
   const LogEnd log =
       led ? LogEnd(message.term, 0) : LogEnd(message.log_term, message.index);
-  const EntryId own = core_.log().LastEntryId();
-  if (log < LogEnd(own.term, own.index)) return;
+  if (!core_.log().IsUpToDate({.term = log.first, .index = log.second})) return;
   late_term_ = message.term;
   late_log_ = log;
   if (++late_ <= kLateByChance) return;
