@@ -57,16 +57,13 @@ class MemoryTest(ServerCase):
             return collections.Counter(pool.map(ask, range(count)))
 
     def without_reading(self, count, target):
-        """Returns the sockets of clients that have read only the status."""
+        """Returns the sockets and the statuses of clients that read nothing else."""
         address = ("127.0.0.1", self.members.ports[1])
         streams = [self.enterContext(socket.create_connection(address, timeout=60))
                    for _ in range(count)]
         for stream in streams:
             stream.sendall(f"GET {target} HTTP/1.1\r\n\r\n".encode())
-        # A slow server disconnects the first clients instead of refusing the last.
-        self.assertIn({int(stream.recv(12)[9:]) for stream in streams},
-                      ({200}, {200, 503}))
-        return streams
+        return streams, {int(stream.recv(12)[9:]) for stream in streams}
 
     def test_refused_writes_and_their_replay(self):
         tag = f'"%sha256-{hashlib.sha256(VALUE).hexdigest()}"'
@@ -82,19 +79,23 @@ class MemoryTest(ServerCase):
         self.assertEqual(status, 200)
 
     def test_clients_that_do_not_read_their_values(self):
-        self.without_reading(CLIENTS, "/-/kv/big")
+        _, statuses = self.without_reading(CLIENTS, "/-/kv/big")
+        self.assertEqual(statuses, {200, 503})
 
     def test_lists_that_grow_sixfold_as_json(self):
         self.members.retry("PUT", "/-/kv/big", b"\x01" * len(VALUE))
         listed = json.loads(self.members.retry("GET", "/-/kv/?prefix=b")[2])
         self.assertTrue(listed["pairs"][0]["value"] == "\x01" * len(VALUE))
         # After 10 s, new responses displace those of slow clients.
-        slow = self.without_reading(2, "/-/kv/?prefix=b")
+        slow, statuses = self.without_reading(2, "/-/kv/?prefix=b")
+        self.assertEqual(statuses - {503}, {200})
         for _ in range(110):
             time.sleep(0.1)
             for stream in slow:
                 stream.recv(16 << 10)
-        self.without_reading(4, "/-/kv/?prefix=b")
+        _, statuses = self.without_reading(4, "/-/kv/?prefix=b")
+        # A slow server disconnects the first clients instead of refusing the last.
+        self.assertEqual(statuses - {503}, {200})
 
     def test_concurrent_overwrites(self):
         statuses = self.at_once(60, "PUT", "/-/kv/big", VALUE)
