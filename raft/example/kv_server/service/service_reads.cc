@@ -83,19 +83,19 @@ void Service::FinishRead(const Call& call, const AnswerPtr& answer,
 
 void Service::ReadAgain(const Call& call, const AnswerPtr& answer,
                         uint64_t bytes) {
+  auto done = [this, call, answer, bytes](raft::Answer&& came) {
+    auto send = [this, call, answer, bytes, came = std::move(came)] {
+      long_reads_.End(bytes);
+      FinishRead(call, answer, came);
+    };
+    loop_.Post([this, send = std::move(send)]() mutable {
+      long_results_.emplace_back(std::move(send));
+      if (long_results_.size() > 1) return;
+      loop_.Post([this] { SendNextLongResult(); });
+    });
+  };
   node_.ReadLocally(QuestionFor(call, bytes), options_.patience_ticks,
-                    [this, call, answer, bytes](raft::Answer&& came) {
-                      auto send = [this, call, answer, bytes,
-                                   came = std::move(came)] {
-                        long_reads_.End(bytes);
-                        FinishRead(call, answer, came);
-                      };
-                      loop_.Post([this, send = std::move(send)]() mutable {
-                        long_results_.emplace_back(std::move(send));
-                        if (long_results_.size() > 1) return;
-                        loop_.Post([this] { SendNextLongResult(); });
-                      });
-                    });
+                    std::move(done));
 }
 
 // A response may displace that of a slow client, which a later task of the loop
