@@ -29,13 +29,19 @@ class RecordingsTest(unittest.TestCase):
 
         def start(member):
             cluster.start(member, "--record", scratch / f"{member}.recording")
+
+        def put(value):
+            # The story shows an entry's content only if it is appended alone.
+            # A few puts may share a batch with the members' own entries.
+            for _ in range(20):
+                self.assertEqual(cluster.retry("PUT", "/a", value)[0], 204)
         for member in cluster.ports:
             start(member)
         first = cluster.leader()
-        self.assertEqual(cluster.retry("PUT", "/a", b"first")[0], 204)
+        put(b"first")
         cluster.kill(first)
         second = cluster.leader(other_than=first)
-        self.assertEqual(cluster.retry("PUT", "/a", b"second")[0], 204)
+        put(b"second")
         start(first)
         await_that("it has caught up", lambda: cluster.status(first).get(
             "applied", 0) >= cluster.status(second)["applied"])
