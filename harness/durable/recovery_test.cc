@@ -374,5 +374,22 @@ TEST(Recovery, AForcedClusterStartsAfterTheLastEntryAndTerm) {
   EXPECT_EQ(disk.storage.TermAt(5), 6U);
 }
 
+TEST(Recovery, MembersMayDisagreeOnContextsOnlyWithAnExplicitClusterId) {
+  const auto founders = [](raft::IdentityMode mode, const char* context) {
+    SimFileSystem files = Fixture();
+    raft::NewCluster cluster = ClusterAt("new", {1, 2});
+    cluster.identity = mode;
+    cluster.members.back().context = Payload(context);
+    TextMachine machine;
+    EXPECT_TRUE(raft::RestoreBackup(files, "backup", cluster, machine));
+    const std::string& stored = files.Bytes(raft::IdentityPath("new-snap"));
+    return raft::DecodeIdentityRecord(stored).value().founders;
+  };
+  using enum raft::IdentityMode;
+  EXPECT_NE(founders(kChecked, "a"), founders(kChecked, "b"));
+  EXPECT_EQ(founders(kExplicitClusterId, "a"),
+            founders(kExplicitClusterId, "b"));
+}
+
 }  // namespace
 }  // namespace harness

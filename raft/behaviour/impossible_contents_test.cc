@@ -111,6 +111,8 @@ TEST(ImpossibleContents, OfSnapshots) {
                {SnapshotAt(term, {3, 9}, Members({}, {1})),
                 "configuration is invalid"}});
   }
+  EXPECT_EQ(Verdict(node, SnapshotAt(kLargestNumber, {kLargestNumber, 9})),
+            "accepted");
   node.BecomeLeader();
   const Term term = node.core().term();
   ExpectVerdicts(node, {{SnapshotAt(term, {0, 9}), "accepted"},

@@ -57,9 +57,13 @@ TEST(Config, ARefusalNamesAllThatIsWrongAndTheReferencesFirstErrorFirst) {
             "ReadOnlyLeaseBased");
 }
 
-TEST(Config, TheRecommendedOneUsesPreVoteAndCheckQuorum) {
-  EXPECT_TRUE(Config::Recommended(1).pre_vote);
-  EXPECT_TRUE(Config::Recommended(1).check_quorum);
+TEST(Config, TheRecommendedOneHasTheDocumentedValues) {
+  const Config config = Config::Recommended(1);
+  EXPECT_EQ(config.election_tick, 10U);
+  EXPECT_EQ(config.max_size_per_message, 1U << 20U);
+  EXPECT_EQ(config.max_uncommitted_entries_size, 1U << 30U);
+  EXPECT_TRUE(config.pre_vote);
+  EXPECT_TRUE(config.check_quorum);
 }
 
 }  // namespace

@@ -39,6 +39,23 @@ TEST(Lease, TheFingerprintCoversTheTimeAndAForfeit) {
   EXPECT_NE(hash(lease), hash(At(2)));
 }
 
+TEST(Lease, TheFingerprintCoversEachEchoAndWhereTheyEnd) {
+  const auto with_echo = [](NodeId from, uint64_t sent_at) {
+    Lease lease = At(9);
+    lease.Renew(from, sent_at);
+    Fingerprint fingerprint;
+    lease.AddTo(fingerprint);
+    return fingerprint.Get();
+  };
+  EXPECT_NE(with_echo(2, 5), with_echo(3, 5));
+  EXPECT_NE(with_echo(2, 5), with_echo(2, 6));
+  Fingerprint later_fields;
+  At(9).AddTo(later_fields);
+  later_fields.AddId(2);
+  later_fields.Add(5);
+  EXPECT_NE(with_echo(2, 5), later_fields.Get());
+}
+
 TEST(Lease, CountsFromWhenTheHeartbeatWasSent) {
   Lease lease = At(20);
   lease.Renew(2, 5);

@@ -27,6 +27,14 @@ uint64_t FingerprintOf(const Raft& node) {
   return fingerprint.Get();
 }
 
+struct LoggedText : Logger {
+  bool Wants(LogLevel /*level*/) const override { return true; }
+  void Write(LogLevel /*level*/, std::string_view line) override {
+    text += line;
+  }
+  std::string text;
+};
+
 // The voters 1 to 3, with a snapshot at index 1 of term 1.
 class CoreTest : public testing::Test {
  protected:
@@ -44,6 +52,7 @@ class CoreTest : public testing::Test {
     config.pre_vote = false;
     config.async_storage_writes = true;
     config.logger = logger_;
+    config.heartbeat_tick = heartbeat_tick_;
     config.jitter = [](const JitterInput& input) { return input.draw; };
     return Raft::Create(config, storage_).value();
   }
@@ -67,6 +76,7 @@ class CoreTest : public testing::Test {
 
   MemoryStorage storage_;
   Logger* logger_ = nullptr;
+  uint64_t heartbeat_tick_ = 1;
 };
 
 TEST_F(CoreTest, ARecommendedLeaderStepsDownWhenItIsRemoved) {
@@ -149,6 +159,47 @@ TEST_F(CoreTest, TheFingerprintCoversTheDrawnTimeout) {
   EXPECT_NE(FingerprintOf(node), FingerprintOf(Follower(1)));
 }
 
+TEST_F(CoreTest, TheFingerprintCoversTheUncommittedSize) {
+  const auto after_applying = [this](uint64_t payload_bytes) {
+    Raft node = Leader();
+    Entry entry = {.data = Payload("ab")};
+    EXPECT_TRUE(node.Propose({&entry, 1}));
+    node.StorageApplied(1, 0, payload_bytes);
+    return FingerprintOf(node);
+  };
+  EXPECT_NE(after_applying(0), after_applying(1));
+}
+
+TEST_F(CoreTest, TheFingerprintCoversBothTimers) {
+  heartbeat_tick_ = 2;
+  Raft election_timer_only = Leader();
+  election_timer_only.TickQuiesced();
+  EXPECT_NE(FingerprintOf(election_timer_only), FingerprintOf(Leader()));
+  Raft both = Leader();
+  both.Tick();
+  EXPECT_NE(FingerprintOf(both), FingerprintOf(election_timer_only));
+}
+
+TEST_F(CoreTest, ASnapshotWriteCompletesOnlyIfItWasReceivedAndIsStored) {
+  const auto snapshot = std::make_shared<Snapshot>();
+  snapshot->index = 5;
+  snapshot->term = 1;
+  snapshot->conf_state.voters = {1, 2, 3};
+  const auto step = [&](Raft& node, MessageType type, NodeId from) {
+    Message message = {.type = type, .to = 1, .from = from, .term = 1};
+    message.snapshot = snapshot;
+    return node.Step(std::move(message)).has_value();
+  };
+  Raft unaware = Follower(1);
+  Raft receiver = Follower(1);
+  ASSERT_TRUE(step(receiver, kSnap, 2));
+  receiver.mutable_log().AcceptUnstable();
+  EXPECT_FALSE(step(receiver, kStorageAppendResp, kLocalAppendThread));
+  ASSERT_TRUE(storage_.ApplySnapshot(snapshot));
+  EXPECT_FALSE(step(unaware, kStorageAppendResp, kLocalAppendThread));
+  EXPECT_TRUE(step(receiver, kStorageAppendResp, kLocalAppendThread));
+}
+
 TEST_F(CoreTest, AnEntryIsAppliedOnlyIfItWasHandedOut) {
   Raft node = Leader();
   Message applied = {
@@ -159,13 +210,7 @@ TEST_F(CoreTest, AnEntryIsAppliedOnlyIfItWasHandedOut) {
 }
 
 TEST_F(CoreTest, ASentSnapshotIsLogged) {
-  struct Lines : Logger {
-    bool Wants(LogLevel /*level*/) const override { return true; }
-    void Write(LogLevel /*level*/, std::string_view line) override {
-      text += line;
-    }
-    std::string text;
-  } lines;
+  LoggedText lines;
   logger_ = &lines;
   Raft node = Leader();
   ConfChangeV2 change;
@@ -176,6 +221,20 @@ TEST_F(CoreTest, ASentSnapshotIsLogged) {
   rejection.reject = true;
   ASSERT_TRUE(node.Step(std::move(rejection)));
   EXPECT_TRUE(lines.text.contains("sent snapshot[index: 1, term: 1] to 4"))
+      << lines.text;
+}
+
+TEST_F(CoreTest, AJointConfigurationIsLoggedWhenItIsLeft) {
+  LoggedText lines;
+  logger_ = &lines;
+  Raft node = Leader();
+  ConfChangeV2 change;
+  change.transition = ConfChangeTransition::kJointImplicit;
+  change.changes.push_back({ConfChangeType::kAddNode, 4});
+  ASSERT_TRUE(node.ApplyConfChange(change));
+  node.StorageApplied(1, 0, 0);
+  EXPECT_TRUE(
+      lines.text.contains("out of joint configuration voters=(1 2 3 4)"))
       << lines.text;
 }
 

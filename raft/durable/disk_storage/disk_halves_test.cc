@@ -426,5 +426,34 @@ TEST_F(DiskHalvesTest, AWantedEntryThatWasCompactedIsNotRead) {
   EXPECT_FALSE(view.TakeWanted());
 }
 
+TEST_F(DiskHalvesTest, OnlyTheLastEightPagesStayInMemory) {
+  WriteWithoutMemory(20);
+  DiskView& view = halves_.view;
+  const auto is_cached = [&](Index index) {
+    EntryList entries;
+    return view.Entries(index, index + 1, kUnlimited, entries).has_value();
+  };
+  // A page ends at the applied index, so each has one entry.
+  for (Index index = 1; index <= 9; ++index) {
+    view.SetApplied(index);
+    ASSERT_FALSE(is_cached(index));
+    ASSERT_EQ(ReadWanted(view), 1);
+  }
+  EXPECT_TRUE(is_cached(2));
+  EXPECT_FALSE(is_cached(1));
+}
+
+TEST_F(DiskHalvesTest, DropOlderSnapshotsKeepsOnlyTheNewest) {
+  WriteWithoutMemory(20);
+  const SnapshotPtr older = SavedSnapshot(5);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(older, 0)));
+  const SnapshotPtr newest = SavedSnapshot(10);
+  ASSERT_TRUE(halves_.writer.Record(halves_.view.Compact(newest, 0)));
+  ASSERT_EQ(FileOf(older), PathKind::kFile);
+  ASSERT_TRUE(halves_.writer.DropOlderSnapshots());
+  EXPECT_EQ(FileOf(older), PathKind::kNothing);
+  EXPECT_EQ(FileOf(newest), PathKind::kFile);
+}
+
 }  // namespace
 }  // namespace raft::durable

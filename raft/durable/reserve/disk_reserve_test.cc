@@ -412,5 +412,15 @@ TEST_F(DiskReserveTest, AnUnrecordedSnapshotReplacesThePartForTheNextStart) {
   EXPECT_EQ(Reserved(), 0);
 }
 
+TEST_F(DiskReserveTest, TheVolumeOfTheLogDecidesWhenItIsFull) {
+  reserve->Refill();
+  EXPECT_EQ(reserve->room().until_full, (32 * kMiB) - (kMiB / 2));
+  machine.volumes.push_back(
+      {.root = options.log_directory, .total = 16 * kMiB});
+  Restart();
+  reserve->Refill();
+  EXPECT_EQ(reserve->room().until_full, (16 * kMiB) - (kMiB / 2));
+}
+
 }  // namespace
 }  // namespace raft::durable

@@ -7,6 +7,7 @@
 #include <future>
 #include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -140,6 +141,34 @@ TEST(DiskErrors, AStoredIdentityIsSyncedBeforeItIsUsed) {
   EXPECT_FALSE(open());
   disk.unsyncable.clear();
   EXPECT_TRUE(open());
+}
+
+TEST(DiskErrors, AnExceptionInTheAppendThreadIsReported) {
+  struct ThrowingFiles : FailingFiles {
+    using FailingFiles::FailingFiles;
+    Result<durable::PathKind> Kind(std::string_view path) override {
+      if (auto kind = FailingFiles::Kind(path)) return kind;
+      throw std::runtime_error("thrown");
+    }
+  };
+  // NOLINTBEGIN(misc-const-correctness)
+  DiskState disk;
+  std::string reported;
+  Worker loop;
+  // NOLINTEND(misc-const-correctness)
+  auto log = DiskLog::Open(OptionsFor("throwing"), [&] {
+               return std::make_unique<ThrowingFiles>(disk);
+             }).value();
+  log->Start(loop, [&](const Result<size_t>& writes) {
+    if (!writes) reported = writes.error().Text();
+  });
+  disk.fails = true;
+  EXPECT_TRUE(log->SaveIdentity("identity"));
+  EXPECT_FALSE(
+      log->Stop(std::chrono::steady_clock::now() + std::chrono::hours(1)));
+  loop.Close();
+  loop.Join();
+  EXPECT_TRUE(reported.contains("thrown")) << reported;
 }
 
 }  // namespace

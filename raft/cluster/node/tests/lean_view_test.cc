@@ -129,6 +129,22 @@ TEST_F(LeanViewTest, OneThatNobodyFetchesIsForgottenWithTheNext) {
   EXPECT_TRUE(read.expired());
 }
 
+TEST_F(LeanViewTest, AnEarlierFetchDoesNotReleaseASnapshotThatWasJustRead) {
+  LeanView view = View();
+  ASSERT_TRUE(view.Snapshot());
+  view.Rest();
+  ASSERT_FALSE(view.Snapshot());
+  const EntryId wanted = view.TakeWantedSnapshot().value();
+  {
+    const SnapshotPtr borrowed = Load(wanted).value();
+    view.Borrow(borrowed);
+    ASSERT_TRUE(view.Snapshot());
+  }
+  ASSERT_TRUE(view.TakeSnapshot(wanted, Load(wanted)));
+  view.Rest();
+  EXPECT_TRUE(view.Snapshot());
+}
+
 TEST_F(LeanViewTest, OnlyTheNewestMustBeReadable) {
   LeanView view = View();
   (void)view.Snapshot();
