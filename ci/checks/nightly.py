@@ -234,7 +234,7 @@ PARTS = {
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
     "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
                     "from each release; ignores --for", output="out/upgrade"),
-    "package": Part(package, 10, "build the tarball and the .deb, and test "
+    "package": Part(package, 25, "build the tarball and the .deb, and test "
                     "them without the checkout; ignores --for"),
     "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
                                         "12 GiB of memory; ignores --for",
