@@ -16,6 +16,12 @@ Lease At(uint64_t now) {
   return lease;
 }
 
+uint64_t FingerprintOf(const Lease& lease) {
+  Fingerprint fingerprint;
+  lease.AddTo(fingerprint);
+  return fingerprint.Get();
+}
+
 TEST(Lease, HoldsWhileAQuorumEchoedYoungHeartbeats) {
   Lease lease = At(8);
   EXPECT_FALSE(lease.Holds(kThree, 1, 10));
@@ -27,25 +33,18 @@ TEST(Lease, HoldsWhileAQuorumEchoedYoungHeartbeats) {
 }
 
 TEST(Lease, TheFingerprintCoversTheTimeAndAForfeit) {
-  const auto hash = [](const Lease& lease) {
-    Fingerprint fingerprint;
-    lease.AddTo(fingerprint);
-    return fingerprint.Get();
-  };
   Lease lease = At(2);
-  EXPECT_EQ(hash(lease), hash(At(2)));
-  EXPECT_NE(hash(lease), hash(At(3)));
+  EXPECT_EQ(FingerprintOf(lease), FingerprintOf(At(2)));
+  EXPECT_NE(FingerprintOf(lease), FingerprintOf(At(3)));
   lease.Forfeit();
-  EXPECT_NE(hash(lease), hash(At(2)));
+  EXPECT_NE(FingerprintOf(lease), FingerprintOf(At(2)));
 }
 
 TEST(Lease, TheFingerprintCoversEachEchoAndWhereTheyEnd) {
   const auto with_echo = [](NodeId from, uint64_t sent_at) {
     Lease lease = At(9);
     lease.Renew(from, sent_at);
-    Fingerprint fingerprint;
-    lease.AddTo(fingerprint);
-    return fingerprint.Get();
+    return FingerprintOf(lease);
   };
   EXPECT_NE(with_echo(2, 5), with_echo(3, 5));
   EXPECT_NE(with_echo(2, 5), with_echo(2, 6));

@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "raft/base/payload.h"
 #include "raft/core/config.h"
 #include "raft/storage/memory_storage.h"
+#include "raft/storage/test_data.h"
 #include "raft/types.h"
 
 namespace raft {
@@ -39,10 +39,7 @@ struct LoggedText : Logger {
 class CoreTest : public testing::Test {
  protected:
   CoreTest() {
-    const auto snapshot = std::make_shared<Snapshot>();
-    snapshot->index = snapshot->term = 1;
-    snapshot->conf_state.voters = {1, 2, 3};
-    EXPECT_TRUE(storage_.ApplySnapshot(snapshot));
+    EXPECT_TRUE(storage_.ApplySnapshot(SnapshotOf(1, 1, {1, 2, 3})));
     storage_.SetHardState({.term = 1, .commit = 1});
   }
 
@@ -181,10 +178,7 @@ TEST_F(CoreTest, TheFingerprintCoversBothTimers) {
 }
 
 TEST_F(CoreTest, ASnapshotWriteCompletesOnlyIfItWasReceivedAndIsStored) {
-  const auto snapshot = std::make_shared<Snapshot>();
-  snapshot->index = 5;
-  snapshot->term = 1;
-  snapshot->conf_state.voters = {1, 2, 3};
+  const SnapshotPtr snapshot = SnapshotOf(5, 1, {1, 2, 3});
   const auto step = [&](Raft& node, MessageType type, NodeId from) {
     Message message = {.type = type, .to = 1, .from = from, .term = 1};
     message.snapshot = snapshot;

@@ -2,13 +2,13 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
-#include <memory>
 #include <vector>
 
 #include "raft/cluster/node/loop/campaign_timer.h"
 #include "raft/core/config.h"
 #include "raft/raw_node.h"
 #include "raft/storage/memory_storage.h"
+#include "raft/storage/test_data.h"
 #include "raft/types.h"
 
 namespace raft {
@@ -17,11 +17,8 @@ namespace {
 // Returns the length of node 1's terms as a candidate, in whole election
 // timeouts. Each term begins with a message of `type` that is too late.
 std::vector<uint64_t> TermLengths(MessageType type, NodeId from) {
-  const auto snapshot = std::make_shared<Snapshot>();
-  snapshot->index = snapshot->term = 1;
-  snapshot->conf_state.voters = {1, 2, 3};
   MemoryStorage storage;
-  EXPECT_TRUE(storage.ApplySnapshot(snapshot));
+  EXPECT_TRUE(storage.ApplySnapshot(SnapshotOf(1, 1, {1, 2, 3})));
   storage.SetHardState({.term = 1, .commit = 1});
   Config config = Config::Recommended(1);
   config.pre_vote = false;
