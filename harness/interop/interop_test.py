@@ -166,6 +166,13 @@ class WireTest(unittest.TestCase):
                          [("beat", {}), ("entries", {"entries": 1,
                                                      "commit": 7})])
 
+    def test_each_byte_has_the_time_of_its_piece(self):
+        stream = wire_frames.Bytes([(10, b"ab"), (20, b""), (30, b"c"),
+                                    (40, b"de")])
+        self.assertEqual([(stream.take(1), stream.time()) for _ in range(5)],
+                         [(b"a", 10), (b"b", 10), (b"c", 30), (b"d", 40),
+                          (b"e", 40)])
+
     def test_what_differs_needs_its_row_and_a_row_what_differs(self):
         table = wire_differences.DIFFERENCES
         self.addCleanup(setattr, wire_differences, "DIFFERENCES", table)

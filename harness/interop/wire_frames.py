@@ -1,6 +1,7 @@
 """Reads the field's peer protocol out of what a proxy has recorded: the heads
 of requests and answers, and frames with their fields."""
 
+import bisect
 import dataclasses
 
 TYPES = ("Hup Beat Prop App AppResp Vote VoteResp Snap Heartbeat "
@@ -53,7 +54,8 @@ class Bytes:
         return int.from_bytes(self.take(8), "big")
 
     def time(self):
-        return next(when for end, when in self.ends if end >= self.at)
+        piece = bisect.bisect_left(self.ends, self.at, key=lambda end: end[0])
+        return self.ends[piece][1]
 
 
 def fields_of(message):
