@@ -389,7 +389,7 @@ jobs:
       volumes:
         - /usr/local/lib/android:/runner-sdks/android
         - /usr/local/.ghcup:/runner-sdks/haskell
-    timeout-minutes: 170
+    timeout-minutes: 180
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

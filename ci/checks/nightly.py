@@ -261,7 +261,7 @@ PARTS = {
         lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
         10, "the build rules, embedding with Bazel and CMake, and the examples "
         "on aarch64; ignores --for"),
-    "conda": Part(lambda _: counted(*toolchain_test("conda")), 40,
+    "conda": Part(lambda _: counted(*toolchain_test("conda")), 45,
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
                   "modules and libc++; needs micromamba; ignores --for",
                   large=True),
