@@ -145,9 +145,11 @@ def main():
         cluster.isolate(f"--program={options.program or built_program()}")
     ClusterTest.raftproof = options.program.resolve()
     with tempfile.TemporaryDirectory() as folder, \
-            cluster.running(pathlib.Path(folder)):
+            cluster.running(pathlib.Path(folder)) as log:
         result = unittest.main(argv=[sys.argv[0], "-v", *options.tests],
                                exit=False).result
+        if not result.wasSuccessful():
+            print(f"Slurm's log:\n{log.read_text()}")
     failed = len({test.id() for test, _ in result.failures + result.errors})
     print(f"{result.testsRun - failed} passed, {failed} failed")
     sys.exit(1 if failed else 0)

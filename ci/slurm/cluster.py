@@ -74,8 +74,9 @@ def is_ready() -> bool:
 
 
 @contextlib.contextmanager
-def running(folder: pathlib.Path) -> Iterator[None]:
+def running(folder: pathlib.Path) -> Iterator[pathlib.Path]:
     """Runs the daemons, and points Slurm's commands in this process at them.
+    Yields the path of their log.
 
     REQUIRES: `is_isolated()`.
     """
@@ -92,19 +93,19 @@ def running(folder: pathlib.Path) -> Iterator[None]:
                       PATH=f"{UNPACKED}/bin:{os.environ['PATH']}",
                       LD_LIBRARY_PATH=f"{LIBRARIES}:{LIBRARIES}/slurm-wlm")
     sbin = UNPACKED / "sbin"
+    log = folder / "daemons.log"
     daemons: list[subprocess.Popen[bytes]] = []
     end = time.monotonic() + START_SECONDS
 
     def start(*command: str) -> None:
-        with open(folder / "daemons.log", "ab") as log:
-            daemons.append(subprocess.Popen(command, stdout=log, stderr=log,
+        with open(log, "ab") as file:
+            daemons.append(subprocess.Popen(command, stdout=file, stderr=file,
                                             stdin=subprocess.DEVNULL))
 
     def pause() -> None:
         if time.monotonic() > end or any(daemon.poll() is not None
                                          for daemon in daemons):
-            raise RuntimeError("Slurm did not start:\n" +
-                               (folder / "daemons.log").read_text())
+            raise RuntimeError(f"Slurm did not start:\n{log.read_text()}")
         time.sleep(0.1)
 
     try:
@@ -117,7 +118,7 @@ def running(folder: pathlib.Path) -> Iterator[None]:
         start(f"{sbin}/slurmd-wlm", "-D", "-d", f"{sbin}/slurmstepd-wlm")
         while not is_ready():
             pause()
-        yield
+        yield log
     finally:
         for daemon in reversed(daemons):
             daemon.kill()
