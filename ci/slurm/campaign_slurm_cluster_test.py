@@ -57,8 +57,9 @@ class ClusterTest(Fixture):
         job = f"{self.array}_{task}"
         slurm("scontrol", "requeue", job)
         wait_for(lambda: queued(f"--jobs={job}", "--format=%T") == "PENDING")
-        # Slurm holds a requeued job back for two minutes.
-        slurm("scontrol", "update", f"JobId={job}", "StartTime=now")
+        # Slurm holds a requeued job back for two minutes. It kills a job that
+        # restarts in the second in which its old credential was revoked.
+        slurm("scontrol", "update", f"JobId={job}", "StartTime=now+2")
 
     def test_an_array_ends_with_one_store_and_one_report(self):
         comment = "$(touch expanded) b"
