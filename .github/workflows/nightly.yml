@@ -344,7 +344,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 160
+    timeout-minutes: 140
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

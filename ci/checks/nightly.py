@@ -250,7 +250,7 @@ PARTS = {
                    "the mutant tests, the layering check, and all other tests "
                    "with each file compiled alone; ignores --for"),
     "models": Part(lambda _: each(("ci/explore", "--bugs"),
-                                  ("ci/explore", "--huge", "--for", "1h")), 35,
+                                  ("ci/explore", "--huge", "--for", "1h")), 25,
                    "model checking finds each mutant that has a model, and "
                    "completes all other models in 8 GB; ignores --for"),
     "reference": Part(
