@@ -372,7 +372,7 @@ jobs:
     container:
       image: debian:12
       options: --init --privileged
-    timeout-minutes: 110
+    timeout-minutes: 124
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

@@ -259,7 +259,7 @@ PARTS = {
         "--for"),
     "toolchains": Part(
         lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
-        10, "the build rules, embedding with Bazel and CMake, and the examples "
+        17, "the build rules, embedding with Bazel and CMake, and the examples "
         "on aarch64; ignores --for"),
     "conda": Part(lambda _: counted(*toolchain_test("conda")), 45,
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
