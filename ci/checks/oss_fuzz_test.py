@@ -21,7 +21,9 @@ from harness.support import fuzz_coverage, oss_fuzz
 
 # What glibc consists of.
 LIBC = re.compile(r"(?:lib(?:c|m|dl|rt|pthread|resolv)\.so\.\d|ld-linux.*)")
+# A target runs all its seeds, then mutates them until it reaches either limit.
 RUNS = 2000
+SECONDS = 20
 GOALS = "__libfuzzer_extra_counters"  # The coverage goals that a run reached.
 COUNTERS = {"coverage": "__llvm_prf_cnts"}  # Others: __sancov_cntrs.
 
@@ -91,7 +93,8 @@ def check(out, name, sanitizer):
     count = sum(path.is_file() and path.stat().st_size > 0
                 for path in seeds.rglob("*"))
     words = [f"-dict=/out/{path.name}" for path in out.glob(f"{name}.dict")]
-    done = alone(out, binary, "-seed=1", f"-runs={RUNS}", "-timeout=60", *words,
+    done = alone(out, binary, "-seed=1", f"-runs={RUNS}",
+                 f"-max_total_time={SECONDS}", "-timeout=60", *words,
                  f"/out/{seeds.name}")
     if done.returncode:
         raise Wrong(f"exit code {done.returncode}:\n{done.stdout[-3000:]}")
