@@ -141,7 +141,7 @@ class ReadmeTest(unittest.TestCase):
                 (name, row[1]) for name, row
                 in table(benchmark("Beside other libraries")).items()
                 if name.startswith("etcd/raft"))),
-            re.search(r"[\d.]+ million actions per CPU second",
+            re.search(r"[\d.]+ to [\d.]+ million actions per CPU second",
                       benchmark("Simulator"))[0],
         ]
         rest = flat(section("README.md", "Results"))
