@@ -234,7 +234,7 @@ jobs:
       volumes:
         - /usr/local/lib/android:/runner-sdks/android
         - /usr/local/.ghcup:/runner-sdks/haskell
-    timeout-minutes: 240
+    timeout-minutes: 150
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}

@@ -224,7 +224,7 @@ PARTS = {
         "code coverage of each engine; ignores --for", weekly=True),
     "afl": Part(afl, 1, "AFL++ on one target; needs afl++", packages=("afl++",)),
     "oss-fuzz": Part(
-        lambda _: counted("ci/oss_fuzz_test.py"), 75, "build and run all fuzz "
+        lambda _: counted("ci/oss_fuzz_test.py"), 30, "build and run all fuzz "
                                                       "targets as OSS-Fuzz "
                                                       "does; ignores --for",
         large=True),
