@@ -119,6 +119,26 @@ TEST(ImpossibleContents, OfSnapshots) {
                         {SnapshotAt(term + 1, {0, 9}), "invalid term"}});
 }
 
+// The node's own votes and acknowledgements then exceed both limits.
+TEST(ImpossibleContents, ANodeAtTheLargestTermAndIndexCanLead) {
+  for (const bool pre_vote : {false, true}) {
+    Config config = ConfigOf(1);
+    config.pre_vote = pre_vote;
+    Node node(config, InTermThree());
+    const EntryId end{kLargestNumber, kLargestNumber};
+    ASSERT_TRUE(node.Step(SnapshotAt(end.term, end, Voters(1))).has_value());
+    node.Tick(config.election_tick);
+    EXPECT_EQ(node.core().role(), Role::kLeader);
+    EXPECT_EQ(node.core().term(), kLargestNumber + 1);
+    EXPECT_EQ(node.core().log().committed(), kLargestNumber + 1);
+    const auto heartbeat = [](Term term) {
+      return MessageOf(MessageType::kHeartbeat, 2, 1, term);
+    };
+    ExpectVerdicts(node, {{heartbeat(kLargestNumber + 2), "accepted"},
+                          {heartbeat(kLargestNumber + 3), "term too large"}});
+  }
+}
+
 TEST(ImpossibleContents, OfResponsesToALeader) {
   Node node(ConfigOf(1), InTermThree());
   node.BecomeLeader();

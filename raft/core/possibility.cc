@@ -132,7 +132,10 @@ Result<void> Raft::CheckPossible(const Message& message) const {
 }
 
 RAFT_INLINE const char* Raft::WhyImpossible(const Message& message) const {
-  if (message.term > kLargest) return "term too large";
+  // A node at the limit must still accept its own vote in the next term.
+  if (message.term > kLargest && message.term > term_ + 1) {
+    return "term too large";
+  }
   if (const char* why = CheckOrigin(message, id(), term_)) return why;
   const bool stale = message.term != 0 && message.term < term_;
   const bool to_leader =
