@@ -246,7 +246,7 @@ jobs:
         run: find "${SDKS:?}" -mindepth 2 -delete
       - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only oss-fuzz
 
-  sanitizers:
+  asan:
     runs-on: ubuntu-latest
     container:
       image: debian:12
@@ -254,7 +254,7 @@ jobs:
       volumes:
         - /usr/local/lib/android:/runner-sdks/android
         - /usr/local/.ghcup:/runner-sdks/haskell
-    timeout-minutes: 330
+    timeout-minutes: 270
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
@@ -264,7 +264,41 @@ jobs:
       - name: Free disk space
         env: {SDKS: /runner-sdks}
         run: find "${SDKS:?}" -mindepth 2 -delete
-      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only sanitizers
+      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only asan
+
+  tsan:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init --privileged
+    timeout-minutes: 106
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {micromamba-binary-path: out/bin/micromamba, init-shell: none, post-cleanup: none}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ci/setup
+      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only tsan
+
+  gcc:
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init --privileged
+      volumes:
+        - /usr/local/lib/android:/runner-sdks/android
+        - /usr/local/.ghcup:/runner-sdks/haskell
+    timeout-minutes: 230
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
+      - {uses: actions/checkout@v7, with: {fetch-depth: 0}}
+      - uses: mamba-org/setup-micromamba@v3
+        with: {micromamba-binary-path: out/bin/micromamba, init-shell: none, post-cleanup: none}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ci/setup
+      - name: Free disk space
+        env: {SDKS: /runner-sdks}
+        run: find "${SDKS:?}" -mindepth 2 -delete
+      - run: PATH="$PWD/out/bin:$PATH" ci/nightly --only gcc
 
   interop:
     runs-on: ubuntu-latest

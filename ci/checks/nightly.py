@@ -119,14 +119,6 @@ def stress(length):
     return passed, failed
 
 
-def sanitizers(_):
-    passed = failed = 0
-    for words in (("asan", "//..."), ("tsan", *THREADED), ("gcc", "//...")):
-        more = test(*words)
-        passed, failed = passed + more[0], failed + more[1]
-    return passed, failed
-
-
 def fuzz_edges(_: float) -> tuple[int, int]:
     """The other configurations instrument the same files as --fast."""
     check = ("ci/fuzz", "--check-coverage")
@@ -228,9 +220,14 @@ PARTS = {
                                                       "targets as OSS-Fuzz "
                                                       "does; ignores --for",
         large=True),
-    "sanitizers": Part(sanitizers, 120, "all tests under asan and gcc, and "
-                                        "threaded tests under tsan; ignores "
-                                        "--for", large=True),
+    "asan": Part(lambda _: test("asan", "//..."), 90,
+                 "all tests under AddressSanitizer and "
+                 "UndefinedBehaviorSanitizer; ignores --for", large=True),
+    "tsan": Part(lambda _: test("tsan", *THREADED), 8,
+                 "the threaded tests that `stress` omits, under "
+                 "ThreadSanitizer; ignores --for"),
+    "gcc": Part(lambda _: test("gcc", "//..."), 70,
+                "all tests compiled by gcc; ignores --for", large=True),
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
     "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
                     "from each release; ignores --for", output="out/upgrade"),
@@ -282,24 +279,36 @@ PARTS = {
                  "chaos tests on mutants; ignores --for", weekly=True,
                  output="out/chaos-bugs"),
 }
+# Names that select several parts. A group has no job of its own.
+GROUPS = {"sanitizers": ("asan", "tsan", "gcc")}
 
 
 def part_names(text):
-    names = text.split(",")
+    names = [part for name in text.split(",")
+             for part in GROUPS.get(name, (name,))]
     for name in names:
         if name not in PARTS:
             raise argparse.ArgumentTypeError(
-                f"unknown part '{name}'; choose from: {' '.join(PARTS)}")
+                f"unknown part '{name}'; choose from: "
+                f"{' '.join([*PARTS, *GROUPS])}")
     return names
 
 
+def help_row(name: str, minutes: int, text: str) -> str:
+    return "\n" + textwrap.fill(text, 79, subsequent_indent=" " * 20,
+                                initial_indent=f"  {name:12}{minutes:3}m  ")
+
+
 def parse():
-    parts = "".join("\n" + textwrap.fill(
-        part.help + "; weekly" * part.weekly, 79,
-        initial_indent=f"  {name:12}{part.minutes:3}m  ",
-        subsequent_indent=" " * 20) for name, part in PARTS.items())
+    parts = "".join(
+        help_row(name, part.minutes, part.help + "; weekly" * part.weekly)
+        for name, part in PARTS.items())
+    groups = "".join(
+        help_row(name, sum(PARTS[part].minutes for part in group),
+                 ", ".join(group)) for name, group in GROUPS.items())
     parser = argparse.ArgumentParser(
-        prog="ci/nightly", description=__doc__, epilog=f"parts:{parts}",
+        prog="ci/nightly", description=__doc__,
+        epilog=f"parts:{parts}\n\ngroups of parts:{groups}",
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", type=part_names, default=list(PARTS),
                         metavar="PART,PART",
