@@ -226,7 +226,7 @@ PARTS = {
     "tsan": Part(lambda _: test("tsan", *THREADED), 8,
                  "the threaded tests that `stress` omits, under "
                  "ThreadSanitizer; ignores --for"),
-    "gcc": Part(lambda _: test("gcc", "//..."), 70,
+    "gcc": Part(lambda _: test("gcc", "//..."), 60,
                 "all tests compiled by gcc; ignores --for", large=True),
     "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
     "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
