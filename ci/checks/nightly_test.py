@@ -33,7 +33,8 @@ class SelectionTest(unittest.TestCase):
     def setUp(self):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         for folder in ("ci", "harness"):
-            shutil.copytree(ROOT / folder, self.root / folder)
+            shutil.copytree(ROOT / folder, self.root / folder,
+                            ignore=shutil.ignore_patterns("__pycache__"))
         for name, text in (("bazel", BAZEL), ("ci/setup", "#!/bin/sh\n")):
             (self.root / name).write_text(text)
             (self.root / name).chmod(0o755)
