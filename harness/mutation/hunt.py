@@ -57,7 +57,7 @@ from harness.support.building import Failed
 from harness.support.paths import ROOT
 
 BOARD = ROOT / "corpus/bugs/scoreboard.json"
-ALL_SECONDS = 35 * 60  # The rest of 40 minutes is for the first build.
+ALL_SECONDS = 35 * 60  # Counted from the end of the first build.
 USUAL = (MIXED, "bytes")  # Where the scoreboard names fewer than two.
 SECONDS = 60
 SECONDS_WITH_ACTIONS = 3600  # A minute on a busy machine is not a minute.
