@@ -305,6 +305,24 @@ def test_a_budget_is_of_both_seconds_and_actions():
     assert Budget(60).without(scoreboard.Miss(1, 3, 700, 10)).left()
 
 
+def test_only_a_mutant_of_a_header_is_built_in_units():
+    def configs(file):
+        with tempfile.TemporaryDirectory() as folder:
+            patch = pathlib.Path(folder, "bad.patch")
+            patch.write_text(f"+++ b/{file}\n")
+            bug = PlantedBug("bad", patch, {})
+            with mock.patch.object(bug, "apply", return_value=None), \
+                    mock.patch.object(hunt_tree, "restore"), \
+                    mock.patch.object(hunt_tree, "build_one",
+                                      return_value=(patch, "")) as build_one:
+                hunt_tree.build(bug, fuzzes=True)
+        return [one.args[0][0] for one in build_one.call_args_list]
+
+    # The fuzzer's instrumentation is set per file, so it never has units.
+    assert configs("raft/a.h") == ["--config=hunt-units", "--config=fuzz-hunt"]
+    assert configs("raft/a.cc") == ["--config=hunt", "--config=fuzz-hunt"]
+
+
 def test_who_waits_for_another_hunt_says_so():
     class EndsTheOther(io.StringIO):
         def flush(self):

@@ -25,6 +25,7 @@ SOURCES = ("WORKSPACE", "BUILD.bazel", ".bazelrc", ".bazelrc.toolchain",
            "harness", "invariants", "ci", "corpus/BUILD.bazel", "corpus/fuzz")
 SAY_SECONDS = 30
 PROGRAM = ("--config=hunt", "harness", "raftproof")
+PROGRAM_IN_UNITS = ("--config=hunt-units", *PROGRAM[1:])
 FUZZER = ("--config=fuzz-hunt", "harness/fuzz", "schedule_fuzz")
 
 
@@ -89,6 +90,8 @@ def build(bug=None, fuzzes=False, what=PROGRAM):
     if bug is not None and (complaint := bug.apply(TREE)):
         return Built(complaint=f"the patch does not apply:\n{complaint}")
     name = bug.name if bug else "without_bugs"
+    if what == PROGRAM and bug and bug.touches(".h"):
+        what = PROGRAM_IN_UNITS
     built = Built()
     built.program, built.complaint = build_one(what, name)
     if fuzzes and built.program:
