@@ -34,9 +34,9 @@ bool VoteFilter::IsRemoved(NodeId id, LogEnd log) const {
 
 // A member that has missed a removal takes the terms of the removed candidate.
 // A node with a longer log may never hear those terms, and then always comes
-// too late. Its timeout is unknown, so the hold doubles each time. A node whose
-// term does not grow is not waited for. CampaignTimer covers the terms of this
-// member's own campaigns.
+// too late. Its timeout is unknown, so the hold doubles each time that it has
+// expired. A node whose term does not grow is not waited for. CampaignTimer
+// covers the terms of this member's own campaigns.
 void VoteFilter::CountIfLate(const Message& message) {
   constexpr uint64_t kLateByChance = 2;  // As in split votes.
   constexpr uint64_t kDoublingsMax = 6;
@@ -55,7 +55,9 @@ void VoteFilter::CountIfLate(const Message& message) {
   if (!core_.log().IsUpToDate({.term = log.first, .index = log.second})) return;
   late_term_ = message.term;
   late_log_ = log;
-  if (++late_ <= kLateByChance) return;
+  // Delayed messages can arrive at once, and their sender may be down by then.
+  if (hold_ticks_ == 0) ++late_;
+  if (late_ <= kLateByChance) return;
   held_term_ = core_.term();
   hold_ticks_ = core_.config().election_tick
                 << std::min(late_ - kLateByChance, kDoublingsMax);

@@ -32,7 +32,8 @@ class VoteFilter {
 
   const Raft& core_;
   // The campaigns and leaders that came too late for this member's term since
-  // it last had a leader, and the term and log of the last one.
+  // it last had a leader, without those that came during a hold. Also the term
+  // and log of the last one.
   uint64_t late_ = 0;
   Term late_term_ = 0;
   LogEnd late_log_;

@@ -1,8 +1,10 @@
 // A removed member keeps campaigning, and another one has missed that removal.
+// The term that this member holds must not delay other elections for long.
 #include <gtest/gtest.h>
 
 #include <cstdint>
 #include <tuple>
+#include <utility>
 
 #include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/testing/cluster.h"
@@ -89,6 +91,36 @@ TEST_P(MissedRemoval, ALearnerStopsDeposingTheLeader) {
 INSTANTIATE_TEST_SUITE_P(Timeouts, MissedRemoval,
                          testing::Combine(testing::Values(1, 3, 10),
                                           testing::Bool()));
+
+void RequestVote(TestCluster& cluster, NodeId from, NodeId to, Term term,
+                 Term log_term) {
+  Message request;
+  request.type = MessageType::kVote;
+  request.from = from;
+  request.to = to;
+  request.term = term;
+  request.log_term = log_term;
+  request.index = 1;
+  cluster.network().Connect(from)->Send(std::move(request));
+}
+
+// Node 2 has the longest log, and is down when its requests arrive.
+TEST(DelayedVoteRequests, DoNotLengthenTheHold) {
+  TestCluster cluster(
+      3, [](NodeOptions& options) { options.config.pre_vote = false; });
+  cluster.Leader();
+  cluster.Converge();
+  for (const NodeId id : {1, 2, 3}) cluster.Stop(id);
+  cluster.Start(3);
+  RequestVote(cluster, 1, 3, /*term=*/200, /*log_term=*/1);
+  for (Term term = 101; term < 200; ++term) {
+    RequestVote(cluster, 2, 3, term, /*log_term=*/100);
+  }
+  cluster.Start(1);
+  // The longest hold is 64 timeouts.
+  cluster.Tick(30 * kElection);
+  EXPECT_NE(cluster.node(3).GetGlance().soft_state.lead, kNone);
+}
 
 }  // namespace
 }  // namespace raft
