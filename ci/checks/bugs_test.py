@@ -59,9 +59,11 @@ def unshown(root, bugs, board):
             continue
         rows = board[name]["engines"].values()
         fell = {row["invariant"] for row in rows if row["found"]}
-        if not fell and board[name].get("trace") and (
-                has_door(root, name) or has_searched_trace(root, name)):
-            fell = {board[name]["trace"]}
+        # A search can violate another invariant first, for example one of the
+        # extended checks, which a stored trace may have turned off.
+        if board[name].get("trace") and (
+                fell or has_door(root, name) or has_searched_trace(root, name)):
+            fell.add(board[name]["trace"])
         if not bug.equivalent and bug.header.get("invariant") not in fell:
             shown = " and ".join(sorted(fell)) or "none"
             yield (f"{bug.patch.name} expects a violation of "

@@ -65,17 +65,17 @@ class ManualTest(unittest.TestCase):
             check=True, capture_output=True).stdout)
         score = board["score"]
         campaigns = [bug["engines"]["campaign"] for bug in board["bugs"]
-                     if bug["category"] == "scored" and "campaign" in bug["engines"]]
+                     if bug["category"] == "scored" and bug["run"]]
         expected = {
             "All": len(board["bugs"]),
             "Not scored: no effect on safety or liveness": score["equivalent"],
             "Not scored: out of the simulator's reach": score["unreachable"],
             "Scored": score["scored"],
-            "Detected within 60 s by the best engine": score["within_60_s"],
+            "Detected within 60 s": score["within_60_s"],
             "Detected within 10 s": score["within_10_s"],
             "Scored mutants that are run with special options": score["need_options"],
-            "Scored mutants that have met the default campaign": len(campaigns),
-            "Of those, detected by it": sum(row["found"] > 0 for row in campaigns),
+            ("Of those, detected without them by the default campaign in 20 million "
+             "actions"): sum(row["found"] > 0 for row in campaigns),
         }
         self.assertEqual(table(benchmark("Mutation score")), {
             "Mutants": ["Number"],
@@ -124,7 +124,7 @@ class ReadmeTest(unittest.TestCase):
         claims = [
             f"{score} of {int(search) + int(tests) + int(real)} random mutants",
             f"without unit tests, detects {share}",
-            (f"{written['Detected within 60 s by the best engine']} of "
+            (f"{written['Detected within 60 s']} of "
              f"{written['Scored']} written mutants within 60 s"),
             (f"{written['Scored mutants that are run with special options']} of "
              "them with special options"),

@@ -10,7 +10,7 @@ their shares.
     ci/hunt votes_for_any_log --engines all
     ci/hunt --all      all mutants, 3 seeds, each mutant's 2 best engines on the
                        stored scoreboard; the searches share 35 minutes but get
-                       at least 2 s each, and the builds can take over an hour
+                       at least 2 s each, and the builds take extra time
     ci/hunt --full     all mutants, 3 seeds, all engines
     ci/hunt --full --new --seeds 5 --actions 20M --store
                        add the mutants that the scoreboard lacks
