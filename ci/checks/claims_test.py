@@ -74,8 +74,8 @@ class ManualTest(unittest.TestCase):
             "Detected within 60 s": score["within_60_s"],
             "Detected within 10 s": score["within_10_s"],
             "Scored mutants that are run with special options": score["need_options"],
-            ("Of those, detected without them by the default campaign in 20 million "
-             "actions"): sum(row["found"] > 0 for row in campaigns),
+            ("Of those, detected by 20 million actions of the default campaign, "
+             "without options"): sum(row["found"] > 0 for row in campaigns),
         }
         self.assertEqual(table(benchmark("Mutation score")), {
             "Mutants": ["Number"],
