@@ -4,6 +4,12 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 export PYTHONPATH=$root${PYTHONPATH:+:$PYTHONPATH}
+# ci/setup unpacks Boost here if the system has another version, possibly later.
+boost_headers=$root/out/boost/usr/include
+if [[ :${CPLUS_INCLUDE_PATH:-}: != *":$boost_headers:"* ]]; then
+  export CPLUS_INCLUDE_PATH=$boost_headers${CPLUS_INCLUDE_PATH:+:$CPLUS_INCLUDE_PATH}
+  export CMAKE_INCLUDE_PATH=$boost_headers${CMAKE_INCLUDE_PATH:+:$CMAKE_INCLUDE_PATH}
+fi
 # ci/setup creates this link if the checkout uses conda-forge, possibly later.
 # Tests already have its target on PATH, and may put fakes before it.
 if [[ :$PATH: != *":$root/out/conda/bin:"* &&

@@ -35,6 +35,11 @@ version_options() {
 configure_bazel() {
   local options
   options=$(version_options bazel) || exit 1
+  [[ ! -d $boost_headers ]] || options+="
+build --repo_env='RAFTPROOF_BOOST=$boost_headers'
+build --repo_env='CPLUS_INCLUDE_PATH=$boost_headers'
+build --action_env='CPLUS_INCLUDE_PATH=$boost_headers'
+build --action_env='CMAKE_INCLUDE_PATH=$boost_headers'"
   write_if_changed "$root/.bazelrc.toolchain" <<<"$options"
 }
 

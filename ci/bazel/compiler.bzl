@@ -266,5 +266,6 @@ compiler = repository_rule(
         "_wrapper": attr.label(default = "//ci/bazel:compiler.sh"),
     },
     configure = True,
-    environ = [TOOLS_VARIABLE],
+    # ci/setup sets the second when it adds Boost to the include path.
+    environ = [TOOLS_VARIABLE, "RAFTPROOF_BOOST"],
 )

@@ -12,7 +12,7 @@ from harness.support.paths import ROOT
 
 COPIED = ("ci/setup", "ci/env.sh", "ci/toolchain.sh", "ci/environment.yml")
 UTILITIES = ("bash", "cat", "chmod", "dirname", "env", "flock", "grep", "ln", "mkdir",
-             "readlink", "rm", "sed", "sha256sum", "touch", "uname")
+             "mv", "readlink", "rm", "sed", "sha256sum", "touch", "uname")
 CONDA = """\
 echo "$@" >> "$LOG"
 [ -z "$CONDA_FAILS" ] || { mkdir -p "$5/bin"; exit 1; }
@@ -72,6 +72,22 @@ class SetupTest(unittest.TestCase):
         self.fake("dpkg-query", 'shift 2; printf "installed %s\\n" "$@"')
         self.setup()
         self.assertEqual(self.log.read_text(), "")
+
+    def test_another_boost_stays_and_ours_is_unpacked_once(self):
+        self.fake("apt-get", """echo "$@" >> "$LOG"
+            case $* in download*) touch boost.deb ;; *boost*) exit 100 ;; esac""")
+        self.fake("dpkg-deb", "mkdir -p usr/include/boost")
+        self.setup("--build")
+        self.setup()
+        calls = self.log.read_text()
+        self.assertEqual(calls.count("download libboost1.81-dev"), 1)
+        self.assertEqual(calls.count("install --"), calls.count("--no-remove"))
+        self.assertTrue((self.root / "out/boost/usr/include/boost").is_dir())
+        self.assertIn(f"CPLUS_INCLUDE_PATH={self.root}/out/boost/", self.options())
+
+    def test_any_other_conflict_is_an_error(self):
+        self.fake("apt-get", "case $* in *--no-remove*) exit 100 ;; esac")
+        self.assertIn("by removing others", self.setup("--campaign", code=1))
 
     def test_only_bazel_7_gets_options_that_bazel_4_refuses(self):
         self.setup("--campaign")

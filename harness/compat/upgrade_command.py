@@ -48,7 +48,7 @@ def build_release(release: str) -> pathlib.Path:
         subprocess.run(("tar", "-x"), input=archive.stdout, cwd=tree, check=True)
         built = children.run(
             ("bazel", "--batch", f"--output_base={scratch}/output", "build",
-             "--noshow_progress", SERVER), cwd=tree)
+             "--noshow_progress", "--action_env=CPLUS_INCLUDE_PATH", SERVER), cwd=tree)
         if built.returncode != 0:
             raise building.Failed(f"commit {commit} does not build")
         shutil.move(tree / "bazel-bin/raft/example/kv_server/kv_server", server)

@@ -56,7 +56,9 @@ class CMakeTest(scratch.ScratchTest):
         call(folder, *apt, "download", *ARM_PACKAGES)
         for package in folder.glob("*.deb"):
             call(folder, "dpkg-deb", "--extract", package, ".")
-        (folder / "usr/include/boost").symlink_to("/usr/include/boost")
+        boost = ROOT / "out/boost/usr/include/boost"
+        (folder / "usr/include/boost").symlink_to(
+            boost if boost.exists() else "/usr/include/boost")
         return folder / "usr"
 
     def test_the_examples_pass_on_aarch64(self):
