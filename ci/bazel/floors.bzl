@@ -93,7 +93,7 @@ ROOMS = {
     "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos": ["raft/example/kv_server"],
     "harness/compat": ["raft/example/kv_server"],
-    "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/node_sim", "harness/subject/kits/c"],
+    "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
     "harness/raftproof": _TESTED + ["harness/node_sim", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
@@ -140,6 +140,7 @@ LINES_MAX = {"_test.cc": 500, ".cc": 400, ".h": 200}
 LONG_FILES = {
     # One class, one struct family, one table of commands, one driver's world.
     "raft/base/inline_vector.h": 240,
+    "raft/cluster/node/loop.h": 210,
     "raft/core/raft.h": 300,
     "raft/raw_node.h": 210,
     "raft/types.h": 350,

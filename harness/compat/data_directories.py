@@ -131,7 +131,8 @@ def write(server: pathlib.Path, folder: pathlib.Path, release: str,
           raftexample: bool = False) -> None:
     """Writes the members' files, `contents.json` and any backup into `folder`."""
     flags = ("--snapshot-every", str(SNAPSHOT_EVERY),
-             *(RAFTEXAMPLE if raftexample else ()))
+             *(RAFTEXAMPLE if raftexample else ()),
+             *(("--lease-reads",) if release == "0.5.0" else ()))
     with Cluster(server, folder, flags) as cluster:
         fill(cluster, release, raftexample)
         contents = {"pairs": cluster.pairs(2),

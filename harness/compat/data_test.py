@@ -10,6 +10,7 @@ from harness.compat.cluster import INITIAL_MEMBERS, Cluster
 from harness.compat.data_directories import MEMBERS, PARTS, pairs_of
 from harness.compat.programs import under_test
 from harness.compat.releases import FIXTURES
+from raft.example.kv_server.processes import await_that
 
 
 class Release030Test(unittest.TestCase):
@@ -109,6 +110,16 @@ class Release040Test(Release030Test):
                 self.assertEqual(cluster.pairs(member), self.contents["pairs"])
             for part in PARTS:
                 self.assertEqual(data_directories.session_write(cluster, 1, part), 204)
+
+
+class Release050Test(Release040Test):
+    release = "0.5.0"
+
+    def test_a_stored_lease_promise_is_read_and_then_expires(self):
+        identity = self.scratch / "data/kv-2/snap/identity"
+        self.assertIn("\npromise ", identity.read_text())
+        self.cluster.launch(2)
+        await_that("the promise expires", lambda: "promise" not in identity.read_text())
 
 
 if __name__ == "__main__":

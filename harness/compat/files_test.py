@@ -3,16 +3,17 @@
 import json
 import pathlib
 import re
+import shutil
 import tempfile
 import unittest
 
 from harness.compat import campaign_store, subjects
-from harness.compat.generate import CAMPAIGN_OPTIONS
+from harness.compat.generate import CAMPAIGN_OPTIONS, GUIDED_OPTIONS
 from harness.compat.programs import under_test
 from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
 
-V3, V4 = FIXTURES["0.3.0"], FIXTURES["0.4.0"]
+V3, V4, V5 = FIXTURES["0.3.0"], FIXTURES["0.4.0"], FIXTURES["0.5.0"]
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
@@ -57,7 +58,7 @@ class FilesTest(unittest.TestCase):
         actions = len(re.findall(r"^actions? ", text, re.MULTILINE))
         # A subject's liveness phase has other fingerprints since version 8.
         other = "subject" in report and "SETTLE" in text
-        # All of the node's fingerprints are others since version 9.
+        # All of the node's fingerprints are others since version 11.
         agreed = 0 if re.search(r'"drive"\s+value: 5\b', text) else actions - other
         self.assertEqual((report["actions"], report["fingerprints_agreed"]),
                          (actions, agreed), trace)
@@ -69,8 +70,37 @@ class FilesTest(unittest.TestCase):
 
     def test_traces_of_the_node_replay_to_their_violations(self):
         self.expect_replay(V4 / "traces/node.textproto", code=0)
-        for trace in self.files("traces/bank.*", 2, V4):
-            self.expect_replay(trace, program="broken_bank")
+        for release in (V4, V5):
+            for trace in self.files("traces/bank.*", 2, release):
+                self.expect_replay(trace, program="broken_bank")
+
+    def test_a_state_on_disk_keeps_its_commands_and_its_refusal_of_member_2(self):
+        copy = shutil.copytree(V5 / "state_on_disk", self.scratch / "member")
+        for _ in range(2):
+            self.assertEqual(self.programs.expect(0, "embedder", "open", copy).stdout,
+                             "count 22, members 1 3")
+
+    def test_an_input_of_segments_runs(self):
+        done = self.programs.expect(0, "embedder", "fuzz", V5 / "segments.input")
+        self.assertGreater(int(done.stdout), 0)
+
+    def test_a_campaign_continues_the_stored_guides(self):
+        store, fixture = self.scratch / "store", V5 / "guided_campaign"
+        campaign_store.unpack(fixture, store)
+        self.assertEqual(campaign_store.summary(self.programs, store),
+                         json.loads((fixture / "summary.json").read_text()))
+
+        def guides():
+            return {file.name: json.loads(file.read_text())["goals"]
+                    for file in store.glob("guides/*.json")}
+        before = guides()
+        self.campaign(0, store, "--seed", 2, "--jobs", 1, "--steps", 300, *GUIDED_OPTIONS)
+        after = guides()
+        self.assertEqual((len(before), after.keys()), (2, before.keys()))
+        for name, goals in before.items():
+            self.assertNotEqual(after[name], goals)
+            self.assertLessEqual(goals.keys(), after[name].keys())
+        self.assertFalse((store / "damaged").exists())
 
     def test_traces_of_a_subject_replay_with_every_fingerprint(self):
         subjects.install(ROOT, V4, self.scratch)
@@ -78,7 +108,7 @@ class FilesTest(unittest.TestCase):
             self.expect_replay(trace, "--subject", subjects.command("tinyraft"))
 
     def test_logs_are_intact(self):
-        for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data"):
+        for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data"):
             done = self.raftproof(0, "wal", folder, "--json")
             logs = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([(log["verdict"], log["unread"]) for log in logs],
@@ -137,8 +167,8 @@ class FilesTest(unittest.TestCase):
         return store, stored["violations"]
 
     def test_campaign_stores_report_merge_replay_and_grow(self):
-        for release, folder in FIXTURES.items():
-            with self.subTest(release):
+        for folder in (V3, V4):
+            with self.subTest(folder.name):
                 store, violations = self.open_store(folder / "campaign")
                 for _, _, trace in violations.values():
                     self.expect_replay(store / trace)
@@ -151,9 +181,9 @@ class FilesTest(unittest.TestCase):
 
     def test_the_violations_of_campaign_stores_stay_known(self):
         """More seeds of the stored campaign find them again, as known."""
-        for release, folder in FIXTURES.items():
-            with self.subTest(release):
-                store = self.scratch / release
+        for folder in (V3, V4):
+            with self.subTest(folder.name):
+                store = self.scratch / folder.name
                 campaign_store.unpack(folder / "campaign", store)
                 self.campaign(0, store, "--seed", 1, "--jobs", 1, "--steps", 300,
                               *CAMPAIGN_OPTIONS)

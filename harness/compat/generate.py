@@ -4,7 +4,8 @@
 
 CHECKOUT is a git checkout of a release in releases.py. PROGRAMS is a folder with
 its kv_server, kv, raftproof and *_archive.headers, and from 0.4.0 on with bank and
-broken_bank of //harness/node_sim/example. OUT must not exist.
+broken_bank of //harness/node_sim/example. Release 0.5.0 also needs the embedder of
+corpus/compat/0.5.0/examples. OUT must not exist.
 
 A release gets only the fixtures that the earlier ones lack.
 """
@@ -36,6 +37,7 @@ MODELS = ("async_crash", "check_quorum_write", "disk_crash", "elect", "joint",
 CAMPAIGN_OPTIONS = ("--engines", "swarm", "--runs", "100", "--set=reuse_ids=1",
                     "--set=nodes=3", "--set=drive=0", "--set=spares=0",
                     "--set=learners=0")
+GUIDED_OPTIONS = ("--engines", "guided,node", "--runs", "40", "--set=nodes=3")
 # The state counts of this commit's models are from an older semantics.
 OLDER_COMMIT = "5529d96"
 NOT_AN_EXAMPLE = re.compile(r"(kv|kv_server)/.*_(test|fuzz)\.cc$")
@@ -90,9 +92,9 @@ def write_violation(programs: Programs, scratch: pathlib.Path,
 
 
 def write_campaign(programs: Programs, scratch: pathlib.Path,
-                   folder: pathlib.Path, *options: Word) -> None:
+                   folder: pathlib.Path, *options: Word, code: int = 1) -> None:
     # The store records the command line, so the paths are relative.
-    programs.expect(1, "ci/campaign", "--program", "raftproof", "--store",
+    programs.expect(code, "ci/campaign", "--program", "raftproof", "--store",
                     folder.name, "--seed", 1, "--jobs", 1, "--steps", 300,
                     *options, cwd=scratch)
     store = scratch / folder.name
@@ -183,7 +185,15 @@ def write_0_4_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
             "the subject's store needs violations of both liveness and safety")
 
 
-WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0}
+def write_0_5_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    (out / "state_on_disk").mkdir()
+    programs.expect(0, "embedder", "write", out / "state_on_disk")
+    programs.expect(0, "embedder", "input", out / "segments.input")
+    write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3)
+    write_campaign(programs, scratch, out / "guided_campaign", *GUIDED_OPTIONS, code=0)
+
+
+WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0, "0.5.0": write_0_5_0}
 
 
 def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
@@ -191,7 +201,8 @@ def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
     out.mkdir(parents=True)
     (scratch / "raftproof").symlink_to(programs.path("raftproof"))
     data_directories.write(programs.path("kv_server"), out / "data", release)
-    write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
+    if release != "0.5.0":  # It stores violations as 0.4.0 does.
+        write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
     WRITERS[release](programs, scratch, out)
     write_interface(programs, scratch / "probes", out, release)
     refuse_local_paths(out, programs, scratch)

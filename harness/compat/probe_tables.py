@@ -27,6 +27,7 @@ SMALL = "--seed 1 --jobs 1 --engines swarm --no-minimize"
 SHORT = "--strategy swarm --runs 2 --steps 100"
 TINYRAFT, STALLING, FIXED = (f"--subject '{subjects.command(variant)}'"
                              for variant in ("tinyraft", "stalling", "fixed"))
+CORE_TRACE = "fixtures/traces/drive_0.textproto"
 SUBJECT_TRACE = "0.4.0/traces/tinyraft.min.textproto"
 
 RELEASE_0_3_0 = Table(
@@ -190,4 +191,24 @@ ci/campaign report --program raftproof --store subject_store --out subject_repor
               "update 3 http://127.0.0.1:9023", "update 9 http://127.0.0.1:9029"),
 )
 
-TABLES = {"0.3.0": RELEASE_0_3_0, "0.4.0": RELEASE_0_4_0}
+RELEASE_0_5_0 = Table(
+    subcommands={},
+    plain_commands=(),
+    calls=f"""
+raftproof run --guided --guide guide.json --runs 20 --steps 100 --json
+raftproof run --set drive=node --set workload=on_disk {SHORT} --json
+raftproof explore --set timeouts=9 --transitions 99 --json
+raftproof explore --from {CORE_TRACE} --step 5 --set timeouts=1 --states 9 --json
+raftproof explore --from-runs 1 --seed 1 --states 9 --json
+raftproof explore {FIXED} --set timeouts=1 --states 9 --json
+raftproof replay {SUBJECT_TRACE} {TINYRAFT} --regression --json
+raftproof lin good.edn --strict --json
+broken_bank replay 0.5.0/traces/bank.min.textproto --json
+embedder check .
+ci/campaign --program raftproof --store guided --engines guided,node --runs 2 --json
+""",
+    requests=(),
+    kv_calls=(),
+)
+
+TABLES = {"0.3.0": RELEASE_0_3_0, "0.4.0": RELEASE_0_4_0, "0.5.0": RELEASE_0_5_0}

@@ -5,11 +5,12 @@ import pathlib
 from harness.support.paths import ROOT
 
 # Oldest first.
-COMMITS = {"0.3.0": "1a9e680", "0.4.0": "b54f26a5"}
+COMMITS = {"0.3.0": "1a9e680", "0.4.0": "b54f26a5", "0.5.0": "d7af7e53"}
 FIXTURES: dict[str, pathlib.Path] = {
     release: ROOT / "corpus/compat" / release for release in COMMITS}
-# What ci/install installs, lowest first. Release 0.3.0 lacks the last.
-COMPONENTS = ("core", "durable", "cluster", "simulator")
+# What ci/install installs, lowest first. Release 0.3.0 has the first 3, and 0.4.0
+# the first 4.
+COMPONENTS = ("core", "durable", "cluster", "simulator", "conformance")
 
 
 def up_to(release: str) -> list[str]:
