@@ -54,6 +54,14 @@ uint32_t ExtendCrc32c(uint32_t before, std::string_view bytes) {
   return ~value;
 }
 
+uint32_t RewindCrc32c(uint32_t difference) {
+  for (int bit = 0; bit < 8; ++bit) {
+    const uint32_t carry = difference >> 31;
+    difference = (difference ^ (carry * kPolynomial)) << 1 | carry;
+  }
+  return difference;
+}
+
 // Each byte that follows multiplies by x^8; squares make long ones quick.
 uint32_t JoinCrc32c(uint32_t before, uint32_t behind, uint64_t size_behind) {
   uint32_t power = uint32_t{1} << (31 - 8);

@@ -192,7 +192,8 @@ Result<void> LogReader::JudgeEnd(const SegmentReader& reader) {
        .sequence = name_.sequence,
        .number = reader.number(),
        .after_a_mark = reader.last_mark().has_value(),
-       .in_head = InHead(reader, name_.sequence)});
+       .in_head = InHead(reader, name_.sequence),
+       .crc = reader.records() == 0 ? 0 : reader.crc()});
   if (why_not) {
     return Damaged(end, fmt::format("{}; this is not a torn write: {}",
                                     reader.why(), *why_not));

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <vector>
 
 #include "raft/base/check.h"
+#include "raft/durable/crc32c.h"
 #include "raft/durable/wal/canonical_reader.h"
 #include "raft/durable/wal/frame.h"
 #include "raft/durable/wal/mark.h"
@@ -67,18 +69,29 @@ std::optional<uint64_t> FindChain(const UnreadableFrame& frame) {
   return found;
 }
 
+// True if the sector has only zeros from `at` on, as a short write leaves it.
+bool MayBeUnwritten(std::string_view file, uint64_t at) {
+  return AllZeros(file.substr(at, kSectorBytes - at % kSectorBytes));
+}
+
 // True if the word is the beginning of a length word, which a write that was cut
 // short brought, and nothing came behind it.
 bool IsBeginningOfWord(std::string_view file, uint64_t begin) {
-  const uint64_t rest = kSectorBytes - begin % kSectorBytes;
-  return AllZeros(file.substr(begin + kFrameUnit - 1, rest - kFrameUnit + 1));
+  return MayBeUnwritten(file, begin + kFrameUnit - 1);
 }
+
+// Of a record: its type, checksum and data length, and its mark.
+constexpr size_t kHeaderBytesMax = 14;
+constexpr size_t kMarkBytesMax = 16;
 
 // True unless the record's own data length contradicts the length word. A torn
 // write may have replaced the end of the record's header by zeros.
 bool HeaderAllows(std::string_view file, uint64_t begin, uint64_t length) {
-  constexpr size_t kHeaderBytesMax = 14;  // Type, checksum and data length.
   std::string_view header = file.substr(begin + kFrameUnit, kHeaderBytesMax);
+  for (size_t i = 0; i < header.size(); ++i) {
+    if (!MayBeUnwritten(file, begin + kFrameUnit + i)) continue;
+    header = header.substr(0, i);
+  }
   header = header.substr(0, header.find_last_not_of('\0') + 1);
   CanonicalReader reader(header);
   reader.VarintField(wire::VarintTag(1));
@@ -99,10 +112,8 @@ bool TearingExplains(std::string_view file, uint64_t begin) {
     case FrameState::kCutWord:
     case FrameState::kCutRecord:
       return true;
-    case FrameState::kZeros: {
-      const uint64_t rest = kSectorBytes - begin % kSectorBytes;
-      return AllZeros(file.substr(begin, rest));
-    }
+    case FrameState::kZeros:
+      return MayBeUnwritten(file, begin);
     case FrameState::kWhole:
     case FrameState::kBadPadding:
       break;
@@ -123,6 +134,56 @@ bool TearingExplains(std::string_view file, uint64_t begin) {
   return false;
 }
 
+// True if other bytes in place of the zeros at the end of one sector would give
+// the data its checksum. A flipped bit elsewhere is the better explanation, if
+// one fits.
+bool ZerosExplainChecksum(const UnreadableFrame& frame, const Record& record) {
+  const std::string_view data = record.data.value_or("");
+  uint32_t difference = record.crc ^ durable::ExtendCrc32c(frame.crc, data);
+  if (data.empty() || difference == 0) return false;
+  const auto begin = static_cast<uint64_t>(data.data() - frame.file.data());
+  bool explains = false;
+  bool in_zeros = false;
+  for (uint64_t at = begin + data.size(); at-- > begin;) {
+    difference = durable::RewindCrc32c(difference);
+    const uint64_t rest = kSectorBytes - at % kSectorBytes;
+    in_zeros = (in_zeros || rest == 1) && frame.file[at] == '\0';
+    if (in_zeros) {
+      explains |= rest >= sizeof difference || difference >> (8 * rest) == 0;
+    } else if (difference <= UINT8_MAX && std::has_single_bit(difference)) {
+      return false;
+    }
+  }
+  return explains;
+}
+
+// A write that a full disk cuts short is repeated once there is room. A crash
+// can then keep one sector of the first attempt, which ends in zeros, and later
+// sectors of the second.
+bool RepeatedWriteExplains(const UnreadableFrame& unreadable) {
+  const std::string_view file = unreadable.file;
+  const Frame frame = ReadFrame(file, unreadable.begin);
+  if (frame.record.empty()) return false;
+  const uint64_t begin = unreadable.begin + kFrameUnit;
+  const uint64_t end = begin + frame.record.size();
+  const auto has_gap = [&](uint64_t from, uint64_t to) {
+    for (; from < to; ++from) {
+      const bool continues = (from / kSectorBytes + 1) * kSectorBytes < end;
+      if (continues && MayBeUnwritten(file, from)) return true;
+    }
+    return false;
+  };
+  const std::optional<Record> record = ParseRecord(frame.record);
+  const Place place = {unreadable.number.value_or(0), unreadable.sequence,
+                       unreadable.begin};
+  if (record && (!record->mark || HasGoodCheck(*record, place))) {
+    return ZerosExplainChecksum(unreadable, *record);
+  }
+  // The zeros must then have hit the length, the header or the mark.
+  return has_gap(begin - 1, std::min(end, begin + kHeaderBytesMax)) ||
+         has_gap(end - std::min(end - begin, kMarkBytesMax), end);
+}
+
 }  // namespace
 
 std::optional<std::string> WhyNotTorn(const UnreadableFrame& frame) {
@@ -139,7 +200,8 @@ std::optional<std::string> WhyNotTorn(const UnreadableFrame& frame) {
           "valid records follow from offset {} to the end of the log", *at);
     }
   }
-  if (!TearingExplains(frame.file, frame.begin)) {
+  if (!TearingExplains(frame.file, frame.begin) &&
+      !RepeatedWriteExplains(frame)) {
     return "an interrupted write cannot produce these bytes";
   }
   return std::nullopt;

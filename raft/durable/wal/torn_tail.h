@@ -22,6 +22,7 @@ struct UnreadableFrame {
   bool after_a_mark = false;
   // It was written before the segment got its name.
   bool in_head = false;
+  uint32_t crc = 0;  // The log's checksum before the frame.
 };
 
 // Nothing if the frame is a torn tail: nothing shows that it was ever synced,
