@@ -16,6 +16,7 @@ FILES = ("raft/core/*", "raft/log/*", "raft/tracker/*", "raft/raw_node.*",
 KNOWN = {
     "kLargest": "numbers that no cluster lives to see",
     "kLongAgo": "a number of terms, which any schedule can pass",
+    "kLeaseMarginMin": "what Config::Recommended sets",
     "kMegabyte": "a unit of what Config::Recommended sets",
     "kGigabyte": "the same",
     "kPlaceBytes": "what LogOptions has unless somebody sets it",
@@ -30,7 +31,8 @@ KNOWN = {
 FORMAT = {"kDigits", "kEntryFieldsMax", "kFrameUnit", "kPadded",
           "kPaddingShift", "kRecordBytesLimit", "kRecordFieldsMax",
           "kSectorBytes", "kTypeTag", "kCrcTag", "kDataTag", "kNumberTag",
-          "kCheckTag", "kMarkTag", "kHeaderBytesMax", "kSnapshotBytesMax"}
+          "kCheckTag", "kMarkTag", "kHeaderBytesMax", "kSnapshotBytesMax",
+          "kMarkBytesMax"}
 # Texts limit nothing.
 CONSTANT = re.compile(r"\bconstexpr\b(?! std::string_view)[^;(]*?"
                       r"\b(k[A-Z]\w*)\s*[=;{]")

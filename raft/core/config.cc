@@ -37,6 +37,8 @@ Config Config::Recommended(NodeId id) {
   config.pre_vote = true;
   config.batch_appends = true;
   config.step_down_on_removal = true;
+  config.lease_margin = kLeaseMarginMin;
+  config.empty_repeated_probes = true;
   return config;
 }
 

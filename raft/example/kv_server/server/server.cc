@@ -52,6 +52,7 @@ raft::NodeOptions NodeOptionsOf(const Flags& flags, raft::Logger& logger) {
   config.batch_appends = true;
   config.merge_acknowledgements = true;
   config.step_down_on_removal = true;
+  config.empty_repeated_probes = true;
   config.jitter_seed = std::random_device()();
   config.logger = &logger;
   if (flags.lease_reads) {
