@@ -150,6 +150,28 @@ Mechanisms NeedsOf(Milestone goal) {
       return kStateOnDisk | kPeers | kSnapshots;
     case kRemovedMemberCampaigned:
       return kPeers | kChanges | kVoteFilter;
+    case kReceiptOvertaken:
+      return kPeers | kForwarding | kReceipts;
+    case kProposalDuplicated:
+      return kPeers | kForwarding | kReceipts | kDuplicates;
+    case kProbeRepeatedEmpty:
+      return kPeers | kEmptyProbes;
+    case kSnapshotsOverlapped:
+    case kArrivalReportedLost:
+    case kSnapshotLoopReported:
+      return kPeers | kSnapshots | kNode;
+    case kSnapshotTooLarge:
+      return kSnapshots | kSnapshotLimit;
+    case kLogKeptForAbsent:
+      return kPeers | kSnapshots | kStateOnDisk;
+    case kOlderStateRefused:
+      return kSnapshots | kStateOnDisk | kFiles;
+    case kStalledMachineReported:
+      return kNode;
+    case kTransferRefused:
+      return kPeers | kNode;
+    case kClockWrapped:
+      return kLateClock;
   }
   return 0;
 }

@@ -67,6 +67,12 @@ inline constexpr Mechanisms kAdmission = kOne << 36;
 inline constexpr Mechanisms kReadThread = kOne << 37;
 inline constexpr Mechanisms kStateOnDisk = kOne << 38;
 inline constexpr Mechanisms kVoteFilter = kOne << 39;  // Of removed members.
+inline constexpr Mechanisms kNode = kOne << 40;
+inline constexpr Mechanisms kReceipts = kOne << 41;
+inline constexpr Mechanisms kDuplicates = kOne << 42;
+inline constexpr Mechanisms kEmptyProbes = kOne << 43;
+inline constexpr Mechanisms kSnapshotLimit = kOne << 44;
+inline constexpr Mechanisms kLateClock = kOne << 45;
 
 }  // namespace has
 

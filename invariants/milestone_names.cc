@@ -213,6 +213,37 @@ constexpr auto kRows = std::to_array<Row>({
     {"removed member campaigned",
      "A threaded node received a vote request with a higher term from a member "
      "whose removal it had applied."},
+    {"receipt overtaken",
+     "A follower received the receipt of a forwarded call after it had "
+     "applied the entry."},
+    {"forwarded proposal duplicated",
+     "A threaded node received a second copy of a stamped proposal."},
+    {"probe repeated without entries",
+     "A heartbeat response made a leader repeat its probe as an empty "
+     "append."},
+    {"snapshot met an unfinished one",
+     "A threaded node received a snapshot before it had restored the last "
+     "one."},
+    {"arrived snapshot reported lost",
+     "The transport reported a snapshot or chunk as lost although it had "
+     "arrived."},
+    {"third snapshot in a row",
+     "A leader reported that a peer needed one snapshot after another."},
+    {"snapshot too large",
+     "A threaded node reported a state above snapshot_bytes_max."},
+    {"log kept for another member",
+     "A follower with a state on disk kept more than log_kept entries, "
+     "because another member lacked them."},
+    {"older state refused",
+     "A threaded node refused to start on a state from before its "
+     "checkpoint."},
+    {"stalled state machine reported",
+     "A threaded node reported that its state machine made no progress."},
+    {"transfer to a lagging member refused",
+     "A leader refused a leadership transfer to a member that did not "
+     "respond or keep up."},
+    {"clock passed 32 bits",
+     "A threaded node's clock reached 2^31 or 2^32 milliseconds."},
 });
 static_assert(kRows.size() == kMilestones);
 

@@ -102,8 +102,20 @@ enum class Milestone : uint8_t {
   kRefusalReplayed,
   kStateOnDiskRestored,
   kRemovedMemberCampaigned,
+  kReceiptOvertaken,
+  kProposalDuplicated,
+  kProbeRepeatedEmpty,
+  kSnapshotsOverlapped,
+  kArrivalReportedLost,
+  kSnapshotLoopReported,
+  kSnapshotTooLarge,
+  kLogKeptForAbsent,
+  kOlderStateRefused,
+  kStalledMachineReported,
+  kTransferRefused,
+  kClockWrapped,
 };
-inline constexpr size_t kMilestones = 86;
+inline constexpr size_t kMilestones = 98;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

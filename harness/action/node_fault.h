@@ -24,13 +24,14 @@ enum class NodeFault : uint8_t {
   kSlowAppend = 11,
   kSlowSnapshots = 12,  // And slow reads of old entries.
   kWipedCopy = 13,      // The parameter selects the peer.
-  kOlderCopy = 14,
+  kOlderCopy = 14,      // Of the directory, or else of a state on disk.
   kForeignMember = 15,  // The parameter selects the peer and the difference.
   // Reads of a file fail until the process ends.
   kUnreadableSnapshot = 16,  // The newest. Odd parameter: only its middle byte.
   kUnreadableSegment = 17,   // The parameter selects the segment.
   kDamagedChunk = 18,  // The next to arrive. The parameter selects the bit.
   kSlowReads = 19,     // The parameter indexes kStallTicks.
+  kFalseLoss = 20,  // The next snapshot or chunk that arrives is reported lost.
 };
 // Faults come in groups of so many. Random walks and fuzz inputs select from
 // the first group, so a new fault does not change the meaning of a stored
@@ -50,7 +51,7 @@ constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
 constexpr std::optional<NodeFault> NodeFaultOf(uint64_t option) {
   const uint64_t number =
       (option / kGroupOptions * kNodeFaults) + (option % kNodeFaults);
-  if (number > static_cast<uint64_t>(NodeFault::kSlowReads)) return {};
+  if (number > static_cast<uint64_t>(NodeFault::kFalseLoss)) return {};
   return static_cast<NodeFault>(number);
 }
 

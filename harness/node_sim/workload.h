@@ -83,7 +83,7 @@ struct Workload {
   // Return a command and a query as text. Null: reports show escaped bytes.
   std::function<std::string(std::string_view)> describe = nullptr;
   std::function<std::string(std::string_view)> describe_query = nullptr;
-  // If true, clients resend commands and the network duplicates them. The state
+  // If true, clients resend commands, so a command can commit twice. The state
   // machine must then apply each command only once.
   bool retries = false;
   HistoryModel model = {};

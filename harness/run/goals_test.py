@@ -42,13 +42,27 @@ CATCH_UP_GOALS = {
     "snapshot removed before it was read",
     "unreadable file read",
     "ids learned from a snapshot",
+    "snapshot met an unfinished one",
+    "arrived snapshot reported lost",
+    "third snapshot in a row",
 }
 STATE_GOALS = {
     "restarted from a checkpoint",
     "refused change replayed",
     "state on disk restored",
+    "log kept for another member",
+    "older state refused",
 }
 CHANGE_GOALS = {"removed member campaigned"}
+FAULT_GOALS = {
+    "receipt overtaken",
+    "forwarded proposal duplicated",
+    "probe repeated without entries",
+    "stalled state machine reported",
+    "transfer to a lagging member refused",
+    "clock passed 32 bits",
+    "snapshot too large",
+}
 # All of the node's own mechanisms are busy.
 BUSY_NODE = (
     "--strategy=random --runs=24 --steps=8000 drive=node nodes=3 clients=4 "
@@ -176,7 +190,8 @@ class GoalsTest(unittest.TestCase):
         report = self.report("--runs=100 --strategy=swarm")
         self.assertEqual(
             set(report["milestones"]) - applicable(report),
-            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS | CHANGE_GOALS,
+            NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS | CHANGE_GOALS
+            | FAULT_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

@@ -51,6 +51,19 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kRemovedMemberCampaigned,
      10 * kMillion,
      {"random", "swarm", "pct", "timed", "bytes", "turns"}},
+    // Estimated from the counts in 2,000 runs of each strategy.
+    {Milestone::kReceiptOvertaken,
+     20 * kMillion,
+     {"swarm", "pct", "bytes", "turns", "episodes"}},
+    {Milestone::kSnapshotsOverlapped, 20 * kMillion, {"swarm"}},
+    {Milestone::kSnapshotLoopReported,
+     30 * kMillion,
+     {"swarm", "pct", "bytes"}},
+    {Milestone::kSnapshotTooLarge, 10 * kMillion, {"swarm"}},
+    {Milestone::kStalledMachineReported, 30 * kMillion, {"timed", "novelty"}},
+    {Milestone::kTransferRefused,
+     30 * kMillion,
+     {"swarm", "timed", "episodes"}},
 });
 
 // Only the strategy `episodes` aims at these, so no other must reach them.
@@ -59,6 +72,7 @@ constexpr std::array kCatchUpGoals = {
     Milestone::kChunksLostSender,       Milestone::kChunksMetNewerSnapshot,
     Milestone::kChunksSurvivedPowerCut, Milestone::kSnapshotRemovedBeforeRead,
     Milestone::kUnreadableFileRead,     Milestone::kIdsLearnedFromSnapshot,
+    Milestone::kArrivalReportedLost,
 };
 
 }  // namespace

@@ -98,7 +98,8 @@ CatchUpScenario::Aim CatchUpScenario::DrawAim() {
   aim.moment = static_cast<Moment>(random_.Below(kMoments));
   aim.node = OneIn(3) ? leader_ : follower_;
   aim.delay = OneIn(3) ? 0 : random_.Below(6);
-  if (aim.fault == kLostMessage || aim.fault == kDamagedChunk) {
+  if (aim.fault == kLostMessage || aim.fault == kDamagedChunk ||
+      aim.fault == kFalseLoss) {
     aim.moment = OneIn(2) ? Moment::kChunk : Moment::kReply;
     aim.delay = 0;
   } else if (aim.fault == kNewerSnapshot || aim.fault == kUnreadableSnapshot) {
@@ -196,6 +197,15 @@ void CatchUpScenario::Strike(const Aim& aim, const World& world, Action next) {
       break;
     case TransferFault::kDamagedChunk:
       Inject(follower_, NodeFault::kDamagedChunk);
+      break;
+    case TransferFault::kFalseLoss:
+      Inject(leader_, NodeFault::kFalseLoss);
+      if (OneIn(2)) Inject(leader_, NodeFault::kSlowReads);
+      break;
+    case TransferFault::kSlowFollower:
+      Inject(follower_,
+             OneIn(2) ? NodeFault::kSlowAppend : NodeFault::kSlowApply);
+      steps_.insert(steps_.begin(), 1 + random_.Below(3), {Operation::kWrite});
       break;
     case TransferFault::kUnreadableSnapshot:
       Inject(leader_, NodeFault::kUnreadableSnapshot);

@@ -44,6 +44,8 @@ class CatchUpScenario final : public Stalls {
     kLostMessage,
     kNewerSnapshot,
     kDamagedChunk,
+    kFalseLoss,
+    kSlowFollower,
     kUnreadableSnapshot,
   };
   struct Aim {

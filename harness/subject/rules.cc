@@ -246,7 +246,10 @@ raft::Result<Cluster> DrawCluster(const Session& session,
                assignment != "max_skew=0";
       });
   for (const Option& option : hello.options) {
-    const uint64_t drawn = random.Below(option.values.size() - option.undrawn);
+    // An option that is wholly left to the session takes no draw, so adding one
+    // does not change the meaning of stored fuzz inputs.
+    const size_t choices = option.values.size() - option.undrawn;
+    const uint64_t drawn = choices == 0 ? 0 : random.Below(choices);
     // A lease is unsafe by design if clocks drift without a bound.
     const bool unsafe = option.name == "lease_reads" && !bounded_skew;
     cluster.settings.options.emplace_back(

@@ -83,7 +83,7 @@ std::string_view KindWords(const ShownMessage& message) {
     case raft::MessageType::kReadIndex:
       return "read request";
     case raft::MessageType::kReadIndexResp:
-      return "read response";
+      return rejects ? "proposal response" : "read response";
     case raft::MessageType::kSnap:
       return "snapshot";
     case raft::MessageType::kTimeoutNow:

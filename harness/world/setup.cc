@@ -244,7 +244,12 @@ std::vector<std::string_view> OutsideFaultModel(const Setup& setup) {
         "repeat forever. Raft does not guarantee liveness then, but safety "
         "must still hold.");
   }
-  if (setup.lease_reads != 0 && setup.lease_margin < 2 * setup.max_skew) {
+  // raft::Node promises safety on perfect clocks with any margin.
+  const bool margin_suffices =
+      setup.lease_margin >= 2 * setup.max_skew ||
+      (setup.drive == static_cast<uint64_t>(Drive::kNode) &&
+       setup.max_skew == 1);
+  if (setup.lease_reads != 0 && !margin_suffices) {
     reasons.emplace_back(
         "With lease_margin below twice max_skew, a lease can outlast the "
         "election of the next leader. A stale lease read is then not a bug in "

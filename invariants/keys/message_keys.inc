@@ -341,6 +341,9 @@
 {"loop_applying-5", "{} results for {} entries"},
 {"loop_applying-7", "restore completed with no snapshot pending"},
 
+// raft/cluster/node/loop/log_retention.cc
+{"loop_applying-11", "first log index {} does not fit the snapshot at {}"},
+
 // raft/cluster/node/loop/loop.cc
 {"loop-1", "node {:x} started twice"},
 {"loop-2", "node {:x} ran outside its loop thread"},
@@ -366,7 +369,6 @@
 {"loop_applying-8", "MsgSnap to node {:x} has no snapshot"},
 {"loop_applying-9", "snapshot saved with none in progress"},
 {"loop_applying-10", "snapshot index {} exceeds applied index {}"},
-{"loop_applying-11", "first log index {} does not fit the snapshot at {}"},
 
 // raft/cluster/node/memory_log.cc
 {"disk_log-2/2", "write of {} entries before the log started"},

@@ -9,6 +9,7 @@
 #include "harness/node_sim/backend/events.h"
 #include "raft/base/payload.h"
 #include "raft/cluster/node/node.h"
+#include "raft/wire/conf_change_codec.h"
 
 namespace harness::node_sim {
 namespace {
@@ -51,15 +52,15 @@ void Calls::Respond(const Call& call, const raft::Answer& answer,
 
 // The action decides on a burst, so that minimizing does not move the bursts.
 void Calls::Send(const Action& action, const harness::Call& sent) {
-  const uint64_t id = ++run_.calls;
   const uint64_t command = CommandNumber(action.client, sent.command.sequence);
-  run_.ledger.Called(id, command, sent.is_read);
   const bool bursts =
       action.verb == Verb::kPropose && action.key == 1 && action.option == 1;
   const uint64_t count = 1 + (bursts ? run_.settings.burst : 0);
-  unrefused_[id] = count;
   for (uint64_t i = 0; i < count; ++i) {
     Operation& operation = run_.operations.Begin(action, command, sent.is_read);
+    const uint64_t id = ++run_.calls;
+    run_.ledger.Called(id, run_.operations.all()[operation.sent_as].command,
+                       sent.is_read);
     if (i == 0) NoteRequest(action, operation);
     Begin({.kind = operation.is_query ? Kind::kRead : Kind::kCommand,
            .id = id,
@@ -70,13 +71,38 @@ void Calls::Send(const Action& action, const harness::Call& sent) {
 }
 
 void Calls::Change(raft::ConfChangeV2 change) {
-  // The context makes the bytes unique, which forwarding needs.
-  change.context = raft::Payload("change " + std::to_string(++run_.changes));
+  const uint64_t number = run_.operations.equal_bytes() ? 0 : ++run_.changes;
+  change.context = raft::Payload("change " + std::to_string(number));
   Begin({.kind = Kind::kChange, .change = std::move(change)});
 }
 
 void Calls::Transfer(raft::NodeId to) {
   Begin({.kind = Kind::kTransfer, .to = to});
+}
+
+std::string Calls::DataOf(const Call& call) {
+  if (call.kind == Kind::kChange) return raft::wire::Encode(call.change);
+  return call.kind == Kind::kCommand ? Operations::Wrap(*call.operation) : "";
+}
+
+void Calls::Propose(const Call& call, uint64_t ticks, const raft::Done& done) {
+  const Settings& settings = run_.settings;
+  const std::string command = DataOf(call);
+  const size_t tasks = process_.executor().queued(WorkerId::kLoop);
+  goals_.Proposing(*call.operation);
+  if (run_.workload.retries && settings.idempotent != 0) {
+    process_.node().ProposeIdempotent(raft::Payload(command), ticks, done);
+  } else {
+    // The oracle and the ledger follow a command whose bytes are unique.
+    run_.call_entries.Called(
+        command, run_.workload.retries ? settings.older_leaders == 0 ||
+                                             settings.delivers_at_most_once != 0
+                                       : settings.SendsEqualBytes());
+    process_.node().Propose(raft::Payload(command), ticks, done);
+  }
+  if (!call.ended && process_.executor().queued(WorkerId::kLoop) == tasks) {
+    goals_.JoinedBatch(*call.operation);
+  }
 }
 
 void Calls::Begin(Call call) {
@@ -85,6 +111,7 @@ void Calls::Begin(Call call) {
   const uint64_t ticks = run_.healed ? run_.settings.setup.election_tick
                                      : run_.settings.deadline_ticks;
   call.committed_before = run_.oracle.log().size();
+  call.written_before = run_.call_entries.written();
   call.began_tick = watcher_.now();
   call.deadline_ticks = ticks;
   call.ticks_seen = 0;
@@ -100,27 +127,14 @@ void Calls::Begin(Call call) {
   };
   raft::Node& node = process_.node();
   switch (open.kind) {
-    case Kind::kCommand: {
-      raft::Payload command(Operations::Wrap(*open.operation));
-      const size_t tasks = process_.executor().queued(WorkerId::kLoop);
-      goals_.Proposing(*open.operation);
-      if (run_.workload.retries && run_.settings.idempotent != 0) {
-        node.ProposeIdempotent(std::move(command), ticks, done);
-      } else {
-        run_.log_checks.Proposing(
-            *open.operation,
-            run_.workload.retries && run_.settings.delivers_at_most_once != 0);
-        node.Propose(std::move(command), ticks, done);
-      }
-      if (!open.ended && process_.executor().queued(WorkerId::kLoop) == tasks) {
-        goals_.JoinedBatch(*open.operation);
-      }
+    case Kind::kCommand:
+      Propose(open, ticks, done);
       break;
-    }
     case Kind::kRead:
       node.Read(Operations::Wrap(*open.operation), ticks, done);
       break;
     case Kind::kChange:
+      run_.call_entries.Called(DataOf(open), /*counts_entries=*/true);
       node.Change(open.change, ticks, done);
       break;
     case Kind::kTransfer:
@@ -158,9 +172,18 @@ void Calls::End(Call& call, const raft::Answer& answer) {
   } else if (call.kind == Kind::kChange) {
     ChangeApplied(call, answer);
   }
+  if (call.kind != Kind::kRead && run_.settings.older_leaders == 0) {
+    run_.call_entries.Answered(node_, answer.place, call.written_before);
+  }
 }
 
 void Calls::Refused(const Call& call, const raft::Answer& answer) {
+  run_.call_entries.Refused(DataOf(call));
+  if (call.kind == Kind::kTransfer &&
+      answer.reason == raft::Reason::kRejected && run_.member(node_).up() &&
+      run_.member(node_).configuration().voters.Contains(call.to)) {
+    run_.events.Reach(invariants::Milestone::kTransferRefused);
+  }
   if (call.retries_left > 0 && answer.reason != raft::Reason::kDeadline) {
     Call retry = call;
     --retry.retries_left;
@@ -168,17 +191,9 @@ void Calls::Refused(const Call& call, const raft::Answer& answer) {
     return;
   }
   run_.events.Note("Node {} refuses a call: {}.", node_, answer.detail);
-  if (call.kind == Kind::kChange) {
-    run_.refused_changes.insert(std::string(call.change.context.view()));
-    for (const Committed& committed : run_.oracle.log()) {
-      run_.CheckNotRefused(committed);
-    }
-  }
   if (call.operation == nullptr) return;
   --call.operation->unrefused_calls;
-  if (--unrefused_[call.id] == 0) {
-    run_.events.Report(run_.ledger.Refused(node_, call.id));
-  }
+  run_.events.Report(run_.ledger.Refused(node_, call.id));
 }
 
 const Committed* Calls::EntryAt(const raft::EntryId& place) const {
@@ -192,7 +207,8 @@ const Committed* Calls::EntryAt(const raft::EntryId& place) const {
 
 void Calls::CommandApplied(const Call& call, const raft::Answer& answer) {
   const Committed* const committed = EntryAt(answer.place);
-  if (committed == nullptr || committed->operation != call.operation) {
+  if (committed == nullptr ||
+      committed->operation != &run_.operations.all()[call.operation->sent_as]) {
     run_.events.Violate("answers_are_true", "node.other_entry",
                         "node {} reports {} as applied at index {} in term {}, "
                         "but the committed log does not have it there",

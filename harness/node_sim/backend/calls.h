@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <map>
+#include <string>
 #include <vector>
 
 #include "harness/node_sim/backend/operations.h"
@@ -59,6 +59,7 @@ class Calls {
     raft::NodeId to = raft::kNone;
     uint64_t retries_left = 0;
     size_t committed_before = 0;  // Entries in the oracle's log at the call.
+    size_t written_before = 0;    // See CallEntries::Answered.
     uint64_t began_tick = 0;
     uint64_t deadline_ticks = 0;
     uint64_t ticks_seen = 0;  // By the loop, after it took the call.
@@ -68,7 +69,10 @@ class Calls {
 
   void NoteRequest(const Action& action, const Operation& operation);
   void Respond(const Call& call, const raft::Answer& answer, uint64_t position);
+  // The data of the call's entry; empty if it has none.
+  static std::string DataOf(const Call& call);
   void Begin(Call call);
+  void Propose(const Call& call, uint64_t ticks, const raft::Done& done);
   void End(Call& call, const raft::Answer& answer);
   void Refused(const Call& call, const raft::Answer& answer);
   const Committed* EntryAt(const raft::EntryId& place) const;
@@ -85,9 +89,7 @@ class Calls {
   CoreProbe& probe_;
   std::deque<Call> calls_;
   std::vector<Call*> open_;  // May also hold calls that have just ended.
-  // For each of the harness's calls, its invocations that were not refused.
-  std::map<uint64_t, uint64_t> unrefused_;
-  size_t depth_ = 0;  // Of nested callbacks.
+  size_t depth_ = 0;         // Of nested callbacks.
   bool connected_ = true;
 };
 

@@ -14,8 +14,23 @@
 #include "raft/cluster/node/snapshot_chunk.h"
 
 namespace harness::node_sim {
+namespace {
 
 using invariants::Milestone;
+
+// A leader of release 0.5.0 reads no stamps, and adds nothing to its
+// heartbeats.
+void ImitateOlderLeaders(const Settings& settings, raft::Message& message) {
+  if (message.type == raft::MessageType::kProp &&
+      settings.IsOlderLeader(message.to)) {
+    message.log_term = 0;
+  } else if (message.type == raft::MessageType::kHeartbeat &&
+             settings.IsOlderLeader(message.from)) {
+    message.reject_hint = message.log_term = 0;
+  }
+}
+
+}  // namespace
 
 Host::Life::Life(Host& host, uint64_t seed)
     : process(std::make_unique<Process>(host.disk_, seed)),
@@ -171,6 +186,10 @@ void Host::Tick(uint64_t ticks) {
   for (uint64_t tick = 0; tick < ticks; ++tick) {
     life.failed_reads.CountInput();
     process.executor().Advance(kTickLength);
+    if (process.executor().Now() ==
+        std::chrono::milliseconds(run_.settings.clock_start)) {
+      run_.events.Reach(Milestone::kClockWrapped);
+    }
     ++run_.member(id_).missed_ticks();
     for (uint64_t& stall : life.stalls) stall -= std::min<uint64_t>(stall, 1);
     if (life.paused && life.stalls[static_cast<size_t>(WorkerId::kLoop)] == 0) {
@@ -188,10 +207,11 @@ void Host::Tick(uint64_t ticks) {
 void Host::Deliver(size_t number) {
   Packet& packet = run_.packets.at(number);
   const raft::Message& message = packet.message;
-  // A second copy of a forwarded proposal is a retry that no client made.
+  // An older leader takes a second copy of a proposal for a client's retry.
   const bool must_be_single =
       run_.settings.delivers_at_most_once != 0 ||
       (message.type == raft::MessageType::kProp &&
+       run_.settings.older_leaders != 0 &&
        (!run_.workload.retries ||
         message.entries.front().type != raft::EntryType::kNormal));
   if (packet.arrived && must_be_single) {
@@ -199,11 +219,15 @@ void Host::Deliver(size_t number) {
     return;
   }
   // In the liveness phase the loop keeps up with its messages.
-  if (run_.healed && life_->process->executor().queued(WorkerId::kLoop) >=
-                         run_.settings.messages_max / 2) {
+  if (run_.healed && (life_->process->executor().queued(WorkerId::kLoop) >=
+                          run_.settings.messages_max / 2 ||
+                      run_.settings.message_bytes_max < kWholeSnapshots)) {
     Run(WorkerId::kLoop);
   }
   if (Receive(packet)) {
+    life_->goals.Received(packet,
+                          life_->machine.position() <
+                              run_.oracle.PositionAt(life_->probe.loaded()));
     packet.arrived = true;
     chunks_.Received(message);
   } else {
@@ -253,6 +277,8 @@ void Host::Transmit(const raft::Message& message, size_t packet) {
                          .term = message.term,
                          .index = message.index};
   label.vote = packet;
+  // Stored traces name it without the applied index.
+  if (message.type == raft::MessageType::kHeartbeatResp) label.index = 0;
   if (message.type == raft::MessageType::kApp) {
     label.reject_hint = message.index + message.entries.size();
   } else if (message.snapshot != nullptr) {
@@ -265,6 +291,7 @@ void Host::Transmit(const raft::Message& message, size_t packet) {
 
 void Host::Flush() {
   for (Packet& packet : life_->process->sent()) {
+    ImitateOlderLeaders(run_.settings, packet.message);
     const raft::Message& message = packet.message;
     const size_t number = run_.packets.size();
     if (packet.after_failure) {
@@ -293,8 +320,11 @@ bool Host::ReportShipments(raft::NodeId lost_to) {
         life.watcher.now() < shipment.sent_tick + timeout) {
       return false;
     }
-    life.process->receiver().SnapshotEnded(packet.message.to, packet.arrived);
-    if (packet.arrived) return true;
+    const bool arrived =
+        packet.arrived && !std::exchange(life.reports_false_loss, false);
+    life.process->receiver().SnapshotEnded(packet.message.to, arrived);
+    if (arrived) return true;
+    if (packet.arrived) run_.events.Reach(Milestone::kArrivalReportedLost);
     run_.events.Reach(Milestone::kSnapshotFailed);
     life.failed_reads.CountInput();
     return true;

@@ -66,6 +66,7 @@ class Host {
     FailedReads failed_reads;
     // Selects the bit that is flipped in the next chunk that arrives.
     std::optional<uint64_t> chunk_damage;
+    bool reports_false_loss = false;  // Of the next shipment that arrives.
     raft::Index applied = 0;  // As the core knew it after its last round.
     // For how many more ticks each worker does not run.
     std::array<uint64_t, kWorkers.size()> stalls = {};

@@ -71,6 +71,11 @@ bool Host::Inject(uint64_t option) {
     case NodeFault::kWipedCopy:
       return peer != nullptr && TestWipedMember(run_, id_, *peer);
     case NodeFault::kOlderCopy:
+      if (run_.workload.open != nullptr && run_.workload.open_log == nullptr) {
+        return TestOlderState(
+            run_, id_, disk_.Backup(),
+            life_->machine.position() * parameter / (kNodeFaultParameters - 1));
+      }
       return backup_ && last_heartbeat_ &&
              TestRolledBackMember(run_, id_, *backup_,
                                   run_.packets[*last_heartbeat_]);
@@ -87,6 +92,9 @@ bool Host::Inject(uint64_t option) {
       return true;
     case NodeFault::kSlowReads:
       return Stall(std::array{WorkerId::kRead}, parameter);
+    case NodeFault::kFalseLoss:
+      return set(life_->reports_false_loss,
+                 "snapshot or chunk that arrives will be reported as lost");
   }
   return false;
 }
@@ -125,8 +133,13 @@ void Host::Heal() {
   life_->stalls = {};
   life_->paused = false;
   life_->chunk_damage.reset();
+  life_->reports_false_loss = false;
   if (life_->machine.failed() || disk_.damage().may_stop) {
     Drain(WorkerId::kSnapshot);
+  }
+  if (WithRaisedLimits(run_.settings) && life_->process->failures().empty()) {
+    run_.events.Note("Node {} is stopped to raise its limits in bytes.", id_);
+    Exit();
   }
 }
 

@@ -58,8 +58,15 @@ class NodeSession final : public subject::Session {
     // A generator of its own leaves the run's other draws as they are.
     if (!combines_) return;
     Random seeds = random;
-    CombineOptions(Random(seeds.Next()), cluster);
-    if (hello().options.back().undrawn > 0 &&
+    Setup standard = setup;
+    if (CombineOptions(Random(seeds.Next()), cluster)) {
+      standard = WithRecommendedConfig(setup);
+    } else if (setup.max_skew == 1) {
+      standard.lease_margin = raft::Config().lease_margin;
+    }
+    for (const std::string& one : chosen) (void)Set(standard, one);
+    if (ValidateForSubject(standard) && InsideAtlas(standard)) setup = standard;
+    if (workloads_.size() > 1 && hello().options.back().undrawn > 0 &&
         Random(seeds.Next()).Below(kOnDiskOneIn) == 0) {
       cluster.settings.options.back().second = workloads_.back().name;
     }

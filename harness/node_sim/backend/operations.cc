@@ -22,8 +22,8 @@ constexpr char kSeparator = ':';
 uint64_t Operation::client() const { return command % kClientsPerSequence; }
 
 Operations::Operations(const Workload& workload, uint64_t seed,
-                       std::span<const std::string> stored)
-    : workload_(workload), seed_(seed) {
+                       std::span<const std::string> stored, bool equal_bytes)
+    : workload_(workload), seed_(seed), equal_bytes_(equal_bytes) {
   for (const std::string& draw : stored) {
     const size_t end = draw.find(kSeparator);
     if (end == std::string::npos) continue;
@@ -47,7 +47,8 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
                          .command = command,
                          .is_query = is_query,
                          .called_at = ++now_,
-                         .unrefused_calls = 1};
+                         .unrefused_calls = 1,
+                         .sent_as = number};
   const uint64_t client = operation.client();
   const uint64_t sequence = ++sequences_[client];
   const uint64_t variant = first->second.variant;
@@ -67,6 +68,10 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
   }
   RAFT_CHECK(is_query || !operation.bytes.empty(),
              "the workload returned an empty command, which a node refuses");
+  if (equal_bytes_ && !is_query) {
+    operation.sent_as =
+        first_with_bytes_.try_emplace(operation.bytes, number).first->second;
+  }
   return operations_.emplace_back(std::move(operation));
 }
 
@@ -90,7 +95,7 @@ void Operations::Respond(Operation& operation, std::string_view response) {
 }
 
 std::string Operations::Wrap(const Operation& operation) {
-  return std::to_string(operation.number) + kSeparator + operation.bytes;
+  return std::to_string(operation.sent_as) + kSeparator + operation.bytes;
 }
 
 const Operation* Operations::Unwrap(std::string_view data) const {

@@ -25,6 +25,8 @@ struct Operation {
   uint64_t returned_at = 0;  // 0: there was no response.
   std::string response = {};
   uint64_t unrefused_calls = 0;
+  // The number of the first operation that reaches the node as the same bytes.
+  uint32_t sent_as = 0;
 
   uint64_t client() const;
 };
@@ -32,26 +34,26 @@ struct Operation {
 class Operations {
  public:
   // Uses the `stored` draws of a trace before it asks `workload`, which
-  // outlives it.
+  // outlives it. With `equal_bytes`, equal commands stay equal for the node.
   Operations(const Workload& workload, uint64_t seed,
-             std::span<const std::string> stored);
+             std::span<const std::string> stored, bool equal_bytes = false);
 
   // Returns the operation of a client's request. A retried command is the same
   // operation only if the workload allows retries.
   Operation& Begin(const Action& action, uint64_t command, bool is_query);
   void Respond(Operation& operation, std::string_view response);
 
-  // The bytes that go to the node. They begin with the operation's number,
-  // because the node tells forwarded commands apart by their bytes.
+  // The bytes that go to the node. They begin with `sent_as`.
   static std::string Wrap(const Operation& operation);
-  // Returns null unless `data` came from Wrap.
+  // Returns the first operation for which Wrap gives `data`, or null.
   const Operation* Unwrap(std::string_view data) const;
 
-  // Returns the workload's context in place of the unique one of `change`.
+  // Returns the workload's context in place of that of `change`.
   // REQUIRES: the workload has `change_context`.
   const std::string& ContextOf(const raft::ConfChangeV2& change);
 
   std::string Describe(const Operation& operation) const;
+  bool equal_bytes() const { return equal_bytes_; }
   const std::deque<Operation>& all() const { return operations_; }
   // Returns all draws, for the constructor.
   std::vector<std::string> Store() const;
@@ -65,6 +67,8 @@ class Operations {
 
   const Workload& workload_;
   const uint64_t seed_;
+  const bool equal_bytes_;
+  std::map<std::string, uint32_t> first_with_bytes_;
   std::map<std::string, std::string> stored_;
   std::map<std::string, std::string> contexts_;  // By the name of the draw.
   std::deque<Operation> operations_;

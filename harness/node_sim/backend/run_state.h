@@ -6,8 +6,6 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <set>
-#include <string>
 #include <utility>
 
 #include "harness/node_sim/backend/events.h"
@@ -15,6 +13,7 @@
 #include "harness/node_sim/backend/operations.h"
 #include "harness/node_sim/backend/process.h"
 #include "harness/node_sim/backend/settings.h"
+#include "harness/node_sim/checks/call_entries.h"
 #include "harness/node_sim/checks/log_checks.h"
 #include "harness/node_sim/checks/oracle.h"
 #include "harness/node_sim/workload.h"
@@ -31,19 +30,11 @@ struct RunState {
   RunState(const Workload& used, const subject::Cluster& cluster)
       : workload(used),
         settings(SettingsOf(cluster)),
-        operations(used, cluster.setup.jitter_seed, cluster.settings.inputs),
+        operations(used, cluster.setup.jitter_seed, cluster.settings.inputs,
+                   settings.SendsEqualBytes()),
         oracle(used, operations, events),
-        log_checks(operations, events) {}
-
-  // Reports a violation if a change was made although a node had refused it.
-  void CheckNotRefused(const Committed& committed) {
-    const std::string context(committed.proposed.context.view());
-    if (!committed.change || !committed.change->made ||
-        !refused_changes.contains(context))
-      return;
-    events.Violate("refused_calls_stay_out", "node.change",
-                   "membership {} is both refused and made", context);
-  }
+        log_checks(events),
+        call_entries(operations, events) {}
 
   void NoteSnapshot(raft::NodeId id, uint64_t bytes) {
     snapshot_bytes[id] = std::max(snapshot_bytes[id], bytes);
@@ -64,6 +55,7 @@ struct RunState {
   Operations operations;
   Oracle oracle;
   LogChecks log_checks;
+  CallEntries call_entries;
   // All that were sent. The harness's network carries their positions.
   std::deque<Packet> packets;
   // Every entry that a node has written.
@@ -71,11 +63,10 @@ struct RunState {
   // For the context of each MsgReadIndex, the number of operations that had
   // begun when it was first sent.
   std::map<uint64_t, uint64_t> read_requests;
-  uint64_t changes = 0;                   // How many were proposed.
-  std::set<std::string> refused_changes;  // Their contexts.
-  std::map<raft::Index, bool> accepted;   // The results of Accepts.
-  uint64_t calls = 0;                     // How many the clients have made.
-  bool healed = false;                    // The liveness phase is running.
+  uint64_t changes = 0;                  // How many were proposed.
+  std::map<raft::Index, bool> accepted;  // The results of Accepts.
+  uint64_t calls = 0;                    // How many the clients have made.
+  bool healed = false;                   // The liveness phase is running.
   // The largest snapshot that each node has written or restored. It outlives a
   // process, because a state on disk restarts without a Restore.
   std::map<raft::NodeId, uint64_t> snapshot_bytes;

@@ -1,7 +1,6 @@
 #include "harness/node_sim/backend/settings.h"
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <string_view>
 
@@ -13,90 +12,6 @@
 namespace harness::node_sim {
 namespace {
 
-struct Value {
-  uint64_t number = 0;
-  std::string_view name = {};  // Empty: the number is its name.
-
-  std::string Text() const {
-    return name.empty() ? std::to_string(number) : std::string(name);
-  }
-};
-
-struct Row {
-  std::string_view name;
-  uint64_t Settings::* member;
-  std::vector<Value> values;  // The plainest first.
-};
-
-Value Mode(raft::IdentityMode mode, std::string_view name) {
-  return {static_cast<uint64_t>(mode), name};
-}
-
-// The limits are small, so that short runs reach them.
-const std::vector<Row>& Rows() {
-  using raft::IdentityMode;
-  static const std::vector<Row> rows = {
-      {"identity",
-       &Settings::identity,
-       {Mode(IdentityMode::kOff, "off"),
-        Mode(IdentityMode::kChecked, "checked"),
-        Mode(IdentityMode::kDerivedClusterId, "derived")}},
-      {"round_tasks", &Settings::round_tasks, {{SIZE_MAX, "all"}, {1}, {3}}},
-      {"cold_start", &Settings::cold_start, {{0}, {1}}},
-      {"deadline_ticks", &Settings::deadline_ticks, {{100}, {1}, {3}, {15}}},
-      {"callback_retries", &Settings::callback_retries, {{0}, {5}}},
-      {"burst", &Settings::burst, {{0}, {20}}},
-      {"batch_delay", &Settings::batch_delay, {{0}, {1}}},
-      {"idempotent", &Settings::idempotent, {{0}, {1}}},
-      {"delivers_at_most_once", &Settings::delivers_at_most_once, {{0}, {1}}},
-      {"calls_max", &Settings::calls_max, {{8192}, {1}, {2}, {40}}},
-      {"messages_max", &Settings::messages_max, {{4096}, {4}, {16}}},
-      {"batches_max", &Settings::batches_max, {{64}, {1}, {2}}},
-      {"snapshot_every",
-       &Settings::snapshot_every,
-       {{0}, {1}, {3}, {8}, {raft::kSnapshotAutomatically, "bytes"}}},
-      {"log_kept", &Settings::log_kept, {{0}, {1}, {4}, {1000}}},
-      {"log_kept_max", &Settings::log_kept_max, {{100'000}, {0}, {6}}},
-      {"snapshots_kept", &Settings::snapshots_kept, {{2}, {1}}},
-      {"segment_bytes", &Settings::segment_bytes, {{4096}, {700}, {1500}}},
-      {"preallocate", &Settings::preallocate, {{0}, {1}}},
-      {"cache_bytes", &Settings::cache_bytes, {{1'000'000}, {200}}},
-      {"reserve_bytes", &Settings::reserve_bytes, {{0}, {1024}}},
-      {"snapshot_chunk_bytes",
-       &Settings::snapshot_chunk_bytes,
-       {{kWholeSnapshots}, {40}}},
-      {"unequal_timeouts", &Settings::unequal_timeouts, {{0}, {1}}},
-      {"yields_when_sick", &Settings::yields_when_sick, {{0}, {1}}},
-      {"result_bytes_max", &Settings::result_bytes_max, {{kAnyResults}, {2}}},
-      {"admit", &Settings::admit, {{0}, {1}}},
-  };
-  return rows;
-}
-
-// Options that have an effect only together, with the values that have it.
-struct Combination {
-  uint64_t one_in = 0;  // Of the runs.
-  std::map<std::string_view, std::vector<std::string_view>> values;
-};
-
-const std::vector<Combination>& Combinations() {
-  static const std::vector<Combination> combinations = {
-      // A follower that lags soon needs a snapshot, and gets it in chunks.
-      {4,
-       {{"identity", {"checked", "derived"}},
-        {"snapshot_chunk_bytes", {"40"}},
-        {"snapshot_every", {"1", "3"}},
-        {"log_kept", {"0", "1"}},
-        {"log_kept_max", {"0", "0", "6"}}}},
-      // A follower hears that its leader has no space for a proposal.
-      {8,
-       {{"delivers_at_most_once", {"1"}},
-        {"admit", {"1"}},
-        {"reserve_bytes", {"1024"}}}},
-  };
-  return combinations;
-}
-
 raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
                                   const raft::LogLoad& load) {
   if (!load.low_on_space) return {};
@@ -105,49 +20,35 @@ raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
 
 }  // namespace
 
-std::vector<subject::Option> SettingsOptions() {
-  std::vector<subject::Option> options;
-  for (const Row& row : Rows()) {
-    subject::Option& option = options.emplace_back();
-    option.name = row.name;
-    for (const Value& value : row.values) {
-      option.values.push_back({.text = value.Text()});
-    }
-  }
-  return options;
-}
-
-void CombineOptions(Random random, subject::Cluster& cluster) {
-  for (const Combination& combination : Combinations()) {
-    if (random.Below(combination.one_in) != 0) continue;
-    for (auto& [name, text] : cluster.settings.options) {
-      const auto found = combination.values.find(name);
-      if (found == combination.values.end()) continue;
-      text = found->second[random.Below(found->second.size())];
-    }
-  }
-}
-
-Settings SettingsOf(const subject::Cluster& cluster) {
-  Settings settings = {.setup = cluster.setup};
-  for (const Row& row : Rows()) {
-    settings.*row.member = row.values.front().number;
-    for (const auto& [name, text] : cluster.settings.options) {
-      if (name != row.name) continue;
-      const auto value = std::ranges::find(row.values, text, &Value::Text);
-      if (value != row.values.end()) settings.*row.member = value->number;
-    }
-  }
-  return settings;
+Setup WithRecommendedConfig(Setup setup) {
+  const raft::Config config = raft::Config::Recommended(1);
+  const auto mask = [](bool on) -> uint64_t { return on ? 511 : 0; };
+  setup.election_tick = config.election_tick;
+  setup.heartbeat_tick = config.heartbeat_tick;
+  setup.pre_vote = mask(config.pre_vote);
+  setup.check_quorum = mask(config.check_quorum);
+  setup.step_down_on_removal = mask(config.step_down_on_removal);
+  setup.no_proposal_forwarding = mask(config.disable_proposal_forwarding);
+  setup.batch_appends = mask(config.batch_appends);
+  setup.merge_acknowledgements = mask(config.merge_acknowledgements);
+  setup.max_size_per_message = config.max_size_per_message;
+  setup.max_committed_size = config.max_committed_size_per_ready;
+  setup.max_uncommitted_size = config.max_uncommitted_entries_size;
+  setup.max_inflight = config.max_inflight_messages;
+  setup.max_inflight_bytes = config.max_inflight_bytes;
+  setup.unlimited = 0;
+  setup.lease_margin = config.lease_margin;
+  if (setup.lease_reads != 0) setup.max_skew = 1;
+  return setup;
 }
 
 invariants::Mechanisms MechanismsOf(const Settings& settings,
                                     const Workload& workload) {
   const bool retries = workload.retries;
   namespace has = invariants::has;
-  invariants::Mechanisms mechanisms = has::kCauses | has::kUnsyncedWrites |
-                                      has::kAsyncWrites | has::kFiles |
-                                      has::kReadThread | has::kVoteFilter;
+  invariants::Mechanisms mechanisms =
+      has::kCauses | has::kUnsyncedWrites | has::kAsyncWrites | has::kFiles |
+      has::kReadThread | has::kVoteFilter | has::kNode;
   const bool has_ids =
       settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
   if (has_ids) mechanisms |= has::kIds;
@@ -167,6 +68,13 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   if (settings.admit != 0 && settings.reserve_bytes != 0) {
     mechanisms |= has::kAdmission;
   }
+  if (settings.older_leaders != UINT64_MAX) mechanisms |= has::kReceipts;
+  if (settings.delivers_at_most_once == 0) mechanisms |= has::kDuplicates;
+  if (settings.empty_repeated_probes != 0) mechanisms |= has::kEmptyProbes;
+  if (settings.clock_start != 0) mechanisms |= has::kLateClock;
+  if (settings.snapshot_bytes_max < raft::kSnapshotDataBytesMax) {
+    mechanisms |= has::kSnapshotLimit;
+  }
   if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
   if (workload.open_log != nullptr) {
     mechanisms &=
@@ -181,6 +89,26 @@ uint64_t DrawTimeout(const Settings& settings, uint64_t seed) {
   // The two extremes are as likely as all values between them.
   const uint64_t draw = Random(seed).Below(6 * shortest);
   return std::clamp(draw, 2 * shortest, 4 * shortest) - shortest;
+}
+
+std::chrono::milliseconds DrawStartTime(const Settings& settings,
+                                        uint64_t seed) {
+  if (settings.clock_start == 0) return {};
+  const uint64_t ticks =
+      1 + Random(~seed).Below(4 * settings.setup.election_tick);
+  return std::chrono::milliseconds(settings.clock_start) -
+         (ticks * kTickLength);
+}
+
+std::optional<Settings> WithRaisedLimits(Settings settings) {
+  const raft::NodeOptions standard;
+  if (settings.command_bytes_max == standard.command_bytes_max &&
+      settings.snapshot_bytes_max == standard.snapshot_bytes_max) {
+    return std::nullopt;
+  }
+  settings.command_bytes_max = standard.command_bytes_max;
+  settings.snapshot_bytes_max = standard.snapshot_bytes_max;
+  return settings;
 }
 
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
@@ -200,7 +128,13 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
   options.messages_max = settings.messages_max;
   options.batches_max = settings.batches_max;
   options.snapshot_every = settings.snapshot_every;
-  options.snapshot_log_bytes_min = kSnapshotLogBytes;
+  options.snapshot_log_bytes_min = settings.snapshot_log_bytes_min;
+  options.config.empty_repeated_probes = settings.empty_repeated_probes != 0;
+  options.command_bytes_max = settings.command_bytes_max;
+  options.message_bytes_max = settings.message_bytes_max;
+  options.snapshot_bytes_max = settings.snapshot_bytes_max;
+  options.log_kept_bytes = settings.log_kept_bytes;
+  options.log_kept_bytes_max = settings.log_kept_bytes_max;
   options.log_kept = settings.log_kept;
   options.log_kept_max = settings.log_kept_max;
   options.yields_when_sick = settings.yields_when_sick != 0;
@@ -215,10 +149,11 @@ raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
   options.snapshot_directory = kSnapshotDirectory;
   options.snapshots_kept = settings.snapshots_kept;
   options.cache_bytes = settings.cache_bytes;
-  options.page_bytes = settings.cache_bytes;
+  options.page_bytes = std::min(options.page_bytes, settings.cache_bytes);
+  options.log.preallocate = settings.preallocate != 0 &&
+                            settings.segment_bytes < options.log.segment_bytes;
   options.log.segment_bytes = settings.segment_bytes;
-  options.log.preallocate = settings.preallocate != 0;
-  options.log.open_segments_max = kOpenSegmentsMax;
+  options.log.open_segments_max = settings.open_segments_max;
   options.reserve_bytes = settings.reserve_bytes;
   options.snapshot_chunk_bytes = settings.snapshot_chunk_bytes;
   return options;

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "harness/node_sim/workload.h"
@@ -18,9 +19,6 @@
 namespace harness::node_sim {
 
 inline constexpr std::chrono::milliseconds kTickLength{10};
-// The fixed values of `snapshot_log_bytes_min` and `open_segments_max`.
-inline constexpr uint64_t kSnapshotLogBytes = 400;
-inline constexpr uint64_t kOpenSegmentsMax = 2;
 // The `snapshot_chunk_bytes` with which a snapshot is one chunk.
 inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
 // The `result_bytes_max` that no run reaches.
@@ -55,13 +53,34 @@ struct Settings {
   uint64_t yields_when_sick = 0;
   uint64_t result_bytes_max = 0;
   uint64_t admit = 0;
+  uint64_t older_leaders = 0;  // Bit n - 1 stands for node n.
+  uint64_t equal_bytes = 0;
+  uint64_t empty_repeated_probes = 0;
+  uint64_t clock_start = 0;  // In milliseconds.
+  uint64_t command_bytes_max = 0;
+  uint64_t message_bytes_max = 0;
+  uint64_t snapshot_bytes_max = 0;
+  uint64_t snapshot_log_bytes_min = 0;
+  uint64_t log_kept_bytes = 0;
+  uint64_t log_kept_bytes_max = 0;
+  uint64_t open_segments_max = 0;
+
+  bool IsOlderLeader(raft::NodeId id) const {
+    return (older_leaders >> (id - 1) & 1U) != 0;
+  }
+  bool SendsEqualBytes() const {
+    return equal_bytes != 0 && older_leaders == 0;
+  }
 };
 
 // Returns all options with the values that a run may draw.
 std::vector<subject::Option> SettingsOptions();
-// In some runs, changes the drawn options of `cluster` so that a mechanism
-// which needs several of them is in use.
-void CombineOptions(Random random, subject::Cluster& cluster);
+// Draws the options that DrawCluster leaves out. In some runs, changes others
+// so that a mechanism which needs several of them is in use. Returns true if it
+// has set all options of the library to their defaults instead.
+bool CombineOptions(Random random, subject::Cluster& cluster);
+// Returns `setup` with the values of Config::Recommended.
+Setup WithRecommendedConfig(Setup setup);
 // An option that `cluster` does not set has its first value.
 Settings SettingsOf(const subject::Cluster& cluster);
 
@@ -71,6 +90,14 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
 
 // The election timeout for one start of a node: up to 3 times the setup's.
 uint64_t DrawTimeout(const Settings& settings, uint64_t seed);
+
+// The time at one start of a node: a few ticks below `clock_start`.
+std::chrono::milliseconds DrawStartTime(const Settings& settings,
+                                        uint64_t seed);
+
+// Returns `settings` without the limits that can forbid progress, as an
+// operator would raise them; nothing if it has none.
+std::optional<Settings> WithRaisedLimits(Settings settings);
 
 // The caller sets the executor, the watcher and `on_failure`.
 raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id);

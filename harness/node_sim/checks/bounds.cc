@@ -26,12 +26,12 @@ bool IsReceivedFile(const std::string& name) {
 
 }  // namespace
 
-// Besides the batches there may be a round of queries, a TakePicture, and the
-// snapshots to restore. No run gets many of those while its worker is stalled.
+// Besides the batches there may be a round of queries, a TakePicture, a
+// Restore, and the task that resumes after `result_bytes_max`.
 void Bounds::CheckQueues() {
-  constexpr uint64_t kOtherTasksMax = 16;
+  constexpr uint64_t kSingleTasks = 4;
   const uint64_t tasks = process_.executor().queued(WorkerId::kApply);
-  if (tasks > run_.settings.batches_max + kOtherTasksMax) {
+  if (tasks > run_.settings.batches_max + kSingleTasks) {
     run_.events.Violate(kResourcesAreBounded, "apply_queue",
                         "node {} has {} tasks for its state machine, but "
                         "batches_max is {}",
@@ -65,6 +65,10 @@ void Bounds::CheckCompaction(raft::Index applied, raft::Index loaded) {
   if (!has_compacted_) return;
   const uint64_t kept = snapshot_ + 1 - std::min(glance.first, snapshot_ + 1);
   const uint64_t unapplied = snapshot_ - std::min(snapshot_, applied);
+  if (glance.soft_state.role != raft::Role::kLeader && machine_.opened_at() &&
+      kept > std::max(run_.settings.log_kept, unapplied)) {
+    run_.events.Reach(invariants::Milestone::kLogKeptForAbsent);
+  }
   if (kept <= std::max(run_.settings.log_kept_max, unapplied)) return;
   run_.events.Violate(kResourcesAreBounded, "log_kept",
                       "node {} keeps {} entries before its snapshot at index "
@@ -100,7 +104,8 @@ void Bounds::CheckSnapshotIsNotDue() {
       bytes += raft::LogSizes::kOverheadBytes +
                run_.oracle.log()[at].entry.data.size();
     }
-    is_due = bytes >= std::max(kSnapshotLogBytes, run_.snapshot_bytes[node_]);
+    is_due = bytes >= std::max(run_.settings.snapshot_log_bytes_min,
+                               run_.snapshot_bytes[node_]);
   }
   if (!is_due) return;
   run_.events.Violate(kResourcesAreBounded, "snapshot_due",
@@ -113,7 +118,7 @@ void Bounds::CheckSnapshotIsNotDue() {
 // received. Each kind of file has its own bound, so that a single leak shows.
 void Bounds::CheckOpenFiles() {
   const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
-  uint64_t segments = kOpenSegmentsMax;
+  uint64_t segments = run_.settings.open_segments_max;
   uint64_t sent = chunks ? run_.settings.setup.total() - 1 : 0;
   uint64_t received = chunks ? 1 : 0;
   for (const auto& [handle, name] : disk_.open_files()) {

@@ -203,9 +203,7 @@ raft::Result<std::string> CheckedMachine::Changed(
     stored_.CheckRefusalIsDurable(entry.index);
   }
   std::string result = Guarded("Changed", [&] {
-    Committed committed = WithWorkloadContext(entry, change);
-    run_.CheckNotRefused(committed);
-    return run_.oracle.Apply(instance_, std::move(committed));
+    return run_.oracle.Apply(instance_, WithWorkloadContext(entry, change));
   });
   if (disk_error_) return std::unexpected(*disk_error_);
   return result;
@@ -337,6 +335,13 @@ raft::Result<void> CheckedMachine::RestoreFrom(const raft::Snapshot& head,
 raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
                                         bool in_pieces) {
   if (!MayRun("Restore", WorkerId::kApply)) return {};
+  const uint64_t round = executor_.rounds(WorkerId::kLoop);
+  if (std::exchange(restore_round_, round) == round) {
+    run_.events.Violate(kResourcesAreBounded, "queued_snapshots",
+                        "node {} had queued the snapshot at index {} behind "
+                        "another one for its state machine",
+                        instance_.node, snapshot.index);
+  }
   failed_ = Fails(faults_.restore_fails, "Restore");
   if (failed_) return InjectedError();
   Guarded("Restore",

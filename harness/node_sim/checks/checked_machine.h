@@ -114,6 +114,7 @@ class CheckedMachine final : public raft::StateMachine {
   // The bytes of the results since the loop ran last, in this round.
   uint64_t result_bytes_ = 0;
   uint64_t loop_round_ = 0;
+  std::optional<uint64_t> restore_round_;    // The loop's, at the last Restore.
   std::map<uint32_t, QueryResult> results_;  // By operation.
 };
 

@@ -173,7 +173,8 @@ void CoreProbe::BeginFinishing() {
 }
 
 void CoreProbe::HandedOut(const raft::Batch& batch) {
-  run_.log_checks.HandedOut(id_, batch);
+  run_.log_checks.HandedOut(batch);
+  run_.call_entries.HandedOut(batch);
   if (!is_open_) return;
   NodeMember& member = run_.member(id_);
   auto& out = member.handed_out().batches.emplace_back();
@@ -213,9 +214,12 @@ void CoreProbe::Rejected(const raft::Error& error) {
 
 void CoreProbe::Said(const raft::Message& message) {
   output_.sent.push_back(message);
+  // The node has added its applied index to the core's message.
+  if (message.type == raft::MessageType::kHeartbeatResp)
+    output_.sent.back().index = 0;
   read_checks_.Said(message);
   goals_.Said(message);
-  run_.log_checks.Said(id_, message);
+  run_.call_entries.Said(id_, message);
 }
 
 void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
@@ -223,12 +227,23 @@ void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
                       const raft::HardState* hard_state) {
   goals_.Wrote(snapshot, entries);
   if (!is_open_) return;
+  if (snapshot != nullptr &&
+      std::ranges::any_of(driver_->appending(), [](const raft::Message& write) {
+        return write.snapshot != nullptr;
+      })) {
+    run_.events.Violate(
+        kResourcesAreBounded, "unwritten_snapshots",
+        "node {} queues the snapshot at index {} behind another "
+        "one for its log",
+        id_, snapshot->index);
+  }
   raft::Index& untouched = run_.member(id_).untouched();
   if (snapshot != nullptr) loaded_ = snapshot->index;
   if (snapshot != nullptr) untouched = std::min(untouched, loaded_);
   if (!entries.empty()) untouched = std::min(untouched, entries[0].index - 1);
   for (const raft::Entry& entry : entries) {
     run_.entries.try_emplace({entry.index, entry.term}, entry);
+    run_.call_entries.Wrote(entry);
   }
   if (!entries.empty()) output_.written_from = entries.front().index;
   // Raft needs an fsync unless only the commit index has changed.
@@ -243,9 +258,34 @@ void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
                             executor_.queued(WorkerId::kAppend) + 1);
 }
 
+// With a state on disk, a batch may wait for the log instead.
+void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
+  constexpr uint64_t kTimeouts = 3;
+  const uint64_t rounds = executor_.rounds(WorkerId::kApply);
+  const bool waits =
+      std::exchange(apply_rounds_, rounds) == rounds &&
+      glance.soft_state.role == raft::Role::kLeader &&
+      !run_.member(id_).handed_out().batches.empty() &&
+      (!machine_.opened_at() || executor_.queued(WorkerId::kAppend) +
+                                        executor_.queued(WorkerId::kLoop) ==
+                                    0);
+  stalled_ticks_ = waits ? stalled_ticks_ + 1 : 0;
+  // The first tick may have preceded the batch, and the second begins the wait.
+  if (stalled_ticks_ < 2 + (kTimeouts * core().config().election_tick) ||
+      !glance.complaint.empty() || glance.stopped) {
+    return;
+  }
+  run_.events.Violate(
+      "progress", "node.silent_stall",
+      "the state machine of leader {} has not run for {} ticks, "
+      "but the node reports no problem",
+      id_, stalled_ticks_);
+}
+
 void CoreProbe::Rested(const raft::Glance& glance,
                        const raft::ConfState& members) {
   Close();
+  if (ticked_) CheckStallIsReported(glance);
   // A node that does not lead counts all missed ticks as one.
   if (std::exchange(ticked_, false)) run_.member(id_).missed_ticks() = 0;
   read_checks_.Rested(glance, members);
@@ -270,6 +310,15 @@ void CoreProbe::CheckCauses(NodeMember& member) {
   };
   add(core().messages(), messages_);
   add(core().messages_after_append(), messages_after_append_);
+  for (const raft::Message& message : made_) {
+    if (message.type != raft::MessageType::kApp || !message.entries.empty())
+      continue;
+    const auto* const peer = core().tracker().progress().Find(message.to);
+    if (peer != nullptr && peer->state == raft::ProgressState::kProbe &&
+        peer->append_paused && core().config().empty_repeated_probes) {
+      run_.events.Reach(invariants::Milestone::kProbeRepeatedEmpty);
+    }
+  }
   if (step_.ticks != 0 && member.memory().promise > step_.ticks &&
       step_.before.role == raft::Role::kFollower &&
       step_.after.role != raft::Role::kFollower && !made_.empty()) {

@@ -64,6 +64,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   void BeginFinishing();
   void Close();
   void CheckCauses(NodeMember& member);
+  void CheckStallIsReported(const raft::Glance& glance);
   void FollowCompaction(NodeMember& member);
 
   RunState& run_;
@@ -77,6 +78,10 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   raft::Index loaded_ = 0;
   // For each write that waits, the number of its task in the append worker.
   std::deque<uint64_t> waiting_writes_;
+  // Ticks in a row at which a leader's batch waited, and the apply thread's
+  // rounds at the last one.
+  uint64_t stalled_ticks_ = 0;
+  uint64_t apply_rounds_ = 0;
   bool ticked_ = false;  // In this round of the loop.
 
   // Of the step that is open. The sizes are those before it.

@@ -12,6 +12,7 @@
 #include "raft/base/check.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
+#include "raft/cluster/node/durable_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/transport/peer_identity.h"
@@ -23,7 +24,7 @@ namespace {
 constexpr raft::Term kHighTerm = raft::Term{1} << 40U;
 
 // The workload's state machine could not read the wrapped commands in a backup.
-class InertMachine final : public raft::StateMachine {
+class InertMachine : public raft::StateMachine {
  public:
   raft::Result<std::string> Apply(const raft::Entry& /*entry*/) override {
     return {};
@@ -40,6 +41,39 @@ class InertMachine final : public raft::StateMachine {
   raft::Result<void> Restore(const raft::Snapshot& /*snapshot*/) override {
     return {};
   }
+};
+
+// A state on disk that has nothing but its index.
+class IndexMachine final : public InertMachine {
+ public:
+  IndexMachine(RunState& run, raft::Index index) : run_(run), index_(index) {}
+
+  raft::Result<std::string> Apply(const raft::Entry& entry) override {
+    if (HasAllThrough(entry.index - 1)) index_ = entry.index;
+    return {};
+  }
+  bool Accepts(const raft::Entry& entry,
+               const raft::ConfChangeV2& /*change*/) override {
+    return !run_.accepted.contains(entry.index) || run_.accepted[entry.index];
+  }
+  raft::Result<std::string> Changed(
+      const raft::Entry& entry,
+      const raft::MembershipChange& /*change*/) override {
+    return Apply(entry);
+  }
+  raft::Result<void> Restore(const raft::Snapshot& snapshot) override {
+    if (snapshot.data.view() != raft::kCheckpointData) index_ = snapshot.index;
+    return {};
+  }
+  std::optional<raft::Index> DurableIndex() override { return index_; }
+
+  bool HasAllThrough(raft::Index index) const {
+    return run_.oracle.PositionAt(index_) >= run_.oracle.PositionAt(index);
+  }
+
+ private:
+  RunState& run_;
+  raft::Index index_;
 };
 
 class Impostor {
@@ -176,6 +210,39 @@ bool TestRolledBackMember(RunState& run, raft::NodeId id,
       "receives a heartbeat with the commit index {}.",
       id, process.log().LastIndex(), heartbeat.message.commit);
   impostor.ExpectStop(heartbeat, "replaced by an older copy");
+  return true;
+}
+
+bool TestOlderState(RunState& run, raft::NodeId id, SimFileSystem files,
+                    size_t position) {
+  const raft::Index index =
+      position == 0 ? 0 : run.oracle.log()[position - 1].entry.index;
+  run.events.Note("A copy of node {} starts with its state of index {}.", id,
+                  index);
+  IndexMachine machine(run, index);
+  NodeDisk disk(std::move(files));
+  Process process(disk, id);
+  const raft::Result<void> started = process.Launch(
+      NodeOptionsOf(run.settings, id), DiskOptionsOf(run.settings), machine);
+  if (!started) {
+    run.events.Note("It refuses: {}.", started.error().Text());
+    if (index <= disk.NewestSnapshot()) {
+      run.events.Reach(invariants::Milestone::kOlderStateRefused);
+    } else {
+      run.events.Panic(
+          id, fmt::format("a copy cannot start: {}", started.error().Text()));
+    }
+    return true;
+  }
+  process.Drain();
+  const raft::Index applied = process.node().GetGlance().applied;
+  if (!machine.HasAllThrough(applied)) {
+    run.events.Violate(
+        kLostMembersStop, "older_state",
+        "node {} starts with a state of index {} and reports index "
+        "{} as applied, but the state lacks entries in between",
+        id, index, applied);
+  }
   return true;
 }
 

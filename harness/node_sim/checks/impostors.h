@@ -25,4 +25,9 @@ bool TestRolledBackMember(RunState& run, raft::NodeId id,
 bool TestForeignMember(RunState& run, raft::NodeId id, Process& peer,
                        bool other_members);
 
+// Starts a copy of the member on `files` and on its state at `position`. It
+// must refuse to start, or bring that state up to date without a gap.
+bool TestOlderState(RunState& run, raft::NodeId id, SimFileSystem files,
+                    size_t position);
+
 }  // namespace harness::node_sim

@@ -77,13 +77,13 @@ void ChunkGoals::Restarted(raft::Index loaded) {
 }
 
 void NodeGoals::Proposing(const Operation& command) {
-  Proposals& calls = proposals_[command.number];
+  Proposals& calls = proposals_[command.sent_as];
   ++calls.open;
   ++calls.unforwarded;
 }
 
 void NodeGoals::JoinedBatch(const Operation& command) {
-  if (member().leads()) batched_.insert(command.number);
+  if (member().leads()) batched_.insert(command.sent_as);
 }
 
 void NodeGoals::Ended(const Operation& operation, const raft::Answer& answer) {
@@ -97,8 +97,8 @@ void NodeGoals::Ended(const Operation& operation, const raft::Answer& answer) {
     if (!member().leads()) events.Reach(Milestone::kReadForwarded);
     return;
   }
-  batched_.erase(operation.number);
-  ended_.push_back(operation.number);
+  batched_.erase(operation.sent_as);
+  ended_.push_back(operation.sent_as);
   if (refused) events.Reach(Milestone::kProposalDropped);
   if (answer.reason == raft::Reason::kNoSpace) {
     events.Reach(Milestone::kProposalRefusedForSpace);
@@ -168,6 +168,34 @@ void NodeGoals::Wrote(const raft::SnapshotPtr& snapshot,
   if (joined > 0) run_.events.Reach(Milestone::kProposalsBatched);
 }
 
+void NodeGoals::CountComplaints(const std::string& complaint) {
+  if (complaint == complaint_) return;
+  for (const auto& [text, goal] :
+       {std::pair("no progress", Milestone::kStalledMachineReported),
+        std::pair("after another", Milestone::kSnapshotLoopReported),
+        std::pair("the state has", Milestone::kSnapshotTooLarge)}) {
+    if (complaint.contains(text) && !complaint_.contains(text)) {
+      run_.events.Reach(goal);
+    }
+  }
+  complaint_ = complaint;
+}
+
+void NodeGoals::Received(const Packet& packet, bool has_unfinished_snapshot) {
+  using enum raft::MessageType;
+  const raft::Message& message = packet.message;
+  if (message.type == kSnap && has_unfinished_snapshot) {
+    run_.events.Reach(Milestone::kSnapshotsOverlapped);
+  } else if (message.type == kProp && packet.arrived &&
+             !run_.settings.IsOlderLeader(node_)) {
+    run_.events.Reach(Milestone::kProposalDuplicated);
+  } else if (message.type == kReadIndexResp && message.reject &&
+             message.commit == 0 && !packet.arrived && member().up() &&
+             message.entries.front().index <= member().View().applied) {
+    run_.events.Reach(Milestone::kReceiptOvertaken);
+  }
+}
+
 void NodeGoals::Rested(const raft::Glance& glance) {
   chunks_.Committed(glance.commit);
   const bool leads = glance.soft_state.role == raft::Role::kLeader;
@@ -180,6 +208,7 @@ void NodeGoals::Rested(const raft::Glance& glance) {
       glance.complaint.contains("the disk of this member")) {
     run_.events.Reach(Milestone::kSickLeaderYielded);
   }
+  CountComplaints(glance.complaint);
   // A call may end in the round that still forwards it.
   for (const uint32_t number : ended_) {
     Proposals& calls = proposals_[number];

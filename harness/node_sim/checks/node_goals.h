@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "harness/node_sim/backend/events.h"
@@ -68,6 +69,9 @@ class NodeGoals {
   void JoinedBatch(const Operation& command);
   void Ended(const Operation& operation, const raft::Answer& answer);
 
+  // The node has taken `packet` from its transport.
+  void Received(const Packet& packet, bool has_unfinished_snapshot);
+
   // As in raft::Watcher.
   void Heard(const raft::Message& message);
   void Said(const raft::Message& message);
@@ -83,6 +87,7 @@ class NodeGoals {
     uint64_t unforwarded = 0;
   };
 
+  void CountComplaints(const std::string& complaint);
   const DrivenMember& member() const { return run_.world->driven(node_); }
 
   RunState& run_;
@@ -93,6 +98,7 @@ class NodeGoals {
   std::set<uint32_t> batched_;
   std::vector<uint32_t> ended_;  // In this round.
   raft::EntryId ids_entry_;      // The last one, until it is applied.
+  std::string complaint_;        // After the last round.
   bool began_transfer_ = false;  // In this round.
 };
 

@@ -101,13 +101,13 @@ bool Oracle::Append(const Instance& instance, Committed committed) {
     ++committed.commands;
     const auto [first, is_new] =
         applied_.emplace(committed.operation->number, committed.entry.index);
-    committed.is_repeat = !is_new;
-    // Without retries, neither a client nor the network repeats a proposal.
-    if (committed.is_repeat && !workload_.retries) {
+    committed.is_repeat = !is_new && workload_.retries;
+    // CallEntries counts the copies of equal commands.
+    if (!is_new && !workload_.retries && !operations_.equal_bytes()) {
       events_.Violate("only_calls_are_applied", "node.applied_twice",
                       "node {} applies {}, a copy of entry {}. Cause: the "
                       "library duplicated the command, since no client resent "
-                      "it and the network did not duplicate it",
+                      "it",
                       instance.node, Describe(committed), first->second);
       return false;
     }

@@ -32,8 +32,12 @@ void ReadChecks::Heard(const raft::Message& message) {
   } else if (SupportsReads(message.type)) {
     contact_tick_ = now();
   }
-  if (message.type == raft::MessageType::kHeartbeatResp) {
-    promised_until_ = std::max(promised_until_, now() + message.reject_hint);
+  // The voter's first tick may follow at once, so a promise of n ticks covers
+  // only n - 1 whole ticks of this clock, the current one included.
+  if (message.type == raft::MessageType::kHeartbeatResp &&
+      message.reject_hint >= 2) {
+    promised_until_ =
+        std::max(promised_until_, now() + message.reject_hint - 2);
   }
   if (message.type != raft::MessageType::kReadIndexResp) return;
   const auto request = run_.read_requests.find(ReadContextOf(message));

@@ -1,6 +1,7 @@
 // Applier: a state machine and its place in the log.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -29,13 +30,21 @@ struct PictureAt {
   ConfState members;
 };
 
+// What the loop and the apply thread tell each other in the middle of a batch.
+struct ApplySignals {
+  std::atomic<Index> applied = 0;
+  std::atomic<uint64_t> queries = 0;  // That have returned.
+  std::atomic<bool> stopped = false;  // No further entry is to be applied.
+};
+
 // Single-threaded: it belongs to the apply thread.
 class Applier {
  public:
   // The state already has the entries up to `durable`. They and older snapshots
-  // only advance the place.
-  explicit Applier(StateMachine& machine, Index durable = 0)
-      : machine_(&machine), state_index_(durable) {}
+  // only advance the place. `signals`, if any, outlive it.
+  explicit Applier(StateMachine& machine, Index durable = 0,
+                   ApplySignals* signals = nullptr)
+      : machine_(&machine), signals_(signals), state_index_(durable) {}
 
   // Returns an answer for each entry. After an error, of this or of Install,
   // there is no state that anything could follow on: each call says it again.
@@ -53,20 +62,27 @@ class Applier {
   // Makes a state on disk durable, and checks the index that it then reports.
   Result<void> Flush();
   std::string Query(std::string_view question) {
-    return machine_->Query(question);
+    std::string result = machine_->Query(question);
+    if (signals_ != nullptr) ++signals_->queries;
+    return result;
   }
   PictureAt TakePicture() {
     return {machine_->TakePicture(), place_, members_};
   }
   // Records that the state machine has thrown, which leaves its state unknown.
   void SetFailure(const Error& error) { failure_ = error; }
-  // After a failure the state machine is neither queried nor snapshotted.
-  bool failed() const { return failure_.has_value(); }
+  // After a failure or a stop, the state machine is neither queried nor
+  // snapshotted.
+  bool failed() const { return failure_.has_value() || stopped(); }
   // The last entry that was applied.
   const EntryId& place() const { return place_; }
 
  private:
+  bool stopped() const { return signals_ != nullptr && signals_->stopped; }
+  void Advance(EntryId place, const ConfState& members);
+
   StateMachine* machine_;
+  ApplySignals* signals_;
   Index state_index_;  // Of the last entry or snapshot in the state.
   std::optional<Error> failure_;
   EntryId place_;

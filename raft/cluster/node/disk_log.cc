@@ -371,6 +371,7 @@ void DiskLog::DiscardFailedSaves(Index recorded) {
 Result<void> DiskLog::Stop(std::chrono::steady_clock::time_point deadline) {
   reader_.Close();
   append_.Post([this] {
+    if (std::exchange(closed_, true)) return;
     if (append_failure_) return appender_.Abandon();
     if (const Result<void> closed = appender_.Close(); !closed) {
       append_failure_ = closed.error();

@@ -119,6 +119,7 @@ class DiskLog : public LogStore {
   const std::optional<std::string> identity_;
   // The append thread's. After it is set, nothing more is written.
   std::optional<Error> append_failure_;
+  bool closed_ = false;             // The append thread's.
   LeanView view_;                   // The loop's.
   durable::DiskAppender appender_;  // The append thread's.
   Worker* loop_ = nullptr;

@@ -10,7 +10,8 @@
 namespace raft {
 
 // Keeps one running total for each 4 KiB or more, so results are rounded to
-// such steps. Single-threaded.
+// such steps. The steps of a long log are longer, which bounds its memory.
+// Single-threaded.
 class LogSizes {
  public:
   // About what the log stores for an entry besides its data, with the hard

@@ -25,6 +25,7 @@
 #include "raft/cluster/node/loop/disk_health.h"
 #include "raft/cluster/node/loop/forwarding.h"
 #include "raft/cluster/node/loop/leader_watch.h"
+#include "raft/cluster/node/loop/leadership_transfers.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/loop/read_queue.h"
 #include "raft/cluster/node/loop/snapshot_schedule.h"
@@ -113,18 +114,18 @@ class Loop : private Effects {
   void End(const std::string& why);
   void Halt(const Error& error);
   void TickHealthAndPromise();
+  void Publish();
+  bool WouldPileUp(const Message& message) const;
   bool TakeTransferMessage(const Message& message);
   void TakeHeartbeatResponse(Message& response);
   void TakeForwarded(const Message& message);
   Result<void> Step(Message&& message);
-  void Publish();
   // loop_calls.cc
   CallId Open(uint64_t ticks, Reply reply);
   void Await(const Payload& data, uint64_t ticks, Reply reply);
   void Refuse(Reply reply, const Error& error) const;
   Result<void> Admit(const Payload& command);
   LogLoad Load(uint64_t command_bytes) const;
-  void EndTransfers();
   // loop_effects.cc
   void SendOrDefer(Message&& message);
   void AddToHeartbeatResponse(Message& response) const;
@@ -183,7 +184,7 @@ class Loop : private Effects {
   CampaignTimer campaign_timer_{driver_.node()};
   VoteFilter vote_filter_{driver_.node().core()};
   LeaderWatch leader_watch_{context_};
-  std::vector<loop_state::Handover> transfers_;
+  LeadershipTransfers transfers_{context_};
 
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.
   uint64_t proposed_bytes_ = 0;  // Admitted in this round, and not written yet.

@@ -126,6 +126,7 @@ Result<void> Node::Stop() {
     return raft::Fail(ErrorCode::kIo,
                       std::string(busy) + " did not stop in time");
   }
+  const std::lock_guard lock(log_stop_mutex_);
   return log_->Stop(deadline);
 }
 

@@ -62,7 +62,8 @@ class Node : private Receiver {
   // Ends all calls at once, then waits, not longer than options.stop_timeout,
   // until all is written and the threads have ended. kIo if a write has failed
   // or that was not enough; then the destructor waits for the rest. May be
-  // called again, and from several threads.
+  // called again, and from several threads. The state machine finishes only its
+  // current call; the next start applies the remaining entries.
   Result<void> Stop();
 
   // Has a command applied to the state machine, and brings its answer.
@@ -150,6 +151,7 @@ class Node : private Receiver {
   std::optional<Stopwatch> stopwatch_;  // The loop's.
   std::unique_ptr<PeriodicTimer> pulse_;
   std::once_flag stopped_;
+  std::mutex log_stop_mutex_;  // LogStore::Stop gets one call at a time.
 };
 
 }  // namespace raft

@@ -48,7 +48,8 @@ struct NodeOptions {
   // logger is called from the loop. Its storage writes are asynchronous, and
   // `applied` is the newest snapshot's, whatever is said here. With
   // disable_proposal_forwarding a follower refuses calls for the leader;
-  // without it passes them on, and their bytes must be unique (open_calls.h).
+  // without it passes them on. Their bytes must be unique only with
+  // `old_changes` or a leader before version 0.6.0.
   Config config;
   // Whom a new cluster begins with, if there is nothing in the log. Empty: the
   // node waits to be added.
@@ -78,8 +79,9 @@ struct NodeOptions {
   uint64_t snapshot_every = kSnapshotAutomatically;
   // So many entries before a snapshot are kept, for those who lag a little, and
   // as many more as a peer that is heard from still needs, up to the second.
+  // By default only `log_kept_bytes_max` bounds those.
   uint64_t log_kept = 1'000;
-  uint64_t log_kept_max = 100'000;
+  uint64_t log_kept_max = kUnlimited;
 
   // Hears of all that the node does, and outlives it. Null: nobody does.
   Watcher* watcher = nullptr;
@@ -97,8 +99,9 @@ struct NodeOptions {
   // With kSnapshotAutomatically, a snapshot is due once the log since the last
   // one is as large as that snapshot, and has at least this many bytes.
   uint64_t snapshot_log_bytes_min = 16 << 20;
-  // A larger snapshot is not made: the log stays, and Glance::complaint reports
-  // it. There is no limit if the state machine restores in pieces, the log is a
+  // A larger snapshot is not made, and Glance::complaint reports it. The log
+  // stays; with a state on disk only up to `log_kept_bytes_max`.
+  // There is no limit if the state machine restores in pieces, the log is a
   // DiskLog, and every member has announced version 0.4.0 or later.
   uint64_t snapshot_bytes_max = kSnapshotDataBytesMax;
   // The bounds in bytes that go with `log_kept` and `log_kept_max`. The second
@@ -111,14 +114,13 @@ struct NodeOptions {
 
   // Decides whether a command may enter the log; null admits all. The loop
   // calls it before it proposes a command, and on the leader for a forwarded
-  // one. An error refuses it with Reason::kNoSpace; a forwarded one is dropped
-  // instead, unless `delivers_at_most_once`.
+  // one. An error refuses it with Reason::kNoSpace.
   std::function<Result<void>(std::string_view command, const LogLoad& load)>
       admit = nullptr;
 
-  // No message is ever duplicated, so a follower can be told that the leader
-  // has refused its proposal. Node::Start sets this if the transport promises
-  // it.
+  // No message is ever duplicated, so even a member that cannot recognize a
+  // duplicate may refuse a forwarded proposal. Node::Start sets this if the
+  // transport promises it.
   bool delivers_at_most_once = false;
 
   // The clock that ticks are counted on. Null: the executor's.
@@ -136,11 +138,13 @@ struct NodeOptions {
   std::chrono::microseconds batch_delay_max{0};
 
   // The state machine gets no more work while its results that the loop has not
-  // handed out or dropped have this many bytes.
+  // handed out or dropped have this many bytes. A follower keeps as many again
+  // for forwarded calls whose receipts are late.
   uint64_t result_bytes_max = 16 << 20;
   // A leader whose disk is stalled or full transfers leadership to a healthy
   // member, and a follower with such a disk lets the others campaign first
-  // (disk_health.h). Glance::complaint reports the disk in either case.
+  // (disk_health.h). So it is with a state machine that hangs.
+  // Glance::complaint reports the cause in either case.
   bool yields_when_sick = true;
 
   // Called from the loop when this node learns of a leader or of its new term,

@@ -18,6 +18,8 @@ namespace {
 Result<Driver> MakeDriver(NodeOptions& options, const Storage& log) {
   const Result<SnapshotPtr> snapshot = log.Snapshot();
   if (!snapshot) return std::unexpected(snapshot.error());
+  options.config.lease_margin =
+      std::max(options.config.lease_margin, kLeaseMarginMin);
   options.config.async_storage_writes = true;
   options.config.applied = (*snapshot)->index;
   Result<RawNode> node = RawNode::Create(options.config, log);

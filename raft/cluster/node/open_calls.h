@@ -16,6 +16,18 @@ namespace raft {
 
 using CallId = uint64_t;
 
+// Ends the calls that wait for entries which OpenCalls does not know.
+class AppliedListener {
+ public:
+  virtual ~AppliedListener() = default;
+  virtual void OnApplied(const Entry& entry, const Answer& answer) = 0;
+  virtual void OnSnapshot(Index index) = 0;
+};
+
+inline bool IsLaterEntry(const EntryId& entry, const EntryId& other) {
+  return std::pair(entry.term, entry.index) > std::pair(other.term, other.index);
+}
+
 // A call whose time is up, or that is ended otherwise, is gone: to answer it
 // again does nothing. Single-threaded.
 class OpenCalls {
@@ -30,13 +42,18 @@ class OpenCalls {
   // Ends all.
   void FailAll(Reason reason, const std::string& detail);
 
+  // Meet and SkipTo also call `listener`, unless it is null.
+  void Notify(AppliedListener* listener) { listener_ = listener; }
+
   // `call` has appended the entry at `place`, here.
   void AwaitAt(EntryId place, CallId call);
   // `call` has passed `data` on to another node, which gives it a place. It is
   // known again by its bytes; so these must be unique, by a client's id and a
   // number in them, say: equal bytes are the same request, sent again.
-  // `term` is the one in which it was passed on.
-  void AwaitCopy(const Payload& data, CallId call, Term term = kUnlimited);
+  // `term` is the one in which it was passed on. Only an entry that is later
+  // than `after` answers it. This serves leaders that send no receipts.
+  void AwaitCopy(const Payload& data, CallId call, Term term = kUnlimited,
+                 EntryId after = {});
   bool has_copies() const { return !copies_.empty(); }
   // Called when copies leave the node. Returns the newest call so far.
   CallId MarkCopiesSent() { return sent_through_ = last_; }
@@ -65,6 +82,7 @@ class OpenCalls {
     Payload data;
     CallId call = 0;
     Term term = 0;
+    EntryId after = {};
     bool repeated = false;    // The same bytes were sent more than once.
     bool superseded = false;  // At the last tick already.
   };
@@ -74,6 +92,7 @@ class OpenCalls {
   };
 
   std::map<CallId, Call> calls_;
+  AppliedListener* listener_ = nullptr;
   CallId last_ = 0;
   CallId sent_through_ = 0;
   std::multimap<Index, Place> places_;

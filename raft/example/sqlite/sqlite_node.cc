@@ -68,7 +68,7 @@ std::string Respond(raft::Node& node, const std::string& request) {
   if (const auto leader = node.WaitForLeader(kDeadlineTicks); !leader) {
     return "refused: " + std::string(leader.error().Text());
   }
-  // A follower recognizes its commands by their bytes, so they must differ.
+  // Under a leader before version 0.6.0, commands must differ in their bytes.
   const raft::Payload command(key + " " + std::to_string(amount) + " " +
                               std::to_string(raft::ThreadExecutor().Random()));
   const raft::Answer answer = verb == "add"

@@ -27,6 +27,13 @@ Result<void> RestoreChecked(StateMachine& machine, const Snapshot& head,
 
 }  // namespace
 
+void Applier::Advance(EntryId place, const ConfState& members) {
+  place_ = place;
+  members_ = members;
+  if (signals_ == nullptr) return;
+  signals_->applied.store(place.index, std::memory_order_relaxed);
+}
+
 Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
                                                 size_t first,
                                                 uint64_t bytes_max) {
@@ -35,6 +42,7 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
   uint64_t bytes = 0;
   for (const Entry& entry : std::span(batch.entries).subspan(first)) {
     if (bytes >= bytes_max) break;
+    if (stopped()) return Fail(ErrorCode::kStopped);
     RAFT_CHECK(entry.index == place_.index + 1,
                "cannot apply entry {} after entry {}", entry.index,
                place_.index);
@@ -62,14 +70,14 @@ Result<std::vector<std::string>> Applier::Apply(const Batch& batch,
     }
     bytes += answer->size();
     answers.push_back(std::move(*answer));
-    place_ = {entry.term, entry.index};
-    members_ = batch.members;
+    Advance({entry.term, entry.index}, batch.members);
   }
   return answers;
 }
 
 Result<void> Applier::Install(const Snapshot& snapshot, SnapshotSource* data) {
   if (failure_) return std::unexpected(*failure_);
+  if (stopped()) return Fail(ErrorCode::kStopped);
   if (snapshot.index <= place_.index) return {};
   Result<void> restored;
   if (snapshot.index > state_index_) {
@@ -81,8 +89,7 @@ Result<void> Applier::Install(const Snapshot& snapshot, SnapshotSource* data) {
     failure_ = restored.error();
     return restored;
   }
-  place_ = {snapshot.term, snapshot.index};
-  members_ = snapshot.conf_state;
+  Advance({snapshot.term, snapshot.index}, snapshot.conf_state);
   return {};
 }
 

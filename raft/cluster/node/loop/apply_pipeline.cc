@@ -130,8 +130,6 @@ void ApplyPipeline::Applied(const Batch& batch, size_t first,
   }
   for (size_t i = first; i < end && !loop_.stopped; ++i) {
     const Entry& entry = batch.entries[i];
-    // A replayed entry has no result. A retry of it waits for its own copy.
-    if (entry.index <= loop_.durable.index.value_or(0)) continue;
     Answer answer = {.outcome = Outcome::kApplied,
                      .place = {entry.term, entry.index},
                      .value = std::move((*answers)[i - first])};
@@ -144,15 +142,31 @@ void ApplyPipeline::Applied(const Batch& batch, size_t first,
   }
 }
 
+ApplyProgress ApplyPipeline::Progress(bool querying) const {
+  const bool has_work = querying || !loop_.driver.applying().empty();
+  return {.applied = signals_.applied,
+          .queries = signals_.queries,
+          .expected = restoring() || (has_work && !held_),
+          .restoring = restoring()};
+}
+
 void ApplyPipeline::Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file) {
-  ++restoring_;
   loop_.calls.SkipTo(snapshot->index);
+  if (restoring()) {
+    next_snapshot_ = snapshot;
+    std::swap(next_file_, file);
+    if (file != nullptr) store_->Release(std::move(file));
+    return;
+  }
+  ++restoring_;
   queue_.Post([this, snapshot, file = std::move(file)] {
     auto restored = applier_.Install(*snapshot, file.get());
     loop_.workers.loop.Post([this, restored = std::move(restored)] {
       RAFT_CHECK(restoring_ > 0, "restore completed with no snapshot pending");
       --restoring_;
       if (!restored) loop_.halt(restored.error());
+      if (!holds_snapshot() || loop_.stopped) return;
+      Restore(std::exchange(next_snapshot_, nullptr), std::move(next_file_));
     });
   });
 }

@@ -13,6 +13,7 @@
 #include "raft/cluster/node/applier.h"
 #include "raft/cluster/node/identity_keeper.h"
 #include "raft/cluster/node/loop/apply_queue.h"
+#include "raft/cluster/node/loop/disk_health.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/snapshot_store.h"
 #include "raft/cluster/state_machine.h"
@@ -40,8 +41,14 @@ class ApplyPipeline {
   // As in Effects, during HandOut.
   bool Accepts(const Entry& entry, const ConfChangeV2& change);
   void ChangeFailed(const Error& error);
-  // `file`, unless it is null, has the data.
+  // `file`, unless it is null, has the data. The apply thread gets one snapshot
+  // at a time, and only the newest one waits for it.
   void Restore(const SnapshotPtr& snapshot, SnapshotFilePtr file);
+  // True while one waits. A query must not overtake it.
+  bool holds_snapshot() const { return next_snapshot_ != nullptr; }
+  // The apply thread finishes its current call, and drops the rest.
+  void Stop() { signals_.stopped = true; }
+  ApplyProgress Progress(bool querying) const;
   // The log's oldest write is durable. Returns false if it is the driver's.
   bool TakeOwnWrite();
   size_t own_writes() const { return held_ ? 1 : 0; }
@@ -70,12 +77,16 @@ class ApplyPipeline {
   StateMachine& machine_;
   IdentityKeeper& identity_;
   const std::function<void(const Batch&)> finish_;
-  Applier applier_{machine_, loop_.durable.index.value_or(0)};
+  SnapshotStore* const store_ = loop_.log.StreamSnapshots();  // May be null.
+  ApplySignals signals_;
+  Applier applier_{machine_, loop_.durable.index.value_or(0), &signals_};
   ApplyQueue queue_{loop_.workers.loop, loop_.workers.apply,
                     loop_.options.result_bytes_max};
   // The batches and the snapshots that the apply thread has.
   size_t batches_out_ = 0;
   size_t restoring_ = 0;
+  SnapshotPtr next_snapshot_;
+  SnapshotFilePtr next_file_;
   std::optional<MembershipChange> change_;  // Of the batch that is handed out.
   Index last_change_ = 0;                   // That was handed out.
   bool must_store_refusal_ = false;         // Of `change_`.

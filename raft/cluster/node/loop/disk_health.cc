@@ -17,8 +17,9 @@ namespace {
 constexpr uint64_t kSlowTimeouts = 1;
 constexpr uint64_t kStalledTimeouts = 3;
 constexpr uint64_t kUnfitTimeouts = 10;
-// An unfit member may be the only one whose log can win an election.
-constexpr uint64_t kUnfitCampaignTimeouts = 5;
+// An unfit member may be the only one whose log can win an election, or all
+// members may be unfit. The healthy ones have campaigned by this time.
+constexpr uint64_t kUnfitCampaignTimeouts = 2;
 // A leader accepts no proposals during a transfer, so it repeats failed ones
 // ever less often, at most this many doublings apart.
 constexpr uint64_t kBackoffDoublingsMax = 5;
@@ -32,6 +33,18 @@ bool DiskHealth::HasWriteOlderThan(uint64_t timeouts) const {
 
 bool DiskHealth::IsStalled() const {
   return HasWriteOlderThan(kStalledTimeouts);
+}
+
+void DiskHealth::OnApplyProgress(const ApplyProgress& progress) {
+  const bool waits = progress.expected && progress == apply_;
+  apply_ticks_ = waits ? apply_ticks_ + 1 : 0;
+  apply_ = progress;
+}
+
+// A follower may take as long as it needs to restore a snapshot.
+bool DiskHealth::IsApplyStalled() const {
+  if (apply_.restoring && core().role() != Role::kLeader) return false;
+  return apply_ticks_ >= kStalledTimeouts * timeout();
 }
 
 void DiskHealth::OnWantedSnapshot(bool saved) {
@@ -49,6 +62,7 @@ bool DiskHealth::CannotSnapshot() const {
 DiskHealth::Condition DiskHealth::OwnCondition() const {
   if (!options_.yields_when_sick) return Condition::kHealthy;
   if (HasWriteOlderThan(kSlowTimeouts)) return Condition::kSlow;
+  if (apply_ticks_ >= kSlowTimeouts * timeout()) return Condition::kUnfit;
   return now_ < unfit_until_ ? Condition::kUnfit : Condition::kHealthy;
 }
 
@@ -56,6 +70,7 @@ DiskHealth::Condition DiskHealth::OwnCondition() const {
 void DiskHealth::ReportIn(Message& heartbeat_response) const {
   if (options_.old_changes) return;
   heartbeat_response.commit = std::to_underlying(OwnCondition());
+  heartbeat_response.index = apply_.applied;
 }
 
 // A later version may have more conditions.
@@ -66,7 +81,8 @@ void DiskHealth::OnHeartbeatResponse(const Message& response) {
   }
   const uint64_t known =
       std::min<uint64_t>(response.commit, std::to_underlying(Condition::kSlow));
-  reports_[response.from] = {static_cast<Condition>(known), now_};
+  reports_[response.from] = {static_cast<Condition>(known), now_,
+                             response.index};
 }
 
 void DiskHealth::Tick() {
@@ -86,7 +102,8 @@ void DiskHealth::Tick() {
     return now_ - report.second.tick > timeout();
   });
   const bool leads = core().role() == Role::kLeader;
-  if (leads && options_.yields_when_sick && (IsStalled() || IsFull())) {
+  const bool is_sick = IsStalled() || IsFull() || IsApplyStalled();
+  if (leads && options_.yields_when_sick && is_sick) {
     TransferLeadership();
   } else {
     attempts_ = 0;
@@ -121,6 +138,11 @@ NodeId DiskHealth::Successor() const {
       IsStalled() && own != nullptr
           ? std::min(own->match + 1, core().log().LastIndex())
           : 0;
+  // The entry itself may take that long, on every member.
+  const Index applied_min =
+      IsStalled() || IsFull()
+          ? 0
+          : std::min(apply_.applied + 1, core().log().committed());
   NodeId best = kNone;
   std::pair<uint64_t, Index> best_rank;
   for (const auto& [id, report] : reports_) {
@@ -128,7 +150,7 @@ NodeId DiskHealth::Successor() const {
     if (report.condition != Condition::kHealthy ||
         !tracker.voters().Contains(id) || progress == nullptr ||
         progress->state != ProgressState::kReplicate ||
-        progress->match < match_min) {
+        progress->match < match_min || report.applied < applied_min) {
       continue;
     }
     const auto tried = tried_in_.find(id);
@@ -151,6 +173,8 @@ void DiskHealth::TransferLeadership() {
   if (successor == kNone) return;
   Log(options_.config.logger, LogLevel::kWarn,
       "transferring leadership to member {}, because {}", successor, Problem());
+  // A successor with equally slow flushes must not pass the leadership back.
+  unfit_until_ = now_ + (kUnfitTimeouts * timeout());
   tried_in_[successor] = ++attempts_;
   next_attempt_ =
       now_ + (timeout() << std::min(attempts_, kBackoffDoublingsMax));
@@ -165,7 +189,12 @@ std::string DiskHealth::Problem() const {
         "election timeouts",
         kStalledTimeouts);
   }
-  return IsFull() ? "the disk of this member is nearly full" : "";
+  if (IsFull()) return "the disk of this member is nearly full";
+  if (!IsApplyStalled()) return {};
+  return fmt::format(
+      "the state machine of this member has made no progress after entry {} "
+      "for more than {} election timeouts",
+      apply_.applied, kStalledTimeouts);
 }
 
 std::vector<NodeId> DiskHealth::SickPeers() const {

@@ -1,8 +1,10 @@
-// DiskHealth: notices that a member's disk is stalled or full, and keeps such a
-// member from leading while another can (docs/kv-server.md, "A sick member").
+// DiskHealth: notices that a member's disk is stalled or full, or that its
+// state machine hangs, and keeps such a member from leading while another can
+// (docs/kv-server.md, "A sick member").
 //
 // Followers report their condition in the field `commit` of their heartbeat
-// responses, which older versions and etcd neither set nor read.
+// responses, and their applied index in `index`. Older versions and etcd
+// neither set nor read these.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +20,15 @@
 #include "raft/types.h"
 
 namespace raft {
+
+// What a state machine has done so far.
+struct ApplyProgress {
+  Index applied = 0;
+  uint64_t queries = 0;
+  bool expected = false;  // It has more to do.
+  bool restoring = false;
+  friend bool operator==(const ApplyProgress&, const ApplyProgress&) = default;
+};
 
 // Belongs to the node's loop.
 class DiskHealth {
@@ -37,7 +48,8 @@ class DiskHealth {
   void ReportIn(Message& heartbeat_response) const;
   void OnHeartbeatResponse(const Message& response);
 
-  // Called before each tick of the core.
+  // Both are called before each tick of the core.
+  void OnApplyProgress(const ApplyProgress& progress);
   void Tick();
   // For CampaignTimer::Tick.
   uint64_t TimeoutsBeforeCampaign() const;
@@ -51,18 +63,21 @@ class DiskHealth {
   // The values are sent to peers.
   enum class Condition : uint8_t {
     kHealthy = 0,
-    kUnfit = 1,  // It can vote, but was slow or full a short while ago.
-    kSlow = 2,   // A write has taken an election timeout, and is not done.
+    kUnfit =
+        1,      // It can vote, but was lately slow or full, or applies nothing.
+    kSlow = 2,  // A write has taken an election timeout, and is not done.
   };
   struct Report {
     Condition condition = Condition::kHealthy;
     uint64_t tick = 0;
+    Index applied = 0;
   };
 
   const Raft& core() const { return node_.core(); }
   uint64_t timeout() const { return options_.config.election_tick; }
   bool HasWriteOlderThan(uint64_t timeouts) const;
   bool IsStalled() const;
+  bool IsApplyStalled() const;
   bool IsFull() const { return full_ticks_ > timeout(); }
   bool CannotSnapshot() const;
   Condition OwnCondition() const;
@@ -75,6 +90,8 @@ class DiskHealth {
   uint64_t now_ = 0;                  // All times are in ticks.
   std::deque<uint64_t> write_ticks_;  // When each pending write began.
   uint64_t full_ticks_ = 0;           // For how long space has been low.
+  ApplyProgress apply_;
+  uint64_t apply_ticks_ = 0;  // For how long progress has been expected.
   uint64_t no_room_until_ = 0;
   uint64_t unfit_until_ = 0;
   uint64_t snapshot_failures_ = 0;    // In a row, as leader.

@@ -7,6 +7,9 @@ namespace raft {
 namespace {
 
 constexpr uint64_t kStepBytes = 4096;
+// A step has at least this share of the log before it. The number of steps then
+// grows only by about 11,000 when the log doubles.
+constexpr uint64_t kStepsPerLog = 16'384;
 
 }  // namespace
 
@@ -19,7 +22,9 @@ void LogSizes::Add(std::span<const Entry> entries) {
     const size_t count = steps_.size();
     const uint64_t total = count > 0 ? steps_[count - 1].total : dropped_;
     const uint64_t before = count > 1 ? steps_[count - 2].total : dropped_;
-    if (count == 0 || total - before >= kStepBytes) steps_.emplace_back();
+    const uint64_t step =
+        std::max(kStepBytes, (total - dropped_) / kStepsPerLog);
+    if (count == 0 || total - before >= step) steps_.emplace_back();
     steps_.back() = {entry.index, total + kOverheadBytes + entry.data.size()};
   }
 }

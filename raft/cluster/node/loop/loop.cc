@@ -63,7 +63,7 @@ void Loop::End(const std::string& why) {
   if (ended_) return;
   ended_ = true;
   reads_.Clear();
-  transfers_.clear();
+  apply_.Stop();
   calls_.FailAll(Reason::kStopped, why);
   batcher_.Close();
   Publish();
@@ -80,6 +80,7 @@ void Loop::Halt(const Error& error) {
 void Loop::Abort(const Error& error) {
   const bool stopped_in_order = ended_ && complaint_.empty();
   if (!std::exchange(ended_, true)) complaint_ = error.Text();
+  apply_.Stop();
   calls_.FailAll(Reason::kStopped, complaint_);
   batcher_.Close();
   {
@@ -101,6 +102,8 @@ void Loop::Work() {
   SaveIdentity();
   if (ended_) return;
   RunBatch(/*early=*/false);
+  forwarding_.SendReceipts();
+  transfers_.BeginWaiting();
   PublishIds();
   reads_.RequestConfirmation();
   do {
@@ -116,8 +119,8 @@ void Loop::Work() {
   }
   if (ended_) return;
   proposed_bytes_ = 0;
-  if (!context_.replaying()) reads_.StartQueries();
-  EndTransfers();
+  if (!context_.replaying() && !apply_.holds_snapshot()) reads_.StartQueries();
+  transfers_.EndFinished();
   if (snapshots_.IsReady()) {
     snapshots_.Make(AllowsLargeSnapshots() ? kUnlimited
                                            : options_.snapshot_bytes_max);
@@ -151,10 +154,13 @@ void Loop::Tick(uint64_t missed) {
   sender_.Tick();
   receiver_.Tick();
   reads_.Tick();
+  transfers_.Tick();
+  snapshots_.Tick();
 }
 
 // Once the promises of earlier runs have expired, a restart need not keep them.
 void Loop::TickHealthAndPromise() {
+  health_.OnApplyProgress(apply_.Progress(reads_.querying()));
   health_.Tick();
   vote_filter_.Tick();
   campaign_timer_.Tick(identity_.DefersToRecovery() || vote_filter_.HoldsTerm()
@@ -179,7 +185,13 @@ void Loop::Deliver(Message&& message) {
       (message.type == MessageType::kReadIndexResp && message.reject)) {
     return TakeForwarded(message);
   }
-  if (core().tracker().progress().Find(message.from) != nullptr) {
+  if (WouldPileUp(message)) return;
+  // The sender of this request is given as the member that is to lead.
+  if (message.type == MessageType::kTransferLeader) {
+    if (message.term == core().term() && transfers_.Lags(message.from)) {
+      return transfers_.Request(message.from, /*call=*/0);
+    }
+  } else if (core().tracker().progress().Find(message.from) != nullptr) {
     snapshots_.OnContact(message.from);
   }
   if (message.type == MessageType::kSnap) {
@@ -190,10 +202,27 @@ void Loop::Deliver(Message&& message) {
   if (vote_filter_.Drops(message)) return;
   if (message.type == MessageType::kHeartbeatResp) {
     TakeHeartbeatResponse(message);
+  } else if (message.type == MessageType::kHeartbeat) {
+    forwarding_.OnHeartbeat(message);
+    snapshots_.retention().OnHeartbeat(message);
   }
   campaign_timer_.OnMessage(message);
   // An error means that the node has no use for it.
   (void)Step(std::move(message));
+}
+
+// A member whose log completes no write still answers heartbeats, so the leader
+// keeps sending. It sends a dropped snapshot again once the log responds.
+bool Loop::WouldPileUp(const Message& message) const {
+  constexpr size_t kWaitingResponsesMax = 16'384;
+  if (message.type == MessageType::kSnap && core().log().HasPendingSnapshot()) {
+    return true;
+  }
+  const bool answered_at_once =
+      IsResponseMessage(message.type) ||
+      (message.type == MessageType::kHeartbeat && !core().uses_leases());
+  return !answered_at_once && driver_.CanSync() &&
+         driver_.appending().back().responses.size() >= kWaitingResponsesMax;
 }
 
 bool Loop::TakeTransferMessage(const Message& message) {
@@ -212,6 +241,7 @@ void Loop::TakeHeartbeatResponse(Message& response) {
                          response);
   }
   health_.OnHeartbeatResponse(response);
+  transfers_.OnResponse(response.from);
 }
 
 Result<void> Loop::Step(Message&& message) {
@@ -227,14 +257,16 @@ Result<void> Loop::Step(Message&& message) {
 // Strangers are heard for the sake of new leaders, who propose nothing to
 // others.
 void Loop::TakeForwarded(const Message& message) {
+  if (message.type != MessageType::kProp) return forwarding_.OnResponse(message);
   if (core().tracker().progress().Find(message.from) == nullptr) return;
-  if (message.type != MessageType::kProp) return forwarding_.OnRefusal(message);
   if (!forwarding_.Admits(message)) return;
   commits_.NoteForwarded(message.from);
   snapshots_.OnContact(message.from);
   if (options_.watcher != nullptr) options_.watcher->Heard(message);
   const Result<void> stepped = Step(Message(message));
-  if (!stepped && stepped.error().code == ErrorCode::kProposalDropped) {
+  if (stepped) {
+    forwarding_.OnAppended(message);
+  } else if (stepped.error().code == ErrorCode::kProposalDropped) {
     forwarding_.OnDropped(message);
   }
 }
@@ -290,6 +322,9 @@ void Loop::Publish() {
   glance.complaint =
       complaint_.empty() && !ended_ ? sender_.error() : complaint_;
   if (!ended_) {
+    if (snapshots_.problem() != complaint_) {
+      AddProblem(glance.complaint, snapshots_.problem());
+    }
     AddProblem(glance.complaint, identity_.Refusals());
     AddProblem(glance.complaint, health_.Problem());
     glance.load = Load(0);

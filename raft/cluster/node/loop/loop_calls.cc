@@ -36,6 +36,7 @@ CallId Loop::Open(uint64_t ticks, Reply reply) {
 // The node has taken a proposal: its call waits for the entry.
 void Loop::Await(const Payload& data, uint64_t ticks, Reply reply) {
   reply.SetBegun();
+  const bool idempotent = reply.idempotent();
   const CallId call = Open(ticks, std::move(reply));
   if (core().role() == Role::kLeader) {
     const EntryId place = core().log().LastEntryId();
@@ -44,7 +45,7 @@ void Loop::Await(const Payload& data, uint64_t ticks, Reply reply) {
                core().term(), place.index, place.term);
     calls_.AwaitAt(place, call);
   } else {
-    calls_.AwaitCopy(data, call, core().term());
+    forwarding_.Await({call, data, idempotent});
   }
 }
 
@@ -124,13 +125,9 @@ void Loop::Change(const ConfChangeV2& change, uint64_t ticks, Reply reply) {
                                     : node.ProposeConfChange(change);
   if (!proposed) {
     Refuse(std::move(reply), proposed.error());
-  } else if (core().role() == Role::kLeader &&
-             core().pending_conf_index() != core().log().LastIndex()) {
-    // An empty entry went into the log in its place.
-    const bool waits = core().pending_conf_index() > core().log().applied();
-    reply.Fail(waits ? Reason::kBusy : Reason::kRejected,
-               waits ? "another membership change is in progress"
-                     : "the change does not fit the current membership");
+  } else if (auto refusal = RefusalOfLastChange(core());
+             refusal && core().role() == Role::kLeader) {
+    reply.Give(*std::move(refusal));
   } else {
     Await(data, ticks, std::move(reply));
   }
@@ -157,24 +154,7 @@ void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
     return;
   }
   reply.SetBegun();
-  transfers_.push_back({to, Open(ticks, std::move(reply))});
-  if (core().lead() != to)
-    DriverFor(DriverInput::kCall).node().TransferLeader(to);
-}
-
-void Loop::EndTransfers() {
-  std::erase_if(transfers_, [this](const loop_state::Handover& transfer) {
-    if (core().lead() == transfer.to) {
-      calls_.Give(transfer.call,
-                  {.outcome = Outcome::kApplied, .place = {core().term(), 0}});
-    } else if (core().role() == Role::kLeader &&
-               core().lead_transferee() != transfer.to) {
-      calls_.Fail(
-          transfer.call, Reason::kDeadline,
-          "the leadership transfer did not finish within an election timeout");
-    }
-    return !calls_.Has(transfer.call);
-  });
+  transfers_.Request(to, Open(ticks, std::move(reply)));
 }
 
 void Loop::Capture(std::shared_ptr<PictureAt> state, uint64_t ticks,

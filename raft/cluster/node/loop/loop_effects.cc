@@ -29,6 +29,9 @@ void Loop::Send(Message&& message) {
     return;
   if (message.type == MessageType::kHeartbeatResp) {
     AddToHeartbeatResponse(message);
+  } else if (message.type == MessageType::kHeartbeat) {
+    forwarding_.OfferReceipts(message);
+    snapshots_.retention().ReportIn(message);
   }
   if (options_.watcher != nullptr) options_.watcher->Said(message);
   if (message.type == MessageType::kSnap) {

@@ -50,11 +50,13 @@ void OpenCalls::AwaitAt(EntryId place, CallId call) {
   places_.emplace(place.index, Place{place.term, call});
 }
 
-void OpenCalls::AwaitCopy(const Payload& data, CallId call, Term term) {
+void OpenCalls::AwaitCopy(const Payload& data, CallId call, Term term,
+                          EntryId after) {
   RAFT_CHECK(Has(call) && !data.empty(),
              "request {} cannot wait for a command of {} bytes", call,
              data.size());
-  const auto added = copies_.emplace(data.Hash(), Copy{data, call, term});
+  const auto added =
+      copies_.emplace(data.Hash(), Copy{data, call, term, after});
   if (added == copies_.begin()) return;
   const auto before = std::prev(added);
   if (before->first != added->first) return;
@@ -102,10 +104,12 @@ void OpenCalls::Meet(const Entry& entry, const Answer& answer) {
            "the entry was overwritten by another leader");
     }
   }
+  if (listener_ != nullptr) listener_->OnApplied(entry, answer);
   if (copies_.empty() || entry.data.empty()) return;
   auto [it, end] = copies_.equal_range(entry.data.Hash());
   while (it != end) {
-    if (it->second.data == entry.data) {
+    if (it->second.data == entry.data &&
+        IsLaterEntry(answer.place, it->second.after)) {
       Give(it->second.call, answer);
       it = copies_.erase(it);
     } else {
@@ -115,6 +119,7 @@ void OpenCalls::Meet(const Entry& entry, const Answer& answer) {
 }
 
 void OpenCalls::SkipTo(Index index) {
+  if (listener_ != nullptr) listener_->OnSnapshot(index);
   while (!places_.empty() && places_.begin()->first <= index) {
     const CallId call = places_.begin()->second.call;
     places_.erase(places_.begin());

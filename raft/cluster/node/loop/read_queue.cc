@@ -101,7 +101,7 @@ bool ReadQueue::RunQueries(const std::vector<Question>& queries,
                            uint64_t room) {
   std::vector<std::pair<CallId, Answer>> answers;
   uint64_t bytes = 0;
-  while (next < queries.size() && bytes < room) {
+  while (next < queries.size() && bytes < room && !applier_.failed()) {
     const auto& [call, question] = queries[next++];
     Answer answer = {.outcome = Outcome::kApplied, .place = applier_.place()};
     if (const auto capture = captures.find(call); capture != captures.end()) {

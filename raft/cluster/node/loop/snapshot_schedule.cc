@@ -66,9 +66,27 @@ void SnapshotSchedule::OnRestore(Index index, uint64_t bytes) {
   applied_sizes_.DropThrough(snapshot_);
 }
 
-void SnapshotSchedule::OnContact(NodeId peer) {
-  contacts_[peer].awaited_until =
-      loop_.now + 2 * loop_.options.config.election_tick;
+void SnapshotSchedule::Tick() {
+  retention_.Tick();
+  if (loop_.core().role() != Role::kLeader) failures_ = {};
+  problem_ = failures_.count > 0 && retention_.PeerNeedsSnapshot()
+                 ? failures_.last
+                 : retention_.Problem();
+}
+
+// Each attempt serializes the whole state. I/O errors are retried sooner,
+// because DiskHealth gives up the leadership after 8 of them or more.
+void SnapshotSchedule::BackOff(const Error& error) {
+  constexpr uint64_t kQuickAttempts = 8;
+  constexpr uint64_t kDoublingsMax = 6;
+  const uint64_t timeout = loop_.options.config.election_tick;
+  uint64_t ticks = timeout << std::min(failures_.count++, kDoublingsMax);
+  if (error.code == ErrorCode::kIo) {
+    ticks = std::min(ticks, failures_.count / kQuickAttempts * timeout / 2);
+  }
+  failures_.retry_tick = loop_.now + ticks;
+  failures_.last = error.Text();
+  if (ticks > 0) snapshot_wanted_ = false;
 }
 
 // A peer that a snapshot does not name would ignore it, and get it again for
@@ -83,14 +101,14 @@ bool SnapshotSchedule::MaySend(const Message& message) {
     unnamed_.push_back(message.to);
     return false;
   }
-  contacts_[message.to].snapshot = message.snapshot->index;
+  retention_.OnSnapshotSent(message.to, message.snapshot->index);
   ++counts_.sent;
   return true;
 }
 
 void SnapshotSchedule::ReportUnnamed() {
   for (const NodeId id : std::exchange(unnamed_, {})) {
-    snapshot_wanted_ = true;
+    snapshot_wanted_ |= loop_.now >= failures_.retry_tick;
     Announce(loop_.options.watcher, DriverInput::kCall);
     loop_.driver.node().ReportSnapshot(id, SnapshotStatus::kFailed);
   }
@@ -130,21 +148,10 @@ void SnapshotSchedule::EndRequests() {
   });
 }
 
-bool SnapshotSchedule::PeerNeedsSnapshot() const {
-  if (loop_.core().role() != Role::kLeader) return false;
-  return std::ranges::any_of(contacts_, [this](const auto& contact) {
-    const Progress* const progress =
-        loop_.core().tracker().progress().Find(contact.first);
-    return progress != nullptr && loop_.now < contact.second.awaited_until &&
-           (progress->state == ProgressState::kSnapshot ||
-            progress->next < loop_.log.view().FirstIndex());
-  });
-}
-
 // A checkpoint must not replace a snapshot that a peer has yet to receive.
 bool SnapshotSchedule::NeedsFullSnapshot() const {
   return !loop_.state_on_disk() || snapshot_wanted_ || IsRequested() ||
-         (!newest_is_checkpoint_ && PeerNeedsSnapshot());
+         (!newest_is_checkpoint_ && retention_.PeerNeedsSnapshot());
 }
 
 // A start verifies the newest snapshot, so a large one is replaced at once.
@@ -183,6 +190,7 @@ bool SnapshotSchedule::FlushStateOnDisk() {
 void SnapshotSchedule::Make(uint64_t bytes_max) {
   const Index applied = loop_.driver.applied();
   making_checkpoint_ = !NeedsFullSnapshot();
+  size_is_limited_ = bytes_max != kUnlimited;
   std::optional<PictureAt> checkpoint;
   if (making_checkpoint_) {
     checkpoint = checkpoint_;
@@ -214,6 +222,8 @@ void SnapshotSchedule::Saved(const Result<SavedSnapshot>& saved) {
   RAFT_CHECK(making_snapshot_, "snapshot saved with none in progress");
   making_snapshot_ = false;
   if (!loop_.stopped) on_saved_(saved);
+  if (saved && !making_checkpoint_) failures_ = {};
+  if (!saved && making_wanted_) BackOff(saved.error());
   making_wanted_ = false;
   if (loop_.stopped) return;
   uint64_t& made = making_checkpoint_ ? counts_.checkpoints : counts_.saved;
@@ -237,38 +247,11 @@ void SnapshotSchedule::Saved(const Result<SavedSnapshot>& saved) {
   snapshot_ = saved->snapshot->index;
   newest_is_checkpoint_ = making_checkpoint_;
   if (!making_checkpoint_) snapshot_bytes_ = saved->data_bytes;
-  loop_.log.Compact(saved->snapshot, LogToKeep(snapshot_));
+  const bool for_absent = loop_.state_on_disk() && size_is_limited_;
+  const uint64_t keep =
+      retention_.LogToKeep(snapshot_, snapshot_bytes_, for_absent);
+  loop_.log.Compact(saved->snapshot, keep);
   applied_sizes_.DropThrough(loop_.log.view().FirstIndex() - 1);
-}
-
-// Who is being brought up to date must find what follows on what it has, or
-// will have when its snapshot has arrived; else the next snapshot would
-// overtake that one, for ever. And the node itself looks at the entries that it
-// does not know to be applied: it hears of whole messages only (raft/driver.h).
-uint64_t SnapshotSchedule::LogToKeep(Index end) const {
-  Index first =
-      std::max(end + 1 - std::min(end, loop_.options.log_kept),
-               applied_sizes_.FirstWithin(end, loop_.options.log_kept_bytes));
-  if (loop_.core().role() == Role::kLeader) {
-    for (const auto& [id, contact] : contacts_) {
-      const Progress* const progress =
-          loop_.core().tracker().progress().Find(id);
-      if (progress == nullptr || loop_.now >= contact.awaited_until) continue;
-      const Index has = std::max(progress->match, contact.snapshot);
-      if (has + 1 >= loop_.log.view().FirstIndex())
-        first = std::min(first, has + 1);
-    }
-  }
-  const uint64_t bytes_max =
-      loop_.log.low_on_space()
-          ? 0
-          : std::max(loop_.options.log_kept_bytes_max, 2 * snapshot_bytes_);
-  first = std::max(first, applied_sizes_.FirstWithin(end, bytes_max));
-  RAFT_CHECK(first > 0 && first <= end + 1,
-             "first log index {} does not fit the snapshot at {}", first, end);
-  const Index applied = std::min(loop_.core().log().applied(), end);
-  return std::max(std::min(end + 1 - first, loop_.options.log_kept_max),
-                  end - applied);
 }
 
 }  // namespace raft

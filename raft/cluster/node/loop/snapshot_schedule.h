@@ -1,10 +1,11 @@
 // SnapshotSchedule: decides when a node makes a snapshot or a checkpoint
-// (durable_state.h), and how much of the log it keeps afterwards.
+// (durable_state.h), and compacts the log afterwards.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/log_sizes.h"
 #include "raft/cluster/node/loop/apply_pipeline.h"
+#include "raft/cluster/node/loop/log_retention.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/save_picture.h"
@@ -33,7 +35,8 @@ class SnapshotSchedule {
   // The state machine gets a snapshot with `bytes` of data.
   void OnRestore(Index index, uint64_t bytes);
   void CountReceived() { ++counts_.received; }
-  void OnContact(NodeId peer);
+  void OnContact(NodeId peer) { retention_.OnContact(peer); }
+  void Tick();
   // Returns false for a kSnap that must wait for a newer snapshot.
   bool MaySend(const Message& message);
   // Reports those to the core as failed.
@@ -45,6 +48,9 @@ class SnapshotSchedule {
   void Request(CallId call, Index index) { requests_[call] = index; }
   void EndRequests();
 
+  LogRetention& retention() { return retention_; }
+  // Why a peer does not catch up, as of the last tick; otherwise empty.
+  const std::string& problem() const { return problem_; }
   // The end of the newest snapshot.
   const Index& newest() const { return snapshot_; }
   uint64_t bytes() const { return newest_is_checkpoint_ ? 0 : snapshot_bytes_; }
@@ -59,20 +65,19 @@ class SnapshotSchedule {
  private:
   bool IsSnapshotDue() const;
   bool IsRequested() const;
-  bool PeerNeedsSnapshot() const;
   bool NeedsFullSnapshot() const;
   bool IsCheckpointDue() const;
   void AdvanceCheckpoint(const Batch& batch);
   // In the apply thread. Returns false if the node stops instead.
   bool FlushStateOnDisk();
   void Saved(const Result<SavedSnapshot>& saved);
-  uint64_t LogToKeep(Index end) const;
+  void BackOff(const Error& error);
 
   const LoopContext& loop_;
   ApplyPipeline& apply_;
   const std::function<void(const Result<SavedSnapshot>&)> on_saved_;
-  std::map<NodeId, loop_state::Contact> contacts_;
   LogSizes applied_sizes_;  // Of applied entries that are still in the log.
+  LogRetention retention_{loop_, applied_sizes_};
   bool making_snapshot_ = false;
   bool taking_picture_ = false;   // Its first step, in the apply thread.
   bool snapshot_wanted_ = false;  // The newest one does not name a member.
@@ -84,12 +89,22 @@ class SnapshotSchedule {
   uint64_t snapshot_bytes_ = 0;  // Of the newest full one's data.
   SnapshotCounts counts_;
   std::map<CallId, Index> requests_;
+  std::string problem_;
+
+  // Of the snapshots that peers wait for, in a row and in this leadership.
+  struct Failures {
+    uint64_t count = 0;
+    uint64_t retry_tick = 0;
+    std::string last = {};
+  };
+  Failures failures_;
 
   // For a state machine on disk.
   EntryId applied_;  // The end of the last batch, and its members.
   ConfState applied_members_;
   PictureAt checkpoint_;  // The newest one that could be made.
   Index checkpoint_tried_ = 0;
+  bool size_is_limited_ = false;  // Of full snapshots.
   bool making_checkpoint_ = false;
   bool newest_is_checkpoint_ = false;
 };

@@ -53,9 +53,11 @@ Result<SavedSnapshot> SavePicture(LogStore& log, const PictureAt& taken,
     }
     return Fail(
         ErrorCode::kBadState,
-        fmt::format("cannot create a snapshot, so the log keeps growing: the "
-                    "state has {} bytes, and at most {} can be loaded and sent",
-                    bytes, bytes_max));
+        fmt::format(
+            "cannot create a snapshot to compact the log or for a member "
+            "that lags: the state has {} bytes, and at most {} can be "
+            "loaded and sent",
+            bytes, bytes_max));
   };
   Result<SnapshotPtr> saved = log.Save(std::move(head), bounded);
   if (thrown) std::rethrow_exception(thrown);

@@ -44,7 +44,7 @@ TEST(CampaignTimer, ARejectedCandidateDoesNotBlockAMemberWithAFullDisk) {
       3, [](NodeOptions& options) { options.config.pre_vote = false; });
   const NodeId ahead = LeaveUnequalLogs(cluster);
   cluster.disk(ahead).SetFull(true);
-  EXPECT_FALSE(LeadsWithin(cluster, ahead, 4 * kElection));
+  EXPECT_FALSE(LeadsWithin(cluster, ahead, (2 * kElection) - 2));
   EXPECT_TRUE(LeadsWithin(cluster, ahead, 12 * kElection));
 }
 

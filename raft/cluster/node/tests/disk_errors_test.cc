@@ -1,10 +1,12 @@
 // After an I/O error, a node leaves its directories as they are.
 #include <gtest/gtest.h>
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <future>
+#include <latch>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -62,6 +64,26 @@ durable::DiskOptions OptionsFor(const std::string& name) {
       durable::Join(testing::TempDir(), name + "-snap");
   options.log.segment_bytes = 4096;
   return options;
+}
+
+TEST(DiskErrors, ConcurrentStopsReportNone) {
+  durable::DiskOptions options = OptionsFor("stops");
+  options.reserve_bytes = 0;
+  for (int round = 0; round < 100; ++round) {
+    const auto log = DiskLog::Open(options, [] {
+                       return std::make_unique<durable::PosixFileSystem>();
+                     }).value();
+    std::latch start(4);
+    std::array<std::future<Result<void>>, 4> stops;
+    for (auto& stop : stops) {
+      stop = std::async(std::launch::async, [&] {
+        start.arrive_and_wait();
+        return log->Stop(std::chrono::steady_clock::now() +
+                         std::chrono::hours(1));
+      });
+    }
+    for (auto& stop : stops) ASSERT_TRUE(stop.get());
+  }
 }
 
 TEST(DiskErrors, ANewIdentityFileStaysIfALogMayExist) {

@@ -159,7 +159,7 @@ TEST(LogBounds, TheLeaderAdmitsForwardedCommandsToo) {
   EXPECT_EQ(Write(cluster, leader % 3 + 1).outcome, Outcome::kApplied);
   const std::string before = cluster.Converge();
   full = leader;
-  EXPECT_EQ(Write(cluster, leader % 3 + 1).reason, Reason::kDeadline);
+  EXPECT_EQ(Write(cluster, leader % 3 + 1).reason, Reason::kNoSpace);
   EXPECT_EQ(cluster.Converge(), before);
 }
 

@@ -1,0 +1,114 @@
+#include "raft/cluster/node/loop/log_retention.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "raft/base/check.h"
+
+namespace raft {
+
+void LogRetention::OnContact(NodeId peer) {
+  peers_[peer].awaited_until =
+      loop_.now + (2 * loop_.options.config.election_tick);
+}
+
+void LogRetention::OnSnapshotSent(NodeId peer, Index index) {
+  Peer& receiver = peers_[peer];
+  if (std::exchange(receiver.snapshot, index) != index) ++receiver.snapshots;
+}
+
+const Progress* LogRetention::ProgressIfPresent(NodeId id,
+                                                const Peer& peer) const {
+  const Raft& core = loop_.core();
+  if (core.role() != Role::kLeader || loop_.now >= peer.awaited_until) {
+    return nullptr;
+  }
+  return core.tracker().progress().Find(id);
+}
+
+// A new leader knows nothing of an absent member's log, and so keeps all it
+// has.
+Index LogRetention::FirstMissingAnywhere() const {
+  if (loop_.core().role() != Role::kLeader) return reported_missing_;
+  Index lowest = loop_.core().log().LastIndex();
+  for (const auto& [id, progress] : loop_.core().tracker().progress()) {
+    lowest = std::min(lowest, progress.match);
+  }
+  return lowest + 1;
+}
+
+// Beside members of etcd, messages stay exactly as theirs.
+void LogRetention::ReportIn(Message& heartbeat) const {
+  if (!loop_.options.old_changes) heartbeat.log_term = FirstMissingAnywhere();
+}
+
+void LogRetention::OnHeartbeat(const Message& heartbeat) {
+  if (heartbeat.term >= loop_.core().term()) {
+    reported_missing_ = std::max<Index>(heartbeat.log_term, 1);
+  }
+}
+
+void LogRetention::Tick() {
+  const Index commit = loop_.core().log().committed();
+  for (auto& [id, peer] : peers_) {
+    const Progress* const progress = ProgressIfPresent(id, peer);
+    const Index caught_up =
+        std::min(commit, std::max(earlier_commit_, peer.snapshot + 1));
+    if (progress == nullptr || progress->match >= caught_up) peer.snapshots = 0;
+  }
+  if (loop_.now % loop_.options.config.election_tick == 0) {
+    earlier_commit_ = commit;
+  }
+}
+
+std::string LogRetention::Problem() const {
+  constexpr uint64_t kReportedSnapshots = 3;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.snapshots < kReportedSnapshots) continue;
+    return fmt::format(
+        "member {} needs one snapshot after another, because the log is "
+        "compacted before it catches up",
+        id);
+  }
+  return {};
+}
+
+bool LogRetention::PeerNeedsSnapshot() const {
+  return std::ranges::any_of(peers_, [this](const auto& peer) {
+    const Progress* const progress = ProgressIfPresent(peer.first, peer.second);
+    return progress != nullptr &&
+           (progress->state == ProgressState::kSnapshot ||
+            progress->next < loop_.log.view().FirstIndex());
+  });
+}
+
+// A peer that catches up needs the entries after its log, or after the snapshot
+// that is on its way. The core needs those that it does not yet know as applied
+// (raft/driver.h).
+uint64_t LogRetention::LogToKeep(Index end, uint64_t snapshot_bytes,
+                                 bool for_absent) const {
+  const NodeOptions& options = loop_.options;
+  Index first = std::max(end + 1 - std::min(end, options.log_kept),
+                         sizes_.FirstWithin(end, options.log_kept_bytes));
+  for (const auto& [id, peer] : peers_) {
+    const Progress* const progress = ProgressIfPresent(id, peer);
+    if (progress == nullptr) continue;
+    const Index next = std::max(progress->match, peer.snapshot) + 1;
+    if (next >= loop_.log.view().FirstIndex()) first = std::min(first, next);
+  }
+  if (for_absent) first = std::min(first, FirstMissingAnywhere());
+  const uint64_t bytes_max =
+      loop_.log.low_on_space()
+          ? 0
+          : std::max(options.log_kept_bytes_max, 2 * snapshot_bytes);
+  first = std::max(first, sizes_.FirstWithin(end, bytes_max));
+  RAFT_CHECK(first > 0 && first <= end + 1,
+             "first log index {} does not fit the snapshot at {}", first, end);
+  const Index applied = std::min(loop_.core().log().applied(), end);
+  return std::max(std::min(end + 1 - first, options.log_kept_max),
+                  end - applied);
+}
+
+}  // namespace raft

@@ -1,0 +1,132 @@
+// A hung, absent or unfit member does not hold up the others.
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "raft/cluster/node/testing/stepped_cluster.h"
+
+namespace raft {
+namespace {
+
+TEST(StalledApply, TheLeaderComplainsAndYieldsOnlyToAVoterThatIsPastTheEntry) {
+  SteppedCluster cluster;
+  for (const NodeId id : {1, 2, 3}) cluster.StallApply(id);
+  cluster.Propose(1, "x");
+  cluster.Tick(3 * kElection);
+  EXPECT_EQ(cluster.At(1).complaint, "");
+  cluster.Tick();
+  EXPECT_TRUE(cluster.At(1).complaint.contains("no progress after entry"));
+  // A follower that has just restarted is healthy, but not past the entry.
+  cluster.Restart(2);
+  cluster.StallApply(2);
+  cluster.Tick(5);
+  const Index last = cluster.At(1).last;
+  cluster.Propose(1, "y");
+  EXPECT_EQ(cluster.At(1).last, last + 1) << "no transfer is in progress";
+  cluster.StallApply(3, false);
+  cluster.Tick(3);
+  EXPECT_TRUE(cluster.Leads(3));
+  cluster.StallApply(1, false);
+  cluster.Tick();
+  EXPECT_EQ(cluster.At(1).complaint, "");
+}
+
+TEST(StalledApply, StopDropsTheBacklog) {
+  SteppedCluster cluster;
+  cluster.StallApply(2);
+  for (int i = 0; i < 100; ++i) cluster.Propose(1, "x");
+  EXPECT_TRUE(cluster.node(2).Stop());
+  EXPECT_EQ(cluster.TextOf(2), "");
+  cluster.Restart(2);
+  cluster.Run();
+  EXPECT_EQ(cluster.TextOf(2), cluster.TextOf(1));
+}
+
+TEST(Failover, TakesOneMoreTimeoutIfAllMembersAreUnfit) {
+  for (const bool full : {true, false}) {
+    SteppedCluster cluster;
+    for (const NodeId id : {1, 2, 3}) {
+      cluster.disk(id).SetFull(full);
+      cluster.StallApply(id, !full);
+    }
+    cluster.Propose(1, "x");
+    cluster.Tick(5 * kElection);
+    cluster.Isolate(1);
+    cluster.Tick((2 * kElection) - 2);
+    EXPECT_FALSE(cluster.Leads(2) || cluster.Leads(3));
+    cluster.Tick(kElection + 2);
+    EXPECT_TRUE(cluster.Leads(2) || cluster.Leads(3));
+  }
+}
+
+TEST(LaggingSuccessor, ATransferIsRefusedAndBlocksNoWrite) {
+  for (const bool dead : {true, false}) {
+    SteppedCluster cluster;
+    if (dead) cluster.Isolate(3);
+    cluster.disk(3).Hold();
+    cluster.Propose(1, "x");
+    cluster.Tick(2 * kElection);
+    const Ticket transfer = cluster.Transfer(1, 3);
+    cluster.Transfer(2, 3);
+    for (uint64_t tick = 0; tick < kElection; ++tick) {
+      ASSERT_EQ(cluster.Propose(1, "x").answer().outcome, Outcome::kApplied);
+      cluster.Tick();
+    }
+    EXPECT_EQ(transfer.answer().outcome, Outcome::kRefused);
+    EXPECT_EQ(transfer.answer().reason, Reason::kRejected);
+  }
+}
+
+TEST(LaggingSuccessor, ATransferBeginsWhenItReturns) {
+  for (const NodeId caller : {1, 2}) {
+    SteppedCluster cluster;
+    cluster.Isolate(3);
+    cluster.Tick(2 * kElection);
+    const Ticket transfer = cluster.Transfer(caller, 3);
+    cluster.Isolate(kNone);
+    cluster.Tick();
+    EXPECT_EQ(transfer.answer().outcome, Outcome::kApplied);
+  }
+}
+
+TEST(LaggingSuccessor, OneThatReturnsMustCatchUpAndALaterRequestReplacesIt) {
+  SteppedCluster cluster;
+  cluster.Isolate(3);
+  cluster.Propose(1, "x");
+  cluster.Tick(2 * kElection);
+  const Ticket transfer = cluster.Transfer(1, 3);
+  cluster.disk(3).Hold();
+  cluster.Isolate(kNone);
+  cluster.Tick(2);
+  EXPECT_EQ(cluster.Propose(1, "x").answer().outcome, Outcome::kApplied);
+  cluster.Transfer(1, 1);
+  EXPECT_EQ(transfer.answer().outcome, Outcome::kRefused);
+  cluster.disk(3).Release();
+  cluster.Tick(2);
+  EXPECT_TRUE(cluster.Leads(1));
+}
+
+TEST(DefaultLeaseMargin, ALeaseEndsTwoTicksBeforeThePromises) {
+  EXPECT_EQ(Config::Recommended(1).lease_margin, 2);
+  for (const uint64_t timeout : {2, 10}) {
+    SteppedCluster cluster([=](NodeOptions& options, auto&) {
+      options.config.read_only_option = ReadOnlyOption::kLeaseBased;
+      options.config.election_tick = timeout;
+      options.config.lease_margin = 0;
+    });
+    const auto is_read = [&] {
+      Ticket read;
+      cluster.node(1).Read("", kElection, read.TakeDone());
+      cluster.Run();
+      return read.answer().outcome == Outcome::kApplied;
+    };
+    EXPECT_TRUE(is_read());
+    cluster.Isolate(1);
+    uint64_t ticks = 0;
+    for (; is_read(); ++ticks) cluster.Tick();
+    EXPECT_EQ(ticks, timeout - 2);
+  }
+}
+
+}  // namespace
+}  // namespace raft
