@@ -97,6 +97,7 @@ class Host {
   Process::OpenLog OwnLog();
   // host_faults.cc
   bool Inject(uint64_t option);
+  bool TestOlderCopy(uint64_t parameter);
   Process* PeerProcess(uint64_t parameter) const;
   bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
   void CountRestart(raft::Index loaded, raft::Index newest);

@@ -71,14 +71,7 @@ bool Host::Inject(uint64_t option) {
     case NodeFault::kWipedCopy:
       return peer != nullptr && TestWipedMember(run_, id_, *peer);
     case NodeFault::kOlderCopy:
-      if (run_.workload.open != nullptr && run_.workload.open_log == nullptr) {
-        return TestOlderState(
-            run_, id_, disk_.Backup(),
-            life_->machine.position() * parameter / (kNodeFaultParameters - 1));
-      }
-      return backup_ && last_heartbeat_ &&
-             TestRolledBackMember(run_, id_, *backup_,
-                                  run_.packets[*last_heartbeat_]);
+      return TestOlderCopy(parameter);
     case NodeFault::kForeignMember:
       return peer != nullptr &&
              TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
@@ -93,10 +86,20 @@ bool Host::Inject(uint64_t option) {
     case NodeFault::kSlowReads:
       return Stall(std::array{WorkerId::kRead}, parameter);
     case NodeFault::kFalseLoss:
-      return set(life_->reports_false_loss,
-                 "snapshot or chunk that arrives will be reported as lost");
+      return set(life_->reports_false_loss, "arrival will be reported as lost");
   }
   return false;
+}
+
+bool Host::TestOlderCopy(uint64_t parameter) {
+  if (run_.workload.open != nullptr && run_.workload.open_log == nullptr) {
+    const size_t position =
+        life_->machine.position() * parameter / (kNodeFaultParameters - 1);
+    return TestOlderState(run_, id_, disk_.Backup(), position);
+  }
+  return backup_ && last_heartbeat_ &&
+         TestRolledBackMember(run_, id_, *backup_,
+                              run_.packets[*last_heartbeat_]);
 }
 
 // Returns the process of another node that is up, or null.
