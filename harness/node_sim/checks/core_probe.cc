@@ -119,6 +119,7 @@ void CoreProbe::Stepping(DriverInput input, const raft::Message* message) {
   if (input == DriverInput::kTick) {
     step_.ticks = 1;
     ticked_ = true;
+    ++ticks_;
     member.missed_ticks() -= std::min<uint64_t>(member.missed_ticks(), 1);
   } else if (input == DriverInput::kHear) {
     output_.NoteHeard({&driver_->answers().front(), 1});
@@ -160,6 +161,7 @@ void CoreProbe::BeginDurable() {
 
 // A snapshot, or the change that began the batch, may have passed its entries.
 void CoreProbe::BeginFinishing() {
+  stalled_ticks_ = 0;
   auto& batches = run_.member(id_).handed_out().batches;
   if (batches.empty() || driver_->applying().empty()) return;
   for (const raft::Entry& entry : batches.front().entries) {
@@ -376,6 +378,12 @@ void CoreProbe::Close() {
   run_.events.Report(NodeChecker().Check(step_, world.ghost));
   const uint64_t timer = member.memory().timer;
   member.Remember(step_, world.ghost);
+  // A restarted node ignores vote requests for the whole of its stored promise,
+  // also those of its own term, and owes their senders no time.
+  if (ticks_ < core().config().earlier_promise && step_.delivered &&
+      made_.empty()) {
+    member.mutable_memory().yields = 0;
+  }
   // CampaignTimer does not restart for a term without a vote or a leader.
   if (step_.before.up && step_.after.term > step_.before.term &&
       step_.after.vote == raft::kNone && step_.after.lead == raft::kNone) {

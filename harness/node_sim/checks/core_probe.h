@@ -82,6 +82,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   // rounds at the last one.
   uint64_t stalled_ticks_ = 0;
   uint64_t apply_rounds_ = 0;
+  uint64_t ticks_ = 0;   // Of the core, since the start.
   bool ticked_ = false;  // In this round of the loop.
 
   // Of the step that is open. The sizes are those before it.
