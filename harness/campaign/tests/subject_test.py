@@ -102,6 +102,7 @@ class SubjectTest(CampaignCase):
         signature = "election_safety: two_leaders"
         output = self.campaign(
             0, *SUBJECT, *SHORT, "--runs", "1", "--without", "crash",
+            "--seed", "1", "--set", "nodes=3",
             "--ignore", "log_matching", "--ignore", signature)
         self.assertIn("Coverage goals not reached (subject):", output)
         view = self.report()
