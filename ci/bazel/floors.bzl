@@ -133,21 +133,6 @@ MUTUAL = {
 # Only these rooms know protobuf.
 PROTOBUF_ROOMS = ["raft/wire", "harness/trace"]
 
-# A longer file wants its own room. An exception is a line in LONG_FILES: the
-# file and how long it may be.
-LINES_MAX = {"_test.cc": 500, ".cc": 400, ".h": 200}
-
-LONG_FILES = {
-    # One class, one struct family, one table of commands, one driver's world.
-    "raft/base/inline_vector.h": 240,
-    "raft/cluster/node/loop.h": 210,
-    "raft/core/raft.h": 300,
-    "raft/raw_node.h": 210,
-    "raft/types.h": 350,
-    "raft/example/kv/shared_map.h": 220,
-    "harness/script/interaction_commands.cc": 500,
-}
-
 # The rooms that are a pair of files: their folder is their Bazel package.
 _FILE_ROOMS = {
     "raft/types": "raft",

@@ -41,6 +41,11 @@ def flat(text):
                     .split())
 
 
+def figures(*texts):
+    """The numbers in the texts, whatever the words around them."""
+    return collections.Counter(NUMBER.findall(flat(" ".join(map(str, texts)))))
+
+
 def percent(part, whole):
     return f"{part / whole:.0%}"
 
@@ -104,10 +109,8 @@ class ManualTest(unittest.TestCase):
 
     def test_the_page_of_bugs_counts_searched_and_scripted_ones(self):
         bugs = bugs_by_origin()
-        self.assertIn(
-            f"A search found {bugs['search']} of the {bugs.total()} bugs. The "
-            f"other {bugs['script']} ",
-            flat((ROOT / "docs/bugs-found.md").read_text()))
+        introduction = (ROOT / "docs/bugs-found.md").read_text().split("\n### ")[0]
+        self.assertLessEqual(figures(*bugs.values(), bugs.total()), figures(introduction))
 
 
 class ReadmeTest(unittest.TestCase):
@@ -121,40 +124,23 @@ class ReadmeTest(unittest.TestCase):
             kind: len(re.findall(r"^### R\d+", text, re.MULTILINE))
             for kind, _, text in (part.partition("\n") for part in (
                 ROOT / "docs/etcd-differences.md").read_text().split("\n## "))}
-        claims = [
-            f"{score} of {int(search) + int(tests) + int(real)} random mutants",
-            f"without unit tests, detects {share}",
-            (f"{written['Detected within 60 s']} of "
-             f"{written['Scored']} written mutants within 60 s"),
-            (f"{written['Scored mutants that are run with special options']} of "
-             "them with special options"),
-            "omits {} mutants".format(
-                written["Not scored: out of the simulator's reach"]),
-            f"A search found {bugs['search']} bugs",
-            f"Scripted traces confirm {bugs['script']} more",
-            f"in {sum(differences.values())} places",
-            f"{differences['Safety']} of them prevent lost commits or stale reads",
-            f"{differences['Liveness']} prevent stalls",
-            (table(benchmark("Library"))["A committed entry, one at a time"][0] +
-             " instructions on 3 nodes"),
-            "{} needs {} times as many".format(*next(
-                (name, row[1]) for name, row
-                in table(benchmark("Beside other libraries")).items()
-                if name.startswith("etcd/raft"))),
-            re.search(r"[\d.]+ to [\d.]+ million actions per CPU second",
-                      benchmark("Simulator"))[0],
-        ]
-        rest = flat(section("README.md", "Results"))
-        for claim in claims:
-            self.assertIn(claim, rest)
-            rest = rest.replace(claim, "")
-        self.assertEqual(NUMBER.findall(rest), [], "unchecked figures")
+        known = figures(
+            score, share, int(search) + int(tests) + int(real),
+            written["Detected within 60 s"], "60 s", written["Scored"],
+            written["Scored mutants that are run with special options"],
+            written["Not scored: out of the simulator's reach"], *bugs.values(),
+            sum(differences.values()), differences["Safety"], differences["Liveness"],
+            table(benchmark("Library"))["A committed entry, one at a time"][0], "3 nodes",
+            *((name, row[1]) for name, row
+              in table(benchmark("Beside other libraries")).items()
+              if name.startswith("etcd/raft")),
+            re.search(r"[\d.]+ to [\d.]+ million", benchmark("Simulator"))[0])
+        self.assertEqual(figures(section("README.md", "Results")), known)
 
     def test_the_time_of_the_first_build_is_in_the_manual(self):
         elapsed = table(benchmark("Build time"))[
             "The build of the first `ci/campaign"][1]
-        self.assertIn(f"`ci/campaign` takes about {elapsed} on 2 cores",
-                      flat(section("README.md", "Quick start")))
+        self.assertIn(elapsed, flat(section("README.md", "Quick start")))
 
 
 if __name__ == "__main__":

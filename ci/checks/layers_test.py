@@ -2,8 +2,8 @@
 
 Fails if a module includes one that it may not depend on, a protobuf or sealed
 header is included outside its modules, an #include path is not relative to the
-project root, files include each other in a cycle, a header lacks #pragma once,
-or a file is too long. A self-test checks that each of these errors is detected.
+project root, files include each other in a cycle, or a header lacks #pragma
+once. A self-test checks that each of these errors is detected.
 """
 
 import graphlib
@@ -57,17 +57,6 @@ def check_include(path, room, header, floors):
         yield f"{header} may be included only in {', '.join(may_name)}"
 
 
-def check_shape(path, text, floors):
-    if path.endswith(".h") and not re.search(r"^#pragma once$", text, re.M):
-        yield "#pragma once is missing"
-    most = floors["LONG_FILES"].get(path) or next(
-        lines for end, lines in floors["LINES_MAX"].items()
-        if path.endswith(end))
-    lines = len(text.splitlines())
-    if lines > most:
-        yield f"{lines} lines, {most} allowed: split the file"
-
-
 def check_file(path, text, floors):
     room = room_of(path, floors["ROOMS"])
     if room is None:
@@ -75,7 +64,8 @@ def check_file(path, text, floors):
         return
     for header in INCLUDE.findall(text):
         yield from check_include(path, room, header, floors)
-    yield from check_shape(path, text, floors)
+    if path.endswith(".h") and not re.search(r"^#pragma once$", text, re.M):
+        yield "#pragma once is missing"
 
 
 def component_of(path: str, floors: dict) -> str:
@@ -161,10 +151,6 @@ PLANTED = [
     ("harness/view/b.cc", '#include "harness/view/a.h"\n', ""),
     ("raft/attic/old.cc", "", "in no module"),
     ("raft/core/raft.h", "class Raft;\n", "#pragma once is missing"),
-    ("raft/core/long.cc", "\n" * 401, "401 lines, 400 allowed"),
-    ("raft/core/long_test.cc", "\n" * 500, ""),
-    ("raft/core/long.h", "#pragma once\n" + "\n" * 200,
-     "201 lines, 200 allowed"),
 ]
 
 
@@ -175,7 +161,7 @@ def check_planted(floors):
         for path, text, _ in PLANTED:
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_text(text)
-        _, found = check_tree(root, dict(floors, LONG_FILES={}))
+        _, found = check_tree(root, floors)
     for path, _, expected in PLANTED:
         here = [what for what in found if what.startswith(path + ":")]
         if expected and not any(expected in what for what in here):

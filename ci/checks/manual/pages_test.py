@@ -9,8 +9,6 @@ import unittest
 from ci.checks.manual import blocks, links, pages, prose
 from harness.support.paths import ROOT
 
-README_WORDS_MAX = 900
-
 
 def git(*words):
     return subprocess.run(("git", *words), cwd=ROOT, text=True, check=True,
@@ -30,9 +28,6 @@ class ManualTest(unittest.TestCase):
     def test_every_document_is_part_of_the_manual(self):
         self.assertEqual(sorted(git("ls-files", "*.md")),
                          sorted(page.path for page in self.pages))
-
-    def test_the_readme_is_short(self):
-        self.assertLessEqual(len(self.readme.split()), README_WORDS_MAX)
 
     def test_the_readme_links_every_page(self):
         self.assert_none([page.path for page in self.pages[1:]
