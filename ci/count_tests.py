@@ -4,13 +4,18 @@
 Reads the labels of the expected tests from standard input. A test without a
 result, for example after a build error, counts as failed. A test that is
 incompatible with the configuration (target_compatible_with) is reported as
-skipped. If Bazel failed but no test did, that counts as one failure.
+skipped. If Bazel failed but no test did, that counts as one failure. The logs
+and output files of failed tests are copied to out/failed-tests/.
 """
 
 import argparse
 import json
 import pathlib
+import shutil
 import sys
+import urllib.parse
+
+KEPT = pathlib.Path(__file__).resolve().parent.parent / "out/failed-tests"
 
 
 def statuses(events):
@@ -30,6 +35,22 @@ def statuses(events):
     return found
 
 
+def keep_outputs(events: pathlib.Path) -> None:
+    for line in events.read_text().splitlines() if events.exists() else ():
+        event = json.loads(line)
+        result = event.get("testResult", {})
+        if result.get("status", "PASSED") == "PASSED":
+            continue
+        test = event["id"]["testResult"]
+        folder = KEPT / test["label"].lstrip("@/").replace(":", "/")
+        folder.mkdir(parents=True, exist_ok=True)
+        for output in result.get("testActionOutput", ()):
+            file = pathlib.Path(urllib.parse.unquote(
+                urllib.parse.urlparse(output["uri"]).path))
+            if file.is_file():
+                shutil.copyfile(file, folder / f"{test.get('shard', 1)}-{file.name}")
+
+
 def main():
     parser = argparse.ArgumentParser(
         description=__doc__,
@@ -40,6 +61,7 @@ def main():
     options = parser.parse_args()
     exit_code = options.exit_code
     found = statuses(options.events)
+    keep_outputs(options.events)
     labels = set(sys.stdin.read().split())
     labels |= {label for label, status in found.items() if status != "SKIPPED"}
     for label in sorted(l for l in labels if found.get(l) == "SKIPPED"):

@@ -44,8 +44,9 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/prepare
+        with:
+          cache: campaign
       - name: Restore the campaign store
         uses: actions/cache/restore@v6
         with:
@@ -80,8 +81,9 @@ jobs:
       - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/prepare
+        with:
+          cache: campaign
       - name: Restore the campaign store
         uses: actions/cache/restore@v6
         with:
@@ -116,8 +118,9 @@ jobs:
       - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/prepare
+        with:
+          cache: coverage
       - uses: actions/download-artifact@v8
         with:
           pattern: store-*

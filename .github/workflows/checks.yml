@@ -1,9 +1,11 @@
-# The tests and the linters, on each pull request. ci/workflow_test.py runs
-# these jobs with stand-in programs.
+# Runs .ci/run on every change. The runs on main fill the build cache that pull
+# requests start from.
 name: checks
 
 on:
   pull_request:
+  push:
+    branches: [main]
   workflow_dispatch:
 
 permissions:
@@ -28,32 +30,14 @@ jobs:
       - name: Install git and Python
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
       - uses: actions/checkout@v7
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Run the tests
-        run: ci/test --keep_going
-      - name: Run them with each file compiled alone, and the mutant tests
-        run: ci/test --keep_going --config=strict --config=werror
-
-  lint:
-    runs-on: ubuntu-latest
-    container:
-      image: debian:12
-      options: --init
-    timeout-minutes: 60
-    steps:
-      - name: Install git and Python
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - uses: actions/checkout@v7
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # ci/lint installs ruff from conda-forge with micromamba.
-      - uses: mamba-org/setup-micromamba@v3
+      - uses: ./.github/actions/prepare
         with:
-          micromamba-binary-path: out/bin/micromamba
-          init-shell: none
-          post-cleanup: none
-      - name: Run the linters
-        run: PATH="$PWD/out/bin:$PATH" ci/lint
-      - name: Test the linters
-        run: ci/lint_test.py
+          cache: checks
+      - run: .ci/run
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with:
+          name: failed-tests
+          path: |
+            out/failed-tests
+            out/fuzz

@@ -1,6 +1,5 @@
-# Builds and tests the tarball and the .deb for a tag such as v1.2.3, and keeps
-# them as the artifact `packages`. ci/workflow_test.py runs this job with
-# stand-in programs.
+# For a tag such as v1.2.3, runs the weekly checks, one of which builds and tests
+# the tarball and the .deb. If all pass, it keeps those as the artifact `packages`.
 name: release
 
 on:
@@ -15,21 +14,20 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  weekly:
+    uses: ./.github/workflows/nightly.yml
+    with:
+      tier: weekly
+
   package:
+    needs: weekly
     runs-on: ubuntu-latest
-    container:
-      image: debian:12
-      # --init reaps Bazel's server. The tests create namespaces.
-      options: --init --privileged
-    timeout-minutes: 90
+    timeout-minutes: 10
     steps:
-      - name: Install git and Python
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git python3
-      - uses: actions/checkout@v7
-      - name: Trust the checkout
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - name: Build and test the packages
-        run: ci/nightly --only package
+      - uses: actions/download-artifact@v8
+        with:
+          name: package
+          path: out/package
       - name: Compare the tag with the version
         run: |
           if [ ! -f "out/package/raftproof_${GITHUB_REF_NAME#v}_amd64.deb" ]; then

@@ -1,10 +1,14 @@
 """Runs the checks that take too long for .ci/run.
 
-    ci/nightly                          all parts, for the times listed below
+    ci/nightly                          all parts
+    ci/nightly --only weekly            the parts of a tier
     ci/nightly --only chaos --for 8h    one part, for longer
     ci/nightly --only stress,fuzz
 
-CI runs each part every night, or every week if the list says so.
+CI runs the tier `nightly` every night, and `weekly` every week and before a
+release. The nightly campaign does the work of the tier `campaigns`. The list
+has each part's time limit in CI, with its builds. --for sets the time of the
+parts that list how long they run.
 
 Continues after a failure, and ends with each part's time and counts. The last
 line is `N passed, N failed`. Exit codes: 0 all passed, 1 a check failed, 2 bad
@@ -157,130 +161,118 @@ def subject_bugs(_):
                 *((script,) for script in scripts))
 
 
+SHORT, LONG = 180, 360  # Minutes. GitHub ends a hosted job after 6 hours.
+
+
 @dataclasses.dataclass(frozen=True)
 class Part:
     run: typing.Callable  # With the seconds that it may take: passed, failed.
-    minutes: int          # If nobody says how long.
     help: str
+    minutes: int = 0      # Without --for; 0 if the part ignores that.
     # For its job in CI.
-    weekly: bool = False            # Otherwise it runs every night.
-    packages: tuple[str, ...] = ()  # Debian's, which ci/setup does not install.
-    large: bool = False             # It may need more than 14 GB of disk.
-    output: str = ""                # A folder to keep as an artifact.
+    limit: int = SHORT
+    packages: str = ""                # Debian's, beyond those of ci/setup.
+    output: str = "out/failed-tests"  # A folder to keep as an artifact.
 
 
-# After a change, run `python3 -m ci.checks.nightly_workflows`.
-PARTS = {
-    "chaos": Part(chaos, 60, "chaos tests on real processes (ci/chaos)",
+def timed(*command: str) -> typing.Callable:
+    """The command ends with the option that takes the time."""
+    return lambda length: counted(*command, f"{length:g}s")
+
+
+def once(*command: str) -> typing.Callable:
+    return lambda _: counted(*command)
+
+
+TIERS = {"nightly": {
+    "chaos": Part(chaos, "chaos tests on real processes (ci/chaos)", 60,
                   output="out/chaos"),
-    "chaos-asan": Part(lambda length: chaos(length, "--build", "asan"), 20,
-                       "chaos tests with AddressSanitizer", output="out/chaos"),
-    "chaos-tsan": Part(lambda length: chaos(length, "--build", "tsan"), 20,
-                       "chaos tests with ThreadSanitizer", output="out/chaos"),
-    "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"), 10,
-                        "chaos tests with etcd's raftexample as members",
+    "chaos-asan": Part(lambda length: chaos(length, "--build", "asan"),
+                       "chaos tests with AddressSanitizer", 20, output="out/chaos"),
+    "chaos-tsan": Part(lambda length: chaos(length, "--build", "tsan"),
+                       "chaos tests with ThreadSanitizer", 20, output="out/chaos"),
+    "chaos-mixed": Part(lambda length: chaos(length, "--subject", "mixed"),
+                        "chaos tests with etcd's raftexample as members", 10,
                         output="out/chaos"),
-    "stress": Part(stress, 10, "repeat the node, transport and server tests "
-                               "under ThreadSanitizer"),
-    "fuzz": Part(lambda length: counted("ci/fuzz", "--share", f"{length:g}s"),
-                 60, "all fuzz targets (ci/fuzz)", output="out/fuzz"),
-    "rapidcheck": Part(
-        lambda length: counted("ci/campaign", "--engines", "rapidcheck", "--for",
-                               f"{length:g}s"),
-        10, "RapidCheck's schedules from fresh seeds", output="out/campaign"),
-    "fuzz-edges": Part(
-        fuzz_edges, 60,
-        "edge coverage grows for every fuzz target with and without sanitizers, "
-        "and for one in every fuzz configuration; ignores --for", large=True),
-    "campaign": Part(
-        lambda length: counted("ci/campaign", "--for", f"{length:g}s"), 60,
-        "simulated clusters (ci/campaign)", weekly=True, output="out/campaign"),
-    "canary": Part(lambda _: counted("ci/campaign", "canary"), 5,
-                   "check that a campaign finds a mutant; ignores --for"),
+    "stress": Part(stress, "repeat the node, transport and server tests under "
+                           "ThreadSanitizer", 10),
+    "canary": Part(once("ci/campaign", "canary"),
+                   "check that a campaign finds a mutant"),
     "subjects": Part(
-        lambda length: counted("ci/run_module.sh",
-                               "ci.checks.subject_campaigns", "--for",
-                               f"{length:g}s"), 20,
+        timed("ci/run_module.sh", "ci.checks.subject_campaigns", "--for"),
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
-        "micromamba", output="out/subject-campaigns"),
-    "other-bugs": Part(subject_bugs, 10, "hashicorp/raft's stored traces, and "
-                       "other libraries' bugs without the harness; needs "
-                       "micromamba; ignores --for"),
-    "life": Part(
-        lambda length: counted("ci/campaign_life_test.py", "--for",
-                               f"{length:g}s"), 10,
-        "kill and merge campaigns while a bug is found, fixed and "
-        "reintroduced"),
-    "coverage": Part(
-        lambda length: counted("ci/campaign", "coverage"), 15,
-        "code coverage of each engine; ignores --for", weekly=True),
-    "afl": Part(afl, 1, "AFL++ on one target; needs afl++", packages=("afl++",)),
-    "oss-fuzz": Part(
-        lambda _: counted("ci/oss_fuzz_test.py"), 30, "build and run all fuzz "
-                                                      "targets as OSS-Fuzz "
-                                                      "does; ignores --for",
-        large=True),
-    "asan": Part(lambda _: test("asan", "//..."), 90,
-                 "all tests under AddressSanitizer and "
-                 "UndefinedBehaviorSanitizer; ignores --for", large=True),
-    "tsan": Part(lambda _: test("tsan", *THREADED), 8,
-                 "the threaded tests that `stress` omits, under "
-                 "ThreadSanitizer; ignores --for"),
-    "gcc": Part(lambda _: test("gcc", "//..."), 60,
-                "all tests compiled by gcc; ignores --for", large=True),
-    "interop": Part(histories, 20, "log compatibility with etcd (ci/interop)"),
-    "upgrade": Part(lambda _: counted("ci/upgrade"), 10, "a rolling upgrade "
-                    "from each release; ignores --for", output="out/upgrade"),
-    "package": Part(package, 25, "build the tarball and the .deb, and test "
-                    "them without the checkout; ignores --for"),
-    "huge-limits": Part(huge_limits, 5, "records and snapshots of 2 GiB; needs "
-                                        "12 GiB of memory; ignores --for",
-                        weekly=True),
-    "store-size": Part(lambda _: counted("ci/store_size"), 30, "stores of a "
-                       "million keys and of up to 5 GiB; ignores --for",
-                       weekly=True, large=True),
-    "slurm": Part(lambda _: counted("ci/run_module.sh",
-                                    "ci.slurm.campaign_slurm_cluster_test"), 9,
+        "micromamba", 20, output="out/subject-campaigns"),
+    "asan": Part(lambda _: test("asan", "//..."), "all tests under "
+                 "AddressSanitizer and UndefinedBehaviorSanitizer", limit=LONG),
+    "tsan": Part(lambda _: test("tsan", *THREADED), "the threaded tests that "
+                 "`stress` omits, under ThreadSanitizer"),
+    "strict": Part(lambda _: test("strict", "//..."),
+                   "the mutant tests, the layering check, and all other tests "
+                   "with each file compiled alone", limit=LONG),
+}, "campaigns": {
+    "campaign": Part(timed("ci/campaign", "--for"),
+                     "simulated clusters (ci/campaign)", 60, output="out/campaign"),
+    "fuzz": Part(timed("ci/fuzz", "--share"), "all fuzz targets (ci/fuzz)", 60,
+                 output="out/fuzz"),
+    "rapidcheck": Part(timed("ci/campaign", "--engines", "rapidcheck", "--for"),
+                       "RapidCheck's schedules from fresh seeds", 10,
+                       output="out/campaign"),
+    "coverage": Part(once("ci/campaign", "coverage"), "code coverage of each engine"),
+}, "weekly": {
+    "fuzz-edges": Part(
+        fuzz_edges, "edge coverage grows for every fuzz target with and without "
+        "sanitizers, and for one in every fuzz configuration", limit=LONG),
+    "other-bugs": Part(subject_bugs, "hashicorp/raft's stored traces, and other "
+                       "libraries' bugs without the harness; needs micromamba"),
+    "life": Part(timed("ci/campaign_life_test.py", "--for"), "kill and merge "
+                 "campaigns while a bug is found, fixed and reintroduced", 10),
+    "afl": Part(afl, "AFL++ on one target; needs afl++", 1, packages="afl++"),
+    "oss-fuzz": Part(once("ci/oss_fuzz_test.py"),
+                     "build and run all fuzz targets as OSS-Fuzz does"),
+    "gcc": Part(lambda _: test("gcc", "//..."), "all tests compiled by gcc",
+                limit=LONG),
+    "interop": Part(histories, "log compatibility with etcd (ci/interop)", 20),
+    "upgrade": Part(once("ci/upgrade"), "a rolling upgrade from each release",
+                    output="out/upgrade"),
+    "package": Part(package, "build the tarball and the .deb, and test them "
+                    "without the checkout", output="out/package"),
+    "huge-limits": Part(huge_limits, "records and snapshots of 2 GiB; needs 12 "
+                                     "GiB of memory"),
+    "store-size": Part(once("ci/store_size"),
+                       "stores of a million keys and of up to 5 GiB"),
+    "slurm": Part(once("ci/run_module.sh", "ci.slurm.campaign_slurm_cluster_test"),
                   "campaigns on a private Slurm, with cancelled, requeued and "
                   "killed tasks; needs root"),
-    "strict": Part(lambda _: test("strict", "//..."), 60,
-                   "the mutant tests, the layering check, and all other tests "
-                   "with each file compiled alone; ignores --for"),
     "models": Part(lambda _: each(("ci/explore", "--bugs"),
-                                  ("ci/explore", "--huge", "--for", "1h")), 25,
+                                  ("ci/explore", "--huge", "--for", "1h")),
                    "model checking finds each mutant that has a model, and "
-                   "completes all other models in 8 GB; ignores --for"),
+                   "completes all other models in 8 GB"),
     "reference": Part(
-        lambda _: each(("ci/reference",), ("ci/reference", "--tests")), 5,
-        "the library with its differences from etcd/raft reverted; ignores "
-        "--for"),
+        lambda _: each(("ci/reference",), ("ci/reference", "--tests")),
+        "the library with its differences from etcd/raft reverted"),
     "toolchains": Part(
         lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
-        17, "the build rules, embedding with Bazel and CMake, and the examples "
-        "on aarch64; ignores --for"),
-    "conda": Part(lambda _: counted(*toolchain_test("conda")), 45,
+        "the build rules, embedding with Bazel and CMake, and the examples on "
+        "aarch64"),
+    "conda": Part(once(*toolchain_test("conda")),
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
-                  "modules and libc++; needs micromamba; ignores --for",
-                  large=True),
-    "docs": Part(
-        lambda _: counted("ci/run_module.sh", "ci.checks.manual.slow_commands"),
-        90, "the manual's commands that build or run for long, in a fresh copy "
-        "of the checkout; ignores --for", weekly=True, large=True),
-    "control": Part(
-        lambda _: counted("ci/subject_control", "--seed", str(int(time.time()))),
-        40, "this library and its mutants through the subject protocol; ignores "
-        "--for"),
+                  "modules and libc++; needs micromamba"),
+    "docs": Part(once("ci/run_module.sh", "ci.checks.manual.slow_commands"),
+                 "the manual's commands that build or run for long, in a fresh "
+                 "copy of the checkout", limit=LONG),
+    "control": Part(once("ci/subject_control", "--seed", str(int(time.time()))),
+                    "this library and its mutants through the subject protocol"),
     "mutants": Part(
         lambda _: each(*(("ci/hunt", "--random", "100", path) for path in (
-            "raft/core", "raft/durable", "raft/cluster/node"))), 130,
-        "100 random mutants of each of 3 modules, from a fresh seed; ignores "
-        "--for", output="out/hunt/random"),
-    "bugs": Part(lambda _: counted("ci/chaos", "--bugs", "all"), 35,
-                 "chaos tests on mutants; ignores --for", weekly=True,
+            "raft/core", "raft/durable", "raft/cluster/node"))),
+        "100 random mutants of each of 3 modules, from a fresh seed", limit=LONG,
+        output="out/hunt/random"),
+    "bugs": Part(once("ci/chaos", "--bugs", "all"), "chaos tests on mutants",
                  output="out/chaos-bugs"),
-}
-# Names that select several parts. A group has no job of its own.
-GROUPS = {"sanitizers": ("asan", "tsan", "gcc")}
+}}
+PARTS = {name: part for tier in TIERS.values() for name, part in tier.items()}
+# Names that select several parts.
+GROUPS = {"sanitizers": ("asan", "tsan", "gcc"), **TIERS}
 
 
 def part_names(text):
@@ -300,19 +292,23 @@ def help_row(name: str, minutes: int, text: str) -> str:
 
 
 def parse():
-    parts = "".join(
-        help_row(name, part.minutes, part.help + "; weekly" * part.weekly)
-        for name, part in PARTS.items())
+    parts = "".join(f"tier {tier}:" + "".join(
+        help_row(name, part.limit,
+                 part.help + f"; runs for {part.minutes}m" * bool(part.minutes))
+        for name, part in members.items()) + "\n\n"
+        for tier, members in TIERS.items())
     groups = "".join(
-        help_row(name, sum(PARTS[part].minutes for part in group),
-                 ", ".join(group)) for name, group in GROUPS.items())
+        help_row(name, sum(PARTS[part].limit for part in group), ", ".join(group))
+        for name, group in GROUPS.items() if name not in TIERS)
     parser = argparse.ArgumentParser(
         prog="ci/nightly", description=__doc__,
-        epilog=f"parts:{parts}\n\ngroups of parts:{groups}",
+        epilog=f"{parts}groups of parts:{groups}",
         formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", type=part_names, default=list(PARTS),
                         metavar="PART,PART",
-                        help="run only these parts (default: all)")
+                        help="run only these parts or tiers (default: all)")
+    parser.add_argument("--list", action="store_true",
+                        help="only print the parts as JSON, for a CI matrix")
     parser.add_argument("--for", dest="seconds", type=seconds, metavar="TIME",
                         help="time per part, like 30s, 10m or 8h")
     parser.add_argument("--out", type=pathlib.Path, metavar="DIR",
@@ -335,7 +331,13 @@ def report(lines, passed, failed, folder):
 
 def main():
     options = parse()
-    subprocess.run([ROOT / "ci/setup", "--werror"], check=True)
+    if options.list:
+        print(json.dumps([{"name": name, **{
+            key: getattr(PARTS[name], key) for key in ("limit", "packages", "output")}}
+            for name in dict.fromkeys(options.only)]))
+        return
+    if not (ROOT / "bazel-out").exists():  # Otherwise all would be compiled again.
+        subprocess.run([ROOT / "ci/setup", "--werror"], check=True)
     passed = failed = 0
     lines = []
     for name in options.only:

@@ -13,7 +13,7 @@ from harness.support.paths import ROOT
 # Has one test, which fails under asan. Logs the configuration of each run.
 BAZEL = """\
 #!/usr/bin/env python3
-import json, sys
+import json, os, sys
 if sys.argv[1] == "query":
     print("//a:test")
     sys.exit()
@@ -25,6 +25,10 @@ with open(options["--build_event_json_file"], "w") as events:
     json.dump({"id": {"testSummary": {"label": "//a:test"}},
                "testSummary": {"overallStatus": "FAILED" if failed else "PASSED"}},
               events)
+    print("\\n" + json.dumps({
+        "id": {"testResult": {"label": "//a:test"}},
+        "testResult": {"status": "FAILED" if failed else "PASSED", "testActionOutput": [
+            {"uri": "file://" + os.path.abspath("configs")}]}}), file=events)
 sys.exit(3 if failed else 0)
 """
 
@@ -53,6 +57,8 @@ class SelectionTest(unittest.TestCase):
         self.assertEqual(configs, ["asan", "tsan", "gcc"], done.stderr)
         self.assertEqual(done.stdout.splitlines()[-1], "2 passed, 1 failed")
         self.assertEqual(done.returncode, 1)
+        kept = self.root / "out/failed-tests/a/test/1-configs"
+        self.assertEqual(kept.read_text(), "asan\n")
 
     def test_a_part_of_a_group_runs_alone(self):
         done, configs = self.nightly("gcc")

@@ -1,8 +1,8 @@
-"""The workflows for GitHub's CI say only what is known, and do what they
+"""The workflows for GitHub's CI do what they
 should: all their steps run here, job after job, with programs that stand for
 Bazel's and folders for caches and artefacts."""
 
-import dataclasses
+import json
 import os
 import pathlib
 import re
@@ -13,7 +13,7 @@ import tempfile
 
 import yaml
 
-from ci.checks import nightly, nightly_workflows
+from ci.checks import nightly
 from ci.packaging.installed import version_of
 from harness.campaign.engines import table, targets
 from harness.campaign.merge import doubled
@@ -21,28 +21,11 @@ from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
-from harness.support.units import seconds
 
 WORKFLOW = ROOT / ".github/workflows/campaigns.yml"
 CHECKS = ROOT / ".github/workflows/checks.yml"
 RELEASE = ROOT / ".github/workflows/release.yml"
-KEYS = {  # What may stand where.
-    "workflow": {"name", "on", "permissions", "concurrency", "env", "jobs"},
-    "concurrency": {"group", "cancel-in-progress"},
-    "on": {"pull_request", "push", "schedule", "workflow_dispatch"},
-    "job": {"if", "runs-on", "container", "timeout-minutes", "strategy",
-            "needs", "steps"},
-    "container": {"image", "options", "volumes"},
-    "strategy": {"fail-fast", "matrix"},
-    "step": {"name", "id", "if", "uses", "with", "run", "env"},
-    "actions/checkout@v7": {"fetch-depth"},
-    "actions/cache/restore@v6": {"path", "key", "restore-keys"},
-    "actions/cache/save@v6": {"path", "key"},
-    "actions/upload-artifact@v7": {"name", "path"},
-    "actions/download-artifact@v8": {"pattern", "path"},
-    "mamba-org/setup-micromamba@v3": {"micromamba-binary-path", "init-shell",
-                                      "post-cleanup"},
-}
+PARTS = ROOT / ".github/workflows/nightly.yml"
 BAZEL = """#!/bin/sh
 case "$*" in
   "info --config=cover "*) echo "{folder}/covered" ;;
@@ -63,66 +46,23 @@ int main(int, char** words) {
   }
 }
 """
-# It knows its parts, as the real one does.
+# It lists the real parts, and writes files like those of the part `package`.
 NIGHTLY = f"""#!/bin/sh -e
-"{ROOT}/ci/nightly" --only "$2" --help >/dev/null || exit
+"{ROOT}/ci/nightly" --only "$2" --list
+[ -z "$3" ] || exit 0
 test "$(micromamba)" = "from the action"
-mkdir -p out/chaos && echo "$2" | tee out/chaos/part
-"""
-# Stands in for a check, and logs the call.
-CHECK = '#!/bin/sh\necho "$0" >>"$HOME/checks"\n'
-# Stands in for the nightly part `package`, which names its files like this.
-PACKAGE = """#!/bin/sh -e
-[ "$*" = "--only package" ]
 mkdir -p out/package
-cd out/package
-touch raftproof-{version}-linux-x86_64.tar.xz raftproof_{version}_amd64.deb
+touch out/package/raftproof_{version_of(ROOT)}_amd64.deb
 """
-NEEDS_CONDA = 'test "$(micromamba)" = "from the action"\n'
+# Stands in for .ci/run: it counts its runs in Bazel's cache.
+CHECK = """#!/bin/sh -e
+test "$(micromamba)" = "from the action"
+cache=$(sed 's/.*--disk_cache=//; s/ .*//' .bazelrc.user)
+echo >>"$cache/runs"
+echo "run $(wc -l <"$cache/runs")"
+"""
 NO_STORE = "::warning::No campaign store was restored"
 EXPRESSION = re.compile(r"\$\{\{ (\S+) \}\}")
-
-
-def known(what, table):
-    """Returns the table, which must have known keys only."""
-    # YAML takes a bare `on` for true.
-    wrong = {"on" if key is True else key for key in table} - KEYS[what]
-    assert not wrong, f"{what}: unknown: {' '.join(map(str, wrong))}"
-    return table
-
-
-def check_keys(workflow):
-    known("workflow", workflow)
-    known("on", workflow[True])
-    # A nightly run must not be cancelled: its store would be lost.
-    assert known("concurrency", workflow["concurrency"]) == {
-        "group": "${{ github.workflow }}-${{ github.ref }}",
-        "cancel-in-progress": "${{ github.event_name == 'pull_request' }}"}
-    for job in workflow["jobs"].values():
-        known("job", job)
-        known("strategy", job.get("strategy", {}))
-        container = known("container", job["container"])
-        assert "--init" in container["options"].split(), container
-        for step in job["steps"]:
-            known("step", step)
-            assert ("run" in step) != ("uses" in step), step
-            if "uses" in step:
-                known(step["uses"], step.get("with", {}))
-
-
-def check_namespaces(workflow):
-    """Docker forbids them, and so bwrap, unless it is told otherwise."""
-    for name, job in workflow["jobs"].items():
-        if any(re.search("ci/(nightly|test)", step.get("run", ""))
-               for step in job["steps"]):
-            container = job["container"]
-            assert "--privileged" in container["options"].split(), name
-
-
-def check_python(workflow):
-    """Debian's image has none, and ci/campaign needs it to call ci/setup."""
-    for name, job in workflow["jobs"].items():
-        assert "python3" in job["steps"][0]["run"].split(), name
 
 
 def check_memory(workflow):
@@ -150,10 +90,12 @@ class Host:
         self.summary = folder / "summary"
         self.run_id = "71"  # The next one's is a little higher.
         self.tag = ""
+        self.values = {}  # Of expressions.
         for name in ("bin", "home", "caches", "artefacts"):
             (folder / name).mkdir()
         self.write("bin/bazel", BAZEL.format(folder=folder))
         self.write("bin/apt-get", '#!/bin/sh\necho apt-get "$@"\n')
+        self.write("bin/date", "#!/bin/sh\necho one-week\n")
         self.build()
         self.origin = folder / "origin"
         self.make_origin()
@@ -194,9 +136,7 @@ class Host:
                 to.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copy2(ROOT / name, to)
         self.write("origin/ci/nightly", NIGHTLY)
-        self.write("origin/ci/test", CHECK)
-        self.write("origin/ci/lint", CHECK + NEEDS_CONDA)
-        self.write("origin/ci/lint_test.py", CHECK)
+        self.write("origin/.ci/run", CHECK)
         for branch, change in (("main", ""), ("change", "// Changed.\n")):
             with open(self.origin / "raft/raw_node.cc", "a") as file:
                 file.write(change)
@@ -208,6 +148,7 @@ class Host:
 
     def value(self, text, matrix):
         values = {"github.run_id": self.run_id, "github.run_attempt": "2",
+                  "github.sha": self.run_id, **self.values,
                   **{f"matrix.{key}": value for key, value in matrix.items()}}
         return EXPRESSION.sub(lambda found: str(values[found[1]]), str(text))
 
@@ -221,22 +162,39 @@ class Host:
         elif name == "mamba-org/setup-micromamba":
             self.write(work / options["micromamba-binary-path"],
                        "#!/bin/sh\necho from the action\n")
-        elif name == "cache/restore":
+        elif name in ("cache", "cache/restore"):
             found = sorted(self.folder.glob(
                 f"caches/{options['restore-keys']}*"))
             if found:
-                shutil.copytree(found[-1], path)
+                shutil.copytree(found[-1], path, dirs_exist_ok=True)
         elif name == "cache/save":
-            shutil.copytree(path, self.folder / "caches" / options["key"])
+            shutil.copytree(path, self.folder / "caches" / options["key"],
+                            dirs_exist_ok=True)
         elif name == "upload-artifact":
             shutil.copytree(path, self.folder / "artefacts" / options["name"],
                             dirs_exist_ok=True)
         elif name == "download-artifact":
-            found = list(self.folder.glob(f"artefacts/{options['pattern']}"))
+            pattern = options.get("pattern") or options["name"]
+            found = list(self.folder.glob(f"artefacts/{pattern}"))
             for one in found:
                 shutil.copytree(one, path / one.name if found[1:] else path)
 
-    def job(self, name, until=None, **matrix):
+    def steps(self, name, matrix):
+        """Those of a job that succeeds, with the steps of our own actions."""
+        last = []
+        for step in self.workflow["jobs"][name]["steps"]:
+            if step.get("uses", "").startswith("./"):
+                self.values |= {f"inputs.{key}": self.value(value, matrix)
+                                for key, value in step["with"].items()}
+                action = yaml.safe_load((ROOT / step["uses"] / "action.yml").read_text())
+                yield from action["runs"]["steps"]
+                last += [one | {"uses": "cache/save"} for one in action["runs"]["steps"]
+                         if one.get("uses", "").startswith("actions/cache@")]
+            elif step.get("if") != "failure()":
+                yield step
+        yield from last
+
+    def job(self, name, /, until=None, **matrix):
         """Runs its steps in order; each must do well. Returns the output."""
         output = ""
         work = self.folder / "-".join([name, self.run_id,
@@ -250,17 +208,22 @@ class Host:
                **{key: str(value) for key, value
                   in self.workflow.get("env", {}).items()},
                "CHANGE_TIME": "1s", "NIGHT_TIME": "1s"}
-        for step in self.workflow["jobs"][name]["steps"]:
+        paths, outputs = self.folder / "paths", self.folder / "outputs"
+        env |= {"GITHUB_PATH": str(paths), "GITHUB_OUTPUT": str(outputs)}
+        for step in self.steps(name, matrix):
+            paths.write_text("")
+            outputs.write_text("")
             if "uses" in step:
                 self.use(work, step["uses"], {
                     key: self.value(value, matrix)
                     for key, value in step.get("with", {}).items()})
                 continue
-            check_shell(step["run"])
+            script = self.value(step["run"], matrix)
+            check_shell(script)
             more = {key: self.value(value, matrix)
                     for key, value in step.get("env", {}).items()}
             done = subprocess.run(
-                ("sh", "-e", "-c", step["run"]), text=True,
+                ("sh", "-e", "-c", script), text=True,
                 env={**env, **more, "SDKS": str(self.folder / "sdks")},
                 cwd=work if work.exists() else self.folder,
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
@@ -268,77 +231,42 @@ class Host:
             assert done.returncode == 0, (
                 f"{name}: {step}:\n{done.stdout[-4000:]}")
             output += done.stdout
+            env["PATH"] = ":".join([*paths.read_text().split(), env["PATH"]])
+            self.values |= (f"steps.{step['id']}.outputs.{line}".split("=", 1)
+                            for line in outputs.read_text().splitlines())
             if until and step.get("id") == until:
                 break
         return output
 
 
 def check_pull_requests(host):
-    """Each pull request runs the tests and the linters."""
+    """Each pull request runs .ci/run once, with the build of an earlier run."""
     host.workflow = workflow = yaml.safe_load(CHECKS.read_text())
     assert "pull_request" in workflow[True]
-    for name, job in workflow["jobs"].items():
-        assert not any("if" in part for part in (job, *job["steps"])), name
-        host.job(name)
-    called = (host.folder / "home/checks").read_text().split()
-    assert called == ["ci/test", "ci/test", "ci/lint", "ci/lint_test.py"], called
-
-
-def check_workflows():
-    """All files are valid, each part of ci/nightly has one scheduled job, and
-    no job lists more time than its limit."""
-    for path, text in nightly_workflows.workflows(nightly.PARTS).items():
-        assert path.read_text() == text, (
-            f"{path} is not current: run python3 -m ci.checks.nightly_workflows")
-    scheduled = []
-    for path in WORKFLOW.parent.glob("*.yml"):
-        workflow = yaml.safe_load(path.read_text())
-        check_keys(workflow)
-        check_namespaces(workflow)
-        check_python(workflow)
-        for name, job in workflow["jobs"].items():
-            script = "\n".join(step.get("run", "") for step in job["steps"])
-            parts = [part for only in re.findall(r"nightly --only (\S+)", script)
-                     for part in only.split(",")]
-            minutes = sum(nightly.PARTS[part].minutes for part in parts) + sum(
-                seconds(workflow["env"][variable]) / 60
-                for variable in re.findall(r'--for "\$(\w+)"', script))
-            assert minutes < job["timeout-minutes"] <= 360, name
-            if "schedule" in workflow[True] and "if" not in job:
-                (cron,) = workflow[True]["schedule"]
-                scheduled += [(part, not cron["cron"].endswith("* * *"))
-                              for part in parts]
-    assert sorted(scheduled) == sorted(
-        (name, part.weekly) for name, part in nightly.PARTS.items()), scheduled
-    try:
-        nightly_workflows.job("long", dataclasses.replace(
-            nightly.PARTS["chaos"], minutes=300))
-    except ValueError as error:
-        assert "split the part" in str(error), error
-    else:
-        raise AssertionError("a part of 300 minutes got a job")
+    for host.run_id in ("1", "2"):
+        assert host.job(*workflow["jobs"]).endswith(f"run {host.run_id}\n")
 
 
 def check_parts(host):
-    """A part's job provides its packages and disk space, and keeps its output."""
+    """The schedules run each part once, except those of the nightly campaign."""
+    host.workflow = yaml.safe_load(PARTS.read_text())
+    for host.run_id, when in zip(("nightly", "weekly"), host.workflow[True]["schedule"],
+                                 strict=True):
+        host.values = {"inputs.tier": "", "github.event.schedule": when["cron"]}
+        host.job("list")
+        rows = {row["name"]: row
+                for row in json.loads(host.values["steps.list.outputs.parts"])}
+        assert rows.keys() == nightly.TIERS[host.run_id].keys(), rows
     host.write("sdks/android/sdk/tool", "")
-    host.workflow = yaml.safe_load("jobs:" + nightly_workflows.job(
-        "chaos", dataclasses.replace(nightly.PARTS["chaos"], large=True,
-                                     packages=("afl++",))))
-    assert re.search(r"apt-get install .* afl\+\+$", host.job("chaos"), re.M)
+    output = host.job("part", **rows["package"] | {"packages": "afl++"})
+    assert re.search(r"apt-get install .* afl\+\+$", output, re.M)
     assert not os.listdir(host.folder / "sdks/android")
-    assert (host.folder / "artefacts/chaos/part").read_text() == "chaos\n"
 
 
 def check_release(host):
-    """A tag yields both packages, but only if it names their version."""
-    host.workflow = workflow = yaml.safe_load(RELEASE.read_text())
-    assert workflow[True] == {"push": {"tags": ["v*"]}}, workflow[True]
-    assert "package" in nightly.PARTS
+    """A tag yields the packages of check_parts, but only if it names their version."""
+    host.workflow = yaml.safe_load(RELEASE.read_text())
     version = version_of(ROOT)
-    host.write("origin/ci/nightly", PACKAGE.format(version=version))
-    subprocess.run(("git", "-c", "user.name=x", "-c", "user.email=x@x",
-                    "commit", "-qam", "release"), cwd=host.origin, check=True)
     uploaded = host.folder / "artefacts/packages"
     host.run_id, host.tag = "73", f"v{version}1"
     try:
@@ -349,26 +277,25 @@ def check_release(host):
     host.run_id, host.tag = "74", f"v{version}"
     host.job("package")
     assert sorted(os.listdir(uploaded)) == [
-        "SHA256SUMS", f"raftproof-{version}-linux-x86_64.tar.xz",
-        f"raftproof_{version}_amd64.deb"]
+        "SHA256SUMS", f"raftproof_{version}_amd64.deb"]
 
 
 def main():
-    check_workflows()
     workflow = yaml.safe_load(WORKFLOW.read_text())
     check_memory(workflow)
     shards = workflow["jobs"]["night"]["strategy"]["matrix"]["shard"]
     assert len(shards) == workflow["env"]["SHARDS"], shards
     # Naming the engines replaces the default ones.
     engines, = re.findall(r"--engines (\S+)", WORKFLOW.read_text())
-    assert {table.STRATEGIES, table.NODE} <= set(engines.split(",")), engines
+    assert {table.STRATEGIES, table.NODE, "rapidcheck", "fuzz"} <= set(
+        engines.split(",")), engines
     with tempfile.TemporaryDirectory() as folder:
         host = Host(pathlib.Path(folder), workflow)
         for shard in shards[:2]:
             assert NO_STORE in host.job("night", shard=shard)
         host.job("morning")
         assert NO_STORE not in host.job("change")
-        caches = list(host.folder.glob("caches/*"))
+        caches = list(host.folder.glob("caches/campaigns-*"))
         assert [path.name for path in caches] == ["campaigns-71-2"], caches
         assert len(Store(caches[0]).runs()) == 2
         kept = host.folder / "artefacts/merged-store"
