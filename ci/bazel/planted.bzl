@@ -10,7 +10,7 @@ WHERE_BUGS_ARE_PLANTED = select({
     "//conditions:default": [],
 })
 
-def planted_library(name, bug, sources, deps):
+def planted_library(name, bug, sources, deps = None):
     """Compiles patched copies of source files.
 
     In a binary that depends on it the bug takes the library's place: from the
@@ -23,7 +23,8 @@ def planted_library(name, bug, sources, deps):
       name: of the library.
       bug: a patch in corpus/bugs/, without its ending, of `sources` alone.
       sources: the labels of .cc files that their packages export.
-      deps: the libraries that `sources` are part of.
+      deps: the libraries that `sources` are part of; by default, those of
+        their folders.
     """
     paths = [source.replace("//", "").replace(":", "/") for source in sources]
     patch = "//corpus:bugs/%s.patch" % bug
@@ -58,16 +59,15 @@ def planted_library(name, bug, sources, deps):
             "//harness:__pkg__",
             "//harness/fuzz:__pkg__",
         ],
-        deps = deps,
+        deps = deps or {source.partition(":")[0]: True for source in sources}.keys(),
     )
 
-def canary(bug, source, library, invariant, runs):
+def canary(bug, source, invariant, runs):
     """The test that every engine finds the bug, as a fall of `invariant`.
 
     Args:
       bug: see planted_library; the test is called so, with `_test`.
       source: a single one, see planted_library.
-      library: that `source` is part of.
       invariant: by its name in invariants/all.cc.
       runs: that each engine may make.
     """
@@ -75,7 +75,6 @@ def canary(bug, source, library, invariant, runs):
         name = bug,
         bug = bug,
         sources = [source],
-        deps = [library],
     )
     cc_test(
         name = bug + "_test",
@@ -91,12 +90,12 @@ def canary(bug, source, library, invariant, runs):
             "//harness/run",
             "//harness/strategy",
             "//invariants",
-            "//raft/base:error",
+            "//raft/base",
             "@googletest//:gtest_main",
         ],
     )
 
-def explored_bug(bug, sources, libraries, model = None):
+def explored_bug(bug, sources, model = None):
     """The test that exploration finds the bug with the shortest trace.
 
     What is explored is a model in corpus/models/bugs/, which says what falls
@@ -105,7 +104,6 @@ def explored_bug(bug, sources, libraries, model = None):
     Args:
       bug: see planted_library.
       sources: see planted_library.
-      libraries: that `sources` are part of.
       model: its name, without its ending; the bug's if not given. The test is
         called by it.
     """
@@ -114,7 +112,6 @@ def explored_bug(bug, sources, libraries, model = None):
         name = planted,
         bug = bug,
         sources = sources,
-        deps = libraries,
     )
     file = "//corpus:models/bugs/%s.model" % (model or bug)
     cc_test(
@@ -133,7 +130,7 @@ def explored_bug(bug, sources, libraries, model = None):
         ],
     )
 
-def minimized_bug(bug, sources, library):
+def minimized_bug(bug, sources):
     """The test that what falls under the bug becomes a short trace.
 
     Of the bug's trace in corpus/minimize/: it is a long one, whose actions hang
@@ -142,14 +139,12 @@ def minimized_bug(bug, sources, library):
     Args:
       bug: see planted_library.
       sources: see planted_library.
-      library: that all of `sources` are part of.
     """
     planted = bug + "_minimized"
     planted_library(
         name = planted,
         bug = bug,
         sources = sources,
-        deps = [library],
     )
     trace = "//corpus:minimize/%s.textproto" % bug
     cc_test(
@@ -166,42 +161,7 @@ def minimized_bug(bug, sources, library):
         ],
     )
 
-def replayed_bug(bug, source, library, folder = "traces"):
-    """The test that the bug falls under its trace in corpus/traces/.
-
-    For checks that a canary would reach too rarely: that what they see of a
-    step is there.
-
-    Args:
-      bug: see planted_library.
-      source: a single one, see planted_library.
-      library: that `source` is part of.
-      folder: of corpus/ in which the trace is; `beyond`: beyond the fault
-        atlas, where only the rule that the bug takes away keeps it silent.
-    """
-    planted = bug + "_replayed"
-    planted_library(
-        name = planted,
-        bug = bug,
-        sources = [source],
-        deps = [library],
-    )
-    trace = "//corpus:%s/%s.textproto" % (folder, bug)
-    cc_test(
-        name = planted + "_test",
-        size = "small",
-        srcs = ["replay_test.cc"],
-        data = [trace],
-        env = {"CANARY_TRACE": "$(rootpath %s)" % trace},
-        target_compatible_with = WHERE_BUGS_ARE_PLANTED,
-        deps = [
-            ":" + planted,
-            "//harness/trace",
-            "@googletest//:gtest_main",
-        ],
-    )
-
-def falling_test(bug, source, library, deps, says, srcs = [], args = [], data = []):
+def falling_test(bug, source, deps, says, srcs = [], args = [], data = [], library = None):
     """The test that another test falls over a bug.
 
     For bugs that no run of the harness can tell from the library: its patch
@@ -210,19 +170,19 @@ def falling_test(bug, source, library, deps, says, srcs = [], args = [], data = 
     Args:
       bug: see planted_library. The test is called so, with `_falls_test`.
       source: a single one, see planted_library.
-      library: that `source` is part of.
       deps: of the test that falls.
       says: a piece of what it then says.
       srcs: of the test that falls; none if it is a library, which many bugs can
         share, among `deps`.
       args: that it is called with.
       data: that it reads.
+      library: that `source` is part of, if it is not its folder's.
     """
     planted_library(
         name = bug + "_falls",
         bug = bug,
         sources = [source],
-        deps = [library],
+        deps = library and [library],
     )
     cc_binary(
         name = bug + "_falls_binary",

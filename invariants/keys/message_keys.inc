@@ -254,6 +254,11 @@
 {"error-16", "raft: stopped"},
 {"error-17", "unknown error"},
 
+// raft/base/histogram.cc
+{"histogram-1", "invalid bucket count {}"},
+{"histogram-2", "the first bucket bound must be positive, got {} ns"},
+{"histogram-3", "negative duration: {} ns"},
+
 // raft/base/jitter.cc
 {"jitter-1", "the jitter range must be positive"},
 
@@ -286,6 +291,22 @@
 
 // raft/cluster/http/incoming_bytes.cc
 {"incoming_bytes-1", "consumed {} bytes of a buffer of {}"},
+
+// raft/cluster/http/net/connect.cc
+{"connect-1", "connecting to {} outside the loop thread"},
+
+// raft/cluster/http/net/listener.cc
+{"listener-1", "the listener has no accept callback"},
+
+// raft/cluster/http/net/loop.cc
+{"loop-10", "Loop::Stop called on the loop thread"},
+{"loop-11", "a timer of {} ms has an empty task"},
+
+// raft/cluster/http/net/socket.cc
+{"socket-1", "concurrent reads on one socket"},
+{"socket-2", "write of {} buffers while {} are still being written"},
+{"socket-3", "read {} bytes into a buffer of {}"},
+{"socket-4", "wrote {} bytes more than were queued"},
 
 // raft/cluster/http/streams_fuzz.cc
 {"streams_fuzz-1", "the parse result depends on how the input is split into chunks"},
@@ -908,6 +929,33 @@
 {"raw_node_ready-5", "{:x} has {} undelivered responses to its last Ready"},
 {"raw_node_ready-6", "Advance must not be called when using AsyncStorageWrites"},
 
+// raft/storage/conformance.cc
+{"conformance-1", "Entries with a limit of {} bytes returned {} entries, expected {}"},
+{"conformance-2", "Entries(3, 5) returned the wrong entries"},
+{"conformance-3", "entries changed after they were returned"},
+{"conformance-4", "reading a compacted entry did not return kCompacted"},
+{"conformance-5", "reading a compacted term did not return kCompacted"},
+{"conformance-6", "A new storage has an empty state and an empty log."},
+{"conformance-7", "Appended entries are read back, also after a restart."},
+{"conformance-8", "The last saved term, vote and commit index are read back."},
+{"conformance-9", "An append permanently replaces the entries at and after its first index."},
+{"conformance-10", "Entries respects the limit on encoded bytes, but returns at least one entry."},
+{"conformance-11", "Returned entries never change."},
+{"conformance-12", "A snapshot from a leader replaces the whole log."},
+{"conformance-13", "Compaction keeps the entries after the snapshot, and the term before the first entry."},
+{"conformance-14", "After random operations, reads match a simple in-memory model."},
+
+// raft/storage/conformance_model.cc
+{"conformance_model-1", "the first index is {}, expected at most {}"},
+{"conformance_model-2", "the last index is {}, expected {}"},
+{"conformance_model-3", "Load returned the hard state {}, expected {}"},
+{"conformance_model-4", "Load returned the membership {}, expected {}"},
+{"conformance_model-5", "Snapshot: null"},
+{"conformance_model-6", "Snapshot returned the wrong snapshot, at index {}"},
+{"conformance_model-7", "TermAt({}) is {}, not {}"},
+{"conformance_model-8", "TermAt beyond the last index did not return kUnavailable"},
+{"conformance-2/2", "Entries({}, {}) returned the wrong entries"},
+
 // raft/storage/entry_chunks.cc
 {"entry_chunks-1", "cannot drop {} of {} entries"},
 
@@ -936,6 +984,12 @@
 {"tracker-3", "cannot erase {:x} from the unsorted set {}"},
 {"tracker-4", "invalid initial progress of peer {:x}: match {}, next {}"},
 {"tracker-5", "peer {:x} is already tracked"},
+
+// raft/transport/exchange.h
+{"exchange-3", "transport of node {:x} started twice"},
+
+// raft/transport/loopback.cc
+{"loopback-1", "message for {:x}, which is not connected"},
 
 // raft/wire/conf_change_codec.cc
 {"conf_change_codec-1", "a membership change of {} bytes was encoded in {}"},

@@ -13,11 +13,15 @@ function(_raftproof_attribute out rule attribute)
   set(${out} "${strings}" PARENT_SCOPE)
 endfunction()
 
-# As cc_folder: the C++ files below `folder`, except tests and other packages.
-function(_raftproof_folder out folder)
+# As cc_folder: the C++ files below `folder`, except tests, other packages and
+# the files that a rule lists in `build_text`.
+function(_raftproof_folder out folder build_text)
   file(GLOB_RECURSE files CONFIGURE_DEPENDS RELATIVE "${folder}"
        "${folder}/*.cc" "${folder}/*.h")
   list(FILTER files EXCLUDE REGEX "_test\\.cc$")
+  string(REGEX MATCHALL "\n    (srcs|hdrs) = \\[[^]]*\\]" lists "${build_text}")
+  string(REGEX MATCHALL "[a-z0-9_/]+\\.(cc|h)" listed "${lists}")
+  list(REMOVE_ITEM files ${listed})
   file(GLOB_RECURSE packages RELATIVE "${folder}" "${folder}/*/BUILD.bazel")
   foreach(package IN LISTS packages)
     cmake_path(GET package PARENT_PATH package)
@@ -50,7 +54,7 @@ function(_raftproof_files out root label)
       _raftproof_attribute(${attribute} "${rule}" ${attribute})
     endforeach()
     if(kind STREQUAL "cc_folder")
-      _raftproof_folder(srcs "${root}/${package}")
+      _raftproof_folder(srcs "${root}/${package}" "${text}")
     endif()
     foreach(file IN LISTS srcs hdrs)
       list(APPEND all "${package}/${file}")
