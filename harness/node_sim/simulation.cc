@@ -22,6 +22,7 @@
 #include "harness/run/watchdog.h"
 #include "harness/subject/session.h"
 #include "harness/trace/minimize/budget.h"
+#include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 #include "harness/view/frames.h"
@@ -128,6 +129,14 @@ void ReportViolation(const SessionPtr& session, Trace trace,
              kept->trace);
 }
 
+std::string DescribeStale(const std::string& path, const Trace& trace,
+                          const Regression& regression) {
+  return fmt::format(
+      "{} is stale: {}Search for the bug again. If the trace still fails with "
+      "the bug, set `accepted_no_ops: {}` in it, or run `replay --accept`.",
+      path, Describe(trace, regression), regression.result.no_ops);
+}
+
 }  // namespace
 
 SimulationResult Simulate(const Workload& workload,
@@ -198,6 +207,11 @@ SimulationResult Simulate(const Workload& workload,
 
 SimulationResult ReplayTrace(const Workload& workload,
                              const std::string& path) {
+  return ReplayTrace(workload, path, {});
+}
+
+SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
+                             const ReplayOptions& options) {
   SimulationResult result;
   raft::Result<Trace> trace = ReadTrace(path);
   if (!trace) return WithError(result, trace.error());
@@ -216,11 +230,23 @@ SimulationResult ReplayTrace(const Workload& workload,
                  DefaultWatchdogSeconds(trace->actions.size()));
   // A corrected state machine may lead to other fingerprints.
   trace->factory = *session;
-  trace->fingerprints.clear();
-  Complete(*trace);
+  const Regression regression = TestRegression(*trace, 0, [] { return false; });
+  trace->violation.reset();
+  if (regression.result.violation) {
+    Complete(*trace);
+    // A workload that is not deterministic may pass the second time.
+    trace->violation = regression.result.violation;
+  }
   if (const auto& error = (*session)->error()) return WithError(result, *error);
   result.runs = 1;
   result.actions = trace->actions.size();
+  if (regression.verdict == Regression::Verdict::kInapplicable) {
+    result.stale_actions =
+        regression.result.no_ops - regression.accepted_no_ops;
+    const std::string text = DescribeStale(path, *trace, regression);
+    fmt::print(stderr, "raftproof: {}\n", text);
+    if (options.fail_if_stale) result.error = text;
+  }
   const auto& violation = trace->violation;
   if (!violation) return result;
   result.invariant = violation->invariant;

@@ -37,6 +37,11 @@ struct SimulationOptions {
   std::string vary = {};
 };
 
+struct ReplayOptions {
+  // Makes a stale trace an error. See SimulationResult::stale_actions.
+  bool fail_if_stale = false;
+};
+
 struct SimulationResult {
   uint64_t runs = 0;
   uint64_t actions = 0;
@@ -59,6 +64,11 @@ struct SimulationResult {
   // `vary` with these values repeat that run.
   std::string vary = {};
 
+  // Of a replay without a violation: how many actions did not apply, beyond
+  // those that the trace accepts. Such a trace may pass although its bug
+  // remains.
+  uint64_t stale_actions = 0;
+
   // True if the simulation ran and found no violation.
   explicit operator bool() const { return error.empty() && invariant.empty(); }
 };
@@ -69,9 +79,13 @@ struct SimulationResult {
 [[nodiscard]] SimulationResult Simulate(const Workload& workload,
                                         const SimulationOptions& options = {});
 
-// Repeats a stored trace, with the commands and queries that it holds.
+// Repeats a stored trace, with the commands and queries that it holds. Prints
+// a violation or the stale actions to stderr.
 [[nodiscard]] SimulationResult ReplayTrace(const Workload& workload,
                                            const std::string& path);
+[[nodiscard]] SimulationResult ReplayTrace(const Workload& workload,
+                                           const std::string& path,
+                                           const ReplayOptions& options);
 
 // The main function of a program with the commands run, replay, minimize, view
 // and explain of `raftproof`, for this workload.

@@ -15,6 +15,8 @@
 #include <utility>
 
 #include "harness/node_sim/workload.h"
+#include "harness/trace/regression.h"
+#include "harness/trace/trace.h"
 #include "invariants/linearizability/history.h"
 #include "invariants/linearizability/model.h"
 #include "invariants/linearizability/values.h"
@@ -215,6 +217,30 @@ TEST(Simulate, ATraceReplaysAfterTheGeneratorHasChanged) {
   workload.name = "another";
   EXPECT_TRUE(ReplayTrace(workload, found.trace_path)
                   .error.contains("is not a run of"));
+}
+
+TEST(ReplayTrace, ReportsStaleActionsAndFailsOnThemOnRequest) {
+  const std::string path =
+      Simulate(CountingUntil([] { throw std::range_error("full"); }), Quickly())
+          .trace_path;
+  const ReplayOptions strict = {.fail_if_stale = true};
+  EXPECT_TRUE(ReplayTrace(Counting(), path, strict));
+
+  Trace trace = ReadTrace(path).value();
+  trace.fingerprints.clear();
+  trace.actions.insert(trace.actions.begin(), 2,
+                       {.verb = Verb::kRestart, .node = 1});
+  ASSERT_TRUE(WriteTrace(path, trace));
+  const SimulationResult lenient = ReplayTrace(Counting(), path);
+  EXPECT_TRUE(lenient);
+  EXPECT_EQ(lenient.stale_actions, 2U);
+  const SimulationResult failed = ReplayTrace(Counting(), path, strict);
+  EXPECT_FALSE(failed);
+  EXPECT_TRUE(failed.error.contains("2 " + Describe(trace.actions[1])))
+      << failed.error;
+
+  ASSERT_TRUE(AcceptNoOps(path, 2));
+  EXPECT_TRUE(ReplayTrace(Counting(), path, strict));
 }
 
 TEST(Simulate, RejectsInvalidInput) {
