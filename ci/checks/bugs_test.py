@@ -12,6 +12,7 @@ import sys
 from ci.checks.root_argument import root_argument
 from harness.mutation import catalogue
 from harness.mutation.planted_bugs import planted_bugs
+from harness.support.stored_traces import is_of_the_node
 
 BUGS_MIN = 75
 DOOR_ACTIONS_MAX = 30
@@ -44,8 +45,9 @@ def has_door(root, name):
 
 def has_searched_trace(root, name):
     """Whether a long search of the node has left a trace of the bug."""
-    trace = root / f"harness/node_sim/{name}.textproto"
-    return trace.exists() and "\nstrategy: " in trace.read_text()
+    trace = root / f"corpus/traces/{name}.textproto"
+    text = trace.read_text() if trace.exists() else ""
+    return is_of_the_node(text) and "\nstrategy: " in text
 
 
 def unshown(root, bugs, board):

@@ -4,9 +4,7 @@ input the seeds of its target. Tests replay all that is there."""
 import re
 import shutil
 
-from harness.support.stored_traces import (KEPT_ACTIONS_MAX, NODE_TRACES,
-                                           TRACES, is_of_the_node, named,
-                                           stripped)
+from harness.support.stored_traces import TRACES, named, stripped, why_not_kept
 
 FALLS = "the violation still reproduces; fix it before using --promote"
 
@@ -19,22 +17,13 @@ def promote_trace(program, trace, as_name, folder=None):
     """Returns the file. Raises Unfit."""
     report = program.replay(trace)
     text = trace.read_text()
-    length = text.count("\nactions {")
     if report is None:
         raise Unfit("the trace cannot be replayed")
     if report["violation"]:
         raise Unfit(FALLS)
-    if not report["inside_atlas"]:
-        raise Unfit("the trace is outside the fault model, so it cannot be a "
-                    "regression test")
-    if length > KEPT_ACTIONS_MAX:
-        raise Unfit(f"the trace has {length} actions, and the limit is "
-                    f"{KEPT_ACTIONS_MAX}; try --minimize")
-    if report["no_ops"] * 2 >= length:
-        raise Unfit(f"{report['no_ops']} of the trace's {length} actions have "
-                    "no effect on the current build, so it tests too little")
-    folder = folder or (NODE_TRACES if is_of_the_node(text) else TRACES)
-    to = folder / f"{as_name}.textproto"
+    if why := why_not_kept(text, report):
+        raise Unfit(f"the trace cannot be a regression test: {why}")
+    to = (folder or TRACES) / f"{as_name}.textproto"
     if to.exists():
         raise Unfit(f"{to.name} already exists; choose another name with --as")
     to.write_text(named(stripped(text), report))

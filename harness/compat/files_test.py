@@ -7,7 +7,7 @@ import shutil
 import tempfile
 import unittest
 
-from harness.compat import campaign_store, subjects
+from harness.compat import campaign_store, replays, subjects
 from harness.compat.generate import CAMPAIGN_OPTIONS, GUIDED_OPTIONS
 from harness.compat.programs import under_test
 from harness.compat.releases import FIXTURES
@@ -49,30 +49,12 @@ class FilesTest(unittest.TestCase):
         self.assertEqual(len(found), count, pattern)
         return found
 
-    def expect_replay(self, trace, *options, program="raftproof", code=1):
-        """Every action runs, and with code 1 the stored violation occurs."""
-        report = json.loads(self.programs.expect(
-            code, program, "replay", trace, "--json", *options,
-            cwd=self.scratch).stdout)
-        text = trace.read_text()
-        actions = len(re.findall(r"^actions? ", text, re.MULTILINE))
-        # A subject's liveness phase has other fingerprints since version 8.
-        other = "subject" in report and "SETTLE" in text
-        # All of the node's fingerprints are others since version 11.
-        agreed = 0 if re.search(r'"drive"\s+value: 5\b', text) else actions - other
-        self.assertEqual((report["actions"], report["fingerprints_agreed"]),
-                         (actions, agreed), trace)
-        return report
-
-    def test_traces_replay_with_every_fingerprint(self):
-        for trace in self.files("traces/*.textproto", 10):
-            self.expect_replay(trace)
-
-    def test_traces_of_the_node_replay_to_their_violations(self):
-        self.expect_replay(V4 / "traces/node.textproto", code=0)
-        for release in (V4, V5):
-            for trace in self.files("traces/bank.*", 2, release):
-                self.expect_replay(trace, program="broken_bank")
+    def test_released_traces_replay_whole_and_as_recorded(self):
+        found = replays.replay_all(self.programs)
+        self.assertEqual([name for name, one in found.items() if one.is_bug or not one.whole],
+                         [], "after a change of behaviour, run ci/refresh")
+        self.assertEqual(replays.render(found), replays.RECORD.read_text(),
+                         "after a change of behaviour, run ci/refresh")
 
     def test_a_state_on_disk_keeps_its_commands_and_its_refusal_of_member_2(self):
         copy = shutil.copytree(V5 / "state_on_disk", self.scratch / "member")
@@ -101,11 +83,6 @@ class FilesTest(unittest.TestCase):
             self.assertNotEqual(after[name], goals)
             self.assertLessEqual(goals.keys(), after[name].keys())
         self.assertFalse((store / "damaged").exists())
-
-    def test_traces_of_a_subject_replay_with_every_fingerprint(self):
-        subjects.install(ROOT, V4, self.scratch)
-        for trace in self.files("traces/tinyraft.*", 2, V4):
-            self.expect_replay(trace, "--subject", subjects.command("tinyraft"))
 
     def test_logs_are_intact(self):
         for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data"):
@@ -138,12 +115,16 @@ class FilesTest(unittest.TestCase):
             explored += 1
         self.assertEqual(explored, 3)
 
-    def test_a_checkpoint_resumes(self):
+    def test_a_checkpoint_resumes_until_the_states_of_the_core_change(self):
         model = V3 / "models/elect.model"
+        _, comparable = replays.recorded()["0.3.0/traces/drive_0.textproto"]
         done = self.raftproof(
-            0, "explore", model, "--json", "--set", "semantics=1", "--resume",
-            V3 / "models/elect.checkpoint", "--checkpoint", "next")
-        self.assertEqual(json.loads(done.stdout)["states"], count_in(model))
+            0 if comparable else 2, "explore", model, "--json", "--set", "semantics=1",
+            "--resume", V3 / "models/elect.checkpoint", "--checkpoint", "next")
+        if comparable:
+            self.assertEqual(json.loads(done.stdout)["states"], count_in(model))
+        else:
+            self.assertIn("version", done.stderr)
 
     def campaign(self, code, store, *options):
         return self.programs.expect(
@@ -166,12 +147,10 @@ class FilesTest(unittest.TestCase):
             self.assertEqual(campaign_store.summary(self.programs, folder), stored)
         return store, stored["violations"]
 
-    def test_campaign_stores_report_merge_replay_and_grow(self):
+    def test_campaign_stores_report_merge_and_grow(self):
         for folder in (V3, V4):
             with self.subTest(folder.name):
                 store, violations = self.open_store(folder / "campaign")
-                for _, _, trace in violations.values():
-                    self.expect_replay(store / trace)
                 self.campaign(0, store, "--seed", 2, "--jobs", 1, "--engines",
                               "swarm", "--runs", 3)
                 grown = campaign_store.summary(self.programs, store)
@@ -198,8 +177,8 @@ class FilesTest(unittest.TestCase):
         subjects.install(ROOT, V4, self.scratch)
         subject = ("--subject", subjects.command("stalling"))
         store, violations = self.open_store(V4 / "subject_campaign")
-        signatures = {self.expect_replay(trace, *subject)["violation"]["signature"]
-                      for trace in store.glob("falls/*/*.textproto")}
+        signatures = {json.loads(self.raftproof(1, "replay", trace, "--json", *subject).stdout)
+                      ["violation"]["signature"] for trace in store.glob("falls/*/*.textproto")}
         # A single node without crashes has neither of the subject's bugs.
         self.campaign(0, store, *subject, "--jobs", 1, "--runs", 1, "--steps", 10,
                       "--set=nodes=1", "--without=crash")

@@ -15,6 +15,7 @@ from harness.compat.cluster import INITIAL_MEMBERS, Cluster, Response
 from harness.compat.facts import Facts
 from harness.compat.probe_tables import TABLES, Table
 from harness.compat.programs import Programs
+from harness.support.paths import ROOT
 from raft.example.kv_server.processes import await_that
 
 # The fixture folder of each release whose probes are to run, oldest first.
@@ -43,6 +44,22 @@ def helps(programs: Programs, table: Table) -> Facts:
         for command in table.plain_commands}
 
 
+def renew_failures(programs: Programs, folder: pathlib.Path) -> None:
+    """Some probes need a failing trace, and a changed library may pass an old one.
+
+    files_test checks the released traces themselves.
+    """
+    for program, pattern, options in (
+            ("raftproof", "fixtures/traces/drive_0.*", ("--set=reuse_ids=1", "--set=drive=0")),
+            ("broken_bank", "*/traces/bank.*", ())):
+        if traces := list(folder.glob(pattern)):
+            found = json.loads(programs.expect(
+                1, program, "run", *options, "--steps", 300, "--until-violation",
+                "--no-minimize", "--json", cwd=folder).stdout)["violations"][0]
+            for trace in traces:
+                shutil.copy(folder / found["trace"], trace)
+
+
 def prepare(programs: Programs, fixtures: Fixtures, folder: pathlib.Path) -> None:
     first = fixtures["0.3.0"]
     for release, files in fixtures.items():
@@ -54,7 +71,8 @@ def prepare(programs: Programs, fixtures: Fixtures, folder: pathlib.Path) -> Non
                               folder / "subject_store")
     for name in ("raftproof", "bank"):
         (folder / name).symlink_to(programs.path(name))
-    (folder / "bugs").symlink_to(programs.checkout / "corpus/bugs")
+    (folder / "bugs").symlink_to(ROOT / "corpus/compat/bugs")
+    renew_failures(programs, folder)
     for name, text in INPUTS.items():
         (folder / name).write_text(text)
     for damaged in ("damaged", "broken/kv-2"):

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/trace/versions.h"
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/milestones.h"
@@ -43,10 +44,6 @@ inline constexpr size_t kBudgets = 16;
 
 // The links of so many nodes have a bit each in 64.
 inline constexpr uint64_t kMostNodes = 8;
-
-// The version of the rules by which states are counted. Raise it when a change
-// of the library or the simulator changes the count of any model.
-inline constexpr uint64_t kCountSemantics = 1;
 
 // The limits of a model file and of each of its lines.
 inline constexpr size_t kModelBytesMax = size_t{1} << 20;

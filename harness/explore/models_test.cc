@@ -49,12 +49,12 @@ TEST_P(SmallModel, HasTheStatesThatItSays) {
   const auto model = ReadModel(GetParam());
   ASSERT_TRUE(model.has_value()) << model.error().Text();
   ASSERT_TRUE(model->states.has_value()) << GetParam() << " has no states=";
-  EXPECT_EQ(model->semantics, kCountSemantics);
   ASSERT_LE(*model->states, 2'000'000u) << GetParam() << " is not small";
   const auto found = Explore(*model, {});
   ASSERT_TRUE(found.has_value()) << found.error().Text();
   EXPECT_EQ(found->end, Exploration::End::kAll);
-  EXPECT_EQ(found->counts.states, *model->states);
+  EXPECT_EQ(found->counts.states, *model->states)
+      << "if that is on purpose, run ci/refresh";
   for (const invariants::Milestone goal : model->goals) {
     EXPECT_NE(found->milestones.Count(goal), 0u) << invariants::Name(goal);
   }

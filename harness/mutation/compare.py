@@ -26,8 +26,8 @@ import sys
 from harness.campaign.commands.options import names, seed
 from harness.campaign.engines.models import EXPLORE
 from harness.campaign.engines.properties import RAPIDCHECK
-from harness.mutation import trials_report
-from harness.mutation.comparison import build, costs, switches
+from harness.mutation import switches, trials_report
+from harness.mutation.comparison import build, costs
 from harness.mutation.comparison.attribution import FailsWithoutMutants
 from harness.mutation.comparison.search import BASELINE, Programs, Search
 from harness.mutation.engines import CAMPAIGN, LIBFUZZER, engines_of

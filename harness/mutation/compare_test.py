@@ -11,8 +11,8 @@ import tempfile
 import unittest
 
 from harness.campaign.program import Program
-from harness.mutation import compare
-from harness.mutation.comparison import build, costs, switches
+from harness.mutation import compare, switches
+from harness.mutation.comparison import build, costs
 from harness.mutation.comparison.attribution import FailsWithoutMutants
 from harness.mutation.comparison.costs import Trial, Work
 from harness.mutation.comparison.search import BASELINE, Programs, Search
@@ -55,6 +55,13 @@ class CompareTest(unittest.TestCase):
         self.assertIn("const { if (::mutant_f) [[unlikely]] { return 0; } "
                       "else { return '{'; } }", text)
         self.assertEqual(text.count("Print("), 3)
+
+    def test_a_compiler_error_is_traced_to_its_mutant(self):
+        found = {"g": self.switch("x > 1", "renamed"), "h": self.switch("return 2", "return 3")}
+        texts = switches.rewritten(found, self.folder)
+        line = 1 + texts["a.cc"].partition("renamed")[0].count("\n")
+        self.assertEqual([switches.has_error(name, switch, texts, f"/x/a.cc:{line}:7: error")
+                          for name, switch in found.items()], [True, False])
 
     def test_the_stored_sets_are_disjoint_and_each_is_one_search(self):
         sets = json.loads(compare.SETS.read_text())

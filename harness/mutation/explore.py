@@ -19,15 +19,16 @@ the build failed, 2 bad usage.
 """
 
 import argparse
-import json
+import math
 import pathlib
 import re
 import subprocess
 import sys
 
-from harness.mutation.hunt_tree import Workshop, build
+from harness.mutation.mutant_programs import (LABEL, MutantPrograms, NoReport,
+                                              Raftproof)
 from harness.mutation.planted_bugs import planted_bugs
-from harness.support import children
+from harness.support import building, children
 from harness.support.paths import CACHE, ROOT
 
 MODELS = ROOT / "corpus/models"
@@ -43,15 +44,13 @@ def header(model, name):
 
 def explore(program, model, options):
     """Returns the report, or None after saying why there is none."""
-    done = subprocess.run(
-        (program, "explore", model, "--json", "--jobs", str(options.jobs),
-         "--for", options.time, "--memory", options.memory,
-         "--out", CACHE / "explored"),
-        text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     try:
-        report = json.loads(done.stdout.splitlines()[-1])
-    except (IndexError, ValueError):
-        print(f"{model}: {done.stderr.strip()[-500:]}")
+        report = program.report(
+            "explore", model, "--jobs", options.jobs, "--for", options.time,
+            "--memory", options.memory, "--out", CACHE / "explored",
+            seconds=math.inf)
+    except NoReport as error:
+        print(f"{model}: {error}")
         return None
     print(ROW.format(str(model.relative_to(MODELS)),
                      VERDICTS.get(report["verdict"], report["verdict"]),
@@ -62,11 +61,13 @@ def explore(program, model, options):
     return report
 
 
-def write_states(model, states, semantics):
-    text = re.sub(r"^(states|semantics)=.*\n", "", model.read_text(),
-                  flags=re.MULTILINE)
-    model.write_text(text.rstrip("\n") +
-                     f"\nstates={states}\nsemantics={semantics}\n")
+def with_values(model: pathlib.Path, **values: int) -> str:
+    """The text of the model with these lines replaced or added."""
+    text = model.read_text().rstrip("\n") + "\n"
+    for name, value in values.items():
+        text, found = re.subn(rf"(?m)^{name}=.*", f"{name}={value}", text)
+        text += "" if found else f"{name}={value}\n"
+    return text
 
 
 def check(model, report):
@@ -86,12 +87,13 @@ def check(model, report):
     for goal in report["missed_goals"]:
         yield f"{model}: the goal '{goal}' was not reached"
     said = header(model, "states")
-    if large:
-        write_states(model, report["states"], report["semantics"])
-    elif said != str(report["states"]):
+    if said == str(report["states"]):
+        return
+    if large and not report["missed_goals"]:
+        model.write_text(with_values(model, states=report["states"],
+                                     semantics=report["semantics"]))
+    else:
         yield f"{model}: expected {said} states, found {report['states']}"
-    elif header(model, "semantics") not in (None, str(report["semantics"])):
-        yield f"{model}: the state count needs semantics={report['semantics']}"
 
 
 def check_fall(model, report):
@@ -106,15 +108,7 @@ def check_fall(model, report):
 
 
 def plain_program():
-    done = subprocess.run(("bazel", "build", "--config=opt",
-                           "//harness:raftproof"), cwd=ROOT, text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-    if done.returncode:
-        sys.exit(f"ci/explore: build failed:\n{done.stderr}")
-    folder = subprocess.run(("bazel", "info", "--config=opt", "bazel-bin"),
-                            cwd=ROOT, text=True, stdout=subprocess.PIPE,
-                            stderr=subprocess.DEVNULL).stdout.strip()
-    return pathlib.Path(folder) / "harness/raftproof"
+    return Raftproof(*building.build(LABEL, config=("--config=opt",)))
 
 
 def explore_plain(models, options):
@@ -128,20 +122,15 @@ def explore_plain(models, options):
 def explore_bugs(models, options):
     """The same of planted bugs."""
     bugs = planted_bugs(ROOT)
-    with Workshop():
-        for model in models:
-            name = header(model, "bug")
-            if name not in bugs:
-                yield [f"{model}: unknown mutant {name}"]
-                continue
-            built = build(bugs[name])
-            if built.complaint:
-                yield [f"{model}: {built.complaint}"]
-                continue
-            report = explore(built.program, model, options)
-            built.program.unlink()
-            yield (list(check_fall(model, report)) if report
-                   else [f"{model}: no report"])
+    names = [header(model, "bug") for model in models]
+    mutants = MutantPrograms(bugs[name] for name in names if name in bugs)
+    for model, name in zip(models, names):
+        if name not in mutants.programs:
+            yield [f"{model}: {mutants.broken.get(name, f'unknown mutant {name}')}"]
+            continue
+        report = explore(mutants.programs[name], model, options)
+        yield (list(check_fall(model, report)) if report
+               else [f"{model}: no report"])
 
 
 def parse_options():
@@ -182,10 +171,13 @@ def main():
     print(ROW.format("model", "verdict", "states", "transitions", "depth",
                      "seconds", "bytes/state"))
     explored = []  # What is wrong with each model.
-    if plain:
-        explored += explore_plain(plain, options)
-    if planted:
-        explored += explore_bugs(planted, options)
+    try:
+        if plain:
+            explored += explore_plain(plain, options)
+        if planted:
+            explored += explore_bugs(planted, options)
+    except building.Failed as error:
+        sys.exit(f"ci/explore: {error}")
     failed = [complaints for complaints in explored if complaints]
     for complaints in failed:
         print(*complaints, sep="\n")

@@ -14,6 +14,7 @@ their shares.
     ci/hunt --full     all mutants, 3 seeds, all engines
     ci/hunt --full --new --seeds 5 --actions 20M --store
                        add the mutants that the scoreboard lacks
+    ci/hunt --traces   no search: each regression trace must fail on its mutant
     ci/hunt --random 100 --seed 7 raft/log
                        100 random one-token mutants of the files in raft/log
 
@@ -47,7 +48,8 @@ import sys
 import tempfile
 import time
 
-from harness.mutation import engines, random_hunt, relink, scoreboard
+from harness.mutation import (engines, random_hunt, regression_traces, relink,
+                              scoreboard)
 from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED
 from harness.mutation.hunt_tree import Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
@@ -191,7 +193,9 @@ def parse_options():
                         help="selects the random mutants (default: the time)")
     parser.add_argument("--relink", action="store_true",
                         help="reuse the checkout's default build, not a faster "
-                             "one\nin a copy; only for mutants of .cc files")
+                             "one\nin a copy")
+    parser.add_argument("--traces", action="store_true",
+                        help="only replay the regression traces on their mutants")
     parser.add_argument("--engines", default=MIXED, metavar="A,B",
                         help="comma-separated engines, or `all` (default: "
                              "mixed)")
@@ -223,6 +227,10 @@ def parse_options():
     parser.add_argument("--keep", action="store_true",
                         help="save minimized traces as regression tests")
     options = parser.parse_intermixed_args()
+    if options.traces and any(value != parser.get_default(key)
+                              for key, value in vars(options).items()
+                              if key not in ("name", "traces")):
+        parser.error("--traces takes only the names of mutants")
     if options.random is None and options.seed is not None:
         parser.error("--seed needs --random")
     if options.random and (options.all or options.full or options.new or
@@ -312,6 +320,12 @@ def main():
     if options.random:
         sys.exit(hunt_at_random(options))
     bugs = chosen_bugs(options.name, options.new)
+    if options.traces:
+        subprocess.run([ROOT / "ci/setup", "--build"], check=True)
+        try:
+            sys.exit(regression_traces.check_on_mutants(bugs))
+        except Failed as error:
+            sys.exit(f"ci/hunt: {error}")
     if options.no_options:
         for bug in bugs:
             bug.header.pop("run", None)

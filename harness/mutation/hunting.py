@@ -14,9 +14,8 @@ from harness.mutation.engines import Budget, minimize, replay
 from harness.support import crash_report
 from harness.support.paths import ROOT
 from harness.support.ran import Ran, call, ended
-from harness.support.stored_traces import (KEPT_ACTIONS_MAX, NODE_TRACES,
-                                           TRACES, is_of_the_node, named,
-                                           stripped)
+from harness.support.stored_traces import (TRACES, field, named, stripped,
+                                           why_not_kept)
 
 KEPT = ROOT / "out/hunt"
 LOG_MAX = 200_000  # Characters of a log that are kept.
@@ -28,8 +27,7 @@ def say(*words):
 
 def expected_under(trace, bug):
     """Which invariant must fall under a stored trace of the bug."""
-    named = re.search(r'^  invariant: "(\w+)"', trace.read_text(), re.M)
-    return named[1] if named else bug.header["invariant"]
+    return field(trace.read_text(), "invariant") or bug.header["invariant"]
 
 
 def repeating(ran: Ran, folder: pathlib.Path) -> list[str]:
@@ -174,8 +172,6 @@ class Hunt:
 
     def check_trace(self, program, bug):
         trace = TRACES / f"{bug.name}.textproto"
-        if not trace.exists():
-            trace = NODE_TRACES / trace.name
         if self.options.keep or not trace.exists():
             return None
         expected = expected_under(trace, bug)
@@ -227,8 +223,7 @@ class Hunt:
     def keep(self, program, bug, length, trace):
         """Stores a trace, if it is better than the one that is there and says
         something of the plain library, too."""
-        folder = NODE_TRACES if is_of_the_node(trace) else TRACES
-        old = folder / f"{bug.name}.textproto"
+        old = TRACES / f"{bug.name}.textproto"
         if (old.exists() and old.read_text().count("\nactions") <= length
                 and replay(program, old) == expected_under(old, bug)):
             return
@@ -241,15 +236,8 @@ class Hunt:
             self.note(f"{bug.name}: trace not saved: the unmodified program "
                       f"{ended(ran)}")
             return
-        if length > KEPT_ACTIONS_MAX:
-            say(f"{bug.name}: trace not saved: {length} actions exceed the "
-                f"limit of {KEPT_ACTIONS_MAX}")
-        elif report["violation"]:
-            say(f"{bug.name}: trace not saved: it also fails without the "
-                "mutant")
-        elif report["no_ops"] * 2 >= length:
-            say(f"{bug.name}: trace not saved: without the mutant, "
-                f"{report['no_ops']} of {length} actions are no-ops")
+        if why := why_not_kept(trace, report):
+            say(f"{bug.name}: trace not saved: {why}")
         else:
             old.write_text(named(trace, report))
 

@@ -17,7 +17,11 @@ import dataclasses
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
+import tempfile
+
+from harness.support.building import Failed
 
 NEEDED = ("effect", "source", "invariant")
 OPTIONAL = ("run", "equivalent", "unreachable", "test", "chaos", "faults")
@@ -67,6 +71,21 @@ class PlantedBug:
         """`equivalent`, `unreachable` or `scored`."""
         return next((key for key in ("equivalent", "unreachable")
                      if self.header.get(key)), "scored")
+
+    def files(self) -> list[str]:
+        return re.findall(r"^\+\+\+ b/(\S+)", self.patch.read_text(), re.MULTILINE)
+
+    def patched(self, root: pathlib.Path) -> dict[str, str]:
+        """The new text of each file that it changes. Raises Failed."""
+        with tempfile.TemporaryDirectory() as name:
+            tree = pathlib.Path(name)
+            for file in self.files():
+                if (root / file).exists():
+                    (tree / file).parent.mkdir(parents=True, exist_ok=True)
+                    shutil.copyfile(root / file, tree / file)
+            if error := self.apply(tree):
+                raise Failed(f"{self.patch.name} does not apply:\n{error}")
+            return {file: (tree / file).read_text() for file in self.files()}
 
     def touches(self, ending):
         """Whether it patches a file whose name ends so."""

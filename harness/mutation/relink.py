@@ -7,12 +7,15 @@ leaves the checkout unchanged. A file of a unity build
 of its unit are compiled separately, once.
 """
 
+import concurrent.futures
 import dataclasses
+import functools
 import json
+import os
 import pathlib
 import re
-import shutil
 import subprocess
+import tempfile
 import time
 from collections.abc import Sequence
 from typing import Any
@@ -25,7 +28,7 @@ from harness.support.paths import ROOT
 
 UNIT = re.compile(r"/part\d+_unit\w*\.cc$")
 INCLUDED = re.compile(r'^#include "(.+\.cc)"$', re.MULTILINE)
-PATCHED = re.compile(r"^\+\+\+ b/(\S+)", re.MULTILINE)
+INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 
 
 @dataclasses.dataclass
@@ -80,8 +83,11 @@ def build_and_plan(labels: Sequence[str]) -> Plan:
                 [command for command in commands if "-c" not in command.words])
 
 
-def patched_files(bug: PlantedBug) -> list[str]:
-    return PATCHED.findall(bug.patch.read_text())
+@functools.cache
+def files_read(source: str) -> frozenset[str]:
+    """The file, and the files of the checkout that it includes, transitively."""
+    text = (ROOT / source).read_text() if (ROOT / source).is_file() else ""
+    return frozenset({source}).union(*map(files_read, INCLUDE.findall(text)))
 
 
 class Relinker:
@@ -126,6 +132,15 @@ class Relinker:
         if done.returncode:
             raise Failed(f"build failed:\n{done.stdout}")
 
+    def compile_to(self, command: Command, output: pathlib.Path, *first: str) -> None:
+        """`first` is the source, with options that precede the command's own."""
+        output.parent.mkdir(parents=True, exist_ok=True)
+        self.run(command, {
+            command.words[0]: [command.words[0], "-w", *first],
+            command.value_of("-c"): [],
+            command.value_of("-o"): [str(output)],
+            command.value_of("-MF"): [str(output.with_suffix(".d"))]})
+
     def compile(self, source: str, text: str, kind: str) -> pathlib.Path:
         """Compiles `text` in place of `source`. Returns the object file."""
         if source not in self.units:
@@ -133,13 +148,9 @@ class Relinker:
         command, _ = self.units[source]
         copy = self.folder / "sources" / source
         output = (self.folder / kind / source).with_suffix(".o")
-        for file in (copy, output):
-            file.parent.mkdir(parents=True, exist_ok=True)
+        copy.parent.mkdir(parents=True, exist_ok=True)
         copy.write_text(text)
-        self.run(command, {
-            command.value_of("-c"): [str(copy), "-w"],
-            command.value_of("-o"): [str(output)],
-            command.value_of("-MF"): [str(output.with_suffix(".d"))]})
+        self.compile_to(command, output, str(copy))
         return output
 
     def original(self, source: str) -> pathlib.Path:
@@ -151,38 +162,56 @@ class Relinker:
 
     def link(self, label: str, objects: dict[str, pathlib.Path]) -> pathlib.Path:
         """Links a program with `objects` in place of their source files."""
-        command = self.link_command(label)
-        program = self.folder / "programs" / command.value_of("-o")
-        program.parent.mkdir(parents=True, exist_ok=True)
-        program.unlink(missing_ok=True)
-        changes = {command.value_of("-o"): [str(program)]}
+        changes = {}
         for source in objects:
             unit, members = self.units[source]
             changes[unit.value_of("-o")] = [
                 str(objects.get(member) or self.original(member))
                 for member in members]
-        self.run(command, changes)
+        return self.link_with(label, changes)
+
+    def link_with(self, label: str, changes: dict[str, list[str]]) -> pathlib.Path:
+        command = self.link_command(label)
+        program = self.folder / "programs" / command.value_of("-o")
+        program.parent.mkdir(parents=True, exist_ok=True)
+        program.unlink(missing_ok=True)
+        self.run(command, changes | {command.value_of("-o"): [str(program)]})
         return program
 
-    def compile_patch(self, bug: PlantedBug) -> dict[str, pathlib.Path]:
-        """Returns the object files of the sources that the patch changes."""
-        tree = self.folder / "patched"
-        for source in patched_files(bug):
-            (tree / source).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(ROOT / source, tree / source)
-        if complaint := bug.apply(tree):
-            raise Failed(f"the patch does not apply:\n{complaint}")
-        return {source: self.compile(source, (tree / source).read_text(), "mutant")
-                for source in patched_files(bug)}
+    def rebuild(self, label: str, texts: dict[str, str], below: str = "") -> pathlib.Path:
+        """Links a program with `texts` in place of their files, headers too.
+
+        It compiles each unit again that has such a file, or that includes one
+        from a source whose path starts with `below`.
+        """
+        tree = pathlib.Path(tempfile.mkdtemp(dir=self.folder))
+        for file, text in texts.items():
+            (tree / file).parent.mkdir(parents=True, exist_ok=True)
+            (tree / file).write_text(text)
+        units = {unit.value_of("-o"): unit for source, (unit, _) in self.units.items()
+                 if source in texts
+                 or source.startswith(below) and files_read(source) & texts.keys()}
+
+        def compile_unit(output: str) -> list[str]:
+            source = units[output].value_of("-c")
+            self.compile_to(units[output], tree / output, "-iquote", str(tree),
+                            str(tree / source) if source in texts else source)
+            return [str(tree / output)]
+
+        with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+            return self.link_with(label, dict(zip(units, pool.map(compile_unit, units))))
 
     def build(self, label: str, bug: PlantedBug) -> Built:
         """The program with a mutant. It is valid until the next build."""
         began = time.monotonic()
         if all(source.endswith(".cc") and source not in self.units
-               for source in patched_files(bug)):
+               for source in bug.files()):
             return Built(self.program(label))
         try:
-            program = self.link(label, self.compile_patch(bug))
+            texts = bug.patched(ROOT)
+            program = self.rebuild(label, texts) if bug.touches(".h") else self.link(
+                label, {source: self.compile(source, text, "mutant")
+                        for source, text in texts.items()})
         except Failed as error:
             return Built(complaint=str(error))
         return Built(program, seconds=time.monotonic() - began)

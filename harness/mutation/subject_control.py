@@ -77,7 +77,7 @@ def safety_mutants(relinker: relink.Relinker) -> list[PlantedBug]:
     return [bug for bug in planted_bugs(ROOT).values()
             if bug.header["invariant"] in SAFETY and not bug.equivalent
             and all(relinker.is_linked(source, ADAPTER)
-                    for source in relink.patched_files(bug))]
+                    for source in bug.files())]
 
 
 def detect(harness: Harness, relinker: relink.Relinker, bug: PlantedBug,

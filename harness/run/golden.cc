@@ -51,7 +51,10 @@ GoldenRun Perform(GoldenRun run) {
   for (uint64_t step = 0; step <= kSteps; ++step) {
     const Action action =
         step < kSteps ? strategy->Next(world) : Action{.verb = Verb::kSettle};
-    if (applier.Apply(world, action)) break;
+    if (const auto violation = applier.Apply(world, action)) {
+      run.violation = violation->invariant;
+      break;
+    }
     every.Add(world.GetFingerprint());
   }
   run.last = world.GetFingerprint();

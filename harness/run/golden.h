@@ -1,10 +1,5 @@
 // Golden: the fingerprints that seeded runs must have everywhere and for ever,
-// in corpus/golden.txt. When behaviour changes on purpose:
-//
-//   bazel run //harness/run:rewrite_golden
-//
-// and, if what the library or the world keeps has changed and not only what
-// strategies choose, kFingerprintVersion goes up with it.
+// in corpus/golden.txt. When behaviour changes on purpose, run ci/refresh.
 #pragma once
 
 #include <cstdint>
@@ -22,6 +17,7 @@ struct GoldenRun {
   uint64_t seed = 0;
   uint64_t last = 0;   // The fingerprint at its end.
   uint64_t every = 0;  // A fingerprint of those after each action.
+  std::string violation = {};  // The invariant, if any. Not in the file.
   friend bool operator==(const GoldenRun&, const GoldenRun&) = default;
 };
 

@@ -18,8 +18,8 @@ TEST(Golden, FingerprintsAreTheSameEverywhere) {
     const auto run = ParseGoldenRun(line);
     ASSERT_TRUE(run.has_value()) << run.error().Text();
     const GoldenRun now = Perform(*run);
-    EXPECT_EQ(ToLine(now), line)
-        << "if that is on purpose: bazel run //harness/run:rewrite_golden";
+    EXPECT_EQ(ToLine(now), line) << "if that is on purpose, run ci/refresh";
+    EXPECT_EQ(now.violation, "") << line;
     EXPECT_EQ(Perform(*run), now) << "the second time in one process";
     drives.insert(run->drive);
     ++runs;

@@ -14,10 +14,18 @@ int main() {
     return 2;
   }
   const std::string path = std::string(root) + "/corpus/golden.txt";
-  std::ofstream file(path);
+  std::string text;
   for (const harness::GoldenRun& run : harness::GoldenRuns()) {
-    file << harness::ToLine(harness::Perform(run)) << '\n';
+    const harness::GoldenRun done = harness::Perform(run);
+    if (!done.violation.empty()) {
+      fmt::print(stderr, "a run of strategy {} with drive={} violates {}\n",
+                 run.strategy, run.drive, done.violation);
+      return 1;
+    }
+    text += harness::ToLine(done) + '\n';
   }
+  std::ofstream file(path);
+  file << text;
   file.close();
   if (!file) {
     fmt::print(stderr, "rewrite_golden: cannot write {}\n", path);

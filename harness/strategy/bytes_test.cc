@@ -230,6 +230,7 @@ TEST(Bytes, StoredTracesHaveBytes) {
        std::filesystem::directory_iterator("corpus/traces")) {
     const auto trace = ReadTrace(file.path().string());
     ASSERT_TRUE(trace.has_value());
+    if (trace->subject) continue;  // The node's inputs have another format.
     const auto bytes = ToBytes(*trace);
     if (!bytes) {
       // A setup or an action that bytes cannot say, and nothing else.

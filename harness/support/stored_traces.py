@@ -1,22 +1,62 @@
-"""Prepares a trace for corpus/traces, where it is a regression test."""
+"""The regression traces in corpus/traces: their rule, and how one is prepared."""
 
 import re
+from collections.abc import Iterator
+from typing import Any
 
 from harness.support.paths import ROOT
 
 TRACES = ROOT / "corpus/traces"
-# The tests of corpus/traces run only the core.
-NODE_TRACES = ROOT / "harness/node_sim"
-KEPT_ACTIONS_MAX = 60
+KEPT_ACTIONS_MAX = 60  # For a new trace of the core.
 
 
 def is_of_the_node(trace: str) -> bool:
     return bool(re.search(r'^  name: "drive"\n  value: 5$', trace, re.MULTILINE))
 
 
+def field(trace: str, name: str) -> str | None:
+    """The first value of a field that holds a number or a word."""
+    found = re.search(rf'^ *{name}: "?(\w+)', trace, re.MULTILINE)
+    return found[1] if found else None
+
+
+def goals(trace: str) -> list[str]:
+    return [name.replace("\\'", "'") for name in
+            re.findall(r'^milestones {\s*name: "([^"]*)"', trace, re.MULTILINE)]
+
+
+def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterator[str]:
+    """Why a stored trace is no regression test, given its replay on the library.
+
+    `inside` is whether it must be inside the fault model.
+    """
+    if violation := report["violation"]:
+        yield f"the library violates {violation['invariant']}: {violation['evidence']}"
+        return
+    if report["inside_atlas"] != inside:
+        yield f"it is {'outside' if inside else 'inside'} the fault model"
+    if re.search("^fingerprints:", trace, re.MULTILINE):
+        yield "it has fingerprints, which every change of the library outdates"
+    no_ops, length = report["no_ops"], trace.count("\nactions")
+    accepted = int(field(trace, "accepted_no_ops") or field(trace, "no_ops") or 0)
+    if no_ops > accepted or no_ops * 2 >= length:
+        yield f"{no_ops} of its {length} actions do not apply"
+    if lost := [goal for goal in goals(trace) if not report["milestones"].get(goal)]:
+        yield f"it misses goals that it records: {', '.join(lost)}"
+
+
+def why_not_kept(trace: str, report: dict[str, Any], inside: bool = True,
+                 actions_max: int = KEPT_ACTIONS_MAX) -> str | None:
+    """The same for a new trace, which has yet to be `stripped` and `named`."""
+    length = trace.count("\nactions")
+    if length > actions_max and not is_of_the_node(trace):
+        return f"it has {length} actions, and the limit is {actions_max}"
+    return next(problems(named(stripped(trace), report), report, inside), None)
+
+
 def stripped(trace):
     """Without what does not hold in the library without the bug."""
-    return re.sub(r"^(fingerprints: .*|no_ops: .*|milestones {\n(  .*\n)*})\n",
+    return re.sub(r"^(fingerprints: .*|(accepted_)?no_ops: .*|milestones {\n(  .*\n)*})\n",
                   "", trace, flags=re.MULTILINE)
 
 

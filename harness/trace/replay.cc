@@ -78,9 +78,10 @@ World InitialWorld(const Trace& trace) {
 size_t ComparableActions(const Trace& trace) {
   const uint32_t version = trace.fingerprint_version;
   const bool of_node = trace.setup.drive == static_cast<uint64_t>(Drive::kNode);
-  if (trace.fingerprints.empty() ||
-      version < (of_node ? kOldestComparableNodeVersion
-                         : kOldestComparableVersion) ||
+  const uint32_t oldest = of_node         ? kOldestComparableNodeVersion
+                          : trace.subject ? kOldestComparableSubjectVersion
+                                          : kOldestComparableVersion;
+  if (trace.fingerprints.empty() || version < oldest ||
       version > kFingerprintVersion) {
     return 0;
   }

@@ -11,21 +11,12 @@
 
 #include "harness/action/action.h"
 #include "harness/trace/subject_settings.h"
+#include "harness/trace/versions.h"
 #include "harness/world/setup.h"
 #include "invariants/view.h"
 #include "raft/base/error.h"
 
 namespace harness {
-
-// Changes whenever a seed gives another run, or the same setup and actions give
-// other fingerprints or coverage counts than before.
-inline constexpr uint32_t kFingerprintVersion = 11;
-// The oldest version in which the same setup and actions gave the fingerprints
-// of today. Changes when the library or the world keeps other state.
-inline constexpr uint32_t kOldestComparableVersion = 4;
-// The same for the liveness phase of a subject, and for the threaded node.
-inline constexpr uint32_t kOldestComparableHostLiveness = 8;
-inline constexpr uint32_t kOldestComparableNodeVersion = 11;
 
 struct Trace {
   Setup setup;

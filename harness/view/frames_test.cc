@@ -405,7 +405,7 @@ TEST(Frames, LoseNoMessageInTheCorpus) {
        std::filesystem::directory_iterator("corpus/traces")) {
     const auto trace = ReadTrace(file.path().string());
     ASSERT_TRUE(trace.has_value()) << trace.error().Text();
-    ExpectFlightsMatch(*trace);
+    if (!trace->subject) ExpectFlightsMatch(*trace);
   }
 }
 

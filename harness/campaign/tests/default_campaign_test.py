@@ -3,13 +3,13 @@
 default_campaign_test.py RAFTPROOF RAFTPROOF_WITH_A_MUTANT_OF_THE_NODE
 """
 
+import contextlib
 import json
 import pathlib
 import subprocess
 import sys
 import tempfile
 import unittest
-from unittest import mock
 from xml.etree import ElementTree
 
 from harness.campaign import falls, promote
@@ -63,11 +63,16 @@ class DefaultCampaignTest(unittest.TestCase):
         done = self.command("trace", name, "--store", self.store, program=MUTANT)
         self.assertIn(f"{INVARIANT} violated at action", done.stdout + done.stderr)
 
-    def test_a_promoted_trace_of_the_node_joins_the_tests_of_the_node(self):
-        trace = promote.NODE_TRACES / "learns_commit_while_winning.textproto"
-        with mock.patch.multiple(promote, NODE_TRACES=self.store, TRACES=None):
-            kept = promote.promote_trace(Program(PROGRAM), trace, "kept")
-        self.assertEqual(kept, self.store / "kept.textproto")
+    def test_only_a_trace_of_the_core_can_be_too_long_to_promote(self):
+        for trace in promote.TRACES.glob("node_*.textproto"):
+            with contextlib.suppress(promote.Unfit):  # traces_test names a stale one.
+                promote.promote_trace(Program(PROGRAM), trace, trace.stem, self.store)
+        self.assertGreater(max(kept.read_text().count("\nactions")
+                               for kept in self.store.glob("*.textproto")), 60)
+        long = self.store / "long.textproto"
+        long.write_text("format: 1\n" + "actions { verb: TICK node: 1 }\n" * 61)
+        with self.assertRaisesRegex(promote.Unfit, "61 actions"):
+            promote.promote_trace(Program(PROGRAM), long, "kept", self.store)
 
     def test_the_canary_of_the_node_passes_only_with_its_mutant(self):
         words = "canary", "--falls", INVARIANT

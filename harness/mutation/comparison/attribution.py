@@ -5,7 +5,7 @@ import pathlib
 from collections.abc import Callable, Sequence
 
 from harness.mutation import engines
-from harness.mutation.comparison import switches
+from harness.mutation import switches
 from harness.support.ran import call
 from harness.support.stored_traces import stripped
 

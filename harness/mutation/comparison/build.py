@@ -7,8 +7,7 @@ from collections.abc import Sequence
 
 from harness.campaign.engines import properties, table, targets
 from harness.campaign.program import Program
-from harness.mutation import hunt_tree
-from harness.mutation.comparison import switches
+from harness.mutation import hunt_tree, switches
 from harness.mutation.comparison.search import FUZZERS, Programs
 from harness.mutation.engines import LIBFUZZER
 from harness.mutation.planted_bugs import planted_bugs
@@ -23,8 +22,7 @@ def switches_in(root: pathlib.Path, names: Sequence[str]) -> dict[str, switches.
         if name not in bugs:
             raise Failed(f"unknown mutant '{name}'; `ci/raftproof bugs` lists them")
         if not (switch := switches.switch_of(bugs[name], root)):
-            raise Failed(f"{name} changes more than function bodies of .cc files; "
-                         "use ci/hunt for it")
+            raise Failed(f"{name} changes more than function bodies; use ci/hunt for it")
         found[name] = switch
     return found
 

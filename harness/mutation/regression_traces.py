@@ -1,0 +1,61 @@
+"""Checks the stored traces on the library and on their mutants."""
+
+import pathlib
+from collections.abc import Sequence
+
+from harness.mutation.hunting import expected_under
+from harness.mutation.mutant_programs import MutantPrograms, NoReport, Raftproof
+from harness.mutation.planted_bugs import PlantedBug
+from harness.support import stored_traces
+from harness.support.paths import ROOT
+
+HINT = "After a change of the library's behaviour, run ci/refresh."
+
+
+def traces_in(*folders: str) -> list[pathlib.Path]:
+    return [trace for folder in folders
+            for trace in sorted(ROOT.glob(f"corpus/{folder}/*.textproto"))]
+
+
+def is_inside(trace: pathlib.Path) -> bool:
+    """Those in beyond/ show what a rule prevents outside the fault model."""
+    return trace.parent.name != "beyond"
+
+
+def problems_on_library(library: Raftproof, trace: pathlib.Path) -> list[str]:
+    """Raises NoReport."""
+    report = library.report("replay", "--ignore-fingerprints", trace)
+    return list(stored_traces.problems(trace.read_text(), report, is_inside(trace)))
+
+
+def why_not_violated(program: Raftproof, trace: pathlib.Path, invariant: str) -> str | None:
+    try:
+        found = program.report("replay", "--ignore-fingerprints", trace)["violation"]
+    except NoReport as error:
+        return str(error)
+    if not found:
+        return f"it passes, but must violate {invariant}"
+    if found["invariant"] != invariant:
+        return f"it violates {found['invariant']} instead of {invariant}"
+    return None
+
+
+def check_on_mutants(bugs: Sequence[PlantedBug]) -> int:
+    """`ci/hunt --traces`. Returns the exit code. Raises building.Failed."""
+    by_name = {bug.name: bug for bug in bugs}
+    pairs = {trace: by_name[trace.stem] for trace in traces_in("traces", "beyond")
+             if trace.stem in by_name}
+    if not pairs:
+        print("ci/hunt: none of these mutants has a trace")
+        return 2
+    print(f"building the mutants of {len(pairs)} traces ...", flush=True)
+    mutants, failed = MutantPrograms(pairs.values()), 0
+    for trace, bug in pairs.items():
+        if why := mutants.broken.get(bug.name) or why_not_violated(
+                mutants.programs[bug.name], trace, expected_under(trace, bug)):
+            print(f"failed: {trace.relative_to(ROOT)} on its mutant: {why}")
+            failed += 1
+    if failed:
+        print(HINT)
+    print(f"{len(pairs) - failed} passed, {failed} failed")
+    return 1 if failed else 0

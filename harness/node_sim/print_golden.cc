@@ -1,0 +1,59 @@
+// Prints corpus/golden_node.txt: for some seeds of the threaded node, the last
+// fingerprint of the run and a hash of its coverage counts. Exits with code 1
+// at a violation.
+#include <fmt/format.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdio>
+
+#include "harness/node_sim/backend/node_session.h"
+#include "harness/node_sim/service_workload.h"
+#include "harness/run/run.h"
+#include "harness/strategy/random.h"
+#include "harness/subject/rules.h"
+#include "harness/subject/session.h"
+#include "harness/world/world.h"
+#include "invariants/milestones.h"
+#include "raft/base/fingerprint.h"
+
+namespace harness {
+namespace {
+
+constexpr uint64_t kSeeds = 64;
+
+bool PrintRun(subject::Session& session, uint64_t seed) {
+  RunSpec spec;
+  spec.seed = seed;
+  Random random(seed);
+  const auto cluster = subject::DrawCluster(session, {}, {}, random).value();
+  World world = session.Make(cluster.setup, cluster.settings);
+  const RunResult result = Runner().RunIn(world, spec, random, nullptr).value();
+  if (result.violation) {
+    fmt::print(stderr, "`run --set drive=node --seed {}` violates {}\n", seed,
+               result.violation->invariant);
+    return false;
+  }
+  raft::Fingerprint counts;
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    const auto goal = static_cast<invariants::Milestone>(i);
+    if (const uint64_t count = result.record.milestones.Count(goal)) {
+      counts.Add(count);
+    }
+  }
+  fmt::print("{} {:016x} {:016x}\n", seed, world.GetFingerprint(),
+             counts.Get());
+  return true;
+}
+
+}  // namespace
+}  // namespace harness
+
+int main() {
+  namespace node_sim = harness::node_sim;
+  const auto session =
+      node_sim::OpenNodeSession(node_sim::ServiceWorkloads()).value();
+  for (uint64_t seed = 1; seed <= harness::kSeeds; ++seed) {
+    if (!harness::PrintRun(*session, seed)) return 1;
+  }
+}

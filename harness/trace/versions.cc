@@ -1,0 +1,12 @@
+#include "harness/trace/versions.h"
+
+namespace harness {
+
+const uint32_t kFingerprintVersion = 11;
+const uint32_t kOldestComparableVersion = 4;
+const uint32_t kOldestComparableNodeVersion = 11;
+const uint32_t kOldestComparableSubjectVersion = 4;
+const uint32_t kOldestComparableHostLiveness = 8;
+const uint32_t kCountSemantics = 1;
+
+}  // namespace harness
