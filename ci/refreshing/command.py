@@ -24,7 +24,12 @@ from ci.refreshing.search import cpu_seconds
 from ci.refreshing.traces import Traces
 from harness.mutation import explore
 from harness.mutation.hunting import say
-from harness.mutation.mutant_programs import LABEL, MutantPrograms, NoReport, Raftproof
+from harness.mutation.mutant_programs import (
+    LABEL,
+    MutantPrograms,
+    NoReport,
+    Raftproof,
+)
 from harness.mutation.planted_bugs import planted_bugs
 from harness.mutation.regression_traces import traces_in
 from harness.support import building, children

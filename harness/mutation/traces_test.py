@@ -10,7 +10,11 @@ import tempfile
 import unittest
 
 from harness.mutation.mutant_programs import Raftproof
-from harness.mutation.regression_traces import HINT, problems_on_library, traces_in
+from harness.mutation.regression_traces import (
+    HINT,
+    problems_on_library,
+    traces_in,
+)
 from harness.support.stored_traces import TRACES
 
 LIBRARY = Raftproof(pathlib.Path(sys.argv[1]).absolute())

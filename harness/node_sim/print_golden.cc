@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <exception>
+#include <iostream>
 
 #include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/service_workload.h"
@@ -49,11 +51,14 @@ bool PrintRun(subject::Session& session, uint64_t seed) {
 }  // namespace
 }  // namespace harness
 
-int main() {
+int main() try {
   namespace node_sim = harness::node_sim;
   const auto session =
       node_sim::OpenNodeSession(node_sim::ServiceWorkloads()).value();
   for (uint64_t seed = 1; seed <= harness::kSeeds; ++seed) {
     if (!harness::PrintRun(*session, seed)) return 1;
   }
+} catch (const std::exception& error) {
+  std::cerr << "cannot run the node: " << error.what() << '\n';
+  return 2;
 }

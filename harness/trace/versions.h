@@ -6,6 +6,8 @@
 
 namespace harness {
 
+// NOLINTBEGIN(readability-identifier-naming): constants, but not constexpr.
+
 // Changes whenever a seed gives another run, or the same configuration and
 // actions give other fingerprints or coverage counts.
 extern const uint32_t kFingerprintVersion;
@@ -20,5 +22,7 @@ extern const uint32_t kOldestComparableHostLiveness;
 
 // Changes whenever the state count of a model may have changed.
 extern const uint32_t kCountSemantics;
+
+// NOLINTEND(readability-identifier-naming)
 
 }  // namespace harness

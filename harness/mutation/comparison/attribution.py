@@ -4,8 +4,7 @@ import os
 import pathlib
 from collections.abc import Callable, Sequence
 
-from harness.mutation import engines
-from harness.mutation import switches
+from harness.mutation import engines, switches
 from harness.support.ran import call
 from harness.support.stored_traces import stripped
 
