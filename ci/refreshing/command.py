@@ -81,6 +81,8 @@ def refresh(changes: Changes, options: argparse.Namespace) -> None:
         step("counting the large models with an optimized build")
         counts |= models.recount(changes, explore.plain_program(),
                                  models.models_in("large", "huge"))
+    elif counts:
+        say("  the large models keep their old counts; --large recounts them")
     if changes.failures:
         return
     models.record(changes, counts, versions.refresh(
