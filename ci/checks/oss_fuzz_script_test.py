@@ -21,10 +21,11 @@ LIBRARIES = {
     "google/protobuf/": ("libprotobuf-dev", "-lprotobuf"),
     "isa-l/": ("libisal-dev",),
     "nlohmann/": ("nlohmann-json3-dev",),
+    "openssl/": ("libssl-dev", "-lssl", "-lcrypto"),
     "xxhash.h": ("libxxhash-dev", "-lxxhash"),
     "zlib.h": ("zlib1g-dev", "-lz"),
 }
-LIBC = ("arpa/", "netinet/", "sys/", "dirent.h", "fcntl.h", "poll.h",
+LIBC = ("arpa/", "linux/", "netinet/", "sys/", "dirent.h", "fcntl.h", "poll.h",
         "pthread.h", "strings.h", "unistd.h")
 
 
