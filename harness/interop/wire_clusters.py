@@ -29,8 +29,10 @@ class RecordedCluster(MixedCluster):
 
     def door(self, member, other, url):
         if (member, other) not in self.doors:
+            peers = [int(peer.rsplit(":", 1)[1]) for peer in self.peers.values()]
             self.doors[member, other] = self.recorder.listen(
-                member, other, int(url.rsplit(":", 1)[1]))
+                member, other, int(url.rsplit(":", 1)[1]),
+                reserved={*peers, *self.ports.values()})
         return f"http://127.0.0.1:{self.doors[member, other]}"
 
     def read(self):
@@ -97,6 +99,9 @@ def recorded(programs, folder, etcds, ours):
                 time.sleep(SETTLED_SECONDS)
                 deeds.append(wire_differences.Deed(name, asked, begin,
                                                    time.monotonic()))
+        for member in cluster.ports:
+            assert cluster.runs(member), (
+                f"member {member} ended: {cluster.log(member).read_text()[-300:]}")
         return *cluster.read(), deeds
 
 

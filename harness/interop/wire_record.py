@@ -11,10 +11,13 @@ class Recorder:
     def __init__(self):
         self.connections = []
 
-    def listen(self, source, target, port):
+    def listen(self, source, target, port, reserved=()):
         """Returns the port at which `source` reaches `target`, who listens at
-        `port`."""
+        `port`. It is not in `reserved`, the ports that members have yet to bind."""
         door = socket.create_server(("127.0.0.1", 0))
+        if door.getsockname()[1] in reserved:
+            with door:
+                return self.listen(source, target, port, reserved)
         threading.Thread(target=self.serve, args=(door, source, target, port),
                          daemon=True).start()
         return door.getsockname()[1]
