@@ -23,7 +23,9 @@ class Replay:
     backend: str  # `core`, `node` or `subject`.
     verdict: str  # The violated invariant, or PASSES.
     agreed: int
-    whole: bool  # Every action was read, and ran unless a violation came first.
+    # Every action was read, and ran unless a violation came first. If fingerprints
+    # are compared, nothing contradicts what the trace records.
+    whole: bool
     is_bug: bool  # A violation by this library inside the fault model.
 
 
@@ -42,6 +44,7 @@ def replay(programs: Programs, folder: pathlib.Path, name: str, *options: str) -
     return Replay(
         backend, violation["invariant"] if violation else PASSES, report["fingerprints_agreed"],
         whole=report["actions_in_trace"] == actions and not report["differs_at"]
+        and not (report["fingerprints_compared"] and report["contradictions"])
         and (bool(violation) or report["actions"] == actions),
         is_bug=bool(violation) and report["inside_atlas"]
         and program == "raftproof" and backend != "subject")
