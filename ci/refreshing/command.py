@@ -19,7 +19,7 @@ import argparse
 import sys
 
 from ci.refreshing import generated, handwritten, models, released, versions
-from ci.refreshing.changes import Changes, committed
+from ci.refreshing.changes import Changes
 from ci.refreshing.search import cpu_seconds
 from ci.refreshing.traces import Traces
 from harness.mutation import explore
@@ -44,7 +44,7 @@ def refresh_with_mutants(changes: Changes, traces: Traces) -> None:
     step("building the mutants")
     bugs, broken = planted_bugs(ROOT), handwritten.check_patches(changes)
     names = {trace: trace.stem for trace in [*traces.problems, *traces_in("minimize")]}
-    names |= {model: explore.header(model, "bug") for model in models.models_in("bugs")}
+    names |= {model: explore.header(model, "bug") for model in explore.models_in("bugs")}
     mutants = MutantPrograms(bugs[name] for name in sorted(
         (bugs.keys() - broken) & set(names.values())))
     for name, why in mutants.broken.items():
@@ -67,7 +67,7 @@ def refresh_with_mutants(changes: Changes, traces: Traces) -> None:
 def refresh(changes: Changes, options: argparse.Namespace) -> None:
     step("building; the first build takes minutes")
     building.run("the tools", (ROOT / "ci/setup", "--build"))
-    base = versions.values_in(committed(versions.FILE) or versions.FILE.read_text())
+    base = versions.of_last_commit()
     generated.refresh_lists(changes)
     library = Raftproof(*building.build(LABEL))
     step("replaying seeded runs and stored traces")
@@ -76,17 +76,18 @@ def refresh(changes: Changes, options: argparse.Namespace) -> None:
     if changes.failures:
         return
     step("counting the small models")
-    counts = models.recount(changes, library, models.models_in("small"))
+    counts = models.recount(changes, library, explore.models_in("small"))
     if options.large and not changes.failures:
         step("counting the large models with an optimized build")
         counts |= models.recount(changes, explore.plain_program(),
-                                 models.models_in("large", "huge"))
+                                 explore.models_in("large", "huge"))
     elif counts:
         say("  the large models keep their old counts; --large recounts them")
     if changes.failures:
         return
     models.record(changes, counts, versions.refresh(
-        changes, seeds=bool(seeds), states=states if options.seeds_only else states | seeds,
+        changes, base, seeds=bool(seeds),
+        states=states if options.seeds_only else states | seeds,
         counts=models.outdate_version(counts, base[versions.COUNTS])))
     handwritten.check_scripts(changes, library)
     for trace in traces_in("failures"):

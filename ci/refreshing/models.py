@@ -6,14 +6,10 @@ import pathlib
 from collections.abc import Iterable
 
 from ci.refreshing.changes import OUT, Changes, name_of
-from harness.mutation.explore import MODELS, header, with_values
+from harness.mutation.explore import header, with_values
 from harness.mutation.mutant_programs import NoReport, Raftproof, Report
 
 Counts = dict[pathlib.Path, int]
-
-
-def models_in(*folders: str) -> list[pathlib.Path]:
-    return [model for folder in folders for model in sorted(MODELS.glob(f"{folder}/*.model"))]
 
 
 def explore(program: Raftproof, model: pathlib.Path) -> Report:

@@ -14,13 +14,10 @@ from harness.mutation.mutant_programs import NoReport, Raftproof
 from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.regression_traces import is_inside, why_not_violated
 from harness.support import stored_traces
+from harness.support.stored_traces import length
 
 SEARCH_SECONDS = 60
 COMMENTS = re.compile(r"\A(#.*\n)*")
-
-
-def length(text: str) -> int:
-    return text.count("\nactions")
 
 
 class Traces:

@@ -17,14 +17,19 @@ def values_in(text: str) -> dict[str, int]:
     return {name: int(value) for name, value in CONSTANT.findall(text)}
 
 
-def refresh(changes: Changes, *, seeds: bool, states: Collection[str], counts: bool) -> int:
-    """Returns the new kCountSemantics. The arguments specify what has changed.
+def of_last_commit() -> dict[str, int]:
+    return values_in(committed(FILE) or FILE.read_text())
+
+
+def refresh(changes: Changes, base: dict[str, int], *, seeds: bool,
+            states: Collection[str], counts: bool) -> int:
+    """Returns the new kCountSemantics. The keywords specify what has changed.
 
     seeds: the run of a seed. states: the fingerprints of the same actions on
     these backends. counts: the state count of a model.
     """
     text = FILE.read_text()
-    old, base = values_in(text), values_in(committed(FILE) or text)
+    old = values_in(text)
     new = dict(old)
     # Other states of the core may change the count of any user's model.
     for name, changed in ((FINGERPRINTS, seeds or states),

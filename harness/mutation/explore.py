@@ -36,6 +36,11 @@ ROW = "{:<44} {:<11} {:>10} {:>11} {:>6} {:>8} {:>11}"
 VERDICTS = {"all": "complete", "fell": "violation"}
 
 
+def models_in(*folders: str) -> list[pathlib.Path]:
+    return [model for folder in folders
+            for model in sorted((MODELS / folder).glob("*.model"))]
+
+
 def header(model, name):
     """What a line `name=...` of the model says, or None."""
     found = re.search(rf"^{name}=(\w+)", model.read_text(), re.MULTILINE)
@@ -162,9 +167,7 @@ def main():
     folders = ("bugs",) if options.bugs else ("small", "large")
     if options.huge:
         folders += ("huge",)
-    models = options.model or [
-        model for folder in folders
-        for model in sorted((MODELS / folder).glob("*.model"))]
+    models = options.model or models_in(*folders)
     planted = [model for model in models if header(model, "bug")]
     plain = [model for model in models if model not in planted]
     subprocess.run([ROOT / "ci/setup", "--build"], check=True)

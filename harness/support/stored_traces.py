@@ -14,6 +14,10 @@ def is_of_the_node(trace: str) -> bool:
     return bool(re.search(r'^  name: "drive"\n  value: 5$', trace, re.MULTILINE))
 
 
+def length(trace: str) -> int:
+    return trace.count("\nactions")
+
+
 def field(trace: str, name: str) -> str | None:
     """The first value of a field that holds a number or a word."""
     found = re.search(rf'^ *{name}: "?(\w+)', trace, re.MULTILINE)
@@ -37,10 +41,10 @@ def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterato
         yield f"it is {'outside' if inside else 'inside'} the fault model"
     if re.search("^fingerprints:", trace, re.MULTILINE):
         yield "it has fingerprints, which every change of the library outdates"
-    no_ops, length = report["no_ops"], trace.count("\nactions")
+    no_ops = report["no_ops"]
     accepted = int(field(trace, "accepted_no_ops") or field(trace, "no_ops") or 0)
-    if no_ops > accepted or no_ops * 2 >= length:
-        yield f"{no_ops} of its {length} actions do not apply"
+    if no_ops > accepted or no_ops * 2 >= length(trace):
+        yield f"{no_ops} of its {length(trace)} actions do not apply"
     if lost := [goal for goal in goals(trace) if not report["milestones"].get(goal)]:
         yield f"it misses goals that it records: {', '.join(lost)}"
 
@@ -48,9 +52,8 @@ def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterato
 def why_not_kept(trace: str, report: dict[str, Any], inside: bool = True,
                  actions_max: int = KEPT_ACTIONS_MAX) -> str | None:
     """The same for a new trace, which has yet to be `stripped` and `named`."""
-    length = trace.count("\nactions")
-    if length > actions_max and not is_of_the_node(trace):
-        return f"it has {length} actions, and the limit is {actions_max}"
+    if length(trace) > actions_max and not is_of_the_node(trace):
+        return f"it has {length(trace)} actions, and the limit is {actions_max}"
     return next(problems(named(stripped(trace), report), report, inside), None)
 
 
