@@ -11,6 +11,9 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/service_workload.h"
+#include "harness/backends/subject/session.h"
 #include "harness/bugs/bugs_command.h"
 #include "harness/explore/explore_command.h"
 #include "harness/flags/called.h"
@@ -19,13 +22,10 @@
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
 #include "harness/lin/lin_command.h"
-#include "harness/node_sim/backend/node_session.h"
-#include "harness/node_sim/service_workload.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
 #include "harness/script/script_command.h"
 #include "harness/subject/check/check_command.h"
-#include "harness/subject/session.h"
 #include "harness/view/view_command.h"
 #include "harness/wal/wal_command.h"
 #include "raft/base/version.h"

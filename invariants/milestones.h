@@ -1,8 +1,8 @@
 // Milestones: what a run must have reached to have tested anything. To add one:
 // an enumerator, its name and meaning in milestone_names.cc, its row in
 // goal_needs.cc, and its condition in milestones.cc. Subjects and the threaded
-// node have further conditions, in harness/subject/goal_counter.cc and
-// harness/node_sim/checks/node_goals.cc.
+// node have further conditions, in harness/backends/subject/goal_counter.cc and
+// harness/backends/node/checks/node_goals.cc.
 #pragma once
 
 #include <array>

@@ -24,7 +24,7 @@ _WORLD = _CHECKED + ["harness/world"]
 _ACTION = _WORLD + ["harness/action"]
 _TRACE = _ACTION + ["harness/trace"]
 _CHOSEN = _TRACE + ["harness/strategy"]
-_SUBJECT = _CHOSEN + ["harness/subject"]
+_SUBJECT = _CHOSEN + ["harness/backends/subject"]
 _RUN = _SUBJECT + ["harness/run"]
 _SEARCH = _RUN + ["harness/explore", "harness/script", "harness/flags"]
 _TESTED = _SEARCH + ["harness/property", "harness/fuzz", "harness/bench"]
@@ -80,15 +80,17 @@ ROOMS = {
     "harness/lin": _TRACE + ["harness/flags"],
     "harness/strategy": _TRACE,
     "harness/fuzz": _CHOSEN,
-    "harness/subject": _CHOSEN + ["harness/flags"],
+    "harness/backends/subject": _TRACE + ["harness/flags"],
+    "harness/backends/node": _SUBJECT + ["raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/subject": _SUBJECT + ["harness/flags"],
     "harness/view": _SUBJECT + ["harness/flags", "raft/cluster/recording"],
     "harness/explore": _SUBJECT + ["harness/flags"],
     "harness/run": _SUBJECT + ["harness/flags", "harness/view", "harness/explore"],
-    "harness/node_sim": _RUN + ["harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
-    "harness/conformance": _CHOSEN + _HTTP + ["harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
+    "harness/node_sim": _RUN + ["harness/backends/node", "harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/conformance": _CHOSEN + _HTTP + ["harness/backends/node", "harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,
-    "harness/property": _SEARCH + ["harness/fuzz", "harness/node_sim"],
+    "harness/property": _SEARCH + ["harness/fuzz", "harness/backends/node", "harness/node_sim"],
     "harness/bench": _SEARCH + ["harness/lin"],
     "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos": ["raft/example/kv_server"],
@@ -96,7 +98,7 @@ ROOMS = {
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
-    "harness/raftproof": _TESTED + ["harness/node_sim", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
+    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
 
 # A header that only some files may name, although the floors would allow more:
@@ -107,7 +109,7 @@ SEALED = {
         "raft/",
         "harness/world/replica.",
         "harness/conformance/log_store.h",
-        "harness/node_sim/",
+        "harness/backends/node/",
         "harness/script/",
         "harness/bench/library_workload.",
         "harness/subject/adapters/raftproof/",
@@ -118,7 +120,7 @@ SEALED = {
 # Includes that may close a cycle; any other cycle is an error. A header and the
 # source of the same name count as one file.
 MUTUAL = {
-    "harness/subject/adapter_session": ["doer"],
+    "harness/backends/subject/adapter_session": ["doer"],
     "harness/view/frames": ["deferred_work", "flights", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
     "harness/view/words": ["subject_words"],
     "harness/world/replica": ["replica_effects"],

@@ -13,9 +13,9 @@
 #include "harness/action/apply.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/units.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategies.h"
+#include "harness/world/random.h"
 
 namespace harness {
 namespace {

@@ -24,7 +24,7 @@ Reader = Callable[[pathlib.Path], Record | None]  # Store.read
 
 # In release 0.4.0, the key of a subject's liveness violation had no details.
 SYMPTOM_ONLY = re.compile(r"progress: \w+")
-# These stand for several symptoms (harness/subject/stall.cc).
+# These stand for several symptoms (harness/backends/subject/stall.cc).
 OF_SEVERAL_SYMPTOMS = (
     "progress: no_leader.leaders_change",
     "progress: member_behind.not_replicated.",

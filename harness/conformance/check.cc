@@ -3,7 +3,7 @@
 #include <cstdio>
 #include <exception>
 
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "raft/describe/describe.h"
 #include "raft/describe/name.h"
 

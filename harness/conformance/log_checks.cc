@@ -6,10 +6,10 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/backends/node/folder_image.h"
 #include "harness/conformance/check.h"
 #include "harness/conformance/log_run.h"
 #include "harness/conformance/log_store.h"
-#include "harness/node_sim/backend/folder_image.h"
 
 namespace harness::conformance {
 namespace {

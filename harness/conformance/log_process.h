@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "harness/node_sim/backend/sim_executor.h"
+#include "harness/backends/node/sim_executor.h"
 #include "raft/base/error.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/node/worker.h"

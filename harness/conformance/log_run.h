@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/backends/node/node_disk.h"
 #include "harness/conformance/expected_log.h"
 #include "harness/conformance/log_process.h"
 #include "harness/conformance/log_store.h"
-#include "harness/node_sim/backend/node_disk.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 
 namespace harness::conformance {
 

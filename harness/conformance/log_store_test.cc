@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/node_sim/backend/folder_image.h"
+#include "harness/backends/node/folder_image.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/cluster/node/memory_log.h"
 #include "raft/driver.h"

@@ -3,7 +3,7 @@
 
 #include "harness/conformance/expected_log.h"
 #include "harness/conformance/log_contents.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "raft/types.h"
 
 namespace harness::conformance {

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/backends/subject/rules.h"
 #include "harness/explore/start/start.h"
 #include "harness/flags/assignments.h"
-#include "harness/subject/rules.h"
 
 namespace harness {
 namespace {

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/backends/subject/flags.h"
 #include "harness/explore/start/from_runs.h"
 #include "harness/explore/state_count.h"
-#include "harness/subject/flags.h"
 #include "raft/base/error.h"
 
 namespace harness {

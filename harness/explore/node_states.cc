@@ -6,7 +6,7 @@
 #include <set>
 #include <vector>
 
-#include "harness/subject/protocol/names.h"
+#include "harness/backends/subject/protocol/names.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 #include <ranges>
 #include <vector>
 
-#include "harness/subject/doer.h"
+#include "harness/backends/subject/doer.h"
 #include "raft/core/message_hash.h"
 
 namespace harness {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/backends/subject/guest.h"
 #include "harness/explore/start/start.h"
-#include "harness/subject/guest.h"
 #include "raft/base/check.h"
 
 namespace harness {

@@ -11,8 +11,8 @@
 
 #include "harness/fuzz/mutator.h"
 #include "harness/strategy/bytes.h"
-#include "harness/strategy/random.h"
 #include "harness/trace/replay.h"
+#include "harness/world/random.h"
 #include "invariants/milestones.h"
 
 namespace harness {

@@ -5,8 +5,8 @@
 #include <optional>
 
 #include "harness/fuzz/space.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/schedule/schedule.h"
+#include "harness/world/random.h"
 
 namespace harness {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "harness/action/backend/draw_setup.h"
 #include "harness/strategy/bytes.h"
-#include "harness/strategy/schedule/draw_setup.h"
 #include "harness/strategy/strategies.h"
 
 namespace harness {

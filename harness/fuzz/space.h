@@ -7,10 +7,10 @@
 #include "harness/action/apply.h"
 #include "harness/fuzz/fuzz_flags.h"
 #include "harness/fuzz/target.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/schedule/cluster_settings.h"
 #include "harness/strategy/schedule/schedule.h"
 #include "harness/trace/trace.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 #include "raft/base/error.h"
 

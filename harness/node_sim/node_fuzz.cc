@@ -2,9 +2,9 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "harness/backends/node/service_workload.h"
 #include "harness/fuzz/fuzzer.h"
 #include "harness/node_sim/node_space.h"
-#include "harness/node_sim/service_workload.h"
 
 namespace {
 

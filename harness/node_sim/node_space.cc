@@ -6,9 +6,9 @@
 #include <cstdlib>
 #include <utility>
 
-#include "harness/node_sim/backend/node_session.h"
+#include "harness/backends/node/node_session.h"
+#include "harness/backends/subject/rules.h"
 #include "harness/strategy/byte_setup.h"
-#include "harness/subject/rules.h"
 
 namespace harness::node_sim {
 namespace {

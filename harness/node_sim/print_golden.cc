@@ -9,12 +9,12 @@
 #include <exception>
 #include <iostream>
 
-#include "harness/node_sim/backend/node_session.h"
-#include "harness/node_sim/service_workload.h"
+#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/service_workload.h"
+#include "harness/backends/subject/rules.h"
+#include "harness/backends/subject/session.h"
 #include "harness/run/run.h"
-#include "harness/strategy/random.h"
-#include "harness/subject/rules.h"
-#include "harness/subject/session.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 #include "invariants/milestones.h"
 #include "raft/base/fingerprint.h"

@@ -10,9 +10,10 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/workload_files.h"
+#include "harness/backends/subject/session.h"
 #include "harness/flags/terminal.h"
-#include "harness/node_sim/backend/node_session.h"
-#include "harness/node_sim/backend/workload_files.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/guide/recipe.h"
@@ -20,7 +21,6 @@
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
 #include "harness/run/watchdog.h"
-#include "harness/subject/session.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"

@@ -7,13 +7,13 @@
 #include <string>
 #include <system_error>
 
+#include "harness/backends/node/node_session.h"
+#include "harness/backends/subject/session.h"
 #include "harness/flags/called.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
-#include "harness/node_sim/backend/node_session.h"
 #include "harness/node_sim/simulation.h"
 #include "harness/run/commands.h"
-#include "harness/subject/session.h"
 #include "harness/view/view_command.h"
 #include "raft/base/version.h"
 

@@ -13,11 +13,11 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "harness/backends/node/service_workload.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/units.h"
 #include "harness/fuzz/space.h"
 #include "harness/node_sim/node_space.h"
-#include "harness/node_sim/service_workload.h"
 #include "harness/property/schedule_property.h"
 #include "harness/run/watchdog.h"
 #include "harness/trace/trace.h"

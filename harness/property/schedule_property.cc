@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/action/apply.h"
-#include "harness/strategy/random.h"
 #include "harness/trace/replay.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 
 namespace harness {

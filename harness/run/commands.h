@@ -3,7 +3,7 @@
 
 #include <CLI/App.hpp>
 
-#include "harness/subject/session.h"
+#include "harness/backends/subject/session.h"
 
 namespace harness {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/protocol.h"
+#include "harness/backends/subject/protocol/codec.h"
+#include "harness/backends/subject/protocol/protocol.h"
 #include "invariants/goal_needs.h"
 
 namespace harness {

@@ -11,14 +11,14 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/backends/subject/flags.h"
+#include "harness/backends/subject/protocol/names.h"
+#include "harness/backends/subject/rules.h"
 #include "harness/explore/model.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 #include "harness/strategy/strategies.h"
-#include "harness/subject/flags.h"
-#include "harness/subject/protocol/names.h"
-#include "harness/subject/rules.h"
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/all.h"

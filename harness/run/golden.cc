@@ -5,9 +5,9 @@
 #include <sstream>
 
 #include "harness/action/apply.h"
-#include "harness/strategy/schedule/draw_setup.h"
-#include "harness/strategy/random.h"
+#include "harness/action/backend/draw_setup.h"
 #include "harness/strategy/strategies.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 #include "raft/base/check.h"
 #include "raft/base/fingerprint.h"

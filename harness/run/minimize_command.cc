@@ -14,6 +14,7 @@
 #include <string>
 #include <system_error>
 
+#include "harness/backends/subject/flags.h"
 #include "harness/explore/certify.h"
 #include "harness/explore/model.h"
 #include "harness/flags/called.h"
@@ -23,7 +24,6 @@
 #include "harness/run/minimized.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
-#include "harness/subject/flags.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 

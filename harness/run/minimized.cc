@@ -11,8 +11,8 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/backends/subject/session.h"
 #include "harness/flags/terminal.h"
-#include "harness/subject/session.h"
 #include "harness/trace/files.h"
 #include "harness/trace/minimize.h"
 #include "harness/view/frames.h"

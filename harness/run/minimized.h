@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/subject/session.h"
+#include "harness/backends/subject/session.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"

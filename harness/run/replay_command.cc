@@ -13,6 +13,8 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/backends/subject/flags.h"
+#include "harness/backends/subject/protocol/codec.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
 #include "harness/flags/shell_word.h"
@@ -21,8 +23,6 @@
 #include "harness/run/action_printer.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
-#include "harness/subject/flags.h"
-#include "harness/subject/protocol/codec.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"

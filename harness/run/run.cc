@@ -4,14 +4,14 @@
 #include <exception>
 #include <utility>
 
+#include "harness/action/backend/draw_setup.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
-#include "harness/strategy/schedule/draw_setup.h"
 #include "harness/run/sights.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
+#include "harness/world/random.h"
 
 namespace harness {
 namespace {

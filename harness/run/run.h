@@ -10,13 +10,13 @@
 #include <vector>
 
 #include "harness/action/apply.h"
+#include "harness/backends/subject/session.h"
 #include "harness/run/guide/recipe.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
-#include "harness/subject/session.h"
 #include "harness/trace/subject_settings.h"
 #include "harness/trace/trace.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 #include "invariants/goal_needs.h"

@@ -18,6 +18,7 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/backends/subject/flags.h"
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
@@ -34,7 +35,6 @@
 #include "harness/run/watchdog.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
-#include "harness/subject/flags.h"
 #include "harness/world/named_values.h"
 #include "raft/base/error.h"
 

@@ -2,10 +2,10 @@
 #include <initializer_list>
 #include <utility>
 
+#include "harness/backends/subject/protocol/protocol.h"
+#include "harness/backends/subject/rules.h"
+#include "harness/backends/subject/subject.h"
 #include "harness/run/run.h"
-#include "harness/subject/protocol/protocol.h"
-#include "harness/subject/rules.h"
-#include "harness/subject/subject.h"
 #include "invariants/all.h"
 #include "invariants/subject_invariants.h"
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "harness/action/apply.h"
-#include "harness/strategy/schedule/draw_setup.h"
+#include "harness/action/backend/draw_setup.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/trace/replay.h"
 #include "invariants/goal_needs.h"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/backends/subject/rules.h"
 #include "harness/run/run.h"
-#include "harness/strategy/random.h"
-#include "harness/subject/rules.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/world/random.h"
 
 namespace harness {
 namespace {

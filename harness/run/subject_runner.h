@@ -10,8 +10,8 @@
 #include <memory>
 #include <string>
 
+#include "harness/backends/subject/session.h"
 #include "harness/run/run.h"
-#include "harness/subject/session.h"
 #include "harness/trace/subject_settings.h"
 #include "raft/base/error.h"
 

@@ -6,11 +6,11 @@
 #include <optional>
 #include <string>
 
+#include "harness/backends/subject/flags.h"
+#include "harness/backends/subject/session.h"
 #include "harness/flags/units.h"
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
-#include "harness/subject/flags.h"
-#include "harness/subject/session.h"
 #include "raft/base/error.h"
 
 namespace harness {

@@ -5,12 +5,12 @@
 #include <mutex>
 #include <utility>
 
+#include "harness/backends/subject/rules.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/subject_search.h"
-#include "harness/strategy/random.h"
-#include "harness/subject/rules.h"
 #include "harness/trace/files.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "invariants/subject_invariants.h"
 

@@ -13,9 +13,9 @@
 
 #include "harness/action/action.h"
 #include "harness/strategy/byte_setup.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategy.h"
 #include "harness/trace/trace.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 #include "raft/base/error.h"
 

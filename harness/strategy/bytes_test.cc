@@ -15,10 +15,10 @@
 #include "harness/action/liveness/lasting.h"
 #include "harness/strategy/byte_setup.h"
 #include "harness/strategy/byte_verbs.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 

@@ -11,9 +11,9 @@
 
 #include "harness/action/action.h"
 #include "harness/action/node_fault.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/stalls.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 #include "raft/types.h"

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 
 namespace harness {

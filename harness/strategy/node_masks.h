@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 
 namespace harness {

@@ -8,8 +8,8 @@
 #include <map>
 
 #include "harness/strategy/node_events.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/scenario.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 
 namespace harness {

@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
-#include "harness/strategy/random.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 
 namespace harness {

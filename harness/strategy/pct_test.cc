@@ -10,7 +10,7 @@
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
 #include "harness/action/work.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 

@@ -5,8 +5,8 @@
 #include <memory>
 #include <optional>
 
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 
 #include "harness/action/action.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 
 namespace harness {

@@ -10,10 +10,10 @@
 
 #include "harness/action/action.h"
 #include "harness/strategy/node_events.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/strategy/strategy.h"
 #include "harness/strategy/traffic.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 
 namespace harness {

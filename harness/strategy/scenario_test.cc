@@ -9,9 +9,9 @@
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
 #include "harness/strategy/node_events.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategies.h"
 #include "harness/strategy/traffic.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 

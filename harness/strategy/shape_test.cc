@@ -10,7 +10,7 @@
 #include "harness/action/apply.h"
 #include "harness/strategy/byte_setup.h"
 #include "harness/strategy/bytes.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 

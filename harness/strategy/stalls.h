@@ -8,8 +8,8 @@
 #include <cstdint>
 
 #include "harness/strategy/node_events.h"
-#include "harness/strategy/random.h"
 #include "harness/strategy/scenario.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 #include "raft/types.h"

@@ -7,8 +7,8 @@
 #include <span>
 #include <string_view>
 
-#include "harness/strategy/random.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 
 namespace harness {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/action/action.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 
 namespace harness {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "harness/strategy/random.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/strategy/strategy.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 
 namespace harness {

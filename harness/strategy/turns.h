@@ -5,10 +5,10 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/strategy/random.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/strategy/strategy.h"
 #include "harness/world/network.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
 

@@ -6,7 +6,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/work.h"
-#include "harness/subject/guest.h"
+#include "harness/backends/subject/guest.h"
 
 namespace harness {
 namespace {

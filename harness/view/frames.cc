@@ -9,7 +9,7 @@
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
-#include "harness/subject/protocol/protocol.h"
+#include "harness/backends/subject/protocol/protocol.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
 #include "harness/view/deferred_work.h"

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/backends/subject/protocol/codec.h"
+#include "harness/backends/subject/protocol/protocol.h"
 #include "harness/flags/shell_word.h"
-#include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/protocol.h"
 #include "harness/view/words.h"
 #include "harness/world/setup.h"
 #include "raft/describe/name.h"

@@ -13,12 +13,12 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/backends/subject/flags.h"
 #include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
-#include "harness/subject/flags.h"
 #include "harness/trace/files.h"
 #include "harness/view/frames.h"
 #include "harness/view/html.h"

@@ -61,40 +61,40 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
-// harness/node_sim/backend/host.cc
+// harness/backends/node/host.cc
 {"host-1", "it sends to the unknown node {}"},
 
-// harness/node_sim/backend/host_start.cc
+// harness/backends/node/host_start.cc
 {"host_start-1", "the workload's log fails on the initial members of node {}: {}"},
 {"host_faults-1", "cannot create the log of node {}"},
 
-// harness/node_sim/backend/node_disk.cc
+// harness/backends/node/node_disk.cc
 {"node_disk-1", "cannot create the simulated directory {}"},
 
-// harness/node_sim/backend/operations.cc
+// harness/backends/node/operations.cc
 {"operations-1", "the workload returned an empty command, which a node refuses"},
 
-// harness/node_sim/backend/process.cc
+// harness/backends/node/process.cc
 {"process-1", "the workers of node {} never become idle"},
 
-// harness/node_sim/backend/sim_executor.cc
+// harness/backends/node/sim_executor.cc
 {"sim_executor-1", "the simulator has no action for another worker named '{}'"},
 {"sim_executor-2", "the simulator supports one timer per node"},
 
-// harness/node_sim/backend/workload_files.cc
+// harness/backends/node/workload_files.cc
 {"oracle-1", "Workload::make returned null"},
 {"workload_files-1", "Workload::open fails on an empty directory: {}"},
 
-// harness/node_sim/checks/core_probe.cc
+// harness/backends/node/checks/core_probe.cc
 {"core_probe-1", "the log has an entry at index {} that no node wrote"},
 
-// harness/node_sim/checks/history_check.cc
+// harness/backends/node/checks/history_check.cc
 {"history_check-1", "the workload's history does not fit its model: {}"},
 
-// harness/node_sim/checks/impostors.cc
+// harness/backends/node/checks/impostors.cc
 {"impostors-1", "a copy of node {} cannot start: {}"},
 
-// harness/node_sim/workload.h
+// harness/backends/node/workload.h
 {"workload-1", "Draw::Below needs a positive bound"},
 
 // harness/run/golden.cc
@@ -109,7 +109,7 @@
 // harness/strategy/pct.cc
 {"pct-1", "the PCT depth must be at least 1"},
 
-// harness/subject/protocol/reply_fuzz.cc
+// harness/subject/reply_fuzz.cc
 {"reply_fuzz-1", "the error about a reply is not printable"},
 {"reply_fuzz-2", "the reply changed in a round trip"},
 {"reply_fuzz-3", "a copy of the world took another course"},

@@ -10,7 +10,7 @@
 #include "harness/explore/explore.h"
 #include "harness/explore/limits.h"
 #include "harness/explore/start/start.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 
 namespace harness {
 namespace {

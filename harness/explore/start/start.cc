@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "harness/action/apply.h"
+#include "harness/backends/subject/known_violations.h"
 #include "harness/explore/subject/bounds.h"
-#include "harness/subject/known_violations.h"
 #include "harness/trace/replay.h"
 
 namespace harness {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/subject/protocol/names.h"
+#include "harness/backends/subject/protocol/names.h"
 
 namespace harness {
 

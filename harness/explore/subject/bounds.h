@@ -1,8 +1,8 @@
 // The models that apply to a subject.
 #pragma once
 
+#include "harness/backends/subject/rules.h"
 #include "harness/explore/model.h"
-#include "harness/subject/rules.h"
 #include "raft/base/error.h"
 
 namespace harness {

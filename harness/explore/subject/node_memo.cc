@@ -6,7 +6,7 @@
 #include <numeric>
 #include <utility>
 
-#include "harness/subject/protocol/codec.h"
+#include "harness/backends/subject/protocol/codec.h"
 
 namespace harness {
 namespace {

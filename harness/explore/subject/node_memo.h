@@ -9,8 +9,8 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/strategy/random.h"
-#include "harness/subject/adapter_session.h"
+#include "harness/backends/subject/adapter_session.h"
+#include "harness/world/random.h"
 
 namespace harness {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/node_sim/backend/workload_files.h"
+#include "harness/backends/node/workload_files.h"
 #include "harness/node_sim/simulation.h"
 #include "raft/cluster/node/disk_log.h"
 #include "raft/cluster/node/memory_log.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/run/discovery.h"
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 
 namespace harness {
 namespace {

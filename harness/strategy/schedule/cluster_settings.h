@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/strategy/random.h"
+#include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "raft/base/error.h"
 

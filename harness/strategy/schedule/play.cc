@@ -3,12 +3,12 @@
 #include <memory>
 #include <string_view>
 
+#include "harness/action/backend/draw_setup.h"
 #include "harness/action/look_at.h"
 #include "harness/strategy/bytes.h"
-#include "harness/strategy/random.h"
-#include "harness/strategy/schedule/draw_setup.h"
 #include "harness/strategy/schedule/schedule.h"
 #include "harness/trace/end_of_run.h"
+#include "harness/world/random.h"
 
 namespace harness {
 namespace {

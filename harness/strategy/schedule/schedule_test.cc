@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "harness/action/backend/draw_setup.h"
 #include "harness/strategy/bytes.h"
-#include "harness/strategy/schedule/draw_setup.h"
 
 namespace harness {
 namespace {

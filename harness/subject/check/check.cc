@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "harness/action/host.h"
-#include "harness/subject/adapter_session.h"
+#include "harness/backends/subject/adapter_session.h"
+#include "harness/backends/subject/guest.h"
+#include "harness/backends/subject/protocol/names.h"
+#include "harness/backends/subject/rules.h"
+#include "harness/backends/subject/session.h"
 #include "harness/subject/check/scenario.h"
-#include "harness/subject/guest.h"
-#include "harness/subject/protocol/names.h"
-#include "harness/subject/rules.h"
-#include "harness/subject/session.h"
 
 namespace harness::subject {
 namespace {

@@ -5,8 +5,8 @@
 #include <functional>
 #include <string>
 
-#include "harness/subject/process/child_subject.h"
-#include "harness/subject/session.h"
+#include "harness/backends/subject/process/child_subject.h"
+#include "harness/backends/subject/session.h"
 #include "harness/trace/subject_settings.h"
 #include "raft/base/error.h"
 

@@ -9,10 +9,10 @@
 #include <string>
 #include <string_view>
 
+#include "harness/backends/subject/flags.h"
+#include "harness/backends/subject/protocol/names.h"
 #include "harness/flags/terminal.h"
 #include "harness/subject/check/check.h"
-#include "harness/subject/flags.h"
-#include "harness/subject/protocol/names.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/subject/guest.h"
-#include "harness/subject/protocol/codec.h"
+#include "harness/backends/subject/guest.h"
+#include "harness/backends/subject/protocol/codec.h"
 
 namespace harness::subject {
 namespace {

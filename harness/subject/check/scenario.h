@@ -10,8 +10,8 @@
 #include "harness/action/apply.h"
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/rounds.h"
-#include "harness/subject/protocol/protocol.h"
-#include "harness/subject/session.h"
+#include "harness/backends/subject/protocol/protocol.h"
+#include "harness/backends/subject/session.h"
 #include "harness/world/world.h"
 
 namespace harness::subject {

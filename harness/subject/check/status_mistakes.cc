@@ -4,9 +4,9 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/backends/subject/protocol/codec.h"
+#include "harness/backends/subject/protocol/protocol.h"
 #include "harness/subject/check/check.h"
-#include "harness/subject/protocol/codec.h"
-#include "harness/subject/protocol/protocol.h"
 
 namespace harness::subject {
 namespace {

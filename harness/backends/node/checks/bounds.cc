@@ -1,0 +1,179 @@
+#include "harness/backends/node/checks/bounds.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/backends/node/events.h"
+#include "harness/backends/node/settings.h"
+#include "raft/cluster/node/glance.h"
+#include "raft/cluster/node/log_sizes.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/durable/snapshots/snapshot_directory.h"
+#include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/wal/segment_name.h"
+
+namespace harness::node_sim {
+namespace {
+
+bool IsReceivedFile(const std::string& name) {
+  constexpr raft::EntryId kAny = {.term = 1, .index = 1};
+  const std::string suffix = raft::durable::ReceivedFileName(kAny).substr(
+      raft::durable::SnapshotFileName(kAny).size());
+  return name.ends_with(suffix);
+}
+
+}  // namespace
+
+// Besides the batches there may be a round of queries, a TakePicture, a
+// Restore, and the task that resumes after `result_bytes_max`.
+void Bounds::CheckQueues() {
+  constexpr uint64_t kSingleTasks = 4;
+  const uint64_t tasks = process_.executor().queued(WorkerId::kApply);
+  if (tasks > run_.settings.batches_max + kSingleTasks) {
+    run_.events.Violate(kResourcesAreBounded, "apply_queue",
+                        "node {} has {} tasks for its state machine, but "
+                        "batches_max is {}",
+                        node_, tasks, run_.settings.batches_max);
+  }
+  if (process_.executor().queued(WorkerId::kSnapshot) > 1) {
+    run_.events.Violate(kResourcesAreBounded, "snapshot_queue",
+                        "node {} makes several snapshots at once", node_);
+  }
+}
+
+void Bounds::CheckQueries(uint64_t queries) {
+  if (queries <= run_.settings.calls_max) return;
+  run_.events.Violate(kResourcesAreBounded, "queued_reads",
+                      "node {} had queued {} reads, but calls_max is {}", node_,
+                      queries, run_.settings.calls_max);
+}
+
+void Bounds::CheckCompaction(raft::Index applied, raft::Index loaded) {
+  const raft::Glance glance = process_.node().GetGlance();
+  const raft::Index before = std::exchange(snapshot_, glance.snapshot);
+  if (snapshot_ == before) return;
+  if (snapshot_ < before) {
+    run_.events.Violate(
+        "answers_are_true", "node.older_snapshot",
+        "node {} reports index {} as its newest snapshot, after "
+        "it has reported index {}",
+        node_, snapshot_, before);
+  }
+  has_compacted_ = snapshot_ > loaded;
+  if (!has_compacted_) return;
+  const uint64_t kept = snapshot_ + 1 - std::min(glance.first, snapshot_ + 1);
+  const uint64_t unapplied = snapshot_ - std::min(snapshot_, applied);
+  if (glance.soft_state.role != raft::Role::kLeader && machine_.opened_at() &&
+      kept > std::max(run_.settings.log_kept, unapplied)) {
+    run_.events.Reach(invariants::Milestone::kLogKeptForAbsent);
+  }
+  if (kept <= std::max(run_.settings.log_kept_max, unapplied)) return;
+  run_.events.Violate(kResourcesAreBounded, "log_kept",
+                      "node {} keeps {} entries before its snapshot at index "
+                      "{}, but log_kept_max is {}",
+                      node_, kept, snapshot_, run_.settings.log_kept_max);
+}
+
+void Bounds::CheckIdle() {
+  if (std::exchange(checked_position_, machine_.position()) !=
+      machine_.position()) {
+    CheckSnapshotIsNotDue();
+  }
+  if (std::exchange(name_changes_, disk_.name_changes()) !=
+      disk_.name_changes()) {
+    CheckOpenFiles();
+    CheckFiles();
+  }
+}
+
+// It counts only the entries that the state machine saw, so it underestimates.
+void Bounds::CheckSnapshotIsNotDue() {
+  const uint64_t every = run_.settings.snapshot_every;
+  if (every == 0) return;
+  const size_t from = machine_.snapshot_position();
+  const size_t entries = machine_.position() - from;
+  // A checkpoint ends one entry early.
+  const size_t slack = machine_.opened_at() ? 1 : 0;
+  if (entries <= slack) return;
+  bool is_due = entries - slack >= every;
+  if (every == raft::kSnapshotAutomatically) {
+    uint64_t bytes = 0;
+    for (size_t at = from; at < machine_.position(); ++at) {
+      bytes += raft::LogSizes::kOverheadBytes +
+               run_.oracle.log()[at].entry.data.size();
+    }
+    is_due = bytes >= std::max(run_.settings.snapshot_log_bytes_min,
+                               run_.snapshot_bytes[node_]);
+  }
+  if (!is_due) return;
+  run_.events.Violate(kResourcesAreBounded, "snapshot_due",
+                      "node {} is idle with {} entries since it last began a "
+                      "snapshot, so its log grows without a bound",
+                      node_, entries);
+}
+
+// A transfer in chunks keeps its file open: one for each peer, and one that is
+// received. Each kind of file has its own bound, so that a single leak shows.
+void Bounds::CheckOpenFiles() {
+  const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
+  uint64_t segments = run_.settings.open_segments_max;
+  uint64_t sent = chunks ? run_.settings.setup.total() - 1 : 0;
+  uint64_t received = chunks ? 1 : 0;
+  for (const auto& [handle, name] : disk_.open_files()) {
+    if ((raft::wal::ParseSegmentName(name) && segments-- > 0) ||
+        (raft::durable::ParseSnapshotFileName(name) && sent-- > 0) ||
+        (IsReceivedFile(name) && received-- > 0)) {
+      continue;
+    }
+    run_.events.Violate(kResourcesAreBounded, "open_files",
+                        "node {} is idle with {} open files, of which {} is "
+                        "one too many",
+                        node_, disk_.open_files().size(), name);
+    return;
+  }
+}
+
+void Bounds::CheckFiles() {
+  Events& events = run_.events;
+  const bool chunks = run_.settings.snapshot_chunk_bytes != kWholeSnapshots;
+  uint64_t received = 0;
+  std::vector<raft::Index> snapshots;
+  std::vector<raft::Index> segments;
+  for (const auto directory : {kSnapshotDirectory, kLogDirectory}) {
+    for (const std::string& name : disk_.List(directory)) {
+      if (const auto end = raft::durable::ParseSnapshotFileName(name)) {
+        snapshots.push_back(end->index);
+      } else if (const auto segment = raft::wal::ParseSegmentName(name)) {
+        segments.push_back(segment->index);
+      } else if (name.ends_with(".tmp") &&
+                 (!chunks || !IsReceivedFile(name) || ++received > 1)) {
+        events.Violate(kResourcesAreBounded, "temporary_file",
+                       "node {} is idle and has left the file {}/{}", node_,
+                       directory, name);
+      }
+    }
+  }
+  // A crash or a failed save can leave files, which the node's next own
+  // compaction removes.
+  std::erase_if(snapshots,
+                [this](raft::Index index) { return index > snapshot_; });
+  if (!has_compacted_ || snapshots.empty()) return;
+  if (snapshots.size() > run_.settings.snapshots_kept) {
+    events.Violate(kResourcesAreBounded, "snapshot_files",
+                   "node {} is idle with {} snapshot files, but snapshots_kept "
+                   "is {}",
+                   node_, snapshots.size(), run_.settings.snapshots_kept);
+  }
+  const raft::Index needed =
+      std::min(std::ranges::min(snapshots), process_.log().FirstIndex() - 1);
+  if (segments.size() > 1 && segments[1] < needed) {
+    events.Violate(kResourcesAreBounded, "segment_files",
+                   "node {} is idle and keeps a segment that ends before index "
+                   "{}, but it needs no entry before index {}",
+                   node_, segments[1], needed);
+  }
+}
+
+}  // namespace harness::node_sim

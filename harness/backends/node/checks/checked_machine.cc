@@ -1,0 +1,367 @@
+#include "harness/backends/node/checks/checked_machine.h"
+
+#include <algorithm>
+#include <exception>
+#include <memory>
+#include <stdexcept>
+#include <utility>
+#include <variant>
+
+#include "harness/backends/node/checks/diagnosis.h"
+#include "harness/backends/node/events.h"
+#include "harness/backends/node/operations.h"
+#include "raft/base/payload.h"
+#include "raft/wire/conf_change_codec.h"
+
+namespace harness::node_sim {
+namespace {
+
+std::unexpected<raft::Error> InjectedError() {
+  return raft::Fail(raft::ErrorCode::kIo, std::string(kInjected));
+}
+
+}  // namespace
+
+// Reports an exception of the workload's code, and returns an empty result.
+template <typename Call>
+auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
+  std::string text = "an exception of an unknown type";
+  try {
+    return call();
+  } catch (const StateDiskFailure& failure) {
+    failed_ = true;
+    disk_error_ = failure.error;
+    return decltype(call())();
+  } catch (const std::exception& exception) {
+    text = Excerpt(exception.what());
+  } catch (...) {  // NOLINT(bugprone-empty-catch): reported below.
+  }
+  if (run_.workload.open != nullptr && stored_.disk_failed()) {
+    failed_ |= executor_.current() == WorkerId::kApply;
+    throw std::runtime_error(std::string(kInjected));
+  }
+  run_.events.Violate(kNoMachineFailure, "exception",
+                      "{} throws on node {}, which stops the node: {}", method,
+                      instance_.node, text);
+  return decltype(call())();
+}
+
+raft::Result<void> CheckedMachine::Open() {
+  if (run_.workload.open == nullptr) {
+    instance_ = run_.oracle.NewInstance(instance_.node);
+    if (!instance_.machine->DurableIndex()) return {};
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "a state machine with a DurableIndex needs "
+                      "Workload::open");
+  }
+  raft::Result<Instance> opened = stored_.Open();
+  if (!opened) return std::unexpected(opened.error());
+  instance_ = *std::move(opened);
+  opened_at_ = instance_.machine->DurableIndex();
+  snapshot_position_ = instance_.position;
+  return {};
+}
+
+std::optional<raft::Index> CheckedMachine::DurableIndex() {
+  return Guarded("DurableIndex",
+                 [&] { return instance_.machine->DurableIndex(); });
+}
+
+raft::Result<void> CheckedMachine::FlushState() {
+  if (!MayRun("FlushState", WorkerId::kApply)) return {};
+  MaybeThrow("FlushState");
+  snapshot_position_ = instance_.position;
+  raft::Result<void> flushed =
+      Guarded("FlushState", [&] { return stored_.Flush(instance_); });
+  if (disk_error_) return std::unexpected(*disk_error_);
+  if (!flushed) {
+    run_.events.Violate(kNoMachineFailure, "flush_error",
+                        "FlushState fails on node {}, which stops the node: {}",
+                        instance_.node, flushed.error().Text());
+  }
+  return flushed;
+}
+
+// The entry that leaves a joint configuration by itself has no context.
+Committed CheckedMachine::WithWorkloadContext(const raft::Entry& entry,
+                                              raft::MembershipChange change) {
+  Committed committed = {.entry = entry, .proposed = change.change};
+  raft::Payload& context = change.change.context;
+  if (run_.workload.change_context != nullptr && !context.empty()) {
+    context = raft::Payload(run_.operations.ContextOf(committed.proposed));
+    committed.entry.type = raft::EntryType::kConfChangeV2;
+    committed.entry.data = raft::Payload(raft::wire::Encode(change.change));
+  }
+  committed.change = std::move(change);
+  return committed;
+}
+
+bool CheckedMachine::MayRun(std::string_view method, WorkerId worker) {
+  if (executor_.current() != worker) {
+    run_.events.Violate(kThreadingContract, "wrong_thread",
+                        "node {} calls {} outside the thread {}",
+                        instance_.node, method, NameOf(worker));
+  } else if (failed_ && worker != WorkerId::kSnapshot) {
+    run_.events.Violate(kFailuresStopTheNode, "machine_used",
+                        "node {} calls {} after its state machine has failed",
+                        instance_.node, method);
+  }
+  return !run_.events.violated();
+}
+
+// Only the loop can hand out or drop a result.
+void CheckedMachine::CountResult(const std::string& result) {
+  const uint64_t round = executor_.rounds(WorkerId::kLoop);
+  if (std::exchange(loop_round_, round) != round) result_bytes_ = 0;
+  const uint64_t bytes_max = run_.settings.result_bytes_max;
+  if (result_bytes_ >= bytes_max) {
+    run_.events.Violate(kResourcesAreBounded, "result_bytes",
+                        "node {} runs its state machine while it holds {} "
+                        "bytes of results, but result_bytes_max is {}",
+                        instance_.node, result_bytes_, bytes_max);
+  }
+  result_bytes_ += result.size();
+  if (result_bytes_ >= bytes_max) {
+    run_.events.Reach(invariants::Milestone::kResultsAtLimit);
+  }
+}
+
+void CheckedMachine::AddToList(const Operation& command) {
+  NodeMember& member = run_.member(instance_.node);
+  if (run_.events.violated() || !member.up()) return;
+  member.list().push_back(command.command);
+  run_.events.Report(run_.ledger.Applied(instance_.node, member.list().size(),
+                                         command.command));
+}
+
+bool CheckedMachine::Fails(bool& fault, std::string_view method) {
+  if (!std::exchange(fault, false)) return false;
+  run_.events.NoteCall("An injected fault makes {} fail on node {}.", method,
+                       instance_.node);
+  return true;
+}
+
+void CheckedMachine::MaybeThrow(std::string_view method) {
+  if (!Fails(faults_.throws, method)) return;
+  failed_ = true;
+  throw std::runtime_error(std::string(kInjected));
+}
+
+raft::Result<std::string> CheckedMachine::Apply(const raft::Entry& entry) {
+  if (!MayRun("Apply", WorkerId::kApply)) return {};
+  MaybeThrow("Apply");
+  failed_ = Fails(faults_.apply_fails, "Apply");
+  if (failed_) return InjectedError();
+  const Operation* const operation = run_.operations.Unwrap(entry.data.view());
+  if (operation == nullptr || operation->is_query) {
+    run_.events.Violate(
+        "only_calls_are_applied", "node.unknown_data",
+        "node {} applies entry {}, which no client proposed: {}",
+        instance_.node, entry.index, Excerpt(entry.data.view()));
+    return {};
+  }
+  Committed committed = {.entry = entry, .operation = operation};
+  committed.entry.data = raft::Payload(operation->bytes);
+  std::string result = Guarded("Apply", [&] {
+    return run_.oracle.Apply(instance_, std::move(committed));
+  });
+  if (disk_error_) return std::unexpected(*disk_error_);
+  AddToList(*operation);
+  CountResult(result);
+  return result;
+}
+
+bool CheckedMachine::Accepts(const raft::Entry& entry,
+                             const raft::ConfChangeV2& change) {
+  if (!MayRun("Accepts", WorkerId::kLoop)) return true;
+  if (executor_.queued(WorkerId::kApply) > 0) {
+    run_.events.Violate(kThreadingContract, "accepts_races",
+                        "node {} calls Accepts for entry {} while the apply "
+                        "thread has work, which is a data race",
+                        instance_.node, entry.index);
+    return true;
+  }
+  if (entry.index <= opened_at_.value_or(0)) {
+    run_.events.Violate("membership_agrees", "node.asked_again",
+                        "node {} calls Accepts for entry {}, but its state is "
+                        "already past that entry",
+                        instance_.node, entry.index);
+  }
+  const bool accepted = Guarded("Accepts", [&] {
+    const Committed shown = WithWorkloadContext(entry, {.change = change});
+    return instance_.machine->Accepts(shown.entry, shown.change.value().change);
+  });
+  run_.accepted.emplace(entry.index, accepted);
+  last_asked_ = {.index = entry.index, .accepted = accepted};
+  return last_asked_.accepted;
+}
+
+raft::Result<std::string> CheckedMachine::Changed(
+    const raft::Entry& entry, const raft::MembershipChange& change) {
+  if (!MayRun("Changed", WorkerId::kApply)) return {};
+  if (opened_at_ && !run_.accepted[entry.index]) {
+    stored_.CheckRefusalIsDurable(entry.index);
+  }
+  std::string result = Guarded("Changed", [&] {
+    return run_.oracle.Apply(instance_, WithWorkloadContext(entry, change));
+  });
+  if (disk_error_) return std::unexpected(*disk_error_);
+  return result;
+}
+
+std::string CheckedMachine::Query(std::string_view question) {
+  if (!MayRun("Query", WorkerId::kApply)) return {};
+  MaybeThrow("Query");
+  const Operation* const query = run_.operations.Unwrap(question);
+  if (query == nullptr) {
+    run_.events.Violate("only_calls_are_applied", "node.unknown_query",
+                        "node {} runs a query that no client sent: {}",
+                        instance_.node, Excerpt(question));
+    return {};
+  }
+  ++queries_;
+  std::string value =
+      Guarded("Query", [&] { return run_.oracle.Query(instance_, *query); });
+  CountResult(value);
+  results_[query->number] = {instance_.position, value};
+  return value;
+}
+
+std::optional<CheckedMachine::QueryResult> CheckedMachine::TakeResult(
+    const Operation& query) {
+  auto found = results_.extract(query.number);
+  if (found.empty()) return std::nullopt;
+  return std::move(found.mapped());
+}
+
+raft::StateMachine::Picture CheckedMachine::TakePicture() {
+  if (!MayRun("TakePicture", WorkerId::kApply)) return Observed({}, "");
+  MaybeThrow("TakePicture");
+  snapshot_position_ = instance_.position;
+  run_.events.NoteCall("Node {} calls TakePicture.", instance_.node);
+  std::string at_once = Guarded("TakePicture or its function", [&] {
+    return BytesOf(instance_.machine->TakePicture()).value_or("");
+  });
+  return Observed(
+      Guarded("TakePicture", [&] { return instance_.machine->TakePicture(); }),
+      std::move(at_once));
+}
+
+// `at_once` was written at TakePicture, and `later` from the picture taken
+// then. A state machine that writes different bytes for one state is not judged
+// here.
+void CheckedMachine::CheckNotAliased(const WrittenSnapshot& written,
+                                     const std::string& at_once,
+                                     const std::string& later) {
+  if (later == at_once || written.position == instance_.position ||
+      !AliasesState(run_.workload, run_.oracle.log(), written)) {
+    return;
+  }
+  run_.events.Violate(kReplicasMatchReference, kAliasedSnapshot.key,
+                      "node {} writes the snapshot {}, but its state at "
+                      "TakePicture was {}. {}",
+                      instance_.node, Excerpt(later), Excerpt(at_once),
+                      kAliasedSnapshot.text);
+}
+
+// Keeps the form of the picture, because the node treats the two differently.
+raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
+                                                     std::string at_once) {
+  const bool is_whole = std::holds_alternative<Bytes>(picture);
+  const WrittenSnapshot written = {.snapshot = {},
+                                   .position = instance_.position,
+                                   .writer = instance_.history,
+                                   .calls = instance_.history->size()};
+  const auto first = std::make_shared<std::optional<std::string>>();
+  Bytes write = [this, picture = std::move(picture), written, first,
+                 at_once = std::move(at_once)]() -> raft::Result<std::string> {
+    if (!MayRun("a snapshot's function", WorkerId::kSnapshot) ||
+        Fails(faults_.snapshot_fails, "a snapshot")) {
+      return InjectedError();
+    }
+    raft::Result<std::string> bytes =
+        Guarded("A snapshot's function", [&] { return BytesOf(picture); });
+    if (!bytes && stored_.disk_failed()) return bytes;
+    if (!bytes) {
+      run_.events.Violate(kNoMachineFailure, "snapshot_error",
+                          "a snapshot fails on node {}: {}", instance_.node,
+                          bytes.error().Text());
+    } else if (!first->has_value()) {
+      *first = *bytes;
+      run_.NoteSnapshot(instance_.node, bytes->size());
+      run_.oracle.Wrote(written, *bytes);
+      run_.events.NoteCall("Node {} writes its snapshot: {}.", instance_.node,
+                           Excerpt(*bytes));
+      Guarded("TakePicture",
+              [&] { CheckNotAliased(written, at_once, *bytes); });
+    } else if (*first != *bytes) {
+      run_.events.Violate(kNoMachineFailure, "snapshot_varies",
+                          "a snapshot's function on node {} writes other bytes "
+                          "when it is called again",
+                          instance_.node);
+    }
+    return bytes;
+  };
+  if (is_whole) return write;
+  return [write](const Put& put) -> raft::Result<void> {
+    const raft::Result<std::string> bytes = write();
+    if (!bytes) return std::unexpected(bytes.error());
+    const std::string_view all = *bytes;
+    put(all.substr(0, all.size() / 2));
+    put(all.substr(all.size() / 2));
+    return {};
+  };
+}
+
+raft::Result<void> CheckedMachine::Restore(const raft::Snapshot& snapshot) {
+  return Load(snapshot, /*in_pieces=*/false);
+}
+
+// The oracle needs all the data before the workload's state machine gets any.
+raft::Result<void> CheckedMachine::RestoreFrom(const raft::Snapshot& head,
+                                               raft::SnapshotSource& data) {
+  std::string bytes;
+  for (;;) {
+    const raft::Result<std::string_view> piece = data.Next();
+    if (!piece) return std::unexpected(piece.error());
+    if (piece->empty()) break;
+    bytes += *piece;
+  }
+  raft::Snapshot whole = head;
+  whole.data = raft::Payload(bytes);
+  return Load(whole, /*in_pieces=*/true);
+}
+
+raft::Result<void> CheckedMachine::Load(const raft::Snapshot& snapshot,
+                                        bool in_pieces) {
+  if (!MayRun("Restore", WorkerId::kApply)) return {};
+  const uint64_t round = executor_.rounds(WorkerId::kLoop);
+  if (std::exchange(restore_round_, round) == round) {
+    run_.events.Violate(kResourcesAreBounded, "queued_snapshots",
+                        "node {} had queued the snapshot at index {} behind "
+                        "another one for its state machine",
+                        instance_.node, snapshot.index);
+  }
+  failed_ = Fails(faults_.restore_fails, "Restore");
+  if (failed_) return InjectedError();
+  Guarded("Restore",
+          [&] { run_.oracle.Restore(instance_, snapshot, in_pieces); });
+  if (disk_error_) return std::unexpected(*disk_error_);
+  snapshot_position_ = instance_.position;
+  run_.NoteSnapshot(instance_.node, snapshot.data.size());
+  ListCommands();
+  return {};
+}
+
+void CheckedMachine::ListCommands() {
+  std::vector<uint64_t>& list = run_.member(instance_.node).list();
+  const size_t before = std::exchange(list, {}).size();
+  for (size_t at = 0; at < instance_.position; ++at) {
+    const Operation* const operation = run_.oracle.log()[at].operation;
+    if (operation != nullptr) AddToList(*operation);
+  }
+  run_.events.Report(
+      invariants::ListsNeverShrink(instance_.node, before, list.size()));
+}
+
+}  // namespace harness::node_sim

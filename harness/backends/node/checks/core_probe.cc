@@ -1,0 +1,396 @@
+#include "harness/backends/node/checks/core_probe.h"
+
+#include <algorithm>
+#include <iterator>
+#include <memory>
+#include <utility>
+
+#include "harness/world/replica_bytes.h"
+#include "invariants/all.h"
+#include "invariants/clients/reads_are_confirmed.h"
+#include "invariants/milestones.h"
+#include "invariants/node_invariants.h"
+#include "invariants/remember.h"
+#include "raft/base/check.h"
+#include "raft/cluster/node/applier.h"
+#include "raft/storage/memory_storage.h"
+
+namespace harness::node_sim {
+namespace {
+
+using raft::DriverInput;
+
+const invariants::Checker& NodeChecker() {
+  static const std::vector<invariants::Invariant> rows = [] {
+    std::vector<invariants::Invariant> all;
+    std::ranges::copy_if(invariants::All(), std::back_inserter(all),
+                         [](const invariants::Invariant& row) {
+                           return invariants::WhyNotForNode(row.name).empty();
+                         });
+    return all;
+  }();
+  static const invariants::Checker checker(rows);
+  return checker;
+}
+
+// Reading the entries would load them into the log's cache, so only their terms
+// are read.
+raft::MemoryStorage ContentsOf(const raft::Storage& log, raft::Index snapshot,
+                               const RunState& run) {
+  const raft::InitialState initial = log.Load().value();
+  const raft::Index before = log.FirstIndex() - 1;
+  raft::MemoryStorage found;
+  auto start = std::make_shared<raft::Snapshot>();
+  start->index = before;
+  start->term = log.TermAt(before).value_or(0);
+  start->conf_state = initial.conf_state;
+  (void)found.ApplySnapshot(std::move(start));
+  for (raft::Index index = before + 1; index <= log.LastIndex(); ++index) {
+    const auto entry = run.entries.find({index, log.TermAt(index).value_or(0)});
+    RAFT_CHECK(entry != run.entries.end(),
+               "the log has an entry at index {} that no node wrote", index);
+    found.Append({&entry->second, 1});
+  }
+  (void)found.CreateSnapshot(snapshot, initial.conf_state, {});
+  found.SetHardState(initial.hard_state);
+  return found;
+}
+
+}  // namespace
+
+void CoreProbe::Started() {
+  NodeMember& member = run_.member(id_);
+  const raft::Index durable =
+      std::min(member.Durable().last_index,
+               std::exchange(member.untouched(), raft::kUnlimited));
+  if (log_->LastIndex() < durable) {
+    run_.events.Violate("persists_before_sending", "node.entries",
+                        "node {} restarts with a log that ends at index {}, "
+                        "but index {} was durable",
+                        id_, log_->LastIndex(), durable);
+  }
+  const raft::Index state = machine_.opened_at().value_or(0);
+  if (core().log().committed() < state) {
+    run_.events.Violate("commit_never_retreats", "node.behind_state",
+                        "node {} restarts with the commit index {}, but its "
+                        "state has applied index {}",
+                        id_, core().log().committed(), state);
+  }
+  loaded_ = driver_->applied();
+  Open();
+  member.mutable_memory() = {};
+  member.mutable_disk().Load(ContentsOf(*log_, loaded_, run_));
+  member.Start(*driver_);
+  step_.restarted = true;
+  Close();
+  // The lease promise of the last process binds this one, too. A node that has
+  // never stored a term has sent none.
+  if (member.View().term != 0 &&
+      member.promise_left() > member.memory().promise) {
+    member.mutable_memory().promise = member.promise_left();
+    run_.events.Reach(invariants::Milestone::kPromiseOutlivedTimeout);
+  }
+}
+
+void CoreProbe::Acknowledged(const invariants::Answer& answer) {
+  if (!is_open_) Open();
+  answered_.push_back(answer);
+}
+
+void CoreProbe::Open() {
+  Clear();
+  Begin(*run_.world, id_);
+  is_open_ = true;
+  messages_ = core().messages().size();
+  messages_after_append_ = core().messages_after_append().size();
+  read_states_ = core().read_states().size();
+  applying_ = 0;
+}
+
+bool CoreProbe::Reopen() {
+  Close();
+  if (!run_.events.violated() && run_.member(id_).up()) Open();
+  return is_open_;
+}
+
+void CoreProbe::Stepping(DriverInput input, const raft::Message* message) {
+  if (!Reopen()) return;
+  NodeMember& member = run_.member(id_);
+  if (input == DriverInput::kTick) {
+    step_.ticks = 1;
+    ticked_ = true;
+    ++ticks_;
+    member.missed_ticks() -= std::min<uint64_t>(member.missed_ticks(), 1);
+  } else if (input == DriverInput::kHear) {
+    output_.NoteHeard({&driver_->answers().front(), 1});
+  } else if (input == DriverInput::kDurable && !driver_->appending().empty()) {
+    BeginDurable();
+  } else if (input == DriverInput::kFinishApplying) {
+    BeginFinishing();
+  } else if (message != nullptr) {
+    BeginCall(*message);
+  }
+}
+
+void CoreProbe::BeginCall(const raft::Message& call) {
+  if (call.type == raft::MessageType::kProp) {
+    BeginChanges(*run_.world, id_);
+    output_.NoteProposed(call.entries);
+  } else if (follows_reads_) {
+    const CallId read = DecodeCall(call.entries.front().data);
+    BeginRead({id_, read.client, read.sequence});
+  }
+}
+
+// A DiskLog's report counts only if the append worker has taken the write. The
+// next start shows whether it was true.
+void CoreProbe::BeginDurable() {
+  if (!waiting_writes_.empty() &&
+      (run_.workload.open_log != nullptr ||
+       waiting_writes_.front() <= executor_.taken(WorkerId::kAppend))) {
+    waiting_writes_.pop_front();
+    NodeMember& member = run_.member(id_);
+    (void)member.mutable_disk().Sync(output_);
+    if (waiting_writes_.empty()) member.untouched() = raft::kUnlimited;
+  }
+  const raft::SnapshotPtr& snapshot = driver_->appending().front().snapshot;
+  if (snapshot != nullptr && snapshot->index > step_.before.applied) {
+    output_.installed = snapshot;
+  }
+}
+
+// A snapshot, or the change that began the batch, may have passed its entries.
+void CoreProbe::BeginFinishing() {
+  stalled_ticks_ = 0;
+  auto& batches = run_.member(id_).handed_out().batches;
+  if (batches.empty() || driver_->applying().empty()) return;
+  for (const raft::Entry& entry : batches.front().entries) {
+    if (entry.index > step_.before.applied) output_.applied.push_back(entry);
+  }
+  output_.accepted_when_handed_out = batches.front().accepted_snapshot;
+  batches.erase(batches.begin());
+  applying_ = driver_->applying().size();
+  const raft::EntryList& oldest = driver_->applying().front().entries;
+  applying_payload_ = invariants::PayloadBytes({oldest.data(), oldest.size()});
+}
+
+void CoreProbe::HandedOut(const raft::Batch& batch) {
+  run_.log_checks.HandedOut(batch);
+  run_.call_entries.HandedOut(batch);
+  if (!is_open_) return;
+  NodeMember& member = run_.member(id_);
+  auto& out = member.handed_out().batches.emplace_back();
+  out.entries.assign(batch.entries.begin(), batch.entries.end());
+  out.accepted_snapshot = member.memory().accepted;
+  if (!batch.change) return;
+  // The core uses the new membership from now on.
+  output_.applied.push_back(batch.entries.front());
+  member.HandOutChange(batch.entries.front().index);
+  invariants::AskedChange asked = machine_.last_asked();
+  const raft::Index index = batch.entries.front().index;
+  if (index <= machine_.opened_at().value_or(0)) {
+    asked = {.index = index, .accepted = run_.accepted[index]};
+    if (!asked.accepted) {
+      run_.events.Reach(invariants::Milestone::kRefusalReplayed);
+    }
+  }
+  asked.failed = asked.accepted && !batch.change->made;
+  output_.asked_changes.push_back(asked);
+}
+
+void CoreProbe::Heard(const raft::Message& message) {
+  read_checks_.Heard(message);
+  goals_.Heard(message);
+  if (!Reopen()) return;
+  BeginDelivery(*run_.world, message);
+  if (message.type == raft::MessageType::kProp) {
+    output_.NoteProposed(message.entries);
+  }
+}
+
+void CoreProbe::Rejected(const raft::Error& error) {
+  if (error.code == raft::ErrorCode::kImpossible) {
+    output_.impossible = error.Text();
+  }
+}
+
+void CoreProbe::Said(const raft::Message& message) {
+  output_.sent.push_back(message);
+  // The node has added its applied index to the core's message.
+  if (message.type == raft::MessageType::kHeartbeatResp)
+    output_.sent.back().index = 0;
+  read_checks_.Said(message);
+  goals_.Said(message);
+  run_.call_entries.Said(id_, message);
+}
+
+void CoreProbe::Wrote(const raft::SnapshotPtr& snapshot,
+                      std::span<const raft::Entry> entries,
+                      const raft::HardState* hard_state) {
+  goals_.Wrote(snapshot, entries);
+  if (!is_open_) return;
+  if (snapshot != nullptr &&
+      std::ranges::any_of(driver_->appending(), [](const raft::Message& write) {
+        return write.snapshot != nullptr;
+      })) {
+    run_.events.Violate(
+        kResourcesAreBounded, "unwritten_snapshots",
+        "node {} queues the snapshot at index {} behind another "
+        "one for its log",
+        id_, snapshot->index);
+  }
+  raft::Index& untouched = run_.member(id_).untouched();
+  if (snapshot != nullptr) loaded_ = snapshot->index;
+  if (snapshot != nullptr) untouched = std::min(untouched, loaded_);
+  if (!entries.empty()) untouched = std::min(untouched, entries[0].index - 1);
+  for (const raft::Entry& entry : entries) {
+    run_.entries.try_emplace({entry.index, entry.term}, entry);
+    run_.call_entries.Wrote(entry);
+  }
+  if (!entries.empty()) output_.written_from = entries.front().index;
+  // Raft needs an fsync unless only the commit index has changed.
+  Disk& disk = run_.member(id_).mutable_disk();
+  const raft::HardState& last = disk.seen().hard_state();
+  const bool waits = snapshot != nullptr || !entries.empty() ||
+                     (hard_state != nullptr && (hard_state->term != last.term ||
+                                                hard_state->vote != last.vote));
+  (void)disk.Write(snapshot, entries, hard_state, waits, output_);
+  if (!waits) return;
+  waiting_writes_.push_back(executor_.taken(WorkerId::kAppend) +
+                            executor_.queued(WorkerId::kAppend) + 1);
+}
+
+// With a state on disk, a batch may wait for the log instead.
+void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
+  constexpr uint64_t kTimeouts = 3;
+  const uint64_t rounds = executor_.rounds(WorkerId::kApply);
+  const bool waits =
+      std::exchange(apply_rounds_, rounds) == rounds &&
+      glance.soft_state.role == raft::Role::kLeader &&
+      !run_.member(id_).handed_out().batches.empty() &&
+      (!machine_.opened_at() || executor_.queued(WorkerId::kAppend) +
+                                        executor_.queued(WorkerId::kLoop) ==
+                                    0);
+  stalled_ticks_ = waits ? stalled_ticks_ + 1 : 0;
+  // The first tick may have preceded the batch, and the second begins the wait.
+  if (stalled_ticks_ < 2 + (kTimeouts * core().config().election_tick) ||
+      !glance.complaint.empty() || glance.stopped) {
+    return;
+  }
+  run_.events.Violate(
+      "progress", "node.silent_stall",
+      "the state machine of leader {} has not run for {} ticks, "
+      "but the node reports no problem",
+      id_, stalled_ticks_);
+}
+
+void CoreProbe::Rested(const raft::Glance& glance,
+                       const raft::ConfState& members) {
+  Close();
+  if (ticked_) CheckStallIsReported(glance);
+  // A node that does not lead counts all missed ticks as one.
+  if (std::exchange(ticked_, false)) run_.member(id_).missed_ticks() = 0;
+  read_checks_.Rested(glance, members);
+  goals_.Rested(glance);
+}
+
+void CoreProbe::FollowCompaction(NodeMember& member) {
+  const raft::Index first = log_->FirstIndex();
+  const raft::Index applied = driver_->applied();
+  if (first <= member.disk().seen().FirstIndex() || applied + 1 < first) return;
+  member.mutable_disk().Compact(applied, applied + 1 - first,
+                                member.membership(), {}, output_);
+}
+
+// Shows the step as if its messages had left at once.
+void CoreProbe::CheckCauses(NodeMember& member) {
+  made_.clear();
+  const auto add = [this](const auto& messages, size_t old) {
+    for (; old < messages.size(); ++old) {
+      if (messages[old].to != id_) made_.push_back(messages[old]);
+    }
+  };
+  add(core().messages(), messages_);
+  add(core().messages_after_append(), messages_after_append_);
+  for (const raft::Message& message : made_) {
+    if (message.type != raft::MessageType::kApp || !message.entries.empty())
+      continue;
+    const auto* const peer = core().tracker().progress().Find(message.to);
+    if (peer != nullptr && peer->state == raft::ProgressState::kProbe &&
+        peer->append_paused && core().config().empty_repeated_probes) {
+      run_.events.Reach(invariants::Milestone::kProbeRepeatedEmpty);
+    }
+  }
+  if (step_.ticks != 0 && member.memory().promise > step_.ticks &&
+      step_.before.role == raft::Role::kFollower &&
+      step_.after.role != raft::Role::kFollower && !made_.empty()) {
+    run_.events.Violate("persists_before_sending", "node.lease",
+                        "node {} campaigns {} ticks before the end of its "
+                        "lease promise",
+                        id_, member.memory().promise - step_.ticks);
+  }
+  if (follows_reads_) {
+    for (size_t i = read_states_; i < core().read_states().size(); ++i) {
+      output_.reads.push_back(DecodeCall(core().read_states()[i].context));
+    }
+    ObserveReads(member, made_);
+  }
+  const auto sent = std::exchange(step_.sent, made_);
+  const bool idle = std::exchange(step_.idle, true);
+  step_.atomic = true;
+  World& world = *run_.world;
+  goals_.Stepped(step_);
+  invariants::Note(step_, world.ghost, world.record.milestones);
+  if (step_.delivered || step_.ticks != 0 || !made_.empty() ||
+      step_.reads != nullptr || step_.after.transferee != raft::kNone) {
+    for (const invariants::Invariant* row : invariants::CauseInvariants()) {
+      run_.events.Report(row->check(step_, world.ghost));
+    }
+  }
+  if (step_.reads != nullptr) {
+    invariants::TrackReads(step_, member.mutable_memory().reads);
+  }
+  step_.reads = nullptr;
+  step_.atomic = false;
+  step_.idle = idle;
+  step_.sent = sent;
+}
+
+void CoreProbe::Close() {
+  if (!std::exchange(is_open_, false) || run_.events.violated()) return;
+  World& world = *run_.world;
+  NodeMember& member = run_.member(id_);
+  if (driver_->halted() || driver_->node().failure() != nullptr) {
+    member.GoDown();
+  } else {
+    FollowCompaction(member);
+  }
+  // The core hears only of whole messages to the apply thread. The sum with the
+  // applied entries wraps around to what it has heard of.
+  const bool heard = driver_->applying().size() < applying_;
+  output_.skipped_bytes = (heard ? applying_payload_ : 0) -
+                          invariants::PayloadBytes(
+                              {output_.applied.data(), output_.applied.size()});
+  Observe(world);
+  if (step_.after.up) step_.answered = answered_;
+  if (step_.before.up && step_.after.up) CheckCauses(member);
+  step_.reads = nullptr;
+  run_.events.Report(NodeChecker().Check(step_, world.ghost));
+  const uint64_t timer = member.memory().timer;
+  member.Remember(step_, world.ghost);
+  // A restarted node ignores vote requests for the whole of its stored promise,
+  // also those of its own term, and owes their senders no time.
+  if (ticks_ < core().config().earlier_promise && step_.delivered &&
+      made_.empty()) {
+    member.mutable_memory().yields = 0;
+  }
+  // CampaignTimer does not restart for a term without a vote or a leader.
+  if (step_.before.up && step_.after.term > step_.before.term &&
+      step_.after.vote == raft::kNone && step_.after.lead == raft::kNone) {
+    member.mutable_memory().timer = timer;
+  }
+  world.record.highest_commit =
+      std::max(world.record.highest_commit, step_.after.commit);
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,354 @@
+#include "harness/backends/node/checks/diagnosis.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <exception>
+#include <memory>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "harness/backends/node/workload_files.h"
+#include "raft/base/payload.h"
+
+namespace harness::node_sim {
+namespace {
+
+constexpr Finding kNondeterministic = {
+    "nondeterministic",
+    "Cause: the state machine is not deterministic: instances that get the "
+    "same calls disagree. Look for clocks, random numbers, addresses and "
+    "shared or uninitialized variables"};
+constexpr Finding kCommandsAlone = {
+    "commands_alone",
+    "Cause: these commands have this effect on a single instance, without any "
+    "fault"};
+constexpr Finding kRetry = {
+    "retry_applied_twice",
+    "Cause: a retried command took effect twice. Apply must recognize a "
+    "repeat, for example by its client and sequence number"};
+constexpr Finding kQueryWrites = {
+    "query_writes",
+    "Cause: Query changes the state: without its earlier queries the instance "
+    "agrees with the reference"};
+constexpr Finding kRestoreKeepsState = {
+    "restore_keeps_state",
+    "Cause: Restore keeps part of the old state: a new instance that restores "
+    "the same snapshot agrees with the reference"};
+constexpr Finding kRestoreKeepsInitialState = {
+    "restore_keeps_state",
+    "Cause: Restore keeps part of the old state: a new and a used instance "
+    "that restore the snapshot then write different ones, and a longer one "
+    "than they read. Look for a container that is not cleared, or a field "
+    "that is not assigned"};
+constexpr Finding kRestoreSkipsState = {
+    "restore_keeps_state",
+    "Cause: Restore does not replace the whole state: a new and a used "
+    "instance that restore the snapshot then write different ones. Look for a "
+    "field that is saved but not restored"};
+constexpr Finding kRestoreLosesState = {
+    "restore_loses_state",
+    "Cause: Restore loses or alters state: a new and a used instance that "
+    "restore the snapshot then write the same one, but not the one that they "
+    "read. Look for a field that is reset, misread or wrongly derived"};
+constexpr Finding kIncompleteSnapshot = {
+    "incomplete_snapshot",
+    "Cause: state is missing from the snapshot: instances that write the same "
+    "snapshot behave differently. Look for a field that is neither saved nor "
+    "rebuilt, or for the iteration order of a hash container"};
+constexpr Finding kReorderedResult = {
+    "iteration_order",
+    "Observation: after Restore, the result has the same items in another "
+    "order. Look for a result that depends on iteration order, as that of a "
+    "hash container, or for fields that Restore swaps"};
+constexpr Finding kReorderedSnapshot = {
+    "iteration_order",
+    "Observation: a restored instance behaves differently, and writes the "
+    "snapshot's bytes in another order. Look for a result that depends on "
+    "iteration order, or for a field that is swapped or not saved"};
+constexpr Finding kRestoredDiffers = {
+    "incomplete_snapshot",
+    "Observation: an instance that restores the snapshot differs from the "
+    "instance that wrote it. The snapshots of equal instances differ too, so "
+    "their bytes do not show whether saving or restoring is wrong"};
+constexpr Finding kUnrepeatable = {
+    "unrepeatable",
+    "Observation: a new instance that gets the same calls of Apply, Query and "
+    "Restore agrees with the reference. Look for state that TakePicture, "
+    "Accepts or the check changes, or that does not come from the log"};
+
+// An experiment runs on so many instances, so that chance rarely decides it.
+constexpr size_t kInstances = 4;
+
+using CallSpan = std::span<const MachineCall>;
+
+bool HasSameBytes(std::string a, std::string b) {
+  std::ranges::sort(a);
+  std::ranges::sort(b);
+  return a == b;
+}
+
+std::vector<std::string_view> SortedNumbers(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789";
+  std::vector<std::string_view> numbers;
+  for (size_t at = text.find_first_of(kDigits); at < text.size();) {
+    const size_t end = text.find_first_not_of(kDigits, at);
+    numbers.push_back(text.substr(at, end - at));
+    at = text.find_first_of(kDigits, end);
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
+// "1 2" is a reordering of "2 1", but 12 is not one of 21.
+bool IsReordering(const std::string& a, const std::string& b) {
+  return HasSameBytes(a, b) && SortedNumbers(a) == SortedNumbers(b);
+}
+
+MachineHistory Joined(CallSpan first, CallSpan second) {
+  MachineHistory calls(first.begin(), first.end());
+  calls.insert(calls.end(), second.begin(), second.end());
+  return calls;
+}
+
+CallSpan CallsBefore(const WrittenSnapshot& written) {
+  return std::span(*written.writer).first(written.calls);
+}
+
+// An experiment may make calls that the run did not. Their exceptions are
+// results, and must not replace the violation.
+template <typename Function>
+std::string ResultOf(const Function& function) {
+  try {
+    return function();
+  } catch (const std::exception& exception) {
+    return std::string("exception: ") + exception.what();
+  }
+}
+
+// Makes new instances and repeats calls on them.
+class Repeater {
+ public:
+  // The bytes of three pictures of one state.
+  struct Pictures {
+    std::string first;
+    std::string second;
+    std::string late;  // Written after the writer's remaining calls.
+  };
+
+  Repeater(const Workload& workload, const CommittedLog& log)
+      : workload_(workload), log_(log) {}
+
+  // Errors are ignored: they show as a different observation.
+  void Repeat(raft::StateMachine& machine, CallSpan calls) const {
+    for (const MachineCall& call : calls) {
+      if (call.query != nullptr) {
+        machine.Query(call.query->bytes);
+      } else if (call.restored != nullptr) {
+        (void)RestoreTo(machine, call.restored->snapshot, call.in_pieces);
+      } else {
+        (void)ApplyTo(machine, log_[call.position - 1]);
+      }
+    }
+  }
+
+  // Returns what `observe` returns after `calls`, or nothing if instances
+  // disagree. They exist at the same time, so their addresses differ.
+  std::optional<std::string> Agreed(CallSpan calls,
+                                    const Observer& observe) const {
+    std::vector<MachinePtr> machines;
+    std::optional<std::string> agreed;
+    while (machines.size() < kInstances) {
+      raft::StateMachine& machine =
+          *machines.emplace_back(NewMachine(workload_));
+      std::string seen = ResultOf([&] {
+        Repeat(machine, calls);
+        return observe(machine);
+      });
+      if (agreed && *agreed != seen) return std::nullopt;
+      agreed = std::move(seen);
+    }
+    return agreed;
+  }
+
+  std::optional<std::string> SnapshotAfter(CallSpan calls) const {
+    return Agreed(calls, SnapshotOf);
+  }
+
+  Pictures PicturesOf(const WrittenSnapshot& written) const {
+    const MachinePtr machine = NewMachine(workload_);
+    Pictures pictures;
+    pictures.late = ResultOf([&] {
+      Repeat(*machine, CallsBefore(written));
+      pictures.first = SnapshotOf(*machine);
+      pictures.second = SnapshotOf(*machine);
+      const raft::StateMachine::Picture picture = machine->TakePicture();
+      Repeat(*machine, std::span(*written.writer).subspan(written.calls));
+      return BytesOf(picture).value_or("");
+    });
+    return pictures;
+  }
+
+  // True if a new instance returns the reference's results up to `position`.
+  bool ResultsRecur(size_t position) const {
+    const MachinePtr machine = NewMachine(workload_);
+    return std::ranges::all_of(
+        std::span(log_).first(position), [&](const Committed& committed) {
+          return committed.is_repeat ||
+                 ApplyTo(*machine, committed) == committed.result;
+        });
+  }
+
+  // The calls that lead to `position` without a fault.
+  MachineHistory Applies(size_t position, bool repeats) const {
+    MachineHistory calls;
+    for (size_t at = 0; at < position; ++at) {
+      if (repeats || !log_[at].is_repeat) calls.push_back({.position = at + 1});
+    }
+    return calls;
+  }
+
+ private:
+  static std::string SnapshotOf(raft::StateMachine& machine) {
+    return BytesOf(machine.TakePicture()).value_or("");
+  }
+
+  const Workload& workload_;
+  const CommittedLog& log_;
+};
+
+class Experiments {
+ public:
+  Experiments(const Repeater& repeater, const Mismatch& mismatch)
+      : repeater_(repeater), mismatch_(mismatch) {}
+
+  Finding Run() {
+    const Finding finding = Compare();
+    return disagreed_ ? kNondeterministic : finding;
+  }
+
+ private:
+  std::string Observe(CallSpan calls) {
+    const auto agreed = repeater_.Agreed(calls, mismatch_.observe);
+    disagreed_ |= !agreed;
+    return agreed.value_or("");
+  }
+  bool Agrees(CallSpan calls) { return Observe(calls) == correct_; }
+
+  Finding Compare() {
+    const MachineHistory& history = mismatch_.history;
+    const size_t end = history.empty() ? 0 : history.back().position;
+    correct_ = Observe(repeater_.Applies(end, /*repeats=*/false));
+    if (disagreed_ || !repeater_.ResultsRecur(end)) return kNondeterministic;
+    const bool as_expected = correct_ == mismatch_.expected;
+    const auto& other = mismatch_.expected_after;
+    if (!as_expected && !other) {
+      return mismatch_.expected_is_claim && correct_ == mismatch_.actual
+                 ? kCommandsAlone
+                 : kNondeterministic;
+    }
+    if (!Agrees(repeater_.Applies(end, /*repeats=*/true))) return kRetry;
+    return Explain(as_expected || !other ? history : *other);
+  }
+
+  // Removes parts of the wrong instance's history until it agrees.
+  Finding Explain(MachineHistory history) {
+    const std::string wrong = Observe(history);
+    if (wrong == correct_) return kUnrepeatable;
+    const bool reordered = IsReordering(wrong, correct_);
+    for (;;) {
+      std::erase_if(history, [](const MachineCall& call) {
+        return call.query != nullptr;
+      });
+      if (Agrees(history)) return kQueryWrites;
+      const auto last = std::find_if(
+          history.rbegin(), history.rend(),
+          [](const MachineCall& call) { return call.restored != nullptr; });
+      if (last == history.rend()) return kNondeterministic;
+      const CallSpan since(last.base() - 1, history.end());
+      if (Agrees(since))
+        return reordered ? kReorderedResult : kRestoreKeepsState;
+      // The writer of the snapshot may have been wrong already.
+      MachineHistory inherited =
+          Joined(CallsBefore(*last->restored), since.subspan(1));
+      if (Agrees(inherited)) return ExplainSnapshot(since, reordered);
+      history = std::move(inherited);
+    }
+  }
+
+  // `since` starts with the Restore of a snapshot whose writer was right.
+  Finding ExplainSnapshot(CallSpan since, bool reordered) {
+    const WrittenSnapshot& written = *since.front().restored;
+    const Repeater::Pictures pictures = repeater_.PicturesOf(written);
+    if (AgreesWith(pictures.first, since)) {
+      const bool aliased = AgreesWith(pictures.second, since) &&
+                           !AgreesWith(pictures.late, since);
+      return aliased ? kAliasedSnapshot : kUnrepeatable;
+    }
+    return reordered ? kReorderedResult : ExplainRestore(since);
+  }
+
+  // As Agrees(since), with other data in the snapshot.
+  bool AgreesWith(std::string_view data, CallSpan since) {
+    WrittenSnapshot other = *since.front().restored;
+    other.snapshot.data = raft::Payload(data);
+    MachineHistory calls(since.begin(), since.end());
+    calls.front().restored = &other;
+    return Agrees(calls);
+  }
+
+  // Restores the snapshot into a new instance and into a used one, which is in
+  // the writer's state, and compares the snapshots that they then write.
+  Finding ExplainRestore(CallSpan since) {
+    const WrittenSnapshot& written = *since.front().restored;
+    const CallSpan before = CallsBefore(written);
+    const std::string read(written.snapshot.data.view());
+    const auto of_new = repeater_.SnapshotAfter(since.first(1));
+    const auto of_used =
+        repeater_.SnapshotAfter(Joined(before, since.first(1)));
+    if (!of_new || !of_used || repeater_.SnapshotAfter(before) != read) {
+      return kRestoredDiffers;
+    }
+    if (!HasSameBytes(*of_new, *of_used)) {
+      return std::max(of_new->size(), of_used->size()) > read.size()
+                 ? kRestoreKeepsInitialState
+                 : kRestoreSkipsState;
+    }
+    if (*of_new == read ||
+        (*of_new == *of_used && Agrees(Joined(before, since)))) {
+      return kIncompleteSnapshot;
+    }
+    return IsReordering(*of_new, read) ? kReorderedSnapshot
+                                       : kRestoreLosesState;
+  }
+
+  const Repeater& repeater_;
+  const Mismatch& mismatch_;
+  std::string correct_;     // The observation without any fault.
+  bool disagreed_ = false;  // Instances with the same calls did.
+};
+
+}  // namespace
+
+Finding Diagnose(const Workload& workload, const CommittedLog& log,
+                 const Mismatch& mismatch) {
+  const Repeater repeater(workload, log);
+  return Experiments(repeater, mismatch).Run();
+}
+
+std::string ObserveAfter(const Workload& workload, const CommittedLog& log,
+                         const MachineHistory& history,
+                         const Observer& observe) {
+  const MachinePtr machine = NewMachine(workload);
+  Repeater(workload, log).Repeat(*machine, history);
+  return observe(*machine);
+}
+
+bool AliasesState(const Workload& workload, const CommittedLog& log,
+                  const WrittenSnapshot& written) {
+  const Repeater::Pictures pictures =
+      Repeater(workload, log).PicturesOf(written);
+  return pictures.first == pictures.second && pictures.late != pictures.first;
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,56 @@
+#include "harness/backends/node/checks/machine_history.h"
+
+#include <string_view>
+#include <variant>
+
+namespace harness::node_sim {
+namespace {
+
+class SmallPieces final : public raft::SnapshotSource {
+ public:
+  explicit SmallPieces(std::string_view data)
+      : size_(data.size()), rest_(data) {}
+
+  uint64_t size() const override { return size_; }
+  raft::Result<std::string_view> Next() override {
+    constexpr size_t kPieceBytes = 7;
+    const std::string_view piece = rest_.substr(0, kPieceBytes);
+    rest_.remove_prefix(piece.size());
+    return piece;
+  }
+
+ private:
+  const uint64_t size_;
+  std::string_view rest_;
+};
+
+}  // namespace
+
+raft::Result<void> RestoreTo(raft::StateMachine& machine,
+                             const raft::Snapshot& snapshot, bool in_pieces) {
+  if (!in_pieces) return machine.Restore(snapshot);
+  raft::Snapshot head = snapshot;
+  head.data = {};
+  SmallPieces data(snapshot.data.view());
+  return machine.RestoreFrom(head, data);
+}
+
+raft::Result<std::string> ApplyTo(raft::StateMachine& machine,
+                                  const Committed& committed) {
+  if (!committed.change) return machine.Apply(committed.entry);
+  return machine.Changed(committed.entry, *committed.change);
+}
+
+raft::Result<std::string> BytesOf(const raft::StateMachine::Picture& picture) {
+  using raft::StateMachine;
+  if (const auto* const whole = std::get_if<StateMachine::Bytes>(&picture)) {
+    return (*whole)();
+  }
+  std::string bytes;
+  const raft::Result<void> written = std::get<StateMachine::Pieces>(picture)(
+      [&](std::string_view piece) { bytes += piece; });
+  if (!written) return std::unexpected(written.error());
+  return bytes;
+}
+
+}  // namespace harness::node_sim

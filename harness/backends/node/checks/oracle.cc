@@ -1,0 +1,342 @@
+#include "harness/backends/node/checks/oracle.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <ranges>
+#include <utility>
+
+#include "harness/backends/node/checks/diagnosis.h"
+#include "raft/base/check.h"
+#include "raft/base/error.h"
+#include "raft/base/payload.h"
+
+namespace harness::node_sim {
+namespace {
+
+// A query may change a shadow as it changes the replica, and so hide the bug.
+// Shadows are therefore rebuilt, at a cost of this many applies per query.
+constexpr size_t kAppliesPerQuery = 16;
+// The term of the entries that list the initial members.
+constexpr raft::Term kInitialMembersTerm = 1;
+
+std::string TextOf(const raft::Result<std::string>& result) {
+  return result ? *result : fmt::format("error: {}", result.error().Text());
+}
+
+bool IsSameEntry(const Committed& a, const Committed& b) {
+  return a.entry.index == b.entry.index && a.entry.term == b.entry.term &&
+         a.operation == b.operation && a.entry.data == b.entry.data;
+}
+
+std::string ChangeText(const raft::ConfChangeV2& change) {
+  if (change.changes.empty()) return "leave the joint configuration";
+  std::string text;
+  for (const raft::ConfChangeSingle& one : change.changes) {
+    using enum raft::ConfChangeType;
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ",
+                        one.type == kAddNode          ? "add voter"
+                        : one.type == kAddLearnerNode ? "add learner"
+                        : one.type == kRemoveNode     ? "remove node"
+                                                      : "update node",
+                        one.node_id);
+  }
+  return text;
+}
+
+// The calls of the first replica that applied `committed`, before it did.
+MachineHistory CallsOfFirstReplica(const Committed& committed) {
+  const auto begin = committed.first_replica->begin();
+  return {begin, begin + static_cast<ptrdiff_t>(committed.calls)};
+}
+
+}  // namespace
+
+Instance Oracle::InstanceOf(raft::NodeId node, MachinePtr machine) {
+  return {.node = node,
+          .machine = std::move(machine),
+          .history = &histories_.emplace_back()};
+}
+
+Instance Oracle::NewInstance(raft::NodeId node) {
+  Instance instance = InstanceOf(node, NewMachine(workload_));
+  if (!started_.insert(node).second) {
+    events_.NoteCall("Node {} gets a new state machine.", node);
+  }
+  return instance;
+}
+
+size_t Oracle::PositionAt(raft::Index index) const {
+  const auto end = std::ranges::upper_bound(
+      log_, index, {}, [](const Committed& one) { return one.entry.index; });
+  return static_cast<size_t>(end - log_.begin());
+}
+
+std::string Oracle::Describe(const Committed& committed) const {
+  return fmt::format("entry {} ({})", committed.entry.index,
+                     committed.change
+                         ? ChangeText(committed.change->change)
+                         : operations_.Describe(*committed.operation));
+}
+
+// Returns false if `committed` is not the instance's next entry.
+bool Oracle::Append(const Instance& instance, Committed committed) {
+  if (instance.position < log_.size()) {
+    const Committed& known = log_[instance.position];
+    if (!IsSameEntry(known, committed)) {
+      events_.Violate("state_machine_safety", "node.other_entry",
+                      "node {} applies {} where another node applied {}",
+                      instance.node, Describe(committed), Describe(known));
+    } else if (committed.change) {
+      CheckOutcome(instance, known, *committed.change);
+    }
+    return !events_.violated();
+  }
+  committed.commands = log_.empty() ? 0 : log_.back().commands;
+  committed.first_replica = instance.history;
+  committed.calls = instance.history->size();
+  if (committed.operation != nullptr) {
+    ++committed.commands;
+    const auto [first, is_new] =
+        applied_.emplace(committed.operation->number, committed.entry.index);
+    committed.is_repeat = !is_new && workload_.retries;
+    // CallEntries counts the copies of equal commands.
+    if (!is_new && !workload_.retries && !operations_.equal_bytes()) {
+      events_.Violate("only_calls_are_applied", "node.applied_twice",
+                      "node {} applies {}, a copy of entry {}. Cause: the "
+                      "library duplicated the command, since no client resent "
+                      "it",
+                      instance.node, Describe(committed), first->second);
+      return false;
+    }
+  }
+  if (reference_ == nullptr) reference_ = NewMachine(workload_);
+  if (!committed.is_repeat) {
+    committed.result = TextOf(ApplyTo(*reference_, committed));
+  }
+  using invariants::Milestone;
+  if (committed.is_repeat) events_.Reach(Milestone::kCommandRepeated);
+  if (committed.change && !committed.change->made) {
+    events_.Reach(Milestone::kChangeRefused);
+  }
+  log_.push_back(std::move(committed));
+  return true;
+}
+
+// The library decides on a change, after it has asked the state machine.
+void Oracle::CheckOutcome(const Instance& instance, const Committed& known,
+                          const raft::MembershipChange& change) {
+  if (!known.change || (known.change->made == change.made &&
+                        known.change->members == change.members)) {
+    return;
+  }
+  const auto observe = [&](raft::StateMachine& machine) {
+    return std::string(machine.Accepts(known.entry, change.change) ? "accepts"
+                                                                   : "refuses");
+  };
+  const MachineHistory earlier = CallsOfFirstReplica(known);
+  const std::string expected = ObserveAfter(workload_, log_, earlier, observe);
+  const std::string actual = observe(*instance.machine);
+  std::string finding =
+      "Observation: Accepts returns the same for the two state machines";
+  if (actual != expected) {
+    finding = fmt::format(
+        "Its state machine {} the change, and the other {} it. {}", actual,
+        expected,
+        Diagnose(workload_, log_,
+                 {*instance.history, observe, expected, actual, earlier})
+            .text);
+  }
+  events_.Violate("membership_agrees", "node.other_outcome",
+                  "{} has another outcome on node {} than on an earlier node. "
+                  "{}",
+                  Describe(known), instance.node, finding);
+}
+
+void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
+                         std::string_view result) {
+  if (!committed.change) {
+    events_.NoteCall("Node {} applies {}{} and gets {}.", instance.node,
+                     Describe(committed),
+                     committed.is_repeat ? ", a repeat," : "", Excerpt(result));
+  } else if (committed.entry.term > kInitialMembersTerm) {
+    events_.NoteCall(
+        "Node {} applies {}{}.", instance.node, Describe(committed),
+        committed.change->made ? "" : ", a change that is not made");
+  }
+}
+
+std::string Oracle::Apply(Instance& instance, Committed committed) {
+  if (!Append(instance, std::move(committed))) return {};
+  Committed& known = log_[instance.position];
+  const raft::Result<std::string> result =
+      instance.write({.position = instance.position + 1}, known.entry.index,
+                     [&] { return ApplyTo(*instance.machine, known); });
+  if (!result) {
+    events_.Violate(kNoMachineFailure, "apply_error",
+                    "{} fails on node {}, which stops the node: {}",
+                    Describe(known), instance.node, result.error().Text());
+    return {};
+  }
+  const bool is_first = !std::exchange(known.was_applied, true);
+  if (known.is_repeat && is_first) known.result = *result;
+  NoteApplied(instance, known, *result);
+  if (*result != known.result) {
+    const auto observe = [&](raft::StateMachine& machine) {
+      return TextOf(ApplyTo(machine, known));
+    };
+    Mismatch mismatch = {*instance.history, observe, known.result, *result};
+    if (known.is_repeat) mismatch.expected_after = CallsOfFirstReplica(known);
+    const Finding finding = Diagnose(workload_, log_, mismatch);
+    events_.Violate(
+        kReplicasMatchReference, finding.key,
+        "{} returns {} on node {}, but {} on {}. {}", Describe(known),
+        Excerpt(*result), instance.node, Excerpt(known.result),
+        known.is_repeat ? "the first replica" : "the reference", finding.text);
+  }
+  instance.history->push_back({.position = ++instance.position});
+  if (workload_.check != nullptr) RunCheck(instance, Describe(known));
+  return *result;
+}
+
+std::string Oracle::ExpectedResult(Instance& instance, const Operation& query) {
+  if (instance.shadow == nullptr ||
+      instance.shadow_queries * kAppliesPerQuery >= instance.position) {
+    instance.shadow = NewMachine(workload_);
+    instance.shadow_history.clear();
+    instance.shadow_position = 0;
+    instance.shadow_queries = 0;
+  }
+  while (instance.shadow_position < instance.position) {
+    const Committed& next = log_[instance.shadow_position++];
+    if (next.is_repeat) continue;
+    (void)ApplyTo(*instance.shadow, next);
+    instance.shadow_history.push_back({.position = instance.shadow_position});
+  }
+  ++instance.shadow_queries;
+  return instance.shadow->Query(query.bytes);
+}
+
+std::string Oracle::Query(Instance& instance, const Operation& query) {
+  if (workload_.query == nullptr) return {};
+  std::string result = instance.machine->Query(query.bytes);
+  const std::string expected = ExpectedResult(instance, query);
+  const std::string text = operations_.Describe(query);
+  events_.NoteCall("Node {} runs the query {} and gets {}.", instance.node,
+                   text, Excerpt(result));
+  if (result != expected) {
+    const auto observe = [&](raft::StateMachine& machine) {
+      return machine.Query(query.bytes);
+    };
+    Mismatch mismatch = {*instance.history, observe, expected, result};
+    if (instance.shadow_queries > 1) {
+      mismatch.expected_after = instance.shadow_history;
+    }
+    const Finding finding = Diagnose(workload_, log_, mismatch);
+    events_.Violate(kReplicasMatchReference, finding.key,
+                    "the query {} returns {} on node {}, but {} on the "
+                    "reference after the same commands. {}",
+                    text, Excerpt(result), instance.node, Excerpt(expected),
+                    finding.text);
+  }
+  const MachineCall call = {.position = instance.position, .query = &query};
+  instance.history->push_back(call);
+  instance.shadow_history.push_back(call);
+  return result;
+}
+
+void Oracle::Wrote(WrittenSnapshot written, std::string_view bytes) {
+  if (written.position > 0) {
+    const raft::Entry& last = log_[written.position - 1].entry;
+    written.snapshot.index = last.index;
+    written.snapshot.term = last.term;
+  }
+  for (size_t at = written.position; at > 0; --at) {
+    const auto& change = log_[at - 1].change;
+    if (!change) continue;
+    written.snapshot.conf_state = change->members;
+    break;
+  }
+  written.snapshot.data = raft::Payload(bytes);
+  snapshots_.push_back(std::move(written));
+}
+
+const WrittenSnapshot* Oracle::Find(const Instance& instance,
+                                    const raft::Snapshot& snapshot) {
+  const size_t position = PositionAt(snapshot.index);
+  for (const WrittenSnapshot& written : std::views::reverse(snapshots_)) {
+    if (written.position != position ||
+        written.snapshot.data != snapshot.data) {
+      continue;
+    }
+    if (written.snapshot.conf_state == snapshot.conf_state) return &written;
+    events_.Violate(kSnapshotsMatchTheLog, "other_members",
+                    "node {} restores a snapshot at index {} whose membership "
+                    "is not the one at that index",
+                    instance.node, snapshot.index);
+    return nullptr;
+  }
+  events_.Violate(kSnapshotsMatchTheLog, "other_data",
+                  "node {} restores a snapshot at index {} with data that no "
+                  "state machine wrote at that index",
+                  instance.node, snapshot.index);
+  return nullptr;
+}
+
+void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
+                     bool in_pieces) {
+  const WrittenSnapshot* const written = Find(instance, snapshot);
+  if (written == nullptr) return;
+  events_.NoteCall("Node {} restores the snapshot at index {}: {}.",
+                   instance.node, snapshot.index,
+                   Excerpt(snapshot.data.view()));
+  const MachineCall call = {.position = written->position,
+                            .restored = written,
+                            .in_pieces = in_pieces};
+  const auto restored =
+      instance.write(call, snapshot.index, [&]() -> raft::Result<std::string> {
+        const auto done = RestoreTo(*instance.machine, snapshot, in_pieces);
+        if (!done) return std::unexpected(done.error());
+        return {};
+      });
+  if (!restored) {
+    events_.Violate(kNoMachineFailure, "restore_error",
+                    "Restore on node {} rejects the snapshot that the state "
+                    "machine wrote at index {}: {}",
+                    instance.node, snapshot.index, restored.error().Text());
+    return;
+  }
+  instance.position = written->position;
+  instance.shadow = nullptr;
+  instance.history->push_back(call);
+  if (workload_.check != nullptr) {
+    RunCheck(instance, fmt::format("the snapshot at index {}", snapshot.index));
+  }
+}
+
+void Oracle::RunCheck(Instance& instance, std::string_view after) {
+  try {
+    if (events_.violated() || workload_.check(*instance.machine)) return;
+  } catch (const std::exception& exception) {
+    events_.Violate(kNoMachineFailure, "exception",
+                    "the check throws on node {} after {}: {}", instance.node,
+                    after, Excerpt(exception.what()));
+    return;
+  }
+  const auto observe = [this](raft::StateMachine& machine) {
+    return std::string(workload_.check(machine) ? "holds" : "fails");
+  };
+  const Finding finding = Diagnose(workload_, log_,
+                                   {.history = *instance.history,
+                                    .observe = observe,
+                                    .expected = "holds",
+                                    .actual = "fails",
+                                    .expected_is_claim = true});
+  events_.Violate(kWorkloadCheck, finding.key,
+                  "the check fails on node {} after {}. {}", instance.node,
+                  after, finding.text);
+}
+
+}  // namespace harness::node_sim

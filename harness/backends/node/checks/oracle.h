@@ -1,0 +1,92 @@
+// Oracle: judges the state machines of one run. Its reference instance applies
+// each committed command once, in order, and is never queried or restored.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "harness/backends/node/checks/machine_history.h"
+#include "harness/backends/node/events.h"
+#include "harness/backends/node/operations.h"
+#include "harness/backends/node/workload.h"
+#include "harness/backends/node/workload_files.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+// One instance of the workload's state machine on a node.
+struct Instance {
+  raft::NodeId node = raft::kNone;
+  MachinePtr machine;
+  MachineHistory* history = nullptr;  // The oracle owns it.
+  size_t position = 0;
+  // Gives the expected results of queries at this instance's position.
+  MachinePtr shadow = nullptr;
+  MachineHistory shadow_history = {};
+  size_t shadow_position = 0;
+  size_t shadow_queries = 0;
+  // Runs each Apply, Changed and Restore, which leads to the given index.
+  using Call = std::function<raft::Result<std::string>()>;
+  std::function<raft::Result<std::string>(const MachineCall&, raft::Index,
+                                          const Call&)>
+      write = [](const MachineCall&, raft::Index, const Call& call) {
+        return call();
+      };
+};
+
+// It reports violations to `events`. Whatever the workload throws passes
+// through.
+class Oracle {
+ public:
+  // The arguments outlive it.
+  Oracle(const Workload& workload, const Operations& operations, Events& events)
+      : workload_(workload), operations_(operations), events_(events) {}
+
+  Instance NewInstance(raft::NodeId node);
+  Instance InstanceOf(raft::NodeId node, MachinePtr machine);
+
+  // These call the instance and check the result. `committed` has its entry,
+  // and its operation or change.
+  std::string Apply(Instance& instance, Committed committed);
+  std::string Query(Instance& instance, const Operation& query);
+  void Restore(Instance& instance, const raft::Snapshot& snapshot,
+               bool in_pieces);
+  // Records the bytes of a snapshot that may be restored later.
+  void Wrote(WrittenSnapshot written, std::string_view bytes);
+
+  const CommittedLog& log() const { return log_; }
+  // The position of a state machine that has applied the log up to `index`.
+  size_t PositionAt(raft::Index index) const;
+
+ private:
+  bool Append(const Instance& instance, Committed committed);
+  void CheckOutcome(const Instance& instance, const Committed& known,
+                    const raft::MembershipChange& change);
+  void NoteApplied(const Instance& instance, const Committed& committed,
+                   std::string_view result);
+  const WrittenSnapshot* Find(const Instance& instance,
+                              const raft::Snapshot& snapshot);
+  std::string ExpectedResult(Instance& instance, const Operation& query);
+  void RunCheck(Instance& instance, std::string_view after);
+  std::string Describe(const Committed& committed) const;
+
+  const Workload& workload_;
+  const Operations& operations_;
+  Events& events_;
+  MachinePtr reference_;
+  CommittedLog log_;
+  std::map<uint32_t, raft::Index> applied_;  // By operation, its first entry.
+  std::set<raft::NodeId> started_;
+  std::deque<MachineHistory> histories_;
+  std::deque<WrittenSnapshot> snapshots_;
+};
+
+}  // namespace harness::node_sim

@@ -1,0 +1,127 @@
+#include "harness/backends/node/folder_image.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <system_error>
+#include <utility>
+
+namespace harness::node_sim {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr off_t kPageBytes = 4096;
+constexpr int kCachestat = 451;  // Headers before Linux 6.5 lack this number.
+
+class PagedFile {
+ public:
+  PagedFile(fs::path path, int flags)
+      : path_(std::move(path)),
+        fd_(open(path_.c_str(), flags | O_CLOEXEC, 0600)) {
+    Require(fd_ >= 0);
+  }
+  ~PagedFile() { close(fd_); }
+  PagedFile(const PagedFile&) = delete;
+
+  FileImage Read() const {
+    FileImage image = {.size = fs::file_size(path_)};
+    for (off_t at = 0; (at = lseek(fd_, at, SEEK_DATA)) >= 0;
+         at += kPageBytes) {
+      at -= at % kPageBytes;
+      std::string page(kPageBytes, '\0');
+      Require(pread(fd_, page.data(), page.size(), at) >= 0);
+      if (page.find_first_not_of('\0') == std::string::npos) page = {};
+      image.pages[at] = std::move(page);
+    }
+    Require(errno == ENXIO);
+    return image;
+  }
+  void Write(const FileImage& image) const {
+    for (const auto& [at, page] : image.pages) {
+      Require(pwrite(fd_, page.data(), page.size(), static_cast<off_t>(at)) ==
+              std::ssize(page));
+    }
+    fs::resize_file(path_, image.size);
+  }
+  void Sync() const { Require(fdatasync(fd_) == 0); }
+  bool IsDirty(uint64_t at) const {
+    const std::array<uint64_t, 2> range = {at, kPageBytes};
+    std::array<uint64_t, 5> counts = {};  // Cached pages, dirty pages, others.
+    return syscall(kCachestat, fd_, range.data(), counts.data(), 0) == 0 &&
+           counts[1] > 0;
+  }
+
+ private:
+  void Require(bool succeeded) const {
+    if (succeeded) return;
+    throw std::system_error(errno, std::generic_category(), path_.string());
+  }
+
+  const fs::path path_;
+  const int fd_;
+};
+
+}  // namespace
+
+FolderImage ReadImage(const fs::path& folder) {
+  FolderImage image;
+  for (const auto& entry : fs::recursive_directory_iterator(folder)) {
+    image[entry.path().lexically_relative(folder)] =
+        entry.is_directory() ? FileImage{.is_directory = true}
+                             : PagedFile(entry.path(), O_RDONLY).Read();
+  }
+  return image;
+}
+
+void WriteImage(const fs::path& folder, const FolderImage& image) {
+  for (const auto& old : fs::directory_iterator(folder)) fs::remove_all(old);
+  for (const auto& [path, file] : image) {
+    if (file.is_directory) {
+      fs::create_directory(folder / path);
+    } else {
+      PagedFile(folder / path, O_WRONLY | O_CREAT).Write(file);
+    }
+  }
+}
+
+FolderImage SyncImage(const fs::path& folder) {
+  FolderImage image = ReadImage(folder);
+  for (const auto& [path, file] : image) {
+    PagedFile(folder / path, O_RDONLY).Sync();
+  }
+  return image;
+}
+
+FolderImage ReadCleanImage(const fs::path& folder, const FolderImage& synced) {
+  FolderImage image = ReadImage(folder);
+  for (auto& [path, file] : image) {
+    const PagedFile real(folder / path, O_RDONLY);
+    const auto old = synced.find(path);
+    for (auto& [at, page] : file.pages) {
+      if (!real.IsDirty(at)) continue;
+      const bool known = old != synced.end() && old->second.pages.contains(at);
+      page = known ? old->second.pages.at(at) : "";
+    }
+  }
+  return image;
+}
+
+bool ReportsDirtyPages(const fs::path& folder) {
+  const fs::path path = folder / "dirty-page-probe";
+  const PagedFile probe(path, O_WRONLY | O_CREAT);
+  bool works = false;
+  // The kernel may write the page back by itself at any time.
+  for (int attempt = 0; attempt < 3 && !works; ++attempt) {
+    probe.Write({.size = 1, .pages = {{0, "x"}}});
+    const bool dirty = probe.IsDirty(0);
+    probe.Sync();
+    works = dirty && !probe.IsDirty(0);
+  }
+  fs::remove(path);
+  return works;
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,129 @@
+// Host: the machine of one simulated node. It keeps the disk, starts and ends
+// processes, runs their workers, and injects faults.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/action/action.h"
+#include "harness/backends/node/calls.h"
+#include "harness/backends/node/checks/bounds.h"
+#include "harness/backends/node/checks/checked_machine.h"
+#include "harness/backends/node/checks/core_probe.h"
+#include "harness/backends/node/checks/failed_reads.h"
+#include "harness/backends/node/checks/node_goals.h"
+#include "harness/backends/node/checks/read_checks.h"
+#include "harness/backends/node/checks/stored_state.h"
+#include "harness/backends/node/node_disk.h"
+#include "harness/backends/node/process.h"
+#include "harness/backends/node/run_state.h"
+#include "harness/backends/node/sim_executor.h"
+#include "harness/backends/node/workload_files.h"
+#include "harness/world/disk/sim_file_system.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+class Host {
+ public:
+  using All = std::vector<std::unique_ptr<Host>>;  // By id - 1.
+
+  // The references outlive it.
+  Host(RunState& run, const All& hosts, raft::NodeId id)
+      : run_(run), hosts_(hosts), id_(id), chunks_(run.events) {}
+
+  // Runs `work` with this node, and checks the outcome. `work` calls some of
+  // the functions below, and returns false for a no-op.
+  bool Handle(const std::function<bool()>& work);
+
+  // `fault`, if not 0, selects a file operation of the start and what happens.
+  void Start(uint64_t fault);
+  void Heal();
+  bool Act(const Action& action);
+  // REQUIRES for both: the node is up.
+  void Deliver(size_t number);
+  void Send(const Action& action, const Call& call);
+
+ private:
+  // A process and its observers. Destroying it is a crash.
+  struct Life {
+    Life(Host& host, uint64_t seed);
+    ~Life();
+
+    std::unique_ptr<Process> process;
+    CheckedMachine machine;
+    ReadChecks watcher;
+    NodeGoals goals;
+    CoreProbe probe;
+    Calls calls;
+    Bounds bounds;
+    FailedReads failed_reads;
+    // Selects the bit that is flipped in the next chunk that arrives.
+    std::optional<uint64_t> chunk_damage;
+    bool reports_false_loss = false;  // Of the next shipment that arrives.
+    raft::Index applied = 0;  // As the core knew it after its last round.
+    // For how many more ticks each worker does not run.
+    std::array<uint64_t, kWorkers.size()> stalls = {};
+    bool stepped = true;  // The loop has run since the last inspection.
+    bool paused = false;  // The timer does not fire while the loop is stalled.
+    bool ticked = false;  // The timer has fired since the loop was last idle.
+    // The snapshots whose end the transport has not reported yet.
+    struct Shipment {
+      size_t packet = 0;
+      uint64_t sent_tick = 0;
+    };
+    std::vector<Shipment> shipments;
+  };
+
+  // host.cc
+  bool CanRun(WorkerId worker) const;
+  bool Run(WorkerId worker);
+  void Tick(uint64_t ticks);
+  bool DoTicks(const Action& action);
+  bool Receive(const Packet& packet);
+  bool Change(const Action& action);
+  void Flush();
+  void Transmit(const raft::Message& message, size_t packet);
+  bool ReportShipments(raft::NodeId lost_to);
+  // host_start.cc
+  void Found();
+  void FoundOwnLog(const raft::durable::DiskBirth& birth);
+  Process::OpenLog OwnLog();
+  // host_faults.cc
+  bool Inject(uint64_t option);
+  bool TestOlderCopy(uint64_t parameter);
+  Process* PeerProcess(uint64_t parameter) const;
+  bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
+  void CountRestart(raft::Index loaded, raft::Index newest);
+  void Drain(std::optional<WorkerId> skipped = std::nullopt);
+  void Inspect();
+  void ExpectNoException();
+  void InspectFailure();
+  void Exit();
+  void Crash(std::optional<uint64_t> power_cut);
+
+  RunState& run_;
+  const All& hosts_;
+  const raft::NodeId id_;
+  NodeDisk disk_;
+  WorkloadFiles files_{run_.workload, disk_};
+  StoredState stored_{run_, id_, disk_, files_};
+  MachineFaults machine_faults_;
+  ChunkGoals chunks_;
+  std::optional<SimFileSystem> backup_;   // From the last start.
+  std::optional<size_t> last_heartbeat_;  // The last packet of one to it.
+  uint64_t attempts_ = 0;                 // To start.
+  uint64_t starts_ = 0;
+  uint64_t power_cut_ = 0;  // The choice for an injected power cut.
+  bool unsynced_ = false;   // The process has ended without a power cut.
+  bool killed_ = false;     // The same, and it was killed.
+  std::unique_ptr<Life> life_;
+};
+
+}  // namespace harness::node_sim

@@ -1,0 +1,299 @@
+// The part of Host that ends processes, injects faults, and checks
+// how the node reacts to them.
+#include <fmt/format.h>
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/action/node_fault.h"
+#include "harness/backends/node/checks/impostors.h"
+#include "harness/backends/node/events.h"
+#include "harness/backends/node/host.h"
+#include "invariants/milestones.h"
+#include "raft/base/error.h"
+
+namespace harness::node_sim {
+
+using invariants::Milestone;
+
+bool Host::Inject(uint64_t option) {
+  const std::optional<NodeFault> injected = NodeFaultOf(option);
+  if (!injected) return false;
+  const uint64_t parameter = FaultParameterOf(option);
+  const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
+    disk_.Arm({.kind = kind, .nth = 1 + parameter});
+    power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
+    run_.events.Note("{} {} from now.", what, 1 + parameter);
+    return true;
+  };
+  const auto set = [&](bool& fault, std::string_view what) {
+    if (std::exchange(fault, true)) return false;
+    run_.events.Note("The next {}.", what);
+    return true;
+  };
+  Process* const peer = PeerProcess(parameter / 2);
+  switch (*injected) {
+    case NodeFault::kDiskError:
+      return arm(DiskFault::Kind::kError, "An error awaits file operation");
+    case NodeFault::kSyncError:
+      return arm(DiskFault::Kind::kSyncError, "An error awaits fsync");
+    case NodeFault::kSnapshotDiskError:
+      return arm(DiskFault::Kind::kSnapshotError,
+                 "An error awaits the snapshot worker's file operation");
+    case NodeFault::kPowerCut:
+      return arm(DiskFault::Kind::kPowerCut,
+                 "The power will fail before changing file operation");
+    case NodeFault::kSnapshotError:
+      return set(machine_faults_.snapshot_fails, "snapshot will fail");
+    case NodeFault::kApplyError:
+      return set(machine_faults_.apply_fails, "Apply will return an error");
+    case NodeFault::kRestoreError:
+      return set(machine_faults_.restore_fails, "Restore will return an error");
+    case NodeFault::kException:
+      return set(machine_faults_.throws,
+                 "call of the state machine will throw");
+    case NodeFault::kStop:
+      run_.events.Note("The application calls Stop on node {}.", id_);
+      Exit();
+      return true;
+    case NodeFault::kPause:
+      life_->paused = true;
+      return Stall(kWorkers, parameter);
+    case NodeFault::kSlowApply:
+      return Stall(std::array{WorkerId::kApply}, parameter);
+    case NodeFault::kSlowAppend:
+      return Stall(std::array{WorkerId::kAppend}, parameter);
+    case NodeFault::kSlowSnapshots:
+      return Stall(std::array{WorkerId::kSnapshot, WorkerId::kRead}, parameter);
+    case NodeFault::kWipedCopy:
+      return peer != nullptr && TestWipedMember(run_, id_, *peer);
+    case NodeFault::kOlderCopy:
+      return TestOlderCopy(parameter);
+    case NodeFault::kForeignMember:
+      return peer != nullptr &&
+             TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
+    case NodeFault::kUnreadableSnapshot:
+      return disk_.BreakSnapshot(/*one_byte=*/parameter % 2 == 1);
+    case NodeFault::kUnreadableSegment:
+      return disk_.BreakSegment(parameter);
+    case NodeFault::kDamagedChunk:
+      run_.events.Note("The next chunk for node {} will be damaged.", id_);
+      life_->chunk_damage = parameter;
+      return true;
+    case NodeFault::kSlowReads:
+      return Stall(std::array{WorkerId::kRead}, parameter);
+    case NodeFault::kFalseLoss:
+      return set(life_->reports_false_loss, "arrival will be reported as lost");
+  }
+  return false;
+}
+
+bool Host::TestOlderCopy(uint64_t parameter) {
+  if (run_.workload.open != nullptr && run_.workload.open_log == nullptr) {
+    const size_t position =
+        life_->machine.position() * parameter / (kNodeFaultParameters - 1);
+    return TestOlderState(run_, id_, disk_.Backup(), position);
+  }
+  return backup_ && last_heartbeat_ &&
+         TestRolledBackMember(run_, id_, *backup_,
+                              run_.packets[*last_heartbeat_]);
+}
+
+// Returns the process of another node that is up, or null.
+Process* Host::PeerProcess(uint64_t parameter) const {
+  for (size_t i = 0; i < hosts_.size(); ++i) {
+    const Host& host = *hosts_[(parameter + i) % hosts_.size()];
+    if (&host != this && host.life_ != nullptr) {
+      return host.life_->process.get();
+    }
+  }
+  return nullptr;
+}
+
+bool Host::Stall(std::span<const WorkerId> workers, uint64_t parameter) {
+  const uint64_t ticks = kStallTicks.at(parameter);
+  for (const WorkerId worker : workers) {
+    life_->stalls[static_cast<size_t>(worker)] = ticks;
+  }
+  if (workers.size() == kWorkers.size()) {
+    run_.events.Note("Node {} is paused for {} ticks.", id_, ticks);
+  } else {
+    run_.events.Note("The thread {} of node {} stalls for {} ticks.",
+                     NameOf(workers.front()), id_, ticks);
+  }
+  return true;
+}
+
+// A node that a fault will stop must stop now, so that it is restarted.
+void Host::Heal() {
+  run_.healed = true;
+  machine_faults_ = {};
+  disk_.Heal();
+  if (life_ == nullptr) return;
+  life_->stalls = {};
+  life_->paused = false;
+  life_->chunk_damage.reset();
+  life_->reports_false_loss = false;
+  if (life_->machine.failed() || disk_.damage().may_stop) {
+    Drain(WorkerId::kSnapshot);
+  }
+  if (WithRaisedLimits(run_.settings) && life_->process->failures().empty()) {
+    run_.events.Note("Node {} is stopped to raise its limits in bytes.", id_);
+    Exit();
+  }
+}
+
+// `loaded` is the index of the snapshot that the node has started from, and
+// `newest` that of the newest snapshot file that it found.
+void Host::CountRestart(raft::Index loaded, raft::Index newest) {
+  Events& events = run_.events;
+  chunks_.Restarted(loaded);
+  if (loaded > 0) events.Reach(Milestone::kRestartedFromSnapshot);
+  if (loaded < newest) events.Reach(Milestone::kOlderSnapshotServed);
+  if (life_->process->from_checkpoint()) {
+    events.Reach(Milestone::kRestartedFromCheckpoint);
+  }
+  if (life_->process->cut_tail()) events.Reach(Milestone::kTailCut);
+  if (std::exchange(killed_, false)) events.Reach(Milestone::kKillSurvived);
+}
+
+void Host::Drain(std::optional<WorkerId> skipped) {
+  life_->stalls = {};
+  life_->process->Drain([this](WorkerId worker) { Run(worker); }, skipped);
+}
+
+void Host::Inspect() {
+  if (const std::string note = disk_.TakeNote(); !note.empty()) {
+    run_.events.Note("{}", note);
+  }
+  for (const Milestone goal : disk_.TakeGoals()) run_.events.Reach(goal);
+  if (life_ == nullptr) return;
+  Life& life = *life_;
+  Process& process = *life.process;
+  ExpectNoException();
+  Flush();
+  if (run_.events.violated()) return;
+  if (disk_.damage().power_is_off) {
+    run_.events.Reach(Milestone::kCrashed);
+    Crash(power_cut_);
+    return;
+  }
+  if (!process.failures().empty()) return InspectFailure();
+  if (std::exchange(life.stepped, false)) {
+    if (process.node().GetGlance().stopped) {
+      run_.events.Violate(kFailuresStopTheNode, "unreported",
+                          "node {} has stopped without calling on_failure",
+                          id_);
+      return;
+    }
+    life.bounds.CheckCompaction(life.applied, life.probe.loaded());
+    const raft::Driver& driver = life.probe.driver();
+    const raft::Index applied = driver.node().core().log().applied();
+    if (std::exchange(life.applied, applied) != applied) {
+      run_.log_checks.CheckIds(process, applied);
+    }
+  }
+  ReportShipments(raft::kNone);
+  life.bounds.CheckQueues();
+  if (!process.IsIdle()) return;
+  if (life.machine.failed() || disk_.damage().must_stop) {
+    run_.events.Violate(kFailuresStopTheNode, "keeps_running",
+                        "node {} keeps running after its {} has failed", id_,
+                        life.machine.failed() ? "state machine" : "disk");
+  }
+  life.bounds.CheckIdle();
+  if (disk_.has_unreadable_file()) {
+    life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
+                                life.bounds.snapshot());
+  }
+}
+
+void Host::ExpectNoException() {
+  const std::string text = life_->process->executor().TakeException();
+  // A workload's log may report a disk fault by throwing.
+  const DiskDamage& damage = disk_.damage();
+  if (damage.own_log ||
+      (damage.power_is_off && run_.workload.open_log != nullptr)) {
+    return;
+  }
+  if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(id_, text);
+}
+
+// The failed node gets the chance to do more, and then its process exits.
+void Host::InspectFailure() {
+  Life& life = *life_;
+  const Process& process = *life.process;
+  const std::string reason(process.failures().front().Text());
+  if (!life.machine.failed() && !disk_.damage().may_stop) {
+    run_.events.Panic(id_, "it stops without a fault: " + reason);
+    return;
+  }
+  run_.events.Note("Node {} stops and reports: {}.", id_, reason);
+  if (!life.machine.failed()) {
+    run_.events.Reach(Milestone::kDiskFailed);
+    if (disk_.damage().full) run_.events.Reach(Milestone::kDiskFull);
+  }
+  Drain();
+  life.calls.ExpectAllEnded();
+  Tick(1);
+  Drain();
+  if (process.failures().size() > 1) {
+    run_.events.Violate(kFailuresStopTheNode, "reported_twice",
+                        "node {} calls on_failure twice", id_);
+  }
+  Exit();
+}
+
+void Host::Exit() {
+  Life& life = *life_;
+  Process& process = *life.process;
+  const raft::Result<void> stopped = process.node().Stop();
+  life.calls.ExpectAllEnded();
+  life.calls.Disconnect();
+  // The member is still read after Exit has destroyed the node's driver.
+  run_.member(id_).Freeze();
+  (void)process.Exit();
+  ExpectNoException();
+  Flush();
+  const DiskDamage damage = disk_.damage();
+  const bool is_sound = !damage.any && !damage.power_is_off;
+  if (is_sound && !stopped) {
+    run_.events.Panic(id_,
+                      fmt::format("Stop fails: {}", stopped.error().Text()));
+  } else if (damage.must_stop && stopped) {
+    run_.events.Violate(kFailuresStopTheNode, "stop_succeeds",
+                        "Stop succeeds on node {} although a write has failed",
+                        id_);
+  } else if (!damage.power_is_off && !disk_.open_files().empty()) {
+    run_.events.Violate(kResourcesAreBounded, "open_after_stop",
+                        "node {} has {} open files after it was destroyed", id_,
+                        disk_.open_files().size());
+  }
+  Crash(damage.power_is_off ? std::optional(power_cut_) : std::nullopt);
+}
+
+void Host::Crash(std::optional<uint64_t> power_cut) {
+  // After a failed fsync, reads show data that no later fsync makes durable.
+  // Few stores survive that, so the cache is dropped for a workload's files.
+  if (!power_cut && (disk_.damage().own_log || disk_.damage().state)) {
+    power_cut = power_cut_;
+  }
+  NodeMember& member = run_.member(id_);
+  bool loses = life_ != nullptr &&
+               member.disk().durable_index() < member.disk().seen().LastIndex();
+  chunks_.WentDown(member, power_cut.has_value());
+  member.GoDown();
+  member.mutable_disk().Stop();
+  files_.Kill([this] { life_.reset(); });
+  unsynced_ = !power_cut.has_value();
+  if (power_cut) {
+    killed_ = false;
+    loses |= disk_.CutPower(*power_cut);
+  }
+  if (loses) run_.events.Reach(Milestone::kUnsyncedLost);
+}
+
+}  // namespace harness::node_sim

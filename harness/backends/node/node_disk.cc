@@ -1,0 +1,330 @@
+#include "harness/backends/node/node_disk.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+
+#include "harness/world/random.h"
+#include "raft/base/check.h"
+#include "raft/base/error.h"
+#include "raft/durable/reserve/reserve_file_system.h"
+#include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/wal/segment_name.h"
+
+namespace harness::node_sim {
+namespace {
+
+using invariants::Milestone;
+using raft::Result;
+using raft::durable::DiskSpace;
+using raft::durable::FileHandle;
+using raft::durable::OpenMode;
+using raft::durable::PathKind;
+
+// The free space of a disk that was not filled.
+constexpr uint64_t kFreeBytes = uint64_t{1} << 30U;
+// A failed write stores this much, which tears a record.
+constexpr uint64_t kShortWriteBytes = 7;
+
+std::string_view BaseName(std::string_view path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+bool IsSync(FileCall call) {
+  return call == FileCall::kSyncData || call == FileCall::kSyncDirectory;
+}
+
+bool ChangesNames(FileCall call) {
+  return call == FileCall::kOpen || call == FileCall::kRename ||
+         call == FileCall::kRemove;
+}
+
+bool ChangesDisk(FileCall call) {
+  return call != FileCall::kSize && call != FileCall::kRead &&
+         call != FileCall::kLock && call != FileCall::kKind &&
+         call != FileCall::kList;
+}
+
+}  // namespace
+
+class NodeDisk::View final : public raft::durable::FileSystem {
+  // Runs one operation, unless a fault prevents it.
+  template <typename Operation>
+  auto Call(FileCall call, const Operation& operation, bool fails = false) {
+    SimFileSystem& files = disk_.files_;
+    const std::optional<WorkerId> worker = CurrentWorker();
+    const bool shielded = owner_ == FileOwner::kState && !disk_.state_exposed_;
+    const bool strikes = !shielded && (disk_.Strikes(call, worker) || fails);
+    DiskDamage& damage = disk_.damage_;
+    if (damage.power_is_off && (!shielded || ChangesDisk(call))) {
+      return decltype(operation(files))(
+          raft::Fail(raft::ErrorCode::kIo, "the power is off"));
+    }
+    if (shielded) {
+      const std::optional<uint64_t> space = files.space();
+      files.SetSpace(std::nullopt);
+      auto result = operation(files);
+      files.SetSpace(space);
+      return result;
+    }
+    if (disk_.records_ && ChangesDisk(call)) {
+      disk_.images_.push_back(disk_.Backup());
+    }
+    if (strikes) files.SetFault({.short_bytes = kShortWriteBytes});
+    auto result = operation(files);
+    files.ClearFault();
+    if (ChangesNames(call)) ++disk_.name_changes_;
+    if (result || !(strikes || files.space())) return result;
+    damage.any = true;
+    damage.own_log |= owner_ == FileOwner::kOwnLog;
+    damage.state |= owner_ == FileOwner::kState;
+    damage.full |= !strikes && ChangesDisk(call);
+    damage.may_stop |= worker != WorkerId::kSnapshot;
+    // A torn write can fill the disk first, and that error permits a retry.
+    damage.must_stop |= strikes && worker == WorkerId::kAppend &&
+                        !raft::durable::IsOutOfSpace(result.error()) &&
+                        (IsSync(call) || call == FileCall::kWrite);
+    disk_.note_ = fmt::format("The disk fails: {}.", result.error().Text());
+    return result;
+  }
+
+ public:
+  View(NodeDisk& disk, const SimExecutor* executor, FileOwner owner)
+      : disk_(disk), executor_(executor), owner_(owner) {}
+
+  Result<FileHandle> Open(std::string_view path, OpenMode mode) override {
+    auto file = Call(FileCall::kOpen,
+                     [&](auto& files) { return files.Open(path, mode); });
+    if (owner_ != FileOwner::kDiskLog) return file;
+    if (file) {
+      disk_.open_files_[*file] = BaseName(path);
+    } else if (CurrentWorker() == WorkerId::kRead &&
+               raft::durable::ParseSnapshotFileName(BaseName(path)) &&
+               disk_.files_.Kind(path) == PathKind::kNothing) {
+      disk_.goals_.push_back(Milestone::kSnapshotRemovedBeforeRead);
+    }
+    return file;
+  }
+  void Close(FileHandle file) override {
+    disk_.files_.Close(file);
+    disk_.open_files_.erase(file);
+  }
+  Result<uint64_t> Size(FileHandle file) override {
+    return Call(FileCall::kSize, [&](auto& files) { return files.Size(file); });
+  }
+  Result<size_t> Read(FileHandle file, uint64_t offset,
+                      std::span<char> room) override {
+    const bool fails = owner_ == FileOwner::kDiskLog &&
+                       disk_.IsUnreadable(file, offset, room.size());
+    if (fails) disk_.goals_.push_back(Milestone::kUnreadableFileRead);
+    if (fails && CurrentWorker() == WorkerId::kRead) {
+      disk_.failed_read_ = disk_.open_files_.at(file);
+    }
+    return Call(
+        FileCall::kRead,
+        [&](auto& files) { return files.Read(file, offset, room); }, fails);
+  }
+  Result<void> Write(FileHandle file, uint64_t offset,
+                     std::string_view bytes) override {
+    return Call(FileCall::kWrite,
+                [&](auto& files) { return files.Write(file, offset, bytes); });
+  }
+  Result<void> Truncate(FileHandle file, uint64_t size) override {
+    return Call(FileCall::kTruncate,
+                [&](auto& files) { return files.Truncate(file, size); });
+  }
+  Result<void> Preallocate(FileHandle file, uint64_t size) override {
+    return Call(FileCall::kPreallocate,
+                [&](auto& files) { return files.Preallocate(file, size); });
+  }
+  Result<void> SyncData(FileHandle file) override {
+    return Call(FileCall::kSyncData,
+                [&](auto& files) { return files.SyncData(file); });
+  }
+  Result<void> Lock(FileHandle file) override {
+    return Call(FileCall::kLock, [&](auto& files) { return files.Lock(file); });
+  }
+  Result<PathKind> Kind(std::string_view path) override {
+    return Call(FileCall::kKind, [&](auto& files) { return files.Kind(path); });
+  }
+  Result<void> Rename(std::string_view from, std::string_view to) override {
+    auto renamed = Call(FileCall::kRename,
+                        [&](auto& files) { return files.Rename(from, to); });
+    if (!renamed || owner_ != FileOwner::kDiskLog) return renamed;
+    for (auto& [handle, name] : disk_.open_files_) {
+      if (name == BaseName(from)) name = BaseName(to);
+    }
+    const auto segment = raft::wal::ParseSegmentName(BaseName(to));
+    if (segment && segment->sequence > 0) {
+      disk_.goals_.push_back(Milestone::kSegmentCut);
+    }
+    return renamed;
+  }
+  Result<void> Remove(std::string_view path) override {
+    return Call(FileCall::kRemove,
+                [&](auto& files) { return files.Remove(path); });
+  }
+  Result<std::vector<std::string>> List(std::string_view path) override {
+    return Call(FileCall::kList, [&](auto& files) { return files.List(path); });
+  }
+  Result<void> MakeDirectory(std::string_view path) override {
+    return Call(FileCall::kMakeDirectory,
+                [&](auto& files) { return files.MakeDirectory(path); });
+  }
+  Result<void> SyncDirectory(std::string_view path) override {
+    return Call(FileCall::kSyncDirectory,
+                [&](auto& files) { return files.SyncDirectory(path); });
+  }
+  // No error is injected here, so a file that remains was not discarded.
+  void Discard(std::string_view path) override {
+    if (!disk_.damage_.power_is_off) disk_.files_.Discard(path);
+  }
+
+  std::optional<DiskSpace> SpaceAt(std::string_view path) override {
+    SimFileSystem& files = disk_.files_;
+    const PathKind kind = files.Kind(path).value_or(PathKind::kNothing);
+    if (kind == PathKind::kNothing) return std::nullopt;
+    const uint64_t used = files.used();
+    const uint64_t total = files.space().value_or(used + kFreeBytes);
+    return DiskSpace{
+        .device = 1,
+        .total = total,
+        .free = total - std::min(total, used),
+        .allocated = kind == PathKind::kFile ? files.Bytes(path).size() : 0};
+  }
+
+ private:
+  std::optional<WorkerId> CurrentWorker() const {
+    return executor_ == nullptr ? std::nullopt : executor_->current();
+  }
+
+  NodeDisk& disk_;
+  const SimExecutor* const executor_;  // Null for a workload's files.
+  const FileOwner owner_;
+};
+
+std::unique_ptr<raft::durable::FileSystem> NodeDisk::Mount(
+    const SimExecutor& executor) {
+  return std::make_unique<View>(*this, &executor, FileOwner::kDiskLog);
+}
+
+std::unique_ptr<raft::durable::FileSystem> NodeDisk::Mount(FileOwner owner) {
+  return std::make_unique<View>(*this, nullptr, owner);
+}
+
+void NodeDisk::EnsureDirectory(std::string_view directory) {
+  if (files_.Kind(directory) == PathKind::kDirectory) return;
+  RAFT_CHECK(files_.MakeDirectory(directory) && files_.SyncDirectory("."),
+             "cannot create the simulated directory {}", directory);
+}
+
+bool NodeDisk::Strikes(FileCall call, std::optional<WorkerId> worker) {
+  using Kind = DiskFault::Kind;
+  if (!fault_) return false;
+  const Kind kind = fault_->kind;
+  if ((kind == Kind::kSyncError && !IsSync(call)) ||
+      (kind == Kind::kSnapshotError && worker != WorkerId::kSnapshot) ||
+      (kind == Kind::kPowerCut && !ChangesDisk(call)) || --fault_->nth > 0) {
+    return false;
+  }
+  fault_.reset();
+  if (kind == Kind::kPowerCut) {
+    damage_.power_is_off = true;
+    note_ = "The power fails between two file operations.";
+  }
+  return true;
+}
+
+bool NodeDisk::IsUnreadable(FileHandle file, uint64_t offset,
+                            uint64_t bytes) const {
+  if (unreadable_.empty()) return false;
+  const auto found = unreadable_.find(open_files_.at(file));
+  if (found == unreadable_.end()) return false;
+  const uint64_t bad = found->second.value_or(offset);
+  return bad >= offset && bad - offset < bytes;
+}
+
+bool NodeDisk::BreakSnapshot(bool one_byte) {
+  const raft::Index newest = NewestSnapshot();
+  for (const std::string& name : List(kSnapshotDirectory)) {
+    const auto end = raft::durable::ParseSnapshotFileName(name);
+    if (!end || end->index != newest) continue;
+    const std::string path = fmt::format("{}/{}", kSnapshotDirectory, name);
+    const uint64_t middle = files_.Bytes(path).size() / 2;
+    unreadable_[name] = one_byte ? std::optional(middle) : std::nullopt;
+    note_ = fmt::format("{} {} cannot be read until a restart.",
+                        one_byte ? "The middle of" : "The file", path);
+    return true;
+  }
+  return false;
+}
+
+bool NodeDisk::BreakSegment(uint64_t choice) {
+  std::vector<std::string> names = List(kLogDirectory);
+  std::erase_if(names, [](const std::string& name) {
+    return !raft::wal::ParseSegmentName(name);
+  });
+  if (names.empty()) return false;
+  const std::string& name = names[choice % names.size()];
+  unreadable_[name] = std::nullopt;
+  note_ = fmt::format("The file {}/{} cannot be read until a restart.",
+                      kLogDirectory, name);
+  return true;
+}
+
+void NodeDisk::Fill(uint64_t bytes) {
+  files_.SetSpace(files_.used() + std::min(bytes, kFreeBytes));
+}
+
+void NodeDisk::Heal() {
+  Disarm();
+  unreadable_.clear();
+  failed_read_.clear();
+  files_.SetSpace(std::nullopt);
+}
+
+void NodeDisk::EndProcess() {
+  files_.Kill();
+  Heal();
+  damage_ = {};
+  open_files_.clear();
+}
+
+bool NodeDisk::CutPower(uint64_t choice) {
+  const std::vector<uint32_t> seen = files_.SeenChoices();
+  if (choice == 1 || choice >= kPowerCuts) {
+    files_.Crash(seen);
+    return false;
+  }
+  std::vector<uint32_t> ways = files_.CrashChoices();
+  Random random(choice);
+  for (uint32_t& way : ways) {
+    way = choice == 0 ? 0 : static_cast<uint32_t>(random.Below(way));
+  }
+  files_.Crash(ways);
+  return ways != seen;
+}
+
+raft::Index NodeDisk::NewestSnapshot() {
+  raft::Index newest = 0;
+  for (const std::string& name : List(kSnapshotDirectory)) {
+    if (const auto end = raft::durable::ParseSnapshotFileName(name)) {
+      newest = std::max(newest, end->index);
+    }
+  }
+  return newest;
+}
+
+std::vector<std::string> NodeDisk::List(std::string_view directory) {
+  return files_.List(directory).value_or(std::vector<std::string>());
+}
+
+SimFileSystem NodeDisk::Backup() const {
+  SimFileSystem copy = files_;
+  copy.Kill();
+  copy.SetSpace(std::nullopt);
+  return copy;
+}
+
+}  // namespace harness::node_sim

@@ -1,0 +1,145 @@
+// NodeDisk: the disk of one simulated raft::Node, and its faults.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/backends/node/sim_executor.h"
+#include "harness/world/disk/sim_file_system.h"
+#include "invariants/milestones.h"
+#include "raft/durable/file_system/file_system.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+inline constexpr std::string_view kLogDirectory = "log";
+inline constexpr std::string_view kSnapshotDirectory = "snapshots";
+
+// Those of a workload's own state machine and log.
+inline constexpr std::string_view kStateDirectory = "state";
+inline constexpr std::string_view kOwnLogDirectory = "own-log";
+
+enum class FileOwner : uint8_t { kDiskLog, kOwnLog, kState };
+
+// A fault that waits for a file operation.
+struct DiskFault {
+  enum class Kind : uint8_t {
+    kError,          // Of any operation.
+    kSyncError,      // Of an fsync.
+    kSnapshotError,  // Of an operation of the snapshot worker.
+    kPowerCut,       // Before an operation that changes the disk.
+  };
+  Kind kind = Kind::kError;
+  uint64_t nth = 1;  // Among those operations; 1 is the next one.
+};
+
+// What the faults have done since the process started.
+struct DiskDamage {
+  bool power_is_off = false;  // Every operation fails and changes nothing.
+  bool may_stop = false;      // An operation failed, other than for a snapshot.
+  bool must_stop = false;     // A write or fsync of the log failed.
+  bool full = false;          // An operation found no free space.
+  bool any = false;
+  bool own_log = false;  // An operation of FileOwner::kOwnLog failed.
+  bool state = false;    // One of FileOwner::kState did.
+};
+
+// Outlives the file systems that it hands out.
+class NodeDisk {
+ public:
+  // The last name of each file, without its directory.
+  using OpenFiles = std::map<raft::durable::FileHandle, std::string>;
+
+  // Power cuts with a higher number keep everything.
+  static constexpr uint64_t kPowerCuts = 8;
+
+  NodeDisk() = default;
+  explicit NodeDisk(SimFileSystem files) : files_(std::move(files)) {}
+
+  // Returns a view for one thread of the process that runs on `executor`.
+  std::unique_ptr<raft::durable::FileSystem> Mount(const SimExecutor& executor);
+  // The same for a workload's files, which are not among `open_files`.
+  std::unique_ptr<raft::durable::FileSystem> Mount(FileOwner owner);
+  // Creates a directory durably, unless it exists. No fault strikes.
+  void EnsureDirectory(std::string_view directory);
+
+  // Faults strike a state machine only between these two calls, because its
+  // other functions cannot return an error. With `records`, ShieldState returns
+  // a Backup from before each operation that changed the disk.
+  void ExposeState(bool records) {
+    state_exposed_ = true;
+    records_ = records;
+  }
+  std::vector<SimFileSystem> ShieldState() {
+    state_exposed_ = records_ = false;
+    return std::exchange(images_, {});
+  }
+
+  void Arm(const DiskFault& fault) { fault_ = fault; }
+  void Disarm() { fault_.reset(); }
+  // Leaves `bytes` of free space.
+  void Fill(uint64_t bytes);
+  // These make reads of one file fail until Heal, and return false if there is
+  // no such file. The snapshot is the newest; `one_byte` is in its middle.
+  bool BreakSnapshot(bool one_byte);
+  bool BreakSegment(uint64_t choice);
+  // Removes the faults and the limit on space.
+  void Heal();
+  // Makes all operations fail until EndProcess.
+  void Disconnect() { damage_.power_is_off = true; }
+  // Closes all files and heals the disk. Unsynced writes stay visible.
+  void EndProcess();
+  // Loses all unsynced writes (0), none (1), or a subset that `choice` selects.
+  // Returns true if a write was lost. REQUIRES: no process runs.
+  bool CutPower(uint64_t choice);
+
+  const DiskDamage& damage() const { return damage_; }
+  // Returns and forgets a sentence about the last fault that took effect.
+  std::string TakeNote() { return std::exchange(note_, {}); }
+  bool has_unreadable_file() const { return !unreadable_.empty(); }
+  // Returns and forgets the unreadable file that the read worker has last met.
+  std::string TakeFailedRead() { return std::exchange(failed_read_, {}); }
+  const OpenFiles& open_files() const { return open_files_; }
+  // Counts the files that were created, renamed or removed.
+  uint64_t name_changes() const { return name_changes_; }
+  // Returns the goals that file operations have reached since the last call.
+  std::vector<invariants::Milestone> TakeGoals() {
+    return std::exchange(goals_, {});
+  }
+  // The index of the newest snapshot file; 0 if there is none.
+  raft::Index NewestSnapshot();
+  // The names in `directory`, sorted; none if it is missing.
+  std::vector<std::string> List(std::string_view directory);
+  // Returns a copy of the files as they are visible.
+  SimFileSystem Backup() const;
+
+ private:
+  class View;
+
+  bool Strikes(FileCall call, std::optional<WorkerId> worker);
+  bool IsUnreadable(raft::durable::FileHandle file, uint64_t offset,
+                    uint64_t bytes) const;
+
+  SimFileSystem files_;
+  std::optional<DiskFault> fault_;
+  DiskDamage damage_;
+  bool state_exposed_ = false;
+  bool records_ = false;
+  std::vector<SimFileSystem> images_;
+  std::string note_;
+  // By name, the offset of the byte that cannot be read. Nothing: all bytes.
+  std::map<std::string, std::optional<uint64_t>> unreadable_;
+  std::string failed_read_;
+  OpenFiles open_files_;
+  uint64_t name_changes_ = 0;
+  std::vector<invariants::Milestone> goals_;
+};
+
+}  // namespace harness::node_sim

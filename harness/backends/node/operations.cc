@@ -1,0 +1,149 @@
+#include "harness/backends/node/operations.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <utility>
+
+#include "raft/base/check.h"
+#include "raft/base/fingerprint.h"
+#include "raft/base/payload.h"
+#include "raft/wire/conf_change_codec.h"
+
+namespace harness::node_sim {
+namespace {
+
+// The harness numbers a request as 100 * its sequence + its client.
+constexpr uint64_t kClientsPerSequence = 100;
+constexpr char kSeparator = ':';
+
+}  // namespace
+
+uint64_t Operation::client() const { return command % kClientsPerSequence; }
+
+Operations::Operations(const Workload& workload, uint64_t seed,
+                       std::span<const std::string> stored, bool equal_bytes)
+    : workload_(workload), seed_(seed), equal_bytes_(equal_bytes) {
+  for (const std::string& draw : stored) {
+    const size_t end = draw.find(kSeparator);
+    if (end == std::string::npos) continue;
+    stored_.emplace(draw.substr(0, end), draw.substr(end + 1));
+  }
+}
+
+// A draw depends on its action and not on earlier draws, so removing an action
+// from a trace changes only the sequence numbers of later requests.
+Operation& Operations::Begin(const Action& action, uint64_t command,
+                             bool is_query) {
+  const auto number = static_cast<uint32_t>(operations_.size());
+  const auto [first, is_new] = firsts_.try_emplace(
+      command, First{number, (action.key << 8U) + action.option});
+  if (!is_new && !is_query && workload_.retries) {
+    Operation& retried = operations_[first->second.number];
+    ++retried.unrefused_calls;
+    return retried;
+  }
+  Operation operation = {.number = number,
+                         .command = command,
+                         .is_query = is_query,
+                         .called_at = ++now_,
+                         .unrefused_calls = 1,
+                         .sent_as = number};
+  const uint64_t client = operation.client();
+  const uint64_t sequence = ++sequences_[client];
+  const uint64_t variant = first->second.variant;
+  operation.name = fmt::format("{} {}.{}.{}", is_query ? "query" : "command",
+                               client, sequence, variant);
+  if (const auto stored = stored_.find(operation.name);
+      stored != stored_.end()) {
+    operation.bytes = stored->second;
+  } else if (const auto& generate =
+                 is_query ? workload_.query : workload_.command;
+             generate != nullptr) {
+    raft::Fingerprint seed(seed_);
+    seed.Add(client);
+    seed.Add(variant);
+    Draw draw(seed.Get(), client, sequence);
+    operation.bytes = generate(draw);
+  }
+  RAFT_CHECK(is_query || !operation.bytes.empty(),
+             "the workload returned an empty command, which a node refuses");
+  if (equal_bytes_ && !is_query) {
+    operation.sent_as =
+        first_with_bytes_.try_emplace(operation.bytes, number).first->second;
+  }
+  return operations_.emplace_back(std::move(operation));
+}
+
+// The name includes the change, so a shorter trace cannot give it the context
+// of another one.
+const std::string& Operations::ContextOf(const raft::ConfChangeV2& change) {
+  const uint64_t hash = raft::Payload(raft::wire::Encode(change)).Hash();
+  const std::string name = fmt::format("context {:x}", hash);
+  if (contexts_.contains(name)) return contexts_[name];
+  if (stored_.contains(name)) return contexts_[name] = stored_[name];
+  raft::ConfChangeV2 bare = change;
+  bare.context = {};
+  Draw draw(seed_ ^ hash, 1, contexts_.size() + 1);
+  return contexts_[name] = workload_.change_context(bare, draw);
+}
+
+void Operations::Respond(Operation& operation, std::string_view response) {
+  if (operation.returned_at != 0) return;
+  operation.returned_at = ++now_;
+  operation.response = response;
+}
+
+std::string Operations::Wrap(const Operation& operation) {
+  return std::to_string(operation.sent_as) + kSeparator + operation.bytes;
+}
+
+const Operation* Operations::Unwrap(std::string_view data) const {
+  const size_t end = data.find(kSeparator);
+  if (end == std::string_view::npos) return nullptr;
+  size_t number = operations_.size();
+  const std::string_view digits = data.substr(0, end);
+  std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  if (number >= operations_.size()) return nullptr;
+  const Operation& operation = operations_[number];
+  return data.substr(end + 1) == operation.bytes ? &operation : nullptr;
+}
+
+std::string Operations::Describe(const Operation& operation) const {
+  if (operation.is_query && workload_.query == nullptr) return "a read";
+  const auto& describe =
+      operation.is_query ? workload_.describe_query : workload_.describe;
+  return describe == nullptr ? Excerpt(operation.bytes)
+                             : describe(operation.bytes);
+}
+
+std::vector<std::string> Operations::Store() const {
+  std::vector<std::string> draws;
+  draws.reserve(operations_.size());
+  for (const Operation& operation : operations_) {
+    draws.push_back(operation.name + kSeparator + operation.bytes);
+  }
+  for (const auto& [name, context] : contexts_) {
+    draws.push_back(fmt::format("{}{}{}", name, kSeparator, context));
+  }
+  return draws;
+}
+
+std::string Excerpt(std::string_view bytes) {
+  constexpr size_t kBytesMax = 80;
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text = "\"";
+  for (const char byte : bytes.substr(0, kBytesMax)) {
+    if (byte >= ' ' && byte <= '~' && byte != '"' && byte != '\\') {
+      text += byte;
+    } else {
+      const auto code = static_cast<uint8_t>(byte);
+      text += {'\\', 'x', kDigits[code / 16], kDigits[code % 16]};
+    }
+  }
+  text += '"';
+  if (bytes.size() <= kBytesMax) return text;
+  return fmt::format("{}... ({} bytes)", text, bytes.size());
+}
+
+}  // namespace harness::node_sim

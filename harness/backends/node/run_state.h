@@ -1,0 +1,80 @@
+// RunState: what the simulated nodes of one run share.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <utility>
+
+#include "harness/backends/node/checks/call_entries.h"
+#include "harness/backends/node/checks/log_checks.h"
+#include "harness/backends/node/checks/oracle.h"
+#include "harness/backends/node/events.h"
+#include "harness/backends/node/node_member.h"
+#include "harness/backends/node/operations.h"
+#include "harness/backends/node/process.h"
+#include "harness/backends/node/settings.h"
+#include "harness/backends/node/workload.h"
+#include "harness/backends/subject/protocol/protocol.h"
+#include "harness/world/world.h"
+#include "invariants/command_ledger.h"
+#include "raft/cluster/state_machine.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+struct RunState {
+  // `used` outlives it.
+  RunState(const Workload& used, const subject::Cluster& cluster)
+      : workload(used),
+        settings(SettingsOf(cluster)),
+        operations(used, cluster.setup.jitter_seed, cluster.settings.inputs,
+                   settings.SendsEqualBytes()),
+        oracle(used, operations, events),
+        log_checks(events),
+        call_entries(operations, events) {}
+
+  void NoteSnapshot(raft::NodeId id, uint64_t bytes) {
+    snapshot_bytes[id] = std::max(snapshot_bytes[id], bytes);
+  }
+
+  // REQUIRES: the action has touched the node.
+  NodeMember& member(raft::NodeId id) const {
+    return world->TouchAs<NodeMember>(id);
+  }
+
+  const Workload& workload;
+  const Settings settings;
+  // The world whose action runs, and its host.
+  World* world = nullptr;
+  harness::Host* backend = nullptr;
+  Events events;
+  invariants::CommandLedger ledger;
+  Operations operations;
+  Oracle oracle;
+  LogChecks log_checks;
+  CallEntries call_entries;
+  // All that were sent. The harness's network carries their positions.
+  std::deque<Packet> packets;
+  // Every entry that a node has written.
+  std::map<std::pair<raft::Index, raft::Term>, raft::Entry> entries;
+  // For the context of each MsgReadIndex, the number of operations that had
+  // begun when it was first sent.
+  std::map<uint64_t, uint64_t> read_requests;
+  uint64_t changes = 0;                  // How many were proposed.
+  std::map<raft::Index, bool> accepted;  // The results of Accepts.
+  uint64_t calls = 0;                    // How many the clients have made.
+  bool healed = false;                   // The liveness phase is running.
+  // The largest snapshot that each node has written or restored. It outlives a
+  // process, because a state on disk restarts without a Restore.
+  std::map<raft::NodeId, uint64_t> snapshot_bytes;
+};
+
+// Reports a violation if the history is not linearizable. Returns false if the
+// checker could not decide within its budget. REQUIRES: the workload has a
+// model.
+bool CheckHistory(RunState& run);
+
+}  // namespace harness::node_sim

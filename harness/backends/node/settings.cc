@@ -1,0 +1,162 @@
+#include "harness/backends/node/settings.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "harness/backends/node/node_disk.h"
+#include "harness/world/driven_member.h"
+#include "harness/world/random.h"
+#include "raft/base/payload.h"
+
+namespace harness::node_sim {
+namespace {
+
+raft::Result<void> AdmitUnlessLow(std::string_view /*command*/,
+                                  const raft::LogLoad& load) {
+  if (!load.low_on_space) return {};
+  return raft::Fail(raft::ErrorCode::kIo, "its disk is nearly full");
+}
+
+}  // namespace
+
+Setup WithRecommendedConfig(Setup setup) {
+  const raft::Config config = raft::Config::Recommended(1);
+  const auto mask = [](bool on) -> uint64_t { return on ? 511 : 0; };
+  setup.election_tick = config.election_tick;
+  setup.heartbeat_tick = config.heartbeat_tick;
+  setup.pre_vote = mask(config.pre_vote);
+  setup.check_quorum = mask(config.check_quorum);
+  setup.step_down_on_removal = mask(config.step_down_on_removal);
+  setup.no_proposal_forwarding = mask(config.disable_proposal_forwarding);
+  setup.batch_appends = mask(config.batch_appends);
+  setup.merge_acknowledgements = mask(config.merge_acknowledgements);
+  setup.max_size_per_message = config.max_size_per_message;
+  setup.max_committed_size = config.max_committed_size_per_ready;
+  setup.max_uncommitted_size = config.max_uncommitted_entries_size;
+  setup.max_inflight = config.max_inflight_messages;
+  setup.max_inflight_bytes = config.max_inflight_bytes;
+  setup.unlimited = 0;
+  setup.lease_margin = config.lease_margin;
+  if (setup.lease_reads != 0) setup.max_skew = 1;
+  return setup;
+}
+
+invariants::Mechanisms MechanismsOf(const Settings& settings,
+                                    const Workload& workload) {
+  const bool retries = workload.retries;
+  namespace has = invariants::has;
+  invariants::Mechanisms mechanisms =
+      has::kCauses | has::kUnsyncedWrites | has::kAsyncWrites | has::kFiles |
+      has::kReadThread | has::kVoteFilter | has::kNode;
+  const bool has_ids =
+      settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
+  if (has_ids) mechanisms |= has::kIds;
+  if (settings.snapshot_every != 0) mechanisms |= has::kSnapshots;
+  // Peers announce with their ids that they take chunks.
+  if (settings.snapshot_chunk_bytes != kWholeSnapshots && has_ids) {
+    mechanisms |= has::kChunks;
+  }
+  if (settings.batch_delay != 0 && settings.calls_max > 1) {
+    mechanisms |= has::kBatching;
+  }
+  if (retries) mechanisms |= has::kSessions;
+  if (retries && settings.idempotent != 0) mechanisms |= has::kIdempotentCalls;
+  if (settings.unequal_timeouts != 0) mechanisms |= has::kUnequalTimeouts;
+  if (settings.yields_when_sick != 0) mechanisms |= has::kYielding;
+  if (settings.result_bytes_max != kAnyResults) mechanisms |= has::kResultLimit;
+  if (settings.admit != 0 && settings.reserve_bytes != 0) {
+    mechanisms |= has::kAdmission;
+  }
+  if (settings.older_leaders != UINT64_MAX) mechanisms |= has::kReceipts;
+  if (settings.delivers_at_most_once == 0) mechanisms |= has::kDuplicates;
+  if (settings.empty_repeated_probes != 0) mechanisms |= has::kEmptyProbes;
+  if (settings.clock_start != 0) mechanisms |= has::kLateClock;
+  if (settings.snapshot_bytes_max < raft::kSnapshotDataBytesMax) {
+    mechanisms |= has::kSnapshotLimit;
+  }
+  if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
+  if (workload.open_log != nullptr) {
+    mechanisms &=
+        ~(has::kFiles | has::kReadThread | has::kChunks | has::kAdmission);
+  }
+  return mechanisms;
+}
+
+uint64_t DrawTimeout(const Settings& settings, uint64_t seed) {
+  const uint64_t shortest = settings.setup.election_tick;
+  if (settings.unequal_timeouts == 0) return shortest;
+  // The two extremes are as likely as all values between them.
+  const uint64_t draw = Random(seed).Below(6 * shortest);
+  return std::clamp(draw, 2 * shortest, 4 * shortest) - shortest;
+}
+
+std::chrono::milliseconds DrawStartTime(const Settings& settings,
+                                        uint64_t seed) {
+  if (settings.clock_start == 0) return {};
+  const uint64_t ticks =
+      1 + Random(~seed).Below(4 * settings.setup.election_tick);
+  return std::chrono::milliseconds(settings.clock_start) -
+         (ticks * kTickLength);
+}
+
+std::optional<Settings> WithRaisedLimits(Settings settings) {
+  const raft::NodeOptions standard;
+  if (settings.command_bytes_max == standard.command_bytes_max &&
+      settings.snapshot_bytes_max == standard.snapshot_bytes_max) {
+    return std::nullopt;
+  }
+  settings.command_bytes_max = standard.command_bytes_max;
+  settings.snapshot_bytes_max = standard.snapshot_bytes_max;
+  return settings;
+}
+
+raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
+  raft::NodeOptions options;
+  options.config = CoreConfigOf(settings.setup.Of(id), id);
+  if (id <= settings.setup.members()) {
+    for (raft::NodeId peer = 1; peer <= settings.setup.nodes; ++peer) {
+      options.founders.push_back(
+          {.id = peer, .context = raft::Payload(std::to_string(peer))});
+    }
+  }
+  options.tick = kTickLength;
+  options.identity = static_cast<raft::IdentityMode>(settings.identity);
+  options.batch_delay_max = std::chrono::milliseconds(settings.batch_delay);
+  options.delivers_at_most_once = settings.delivers_at_most_once != 0;
+  options.calls_max = settings.calls_max;
+  options.messages_max = settings.messages_max;
+  options.batches_max = settings.batches_max;
+  options.snapshot_every = settings.snapshot_every;
+  options.snapshot_log_bytes_min = settings.snapshot_log_bytes_min;
+  options.config.empty_repeated_probes = settings.empty_repeated_probes != 0;
+  options.command_bytes_max = settings.command_bytes_max;
+  options.message_bytes_max = settings.message_bytes_max;
+  options.snapshot_bytes_max = settings.snapshot_bytes_max;
+  options.log_kept_bytes = settings.log_kept_bytes;
+  options.log_kept_bytes_max = settings.log_kept_bytes_max;
+  options.log_kept = settings.log_kept;
+  options.log_kept_max = settings.log_kept_max;
+  options.yields_when_sick = settings.yields_when_sick != 0;
+  options.result_bytes_max = settings.result_bytes_max;
+  if (settings.admit != 0) options.admit = AdmitUnlessLow;
+  return options;
+}
+
+raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
+  raft::durable::DiskOptions options;
+  options.log_directory = kLogDirectory;
+  options.snapshot_directory = kSnapshotDirectory;
+  options.snapshots_kept = settings.snapshots_kept;
+  options.cache_bytes = settings.cache_bytes;
+  options.page_bytes = std::min(options.page_bytes, settings.cache_bytes);
+  options.log.preallocate = settings.preallocate != 0 &&
+                            settings.segment_bytes < options.log.segment_bytes;
+  options.log.segment_bytes = settings.segment_bytes;
+  options.log.open_segments_max = settings.open_segments_max;
+  options.reserve_bytes = settings.reserve_bytes;
+  options.snapshot_chunk_bytes = settings.snapshot_chunk_bytes;
+  return options;
+}
+
+}  // namespace harness::node_sim

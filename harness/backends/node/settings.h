@@ -1,0 +1,106 @@
+// Settings: the options of the simulated nodes beyond those in a Setup.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "harness/backends/node/workload.h"
+#include "harness/backends/subject/protocol/protocol.h"
+#include "harness/backends/subject/subject.h"
+#include "harness/world/random.h"
+#include "harness/world/setup.h"
+#include "invariants/goal_needs.h"
+#include "raft/cluster/node/node_options.h"
+#include "raft/durable/disk_storage/disk_storage.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+inline constexpr std::chrono::milliseconds kTickLength{10};
+// The `snapshot_chunk_bytes` with which a snapshot is one chunk.
+inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
+// The `result_bytes_max` that no run reaches.
+inline constexpr uint64_t kAnyResults = uint64_t{16} << 20U;
+
+// docs/contributing/node-simulation.md describes each option. Most have the
+// name of the field of NodeOptions or DiskOptions that they set.
+struct Settings {
+  Setup setup;
+  uint64_t identity = 0;  // A raft::IdentityMode.
+  uint64_t round_tasks = 0;
+  uint64_t cold_start = 0;
+  uint64_t deadline_ticks = 0;
+  uint64_t callback_retries = 0;
+  uint64_t burst = 0;
+  uint64_t batch_delay = 0;
+  uint64_t idempotent = 0;
+  uint64_t delivers_at_most_once = 0;
+  uint64_t calls_max = 0;
+  uint64_t messages_max = 0;
+  uint64_t batches_max = 0;
+  uint64_t snapshot_every = 0;
+  uint64_t log_kept = 0;
+  uint64_t log_kept_max = 0;
+  uint64_t snapshots_kept = 0;
+  uint64_t segment_bytes = 0;
+  uint64_t preallocate = 0;
+  uint64_t cache_bytes = 0;
+  uint64_t reserve_bytes = 0;
+  uint64_t snapshot_chunk_bytes = 0;
+  uint64_t unequal_timeouts = 0;
+  uint64_t yields_when_sick = 0;
+  uint64_t result_bytes_max = 0;
+  uint64_t admit = 0;
+  uint64_t older_leaders = 0;  // Bit n - 1 stands for node n.
+  uint64_t equal_bytes = 0;
+  uint64_t empty_repeated_probes = 0;
+  uint64_t clock_start = 0;  // In milliseconds.
+  uint64_t command_bytes_max = 0;
+  uint64_t message_bytes_max = 0;
+  uint64_t snapshot_bytes_max = 0;
+  uint64_t snapshot_log_bytes_min = 0;
+  uint64_t log_kept_bytes = 0;
+  uint64_t log_kept_bytes_max = 0;
+  uint64_t open_segments_max = 0;
+
+  bool IsOlderLeader(raft::NodeId id) const {
+    return (older_leaders >> (id - 1) & 1U) != 0;
+  }
+  bool SendsEqualBytes() const {
+    return equal_bytes != 0 && older_leaders == 0;
+  }
+};
+
+// Returns all options with the values that a run may draw.
+std::vector<subject::Option> SettingsOptions();
+// Draws the options that DrawCluster leaves out. In some runs, changes others
+// so that a mechanism which needs several of them is in use. Returns true if it
+// has set all options of the library to their defaults instead.
+bool CombineOptions(Random random, subject::Cluster& cluster);
+// Returns `setup` with the values of Config::Recommended.
+Setup WithRecommendedConfig(Setup setup);
+// An option that `cluster` does not set has its first value.
+Settings SettingsOf(const subject::Cluster& cluster);
+
+// Returns what the nodes have besides the mechanisms that their Setup selects.
+invariants::Mechanisms MechanismsOf(const Settings& settings,
+                                    const Workload& workload);
+
+// The election timeout for one start of a node: up to 3 times the setup's.
+uint64_t DrawTimeout(const Settings& settings, uint64_t seed);
+
+// The time at one start of a node: a few ticks below `clock_start`.
+std::chrono::milliseconds DrawStartTime(const Settings& settings,
+                                        uint64_t seed);
+
+// Returns `settings` without the limits that can forbid progress, as an
+// operator would raise them; nothing if it has none.
+std::optional<Settings> WithRaisedLimits(Settings settings);
+
+// The caller sets the executor, the watcher and `on_failure`.
+raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id);
+raft::durable::DiskOptions DiskOptionsOf(const Settings& settings);
+
+}  // namespace harness::node_sim

@@ -1,0 +1,148 @@
+// The part of SubjectDoer that shows a status to the protocol invariants.
+#include <algorithm>
+#include <utility>
+
+#include "harness/backends/subject/doer.h"
+#include "invariants/checks.h"
+#include "invariants/ghost.h"
+#include "invariants/node_memory.h"
+#include "invariants/occasions.h"
+
+namespace harness::subject {
+namespace {
+
+class GuestLog final : public invariants::LogView {
+ public:
+  explicit GuestLog(const Guest& guest) : guest_(guest) {}
+  std::optional<raft::Term> TermAt(raft::Index index) const override {
+    return guest_.TermAt(index);
+  }
+
+ private:
+  const Guest& guest_;
+};
+
+// The term of the entry before the log that `reply` reports. Few subjects
+// report it, but only committed entries are compacted, and the ghost state has
+// those.
+std::optional<raft::Term> TermBefore(const Reply& reply, const Status& status,
+                                     const Guest& guest,
+                                     const invariants::Ghost& ghost) {
+  if (status.first <= 1) return 0;
+  if (status.before != 0) return status.before;
+  const raft::Index index = status.first - 1;
+  if (index < ghost.committed.size() && ghost.committed[index].term != 0) {
+    return ghost.committed[index].term;
+  }
+  const bool restores = std::ranges::any_of(reply.events, [](const Event& one) {
+    return one.kind == Event::Kind::kRestore;
+  });
+  // The node has committed and compacted the entry in one step.
+  return guest.leads() && !restores ? guest.TermAt(index) : std::nullopt;
+}
+
+}  // namespace
+
+// `finished` is the reply whose status takes effect, or null if only messages
+// were sent.
+void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
+  static const invariants::NodeMemory no_memory;
+  const bool has_status = finished != nullptr && finished->status.has_value();
+  if (!has_status && (labelled_.empty() || !guest.up())) return;
+  const GuestLog log(guest);
+  invariants::Step step;
+  step.node = guest.id();
+  step.restarted = !guest.up();
+  step.before = guest.View();
+  step.log = &log;
+  step.memory = &no_memory;
+  step.sent = labelled_;
+  if (guest.up()) step.last_before = guest.LastEntry();
+  guest.Peers(peers_before_);
+  const raft::ConfState membership_before = guest.membership();
+  raft::EntryList appended;
+  if (finished != nullptr && finished->status) {
+    const Status& status = *finished->status;
+    const LogDelta delta =
+        guest.Update(status, rules_->Can(Capability::kLog),
+                     TermBefore(*finished, status, guest, world.ghost));
+    step.truncated_from = delta.truncated_from;
+    if (delta.appended_from != 0) {
+      guest.Entries(delta.appended_from, guest.last_index() + 1, appended);
+    }
+    step.appended = {appended.data(), appended.size()};
+  }
+  step.after = guest.View();
+  if (guest.leads()) ObserveLeader(world, guest, membership_before, step);
+  resumed_term_.Observe(step, guest, ledger_, world.ghost);
+  // The ghost state is in the fingerprints, so it changes only to avoid a
+  // violation.
+  if (rules_->Checks("log_matching")) {
+    resumed_term_.ForgetRewritten(step, world.ghost);
+  }
+  if (!rules_->Checks(kMissingEntry) && rules_->Checks("leader_completeness") &&
+      CommitsAfterElection(step, world)) {
+    // The node has applied the entry earlier in this step.
+    if (violation_ && violation_->invariant == "state_machine_safety") {
+      violation_.reset();
+    }
+    SkipKnown("leader_completeness");
+  }
+  goals_.Stepped(world, *rules_, step, membership_before,
+                 has_status ? &*finished->status : nullptr);
+  Check(world, step);
+}
+
+void SubjectDoer::ObserveLeader(const World& world, const Guest& guest,
+                                const raft::ConfState& before,
+                                invariants::Step& step) {
+  guest.Peers(peers_);
+  step.peers = peers_;
+  if (!invariants::BecameLeader(step)) {
+    step.peers_before = peers_before_;
+    return;
+  }
+  const raft::ConfState& now = guest.membership();
+  step.elected_voter = raft::Contains(before.voters, guest.id()) ||
+                       guest.configuration().voters.Contains(guest.id());
+  // elected_by_its_log needs the voters and the log of the election itself.
+  const bool knows_log =
+      step.last_before.term != 0 || step.last_before.index == 0;
+  if (step.restarted || before != now || !knows_log) return;
+  step.voters = {now.voters.data(), now.voters.size()};
+  for (const raft::NodeId id : now.voters) {
+    const Member& voter = world.member(id);
+    if (!voter.up()) continue;
+    auto peer = std::ranges::find(peers_, id, &invariants::PeerView::id);
+    if (peer == peers_.end()) {
+      peer = peers_.insert(peer, {.id = id, .active = true});
+    }
+    peer->term = voter.View().term;
+    peer->last = voter.LastEntry();
+  }
+  step.peers = peers_;
+}
+
+void SubjectDoer::Check(World& world, const invariants::Step& step) {
+  // A node may start as the leader, with a commit index from its disk. It may
+  // also have compacted the entry that it committed.
+  const bool commit_unclear =
+      step.restarted || step.after.commit < step.after.first_index;
+  const invariants::Occasions occasions = invariants::OccasionsOf(step);
+  for (const invariants::Invariant* invariant : rules_->step_invariants()) {
+    if (stopped()) break;
+    if ((invariant->occasions & occasions) == 0 ||
+        (commit_unclear && invariant->check == invariants::CommitsOwnTerm)) {
+      continue;
+    }
+    auto violation = invariant->check(step, world.ghost);
+    if (violation && !resumed_term_.Excuses(*violation)) {
+      Report(std::move(violation));
+    }
+  }
+  world.record.highest_commit =
+      std::max(world.record.highest_commit, step.after.commit);
+  invariants::Remember(step, world.ghost);
+}
+
+}  // namespace harness::subject
