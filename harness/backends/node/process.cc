@@ -26,9 +26,7 @@ raft::Result<std::unique_ptr<raft::LogStore>> Process::OpenDiskLog(
       disk_options, [this] { return disk_.Mount(executor_); }, options.founders,
       executor_);
   if (!log) return std::unexpected(log.error());
-  cut_tail_ = std::ranges::any_of((*log)->warnings(), [](const auto& line) {
-    return line.starts_with("cut ");
-  });
+  cut_tail_ = (*log)->torn_bytes() != 0;
   return *std::move(log);
 }
 

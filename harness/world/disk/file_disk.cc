@@ -339,10 +339,7 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
   Measure(/*pruned=*/false, output);
 
   if (std::exchange(killed_, false)) output.Note(Event::kKillSurvived);
-  const bool torn = std::ranges::any_of(opened->warnings, [](const auto& line) {
-    return line.starts_with("cut ");
-  });
-  if (torn) output.Note(Event::kTailCut);
+  if (log().torn_bytes() != 0) output.Note(Event::kTailCut);
   const raft::Index newest =
       left->snapshots.empty() ? 0 : left->snapshots.front().index;
   if (newest > (*this->storage().Snapshot())->index) {

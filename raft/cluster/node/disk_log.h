@@ -59,6 +59,8 @@ class DiskLog : public LogStore {
 
   // What an operator should know of the log as it was found, in lines.
   const std::vector<std::string>& warnings() const { return warnings_; }
+  // The size of the torn tail that Open removed, or 0.
+  uint64_t torn_bytes() const { return appender_.writer().log().torn_bytes(); }
 
   void Start(Worker& loop, Written written) override;
   const Storage& view() const override { return view_; }

@@ -30,6 +30,13 @@ struct SnapshotCounts {
   uint64_t checkpoints = 0;
 };
 
+// Problems that Glance::complaint describes, for programs.
+struct Problems {
+  bool sick_disk = false;      // It is stalled or nearly full.
+  bool stalled_apply = false;  // Not reported beside a sick disk.
+  bool snapshot_loop = false;  // A peer needs one snapshot after another.
+};
+
 // What anybody may know of a node at any time; a little behind.
 struct Glance {
   Term term = 0;
@@ -52,6 +59,7 @@ struct Glance {
   SnapshotCounts snapshot_counts = {};
   // On a leader: the peers whose disks are slow or full, or lately were.
   std::vector<NodeId> sick_peers = {};
+  Problems problems = {};
 };
 
 }  // namespace raft

@@ -96,6 +96,8 @@ class Log {
   // True if something was written since the last sync.
   bool dirty() const { return state_.dirty; }
   const std::vector<SegmentName>& segments() const { return state_.segments; }
+  // The size of the torn tail that Open removed, or 0.
+  uint64_t torn_bytes() const { return torn_bytes_; }
   // Where the entries stand that were read and written; see entry_places.h.
   std::vector<EntryPlace> TakePlaces() { return state_.places.Take(); }
   // The log's own number, which its marks are checked with.
@@ -164,6 +166,7 @@ class Log {
   durable::FileSystem* files_;
   State state_;
   std::string buffer_;  // Empty between calls; kept for its room.
+  uint64_t torn_bytes_ = 0;
 };
 
 // A log that was opened, and what was found.

@@ -373,6 +373,7 @@ Result<OpenedLog> Log::Open(FileSystem& files, std::string_view directory,
   }
   std::vector<std::string> warnings;
   if (reading->torn && reading->torn->bytes != 0) {
+    log.torn_bytes_ = reading->torn->bytes;
     warnings.push_back(fmt::format(
         "cut {} bytes at {}:{} ({}) as a torn tail; if this disk ignores "
         "fsync, an acknowledged entry may be lost",

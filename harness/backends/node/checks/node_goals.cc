@@ -168,17 +168,17 @@ void NodeGoals::Wrote(const raft::SnapshotPtr& snapshot,
   if (joined > 0) run_.events.Reach(Milestone::kProposalsBatched);
 }
 
-void NodeGoals::CountComplaints(const std::string& complaint) {
-  if (complaint == complaint_) return;
-  for (const auto& [text, goal] :
-       {std::pair("no progress", Milestone::kStalledMachineReported),
-        std::pair("after another", Milestone::kSnapshotLoopReported),
-        std::pair("the state has", Milestone::kSnapshotTooLarge)}) {
-    if (complaint.contains(text) && !complaint_.contains(text)) {
-      run_.events.Reach(goal);
-    }
+void NodeGoals::CountProblems(const raft::Glance& glance) {
+  if (glance.problems.stalled_apply && !problems_.stalled_apply) {
+    run_.events.Reach(Milestone::kStalledMachineReported);
   }
-  complaint_ = complaint;
+  if (glance.problems.snapshot_loop && !problems_.snapshot_loop) {
+    run_.events.Reach(Milestone::kSnapshotLoopReported);
+  }
+  const bool large = glance.complaint.contains("the state has");
+  if (large && !large_) run_.events.Reach(Milestone::kSnapshotTooLarge);
+  large_ = large;
+  problems_ = glance.problems;
 }
 
 void NodeGoals::Received(const Packet& packet, bool has_unfinished_snapshot) {
@@ -204,11 +204,10 @@ void NodeGoals::Rested(const raft::Glance& glance) {
     ids_entry_ = {};
     run_.events.Reach(Milestone::kIdsPublished);
   }
-  if (std::exchange(began_transfer_, false) &&
-      glance.complaint.contains("the disk of this member")) {
+  if (std::exchange(began_transfer_, false) && glance.problems.sick_disk) {
     run_.events.Reach(Milestone::kSickLeaderYielded);
   }
-  CountComplaints(glance.complaint);
+  CountProblems(glance);
   // A call may end in the round that still forwards it.
   for (const uint32_t number : ended_) {
     Proposals& calls = proposals_[number];

@@ -87,7 +87,7 @@ class NodeGoals {
     uint64_t unforwarded = 0;
   };
 
-  void CountComplaints(const std::string& complaint);
+  void CountProblems(const raft::Glance& glance);
   const DrivenMember& member() const { return run_.world->driven(node_); }
 
   RunState& run_;
@@ -98,7 +98,8 @@ class NodeGoals {
   std::set<uint32_t> batched_;
   std::vector<uint32_t> ended_;  // In this round.
   raft::EntryId ids_entry_;      // The last one, until it is applied.
-  std::string complaint_;        // After the last round.
+  bool large_ = false;
+  raft::Problems problems_;        // After the last round.
   bool began_transfer_ = false;  // In this round.
 };
 

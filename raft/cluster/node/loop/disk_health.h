@@ -56,6 +56,8 @@ class DiskHealth {
 
   // Empty unless this member is sick.
   std::string Problem() const;
+  bool HasSickDisk() const { return IsStalled() || IsFull(); }
+  bool IsApplyStalled() const;
   // On a leader, the peers that have reported that they should not lead.
   std::vector<NodeId> SickPeers() const;
 
@@ -77,7 +79,6 @@ class DiskHealth {
   uint64_t timeout() const { return options_.config.election_tick; }
   bool HasWriteOlderThan(uint64_t timeouts) const;
   bool IsStalled() const;
-  bool IsApplyStalled() const;
   bool IsFull() const { return full_ticks_ > timeout(); }
   bool CannotSnapshot() const;
   Condition OwnCondition() const;

@@ -329,6 +329,10 @@ void Loop::Publish() {
     AddProblem(glance.complaint, health_.Problem());
     glance.load = Load(0);
     glance.sick_peers = health_.SickPeers();
+    const bool sick_disk = health_.HasSickDisk();
+    glance.problems = {.sick_disk = sick_disk,
+                       .stalled_apply = !sick_disk && health_.IsApplyStalled(),
+                       .snapshot_loop = snapshots_.reports_loop()};
   }
   RAFT_CHECK(glance.applied <= glance.commit,
              "node {:x} applied index {} beyond commit index {}", core().id(),

@@ -69,9 +69,8 @@ void SnapshotSchedule::OnRestore(Index index, uint64_t bytes) {
 void SnapshotSchedule::Tick() {
   retention_.Tick();
   if (loop_.core().role() != Role::kLeader) failures_ = {};
-  problem_ = failures_.count > 0 && retention_.PeerNeedsSnapshot()
-                 ? failures_.last
-                 : retention_.Problem();
+  reports_failure_ = failures_.count > 0 && retention_.PeerNeedsSnapshot();
+  problem_ = reports_failure_ ? failures_.last : retention_.Problem();
 }
 
 // Each attempt serializes the whole state. I/O errors are retried sooner,

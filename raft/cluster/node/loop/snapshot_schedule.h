@@ -51,6 +51,8 @@ class SnapshotSchedule {
   LogRetention& retention() { return retention_; }
   // Why a peer does not catch up, as of the last tick; otherwise empty.
   const std::string& problem() const { return problem_; }
+  // True if that problem is a peer that needs one snapshot after another.
+  bool reports_loop() const { return !reports_failure_ && !problem_.empty(); }
   // The end of the newest snapshot.
   const Index& newest() const { return snapshot_; }
   uint64_t bytes() const { return newest_is_checkpoint_ ? 0 : snapshot_bytes_; }
@@ -90,6 +92,7 @@ class SnapshotSchedule {
   SnapshotCounts counts_;
   std::map<CallId, Index> requests_;
   std::string problem_;
+  bool reports_failure_ = false;
 
   // Of the snapshots that peers wait for, in a row and in this leadership.
   struct Failures {
