@@ -11,9 +11,9 @@
 #include <system_error>
 #include <vector>
 
-#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/service_workload.h"
-#include "harness/backends/subject/session.h"
+#include "harness/backends/subject/subject_backend.h"
 #include "harness/bugs/bugs_command.h"
 #include "harness/explore/explore_command.h"
 #include "harness/flags/called.h"
@@ -22,6 +22,7 @@
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
 #include "harness/lin/lin_command.h"
+#include "harness/property/rapidcheck_command.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
 #include "harness/script/script_command.h"
@@ -101,22 +102,28 @@ int Run(int argc, char** argv) {
   app.footer(
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
       "input, 3 undecided within the limits.");
-  const harness::subject::BuiltIn nodes = {.open = [] {
-    return harness::node_sim::OpenNodeSession(
+  const auto open_node = [] {
+    return harness::node_sim::OpenNodeBackend(
         harness::node_sim::ServiceWorkloads());
-  }};
+  };
+  const harness::BackendTable backends = {
+      .standard = harness::OpenCore,
+      .by_drive = {{harness::Drive::kNode, open_node}},
+      .adapter = harness::subject::OpenAdapter};
   int exit_code = 0;
-  harness::AddRunCommand(app, exit_code, nodes);
-  harness::AddExploreCommand(app, exit_code, harness::TraceOfRandomRun);
-  harness::AddReplayCommand(app, exit_code, nodes);
-  harness::AddMinimizeCommand(app, exit_code, nodes);
-  harness::AddViewCommand(app, exit_code, nodes);
+  harness::AddRunCommand(app, exit_code, backends);
+  harness::AddExploreCommand(app, exit_code, backends,
+                             harness::TraceOfRandomRun);
+  harness::AddRapidCheckCommand(app, exit_code, backends);
+  harness::AddReplayCommand(app, exit_code, backends);
+  harness::AddMinimizeCommand(app, exit_code, backends);
+  harness::AddViewCommand(app, exit_code, backends);
   harness::AddCheckSubjectCommand(app, exit_code);
   harness::AddLinCommand(app, exit_code);
   harness::AddScriptCommand(app, exit_code);
   harness::AddBugsCommand(app, exit_code);
   harness::AddWalCommand(app, exit_code);
-  harness::AddExplainCommand(app, exit_code, nodes);
+  harness::AddExplainCommand(app, exit_code, backends);
   for (const harness::PythonCommand& command : harness::kPythonCommands) {
     app.add_subcommand(std::string(command.name),
                        std::string(command.description))

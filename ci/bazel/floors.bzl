@@ -24,8 +24,7 @@ _WORLD = _CHECKED + ["harness/world"]
 _ACTION = _WORLD + ["harness/action"]
 _TRACE = _ACTION + ["harness/trace"]
 _CHOSEN = _TRACE + ["harness/strategy"]
-_SUBJECT = _CHOSEN + ["harness/backends/subject"]
-_RUN = _SUBJECT + ["harness/run"]
+_RUN = _CHOSEN + ["harness/run"]
 _SEARCH = _RUN + ["harness/explore", "harness/script", "harness/flags"]
 _TESTED = _SEARCH + ["harness/property", "harness/fuzz", "harness/bench"]
 
@@ -73,24 +72,26 @@ ROOMS = {
     "harness/world": _CHECKED,
     "harness/durable": _WORLD + ["harness/flags", "raft/cluster/state_machine", "raft/cluster/node"],
     "harness/action": _WORLD,
-    "harness/trace": _ACTION,
+    # A backend uses no other, and nothing above the interpreter. Only programs,
+    # the installed APIs and harness/subject may name one: see BACKEND_USERS.
+    "harness/backends/subject": _ACTION,
+    "harness/backends/node": _ACTION + ["raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/trace": _ACTION + ["harness/flags"],
     "harness/launcher": [],
     "harness/subject/kits/c": [],
     "harness/subject/adapters/raftproof": _DRIVEN + ["harness/subject/kits/c"],
     "harness/lin": _TRACE + ["harness/flags"],
     "harness/strategy": _TRACE,
     "harness/fuzz": _CHOSEN,
-    "harness/backends/subject": _TRACE + ["harness/flags"],
-    "harness/backends/node": _SUBJECT + ["raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
-    "harness/subject": _SUBJECT + ["harness/flags"],
-    "harness/view": _SUBJECT + ["harness/flags", "raft/cluster/recording"],
-    "harness/explore": _SUBJECT + ["harness/flags"],
-    "harness/run": _SUBJECT + ["harness/flags", "harness/view", "harness/explore"],
-    "harness/node_sim": _RUN + ["harness/backends/node", "harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/subject": _CHOSEN + ["harness/backends/subject", "harness/flags"],
+    "harness/view": _CHOSEN + ["harness/flags", "raft/cluster/recording"],
+    "harness/explore": _CHOSEN + ["harness/flags"],
+    "harness/run": _CHOSEN + ["harness/flags", "harness/view", "harness/explore"],
+    "harness/property": _RUN + ["harness/flags", "harness/view"],
+    "harness/node_sim": _RUN + ["harness/explore", "harness/property", "harness/backends/node", "harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/conformance": _CHOSEN + _HTTP + ["harness/backends/node", "harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,
-    "harness/property": _SEARCH + ["harness/fuzz", "harness/backends/node", "harness/node_sim"],
     "harness/bench": _SEARCH + ["harness/lin"],
     "harness/bugs": _WORLD + ["harness/flags"],
     "harness/chaos": ["raft/example/kv_server"],
@@ -98,8 +99,10 @@ ROOMS = {
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
-    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
+    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
+
+BACKEND_USERS = ["harness/raftproof", "harness/node_sim", "harness/conformance", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere
@@ -120,7 +123,7 @@ SEALED = {
 # Includes that may close a cycle; any other cycle is an error. A header and the
 # source of the same name count as one file.
 MUTUAL = {
-    "harness/backends/subject/adapter_session": ["doer"],
+    "harness/backends/subject/subject_backend": ["doer", "node_memo"],
     "harness/view/frames": ["deferred_work", "flights", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
     "harness/view/words": ["subject_words"],
     "harness/world/replica": ["replica_effects"],

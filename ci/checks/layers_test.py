@@ -116,6 +116,9 @@ def check_table(floors):
         for name in used:
             if name not in above:
                 yield f"floors.bzl: {room} uses {name}, which is not below it"
+            if (name.startswith("harness/backends/")
+                    and room not in floors["BACKEND_USERS"]):
+                yield f"floors.bzl: {room} may not name the backend {name}"
         above.add(room)
 
 
@@ -149,6 +152,10 @@ PLANTED = [
      "not relative to the project root"),
     ("harness/view/a.cc", '#include "harness/view/b.h"\n', "include cycle"),
     ("harness/view/b.cc", '#include "harness/view/a.h"\n', ""),
+    ("harness/explore/parts.cc", '#include "harness/backends/subject/guest.h"\n',
+     "harness/explore may not use harness/backends/subject"),
+    ("harness/backends/node/host.cc", '#include "harness/backends/subject/guest.h"\n',
+     "harness/backends/node may not use harness/backends/subject"),
     ("raft/attic/old.cc", "", "in no module"),
     ("raft/core/raft.h", "class Raft;\n", "#pragma once is missing"),
 ]

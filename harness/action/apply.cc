@@ -30,13 +30,18 @@ std::optional<invariants::Violation> Applier::Apply(World& world,
                                                     const Action& action) {
   NoteProgress();
   const bool settles = action.verb == Verb::kSettle;
+  if (world.filter.ended() && !HostOf(world).stopped()) [[unlikely]] {
+    ++world.record.actions;
+    ++world.record.no_ops;
+    return std::nullopt;
+  }
   if (world.host != nullptr) [[unlikely]] {
     return settles && !world.host->stopped()
                ? ApplySettle(world, action)
                : TouchHost(world).Apply(world, action);
   }
   if (world.record.actions == 0) {
-    if (auto violation = NotStarted(world)) return violation;
+    if (auto violation = NotStarted(world)) return world.filter.Pass(violation);
   }
   if (!settles) return core_.Apply(world, action, audits);
   try {
@@ -46,7 +51,7 @@ std::optional<invariants::Violation> Applier::Apply(World& world,
     const auto violation =
         ThrownBetween(world, thrown.what(), "the liveness phase");
     BreakWhatThrows(world);  // Somebody will show the world.
-    return violation;
+    return world.filter.Pass(violation);
   }
 }
 
@@ -65,14 +70,20 @@ std::optional<invariants::Violation> Applier::ApplySettle(
              {.each = watch_settle, .interrupted = interrupted});
   world.record.no_ops = no_ops;  // This action is none, whatever is in it.
   if (result.violation || result.interrupted) return result.violation;
+  if (IsOver(world)) return std::nullopt;
   if (world.host != nullptr) {
-    if (world.host->stopped()) return std::nullopt;
     world.record.milestones.Add(invariants::Milestone::kSettled);
     invariants::Step step;
     step.settled = &result.settled;
-    return TouchHost(world).Judge(invariants::Progress(step, world.ghost));
+    return TouchHost(world).Judge(
+        world.filter.Pass(invariants::Progress(step, world.ghost)));
   }
   return core_.Judge(world, result.settled, audits);
+}
+
+std::optional<invariants::Violation> FinishRun(World& world) {
+  return world.host == nullptr ? world.filter.Pass(LookAtAll(world))
+                               : TouchHost(world).Finish(world);
 }
 
 }  // namespace harness

@@ -41,6 +41,9 @@ class Applier final : public Doer {
   CoreBackend core_;
 };
 
+// Runs the backend's own checks at the end of a run.
+std::optional<invariants::Violation> FinishRun(World& world);
+
 // Appends to `actions` those that would not be a no-op, each once, in an order
 // that depends on the world alone. What is left out would only repeat: a crash
 // keeps every number of operations that makes a difference, and a client asks

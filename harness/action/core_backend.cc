@@ -42,7 +42,7 @@ RAFT_INLINE std::optional<invariants::Violation> CoreBackend::Apply(
   } catch (const std::exception& thrown) {
     const invariants::Violation violation = Caught(thrown.what());
     BreakWhatThrows(world);  // The world will be displayed.
-    return violation;
+    return world.filter.Pass(violation);
   }
 }
 
@@ -77,6 +77,10 @@ RAFT_INLINE std::optional<invariants::Violation> CoreBackend::ApplyOne(
   invariants::Note(step_, world.ghost, world.record.milestones);
   asks_ = "the invariants";
   auto violation = Check(world, audits);
+  if (violation) [[unlikely]] {
+    violation = world.filter.PassStep(violation, step_, world.ghost);
+    if (world.filter.ended()) return violation;
+  }
   if (!violation) {
     world.Touch(step_.node).Remember(step_, world.ghost);
     RAFT_CHECK(
@@ -102,7 +106,7 @@ std::optional<invariants::Violation> CoreBackend::Judge(
   step_.settled = &settled;
   // A cluster that lost disks owes nothing.
   if (world.setup().reuse_ids != 0) settled.missing.clear();
-  auto violation = Check(world, audits);
+  auto violation = world.filter.Pass(Check(world, audits));
   invariants::Note(step_, world.ghost, world.record.milestones);
   Clear();  // The step points into `settled`.
   return violation;

@@ -24,8 +24,7 @@ class CoreBackend : private StepObserver {
                                              invariants::Settled& settled,
                                              bool audits);
 
-  // For the interpreter: see Backend.
-  static Abilities abilities() { return {}; }
+  // For the interpreter: see NodeActions.
   static bool MayTake(const World& /*world*/, const Action& /*action*/) {
     return true;
   }

@@ -1,5 +1,4 @@
-// Host: applies actions to a world whose nodes are not values: those of a
-// subject, or threaded nodes.
+// Host: the part of a backend that belongs to one world.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +11,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/action/backend/mechanisms.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 #include "raft/types.h"
@@ -20,33 +20,6 @@ namespace harness {
 
 // The option of the kMend that also ends a backend's own faults.
 inline constexpr uint64_t kHealOwnFaults = 1;
-
-// What a backend can do and report. The interpreter and the liveness phase ask
-// for these, and never for the kind of backend. The defaults are the core's.
-struct Abilities {
-  bool duplicates = true;   // The network may duplicate a message.
-  bool loopback = false;    // A node's link to itself cannot be cut.
-  bool long_values = true;  // A client can put a value longer than a sector.
-
-  bool crashes = true;
-  bool compacts = true;
-  bool transfers = true;       // A node can transfer its leadership.
-  bool overlaps_calls = true;  // A node takes a transfer beside open writes.
-  bool own_faults = false;     // A kMend with kHealOwnFaults ends other faults.
-  // A leader whose disk hangs or is full lets the others make progress.
-  bool yields_when_sick = false;
-  // Nodes report their applied index. Otherwise the commands that they have
-  // applied are counted (Member::commands).
-  bool applied_index = true;
-  // A leader reports for which snapshots it awaits an outcome. Otherwise it is
-  // compacted now and then.
-  bool snapshot_status = true;
-  bool shows_log = true;  // Its membership changes included.
-  // A copy of the world is cheap, and shows every membership that may come.
-  bool foresees_memberships = true;
-  // Above 0, the bound of a liveness phase. Minimization shortens it.
-  uint64_t liveness_rounds = 0;
-};
 
 // The integer by which a subject knows a client's operation.
 constexpr uint64_t CommandNumber(uint64_t client, uint64_t sequence) {
@@ -75,13 +48,15 @@ class StallWatch {
 };
 
 // Holds the state that belongs to no single node. Copies of a world share their
-// host until one of them applies an action.
+// host until one of them applies an action. The defaults are the core's, whose
+// actions Applier inlines.
 class Host {
  public:
   virtual ~Host() = default;
-  virtual std::shared_ptr<Host> Clone() const = 0;
+  virtual std::shared_ptr<Host> Clone() const {
+    return std::make_shared<Host>(*this);
+  }
 
-  virtual Abilities abilities() const = 0;
   // True once the run cannot continue. All actions are then no-ops.
   bool stopped() const { return violation_.has_value() || abandoned_; }
 
@@ -96,8 +71,8 @@ class Host {
     if (!violation_ && !Do(world, action)) ++world.record.no_ops;
     return violation_;
   }
-  // Returns the violation of a liveness phase, unless the user ignores it.
-  virtual std::optional<invariants::Violation> Judge(
+  // Ends the run if its liveness phase has a violation.
+  std::optional<invariants::Violation> Judge(
       std::optional<invariants::Violation> violation) {
     return violation_ = std::move(violation);
   }
@@ -128,15 +103,23 @@ class Host {
   // Returns the entry as the viewer shows it, with a text as its data.
   virtual raft::Entry Shown(const raft::Entry& entry) const { return entry; }
 
-  // False if the user ignores the invariant. It may also be a signature.
-  virtual bool Checks(std::string_view invariant) const = 0;
+  // What the nodes have, as coverage goals need it.
+  virtual invariants::Mechanisms mechanisms(const World& world) const {
+    return CoreMechanisms(world.setup());
+  }
+  // What a trace of the run so far stores as SubjectSettings::inputs.
+  virtual std::vector<std::string> Inputs() const { return {}; }
+  // For the model checker: all of this that can influence a later verdict.
+  virtual void AddStateTo(raft::Fingerprint& /*hash*/) const {}
+  // With Capability::kForksByReplay, a hash of the history that sent a message.
+  virtual uint64_t OriginOf(const raft::Message& /*label*/) const { return 0; }
   // May return null. `rounds` outlives the result.
   virtual std::unique_ptr<StallWatch> WatchStall(
       const Rounds& /*rounds*/) const {
     return nullptr;
   }
   // The commands that any node has applied, in order.
-  virtual std::span<const uint64_t> commands() const = 0;
+  virtual std::span<const uint64_t> commands() const { return {}; }
   // The messages that the last action sent over a cut or full link.
   std::span<const raft::Message> lost() const { return lost_; }
   // What the backend noted about the last action, a sentence each.
@@ -144,7 +127,7 @@ class Host {
 
  protected:
   // Returns false for a no-op.
-  virtual bool Do(World& world, const Action& action) = 0;
+  virtual bool Do(World& /*world*/, const Action& /*action*/) { return false; }
 
   std::optional<invariants::Violation> violation_;
   // The run cannot continue, but the user ignores the invariant.
@@ -153,8 +136,20 @@ class Host {
   std::vector<std::string> notes_;
 };
 
-inline Abilities AbilitiesOf(const World& world) {
-  return world.host == nullptr ? Abilities() : world.host->abilities();
+inline const Host& HostOf(const World& world) {
+  static const Host core;
+  return world.host == nullptr ? core : *world.host;
+}
+
+// True once all further actions are no-ops.
+inline bool IsOver(const World& world) {
+  return world.filter.ended() || (world.host && world.host->stopped());
+}
+
+// Returns a copy that stays as it is, even while `world` is within an action.
+inline World Fork(World world) {
+  if (world.host != nullptr) world.host = world.host->Clone();
+  return world;
 }
 
 // Returns the host of `world`, made private to it. REQUIRES: it has one.

@@ -27,9 +27,8 @@ inline void NoteProgress() {
 // A concept instead of a base class, because the core's calls must be inlined.
 // A function that returns bool returns false for a no-op.
 template <typename B>
-concept Backend = requires(B& backend, World& world, const Action& action,
-                           raft::Message message, Call& call) {
-  { backend.abilities() } -> std::convertible_to<Abilities>;
+concept NodeActions = requires(B& backend, World& world, const Action& action,
+                               raft::Message message, Call& call) {
   // False if the message of a kDeliver or kDrop must wait for an earlier one.
   { backend.MayTake(world, action) } -> std::same_as<bool>;
   backend.Deliver(world, action, std::move(message));  // The receiver is up.
@@ -52,7 +51,7 @@ bool ChangeLinks(World& world, const Action& action, bool loopback);
 Call* CallToSend(World& world, const Action& action, bool long_values);
 bool Abandon(World& world, uint64_t client);
 
-template <Backend B>
+template <NodeActions B>
 bool TakeMessage(World& world, const Action& action, B& backend) {
   if (!backend.MayTake(world, action)) return false;
   std::optional<raft::Message> message = world.network.Take(action.message());
@@ -68,21 +67,21 @@ bool TakeMessage(World& world, const Action& action, B& backend) {
 }  // namespace interpreter
 
 // Carries out any action but kSettle. Returns false for a no-op.
-template <Backend B>
+template <NodeActions B>
 bool Interpret(World& world, const Action& action, B& backend) {
   switch (action.verb) {
     case Verb::kDeliver:
     case Verb::kDrop:
       return interpreter::TakeMessage(world, action, backend);
     case Verb::kDuplicate:
-      return backend.abilities().duplicates &&
+      return world.can(Capability::kDuplicate) &&
              world.network.Duplicate(action.message());
     case Verb::kCut:
     case Verb::kHeal:
     case Verb::kIsolate:
     case Verb::kPartition:
       return interpreter::ChangeLinks(world, action,
-                                      backend.abilities().loopback);
+                                      world.can(Capability::kLoopback));
     case Verb::kMend: {
       const bool was_cut = world.network.HealAll();
       return backend.HealOwnFaults(world, action) || was_cut;
@@ -93,7 +92,7 @@ bool Interpret(World& world, const Action& action, B& backend) {
     case Verb::kRetry:
     case Verb::kRead: {
       Call* const call = interpreter::CallToSend(
-          world, action, backend.abilities().long_values);
+          world, action, world.can(Capability::kLongValues));
       return call != nullptr && backend.SendCall(world, action, *call);
     }
     default:

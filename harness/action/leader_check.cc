@@ -33,8 +33,7 @@ std::optional<invariants::Violation> CheckLeader(const World& world,
 }  // namespace
 
 std::optional<invariants::Violation> CheckLeaders(const World& world) {
-  const auto drive = static_cast<Drive>(world.setup().drive);
-  if (world.host != nullptr && drive != Drive::kNode) return std::nullopt;
+  if (!world.can(Capability::kLibrary)) return std::nullopt;
   try {
     for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
       const DrivenMember& replica = world.driven(id);

@@ -63,7 +63,7 @@ std::optional<std::string> WhatThrows(const Replica& replica) {
 }
 
 std::optional<invariants::Violation> LookAtAll(const World& world) {
-  if (world.host != nullptr) return std::nullopt;  // Guests never throw.
+  if (!world.can(Capability::kValues)) return std::nullopt;
   for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
     if (const auto text = WhatThrows(world.replica(id))) {
       return Thrown(id, *text, kLook);

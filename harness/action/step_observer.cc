@@ -82,8 +82,7 @@ void StepObserver::Begin(const World& world, raft::NodeId node) {
     step_.extended = true;
     step_.heartbeat_tick = world.setup().heartbeat_tick;
     step_.cluster_size = world.setup().total();
-    follows_reads_ = step_.atomic ||
-                     world.setup().drive == static_cast<uint64_t>(Drive::kNode);
+    follows_reads_ = step_.atomic || world.can(Capability::kInputQueue);
   }
   step_.hard_state_before = replica.DurableHardState();
   if (replica.leads()) replica.Peers(peers_before_);

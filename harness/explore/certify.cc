@@ -101,6 +101,10 @@ raft::Result<Model> ModelOf(const Trace& trace) {
 }  // namespace
 
 raft::Result<Certificate> Certify(const Trace& trace, ExploreOptions options) {
+  if (!trace.ignore.empty()) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "the trace ignores some violations");
+  }
   Trace plain = trace;
   plain.setup.jitter = 0;
   plain.fingerprints.clear();

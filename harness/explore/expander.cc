@@ -75,8 +75,7 @@ bool Expander::IsToSettle(const StateKey& key) const {
 }
 
 bool Expander::Settles(const State& state) {
-  World world = stepper_.WorldOf(state);
-  const auto violation = applier_.Apply(world, {.verb = Verb::kSettle});
+  const auto violation = stepper_.Settle(state);
   if (!violation) return true;
   const std::string& wanted = search_.options.signature;
   if (wanted.empty() || SignatureOf(*violation) == wanted) return false;

@@ -107,7 +107,6 @@ class alignas(128) Expander {
   Search& search_;
   Stepper stepper_;
   Keys keys_;
-  Applier applier_;  // For settle phases.
   std::array<Plan, 2> plans_;  // Of a state and the next one, by turns.
   std::vector<Visit> visits_;
   std::vector<Reached> reached_;  // By visit; more are kept for their memory.

@@ -58,7 +58,10 @@ class Explorer {
   }
 
   raft::Result<Exploration> Run() {
-    if (NodeMemo* memo = SubjectOf(search_.model)) return RunSubject(*memo);
+    if (const auto& start = search_.model.start) {
+      result_.ignored = ClusterOf(start->trace).settings.ignore;
+      return RunOn(*start->trace.backend, start->memo.get());
+    }
     RunInOrder();
     return Finish();
   }
@@ -74,16 +77,17 @@ class Explorer {
     }
   }
 
-  // An error of the session ends the search like a violation.
-  raft::Result<Exploration> RunSubject(NodeMemo& memo) {
-    memo.reason_to_stop = [this] { return limits_.Reached(0, 0, true); };
+  // An error of the backend ends the search like a violation.
+  raft::Result<Exploration> RunOn(Backend& backend, ReplyMemo* memo) {
+    backend.reason_to_stop = [this] { return limits_.Reached(0, 0, true); };
     RunInOrder();
-    if (!search_.fall) memo.Audit(kFinalAudits);
-    memo.reason_to_stop = nullptr;
-    const std::optional<raft::Error>& error = memo.session().error();
+    if (memo != nullptr && !search_.fall) memo->Audit(kFinalAudits);
+    backend.reason_to_stop = nullptr;
+    const std::optional<raft::Error>& error = backend.error();
     if (error) search_.fall.reset();
     Exploration found = Finish();
-    found.milestones = {};  // They depend on the path to a merged state.
+    // They depend on the path to a merged state.
+    if (memo != nullptr) found.milestones = {};
     if (!error) return found;
     if (error->code != raft::ErrorCode::kStopped) return std::unexpected(*error);
     found.end = Exploration::End::kUndecided;

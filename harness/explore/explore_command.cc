@@ -8,11 +8,9 @@
 #include <atomic>
 #include <csignal>
 #include <cstdio>
-#include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -160,10 +158,8 @@ int Run(Options& options) {
   }
   options.explore.order =
       options.order == "depth" ? Order::kDepth : Order::kBreadth;
-  std::error_code failed;
-  std::filesystem::create_directories(options.folder, failed);
-  if (failed) {
-    return Refuse("--out: " + options.folder + ": " + failed.message());
+  if (const auto made = MakeOutFolder(options.folder); !made) {
+    return Refuse(std::string(made.error().Text()));
   }
   options.explore.interrupted = &interrupted;
   std::signal(SIGINT, [](int) { interrupted = true; });
@@ -178,8 +174,9 @@ std::string SetHelp() {
     text += HelpItem(fmt::format("{} ({}{}{})", bound.name, bound.help,
                                  choices.empty() ? "" : ": ", choices));
   }
-  return text + "\nThe settings of run --set are accepted too, and the "
-                "options of a --subject.";
+  return text +
+         "\nThe settings of run --set are accepted too, and the "
+         "options of the threaded node or a --subject.";
 }
 
 void AddStartOptions(CLI::App& explore, Options& options) {
@@ -210,7 +207,8 @@ void AddStartOptions(CLI::App& explore, Options& options) {
 
 }  // namespace
 
-void AddExploreCommand(CLI::App& app, int& exit_code, RandomRun random_run) {
+void AddExploreCommand(CLI::App& app, int& exit_code,
+                       const BackendTable& backends, RandomRun random_run) {
   auto options = std::make_shared<Options>();
   options->from_runs.run = std::move(random_run);
   CLI::App* explore = app.add_subcommand(
@@ -260,7 +258,7 @@ void AddExploreCommand(CLI::App& app, int& exit_code, RandomRun random_run) {
                       "continue from this checkpoint and update it; needs the "
                       "same model, order and library");
   AddStartOptions(*explore, *options);
-  options->subject.AddTo(*explore)->excludes("--from-runs");
+  options->subject.AddTo(*explore, backends);
   explore
       ->add_option("--node-states", options->node_states,
                    "write the distinct states of single nodes to this file, as "

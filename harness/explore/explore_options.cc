@@ -12,12 +12,14 @@ raft::Result<void> Validate(const Model& model, const ExploreOptions& options) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "--order depth needs a bound: --set depth=N");
   }
-  if (SubjectOf(model) != nullptr &&
+  if (!model.start) return Validate(model.setup);
+  if (!Can(model, Capability::kValues) &&
       (options.jobs != 1 || !options.checkpoint.empty() ||
        !options.resume.empty())) {
     return raft::Fail(
         raft::ErrorCode::kBadConfig,
-        "--jobs, --checkpoint and --resume do not apply to a subject");
+        "--jobs, --checkpoint and --resume do not apply to a subject or the "
+        "threaded node");
   }
   return {};
 }

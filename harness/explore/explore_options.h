@@ -82,6 +82,7 @@ struct Exploration {
   // Breadth-first: how many states there are at each depth.
   std::vector<uint64_t> levels;
   std::string node_states;  // If requested: see node_states.h.
+  std::vector<std::string> ignored;  // Invariants and signatures.
   uint64_t checkpoints = 0;       // How many were written.
   std::string checkpoint_failed;  // Why the last one was not; empty: it was.
 };

@@ -219,7 +219,7 @@ raft::Result<void> Set(Model& model, std::string_view assignment) {
 }
 
 raft::Result<void> Validate(const Model& model) {
-  if (const auto valid = Validate(model.setup); !valid) return valid;
+  if (const auto valid = ValidateForSubject(model.setup); !valid) return valid;
   if (model.setup.total() > kMostNodes) {
     return Wrong(fmt::format("the model has {} nodes; the limit is {}",
                              model.setup.total(), kMostNodes));

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/backends/subject/rules.h"
 #include "harness/explore/start/start.h"
 #include "harness/flags/assignments.h"
 
@@ -29,89 +28,149 @@ std::string_view ClusterSettingIn(const std::vector<std::string>& set,
   return {};
 }
 
-// Returns the trace of --from, or one without actions, with its subject.
-raft::Result<Trace> OpenTrace(ModelFlags& flags,
-                              const std::atomic<bool>* interrupted) {
-  raft::Result<Trace> trace = flags.from ? ReadTrace(*flags.from) : Trace();
-  // StartFrom refuses the threaded node.
-  if (!trace || trace->setup.drive == static_cast<uint64_t>(Drive::kNode)) {
-    return trace;
-  }
-  if (!flags.from && flags.subject.given()) trace->subject = SubjectSettings();
-  const auto session = flags.subject.Attach(*trace, interrupted);
-  if (!session) return std::unexpected(session.error());
-  return trace;
-}
-
-// Applies the subject's options to `trace`, and returns the other assignments.
-raft::Result<std::vector<std::string>> TakeOptions(std::vector<std::string> set,
-                                                   Trace& trace) {
+std::vector<std::string_view> ModelNames() {
   std::vector<std::string_view> names = {"states", "semantics", "fall_depth",
                                          "falls",  "bug",       "goals"};
   for (const Bound& bound : Bounds()) names.push_back(bound.name);
   for (const SetupField& field : SetupFields()) names.push_back(field.name);
-  if (trace.subject) {
-    for (const auto& [name, value] : trace.subject->options) {
-      names.push_back(name);
-    }
+  return names;
+}
+
+// Returns the trace of --from, or one without actions, with its backend.
+raft::Result<Trace> OpenTrace(ModelFlags& flags, const Setup& setup,
+                              const std::atomic<bool>* interrupted) {
+  raft::Result<Trace> trace = flags.from ? ReadTrace(*flags.from) : Trace();
+  if (!trace) return trace;
+  if (flags.from) {
+    const auto attached = flags.subject.Attach(*trace, interrupted);
+    return attached ? trace : std::unexpected(attached.error());
   }
+  const auto backend = flags.subject.Select(setup, flags.set, interrupted)();
+  if (!backend) return std::unexpected(backend.error());
+  Cluster cluster = (*backend)->DefaultCluster();
+  flags.subject.ApplyTo(cluster.settings);
+  if (auto valid = (*backend)->Normalize(cluster); !valid) {
+    return std::unexpected(valid.error());
+  }
+  SetCluster(*trace, cluster);
+  trace->backend = *backend;
+  return trace;
+}
+
+// Removes the assignments to the backend's options from `set`, and returns
+// them.
+raft::Result<std::vector<std::string>> TakeOptions(
+    const Backend& backend, std::vector<std::string>& set) {
+  const std::vector<Option>& options = backend.info().options;
+  std::vector<std::string_view> names = ModelNames();
+  for (const Option& option : options) names.push_back(option.name);
   if (const std::string wrong = WrongNames(set, names); !wrong.empty()) {
     return raft::Fail(raft::ErrorCode::kBadConfig, "--set: " + wrong);
   }
-  if (!trace.subject) return set;
-  for (auto& [name, value] : trace.subject->options) {
-    const std::string prefix = name + "=";
-    const auto given = std::ranges::find_if(
-        set, [&](const std::string& one) { return one.starts_with(prefix); });
-    if (given == set.end()) continue;
-    value = given->substr(prefix.size());
-    set.erase(given);
-    trace.fingerprints.clear();
-  }
-  return set;
+  const auto is_option = [&](const std::string& one) {
+    return std::ranges::count(options, one.substr(0, one.find('=')),
+                              &Option::name) > 0;
+  };
+  std::vector<std::string> taken;
+  std::ranges::copy_if(set, std::back_inserter(taken), is_option);
+  std::erase_if(set, is_option);
+  return taken;
 }
 
-// Returns the cluster of a new subject, which draws its own timeouts.
-Setup SetupOfSubject(Setup setup, const Trace& trace) {
-  setup.jitter = 1;
-  const auto& session = static_cast<const subject::Session&>(*trace.factory);
-  if (session.hello().network == subject::NetworkKind::kConnections &&
-      setup.link_capacity == Setup().link_capacity) {
-    setup.link_capacity = subject::kConnectionCapacity;
+// A backend may lack a default of models, or have one of its own.
+Setup WithDefaultsOf(const Backend& backend, Setup setup) {
+  const Setup own = backend.DefaultCluster().setup;
+  for (const SetupField& field : SetupFields()) {
+    const auto member = field.member;
+    if (setup.*member == DefaultModel().setup.*member &&
+        (!backend.Takes(field) || own.*member != Setup().*member)) {
+      setup.*member = own.*member;
+    }
   }
   return setup;
+}
+
+// Gives the model its start in `trace`, or in a new cluster of its backend.
+raft::Result<void> AddStart(const ModelFlags& flags, Trace trace,
+                            std::span<const std::string> options,
+                            CountedModel& model) {
+  const Backend& backend = *trace.backend;
+  const Model bounds = model.searched;
+  const bool keeps_symmetry = !flags.from && backend.can(Capability::kValues);
+  if (keeps_symmetry) {
+    if (auto valid = Validate(bounds); !valid || trace.ignore.empty())
+      return valid;
+  }
+  Cluster cluster = ClusterOf(trace);
+  if (!flags.from) cluster.setup = WithDefaultsOf(backend, bounds.setup);
+  for (const std::string& assignment : options) {
+    if (auto set = backend.Set(assignment, cluster); !set) return set;
+    trace.fingerprints.clear();
+  }
+  if (auto valid = backend.Normalize(cluster); !valid) return valid;
+  SetCluster(trace, cluster);
+  raft::Result<Model> started = StartFrom(bounds, trace, flags.step);
+  if (!started) return std::unexpected(started.error());
+  for (const std::string& warning : started->start->warnings) {
+    fmt::print(stderr, "raftproof explore: warning: {}\n", warning);
+  }
+  if (keeps_symmetry) {
+    started->node_symmetry = bounds.node_symmetry;
+    started->value_symmetry = bounds.value_symmetry;
+  }
+  // A file that selects its backend itself still describes this search.
+  const bool as_stored = !flags.from && !flags.subject.tests_user_code() &&
+                         options.empty() && cluster.settings.ignore.empty();
+  if (as_stored) {
+    for (Model* one : {&model.stored, &model.described}) {
+      one->start = started->start;
+      one->terms += started->terms - bounds.terms;
+      one->in_flight += started->in_flight - bounds.in_flight;
+      one->node_symmetry = one->value_symmetry = 0;
+    }
+  }
+  SearchInstead(model, *started);
+  return {};
 }
 
 }  // namespace
 
 raft::Result<CountedModel> ModelToSearch(ModelFlags& flags,
                                          const std::atomic<bool>* interrupted) {
-  auto trace = OpenTrace(flags, interrupted);
+  const raft::Result<Model> stored =
+      flags.model.empty() ? DefaultModel() : ReadModel(flags.model);
+  if (!stored) return std::unexpected(stored.error());
+  const auto trace = OpenTrace(flags, stored->setup, interrupted);
   if (!trace) return std::unexpected(trace.error());
-  const auto set = TakeOptions(flags.set, *trace);
-  if (!set) return std::unexpected(set.error());
-  auto model = ReadCountedModel(flags.model, *set);
+  std::vector<std::string> set = flags.set;
+  const auto options = TakeOptions(*trace->backend, set);
+  if (!options) return std::unexpected(options.error());
+  const bool draws = flags.from_runs.seeds != 0;
+  if (draws &&
+      trace->setup.drive != Setup().drive) {  // It selects the backend.
+    const std::string drive =
+        WithValueName(fmt::format("drive={}", trace->setup.drive));
+    std::erase_if(set,
+                  [&](const auto& one) { return WithValueName(one) == drive; });
+  }
+  auto model = WithAssignments(*stored, set);
   if (!model) return model;
-  const std::string_view name = ClusterSettingIn(*set, model->searched);
-  if ((flags.from || flags.from_runs.seeds != 0) && !name.empty()) {
+  const std::string_view name = ClusterSettingIn(set, model->searched);
+  if ((flags.from || draws) && !name.empty()) {
     return raft::Fail(
         raft::ErrorCode::kBadConfig,
         fmt::format("{} cannot be set: the starting state has its own cluster",
                     name));
   }
-  if (!flags.from) {
-    if (!flags.subject.given()) return model;
-    trace->setup = SetupOfSubject(model->searched.setup, *trace);
+  if (draws) {
+    flags.from_runs.like = *trace;
+    flags.from_runs.pinned = *options;
+    // Each key is another draw of a workload's command, and so another move.
+    if (trace->backend->can(Capability::kWorkload))
+      flags.from_runs.pinned.emplace_back("keys=2");
+  } else if (auto added = AddStart(flags, *trace, *options, *model); !added) {
+    return std::unexpected(added.error());
   }
-  const auto started = StartFrom(model->searched, *trace, flags.step);
-  if (!started) return std::unexpected(started.error());
-  if (started->start->differs_at != 0) {
-    fmt::print(stderr,
-               "raftproof explore: warning: from action {} on, the states "
-               "differ from the recorded ones\n",
-               started->start->differs_at);
-  }
-  SearchInstead(*model, *started);
   return model;
 }
 

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/backends/subject/flags.h"
 #include "harness/explore/start/from_runs.h"
 #include "harness/explore/state_count.h"
+#include "harness/trace/backend_flags_command.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -20,7 +20,7 @@ struct ModelFlags {
   std::optional<std::string> from;
   std::optional<uint64_t> step;
   FromRuns from_runs;
-  subject::Flags subject;
+  BackendFlags subject;
 };
 
 // Reads the files and starts the subject. An error is the user's to correct.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/explore/start/start.h"
 #include "raft/base/check.h"
 
 namespace harness {
@@ -28,7 +29,7 @@ class Lister {
         AddRequests(id, part);
         AddChanges(id, part);
         AddCalls(id, part);
-      } else if (!part.broken) {
+      } else if (!part.broken && MayRestart(id)) {
         Add(At(Verb::kRestart, id));
       }
     }
@@ -40,6 +41,12 @@ class Lister {
  private:
   bool Left(Budget budget) const {
     return used_[static_cast<size_t>(budget)] < model_.Limit(budget);
+  }
+  // Where a history identifies a state, a node that keeps ending itself would
+  // give endless new ones.
+  bool MayRestart(raft::NodeId id) const {
+    const auto& origin = parts_.rests[state_.rest()].origin;
+    return origin == nullptr || (origin->restarted >> id & 1) == 0;
   }
   static Move At(Verb verb, raft::NodeId node) {
     return {.verb = verb, .node = static_cast<uint8_t>(node)};
@@ -83,7 +90,7 @@ class Lister {
     // Any subject's leader may check its quorum.
     const auto checks = [&] {
       return (model_.setup.check_quorum >> (id - 1) & 1) != 0 ||
-             part.node_state != 0;
+             !Can(model_, Capability::kLibrary);
     };
     if ((part.campaigns && may_begin) || (part.leads && checks())) {
       AddIf(Budget::kTimeouts, At(Verb::kTimeout, id));

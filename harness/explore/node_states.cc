@@ -3,14 +3,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <array>
 #include <set>
 #include <vector>
-
-#include "harness/backends/subject/protocol/names.h"
 
 namespace harness {
 
 std::string ListNodeStates(const Parts& parts) {
+  constexpr std::array kRoles = {"follower", "candidate", "leader",
+                                 "pre_candidate"};
   std::set<std::string> lines;
   for (PartId id = 0; id < parts.replicas.size(); ++id) {
     const Member& node = *parts.replicas[id].member;
@@ -26,8 +27,8 @@ std::string ListNodeStates(const Parts& parts) {
         R"({{"node":{},"role":"{}","term":{},"vote":{},"commit":{},)"
         R"("first":{},"log":[{}]}})"
         "\n",
-        node.id(), subject::NameIn(subject::kRoleNames, view.role), view.term,
-        view.vote, view.commit, view.first_index, fmt::join(log, ",")));
+        node.id(), kRoles[static_cast<size_t>(view.role)], view.term, view.vote,
+        view.commit, view.first_index, fmt::join(log, ",")));
   }
   return fmt::format("{}", fmt::join(lines, ""));
 }

@@ -4,7 +4,7 @@
 #include <ranges>
 #include <vector>
 
-#include "harness/backends/subject/doer.h"
+#include "harness/action/host.h"
 #include "raft/core/message_hash.h"
 
 namespace harness {
@@ -98,17 +98,15 @@ Added Parts::Add(const std::shared_ptr<Replica>& replica) {
   });
 }
 
-Added Parts::Add(const subject::Guest& guest, uint32_t node_state) {
-  const auto add = [&](raft::Fingerprint& f) {
-    guest.AddStateTo(f);
-    f.Add(node_state);
-  };
+Added Parts::Add(const Member& member, Capabilities can) {
+  const auto add = [&](raft::Fingerprint& f) { member.AddAllTo(f); };
   return Intern(replicas, renamings_, Hashing(kReplica, add), [&] {
-    ReplicaPart part(std::make_shared<subject::Guest>(guest));
-    part.node_state = node_state;
+    ReplicaPart part(member.Copy());
+    part.can_fail = part.up;
+    if (can.Has(Capability::kLibrary)) return part;
     // Only the subject knows whether these have an effect.
     part.campaigns = part.up && !part.leads;
-    part.can_compact = part.can_fail = part.up;
+    part.can_compact = part.up;
     return part;
   });
 }
@@ -162,8 +160,9 @@ Added Parts::Add(const RestPart& rest) {
     f.Add(rest.counts.changes);
     f.Add(rest.counts.leaving);
     f.Add(RenamedCut(rest.cut, f));
-    if (rest.host == nullptr) return;
-    static_cast<const subject::SubjectDoer&>(*rest.host).AddStateTo(f);
+    rest.filter.AddStateTo(f);
+    if (!rest.host) return;
+    rest.host->AddStateTo(f);
     f.Add(SumOfOperations(rest.history, f));
   };
   return Intern(rests, renamings_, Hashing(kRest, add), [&] { return rest; });

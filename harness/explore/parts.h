@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/action.h"
 #include "harness/explore/names.h"
 #include "harness/explore/part_table.h"
 #include "harness/explore/state_set.h"
@@ -18,15 +19,11 @@
 
 namespace harness {
 
-namespace subject {
-class Guest;
-}
-
 // A node, and what enumerating asks it again and again.
 struct ReplicaPart {
   explicit ReplicaPart(std::shared_ptr<Member> of);
 
-  // REQUIRES: the node is not a subject's.
+  // REQUIRES: the backend has Capability::kValues.
   std::shared_ptr<Replica> replica() const {
     return std::static_pointer_cast<Replica>(member);
   }
@@ -35,7 +32,6 @@ struct ReplicaPart {
   raft::Term term = 0;
   PartId durable = 0;  // Stands for what is durable and promised here.
   uint32_t crash_ends = 1;  // See Disk::ends.
-  uint32_t node_state = 0;  // Above 0 for a subject's node: see NodeMemo.
   bool up = false;
   bool broken = false;
   bool on_files = false;
@@ -60,14 +56,26 @@ struct MessagePart {
 // The messages that one move sent, in that order.
 using Sending = raft::InlineVector<PartId, 4>;
 
+// How a state was first reached, with Capability::kForksByReplay.
+struct Origin {
+  PartId parent =
+      ~PartId{0};  // The rest of the state before; none at the start.
+  Action action = {};
+  uint64_t fingerprint = 0;  // Of the world after it.
+  uint64_t restarted = 0;  // Bit n: node n has restarted since its last fault.
+  std::vector<uint32_t> words = {};  // Of the state.
+};
+
 // What clients wait for, which links are cut, and the world's counts.
 struct RestPart {
   Clients clients;
   World::Counts counts;
   uint64_t cut = 0;  // Bit (from - 1) * 8 + to - 1 for each link.
-  // Only of a subject:
+  ViolationFilter filter = {};
+  // Only without Capability::kValues:
   std::shared_ptr<Host> host = nullptr;
   std::vector<HistoryEvent> history = {};
+  std::shared_ptr<const Origin> origin = nullptr;
 };
 
 // The kinds of parts that states have numbers of.
@@ -81,7 +89,7 @@ class Parts {
       : renamings_(std::move(renamings)) {}
 
   Added Add(const std::shared_ptr<Replica>& replica);
-  Added Add(const subject::Guest& guest, uint32_t node_state);
+  Added Add(const Member& member, Capabilities can);
   Added Add(raft::NodeId sender, const raft::Message& message,
             std::span<const raft::Message> behind = {});
   Added Add(const invariants::Ghost& ghost);

@@ -10,6 +10,7 @@
 #include "harness/explore/start/start.h"
 #include "harness/explore/state_set.h"
 #include "harness/flags/terminal.h"
+#include "harness/world/printable.h"
 
 namespace harness::explore_report {
 namespace {
@@ -71,9 +72,9 @@ void ShowReport(const Model& model, const Exploration& found) {
   const ExploreCounts& c = found.counts;
   const auto states = static_cast<double>(c.states);
   fmt::print("{}\n", Verdict(found));
-  if (model.start && !model.start->prefix.actions.empty()) {
+  if (model.start && !model.start->trace.actions.empty()) {
     fmt::print("{:<34} after action {}\n", "starting state",
-               model.start->prefix.actions.size());
+               model.start->trace.actions.size());
   }
   fmt::print("{:<34} {}\n", "distinct states", c.states);
   fmt::print("{:<34} {}, {} states left to expand\n", "transitions",
@@ -99,8 +100,8 @@ void ShowReport(const Model& model, const Exploration& found) {
                     static_cast<double>(c.transitions - c.skipped)));
   fmt::print("{:<34} {:.1e}\n", "fingerprint collision probability",
              ChanceOfCollision(c.states));
-  if (const NodeMemo* memo = SubjectOf(model)) {
-    const NodeMemo::Counts of = memo->counts();
+  if (const ReplyMemo* memo = MemoOf(model)) {
+    const ReplyMemo::Counts of = memo->counts();
     fmt::print("{:<34} {}, {} identified by a state hash\n",
                "states of the subject's nodes", of.states, of.hashed);
     fmt::print("{:<34} {}, {} repeated with the same reply\n",
@@ -109,6 +110,9 @@ void ShowReport(const Model& model, const Exploration& found) {
   if (model.settle != 0) {
     fmt::print("{:<34} passed from {} states (one in {} sampled)\n", "liveness",
                c.settled, model.settle);
+  }
+  for (const std::string& name : found.ignored) {
+    fmt::print("{:<34} {}\n", "ignored", Printable(name));
   }
   std::string_view title = "coverage goals reached";
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
@@ -151,6 +155,7 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
       {"bytes", c.bytes},
       {"seconds", c.seconds},
       {"missed_goals", missed_goals},
+      {"ignored", found.ignored},
       {"levels", found.levels}};
   if (found.trace) {
     report["violation"] = {{"invariant", found.trace->violation->invariant},
@@ -167,10 +172,10 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
     if (found.milestones.Count(milestone) == 0) continue;
     report["milestones"].push_back(std::string(invariants::Name(milestone)));
   }
-  if (model.start) report["from_step"] = model.start->prefix.actions.size();
-  if (const NodeMemo* memo = SubjectOf(model)) {
-    const NodeMemo::Counts of = memo->counts();
-    report["subject"] = {{"name", memo->session().hello().name},
+  if (model.start) report["from_step"] = model.start->trace.actions.size();
+  if (const ReplyMemo* memo = MemoOf(model)) {
+    const ReplyMemo::Counts of = memo->counts();
+    report["subject"] = {{"name", model.start->trace.backend->info().name},
                          {"node_states", of.states},
                          {"hashed", of.hashed},
                          {"requests", of.requests},

@@ -171,6 +171,9 @@ Checkpoint EmptyCheckpoint(const Model& model, const ExploreOptions& options) {
   if (model.start) {
     checkpoint.model +=
         "from=" + std::to_string(model.start->world.GetFingerprint()) + "\n";
+    for (const std::string& name : model.start->trace.ignore) {
+      checkpoint.model += "ignore=" + name + "\n";
+    }
   }
   checkpoint.signature = options.signature;
   checkpoint.order = options.order;

@@ -24,12 +24,9 @@ bool DescribesSearch(const Model& described, const CountedModel& model,
 
 }  // namespace
 
-raft::Result<CountedModel> ReadCountedModel(
-    const std::string& path, std::span<const std::string> assignments) {
-  const auto stored =
-      path.empty() ? raft::Result<Model>(DefaultModel()) : ReadModel(path);
-  if (!stored) return std::unexpected(stored.error());
-  Model searched = *stored;
+raft::Result<CountedModel> WithAssignments(
+    const Model& stored, std::span<const std::string> assignments) {
+  Model searched = stored;
   searched.states.reset();
   searched.semantics.reset();
   searched.goals.clear();
@@ -40,11 +37,11 @@ raft::Result<CountedModel> ReadCountedModel(
     }
   }
   // A count on the command line is a claim about this search and this build.
-  Model described = searched.states ? searched : *stored;
+  Model described = searched.states ? searched : stored;
   if (searched.states) described.semantics = kCountSemantics;
   if (searched.semantics) described.semantics = searched.semantics;
   return CountedModel{
-      .searched = searched, .described = described, .stored = *stored};
+      .searched = searched, .described = described, .stored = stored};
 }
 
 void SearchInstead(CountedModel& model, const Model& searched) {
@@ -61,11 +58,12 @@ CountComparison CompareCount(const CountedModel& model,
   const uint64_t states = found.counts.states;
   if (!described.states) return {};
   if (!DescribesSearch(described, model, found)) {
-    return {.message = fmt::format(
-                "the file's states={} is not compared, because {} has "
-                "changed the search",
-                *described.states,
-                model.searched.start ? "--from or --subject" : "--set")};
+    return {
+        .message = fmt::format(
+            "the file's states={} is not compared, because {} has "
+            "changed the search",
+            *described.states,
+            model.searched.start ? "--from, --ignore or --subject" : "--set")};
   }
   if (*described.states == states) return {};
   if (described.semantics == kCountSemantics) {

@@ -18,10 +18,9 @@ struct CountedModel {
   Model stored;     // The file's own model.
 };
 
-// Reads the file `path`, or takes the default model if `path` is empty, and
-// applies `assignments`. Returns the error of ReadModel or Set.
-raft::Result<CountedModel> ReadCountedModel(
-    const std::string& path, std::span<const std::string> assignments);
+// Applies `assignments` to the model of a file. Returns the error of Set.
+raft::Result<CountedModel> WithAssignments(
+    const Model& stored, std::span<const std::string> assignments);
 
 // Replaces the searched model by one with a start. A count from the command
 // line then describes that search, and the file's count does not.

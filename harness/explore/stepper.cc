@@ -23,6 +23,10 @@ bool ReadsTheNetworkOnly(Verb verb) {
          verb == Verb::kIsolate || verb == Verb::kMend;
 }
 
+invariants::Violation BackendFailed() {
+  return {std::string(kBackendError), "", "error"};
+}
+
 }  // namespace
 
 Stepper::Stepper(const Model& model, Parts& parts, std::optional<Memo> memo,
@@ -30,12 +34,16 @@ Stepper::Stepper(const Model& model, Parts& parts, std::optional<Memo> memo,
     : model_(model),
       parts_(parts),
       recipes_(recipes),
-      coupled_(model.start && model.start->coupled),
+      coupled_(!Can(model, Capability::kIndependentNodes)),
       memo_(model.setup.max_skew == 0 && !coupled_ ? std::move(memo)
                                                    : std::nullopt),
-      world_(model.setup) {}
+      world_(model.setup, {}) {
+  if (Can(model, Capability::kValues)) world_ = World(model.setup);
+  if (Can(model, Capability::kForksByReplay)) replayed_.emplace(model, parts);
+}
 
 State Stepper::First() {
+  if (replayed_) return replayed_->First();
   State state(model_.setup.total());
   const World world = FirstWorld(model_);
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
@@ -43,7 +51,7 @@ State Stepper::First() {
     RAFT_CHECK(!member.broken(), "node {} does not start: {}", id,
                member.why_broken());
   }
-  AssignWorld(model_, world, parts_, state);
+  AssignWorld(world, parts_, state);
   return state;
 }
 
@@ -131,7 +139,7 @@ const Effect* Stepper::Recall(const State& state, const Move& move,
 
 // Gives `world_` all parts of the state but its network.
 void Stepper::Load(const State& state) {
-  if (SubjectOf(model_) != nullptr) {
+  if (!Can(model_, Capability::kValues)) {
     world_ = WorldWithoutNetwork(model_, parts_, state);
     return;
   }
@@ -142,6 +150,7 @@ void Stepper::Load(const State& state) {
   const RestPart& rest = parts_.rests[state.rest()];
   world_.ghost = parts_.ghosts[state.ghost()];
   world_.clients = rest.clients;
+  world_.filter = rest.filter;
   world_.Put(rest.counts);
   world_.network.Clear();
   world_.record.history.clear();
@@ -175,8 +184,7 @@ std::optional<Effect> Stepper::Make(const State& state, const Move& move,
 Effect Stepper::TakeApart(const State& state, const Move& move,
                           raft::NodeId node) {
   Effect effect;
-  effect.replica =
-      Noted(PartKind::kReplica, AddNode(model_, world_, node, parts_));
+  effect.replica = Noted(PartKind::kReplica, AddNode(world_, node, parts_));
   effect.ghost = world_.ghost == parts_.ghosts[state.ghost()]
                      ? state.ghost()
                      : Noted(PartKind::kGhost, parts_.Add(world_.ghost));
@@ -199,8 +207,8 @@ PartId Stepper::AddRest(const State& state) {
   if (model_.setup.max_skew == 0) {
     std::fill(counts.ticks.begin(), counts.ticks.end(), 0);
   }
-  if (world_.host == nullptr && world_.clients == before.clients &&
-      counts == before.counts) {
+  if (world_.can(Capability::kValues) && world_.clients == before.clients &&
+      counts == before.counts && world_.filter == before.filter) {
     return state.rest();
   }
   return Noted(PartKind::kRest, parts_.Add(RestOf(world_, before.cut)));
@@ -301,6 +309,7 @@ Stepper::Stepped Stepper::StepNetwork(const State& state, const Move& move,
 Stepper::Stepped Stepper::StepWorld(const State& state, const Move& move,
                                     State& next) {
   ++applied_;
+  if (replayed_) return StepByReplay(state, move, next);
   World world = WorldOf(state);
   violation_ = applier_.Apply(world, NamedIn(world, parts_, move));
   if (violation_) return {.outcome = Outcome::kFell};
@@ -309,9 +318,46 @@ Stepper::Stepped Stepper::StepWorld(const State& state, const Move& move,
     return {.outcome = Outcome::kBeyond};
   }
   next.Become(state);
-  AssignWorld(model_, world, parts_, next);
+  AssignWorld(world, parts_, next);
   if (move.budget) next.Use(*move.budget);
   return {.outcome = Outcome::kMoved};
+}
+
+Stepper::Stepped Stepper::StepByReplay(const State& state, const Move& move,
+                                       State& next) {
+  World* const world = replayed_->Enter(state);
+  if (world == nullptr) {
+    violation_ = BackendFailed();
+    return {.outcome = Outcome::kFell};
+  }
+  const Action action = NamedIn(*world, parts_, move);
+  const uint64_t no_ops = world->record.no_ops;
+  violation_ = applier_.Apply(*world, action);
+  if (world->record.no_ops != no_ops) return {.outcome = Outcome::kNothing};
+  // A workload's model judges each history that a client has extended.
+  if (!violation_ && world->clients != parts_.rests[state.rest()].clients) {
+    violation_ = FinishRun(*world);
+  }
+  world_.record.milestones += world->record.milestones;
+  if (violation_ || world->network.in_flight() > model_.in_flight) {
+    replayed_->Discard();
+    return {.outcome = violation_ ? Outcome::kFell : Outcome::kBeyond};
+  }
+  next.Become(state);
+  if (move.budget) next.Use(*move.budget);
+  next = replayed_->Add(action, next);
+  return {.outcome = Outcome::kMoved};
+}
+
+std::optional<invariants::Violation> Stepper::Settle(const State& state) {
+  constexpr Action kPhase = {.verb = Verb::kSettle};
+  if (!replayed_) {
+    World world = WorldOf(state);
+    return applier_.Apply(world, kPhase);
+  }
+  World* const world = replayed_->Enter(state);
+  replayed_->Discard();
+  return world == nullptr ? BackendFailed() : applier_.Apply(*world, kPhase);
 }
 
 World Stepper::WorldOf(const State& state) const {

@@ -11,6 +11,7 @@
 #include "harness/explore/model.h"
 #include "harness/explore/parts.h"
 #include "harness/explore/recipes.h"
+#include "harness/explore/start/replayed_states.h"
 #include "harness/explore/start/start.h"
 #include "harness/explore/state.h"
 #include "harness/world/world.h"
@@ -40,8 +41,8 @@ enum class Sees : uint8_t {
 //   with a bound on skew, the clocks of others; for membership changes, ids
 //   that were in use: nothing is remembered then.
 //
-// If the nodes of a subject are coupled (see Start), Apply runs in the whole
-// world instead, and only their replies are remembered.
+// Without Capability::kIndependentNodes, Apply runs in the whole world instead.
+// With kForksByReplay, ReplayedStates supplies that world.
 //
 // One per thread; all share the parts, and may share a memo.
 class Stepper {
@@ -85,6 +86,8 @@ class Stepper {
   // A world that is as the state says; of several messages of one name on a
   // link the order is any.
   World WorldOf(const State& state) const;
+  // Runs a liveness phase from the state.
+  std::optional<invariants::Violation> Settle(const State& state);
 
   // How often Apply ran.
   uint64_t applied() const { return applied_; }
@@ -95,6 +98,7 @@ class Stepper {
  private:
   Stepped StepNetwork(const State& state, const Move& move, State& next);
   Stepped StepWorld(const State& state, const Move& move, State& next);
+  Stepped StepByReplay(const State& state, const Move& move, State& next);
   Stepped Finish(const State& state, const Move& move, raft::NodeId node,
                  const Effect& effect, State& next);
   bool GetsOnItsLink(const State& state, PartId message, uint64_t cut) const;
@@ -117,6 +121,7 @@ class Stepper {
   Recipes* const recipes_;
   const bool coupled_;
   std::optional<Memo> memo_;
+  std::optional<ReplayedStates> replayed_;
   Applier applier_;
   World world_;  // Its parts are what was looked at last.
   std::span<const PartId> sent_;

@@ -60,20 +60,49 @@ std::optional<Move> LastMove(const Search& search, Stepper& stepper,
 }
 
 // Replays a subject's counterexample in a new process, without the memo.
-void Confirm(NodeMemo& memo, const invariants::Violation& found, Trace& trace) {
+void Confirm(ReplyMemo& memo, const invariants::Violation& found,
+             Trace& trace) {
   memo.Detach();
-  Complete(trace);
-  if (trace.violation && trace.violation->invariant == found.invariant) return;
-  memo.session().Fail(
+  bool recurs = false;
+  trace.backend->Repeat([&] {
+    Complete(trace);
+    recurs = trace.violation && trace.violation->invariant == found.invariant;
+    return recurs;
+  });
+  if (recurs) return;
+  trace.backend->Fail(
       {raft::ErrorCode::kBadBytes,
        "a violation of " + found.invariant +
            " did not recur in a new process: `state_hash` merges different "
-           "states, the nodes share state, or the subject is not deterministic"});
+           "states, the nodes share state, or the subject is not "
+           "deterministic"});
+}
+
+// The state has its actions, and no symmetry has renamed it.
+Trace ReplayedTrailOf(Search& search, const Search::Fall& fall) {
+  ReplayedStates states(search.model, search.parts);
+  Trace trace = search.model.start->trace;
+  trace.strategy = "explore";
+  const World* const world = states.Enter(fall.state);
+  if (world == nullptr) return trace;
+  for (const Action& one : states.PathTo(fall.state))
+    trace.actions.push_back(one);
+  trace.actions.push_back(fall.move ? NamedIn(*world, search.parts, *fall.move)
+                                    : Action{.verb = Verb::kSettle});
+  Complete(trace);
+  if (trace.violation) return trace;
+  trace.backend->Fail({raft::ErrorCode::kBadBytes,
+                       "a violation did not recur, so the state machine or its "
+                       "workload is not deterministic"});
+  return trace;
 }
 
 }  // namespace
 
 Trace TrailOf(Search& search, const Search::Fall& fall) {
+  if (Can(search.model, Capability::kForksByReplay)) {
+    return ReplayedTrailOf(search, fall);
+  }
   Stepper stepper(search.model, search.parts);
   Keys keys(search.parts);
   State state = stepper.First();
@@ -82,7 +111,7 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
                     state, way),
              "a state of the counterexample cannot be reproduced");
   const auto& start = search.model.start;
-  Trace trace = start ? start->prefix : Trace();
+  Trace trace = start ? start->trace : Trace();
   trace.setup = search.model.setup;
   trace.strategy = "explore";
   if (fall.move) {
@@ -97,7 +126,7 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
     trace.actions.push_back(NamedIn(world, search.parts, move));
     (void)applier.Apply(world, trace.actions.back());
   }
-  if (NodeMemo* memo = SubjectOf(search.model)) {
+  if (ReplyMemo* memo = MemoOf(search.model)) {
     Confirm(*memo, *stepper.violation(), trace);
     return trace;
   }

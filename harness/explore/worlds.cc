@@ -5,16 +5,12 @@
 #include <utility>
 #include <vector>
 
-#include "harness/backends/subject/guest.h"
 #include "harness/explore/start/start.h"
 #include "raft/base/check.h"
 
 namespace harness {
 
 World FirstWorld(const Model& model) {
-  if (NodeMemo* memo = SubjectOf(model)) {
-    memo->current = model.start->node_states;
-  }
   return model.start ? model.start->world : World(model.setup);
 }
 
@@ -22,9 +18,7 @@ World WorldWithoutNetwork(const Model& model, const Parts& parts,
                           const State& state) {
   std::vector<std::shared_ptr<Member>> members;
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
-    const ReplicaPart& part = parts.replicas[state.replica(id)];
-    members.push_back(part.member);
-    if (NodeMemo* memo = SubjectOf(model)) memo->current[id] = part.node_state;
+    members.push_back(parts.replicas[state.replica(id)].member);
   }
   World world(model.setup, std::move(members));
   const RestPart& rest = parts.rests[state.rest()];
@@ -32,6 +26,8 @@ World WorldWithoutNetwork(const Model& model, const Parts& parts,
   world.clients = rest.clients;
   world.Put(rest.counts);
   world.host = rest.host;
+  world.filter = rest.filter;
+  if (model.start) world.capabilities = model.start->world.capabilities;
   world.record.history = rest.history;
   return world;
 }
@@ -54,27 +50,25 @@ void FillNetwork(const Parts& parts, const State& state, Network& network) {
   }
 }
 
-Added AddNode(const Model& model, const World& world, raft::NodeId id,
-              Parts& parts) {
-  const NodeMemo* memo = SubjectOf(model);
-  if (memo == nullptr) return parts.Add(world.Share(id));
-  return parts.Add(subject::GuestOf(world, id), memo->current[id]);
+Added AddNode(const World& world, raft::NodeId id, Parts& parts) {
+  if (world.can(Capability::kValues)) return parts.Add(world.Share(id));
+  return parts.Add(world.member(id), world.capabilities);
 }
 
 RestPart RestOf(const World& world, uint64_t cut) {
-  RestPart rest = {world.clients, world.counts(), cut, world.host};
+  RestPart rest = {world.clients, world.counts(), cut, world.filter,
+                   world.host};
   if (world.setup().max_skew == 0) std::ranges::fill(rest.counts.ticks, 0);
-  if (world.host != nullptr) rest.history = world.record.history;
+  if (!world.can(Capability::kValues)) rest.history = world.record.history;
   return rest;
 }
 
-void AssignWorld(const Model& model, const World& world, Parts& parts,
-                 State& state) {
+uint64_t AssignNodes(const World& world, Parts& parts, State& state) {
   while (!state.messages().empty()) state.Take(state.messages().back());
-  const bool ordered = model.start && model.start->ordered_links;
+  const bool ordered = world.can(Capability::kConnections);
   uint64_t cut = 0;
   for (raft::NodeId from = 1; from <= state.nodes(); ++from) {
-    state.set_replica(from, AddNode(model, world, from, parts).first);
+    state.set_replica(from, AddNode(world, from, parts).first);
     for (raft::NodeId to = 1; to <= state.nodes(); ++to) {
       if (world.network.IsCut(from, to)) cut |= LinkBit(from, to);
       const auto link = world.network.On(from, to);
@@ -87,6 +81,11 @@ void AssignWorld(const Model& model, const World& world, Parts& parts,
       }
     }
   }
+  return cut;
+}
+
+void AssignWorld(const World& world, Parts& parts, State& state) {
+  const uint64_t cut = AssignNodes(world, parts, state);
   state.set_ghost(parts.Add(world.ghost).first);
   state.set_rest(parts.Add(RestOf(world, cut)).first);
 }

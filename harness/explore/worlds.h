@@ -15,18 +15,16 @@ inline uint64_t LinkBit(raft::NodeId from, raft::NodeId to) {
   return uint64_t{1} << ((from - 1) * kMostNodes + to - 1);
 }
 
-// The nodes of a subject are in the states of NodeMemo::current. These
-// functions read that, or set it, so only the latest world may take actions.
 World FirstWorld(const Model& model);
 World WorldWithoutNetwork(const Model& model, const Parts& parts,
                           const State& state);
 void FillNetwork(const Parts& parts, const State& state, Network& network);
 
-Added AddNode(const Model& model, const World& world, raft::NodeId id,
-              Parts& parts);
+Added AddNode(const World& world, raft::NodeId id, Parts& parts);
 RestPart RestOf(const World& world, uint64_t cut);
+// Replaces the nodes and the messages of `state`, and returns the cut links.
+uint64_t AssignNodes(const World& world, Parts& parts, State& state);
 // Replaces all of `state` but its used budgets.
-void AssignWorld(const Model& model, const World& world, Parts& parts,
-                 State& state);
+void AssignWorld(const World& world, Parts& parts, State& state);
 
 }  // namespace harness

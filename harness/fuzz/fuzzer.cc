@@ -125,11 +125,12 @@ int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
   const Trace& trace = played->trace;
   if (!trace.violation) return 0;
   PrintCounts();
+  const bool needs_trace = space_->backend().can(Capability::kWorkload);
   fmt::print(stderr, "{}{} violated at action {}: {}\n",
-             trace.subject ? "" : fmt::format("{}: ", name_),
+             needs_trace ? "" : fmt::format("{}: ", name_),
              trace.violation->invariant, trace.actions.size(),
              trace.violation->evidence);
-  if (trace.subject) {
+  if (needs_trace) {
     KeepTrace(trace, trace.violation->invariant + "-fuzz.textproto");
   }
   std::abort();

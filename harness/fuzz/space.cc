@@ -8,15 +8,8 @@
 
 namespace harness {
 
-Segment ScheduleSpace::DrawSegment(Random& random) const {
-  Segment segment = {.strategy = &DrawSubjectStrategy(random)};
-  segment.weights = random.Below(UINT32_MAX);
-  segment.seed = random.Below(UINT32_MAX);
-  return segment;
-}
-
 CoreSpace::CoreSpace(Target target, FuzzFlags flags)
-    : target_(target), flags_(std::move(flags)) {}
+    : ScheduleSpace(OpenCore()), target_(target), flags_(std::move(flags)) {}
 
 Header CoreSpace::Wanted(const Header& header) const {
   return WithSet(flags_, Pinned(target_, header));
@@ -34,7 +27,6 @@ raft::Result<ClusterSettings> CoreSpace::DrawCluster(Random& random) const {
 
 Segment CoreSpace::DrawSegment(Random& random) const {
   Segment segment = ScheduleSpace::DrawSegment(random);
-  if (random.Below(2) == 0) segment.strategy = &DrawStrategy(random);
   const Mix focus = Wanted(Setup()).mix;
   if (focus != Mix::kEvery && random.Below(2) == 0) {
     segment.strategy = nullptr;
@@ -52,13 +44,6 @@ std::optional<Schedule> CoreSpace::Decode(std::string_view bytes) const {
   const Header header = DecodeHeader(bytes);
   if (bytes.size() > kScheduleMost || Wanted(header) != header) return {};
   return ExplicitSchedule(bytes);
-}
-
-raft::Result<Played> CoreSpace::Run(const Schedule& schedule, Applier& applier,
-                                    const ActionWatcher& watch) {
-  World world(schedule.cluster.setup);
-  Trace trace = Play(schedule, world, applier, watch);
-  return Played{std::move(trace), std::move(world.record)};
 }
 
 }  // namespace harness

@@ -6,44 +6,24 @@
 #include <cstdlib>
 #include <utility>
 
-#include "harness/backends/node/node_session.h"
-#include "harness/backends/subject/rules.h"
+#include "harness/backends/node/node_backend.h"
 #include "harness/strategy/byte_setup.h"
 
 namespace harness::node_sim {
 namespace {
 
-subject::Cluster SubjectCluster(const ClusterSettings& settings) {
-  subject::Cluster cluster = {settings.setup, {}};
-  cluster.settings.options = settings.options;
-  return cluster;
-}
-
 class NodeSpace final : public ScheduleSpace {
  public:
-  NodeSpace(std::shared_ptr<subject::Session> session, FuzzFlags flags)
-      : session_(std::move(session)), flags_(std::move(flags)) {}
+  NodeSpace(std::shared_ptr<Backend> backend, const FuzzFlags& flags)
+      : ScheduleSpace(std::move(backend), flags.set),
+        only_set_(flags.only_set) {}
 
   raft::Result<ClusterSettings> DrawCluster(Random& random) const override {
-    if (flags_.only_set) {
+    if (only_set_) {
       return raft::Fail(raft::ErrorCode::kBadConfig,
                         "--only-set works only for the core");
     }
-    const auto drawn = subject::DrawCluster(*session_, {}, flags_.set, random);
-    if (!drawn) return std::unexpected(drawn.error());
-    return ClusterSettings{drawn->setup, drawn->settings.options};
-  }
-
-  bool Contains(const ClusterSettings& settings) const override {
-    const subject::Hello& hello = session_->hello();
-    subject::Cluster cluster = SubjectCluster(settings);
-    subject::Cluster fixed = cluster;
-    for (const std::string& assignment : flags_.set) {
-      if (!subject::Set(hello, assignment, fixed)) return false;
-    }
-    return CheckCluster(hello, cluster) && CheckCluster(hello, fixed) &&
-           InsideAtlas(cluster.setup) && fixed.setup == cluster.setup &&
-           fixed.settings == cluster.settings;
+    return ScheduleSpace::DrawCluster(random);
   }
 
   std::optional<Schedule> Decode(std::string_view bytes) const override {
@@ -53,7 +33,7 @@ class NodeSpace final : public ScheduleSpace {
     }
     bytes.remove_prefix(std::min(bytes.size(), sizeof(seed)));
     Random random(seed);
-    const auto drawn = DrawUncombinedCluster(session_->hello(), random);
+    const auto drawn = DrawUncombinedCluster(backend(), random);
     const ClusterSettings cluster = {drawn.setup, drawn.settings.options};
     if (!Contains(cluster)) return std::nullopt;
     return Schedule{.cluster = cluster,
@@ -61,34 +41,20 @@ class NodeSpace final : public ScheduleSpace {
                     .liveness_option = 0};
   }
 
-  raft::Result<Played> Run(const Schedule& schedule, Applier& applier,
-                           const ActionWatcher& watch) override {
-    subject::Cluster cluster = SubjectCluster(schedule.cluster);
-    cluster.settings.name = session_->hello().name;
-    World world = session_->Make(cluster.setup, cluster.settings);
-    Trace trace = Play(schedule, world, applier, watch);
-    if (const auto& error = session_->error()) return std::unexpected(*error);
-    if (trace.violation) cluster.settings.inputs = session_->Inputs();
-    trace.subject = std::move(cluster.settings);
-    trace.factory = session_;
-    return Played{std::move(trace), std::move(world.record)};
-  }
-
  private:
-  std::shared_ptr<subject::Session> session_;
-  FuzzFlags flags_;
+  bool only_set_;
 };
 
 }  // namespace
 
 std::unique_ptr<ScheduleSpace> MakeNodeSpace(std::vector<Workload> workloads,
-                                             FuzzFlags flags) {
-  auto session = OpenNodeSession(std::move(workloads));
-  if (!session) {
-    fmt::print(stderr, "cannot simulate: {}\n", session.error().Text());
+                                             const FuzzFlags& flags) {
+  auto backend = OpenNodeBackend(std::move(workloads));
+  if (!backend) {
+    fmt::print(stderr, "cannot simulate: {}\n", backend.error().Text());
     std::abort();
   }
-  return std::make_unique<NodeSpace>(*std::move(session), std::move(flags));
+  return std::make_unique<NodeSpace>(*std::move(backend), flags);
 }
 
 }  // namespace harness::node_sim

@@ -1,4 +1,4 @@
-// The schedules of raft::Node, for libFuzzer and RapidCheck.
+// The schedules of raft::Node, for libFuzzer.
 #pragma once
 
 #include <memory>
@@ -11,8 +11,8 @@
 namespace harness::node_sim {
 
 // An input of explicit actions has 8 bytes for the seed that draws its cluster,
-// and then records. Aborts if a workload is invalid (see OpenNodeSession).
+// and then records. Aborts if a workload is invalid (see OpenNodeBackend).
 std::unique_ptr<ScheduleSpace> MakeNodeSpace(std::vector<Workload> workloads,
-                                             FuzzFlags flags = {});
+                                             const FuzzFlags& flags = {});
 
 }  // namespace harness::node_sim

@@ -9,10 +9,8 @@
 #include <exception>
 #include <iostream>
 
-#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/service_workload.h"
-#include "harness/backends/subject/rules.h"
-#include "harness/backends/subject/session.h"
 #include "harness/run/run.h"
 #include "harness/world/random.h"
 #include "harness/world/world.h"
@@ -24,12 +22,12 @@ namespace {
 
 constexpr uint64_t kSeeds = 64;
 
-bool PrintRun(subject::Session& session, uint64_t seed) {
+bool PrintRun(Backend& backend, uint64_t seed) {
   RunSpec spec;
   spec.seed = seed;
   Random random(seed);
-  const auto cluster = subject::DrawCluster(session, {}, {}, random).value();
-  World world = session.Make(cluster.setup, cluster.settings);
+  const auto cluster = backend.Draw({}, {}, random).value();
+  World world = backend.Start(cluster);
   const RunResult result = Runner().RunIn(world, spec, random, nullptr).value();
   if (result.violation) {
     fmt::print(stderr, "`run --set drive=node --seed {}` violates {}\n", seed,
@@ -53,10 +51,10 @@ bool PrintRun(subject::Session& session, uint64_t seed) {
 
 int main() try {
   namespace node_sim = harness::node_sim;
-  const auto session =
-      node_sim::OpenNodeSession(node_sim::ServiceWorkloads()).value();
+  const auto backend =
+      node_sim::OpenNodeBackend(node_sim::ServiceWorkloads()).value();
   for (uint64_t seed = 1; seed <= harness::kSeeds; ++seed) {
-    if (!harness::PrintRun(*session, seed)) return 1;
+    if (!harness::PrintRun(*backend, seed)) return 1;
   }
 } catch (const std::exception& error) {
   std::cerr << "cannot run the node: " << error.what() << '\n';

@@ -8,10 +8,10 @@ load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
 def _label(name):
     return Label("//harness/node_sim:" + name)
 
-def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", **kwargs):
+def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidcheck = False, **kwargs):
     """Declares three targets for the workload of harness::SimulatedWorkload.
 
-    NAME is a program with the commands run, replay, minimize and view.
+    NAME is a program with the commands run, explore, replay, minimize and view.
     NAME_test runs `runs` simulations. NAME_fuzz is a libFuzzer target: build it
     with clang and --copt=-fsanitize=fuzzer-no-link.
 
@@ -21,6 +21,7 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", **kwargs
       deps: what `srcs` need besides the simulator.
       runs: the number of runs of the test.
       size: the size of the test.
+      rapidcheck: adds that command to the program, which then needs RapidCheck.
       **kwargs: attributes of all targets, such as `visibility`.
     """
     tags = kwargs.pop("tags", [])
@@ -34,9 +35,9 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", **kwargs
     workload = [":%s_workload" % name, _label("simulator")]
     cc_binary(
         name = name,
-        srcs = [_label("program_main.cc")],
+        srcs = [_label("rapidcheck_main.cc" if rapidcheck else "program_main.cc")],
         tags = tags,
-        deps = workload,
+        deps = workload + ([Label("//harness/node_sim/rapidcheck")] if rapidcheck else []),
         **kwargs
     )
     cc_test(

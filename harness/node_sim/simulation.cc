@@ -10,17 +10,16 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/workload_files.h"
-#include "harness/backends/subject/session.h"
 #include "harness/flags/terminal.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/run/minimized.h"
 #include "harness/run/run.h"
-#include "harness/run/subject_runner.h"
 #include "harness/run/watchdog.h"
+#include "harness/trace/minimize.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
@@ -32,7 +31,7 @@
 namespace harness {
 namespace {
 
-using SessionPtr = std::shared_ptr<subject::Session>;
+using BackendPtr = std::shared_ptr<Backend>;
 
 // A test has less time than a command.
 constexpr uint64_t kReplaysInATest = 5'000;
@@ -58,14 +57,14 @@ std::string HowToRepeat(const RunSpec& run) {
 }
 
 // Minimizing takes far less time if a short run has the same violation.
-Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
-                      const RunResult& failed, double seconds) {
+Trace ShortestFailure(Runner& runner, RunSpec run, const RunResult& failed,
+                      double seconds) {
   constexpr uint64_t kShortSteps = 300;
   constexpr int kShortRuns = 200;
-  if (!failed.subject.trace || !failed.violation) {
+  if (!failed.trace || !failed.violation) {
     throw std::logic_error("a failing run has no trace");
   }
-  Trace shortest = *failed.subject.trace;
+  Trace shortest = *failed.trace;
   const std::string signature = SignatureOf(*failed.violation);
   run.steps = kShortSteps;
   minimize::Budget budget(kReplaysInATest, seconds, nullptr);
@@ -75,7 +74,7 @@ Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
     ++run.seed;
     const raft::Result<RunResult> done = runner.Run(run);
     if (!done) continue;
-    const auto& recorded = done->subject.trace;
+    const auto& recorded = done->trace;
     if (!recorded) continue;
     const Trace& trace = *recorded;
     if (trace.violation && SignatureOf(*trace.violation) == signature)
@@ -85,18 +84,18 @@ Trace ShortestFailure(SubjectRunner& runner, RunSpec run,
 }
 
 // Minimizes the failing run, stores it, and prints it.
-void ReportViolation(const SessionPtr& session, Trace trace,
+void ReportViolation(const BackendPtr& backend, Trace trace,
                      const SimulationOptions& options,
                      SimulationResult& result) {
-  trace.factory = session;
+  trace.backend = backend;
   MinimizationEnd end = MinimizationEnd::kComplete;
   if (trace.violation) {
     minimize::Budget budget(kReplaysInATest, options.minimize_seconds, nullptr);
-    if (auto minimized = subject::Minimize(*session, trace, budget)) {
+    if (auto minimized = Minimize(trace, budget)) {
       trace = *std::move(minimized);
       end = budget.end();
     }
-    session->ClearError();
+    backend->ClearError();
   }
   if (trace.violation) {
     result.evidence = trace.violation->evidence;
@@ -146,11 +145,10 @@ SimulationResult Simulate(const Workload& workload,
     return WithError(result, {raft::ErrorCode::kBadConfig,
                               "`runs` and `steps` must be at least 1"});
   }
-  const raft::Result<SessionPtr> session =
-      node_sim::OpenNodeSession({workload}, &result.undecided);
-  if (!session) return WithError(result, session.error());
-  const SubjectSpec spec = {.open = [&] { return session; }, .settings = {}};
-  SubjectRunner runner(spec);
+  const raft::Result<BackendPtr> backend =
+      node_sim::OpenNodeBackend({workload}, &result.undecided);
+  if (!backend) return WithError(result, backend.error());
+  Runner runner([&] { return backend; });
   Watchdog watchdog;
   CoverageTally coverage;
   RunSpec run;
@@ -183,7 +181,7 @@ SimulationResult Simulate(const Workload& workload,
     fmt::print(stderr, "Seed {} violates {}. Minimizing the trace ...\n",
                run.seed, result.invariant);
     ReportViolation(
-        *session, ShortestFailure(runner, run, *done, options.minimize_seconds),
+        *backend, ShortestFailure(runner, run, *done, options.minimize_seconds),
         options, result);
     if (run.parent) result.vary = ToText(*run.parent);
     fmt::print(stderr, "  run it again: {}\n", HowToRepeat(run));
@@ -215,10 +213,10 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
   SimulationResult result;
   raft::Result<Trace> trace = ReadTrace(path);
   if (!trace) return WithError(result, trace.error());
-  const raft::Result<SessionPtr> session =
-      node_sim::OpenNodeSession({workload}, &result.undecided);
-  if (!session) return WithError(result, session.error());
-  const std::string& name = (*session)->hello().name;
+  const raft::Result<BackendPtr> backend =
+      node_sim::OpenNodeBackend({workload}, &result.undecided);
+  if (!backend) return WithError(result, backend.error());
+  const std::string& name = (*backend)->info().name;
   const auto& recorded = trace->subject;
   if (!recorded || recorded->name != name) {
     return WithError(result,
@@ -229,7 +227,7 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
   watchdog.Watch("the replay", "harness::ReplayTrace with " + path,
                  DefaultWatchdogSeconds(trace->actions.size()));
   // A corrected state machine may lead to other fingerprints.
-  trace->factory = *session;
+  trace->backend = *backend;
   const Regression regression = TestRegression(*trace, 0, [] { return false; });
   trace->violation.reset();
   if (regression.result.violation) {
@@ -237,7 +235,7 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
     // A workload that is not deterministic may pass the second time.
     trace->violation = regression.result.violation;
   }
-  if (const auto& error = (*session)->error()) return WithError(result, *error);
+  if (const auto& error = (*backend)->error()) return WithError(result, *error);
   result.runs = 1;
   result.actions = trace->actions.size();
   if (regression.verdict == Regression::Verdict::kInapplicable) {

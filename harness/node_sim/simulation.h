@@ -87,8 +87,8 @@ struct SimulationResult {
                                            const std::string& path,
                                            const ReplayOptions& options);
 
-// The main function of a program with the commands run, replay, minimize, view
-// and explain of `raftproof`, for this workload.
+// The main function of a program with the commands run, explore, replay,
+// minimize, view and explain of `raftproof`, for this workload.
 int SimulationMain(const Workload& workload, int argc, char** argv);
 
 // The body of a libFuzzer target: runs the schedule that the bytes encode.

@@ -1,4 +1,6 @@
 // SimulationMain: the command line of a workload's program.
+#include "harness/node_sim/simulation_command.h"
+
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -7,19 +9,25 @@
 #include <string>
 #include <system_error>
 
-#include "harness/backends/node/node_session.h"
-#include "harness/backends/subject/session.h"
+#include "harness/backends/node/node_backend.h"
+#include "harness/explore/explore_command.h"
 #include "harness/flags/called.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
 #include "harness/node_sim/simulation.h"
 #include "harness/run/commands.h"
+#include "harness/run/random_run.h"
 #include "harness/view/view_command.h"
 #include "raft/base/version.h"
 
 namespace harness {
 
 int SimulationMain(const Workload& workload, int argc, char** argv) {
+  return SimulationMainWith(nullptr, workload, argc, argv);
+}
+
+int SimulationMainWith(AddCommand further, const Workload& workload, int argc,
+                       char** argv) {
   CLI::App app("Tests a state machine on simulated Raft nodes under faults");
   app.formatter(std::make_shared<Help>());
   app.require_subcommand(1);
@@ -27,12 +35,14 @@ int SimulationMain(const Workload& workload, int argc, char** argv) {
                                                 raft::kVersion, workload.name));
   app.footer(
       "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
-      "input, 3 interrupted.");
-  const subject::BuiltIn nodes = {
-      .open = [&] { return node_sim::OpenNodeSession({workload}); },
-      .is_only_subject = true};
+      "input, 3 interrupted or undecided.");
+  const BackendTable nodes = {
+      .by_drive = {{Drive::kNode,
+                    [&] { return node_sim::OpenNodeBackend({workload}); }}}};
   int exit_code = 0;
   AddRunCommand(app, exit_code, nodes);
+  AddExploreCommand(app, exit_code, nodes, TraceOfRandomRun);
+  if (further != nullptr) further(app, exit_code, nodes);
   AddReplayCommand(app, exit_code, nodes);
   AddMinimizeCommand(app, exit_code, nodes);
   AddViewCommand(app, exit_code, nodes);

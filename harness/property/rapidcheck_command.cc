@@ -1,6 +1,7 @@
-// The campaign engine `rapidcheck`. It prints one JSON object, which
-// harness/campaign/engines/properties.py reads.
+#include "harness/property/rapidcheck_command.h"
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <atomic>
@@ -8,19 +9,24 @@
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
-#include <exception>
 #include <filesystem>
+#include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
+#include <vector>
 
-#include "harness/backends/node/service_workload.h"
-#include "harness/flags/checked_output.h"
+#include "harness/flags/called.h"
+#include "harness/flags/plural.h"
+#include "harness/flags/shell_word.h"
+#include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
-#include "harness/fuzz/space.h"
-#include "harness/node_sim/node_space.h"
 #include "harness/property/schedule_property.h"
 #include "harness/run/watchdog.h"
+#include "harness/trace/backend_flags_command.h"
+#include "harness/trace/files.h"
 #include "harness/trace/trace.h"
+#include "harness/view/subject_words.h"
 
 namespace harness {
 namespace {
@@ -32,102 +38,177 @@ std::atomic<bool> interrupted = false;
 
 struct Options {
   uint64_t seed = 1;
-  uint64_t runs = 1000;
-  uint64_t actions = UINT64_MAX;
-  double seconds = 0;  // 0: no limit.
-  std::string folder = ".";
-};
-
-raft::Result<nlohmann::json> Store(const Counterexample& found, uint64_t seed,
-                                   const std::string& folder) {
-  const invariants::Violation& violation = found.violation;
-  fmt::print(stderr,
-             "{} violated with seed {}: {}\nshrunk from {} steps to\n{}",
-             violation.invariant, seed, violation.evidence,
-             found.generated_steps, ToText(found.schedule));
-  const std::string path = std::filesystem::absolute(
-      fmt::format("{}/{}-{}.textproto", folder, violation.invariant, seed));
-  if (auto written = WriteTrace(path, found.trace); !written) {
-    return std::unexpected(written.error());
-  }
-  return nlohmann::json{{"signature", SignatureOf(violation)},
-                        {"evidence", violation.evidence},
-                        {"seed", seed},
-                        {"trace", path}};
-}
-
-raft::Result<nlohmann::json> Search(const Options& options) {
-  CoreSpace core;
-  const auto node = node_sim::MakeNodeSpace(node_sim::ServiceWorkloads());
-  const auto end =
-      std::chrono::steady_clock::now() + Milliseconds(options.seconds);
-  Watchdog watchdog;
+  // Limits. 0: none.
   uint64_t runs = 0;
   uint64_t actions = 0;
-  nlohmann::json violation;
-  while (violation.is_null() && runs < options.runs &&
-         actions < options.actions && !interrupted &&
-         (options.seconds == 0 || std::chrono::steady_clock::now() < end)) {
-    const uint64_t seed = options.seed + runs++;
-    watchdog.Watch("the case",
-                   fmt::format("rapidcheck --seed {} --runs 1", seed),
-                   DefaultWatchdogSeconds(kPlannedSteps));
-    const raft::Result<CaseResult> result =
-        CheckCase(seed % kNodeOneIn == 0 ? *node : core, seed);
-    if (!result) return std::unexpected(result.error());
-    actions += result->actions;
-    if (const auto& found = result->counterexample) {
-      auto stored = Store(*found, seed, options.folder);
-      if (!stored) return stored;
-      violation = *stored;
-    }
-  }
-  return nlohmann::json{
-      {"runs", runs}, {"actions", actions}, {"violation", violation}};
+  double seconds = 0;
+  std::string folder = "out";
+  std::vector<std::string> set;
+  bool json = false;
+  BackendFlags backend;
+  SubjectSettings settings;
+};
+
+struct Searched {
+  uint64_t runs = 0;
+  uint64_t actions = 0;
+  std::optional<Counterexample> found;  // In the last run.
+};
+
+std::string CommandOf(const Options& options, uint64_t seed) {
+  std::string text = fmt::format("{} rapidcheck --seed {} --runs 1",
+                                 ShellWord(Called()), seed);
+  for (const std::string& one : options.set) text += " --set " + ShellWord(one);
+  return text + options.backend.AsArguments() +
+         SettingsArguments(options.settings);
 }
 
-int Main(int argc, char** argv) {
-  CheckOutputAtExit();
-  Options options;
-  CLI::App app(
-      "Checks schedules that RapidCheck generates for the core and the node, "
-      "until the first violation",
-      "rapidcheck");
-  app.footer("Exit codes: 0 no violation, 1 a violation, 2 an error.");
-  app.add_option("--seed", options.seed, "seed of the first case");
-  app.add_option("--runs", options.runs, "number of cases; default 1000")
-      ->transform(Count());
-  app.add_option("--actions", options.actions, "action limit, like 20M")
-      ->transform(Count());
-  app.add_option("--for", options.seconds, "time limit, like 30s")
-      ->transform(Time());
-  app.add_option("--out", options.folder, "directory for a failing trace")
-      ->check(CLI::ExistingDirectory);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : 2;
+// The usual one, and then the occasional one if the search has one.
+raft::Result<std::vector<ScheduleSpace>> OpenSpaces(Options& options) {
+  std::vector<ScheduleSpace> spaces;
+  for (const OpenBackend& open :
+       {options.backend.Select({}, options.set, &interrupted),
+        options.set.empty() ? options.backend.occasional() : nullptr}) {
+    if (open == nullptr) continue;
+    const auto backend = open();
+    if (!backend) return std::unexpected(backend.error());
+    Random random(options.seed);
+    const auto drawn =
+        spaces.emplace_back(*backend, options.set, options.settings)
+            .DrawCluster(random);
+    if (!drawn) return std::unexpected(drawn.error());
   }
+  return spaces;
+}
+
+raft::Result<void> Search(Options& options, Searched& searched) {
+  using Clock = std::chrono::steady_clock;
+  constexpr std::chrono::seconds kProgressEvery(10);
+  auto spaces = OpenSpaces(options);
+  if (!spaces) return std::unexpected(spaces.error());
+  if (auto made = MakeOutFolder(options.folder); !made) return made;
+  Clock::time_point shown = Clock::now();
+  const Clock::time_point end = shown + Milliseconds(options.seconds);
+  const auto has_time = [&] {
+    return !interrupted && (options.seconds == 0 || Clock::now() < end);
+  };
+  Watchdog watchdog;
+  while (!searched.found && has_time() &&
+         (options.runs == 0 || searched.runs < options.runs) &&
+         (options.actions == 0 || searched.actions < options.actions)) {
+    const uint64_t seed = options.seed + searched.runs;
+    watchdog.Watch("the case", CommandOf(options, seed),
+                   DefaultWatchdogSeconds(kPlannedSteps));
+    const raft::Result<CaseResult> result =
+        CheckCase(seed % kNodeOneIn == 0 ? spaces->back() : spaces->front(),
+                  seed, has_time);
+    if (!result) return std::unexpected(result.error());
+    ++searched.runs;
+    searched.actions += result->actions;
+    searched.found = result->counterexample;
+    if (Clock::now() - shown < kProgressEvery) continue;
+    shown = Clock::now();
+    fmt::print(stderr, "{} runs  {} actions\n", searched.runs,
+               searched.actions);
+  }
+  return {};
+}
+
+// harness/campaign/engines/properties.py reads the JSON form.
+raft::Result<void> Report(const Options& options, const Searched& searched) {
+  const std::vector<std::string>& ignored = options.settings.ignore;
+  nlohmann::json json = {{"runs", searched.runs},
+                         {"actions", searched.actions},
+                         {"ignored", ignored},
+                         {"violation", nullptr}};
+  std::string text =
+      fmt::format("{} in {}\n", Plural(searched.actions, "action"),
+                  Plural(searched.runs, "run"));
+  if (!ignored.empty())
+    text += fmt::format("ignored: {}\n", fmt::join(ignored, ", "));
+  if (const auto& found = searched.found) {
+    const invariants::Violation& violation = found->violation;
+    const uint64_t seed = options.seed + searched.runs - 1;
+    const std::string path = fmt::format("{}/{}-{}.textproto", options.folder,
+                                         violation.invariant, seed);
+    fmt::print(stderr, "shrunk from {} steps to\n{}", found->generated_steps,
+               ToText(found->schedule));
+    if (auto written = WriteTrace(path, found->trace); !written) return written;
+    json["violation"] = {{"signature", SignatureOf(violation)},
+                         {"evidence", violation.evidence},
+                         {"seed", seed},
+                         {"inside_atlas", InsideAtlas(found->trace.setup)},
+                         {"trace", std::filesystem::absolute(path).string()}};
+    text += fmt::format(
+        "{} with seed {}: {}\nsignature: {}\nrun it again: {}\n",
+        Bad(violation.invariant + " violated"), seed, violation.evidence,
+        SignatureOf(violation), CommandOf(options, seed));
+    text += found->trace.violation
+                ? fmt::format("minimize it: {} minimize {}{}\n",
+                              ShellWord(Called()), ShellWord(path),
+                              options.backend.AsArguments())
+                : "not reproducible: it did not recur in a replay\n";
+    const std::string note = FaultModelNote(found->trace.setup);
+    if (!note.empty()) text += note + "\n";
+  } else {
+    text += (interrupted ? Bad("INTERRUPTED") : Good("no violation")) + "\n";
+  }
+  if (options.json) {
+    text = json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
+           "\n";
+  }
+  fmt::print("{}", text);
+  return {};
+}
+
+int Run(Options& options) {
+  if (options.runs == 0 && options.actions == 0 && options.seconds == 0)
+    options.runs = 1000;
+  options.backend.ApplyTo(options.settings);
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
-  const raft::Result<nlohmann::json> report = Search(options);
-  if (!report) {
-    fmt::print(stderr, "rapidcheck: {}\n", report.error().Text());
+  Searched searched;
+  raft::Result<void> done = Search(options, searched);
+  if (done || done.error().code == raft::ErrorCode::kStopped)
+    done = Report(options, searched);
+  if (!done) {
+    fmt::print(stderr, "raftproof rapidcheck: {}\n", done.error().Text());
     return 2;
   }
-  fmt::print("{}\n", report->dump(-1, ' ', false,
-                                  nlohmann::json::error_handler_t::replace));
-  return report->at("violation").is_null() ? 0 : 1;
+  if (searched.found) return 1;
+  return interrupted ? 3 : 0;
 }
 
 }  // namespace
-}  // namespace harness
 
-int main(int argc, char** argv) {
-  try {
-    return harness::Main(argc, argv);
-  } catch (const std::exception& error) {
-    std::fprintf(stderr, "rapidcheck: %s\n", error.what());
-    return 2;
-  }
+void AddRapidCheckCommand(CLI::App& app, int& exit_code,
+                          const BackendTable& backends) {
+  const auto options = std::make_shared<Options>();
+  CLI::App* const command = app.add_subcommand(
+      "rapidcheck", "check schedules that RapidCheck generates and shrinks");
+  command->footer(
+      "It stops at the first violation.\nExit codes: 0 no violation, 1 a "
+      "violation, 2 bad usage or input, 3 interrupted.");
+  command->add_option("--seed", options->seed, "seed of the first case")
+      ->capture_default_str()
+      ->check([](const std::string& text) {
+        return text.starts_with('-') ? "must be 0 or more, not " + text : "";
+      });
+  command
+      ->add_option("--runs", options->runs,
+                   "number of cases; default 1000 if no other limit is given")
+      ->transform(Count());
+  command->add_option("--actions", options->actions, "action limit, like 20M")
+      ->transform(Count());
+  command->add_option("--for", options->seconds, "time limit, like 30s")
+      ->transform(Time());
+  command->add_option("--set", options->set, "name=value, as for run --set");
+  options->backend.AddTo(*command, backends);
+  command->add_option("--out", options->folder, "directory for a failing trace")
+      ->capture_default_str();
+  command->add_flag("--json", options->json,
+                    "print the report as one JSON object");
+  command->callback([options, &exit_code] { exit_code = Run(*options); });
 }
+
+}  // namespace harness

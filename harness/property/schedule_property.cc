@@ -26,10 +26,11 @@ rc::Gen<uint64_t> AnySeed() {
 rc::Seq<ClusterSettings> PlainerClusters(const ScheduleSpace& space,
                                          const ClusterSettings& cluster) {
   std::vector<ClusterSettings> plainer;
+  const Setup standard = space.backend().DefaultCluster().setup;
   for (const SetupField& field : SetupFields()) {
-    if (cluster.setup.*field.member == Setup().*field.member) continue;
+    if (cluster.setup.*field.member == standard.*field.member) continue;
     plainer.push_back(cluster);
-    plainer.back().setup.*field.member = Setup().*field.member;
+    plainer.back().setup.*field.member = standard.*field.member;
     if (!space.Contains(plainer.back())) plainer.pop_back();
   }
   return rc::seq::fromContainer(std::move(plainer));
@@ -56,11 +57,11 @@ rc::Gen<std::vector<Segment>> AnySegments(const ScheduleSpace& space) {
   };
   return rc::gen::mapcat(
       rc::gen::noShrink(rc::gen::inRange<uint64_t>(1, kSegmentsMax + 1)),
-      [draw](uint64_t count) {
+      [draw, steps = DefaultSteps(space.backend())](uint64_t count) {
         return rc::gen::container<std::vector<Segment>>(
-            count, rc::gen::apply(draw, AnySeed(),
-                                  rc::gen::inRange<uint64_t>(
-                                      0, 2 * kPlannedSteps / count)));
+            count,
+            rc::gen::apply(draw, AnySeed(),
+                           rc::gen::inRange<uint64_t>(0, 2 * steps / count)));
       });
 }
 
@@ -81,16 +82,22 @@ rc::Gen<Schedule> AnySchedule(const ScheduleSpace& space) {
 // Runs one generated schedule, and then the candidates of its shrinking.
 class Case {
  public:
-  explicit Case(ScheduleSpace& space) : space_(space) {}
+  Case(ScheduleSpace& space, const std::function<bool()>& has_time)
+      : space_(space), has_time_(has_time) {}
 
   bool Holds(const Schedule& schedule) {
     if (!result_ || runs_++ > kShrinkRunsMax) return true;
+    std::optional<Counterexample>& last = result_->counterexample;
+    // Each further hang would take the whole reply timeout.
+    if (last && (!has_time_() || last->violation.invariant == "no_hang"))
+      return true;
     raft::Result<Played> played = space_.Run(schedule, applier_, nullptr);
     if (!played) {
-      result_ = std::unexpected(played.error());
+      // A subject may be unable to run a variant of the failing cluster.
+      space_.backend().ClearError();
+      if (!last) result_ = std::unexpected(played.error());
       return true;
     }
-    std::optional<Counterexample>& last = result_->counterexample;
     if (runs_ == 1) result_->actions = played->record.actions;
     const auto violation = played->trace.violation;
     if (!violation) return true;
@@ -106,6 +113,7 @@ class Case {
 
  private:
   ScheduleSpace& space_;
+  const std::function<bool()>& has_time_;
   Applier applier_;
   uint64_t runs_ = 0;
   raft::Result<CaseResult> result_;
@@ -113,8 +121,9 @@ class Case {
 
 }  // namespace
 
-raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed) {
-  Case one(space);
+raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed,
+                                   const std::function<bool()>& has_time) {
+  Case one(space, has_time);
   rc::detail::TestParams params;
   params.seed = seed;
   params.maxSuccess = 1;
@@ -126,7 +135,7 @@ raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed) {
   raft::Result<CaseResult> result = std::move(one.result());
   if (!result) return result;
   if (auto& found = result->counterexample) {
-    Complete(found->trace);
+    Repeat(found->trace, SignatureOf(found->violation));
   } else if (!verdict.is<rc::detail::SuccessResult>()) {
     std::ostringstream why;  // RapidCheck has caught an exception.
     rc::detail::printResultMessage(verdict, why);

@@ -2,10 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 
-#include "harness/fuzz/space.h"
 #include "harness/strategy/schedule/schedule.h"
+#include "harness/strategy/schedule/space.h"
 #include "harness/trace/trace.h"
 #include "invariants/view.h"
 #include "raft/base/error.h"
@@ -14,7 +15,7 @@ namespace harness {
 
 struct Counterexample {
   Schedule schedule;                // After shrinking.
-  Trace trace;                      // Of that schedule, with fingerprints.
+  Trace trace;                      // Of that schedule, after Repeat.
   invariants::Violation violation;  // Shrinking keeps the signature.
   uint64_t generated_steps = 0;     // Before shrinking.
 };
@@ -24,8 +25,9 @@ struct CaseResult {
   std::optional<Counterexample> counterexample;
 };
 
-// Checks the one case that RapidCheck generates from `seed`. An error is the
-// space's.
-raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed);
+// Checks the one case that RapidCheck generates from `seed`. Shrinking ends
+// when `has_time` returns false. An error is the space's.
+raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed,
+                                   const std::function<bool()>& has_time);
 
 }  // namespace harness

@@ -10,7 +10,8 @@ namespace harness {
 
 void ActionPrinter::Show(uint64_t number, const Action& action,
                          const World& world) {
-  const bool no_op = world.host != nullptr && world.record.no_ops > no_ops_;
+  const bool no_op =
+      world.can(Capability::kLabels) && world.record.no_ops > no_ops_;
   no_ops_ = world.record.no_ops;
   fmt::print("{} {}{}\n", number, Describe(action), no_op ? " (no-op)" : "");
   const uint64_t nodes = world.setup().total();
@@ -21,7 +22,7 @@ void ActionPrinter::Show(uint64_t number, const Action& action,
     fmt::print("{}\n", now);
     shown_[i] = std::move(now);
   }
-  if (world.host != nullptr) ShowSent(world);
+  if (world.can(Capability::kLabels)) ShowSent(world);
 }
 
 void ActionPrinter::ShowSent(const World& world) {

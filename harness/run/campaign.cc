@@ -33,8 +33,8 @@ class Campaign {
   }
 
   void Work() {
-    Runner runner;
-    SubjectRunner subject_runner(spec_.subject);
+    Runner usual(spec_.backends.usual);
+    Runner occasional(spec_.backends.occasional);
     std::optional<Watchdog> watchdog;
     if (spec_.watched) watchdog.emplace();
     while (const auto seed = NextSeed()) {
@@ -53,14 +53,16 @@ class Campaign {
             spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
       }
       const auto began = Clock::now();
-      raft::Result<RunResult> result =
-          spec_.subject.Runs(*seed) ? subject_runner.Run(run, spec_.interrupted)
-                                    : runner.Run(run, spec_.interrupted);
+      Runner& runner = spec_.backends.IsOccasional(*seed) ? occasional : usual;
+      raft::Result<RunResult> result = runner.Run(run, spec_.interrupted);
       if (!result) return Fail(result.error());
-      // The fuzzers' format cannot encode a subject's run.
-      if (!spec_.inputs.empty() && !spec_.subject.Runs(*seed)) {
+      if (!spec_.inputs.empty() &&
+          result->capabilities.Has(Capability::kValues)) {
         const auto stored = StoreAsInput(spec_.inputs, run, *result);
-        if (!stored) return Fail(stored.error());
+        if (!stored) {
+          return Fail(
+              {raft::ErrorCode::kIo, "--inputs: " + stored.error().detail});
+        }
       }
       Add(run, *result, Since(began));
     }
@@ -121,7 +123,7 @@ class Campaign {
     if (!reasons.empty()) ++result_.runs_outside_fault_model;
     result_.outside_fault_model.insert(reasons.begin(), reasons.end());
     result_.coverage.Add(done);
-    if (spec_.subject.Runs(run.seed)) AddSubject(run, done.subject);
+    AddHangsAndNondeterminism(run, done);
     // The rates behind the required goals are those of fresh draws.
     if (spec_.requires_goals && !run.parent) AddExpected(run, done);
     if (run.parent) ++result_.variations;
@@ -135,7 +137,7 @@ class Campaign {
   }
 
   void AddExpected(const RunSpec& run, const RunResult& done) {
-    if (!spec_.subject.Runs(run.seed)) {
+    if (!done.capabilities.Has(Capability::kInputQueue)) {
       result_.expected.Add(done.setup, done.strategy, done.record.actions);
     } else if (run.pinned.size() <= 1) {  // One assignment selects the node.
       result_.expected.AddNode(done.setup, done.coverage.mechanisms,
@@ -144,12 +146,13 @@ class Campaign {
     }
   }
 
-  void AddSubject(const RunSpec& run, const SubjectResult& done) {
+  void AddHangsAndNondeterminism(const RunSpec& run, const RunResult& done) {
     hangs_ = done.hung ? hangs_ + 1 : 0;
     result_.stopped_by_hangs |= hangs_ >= kHangsInARowMax;
-    if (result_.nondeterminism.empty() && !done.nondeterminism.empty()) {
-      result_.nondeterminism = fmt::format("in the run with seed {}, {}",
-                                           run.seed, done.nondeterminism);
+    const std::string& seen = done.repetition.nondeterminism;
+    if (result_.nondeterminism.empty() && !seen.empty()) {
+      result_.nondeterminism =
+          fmt::format("in the run with seed {}, {}", run.seed, seen);
     }
   }
 
@@ -159,13 +162,14 @@ class Campaign {
     const auto rank = [](const Trace& trace) {
       return std::pair(!trace.violation, trace.actions.size());
     };
-    const std::optional<Trace>& trace = done.subject.trace;
+    const std::optional<Trace>& trace = done.trace;
     if (!trace || rank(*trace) >= rank(fallen.trace)) return;
+    fallen.replaced = true;
     fallen.seed = run.seed;
     fallen.parent = run.parent;
     fallen.violation = *done.violation;
     fallen.trace = *trace;
-    fallen.transcript = done.subject.transcript;
+    fallen.transcript = done.repetition.transcript;
   }
 
   void AddViolation(const RunSpec& run, const RunResult& done) {
@@ -177,16 +181,15 @@ class Campaign {
       KeepBetter(run, done, fallen);
       return;
     }
-    result_.fallen.push_back(
-        {.seed = run.seed,
-         .signature = signature,
-         .violation = *done.violation,
-         .actions_to_find = result_.actions,
-         .runs_to_find = result_.runs,
-         .seconds_to_find = result_.seconds,
-         .trace = done.subject.trace ? *done.subject.trace : TraceOf(run, done),
-         .transcript = done.subject.transcript,
-         .parent = run.parent});
+    result_.fallen.push_back({.seed = run.seed,
+                              .signature = signature,
+                              .violation = *done.violation,
+                              .actions_to_find = result_.actions,
+                              .runs_to_find = result_.runs,
+                              .seconds_to_find = result_.seconds,
+                              .trace = done.trace.value(),
+                              .transcript = done.repetition.transcript,
+                              .parent = run.parent});
     on_fallen_(result_.fallen.back());
   }
 

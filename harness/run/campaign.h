@@ -13,12 +13,12 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/action/backend/table.h"
 #include "harness/run/coverage_tally.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/run.h"
-#include "harness/run/subject_runner.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -39,7 +39,7 @@ struct CampaignSpec {
   // If true, each thread has a Watchdog, which installs signal handlers.
   bool watched = false;
   std::optional<double> watchdog_seconds;  // Empty: the default limit.
-  SubjectSpec subject;
+  BackendMix backends;
   // False for another Raft or state machine, whose rates nobody has measured.
   bool requires_goals = true;
   Guide guide;  // What a guided campaign knows at its start.
@@ -60,6 +60,7 @@ struct Fallen {
   Trace trace;
   std::string transcript = {};  // Of a subject, if the violation did not recur.
   std::shared_ptr<const RunRecipe> parent = nullptr;  // Of the run with `seed`.
+  bool replaced = false;  // The trace is not the one that `on_fallen` has seen.
 };
 
 // What the runs of one strategy took.

@@ -168,9 +168,7 @@ std::string Fell(const CampaignReport& report) {
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
     text += WhatFell(fallen);
-    if (report.subject) {
-      text += fmt::format("    signature: {}\n", fallen.signature);
-    }
+    text += fmt::format("    signature: {}\n", fallen.signature);
     if (!fallen.transcript.empty()) {
       text += fmt::format("    not reproducible; transcript: {}\n",
                           TranscriptPathOf(report.folder, fallen));
@@ -298,7 +296,7 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
   }
   json["not_reached"] = result.coverage.NotReached();
   json["ignored"] = result.coverage.ignored();
-  json["without"] = report.spec.subject.settings.without;
+  json["without"] = report.spec.first.settings.without;
 }
 
 void AddSubject(const SubjectStats& subject, const CampaignResult& result,
@@ -338,7 +336,7 @@ std::string TextOf(const CampaignReport& report) {
     text += TextOf(GuaranteeOf(report), report.result.runs);
   }
   text += TextOf(report.result.coverage, TerminalWidth());
-  if (const auto& off = report.spec.subject.settings.without; !off.empty()) {
+  if (const auto& off = report.spec.first.settings.without; !off.empty()) {
     text += fmt::format("\nSwitched off: {}\n", fmt::join(off, ", "));
   }
   return text + "\n" + Verdict(report) + FaultModelParagraph(report.result);

@@ -5,8 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/backends/subject/protocol/codec.h"
-#include "harness/backends/subject/protocol/protocol.h"
+#include "harness/world/printable.h"
 #include "invariants/goal_needs.h"
 
 namespace harness {
@@ -23,8 +22,8 @@ std::string ListParagraph(std::string_view title, const Items& items,
   size_t column = width;
   size_t left = items.size();
   for (const std::string& item : items) {
-    const std::string shown = subject::Printable(item, subject::kLineBytesMax) +
-                              (--left == 0 ? "\n" : ",");
+    const std::string shown =
+        Printable(item, SIZE_MAX) + (--left == 0 ? "\n" : ",");
     if (column + 1 + shown.size() > width) {
       text += "\n ";
       column = 1;

@@ -1,6 +1,5 @@
+#include "harness/action/backend/mechanisms.h"
 #include "harness/run/expected.h"
-
-#include "harness/run/run.h"
 
 namespace harness {
 namespace {
@@ -44,7 +43,7 @@ bool Allows(const Setup& setup, std::string_view strategy,
            milestone == Milestone::kReadAnswered ||
            milestone == Milestone::kCrashed;
   }
-  if (!invariants::Applies(milestone, CoverageOf(setup).mechanisms)) {
+  if (!invariants::Applies(milestone, CoreMechanisms(setup))) {
     return false;
   }
   const bool limited = (setup.unlimited & all) == 0;

@@ -11,14 +11,12 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/backends/subject/flags.h"
-#include "harness/backends/subject/protocol/names.h"
-#include "harness/backends/subject/rules.h"
 #include "harness/explore/model.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
 #include "harness/strategy/strategies.h"
+#include "harness/trace/backend_flags_command.h"
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/all.h"
@@ -216,39 +214,39 @@ int Explain(const std::vector<std::string>& words, bool json) {
   return exit_code;
 }
 
-// Prints the subject's hello, and the invariants and settings that apply to it.
-int ExplainSubject(subject::Flags& flags, bool json) {
+// Prints the backend's capabilities, and the invariants and settings that apply
+// to it.
+int ExplainSubject(BackendFlags& flags, bool json) {
   const auto fail = [](const raft::Error& error) {
     fmt::print(stderr, "raftproof explain: {}\n", error.Text());
     return 2;
   };
-  const auto session = flags.Open();
-  if (!session) return fail(session.error());
-  const subject::Hello& hello = (*session)->hello();
-  subject::Cluster cluster;
-  if (!flags.given()) cluster.setup.drive = static_cast<uint64_t>(Drive::kNode);
+  const auto opened = flags.Select({})();
+  if (!opened) return fail(opened.error());
+  const Backend& backend = **opened;
+  const Backend::Info& info = backend.info();
+  Cluster cluster = backend.DefaultCluster();
   flags.ApplyTo(cluster.settings);
-  if (auto valid = Normalize(hello, cluster); !valid)
+  if (auto valid = backend.Normalize(cluster); !valid)
     return fail(valid.error());
-  const subject::Rules rules(hello, cluster.settings);
+  const ViolationFilter filter(backend.Unchecked(cluster.settings));
   std::vector<std::string_view> can;
-  for (size_t i = 0; i < subject::kCapabilityNames.size(); ++i) {
-    if (rules.Can(static_cast<subject::Capability>(i)))
-      can.push_back(subject::kCapabilityNames[i]);
+  for (size_t i = 0; i < kCapabilityNames.size(); ++i) {
+    if (backend.capabilities(cluster.settings).Has(static_cast<Capability>(i)))
+      can.push_back(kCapabilityNames[i]);
   }
-  const std::string_view network =
-      subject::NameIn(subject::kNetworkNames, hello.network);
-  nlohmann::json report = {{"subject", hello.name},
+  const std::string_view network = info.network;
+  nlohmann::json report = {{"subject", info.name},
                            {"can", can},
                            {"network", network},
                            {"options", nlohmann::json::object()}};
-  if (!hello.implementation.empty()) {
-    report["implementation"] = hello.implementation;
+  if (!info.implementation.empty()) {
+    report["implementation"] = info.implementation;
   }
   std::string text =
       fmt::format("subject: {}\ncapabilities and faults: {}\nnetwork: {}\n",
-                  hello.name, fmt::join(can, ", "), network);
-  for (const subject::Option& option : hello.options) {
+                  info.name, fmt::join(can, ", "), network);
+  for (const Option& option : info.options) {
     std::vector<std::string> values;
     for (const auto& value : option.values) values.push_back(value.text);
     report["options"][option.name] = values;
@@ -258,14 +256,15 @@ int ExplainSubject(subject::Flags& flags, bool json) {
   std::vector<Term> terms = Terms();
   std::erase_if(terms, [&](const Term& term) {
     if (term.kind == "invariant") {
-      return !rules.Checks(term.name) ||
-             (!rules.is_library() &&
+      return filter.Ignores(term.name) ||
+             (!backend.can(Capability::kWorkload) &&
               std::ranges::count(invariants::NodeInvariants(), term.name,
                                  &invariants::Invariant::name) != 0);
     }
     return term.kind != "strategy" &&
            (term.kind != "setting" ||
-            std::ranges::count(subject::SettingNames(), term.name) == 0);
+            !backend.Takes(*std::ranges::find(SetupFields(), term.name,
+                                              &SetupField::name)));
   });
   if (!json) fmt::print("{}\n", text);
   PrintTerms(terms, json, report);
@@ -275,7 +274,7 @@ int ExplainSubject(subject::Flags& flags, bool json) {
 }  // namespace
 
 void AddExplainCommand(CLI::App& app, int& exit_code,
-                       const subject::BuiltIn& built_in) {
+                       const BackendTable& backends) {
   auto words = std::make_shared<std::vector<std::string>>();
   CLI::App* explain = app.add_subcommand(
       "explain",
@@ -284,10 +283,10 @@ void AddExplainCommand(CLI::App& app, int& exit_code,
   explain->add_option("name", *words, "names to describe; default all");
   auto json = std::make_shared<bool>(false);
   explain->add_flag("--json", *json, "print the entries as one JSON object");
-  auto flags = std::make_shared<subject::Flags>();
-  flags->AddTo(*explain, "--subject", built_in)->excludes("name");
+  auto flags = std::make_shared<BackendFlags>();
+  flags->AddTo(*explain, backends)->excludes("name");
   explain->callback([words, json, flags, &exit_code] {
-    exit_code = flags->selected() && words->empty()
+    exit_code = flags->tests_user_code() && words->empty()
                     ? ExplainSubject(*flags, *json)
                     : Explain(*words, *json);
   });

@@ -14,7 +14,6 @@
 #include <string>
 #include <system_error>
 
-#include "harness/backends/subject/flags.h"
 #include "harness/explore/certify.h"
 #include "harness/explore/model.h"
 #include "harness/flags/called.h"
@@ -24,6 +23,7 @@
 #include "harness/run/minimized.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
+#include "harness/trace/backend_flags_command.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 
@@ -51,7 +51,7 @@ struct Options {
   double seconds = 60;  // For certifying.
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
-  subject::Flags subject;
+  BackendFlags subject;
   double minimize_seconds = 0;
 };
 
@@ -148,12 +148,13 @@ int Run(Options& options) {
     return Refuse(options.path +
                   ": --out is required when the trace comes from a pipe");
   }
-  const auto session = options.subject.Attach(*trace, &interrupted);
-  if (!session) return Refuse(session.error().Text());
-  if (*session != nullptr && options.certify) {
+  const auto attached = options.subject.Attach(*trace, &interrupted);
+  if (!attached) return Refuse(attached.error().Text());
+  const bool is_fast = trace->backend->can(Capability::kValues);
+  if (!is_fast && options.certify) {
     return Refuse("--certify does not work with drive=node");
   }
-  if (*session == nullptr) {
+  if (is_fast) {
     Trace exact = *trace;
     exact.fingerprints.clear();
     if (!Replay(exact).violation) {
@@ -162,8 +163,7 @@ int Run(Options& options) {
     WarnOfAnotherOutcome(options, *trace);
   }
   CatchInterruptions();
-  auto minimized = MinimizeAloud(session->get(), *trace,
-                                 options.minimize_seconds, interrupted);
+  auto minimized = MinimizeAloud(*trace, options.minimize_seconds, interrupted);
   if (!minimized) {
     fmt::print(stderr, "raftproof minimize: {}: {}\n", options.path,
                minimized.error().Text());
@@ -183,7 +183,7 @@ int Run(Options& options) {
 }  // namespace minimize_command
 
 void AddMinimizeCommand(CLI::App& app, int& exit_code,
-                        const subject::BuiltIn& built_in) {
+                        const BackendTable& backends) {
   using namespace minimize_command;
   auto options = std::make_shared<Options>();
   CLI::App* minimize =
@@ -210,7 +210,7 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code,
   minimize->add_flag("--json", options->json,
                      "print the result as one JSON object");
   AddWatchdogOption(*minimize, options->watchdog_seconds);
-  CLI::Option* subject = options->subject.AddForTrace(*minimize, built_in);
+  CLI::Option* subject = options->subject.AddForTrace(*minimize, backends);
   subject->excludes("--certify");
   AddMinimizeTime(*minimize, options->minimize_seconds);
   minimize->callback([options, minimize, &exit_code] {

@@ -11,7 +11,6 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/backends/subject/session.h"
 #include "harness/flags/terminal.h"
 #include "harness/trace/files.h"
 #include "harness/trace/minimize.h"
@@ -42,8 +41,7 @@ std::string WithoutEnding(const std::string& path) {
 
 }  // namespace
 
-raft::Result<Minimized> MinimizeAloud(subject::Session* session,
-                                      const Trace& trace, double seconds,
+raft::Result<Minimized> MinimizeAloud(const Trace& trace, double seconds,
                                       const std::atomic<bool>& interrupted) {
   using std::chrono::steady_clock;
   const bool terminal = isatty(STDERR_FILENO) != 0;
@@ -51,7 +49,8 @@ raft::Result<Minimized> MinimizeAloud(subject::Session* session,
   steady_clock::time_point next = steady_clock::now();
   if (!terminal) next += interval;
   minimize::Budget budget(
-      session == nullptr ? minimize::kCoreReplays : minimize::kSubjectReplays,
+      BackendOf(trace)->can(Capability::kValues) ? minimize::kCoreReplays
+                                                 : minimize::kSubjectReplays,
       seconds, [&](const MinimizeProgress& progress) {
         if (steady_clock::now() >= next) {
           next = steady_clock::now() + interval;
@@ -60,9 +59,7 @@ raft::Result<Minimized> MinimizeAloud(subject::Session* session,
         }
         return !interrupted;
       });
-  raft::Result<Trace> minimized =
-      session == nullptr ? Minimize(trace, budget)
-                         : subject::Minimize(*session, trace, budget);
+  raft::Result<Trace> minimized = Minimize(trace, budget);
   if (terminal) fmt::print(stderr, "\n");
   if (!minimized) return std::unexpected(minimized.error());
   return Minimized{*std::move(minimized), budget.end()};

@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "harness/backends/subject/session.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/trace.h"
 #include "raft/base/error.h"
@@ -17,12 +16,10 @@ struct Minimized {
   MinimizationEnd end = MinimizationEnd::kComplete;
 };
 
-// Minimizes a failing trace, and shows the progress on stderr. `session` is the
-// trace's subject, or null for the core. `seconds` above 0 replaces the default
-// budget. Ends early with what it has when `interrupted` becomes true. Only a
-// subject can cause an error.
-raft::Result<Minimized> MinimizeAloud(subject::Session* session,
-                                      const Trace& trace, double seconds,
+// Minimizes a failing trace, and shows the progress on stderr. `seconds` above
+// 0 replaces the default budget. Ends early with what it has when `interrupted`
+// becomes true. Errors are those of Minimize.
+raft::Result<Minimized> MinimizeAloud(const Trace& trace, double seconds,
                                       const std::atomic<bool>& interrupted);
 
 // Follows a minimized trace's length in a report: ` (out of time; may not be

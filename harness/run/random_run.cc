@@ -3,22 +3,37 @@
 #include <utility>
 
 #include "harness/run/run.h"
+#include "harness/trace/replay.h"
 
 namespace harness {
 
-Trace TraceOfRandomRun(uint64_t seed, uint64_t steps) {
+raft::Result<Trace> TraceOfRandomRun(const Trace& like,
+                                     std::span<const std::string> pinned,
+                                     uint64_t seed, uint64_t steps) {
   RunSpec spec;
   spec.seed = seed;
   spec.steps = steps;
   spec.settles = false;
   spec.keeps_actions = true;
-  // Only a pinned setting or a named strategy can be refused.
-  RunResult result = Runner().Run(spec).value();
-  if (result.violation) return TraceOf(spec, result);
+  spec.pinned.assign(pinned.begin(), pinned.end());
+  spec.settings = ClusterOf(like).settings;
+  spec.settings.options.clear();
   Trace trace;
-  trace.setup = result.setup;
+  trace.backend = BackendOf(like);
+  Random random(seed);
+  const raft::Result<Cluster> cluster =
+      DrawCluster(*trace.backend, spec, random);
+  if (!cluster) return std::unexpected(cluster.error());
+  SetCluster(trace, *cluster);
+  World world = InitialWorld(trace);
+  // Only a named strategy can be refused.
+  RunResult result = Runner().RunIn(world, spec, random, nullptr).value();
+  trace.strategy = result.strategy;
   trace.seed = seed;
   trace.actions = std::move(result.actions);
+  if (result.violation) Confirm(trace, *result.violation);
+  if (const auto& error = trace.backend->error())
+    return std::unexpected(*error);
   return trace;
 }
 

@@ -13,8 +13,6 @@
 #include <system_error>
 #include <vector>
 
-#include "harness/backends/subject/flags.h"
-#include "harness/backends/subject/protocol/codec.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
 #include "harness/flags/shell_word.h"
@@ -23,9 +21,11 @@
 #include "harness/run/action_printer.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
+#include "harness/trace/backend_flags_command.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/world/printable.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
@@ -49,7 +49,7 @@ struct Options {
   bool json = false;
   std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
-  subject::Flags subject;
+  BackendFlags subject;
 };
 
 // How many fingerprints were compared and found equal.
@@ -63,7 +63,7 @@ void ShowSubjectDifference(const Trace& trace, const ReplayResult& result) {
     const bool recurs = result.violation && result.violation->invariant ==
                                                 trace.violation->invariant;
     fmt::print("the recorded violation of {} {} in these actions\n",
-               subject::Printable(trace.violation->invariant),
+               Printable(trace.violation->invariant),
                recurs ? "still occurs" : "does not occur");
   }
   fmt::print(
@@ -122,7 +122,8 @@ void ShowText(const Trace& trace, const ReplayResult& result,
         "fingerprints not compared: the trace has version {}, this build {}\n",
         trace.fingerprint_version, kFingerprintVersion);
   }
-  if (result.differs_at != 0 && !trace.subject) {
+  const bool is_exact = trace.backend->can(Capability::kValues);
+  if (result.differs_at != 0 && is_exact) {
     fmt::print(
         "the state differs from the recorded one after action {} of {}: {}\n",
         result.differs_at, trace.actions.size(),
@@ -131,17 +132,19 @@ void ShowText(const Trace& trace, const ReplayResult& result,
     fmt::print("{} at action {}: {}\n",
                Bad(result.violation->invariant + " violated"), result.actions,
                result.violation->evidence);
-    if (trace.subject) {
-      fmt::print("signature: {}\n", SignatureOf(*result.violation));
-    }
+    fmt::print("signature: {}\n", SignatureOf(*result.violation));
   } else {
     fmt::print("{} actions, {}\n", result.actions, Good("no violation"));
   }
-  if (result.differs_at != 0 && trace.subject) {
+  if (result.differs_at != 0 && !is_exact) {
     ShowSubjectDifference(trace, result);
   } else if (ComparesFingerprints(trace)) {
     fmt::print("{} of {} fingerprints match\n", Agreed(trace, result),
                ComparableActions(trace));
+  }
+  const Cluster cluster = ClusterOf(trace);
+  for (const std::string& name : cluster.settings.ignore) {
+    fmt::print("ignored: {}\n", Printable(name));
   }
   for (const std::string& line : contradictions) fmt::print("{}\n", line);
   if (result.no_ops != 0) {
@@ -167,13 +170,12 @@ int Refuse(const raft::Error& error) {
   return 2;
 }
 
-int RunRegression(const Options& options, const Trace& trace,
-                  const subject::Session* session) {
+int RunRegression(const Options& options, const Trace& trace) {
   using Verdict = Regression::Verdict;
-  const auto failed = [&] { return session != nullptr && session->error(); };
+  const std::optional<raft::Error>& error = trace.backend->error();
   Regression regression =
-      TestRegression(trace, options.other_seeds, [&] { return !failed(); });
-  if (failed()) return Refuse(*session->error());
+      TestRegression(trace, options.other_seeds, [&] { return !error; });
+  if (error) return Refuse(*error);
   const bool accepts = options.accept && !regression.result.violation;
   if (accepts) {
     const auto written = AcceptNoOps(options.path, regression.result.no_ops);
@@ -220,12 +222,12 @@ int Replay(Options& options) {
     return 2;
   }
   const std::optional<invariants::Violation> recorded = trace->violation;
-  const auto session = options.subject.Attach(*trace);
-  if (!session) return Refuse(session.error());
+  const auto attached = options.subject.Attach(*trace);
+  if (!attached) return Refuse(attached.error());
   if (options.regression || options.accept) {
     trace->violation = recorded;  // Also with other options, such as --ignore.
     trace->fingerprints.clear();
-    return RunRegression(options, *trace, session->get());
+    return RunRegression(options, *trace);
   }
   if (options.ignore_fingerprints) trace->fingerprints.clear();
   Watcher watch;
@@ -247,9 +249,7 @@ int Replay(Options& options) {
     };
   }
   const ReplayResult result = Replay(*trace, watch);
-  if (*session != nullptr && (*session)->error()) {
-    return Refuse(*(*session)->error());
-  }
+  if (const auto& error = trace->backend->error()) return Refuse(*error);
   const auto contradictions = Contradictions(*trace, result);
   if (options.json) {
     ShowJson(*trace, result, contradictions);
@@ -283,7 +283,7 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
 }  // namespace replay_command
 
 void AddReplayCommand(CLI::App& app, int& exit_code,
-                      const subject::BuiltIn& built_in) {
+                      const BackendTable& backends) {
   using namespace replay_command;
   auto options = std::make_shared<Options>();
   CLI::App* replay =
@@ -321,7 +321,7 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
                    "do not compare the states with the recorded ones");
   AddRegressionOptions(*replay, *options);
   AddWatchdogOption(*replay, options->watchdog_seconds);
-  options->subject.AddForTrace(*replay, built_in);
+  options->subject.AddForTrace(*replay, backends);
   replay->callback([options, replay, &exit_code] {
     options->command =
         fmt::format("{} replay {}", ShellWord(Called()), GivenOptions(*replay));

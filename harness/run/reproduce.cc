@@ -3,6 +3,7 @@
 #include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
 #include "harness/run/run.h"
+#include "harness/view/subject_words.h"
 #include "harness/world/setup.h"
 
 namespace harness {
@@ -19,6 +20,10 @@ std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
   for (const std::string& assignment : run.pinned) {
     command += " --set " + ShellWord(WithValueName(assignment));
   }
+  if (run.from) {
+    command += fmt::format(" --from {} --step {}", ShellWord(run.from_path),
+                           run.from->actions.size());
+  }
   if (run.guided) command += " --guided";
   if (run.parent) command += " --vary " + ShellWord(ToText(*run.parent));
   if (run.looks) command += " --discovery";
@@ -26,7 +31,7 @@ std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
   if (watchdog_seconds) {
     command += fmt::format(" --watchdog {}", *watchdog_seconds);
   }
-  return command;
+  return command + SettingsArguments(run.settings);
 }
 
 }  // namespace harness

@@ -12,6 +12,7 @@
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
 #include "harness/world/random.h"
+#include "invariants/subject_invariants.h"
 
 namespace harness {
 namespace {
@@ -41,7 +42,7 @@ raft::Result<std::unique_ptr<Strategy>> MakeStrategy(const RunSpec& spec,
                                                      RunRecipe& recipe) {
   constexpr uint64_t kInheritPercent = 75;
   const bool from_all =
-      world.host != nullptr || (spec.guided && random.Below(2) == 0);
+      !world.can(Capability::kValues) || (spec.guided && random.Below(2) == 0);
   const raft::Result<const StrategyRow*> chosen = Choose(spec, from_all, random);
   if (!chosen) return std::unexpected(chosen.error());
   const bool inherits =
@@ -71,6 +72,26 @@ bool IsCounted(Feature feature) {
          (domain != Domain::kNode || feature % 64 == 0);
 }
 
+RunCoverage CoverageOf(const World& world, const SubjectSettings& settings) {
+  RunCoverage coverage = {HostOf(world).mechanisms(world), settings.ignore};
+  for (const auto table :
+       {invariants::All(), invariants::SubjectInvariants()}) {
+    for (const invariants::Invariant& invariant : table) {
+      if (invariant.level == invariants::Level::kProtocol &&
+          world.filter.Ignores(invariant.name)) {
+        coverage.ignored.emplace_back(invariant.name);
+      }
+    }
+  }
+  // Reads then go through the log, as commands.
+  if (!world.can(Capability::kRead)) {
+    coverage.ignored.emplace_back("reads_are_fresh");
+  }
+  // The liveness phase demands nothing of a cluster that loses disks.
+  if (world.setup().reuse_ids != 0) coverage.ignored.emplace_back("progress");
+  return coverage;
+}
+
 }  // namespace
 
 void Runner::Look(const World& world, FeatureWatch& watch) {
@@ -88,28 +109,76 @@ std::optional<invariants::Violation> Runner::Step(World& world,
   try {
     actions_.push_back(strategy.Next(world));
   } catch (const std::exception& thrown) {
-    return ThrownBetween(world, thrown.what(), "the strategy");
+    return world.filter.Pass(
+        ThrownBetween(world, thrown.what(), "the strategy"));
   }
-  if (world.host != nullptr) world.host->Fit(world, actions_.back());
+  if (world.can(Capability::kConnections)) {
+    HostOf(world).Fit(world, actions_.back());
+  }
   if (looks_) AddMeeting(world, actions_.back(), seen_);
   return applier_.Apply(world, actions_.back());
 }
 
 raft::Result<RunResult> Runner::Run(const RunSpec& spec,
                                     const std::atomic<bool>* interrupted) {
-  Random random(spec.seed);
-  const raft::Result<Setup> setup = DrawSetup(random, spec.pinned);
-  if (!setup) return std::unexpected(setup.error());
-  ClusterSettings cluster = {*setup};
-  if (spec.parent != nullptr) {
-    if (spec.parent->cluster.is_node() || !spec.parent->cluster.options.empty()) {
-      return raft::Fail(raft::ErrorCode::kBadConfig,
-                        "the recipe is not one of the core");
+  raft::Result<RunResult> result = RunOnce(spec, interrupted);
+  if (result || result.error().code != raft::ErrorCode::kStopped) return result;
+  RunResult unfinished;
+  unfinished.cut_short = true;
+  return unfinished;
+}
+
+// A child process is also checked for determinism in runs without a violation.
+bool Runner::IsToRepeat(const RunResult& result) {
+  constexpr uint64_t kFirstRunsRepeated = 2;
+  constexpr uint64_t kRepeatOneIn = 50;
+  ++runs_;
+  if (result.violation) {
+    const auto [shortest, is_new] =
+        shortest_.try_emplace(SignatureOf(*result.violation), actions_.size());
+    if (is_new || (actions_.size() < shortest->second &&
+                   !backend_->can(Capability::kValues))) {
+      shortest->second = actions_.size();
+      return true;
     }
-    InheritSettings(spec, random, cluster);
   }
-  World world(cluster.setup);
-  return RunIn(world, spec, random, interrupted);
+  return (runs_ <= kFirstRunsRepeated || runs_ % kRepeatOneIn == 0) &&
+         !result.cut_short && !result.hung &&
+         backend_->can(Capability::kChildProcess);
+}
+
+raft::Result<RunResult> Runner::RunOnce(const RunSpec& spec,
+                                        const std::atomic<bool>* interrupted) {
+  if (backend_ == nullptr) {
+    auto opened = open_();
+    if (!opened) return std::unexpected(opened.error());
+    backend_ = *std::move(opened);
+  }
+  Random random(spec.seed);
+  raft::Result<Cluster> cluster = DrawCluster(*backend_, spec, random);
+  if (!cluster) return std::unexpected(cluster.error());
+  World world = backend_->Start(*cluster);
+  raft::Result<RunResult> result = RunIn(world, spec, random, interrupted);
+  if (!result) return result;
+  if (const auto& error = backend_->error()) return std::unexpected(*error);
+  result->hung = backend_->hung();
+  result->coverage = CoverageOf(world, cluster->settings);
+  result->recipe.cluster.options = cluster->settings.options;
+  if (!IsToRepeat(*result)) return result;
+  cluster->settings.inputs = HostOf(world).Inputs();
+  world.host.reset();  // Its nodes end before the next ones start.
+  Trace trace;
+  SetCluster(trace, *std::move(cluster));
+  trace.strategy = result->strategy;
+  trace.seed = spec.seed;
+  trace.actions = actions_;
+  trace.backend = backend_;
+  const auto& violation = result->violation;
+  result->repetition = Repeat(trace, violation ? SignatureOf(*violation) : "");
+  if (const auto& error = backend_->error()) return std::unexpected(*error);
+  trace.backend = nullptr;  // Other threads may use the trace.
+  if (violation) result->trace = std::move(trace);
+  return result;
 }
 
 raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
@@ -121,13 +190,20 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   if (!strategy) return std::unexpected(strategy.error());
   result.strategy = result.recipe.strategy->name;
   result.setup = result.recipe.cluster.setup = setup;
-  if (world.host == nullptr) result.coverage = CoverageOf(setup);
+  result.capabilities = world.capabilities;
   actions_.clear();
   seen_.clear();
   FeatureWatch watch;
   looks_ = spec.looks;
   applier_.audits = spec.audits;
-  for (uint64_t step = 0; step < spec.steps; ++step) {
+  applier_.interrupted = interrupted;
+  while (spec.from != nullptr && !result.violation &&
+         actions_.size() < spec.from->actions.size()) {
+    actions_.push_back(spec.from->actions[actions_.size()]);
+    result.violation = applier_.Apply(world, actions_.back());
+  }
+  const uint64_t steps = result.violation ? 0 : spec.steps;
+  for (uint64_t step = 0; step < steps; ++step) {
     if (interrupted != nullptr &&
         interrupted->load(std::memory_order_relaxed)) {
       result.cut_short = true;
@@ -137,6 +213,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
       result.violation = std::move(violation);
       break;
     }
+    if (world.filter.ended()) break;
     if (looks_) Look(world, watch);
   }
   if (looks_) {
@@ -150,10 +227,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
     actions_.push_back({.verb = Verb::kSettle,
-                        .option = world.host == nullptr
-                                      ? DrawSettling(spec.seed, setup, random)
-                                      : DrawHostSettling(world, random)});
-    applier_.interrupted = interrupted;
+                        .option = DrawSettling(spec.seed, world, random)});
     result.violation = applier_.Apply(world, actions_.back());
     result.cut_short = !result.violation && interrupted != nullptr &&
                        interrupted->load(std::memory_order_relaxed);
@@ -162,36 +236,6 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   result.record = std::move(world.record);
   if (result.violation || spec.keeps_actions) result.actions = actions_;
   return result;
-}
-
-void InheritSettings(const RunSpec& spec, Random& random,
-                     ClusterSettings& cluster) {
-  ClusterSettings varied = Vary(spec.parent->cluster, cluster, random);
-  for (const std::string_view assignment : spec.pinned) {
-    const std::string_view name = assignment.substr(0, assignment.find('='));
-    for (const SetupField& field : SetupFields()) {
-      if (field.name != name) continue;
-      varied.setup.*field.member = cluster.setup.*field.member;
-    }
-    for (size_t i = 0; i < cluster.options.size(); ++i) {
-      if (cluster.options[i].first != name) continue;
-      varied.options[i] = cluster.options[i];
-    }
-  }
-  if (ValidateForSubject(varied.setup) &&
-      InsideAtlas(varied.setup) == InsideAtlas(cluster.setup)) {
-    cluster = std::move(varied);
-  }
-}
-
-Trace TraceOf(const RunSpec& spec, const RunResult& result) {
-  Trace trace;
-  trace.setup = result.setup;
-  trace.strategy = result.strategy;
-  trace.seed = spec.seed;
-  trace.actions = result.actions;
-  Complete(trace);
-  return trace;
 }
 
 }  // namespace harness

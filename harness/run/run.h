@@ -3,18 +3,20 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "harness/action/apply.h"
-#include "harness/backends/subject/session.h"
+#include "harness/action/backend/backend.h"
+#include "harness/action/backend/cluster.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
-#include "harness/trace/subject_settings.h"
 #include "harness/trace/trace.h"
 #include "harness/world/random.h"
 #include "harness/world/setup.h"
@@ -29,13 +31,6 @@ struct RunCoverage {
   // The values of --ignore, and the invariants that were switched off.
   std::vector<std::string> ignored = {};
 };
-
-// Of a run of the core's backend.
-RunCoverage CoverageOf(const Setup& setup);
-
-// Of the run of a subject or of the threaded node that `session` has just made.
-RunCoverage CoverageOf(const Setup& setup, const SubjectSettings& settings,
-                       subject::Session& session);
 
 // Everything that a run depends on.
 struct RunSpec {
@@ -58,21 +53,15 @@ struct RunSpec {
   // If set, the run is a variation of this recipe. The seed decides what
   // changes; `pinned` and `strategy` still hold.
   std::shared_ptr<const RunRecipe> parent;
-};
-
-// What a run of a subject adds to its result (subject_runner.h).
-struct SubjectResult {
-  bool hung = false;
-  // The first request with another reply in a new process, if there is one.
-  std::string nondeterminism;
-  // Set if the run is the shortest so far with its violation. If the violation
-  // did not recur, the trace lacks it, and there is a transcript.
-  std::optional<Trace> trace;
-  std::string transcript;
+  SubjectSettings settings;  // Without the name and the options.
+  // If set, the run has the cluster of this trace and begins with its actions.
+  std::shared_ptr<const Trace> from;
+  std::string from_path;
 };
 
 struct RunResult {
   Setup setup;
+  Capabilities capabilities;
   std::string_view strategy;
   RunRecipe recipe;
   Record record;
@@ -87,40 +76,51 @@ struct RunResult {
   // one look in 64 only, and of whole worlds none: a list of all that campaigns
   // see must stay short.
   std::vector<Feature> features;
-  SubjectResult subject;
+  bool hung = false;  // See Backend::hung.
+  // Set for a runner's first run with this violation and, where minimization is
+  // slow, for each shorter one. It lacks a violation that did not recur.
+  std::optional<Trace> trace;
+  Backend::Repetition repetition;  // Empty unless the run was repeated.
 };
 
 // Runs one schedule. The same spec gives the same result, unless `interrupted`
 // is set meanwhile: then it ends where it is, unsettled or half settled. An
 // error if `pinned` cannot be set or leaves a setup that contradicts itself, or
 // if there is no such strategy, or none with a depth where one is given.
+// The backend's error is returned too.
 class Runner {
  public:
+  // The first run opens the backend.
+  explicit Runner(OpenBackend open = OpenCore) : open_(std::move(open)) {}
+
   raft::Result<RunResult> Run(const RunSpec& spec,
                               const std::atomic<bool>* interrupted = nullptr);
-  // The same in a given world, which ignores `spec.pinned`.
+  // The same in a given world, without a trace. It ignores `spec.pinned`.
   raft::Result<RunResult> RunIn(World& world, const RunSpec& spec,
                                 Random random,
                                 const std::atomic<bool>* interrupted);
 
  private:
+  raft::Result<RunResult> RunOnce(const RunSpec& spec,
+                                  const std::atomic<bool>* interrupted);
+  bool IsToRepeat(const RunResult& result);
   std::optional<invariants::Violation> Step(World& world, Strategy& strategy);
   void Look(const World& world, FeatureWatch& watch);
 
+  OpenBackend open_;
+  std::shared_ptr<Backend> backend_;
+  uint64_t runs_ = 0;
+  // By signature, the actions of the shortest run that was repeated.
+  std::map<std::string, size_t> shortest_;
   Applier applier_;
   bool looks_ = false;
   std::vector<Feature> seen_;  // With doubles, now and then without.
   std::vector<Action> actions_;
 };
 
-// Turns a cluster that was drawn for `spec` into a variation of its parent. The
-// cluster stays as drawn if the variation contradicts the pinned settings.
-// REQUIRES: the spec has a parent.
-void InheritSettings(const RunSpec& spec, Random& random,
-                     ClusterSettings& cluster);
-
-// The trace of a run in which something fell, fingerprints included.
-Trace TraceOf(const RunSpec& spec, const RunResult& result);
+// Returns the cluster of the run. kBadConfig.
+raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,
+                                  Random& random);
 
 // Returns a shell command that executes exactly `run`. `inputs` and
 // `watchdog_seconds` are the values of --inputs and --watchdog, or empty.

@@ -6,19 +6,15 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <atomic>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
-#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <vector>
 
-#include "harness/backends/subject/flags.h"
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
@@ -35,7 +31,10 @@
 #include "harness/run/watchdog.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
+#include "harness/trace/backend_flags_command.h"
+#include "harness/trace/files.h"
 #include "harness/world/named_values.h"
+#include "invariants/subject_invariants.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -54,9 +53,11 @@ struct Options {
   bool counters = false;
   bool no_minimize = false;
   double progress_at = 0;  // When progress was shown last, in seconds.
-  subject::Flags subject;
+  BackendFlags subject;
   double minimize_seconds = 0;
   GuideFlags guide;
+  StartFlags start;
+  bool has_steps = false;
 };
 
 std::string CommandOf(const Options& options, const Fallen& fallen) {
@@ -118,14 +119,12 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
 raft::Result<Shortened> MinimizeAndKeep(const Options& options,
                                         const Fallen& fallen) {
   Trace trace = fallen.trace;
-  std::shared_ptr<subject::Session> session;
-  if (trace.subject) {
-    auto opened = options.spec.subject.open();
-    if (!opened) return std::unexpected(opened.error());
-    trace.factory = session = *std::move(opened);
-  }
-  const auto minimized = MinimizeAloud(session.get(), trace,
-                                       options.minimize_seconds, interrupted);
+  const BackendMix& mix = options.spec.backends;
+  auto opened = mix.IsOccasional(fallen.seed) ? mix.occasional() : mix.usual();
+  if (!opened) return std::unexpected(opened.error());
+  trace.backend = *std::move(opened);
+  const auto minimized =
+      MinimizeAloud(trace, options.minimize_seconds, interrupted);
   if (!minimized) return std::unexpected(minimized.error());
   auto kept =
       Keep(minimized->trace, MinimizedPath(PathOf(options.folder, fallen)),
@@ -168,25 +167,31 @@ bool NamesNodes(std::string_view assignment) {
 }
 
 // What is wrong with the options together, in a line.
-std::string WrongIn(const Options& options) {
+std::string WrongIn(const Options& options, const Backend& backend) {
   const RunSpec& first = options.spec.first;
   std::vector<std::string_view> fields;
   for (const SetupField& field : SetupFields()) fields.push_back(field.name);
-  if (options.subject.selected()) {
-    // The names are checked when the subject has listed its options.
+  for (const Option& one : backend.info().options) fields.push_back(one.name);
+  if (options.nodes != 0 &&
+      std::ranges::count_if(first.pinned, NamesNodes) > 1) {
+    return "use either --nodes or --set nodes=, not both";
+  }
+  if (!backend.can(Capability::kLibrary)) {
+    // Backend::Set lists the few names that apply.
     for (const std::string_view one : first.pinned)
       fields.push_back(one.substr(0, one.find('=')));
   }
   if (std::string wrong = WrongNames(first.pinned, fields); !wrong.empty()) {
     return "--set: " + wrong;
   }
-  if (options.nodes != 0 && std::ranges::any_of(first.pinned, NamesNodes)) {
-    return "use either --nodes or --set nodes=, not both";
-  }
   if (first.depth && first.strategy != "pct") {
     return "--depth needs --strategy pct";
   }
-  return {};
+  Random random(first.seed);
+  const raft::Result<Cluster> cluster = DrawCluster(backend, first, random);
+  if (cluster) return {};
+  const std::string why(cluster.error().Text());
+  return first.pinned.empty() || why.starts_with("--") ? why : "--set: " + why;
 }
 
 int Report(const Options& options, const CampaignResult& result,
@@ -218,17 +223,32 @@ raft::Result<CampaignResult> RunAloud(Options& options) {
   return result;
 }
 
-int RunSubject(Options& options) {
+int Search(Options& options) {
   const auto fail = [](const raft::Error& error) {
     fmt::print(stderr, "raftproof run: {}\n", error.Text());
     return error.code == raft::ErrorCode::kStopped ? 3 : 2;
   };
-  const auto name = PrepareSubject(options.subject, options.spec);
-  if (!name) return fail(name.error());
+  CampaignSpec& spec = options.spec;
+  const auto backend = PrepareBackends(options.subject, options.start, spec);
+  if (!backend) return fail(backend.error());
+  if (std::string wrong = WrongIn(options, **backend); !wrong.empty()) {
+    return fail({raft::ErrorCode::kBadConfig, std::move(wrong)});
+  }
+  if (auto made = MakeOutFolder(options.folder); !made)
+    return fail(made.error());
+  if (!options.has_steps) spec.first.steps = DefaultSteps(**backend);
+  const std::string name = (*backend)->info().name;
+  const bool has_levels = !(*backend)->can(Capability::kValues);
   auto result = RunAloud(options);
   if (!result) return fail(result.error());
-  const SubjectStats stats = StatsOf(*name, options.subject);
-  if (auto stored = StoreSubjectViolations(options.folder, *result); !stored) {
+  const SubjectStats stats = StatsOf(name, options.subject);
+  if (has_levels) {
+    std::ranges::sort(result->fallen, {}, [](const Fallen& fallen) {
+      return std::pair(invariants::ReportedLevel(fallen.violation.invariant),
+                       fallen.runs_to_find);
+    });
+  }
+  if (auto stored = StoreViolations(options.folder, *result); !stored) {
     return fail(stored.error());
   }
   std::vector<Shortened> shortened;
@@ -240,11 +260,6 @@ int RunSubject(Options& options) {
 int Run(Options& options) {
   CampaignSpec& spec = options.spec;
   if (!options.guide.Load(spec)) return 2;
-  ChooseBuiltInRuns(options.subject, options.nodes != 0, spec);
-  if (const std::string wrong = WrongIn(options); !wrong.empty()) {
-    fmt::print(stderr, "raftproof run: {}\n", wrong);
-    return 2;
-  }
   if (options.nodes != 0) {
     spec.first.pinned.push_back(fmt::format("nodes={}", options.nodes));
   }
@@ -252,35 +267,11 @@ int Run(Options& options) {
   if (spec.time.count() == 0 && spec.runs == 0 && spec.actions == 0) {
     spec.runs = 1000;
   }
-  // Now, not when there is a trace to lose.
-  std::error_code failed;
-  std::filesystem::create_directories(options.folder, failed);
-  if (!failed && access(options.folder.c_str(), W_OK) != 0) {
-    failed = std::error_code(errno, std::generic_category());
-  }
-  if (failed) {
-    fmt::print(stderr, "raftproof run: --out: {}: {}\n", options.folder,
-               failed.message());
-    return 2;
-  }
   spec.interrupted = &interrupted;
-  spec.watched = !options.subject.given();
-  spec.requires_goals =
-      !options.subject.given() && !options.subject.built_in().is_only_subject;
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
   std::signal(SIGHUP, [](int) { interrupted = true; });
-  if (options.subject.selected()) return RunSubject(options);
-  const auto result = RunAloud(options);
-  if (!result) {
-    const bool io = result.error().code == raft::ErrorCode::kIo;
-    fmt::print(stderr, "raftproof run: {}: {}\n", io ? "--inputs" : "--set",
-               result.error().Text());
-    return 2;
-  }
-  std::vector<Shortened> shortened;
-  if (!options.no_minimize) shortened = MinimizeEach(options, *result);
-  return Report(options, *result, shortened, std::nullopt);
+  return Search(options);
 }
 
 // CLI11 alone would take -1 for the largest number there is.
@@ -318,7 +309,7 @@ std::string SetupHelp() {
 }  // namespace run_command
 
 void AddRunCommand(CLI::App& app, int& exit_code,
-                   const subject::BuiltIn& built_in) {
+                   const BackendTable& backends) {
   using namespace run_command;
   auto options = std::make_shared<Options>();
   CampaignSpec& spec = options->spec;
@@ -347,7 +338,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_option("--jobs", spec.jobs, "number of threads")
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{256}));
-  CLI::Option* subject = options->subject.AddTo(*run, "--subject", built_in);
+  CLI::Option* subject = options->subject.AddTo(*run, backends);
   run->add_option("--nodes", options->nodes, "initial voters")
       ->check(CLI::Range(uint64_t{1}, uint64_t{9}));
   run->add_option("--set", spec.first.pinned, SetupHelp());
@@ -383,11 +374,19 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   options->guide.AddTo(*run);
   AddWatchdogOption(*run, spec.watchdog_seconds);
   subject->excludes("--inputs");
+  run->add_option(
+         "--from", options->start.from,
+         "begin each run with the cluster and the actions of this trace")
+      ->excludes("--set", "--nodes", "--inputs");
+  run->add_option(
+         "--step", options->start.step,
+         "the number of those actions; by default all, or all before a "
+         "violation")
+      ->check(CLI::Range(uint64_t{0}, uint64_t{1} << 32))
+      ->needs("--from");
   AddMinimizeTime(*run, options->minimize_seconds);
   run->callback([options, run, &exit_code] {
-    if (options->subject.given() && run->count("--steps") == 0) {
-      options->spec.first.steps = kSubjectSteps;
-    }
+    options->has_steps = run->count("--steps") != 0;
     options->given = GivenOptions(*run);
     exit_code = Run(*options);
   });

@@ -1,16 +1,15 @@
-// Options that the commands share, and the parts of `raftproof run` that only
-// subjects need.
+// Options that the commands share, and the parts of `raftproof run` that
+// select and prepare its backends.
 #pragma once
 
 #include <CLI/CLI.hpp>
 #include <optional>
 #include <string>
 
-#include "harness/backends/subject/flags.h"
-#include "harness/backends/subject/session.h"
 #include "harness/flags/units.h"
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
+#include "harness/trace/backend_flags_command.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -29,29 +28,28 @@ inline void AddWatchdogOption(CLI::App& command,
 // Adds --minimize-for.
 void AddMinimizeTime(CLI::App& command, double& seconds);
 
-// A plain `raftproof run` runs raft::Node for one seed in this many.
-inline constexpr uint64_t kNodeSeedsOneIn = 16;
+struct StartFlags {
+  std::optional<std::string> from;
+  std::optional<uint64_t> step;
+};
 
-// Selects the built-in subject for all runs if `spec` sets drive=node, and for
-// a share of the seeds if neither `spec` nor --nodes narrows the campaign.
-void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
-                       CampaignSpec& spec);
-
-// Starts the subject, checks the options against it, and sets `spec.subject`.
-// Returns the subject's name. `flags` must outlive the campaign.
-raft::Result<std::string> PrepareSubject(subject::Flags& flags,
-                                         CampaignSpec& spec);
+// Sets `spec.backends`, the settings and the start of its runs, and returns the
+// usual backend, which the first thread takes over. `flags` must outlive the
+// campaign.
+raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
+                                             const StartFlags& start,
+                                             CampaignSpec& spec);
 
 // The requests and the CPU time so far. REQUIRES: no subject is running.
-SubjectStats StatsOf(std::string name, const subject::Flags& flags);
+SubjectStats StatsOf(std::string name, const BackendFlags& flags);
 
-// Sorts black-box violations first. Stores the shortest trace of each
-// violation, and the transcript of each that is not reproducible.
-raft::Result<void> StoreSubjectViolations(const std::string& folder,
-                                          CampaignResult& result);
+// Stores each trace that has replaced a longer one, and the transcript of each
+// violation that is not reproducible.
+raft::Result<void> StoreViolations(const std::string& folder,
+                                   const CampaignResult& result);
 
 // Returns what ReproduceCommand lacks for a run of --subject, or nothing.
-std::string SubjectArguments(const subject::Flags& flags,
+std::string SubjectArguments(const BackendFlags& flags,
                              const CampaignSpec& spec);
 
 }  // namespace harness

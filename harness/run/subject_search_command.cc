@@ -1,3 +1,4 @@
+#include <fmt/format.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -5,14 +6,14 @@
 #include <mutex>
 #include <utility>
 
-#include "harness/backends/subject/rules.h"
+#include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/subject_search.h"
+#include "harness/run/watchdog.h"
 #include "harness/trace/files.h"
-#include "harness/world/random.h"
+#include "harness/trace/prefix.h"
 #include "harness/world/setup.h"
-#include "invariants/subject_invariants.h"
 
 namespace harness {
 namespace {
@@ -25,6 +26,52 @@ double CpuSecondsOf(int who) {
              1e6;
 }
 
+// A plain `raftproof run` runs raft::Node for one seed in this many.
+constexpr uint64_t kNodeSeedsOneIn = 16;
+
+// The first call returns `first`, whose process is already running.
+OpenBackend Reusing(std::shared_ptr<Backend> first, OpenBackend open) {
+  struct Spare {
+    std::mutex mutex;
+    std::shared_ptr<Backend> backend;
+  };
+  const auto spare = std::make_shared<Spare>();
+  spare->backend = std::move(first);
+  return [spare,
+          open = std::move(open)]() -> raft::Result<std::shared_ptr<Backend>> {
+    if (const std::scoped_lock lock(spare->mutex); spare->backend != nullptr) {
+      return std::exchange(spare->backend, nullptr);
+    }
+    return open();
+  };
+}
+
+// Sets `from` in the first run, and returns the trace's backend.
+raft::Result<std::shared_ptr<Backend>> OpenStart(BackendFlags& flags,
+                                                 const std::string& path,
+                                                 std::optional<uint64_t> step,
+                                                 CampaignSpec& spec) {
+  Watchdog watchdog;
+  auto trace =
+      ReadWatchedTrace(path, watchdog, "the replay",
+                       ShellWord(Called()) + " replay " + ShellWord(path),
+                       spec.watchdog_seconds);
+  if (!trace) return std::unexpected(trace.error());
+  if (auto attached = flags.Attach(*trace, spec.interrupted); !attached) {
+    return std::unexpected(attached.error());
+  }
+  raft::Result<TracePrefix> prefix = PrefixOf(*trace, step);
+  if (!prefix) return std::unexpected(prefix.error());
+  for (const std::string& warning : prefix->warnings) {
+    fmt::print(stderr, "raftproof run: warning: {}\n", warning);
+  }
+  prefix->trace.backend = nullptr;  // Each thread has its own.
+  spec.first.from = std::make_shared<Trace>(prefix->trace);
+  spec.first.from_path = path;
+  spec.first.settings = ClusterOf(*trace).settings;
+  return trace->backend;
+}
+
 }  // namespace
 
 void AddMinimizeTime(CLI::App& command, double& seconds) {
@@ -35,54 +82,35 @@ void AddMinimizeTime(CLI::App& command, double& seconds) {
       ->transform(Time());
 }
 
-void ChooseBuiltInRuns(subject::Flags& flags, bool has_nodes,
-                       CampaignSpec& spec) {
-  const RunSpec& run = spec.first;
-  Setup setup;
-  if (run.parent) setup = run.parent->cluster.setup;
-  // The campaign reports invalid assignments.
-  for (const std::string& assignment : run.pinned) (void)Set(setup, assignment);
-  if (setup.drive == static_cast<uint64_t>(Drive::kNode)) flags.SelectBuiltIn();
-  if (flags.selected() || flags.built_in().open == nullptr || has_nodes ||
-      !run.pinned.empty() || !run.strategy.empty() || run.guided ||
-      run.parent) {
-    return;
-  }
-  spec.subject.open = flags.built_in().open;
-  spec.subject.one_in = kNodeSeedsOneIn;
-}
-
-raft::Result<std::string> PrepareSubject(subject::Flags& flags,
-                                         CampaignSpec& spec) {
+raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
+                                             const StartFlags& start,
+                                             CampaignSpec& spec) {
   if (flags.has_transcript() && spec.jobs > 1) {
     return raft::Fail(raft::ErrorCode::kBadConfig,
                       "--transcript needs --jobs 1");
   }
-  auto session = flags.Open(spec.interrupted);
-  if (!session) return std::unexpected(session.error());
-  flags.ApplyTo(spec.subject.settings);
-  Random random(spec.first.seed);
-  const auto cluster = subject::DrawCluster(**session, spec.subject.settings,
-                                            spec.first.pinned, random);
-  if (!cluster) return std::unexpected(cluster.error());
-  // The first thread takes over the process that is already running.
-  struct Spare {
-    std::mutex mutex;
-    std::shared_ptr<subject::Session> session;
-  };
-  const auto spare = std::make_shared<Spare>();
-  spare->session = *std::move(session);
-  spec.subject.open = [&flags, spare, interrupted = spec.interrupted]()
-      -> raft::Result<std::shared_ptr<subject::Session>> {
-    if (const std::scoped_lock lock(spare->mutex); spare->session != nullptr) {
-      return std::exchange(spare->session, nullptr);
-    }
-    return flags.Open(interrupted);
-  };
-  return cluster->settings.name;
+  RunSpec& run = spec.first;
+  flags.ApplyTo(run.settings);
+  OpenBackend open =
+      flags.Select(run.parent ? run.parent->cluster.setup : Setup(), run.pinned,
+                   spec.interrupted);
+  const auto backend =
+      start.from ? OpenStart(flags, *start.from, start.step, spec) : open();
+  if (!backend) return std::unexpected(backend.error());
+  if (run.from) open = flags.Select(run.from->setup, {}, spec.interrupted);
+  spec.backends.usual = Reusing(*backend, std::move(open));
+  if (run.pinned.empty() && run.strategy.empty() && !run.guided &&
+      !run.parent && !run.from) {
+    spec.backends.occasional = flags.occasional();
+    spec.backends.one_in = kNodeSeedsOneIn;
+  }
+  spec.watched = !(*backend)->can(Capability::kChildProcess);
+  // The rates of the goals are those of whole runs of this library.
+  spec.requires_goals = !flags.tests_user_code() && !run.from;
+  return backend->get();
 }
 
-std::string SubjectArguments(const subject::Flags& flags,
+std::string SubjectArguments(const BackendFlags& flags,
                              const CampaignSpec& spec) {
   if (!flags.given()) return "";
   std::string text = flags.AsArguments();
@@ -90,16 +118,10 @@ std::string SubjectArguments(const subject::Flags& flags,
   if (spec.first.steps == RunSpec().steps) {
     text += " --steps " + std::to_string(spec.first.steps);
   }
-  const SubjectSettings& settings = spec.subject.settings;
-  for (const std::string& one : settings.without) text += " --without " + one;
-  for (const std::string& one : settings.with) text += " --with " + one;
-  for (const std::string& one : settings.ignore) {
-    text += " --ignore " + ShellWord(one);
-  }
-  return text + (settings.black_box ? " --level black-box" : "");
+  return text;
 }
 
-SubjectStats StatsOf(std::string name, const subject::Flags& flags) {
+SubjectStats StatsOf(std::string name, const BackendFlags& flags) {
   return {.name = std::move(name),
           .requests = flags.usage().requests,
           .processes = flags.usage().processes,
@@ -107,13 +129,10 @@ SubjectStats StatsOf(std::string name, const subject::Flags& flags) {
           .subject_cpu_seconds = CpuSecondsOf(RUSAGE_CHILDREN)};
 }
 
-raft::Result<void> StoreSubjectViolations(const std::string& folder,
-                                          CampaignResult& result) {
-  std::ranges::sort(result.fallen, {}, [](const Fallen& fallen) {
-    return std::pair(invariants::ReportedLevel(fallen.violation.invariant),
-                     fallen.runs_to_find);
-  });
+raft::Result<void> StoreViolations(const std::string& folder,
+                                   const CampaignResult& result) {
   for (const Fallen& fallen : result.fallen) {
+    if (!fallen.replaced && fallen.transcript.empty()) continue;
     raft::Result<void> stored =
         WriteTrace(PathOf(folder, fallen), fallen.trace);
     if (stored && !fallen.transcript.empty()) {

@@ -137,7 +137,7 @@ bool Scenario::Faults(const World& world, NodeEvents events) {
 }
 
 bool Scenario::MaybeFail(const World& world, raft::NodeId node) {
-  if (!AbilitiesOf(world).own_faults || !OneIn(4)) return false;
+  if (!world.can(Capability::kOwnFaults) || !OneIn(4)) return false;
   const uint64_t option = random_.Below(world.member(node).fail_options());
   due_.push_front({.verb = Verb::kFail, .node = node, .option = option});
   failing_ |= NodeMask(node);
@@ -230,7 +230,7 @@ void Scenario::Call(const World& world, Verb verb, raft::NodeId node) {
 
 void Scenario::ChangeMembership(const World& world, raft::NodeId node) {
   // Subjects change one server at a time.
-  if (world.host == nullptr && OneIn(3)) {
+  if (world.can(Capability::kDirectCalls) && OneIn(3)) {
     due_.push_back(joint_changes_.Next(world));
     due_.back().node = node;
     return;
@@ -314,7 +314,7 @@ void Scenario::Split(const World& world) {
   side_ = NodeMask(challenger_);
   if (OneIn(4)) side_ |= others & random_.Next();
   side_ = GrowToMajority(side_, voters, others, random_);
-  if (AbilitiesOf(world).own_faults) MaybeFail(world, DrawNode(side_));
+  if (world.can(Capability::kOwnFaults)) MaybeFail(world, DrawNode(side_));
   if (OneIn(4)) {
     const uint64_t cut_off = side_ & ~NodeMask(DrawNode(side_));
     for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {

@@ -7,6 +7,7 @@
 #include <span>
 #include <string_view>
 
+#include "harness/action/backend/backend.h"
 #include "harness/strategy/strategy.h"
 #include "harness/world/random.h"
 #include "harness/world/setup.h"
@@ -38,5 +39,11 @@ const StrategyRow& DrawStrategy(Random& random);
 
 // The same by their `subject_share`.
 const StrategyRow& DrawSubjectStrategy(Random& random);
+
+// The default length of a run. Actions in a child process cost far more, and
+// short runs minimize better.
+inline uint64_t DefaultSteps(const Backend& backend) {
+  return backend.can(Capability::kChildProcess) ? 500 : 2000;
+}
 
 }  // namespace harness

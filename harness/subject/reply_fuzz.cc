@@ -13,10 +13,9 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
-#include "harness/backends/subject/adapter_session.h"
 #include "harness/backends/subject/protocol/codec.h"
 #include "harness/backends/subject/rules.h"
-#include "harness/backends/subject/session.h"
+#include "harness/backends/subject/subject_backend.h"
 #include "harness/strategy/random_walk.h"
 #include "harness/trace/end_of_run.h"
 #include "invariants/subject_invariants.h"
@@ -70,7 +69,7 @@ std::optional<Reply> CheckLine(std::string_view line) {
   return *std::move(reply);
 }
 
-void Drive(Session& session, uint64_t seed) {
+void Drive(SubjectBackend& backend, uint64_t seed) {
   Random random(seed);
   // A run reaches stranger states if it continues after violations.
   SubjectSettings settings;
@@ -83,10 +82,9 @@ void Drive(Session& session, uint64_t seed) {
     }
   }
   const std::vector<std::string> pinned = {"nodes=3"};
-  const raft::Result<Cluster> cluster =
-      DrawCluster(session, settings, pinned, random);
+  const raft::Result<Cluster> cluster = backend.Draw(settings, pinned, random);
   if (!cluster) return;
-  World world = session.Make(cluster->setup, cluster->settings);
+  World world = backend.Start(*cluster);
   RandomWalk walk(DefaultWeights(cluster->setup), random);
   Applier applier;
   std::optional<invariants::Violation> violation;
@@ -96,7 +94,7 @@ void Drive(Session& session, uint64_t seed) {
     world.host->Fit(world, action);
     World older = world;
     violation = applier.Apply(world, action);
-    if (violation && violation->invariant == kSubjectError) break;
+    if (violation && violation->invariant == kBackendError) break;
     applier.Apply(older, action);
     RAFT_CHECK(older.GetFingerprint() == world.GetFingerprint(),
                "a copy of the world took another course");
@@ -126,9 +124,9 @@ void CheckOutput(std::string_view output) {
       replies.push_back(*std::move(reply));
   }
   if (!hello) return;
-  const auto session = AdapterSession::Open(
+  const auto backend = SubjectBackend::Open(
       std::make_unique<RecordedSubject>(*std::move(hello), std::move(replies)));
-  Drive(**session, first.size());
+  Drive(**backend, first.size());
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <vector>
 
+#include "harness/action/apply.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
 #include "harness/trace/trace.h"
@@ -91,13 +92,6 @@ std::vector<uint32_t> OrderOfTheLog(const Record& record, lin::Part part) {
 
 }  // namespace
 
-lin::Budget BudgetOfARun() {
-  lin::Budget budget;
-  budget.steps = 2'000'000;
-  budget.bytes = 200'000'000;
-  return budget;
-}
-
 lin::History HistoryOf(const Record& record, bool named) {
   lin::History history;
   const auto value_of = [&](std::string_view text) -> Value {
@@ -155,6 +149,7 @@ std::string KeyOfConflict(const lin::History& history,
 
 std::optional<invariants::Violation> CheckHistory(World& world,
                                                   const lin::Budget& budget) {
+  if (world.filter.Ignores("linearizability")) return std::nullopt;
   Record& record = world.record;
   const lin::Model& model = *lin::FindModel("kv");
   lin::History history = HistoryOf(record, /*named=*/false);
@@ -170,9 +165,7 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     auto violation = invariants::CheckAll(step, world.ghost);
     if (!violation) return std::nullopt;
     violation->key = KeyOfConflict(told, part);
-    if (world.host == nullptr || world.host->Checks(SignatureOf(*violation))) {
-      return violation;
-    }
+    if (world.filter.Pass(violation)) return violation;
   }
   return std::nullopt;
 }
@@ -181,17 +174,14 @@ std::optional<invariants::Violation> CheckHistory(World& world,
 
 std::optional<invariants::Violation> CheckEndOfRun(World& world,
                                                    const lin::Budget& budget) {
-  if (auto violation = LookAtAll(world)) return violation;
-  if (world.host != nullptr) {
-    if (auto violation = TouchHost(world).Finish(world)) return violation;
-    if (!world.host->Checks("linearizability")) return std::nullopt;
-  }
+  if (auto violation = FinishRun(world)) return violation;
+  if (world.can(Capability::kWorkload)) return std::nullopt;
   try {
     if (auto violation = CheckHistory(world, budget)) return violation;
   } catch (const std::exception& thrown) {
     return Thrown(raft::kNone, thrown.what(), "the linearizability check");
   }
-  return CheckLeaders(world);
+  return IsOver(world) ? std::nullopt : world.filter.Pass(CheckLeaders(world));
 }
 
 }  // namespace harness

@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "harness/action/backend/history_budget.h"
 #include "harness/world/world.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/history.h"
@@ -13,10 +14,6 @@ namespace harness {
 // What the clients saw, for invariants/linearizability: values are texts if
 // `named`, and else numbers of them, which is faster.
 lin::History HistoryOf(const Record& record, bool named);
-
-// For each part of a history: far more than a run needs, and little enough not
-// to be waited for.
-lin::Budget BudgetOfARun();
 
 // Asks the nodes all that can be asked of them: what they throw falls. Checks
 // that the history of the run is linearizable: the order in which the log has

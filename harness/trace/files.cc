@@ -1,6 +1,7 @@
 #include "harness/trace/files.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -148,6 +149,17 @@ std::string_view KnownKind(std::string_view bytes) {
     if (bytes.starts_with(kind.begins)) return kind.what;
   }
   return {};
+}
+
+raft::Result<void> MakeOutFolder(const std::string& folder) {
+  std::error_code failed;
+  std::filesystem::create_directories(folder, failed);
+  if (!failed && access(folder.c_str(), W_OK) != 0) {
+    failed = std::error_code(errno, std::generic_category());
+  }
+  if (!failed) return {};
+  return raft::Fail(raft::ErrorCode::kIo,
+                    "--out: " + folder + ": " + failed.message());
 }
 
 }  // namespace harness

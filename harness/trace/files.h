@@ -33,4 +33,8 @@ bool IsMeantAsTrace(std::string_view bytes);
 // neither a trace nor a schedule, as "compressed by gzip"; else empty.
 std::string_view KnownKind(std::string_view bytes);
 
+// Creates the folder of --out before there is a trace to lose. kIo if it cannot
+// be written.
+raft::Result<void> MakeOutFolder(const std::string& folder);
+
 }  // namespace harness

@@ -1,5 +1,9 @@
 #include "harness/trace/minimize.h"
 
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "harness/trace/minimize/candidate.h"
@@ -8,48 +12,122 @@
 #include "harness/trace/replay.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
+#include "raft/base/check.h"
 
 namespace harness {
 namespace {
 
-minimize::Replayer CoreReplayer() {
-  minimize::Replayer replayer = {.replay =
-                                     [](const minimize::Candidate& candidate,
-                                        const minimize::TrialOptions& options) {
-                                       return RunTrial(
-                                           World(candidate.cluster.setup),
-                                           candidate.steps, options);
-                                     },
-                                 .settings = {},
-                                 .is_fast = true};
-  for (const SetupField& field : SetupFields()) {
-    replayer.settings.emplace_back([&field](const minimize::Candidate& from) {
-      std::vector<minimize::Cluster> clusters;
-      for (const Setup& setup : Plainer(from.cluster.setup, field)) {
-        clusters.push_back({setup, {}});
-      }
-      return clusters;
-    });
+using minimize::Candidate;
+using minimize::Shrinker;
+using minimize::TrialResult;
+
+// A failing liveness phase takes 80 election timeouts. Candidates are judged by
+// these shorter ones first.
+constexpr std::array<uint64_t, 2> kQuickTimeouts = {10, 30};
+
+class Minimization {
+ public:
+  Minimization(const Trace& trace, minimize::Budget& budget)
+      : trace_(trace), budget_(budget) {}
+
+  raft::Result<Trace> Run() {
+    if (auto valid = backend_->Normalize(best_.cluster); !valid) {
+      return std::unexpected(valid.error());
+    }
+    first_ = RunTrial(backend_->Start(best_.cluster), best_.steps, {});
+    if (const auto& error = backend_->error()) return std::unexpected(*error);
+    if (!first_.violation) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "the trace has no violation");
+    }
+    signature_ = SignatureOf(*first_.violation);
+    best_.steps = first_.steps;
+    const bool is_liveness = first_.violation->invariant == "progress";
+    for (const uint64_t timeouts : kQuickTimeouts) {
+      if (!is_liveness || replayer_.is_fast() || ReduceQuickly(timeouts)) break;
+    }
+    // The cache assumes that the nodes do not influence each other.
+    for (const bool cached : {true, false}) {
+      if (budget_.stopped()) break;
+      if (auto confirmed = Confirm(Shrink(cached)))
+        return *std::move(confirmed);
+    }
+    if (auto confirmed = Confirm(best_)) return *std::move(confirmed);
+    if (const auto& error = backend_->error()) return std::unexpected(*error);
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "the violation does not recur in a new process");
   }
-  return replayer;
-}
+
+ private:
+  Shrinker NewShrinker() {
+    first_.steps = best_.steps;
+    return {replayer_, budget_, best_.cluster, first_};
+  }
+
+  bool Fails(const Candidate& candidate) {
+    const TrialResult trial = replayer_.Replay(candidate);
+    return trial.violation && SignatureOf(*trial.violation) == signature_;
+  }
+
+  // Reduces with a short liveness phase, which may take a slow recovery for a
+  // failure. Returns false if it did: it then keeps only the steps before that.
+  bool ReduceQuickly(uint64_t timeouts) {
+    backend_->UseCache(true);
+    replayer_.liveness_rounds = timeouts * trace_.setup.election_tick;
+    Shrinker shrinker = NewShrinker();
+    const bool applies = Fails(best_);
+    if (applies) shrinker.Reduce();
+    replayer_.liveness_rounds = 0;
+    if (!applies) return false;
+    if (Fails(shrinker.best())) {
+      best_ = shrinker.best();
+      return true;
+    }
+    const std::vector<Candidate>& trail = shrinker.trail();
+    const auto end = std::ranges::partition_point(
+        trail, [this](const Candidate& one) { return Fails(one); });
+    if (end != trail.begin()) best_ = *std::prev(end);
+    return false;
+  }
+
+  Candidate Shrink(bool cached) {
+    backend_->UseCache(cached);
+    Shrinker shrinker = NewShrinker();
+    if (!replayer_.is_fast()) shrinker.Unroll();
+    shrinker.Shrink();
+    return shrinker.best();
+  }
+
+  // Returns the candidate as a trace if a new process has the violation.
+  std::optional<Trace> Confirm(const Candidate& candidate) {
+    Trace trace = WithCandidate(trace_, candidate);
+    backend_->UseCache(false);
+    backend_->ClearError();
+    Repeat(trace, signature_);
+    if (!trace.violation) return std::nullopt;
+    return trace;
+  }
+
+  const Trace& trace_;
+  minimize::Budget& budget_;
+  const std::shared_ptr<Backend> backend_ = BackendOf(trace_);
+  minimize::Replayer replayer_{*backend_, budget_};
+  Candidate best_ = minimize::CandidateOf(trace_);
+  TrialResult first_;
+  std::string signature_;
+};
 
 }  // namespace
 
 Trace Minimize(const Trace& trace, const MinimizeWatch& watch) {
   minimize::Budget budget(minimize::kCoreReplays, /*seconds=*/0, watch);
-  return Minimize(trace, budget);
+  raft::Result<Trace> minimized = Minimize(trace, budget);
+  if (!minimized) raft::PanicWith("the trace has no violation");
+  return *std::move(minimized);
 }
 
-Trace Minimize(const Trace& trace, minimize::Budget& budget) {
-  const minimize::Replayer replayer = CoreReplayer();
-  const minimize::Candidate start = minimize::CandidateOf(trace);
-  minimize::Shrinker shrinker(replayer, budget, start.cluster,
-                              replayer.replay(start, {}));
-  shrinker.Shrink();
-  Trace result = WithCandidate(trace, shrinker.best());
-  Complete(result);
-  return result;
+raft::Result<Trace> Minimize(const Trace& trace, minimize::Budget& budget) {
+  return Minimization(trace, budget).Run();
 }
 
 }  // namespace harness

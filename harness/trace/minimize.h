@@ -19,7 +19,9 @@ namespace harness {
 // something falls under `trace`.
 Trace Minimize(const Trace& trace, const MinimizeWatch& watch = {});
 
-// The same within a budget, which tells afterwards whether it sufficed.
-Trace Minimize(const Trace& trace, minimize::Budget& budget);
+// The same within a budget, which tells afterwards whether it sufficed. An
+// error is the backend's, or kBadConfig if the trace has no violation that
+// recurs.
+raft::Result<Trace> Minimize(const Trace& trace, minimize::Budget& budget);
 
 }  // namespace harness

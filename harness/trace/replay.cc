@@ -36,6 +36,7 @@ ReplayResult Run(const Trace& trace,
   }
   result.no_ops = world.record.no_ops;
   result.milestones = world.record.milestones;
+  result.inputs = HostOf(world).Inputs();
   return result;
 }
 
@@ -70,9 +71,7 @@ std::vector<std::pair<std::string, uint64_t>> Reached(
 }
 
 World InitialWorld(const Trace& trace) {
-  if (!trace.subject) return World(trace.setup);
-  RAFT_CHECK(trace.factory != nullptr, "the trace needs its subject");
-  return trace.factory->Make(trace.setup, *trace.subject);
+  return BackendOf(trace)->Start(ClusterOf(trace));
 }
 
 size_t ComparableActions(const Trace& trace) {
@@ -108,7 +107,7 @@ ReplayResult Replay(const Trace& trace, const Watcher& watch) {
             world.GetFingerprint() != trace.fingerprints[number - 1]) {
           differs_at = number;
         }
-        return differs_at == 0 || trace.subject.has_value();
+        return differs_at == 0 || !world.can(Capability::kValues);
       },
       watch);
   result.differs_at = differs_at;
@@ -168,9 +167,35 @@ void Complete(Trace& trace) {
   if (lacks_one) trace.fingerprints.clear();
   trace.actions.resize(result.actions);
   trace.violation = result.violation;
+  if (trace.subject) trace.subject->inputs = result.inputs;
   trace.no_ops = result.no_ops;
   trace.accepted_no_ops.reset();
   trace.milestones = Reached(result);
+}
+
+Backend::Repetition Repeat(Trace& trace, std::string_view signature) {
+  const std::shared_ptr<Backend> backend = BackendOf(trace);
+  trace.violation.reset();
+  return backend->Repeat([&] {
+    Trace repeated = trace;
+    Complete(repeated);
+    // An exact replay differs only by its audits, whose result is wanted.
+    const bool recurs =
+        backend->can(Capability::kValues) || signature.empty() ||
+        (repeated.violation && SignatureOf(*repeated.violation) == signature);
+    if (recurs) trace = std::move(repeated);
+    return recurs;
+  });
+}
+
+void Confirm(Trace& trace, const invariants::Violation& found) {
+  Repeat(trace, SignatureOf(found));
+  if (trace.violation) return;
+  BackendOf(trace)->Fail(
+      {raft::ErrorCode::kBadBytes,
+       fmt::format("a violation of {} did not recur in a replay, so the tested "
+                   "code is not deterministic",
+                   found.invariant)});
 }
 
 }  // namespace harness

@@ -23,6 +23,7 @@ struct ReplayResult {
   uint64_t differs_at = 0;
   uint64_t no_ops = 0;
   invariants::Milestones milestones;
+  std::vector<std::string> inputs;  // See Host::Inputs.
 };
 
 // Called after each action, numbered from 1 on, and after each of those that a
@@ -30,7 +31,7 @@ struct ReplayResult {
 using Watcher =
     std::function<void(uint64_t number, const Action&, const World&)>;
 
-// The world before the first action. REQUIRES: a subject's trace has a factory.
+// The world before the first action. REQUIRES: as for BackendOf.
 World InitialWorld(const Trace& trace);
 
 // The number of leading actions whose fingerprints this build reproduces.
@@ -58,5 +59,13 @@ std::vector<std::string> Contradictions(const Trace& trace,
 
 // Runs the actions and stores their fingerprints and results in the trace.
 void Complete(Trace& trace);
+
+// Completes the trace of the backend's last run through Backend::Repeat.
+// `signature` is that of the run's violation, or empty. If that violation does
+// not recur, the trace keeps its actions and has no violation.
+Backend::Repetition Repeat(Trace& trace, std::string_view signature);
+
+// The same, and a violation that does not recur is the backend's error.
+void Confirm(Trace& trace, const invariants::Violation& found);
 
 }  // namespace harness

@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/trace/subject_settings.h"
+#include "harness/action/backend/backend.h"
+#include "harness/action/backend/cluster.h"
 #include "harness/trace/versions.h"
 #include "harness/world/setup.h"
 #include "invariants/view.h"
@@ -30,10 +31,18 @@ struct Trace {
   uint64_t no_ops = 0;
   std::optional<uint64_t> accepted_no_ops;  // See regression.h.
   std::optional<SubjectSettings> subject;  // Absent in a run of this library.
-  // Not stored. A subject's trace needs it in order to be replayed.
-  std::shared_ptr<WorldFactory> factory;
+  std::vector<std::string>
+      ignore;  // Only without `subject`, which has its own.
+  // Not stored. A trace with `subject` needs it in order to be replayed.
+  std::shared_ptr<Backend> backend;
   friend bool operator==(const Trace&, const Trace&) = default;
 };
+
+Cluster ClusterOf(const Trace& trace);
+// REQUIRES: the backend has normalized the cluster.
+void SetCluster(Trace& trace, Cluster cluster);
+// Never null. REQUIRES: a trace with `subject` has its backend.
+std::shared_ptr<Backend> BackendOf(const Trace& trace);
 
 // The text form (textproto of trace.proto), and back. Errors name the line and
 // what was expected there; unknown fields, verbs and formats are errors.

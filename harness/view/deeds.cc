@@ -61,7 +61,7 @@ class Deeds {
     }
     if (was_.up) TellProgress();
     if (std::string list = ListChange(before_, after_);
-        !list.empty() && !frames_.of_node) {
+        !list.empty() && !frames_.can(Capability::kWorkload)) {
       deeds_.push_back(std::move(list));
     }
   }
@@ -73,7 +73,7 @@ class Deeds {
   }
 
   void TellStart() {
-    if (frames_.of_subject && is_.last_index == 0) {
+    if (frames_.can(Capability::kLabels) && is_.last_index == 0) {
       Say("is in term {}", is_.term);
     } else if (is_.last_index == 0) {
       Say("finds its disk empty");
@@ -81,7 +81,7 @@ class Deeds {
       Say("recovers term {} with a log up to entry {}", is_.term,
           is_.last_index);
     }
-    if (frames_.of_subject) TellLostState();
+    if (frames_.can(Capability::kLabels)) TellLostState();
   }
 
   // Compares a restarted node with its last state before the crash.
@@ -124,7 +124,7 @@ class Deeds {
     const bool cast = is_.vote != raft::kNone && is_.vote != id_ &&
                       (is_.vote != was_.vote || is_.term != was_.term);
     if (cast) Say("votes for node {} in term {}", is_.vote, is_.term);
-    if (frames_.of_subject) return;
+    if (frames_.can(Capability::kLabels)) return;
     for (const ShownMessage* message : sent_) {
       if (message->type == MessageType::kVoteResp) {
         if (message->reject) {
@@ -143,8 +143,8 @@ class Deeds {
     const LogChange change = LogChangeOf(frames_, number_, id_);
     if (change.compacted != 0 && step_.action.verb == Verb::kCompact) {
       Say("compacts its log up to entry {}", change.compacted);
-    } else if (change.compacted != 0 &&
-               (step_.action.verb == Verb::kSettle || frames_.of_subject)) {
+    } else if (change.compacted != 0 && (step_.action.verb == Verb::kSettle ||
+                                         frames_.can(Capability::kLabels))) {
       // The node may have taken the snapshot or received it.
       Say("replaces its log up to entry {} with a snapshot", change.compacted);
     } else if (change.compacted != 0) {
@@ -163,10 +163,10 @@ class Deeds {
 
   void TellProgress() {
     if (is_.commit > was_.commit) Say("commits up to entry {}", is_.commit);
-    if (is_.commit < was_.commit && frames_.of_subject) {
+    if (is_.commit < was_.commit && frames_.can(Capability::kLabels)) {
       Say("lowers its commit index to {}", is_.commit);
     }
-    if (is_.applied > was_.applied && !frames_.of_subject) {
+    if (is_.applied > was_.applied && frames_.can(Capability::kAppliedIndex)) {
       Say("applies {}", Entries(was_.applied + 1, is_.applied));
     }
     if (after_.unsynced > before_.unsynced && !after_.awaits_sync) {
@@ -203,7 +203,7 @@ class Deeds {
       for (const ShownMessage* message : messages) {
         targets.push_back(message->to);
         if (message->fate == Fate::kCut || message->fate == Fate::kFull ||
-            (frames_.of_subject && message->ended == number_)) {
+            (frames_.can(Capability::kLabels) && message->ended == number_)) {
           lost.push_back(message->to);
         }
       }
@@ -223,7 +223,7 @@ class Deeds {
 
   // With `@` for the receivers; empty for what was told before.
   std::string Deed(const ShownMessage& message) const {
-    if (frames_.of_subject || IsOfChunk(message, frames_) ||
+    if (frames_.can(Capability::kLabels) || IsOfChunk(message, frames_) ||
         IsTermNotice(message)) {
       const std::string phrase = Phrase(message, frames_);
       return fmt::format("sends {} {} to @", phrase[0] == 'a' ? "an" : "a",

@@ -6,7 +6,6 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/work.h"
-#include "harness/backends/subject/guest.h"
 
 namespace harness {
 namespace {
@@ -16,8 +15,7 @@ bool CompletesSync(const World& before, const World& after,
   const bool ends_the_wait = action.node == id && (action.verb == Verb::kSync ||
                                                    action.verb == Verb::kCrash);
   return AwaitsSync(before, id) && !ends_the_wait &&
-         subject::GuestOf(before, id).held() !=
-             subject::GuestOf(after, id).held();
+         before.member(id).held_output() != after.member(id).held_output();
 }
 
 // The step since which `waits` is set without a break, before step `number`.
@@ -36,16 +34,15 @@ bool RunsTheLoopToo(const Frames& frames, uint64_t number, raft::NodeId id) {
   const bool sends = std::ranges::any_of(step.sent, [&](size_t message) {
     return !frames.messages[message].copy_of;
   });
-  return frames.of_node && !IsWork(step.action.verb) && before.has_input &&
-         after.view.up &&
+  return frames.can(Capability::kInputQueue) && !IsWork(step.action.verb) &&
+         before.has_input && after.view.up &&
          (after.view != before.view || sends || !step.answered.empty());
 }
 
 }  // namespace
 
 bool AwaitsSync(const World& world, raft::NodeId id) {
-  const auto* guest = dynamic_cast<const subject::Guest*>(&world.member(id));
-  return guest != nullptr && guest->held() != nullptr;
+  return world.member(id).held_output() != nullptr;
 }
 
 std::vector<ImpliedSync> ImpliedSyncs(const World& before, const World& after,
@@ -53,11 +50,11 @@ std::vector<ImpliedSync> ImpliedSyncs(const World& before, const World& after,
   std::vector<ImpliedSync> syncs;
   for (raft::NodeId id = 1; id <= before.setup().total(); ++id) {
     if (!CompletesSync(before, after, action, id)) continue;
-    const auto reply = subject::GuestOf(before, id).held();
+    const void* const reply = before.member(id).held_output();
     // Each fsync releases at least one event.
-    for (size_t left = reply->events.size(); left > 0; --left) {
+    while (true) {
       World world = syncs.empty() ? before : syncs.back().after;
-      if (subject::GuestOf(world, id).held() != reply) break;
+      if (world.member(id).held_output() != reply || IsOver(world)) break;
       const Action sync = {.verb = Verb::kSync, .node = id};
       const bool violates = Applier().Apply(world, sync).has_value();
       syncs.push_back({sync, std::move(world), violates});

@@ -95,7 +95,8 @@ void Flights::FollowLink(const World& before, const World& after,
     const bool taken = named == i && !copies;
     if (!taken && now.size() < is.size() && is[now.size()] == was[i]) {
       now.push_back(link[i]);
-    } else if (frames_.of_subject && named != i && IsOneAction(step)) {
+    } else if (frames_.can(Capability::kLabels) && named != i &&
+               IsOneAction(step)) {
       End(link[i], Fate::kLost);  // Its connection broke.
     } else {
       const bool arrives = named == i && before.member(to).up();
@@ -104,7 +105,7 @@ void Flights::FollowLink(const World& before, const World& after,
                              : FateAt(to, after));
       // The explanation takes the first one for the action's message.
       std::vector<size_t>& ended = frames_.steps.back().ended;
-      if (frames_.of_subject && named == i)
+      if (frames_.can(Capability::kLabels) && named == i)
         std::swap(ended.front(), ended.back());
     }
   }
@@ -120,7 +121,7 @@ void Flights::FollowLink(const World& before, const World& after,
 void Flights::FollowLost(const World& before, const World& after) {
   // A beginning of a settle phase cannot be made once more without its end.
   if (frames_.steps.back().left_out) return;
-  if (after.host != nullptr) return FollowLostOfSubject(after);
+  if (!after.can(Capability::kValues)) return FollowLostOfSubject(after);
   World wide = before;
   wide.network = Widened(before.network);
   Applier().Apply(wide, frames_.steps.back().action);
@@ -155,7 +156,7 @@ void Flights::FollowLostOfSubject(const World& after) {
   }
   const bool has_implied = !shown.empty();
   uint64_t added = 0;
-  for (const raft::Message& message : after.host->lost()) {
+  for (const raft::Message& message : HostOf(after).lost()) {
     const auto same = std::ranges::find_if(shown, [&](size_t position) {
       const ShownMessage& other = frames_.messages[position];
       return other.from == message.from && other.to == message.to &&
@@ -188,7 +189,7 @@ size_t Flights::Add(const raft::Message& message, raft::NodeId from,
     shown.entries.push_back(entries_.PositionOf(entry));
   }
   if (message.snapshot != nullptr) shown.snapshot = message.snapshot->index;
-  if (frames_.of_subject) shown.last = message.reject_hint;
+  if (frames_.can(Capability::kLabels)) shown.last = message.reject_hint;
   shown.sent = frames_.steps.size() - 1;
   frames_.messages.push_back(std::move(shown));
   const size_t position = frames_.messages.size() - 1;

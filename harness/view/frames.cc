@@ -9,7 +9,6 @@
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
-#include "harness/backends/subject/protocol/protocol.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
 #include "harness/view/deferred_work.h"
@@ -53,7 +52,7 @@ class Filmer {
   Filmer(const Trace& trace, Frames& frames)
       : trace_(trace),
         frames_(frames),
-        entries_(frames.entries, frames.of_subject),
+        entries_(frames.entries, frames.can(Capability::kLabels)),
         world_(InitialWorld(trace)),
         flights_(trace.setup.total(), frames, entries_) {
     ShownStep& start = frames_.steps.emplace_back();
@@ -123,8 +122,8 @@ class Filmer {
   // Keeps the last action's calls, and the texts of its requests and responses,
   // for the next step.
   void NoteMachineCalls() {
-    if (!frames_.of_node) return;
-    for (const std::string& note : world_.host->notes()) {
+    if (!world_.can(Capability::kWorkload)) return;
+    for (const std::string& note : HostOf(world_).notes()) {
       if (note.starts_with('[')) call_texts_.push_back(note);
       if (!note.starts_with(kMachineCallPrefix)) continue;
       machine_calls_.push_back(note.substr(kMachineCallPrefix.size()));
@@ -165,9 +164,9 @@ class Filmer {
     const raft::NodeId id = FailedNode(violation);
     if (!before.Knows(id) || before.member(id).broken()) return;
     step.failed = id;
-    step.failure = violation.invariant == "no_hang"         ? "hangs"
-                   : frames_.of_subject && !frames_.of_node ? "dies"
-                                                            : "panics";
+    step.failure = violation.invariant == "no_hang"        ? "hangs"
+                   : world_.can(Capability::kChildProcess) ? "dies"
+                                                           : "panics";
   }
 
   // Completes and adds a step that led from `before` to `after`.
@@ -193,8 +192,9 @@ class Filmer {
       }
     }
     step.notes = std::exchange(call_texts_, {});
-    if (after.host != nullptr && IsOneAction(step)) {
-      step.notes.assign(after.host->notes().begin(), after.host->notes().end());
+    if (IsOneAction(step)) {
+      step.notes.assign(HostOf(after).notes().begin(),
+                        HostOf(after).notes().end());
     }
     step.machine_calls = std::exchange(machine_calls_, {});
     frames_.steps.push_back(std::move(step));
@@ -205,13 +205,6 @@ class Filmer {
     } else if (!latent_ || latent_->what.invariant != violation->invariant) {
       latent_ = {*violation, frames_.steps.size() - 1, false};
     }
-  }
-
-  // A copy that the rest of a running liveness phase does not change.
-  World Copy() const {
-    World copy = world_;
-    if (copy.host != nullptr) copy.host = copy.host->Clone();
-    return copy;
   }
 
   // Makes a settle phase happen that fails, and shows its last actions. Those
@@ -233,7 +226,7 @@ class Filmer {
     const auto film = [&](ShownStep step) {
       FilmAction(filmed, std::move(step),
                  done == parts.size() ? in_last : nullptr);
-      filmed = Copy();
+      filmed = Fork(world_);
       beats = false;
     };
     const auto begin = [&] {
@@ -256,7 +249,7 @@ class Filmer {
         // Not yet all that is one step?
         if (!is_last && parts[done].shows != Shows::kMuch) return;
         if (!beats && (!is_last || now.round == shown_round)) {
-          filmed = Copy();
+          filmed = Fork(world_);
           return;
         }
       }
@@ -344,10 +337,9 @@ std::string_view Name(Fate fate) {
 Frames FramesOf(const Trace& trace, std::string title) {
   Frames frames;
   frames.title = std::move(title);
-  frames.of_subject = trace.subject.has_value();
-  frames.of_node = trace.setup.drive == static_cast<uint64_t>(Drive::kNode);
-  frames.setup = frames.of_subject ? DescribeSubjectRun(trace)
-                                   : DescribeWithNames(trace.setup);
+  frames.capabilities =
+      BackendOf(trace)->capabilities(ClusterOf(trace).settings);
+  frames.setup = DescribeCluster(ClusterOf(trace));
   frames.fault_model_note = FaultModelNote(trace.setup);
   frames.origin = OriginOf(trace);
   frames.nodes = trace.setup.total();

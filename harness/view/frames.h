@@ -159,8 +159,8 @@ struct Frames {
   std::string replay;
   // What is said of step 0; empty: how all simulated clusters begin.
   std::string beginning;
-  bool of_subject = false;
-  bool of_node = false;  // The subject is raft::Node.
+  Capabilities capabilities = kCoreCapabilities;  // Of the backend.
+  bool can(Capability one) const { return capabilities.Has(one); }
   // Lines that explain a liveness violation (stall.h).
   std::vector<std::string> stall;
   size_t nodes = 0;

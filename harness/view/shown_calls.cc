@@ -46,7 +46,7 @@ void ShownCalls::AddTo(Frames& frames, const World& end) const {
     call.client = event.client;
     call.sequence = event.sequence;
     call.text = DescribeCommand(event.command);
-    if (frames.of_subject) {
+    if (frames.can(Capability::kLabels)) {
       call.text +=
           fmt::format(" [{}]", CommandNumber(event.client, event.sequence));
     }
@@ -57,7 +57,7 @@ void ShownCalls::AddTo(Frames& frames, const World& end) const {
     call.answer = DescribeOutcome(event.command, event.outcome);
     frames.steps[call.answered_at].answered.push_back(position);
   }
-  if (frames.of_node) UseSubjectTexts(frames);
+  if (frames.can(Capability::kWorkload)) UseSubjectTexts(frames);
   MarkAbandoned(frames);
 }
 

@@ -50,7 +50,7 @@ ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
   node.unsynced = member.unsynced();
   if (member.on_files()) node.loses_below = member.crash_options() - 1;
   node.unsure = member.unsure();
-  if (world.host != nullptr) {
+  if (world.can(Capability::kLabels)) {
     const auto list = world.member(id).commands();
     node.list.assign(list.begin(), list.end());
     node.awaits_sync = AwaitsSync(world, id);
@@ -65,8 +65,7 @@ ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
   raft::EntryList log;
   member.Entries(low, end, log);
   for (const raft::Entry& entry : log) {
-    node.log.push_back(entries.PositionOf(
-        world.host == nullptr ? entry : world.host->Shown(entry)));
+    node.log.push_back(entries.PositionOf(HostOf(world).Shown(entry)));
   }
   return node;
 }

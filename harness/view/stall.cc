@@ -37,7 +37,7 @@ std::string FinalStateOf(const World& world, raft::NodeId id) {
   const raft::IdList& voters = member.membership().voters;
   return fmt::format(
       "{}. It has applied {}, and {}.", text,
-      world.host == nullptr
+      world.can(Capability::kAppliedIndex)
           ? fmt::format("index {}", view.applied)
           : Plural(world.member(id).commands().size(), "command"),
       voters.empty()
@@ -46,13 +46,13 @@ std::string FinalStateOf(const World& world, raft::NodeId id) {
 }
 
 // As a subject labels its messages.
-ShownMessage LabelsOf(const raft::Message& message, bool of_subject) {
+ShownMessage LabelsOf(const raft::Message& message, bool is_label) {
   ShownMessage labels;
   labels.type = message.type;
   labels.term = message.term;
   labels.index = message.index;
   labels.reject = message.reject;
-  if (of_subject) {
+  if (is_label) {
     labels.last = message.reject_hint;
   } else if (message.snapshot != nullptr) {
     labels.last = message.snapshot->index;
@@ -70,7 +70,7 @@ void StallNotes::Remember(const World& now) {
   for (size_t link = 0; link < oldest_.size(); ++link) {
     const auto messages = now.network.On(link / nodes + 1, link % nodes + 1);
     if (messages.empty()) continue;
-    oldest_[link] = LabelsOf(messages.front(), now.host != nullptr);
+    oldest_[link] = LabelsOf(messages.front(), now.can(Capability::kLabels));
   }
 }
 

@@ -76,7 +76,7 @@ class Teller {
                            : fmt::format("Node {} {}.", node, Listed(deeds));
     }
     std::string text = opening.text;
-    if (step_.resumes != 0 && frames_.of_node) {
+    if (step_.resumes != 0 && frames_.can(Capability::kInputQueue)) {
       text += fmt::format(
           ". The loop of node {} handles this and the input queued since step "
           "{}{}{}",
@@ -97,13 +97,14 @@ class Teller {
 
   // What follows when no deed shows: much of what a node notes does not.
   std::string_view NothingSeen() const {
-    if (frames_.of_node) return "";  // An input waits for the loop.
+    if (frames_.can(Capability::kInputQueue))
+      return "";  // An input waits for the loop.
     const bool violates = frames_.violation && !frames_.violation->stored &&
                           frames_.violation->step == number_;
     if (violates || !step_.notes.empty()) return "";
     switch (step_.action.verb) {
       case Verb::kDeliver:
-        return !frames_.of_subject &&
+        return !frames_.can(Capability::kLabels) &&
                        IsLate(frames_.messages[step_.ended.front()])
                    ? " and ignores it"
                    : ", with no visible effect";
@@ -202,7 +203,8 @@ class Teller {
       case Verb::kChange:
         return Request("to " + Change());
       case Verb::kCompact:
-        if (frames_.of_subject) return Request("to take a snapshot");
+        if (!frames_.can(Capability::kDirectCalls))
+          return Request("to take a snapshot");
         return {fmt::format("node {} takes a snapshot", action.node), true};
       case Verb::kTransfer:
         return Request(

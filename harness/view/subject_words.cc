@@ -10,10 +10,9 @@
 #include <vector>
 
 #include "harness/action/host.h"
-#include "harness/backends/subject/protocol/codec.h"
-#include "harness/backends/subject/protocol/protocol.h"
 #include "harness/flags/shell_word.h"
 #include "harness/view/words.h"
+#include "harness/world/printable.h"
 #include "harness/world/setup.h"
 #include "raft/describe/name.h"
 
@@ -22,8 +21,8 @@ namespace {
 
 // Subjects label every other message as kProp.
 bool IsUnlabelled(const ShownMessage& message, const Frames& frames) {
-  return message.type == raft::MessageType::kProp && frames.of_subject &&
-         !frames.of_node;
+  return message.type == raft::MessageType::kProp &&
+         !frames.can(Capability::kLibrary);
 }
 
 // False if the node's clock only advanced, or if it did something else first.
@@ -109,24 +108,30 @@ std::string CommandWords(std::span<const uint64_t> commands) {
 
 }  // namespace
 
-std::string DescribeSubjectRun(const Trace& trace) {
-  const SubjectSettings settings = trace.subject.value_or(SubjectSettings());
+std::string SettingsArguments(const SubjectSettings& settings) {
+  std::string text;
+  for (const std::string& name : settings.without) text += " --without " + name;
+  for (const std::string& name : settings.ignore) {
+    text += " --ignore " + ShellWord(name);
+  }
+  for (const std::string& name : settings.with) text += " --with " + name;
+  return text + (settings.black_box ? " --level black-box" : "");
+}
+
+std::string DescribeCluster(const Cluster& cluster) {
+  const SubjectSettings& settings = cluster.settings;
   std::string text = settings.name + ":";
-  if (const std::string setup = DescribeWithNames(trace.setup);
+  if (const std::string setup = DescribeWithNames(cluster.setup);
       !setup.empty()) {
     text += " " + setup;
   }
   for (const auto& [name, value] : settings.options) {
     text += fmt::format(" {}={}", name, value);
   }
-  for (const std::string& name : settings.without) text += " --without " + name;
-  for (const std::string& name : settings.ignore) {
-    text += " --ignore " + ShellWord(name);
-  }
-  for (const std::string& name : settings.with) text += " --with " + name;
-  if (settings.black_box) text += " --level black-box";
+  text += SettingsArguments(settings);
+  if (settings.name.empty()) text.erase(0, 2);
   if (text.ends_with(':')) text.pop_back();
-  return subject::Printable(text, 2000);
+  return Printable(text, 2000);
 }
 
 void UseSubjectTexts(Frames& frames) {
@@ -162,14 +167,14 @@ void UseSubjectTexts(Frames& frames) {
 }
 
 std::string SubjectOpening(const Frames& frames, uint64_t number) {
-  if (!frames.of_subject) return {};
+  if (!frames.can(Capability::kLabels)) return {};
   const ShownStep& step = frames.steps[number];
   const Action& action = step.action;
   if (action.verb == Verb::kSync && step.resumes != 0) {
     return fmt::format("node {} completes its fsync from step {}", action.node,
                        NumberOf(frames.steps[step.resumes]));
   }
-  if (!frames.of_node) return TickOpening(frames, number);
+  if (!frames.can(Capability::kInputQueue)) return TickOpening(frames, number);
   switch (action.verb) {
     case Verb::kReady:
       return fmt::format("node {} runs its loop", action.node);

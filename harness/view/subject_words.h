@@ -9,8 +9,10 @@
 
 namespace harness {
 
-// The subject's name, the settings and the options. REQUIRES: trace.subject.
-std::string DescribeSubjectRun(const Trace& trace);
+// --without, --ignore, --with and --level, each after a space.
+std::string SettingsArguments(const SubjectSettings& settings);
+// The backend's name, the settings and the options.
+std::string DescribeCluster(const Cluster& cluster);
 
 // As Phrase and Label in words.h, from the labels of a subject's message.
 std::string SubjectPhrase(const ShownMessage& message, const Frames& frames);

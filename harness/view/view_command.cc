@@ -13,12 +13,12 @@
 #include <system_error>
 #include <vector>
 
-#include "harness/backends/subject/flags.h"
 #include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
+#include "harness/trace/backend_flags_command.h"
 #include "harness/trace/files.h"
 #include "harness/view/frames.h"
 #include "harness/view/html.h"
@@ -42,7 +42,7 @@ struct Options {
   bool text = false;
   bool mermaid = false;
   bool story = false;
-  subject::Flags subject;
+  BackendFlags subject;
 };
 
 int Refuse(std::string_view why) {
@@ -56,15 +56,15 @@ std::string NameOf(const std::string& path) {
 
 raft::Result<Frames> FramesOfTrace(const std::string& text,
                                    const std::string& path,
-                                   subject::Flags& flags) {
+                                   BackendFlags& flags) {
   auto trace = ParseTraceOrBytes(text, path);
   if (!trace) return std::unexpected(trace.error());
-  const auto session = flags.Attach(*trace);
-  if (!session) return std::unexpected(session.error());
-  Frames frames = FramesOf(*trace, NameOf(path));
-  if (*session != nullptr && (*session)->error()) {
-    return std::unexpected(*(*session)->error());
+  if (auto attached = flags.Attach(*trace); !attached) {
+    return std::unexpected(attached.error());
   }
+  Frames frames = FramesOf(*trace, NameOf(path));
+  if (const auto& error = trace->backend->error())
+    return std::unexpected(*error);
   frames.replay = fmt::format("{} replay {}{} --verbose", ShellWord(Called()),
                               ShellWord(path), flags.AsArguments());
   return frames;
@@ -140,7 +140,7 @@ int View(Options& options) {
 }  // namespace
 
 void AddViewCommand(CLI::App& app, int& exit_code,
-                    const subject::BuiltIn& built_in) {
+                    const BackendTable& backends) {
   auto options = std::make_shared<Options>();
   CLI::App* view = app.add_subcommand("view",
                                       "show a trace or a cluster's recordings "
@@ -162,7 +162,7 @@ void AddViewCommand(CLI::App& app, int& exit_code,
                  "print a Mermaid sequence diagram");
   view->add_flag("--story", options->story,
                  "print an explanation of each step");
-  options->subject.AddForTrace(*view, built_in);
+  options->subject.AddForTrace(*view, backends);
   view->callback([options, &exit_code] { exit_code = View(*options); });
 }
 

@@ -3,13 +3,13 @@
 
 #include <CLI/App.hpp>
 
-#include "harness/backends/subject/session.h"
+#include "harness/action/backend/table.h"
 
 namespace harness {
 
 // Adds the subcommand. Exit codes: 0 it was shown, 2 a trace that cannot be
 // read or a page that cannot be written.
 void AddViewCommand(CLI::App& app, int& exit_code,
-                    const subject::BuiltIn& built_in = {});
+                    const BackendTable& backends);
 
 }  // namespace harness

@@ -98,7 +98,7 @@ class NodeWaits {
     const invariants::NodeView ahead = leader_->View();
     // Subjects need not report their leader.
     if (view_.term != ahead.term ||
-        (world_.host == nullptr && view_.lead != leader_->id())) {
+        (!world_.can(Capability::kLabels) && view_.lead != leader_->id())) {
       Add("contact with leader {} of term {}", leader_->id(), ahead.term);
     }
     if (view_.last_index + 1 < ahead.first_index) {
@@ -113,7 +113,7 @@ class NodeWaits {
   }
 
   void AddUnapplied() {
-    if (world_.host == nullptr) {
+    if (world_.can(Capability::kAppliedIndex)) {
       if (view_.applied >= view_.commit) return;
       return Add("its state machine to apply {}",
                  Entries(view_.applied + 1, view_.commit));

@@ -139,7 +139,7 @@ bool IsTermNotice(const ShownMessage& message) {
 }
 
 bool IsOfChunk(const ShownMessage& message, const Frames& frames) {
-  if (frames.of_subject && !frames.of_node) return false;
+  if (!frames.can(Capability::kLibrary)) return false;
   return message.type == MessageType::kSnapStatus ||
          (message.type == MessageType::kSnap && message.snapshot == 0 &&
           message.last == 0);
@@ -152,7 +152,7 @@ std::string ChunkPhrase(const ShownMessage& message) {
 }
 
 std::string Phrase(const ShownMessage& message, const Frames& frames) {
-  if (frames.of_subject) return SubjectPhrase(message, frames);
+  if (frames.can(Capability::kLabels)) return SubjectPhrase(message, frames);
   if (IsOfChunk(message, frames)) return ChunkPhrase(message);
   const bool no = message.reject;
   switch (message.type) {
@@ -202,7 +202,7 @@ std::string Label(const ShownMessage& message, const Frames& frames) {
                        message.type == MessageType::kSnap ? "" : "Resp",
                        message.index);
   }
-  if (frames.of_subject) return SubjectLabel(message, frames);
+  if (frames.can(Capability::kLabels)) return SubjectLabel(message, frames);
   std::string text(raft::Name(message.type));
   if (text.starts_with("Msg")) text.erase(0, 3);
   if (!message.entries.empty() && message.type == MessageType::kApp) {

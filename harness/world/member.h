@@ -65,8 +65,11 @@ class Member {
   // The number of membership changes in the log that are not applied.
   virtual uint64_t UnappliedChanges() const = 0;
 
-  // The commands that it has applied. Empty for the core: see Abilities.
+  // The commands that it has applied. Empty with Capability::kAppliedIndex.
   virtual std::span<const uint64_t> commands() const { return {}; }
+
+  // Identifies the output that waits for the action `sync`. Null: none does.
+  virtual const void* held_output() const { return nullptr; }
 
   // The number of writes that a crash may lose.
   virtual size_t unsynced() const = 0;
@@ -82,6 +85,10 @@ class Member {
   virtual size_t unsure() const = 0;
 
   virtual void AddTo(raft::Fingerprint& fingerprint) const = 0;
+  // For the model checker: all that can influence the node's future, and a copy
+  // that later actions leave unchanged.
+  virtual void AddAllTo(raft::Fingerprint& fingerprint) const = 0;
+  virtual std::shared_ptr<Member> Copy() const = 0;
   // One line: role, term, log and membership.
   virtual std::string Describe() const = 0;
 

@@ -87,9 +87,12 @@ class Replica final : public DrivenMember {
 
   void AddTo(raft::Fingerprint& fingerprint) const override;
   // The same with everything that can make a difference later.
-  void AddAllTo(raft::Fingerprint& fingerprint) const {
+  void AddAllTo(raft::Fingerprint& fingerprint) const override {
     AddTo(fingerprint);
     disk_.AddOperations(fingerprint);
+  }
+  std::shared_ptr<Member> Copy() const override {
+    return std::make_shared<Replica>(*this);
   }
 
  private:

@@ -207,7 +207,8 @@ raft::Result<void> ValidateForSubject(Setup setup) {
 
 raft::Result<void> Validate(const Setup& setup) {
   if (setup.drive == static_cast<uint64_t>(Drive::kNode)) {
-    return Refuse("drive=node works only with `raftproof run` and its traces");
+    return Refuse(
+        "drive=node selects the threaded node, but this runs the core");
   }
   if (setup.heartbeat_tick >= setup.election_tick) {
     return Refuse("heartbeat_tick must be below election_tick");
@@ -279,7 +280,7 @@ std::vector<Setup> Plainer(const Setup& setup, const SetupField& field) {
   for (const uint64_t value : PlainerValues(setup, field)) {
     Setup changed = setup;
     changed.*field.member = value;
-    if (!Validate(changed)) continue;
+    if (!ValidateForSubject(changed)) continue;
     if (InsideAtlas(setup) && !InsideAtlas(changed)) continue;
     plainer.push_back(changed);
   }

@@ -7,11 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "harness/world/capabilities.h"
 #include "harness/world/clients.h"
 #include "harness/world/member.h"
 #include "harness/world/network.h"
 #include "harness/world/replica.h"
 #include "harness/world/setup.h"
+#include "harness/world/violation_filter.h"
 #include "invariants/ghost.h"
 #include "invariants/milestones.h"
 
@@ -46,6 +48,7 @@ class World {
   World(const Setup& setup, std::vector<std::shared_ptr<Member>> members);
 
   const Setup& setup() const { return setup_; }
+  bool can(Capability one) const { return capabilities.Has(one); }
   // REQUIRES: id in [1, setup().total()].
   const Member& member(raft::NodeId id) const { return *replicas_[id - 1]; }
   // REQUIRES: the same, and the members run this library.
@@ -120,7 +123,11 @@ class World {
   Clients clients;
   invariants::Ghost ghost;
   Record record;
-  std::shared_ptr<Host> host;  // Null if the members are replicas.
+  std::shared_ptr<Host> host;  // Read it through HostOf.
+  Capabilities capabilities = kCoreCapabilities;
+  ViolationFilter filter;
+  // Above 0, the bound of a liveness phase. Minimization shortens it.
+  uint64_t liveness_rounds = 0;
 
   // Of the state, record excluded.
   uint64_t GetFingerprint() const;

@@ -190,9 +190,10 @@ uint64_t DrawSettling(uint64_t seed, const Setup& setup, Random& random) {
   return EncodeSettling(option);
 }
 
-uint64_t DrawHostSettling(const World& world, Random& random) {
+uint64_t DrawSettling(uint64_t seed, const World& world, Random& random) {
   const Setup& setup = world.setup();
-  if (AbilitiesOf(world).yields_when_sick && random.Below(3) == 0) {
+  if (world.can(Capability::kValues)) return DrawSettling(seed, setup, random);
+  if (world.can(Capability::kYieldsWhenSick) && random.Below(3) == 0) {
     // The leader's disk matters most.
     uint64_t sick = random.Below(setup.total());
     if (random.Below(2) == 0 || !world.member(sick + 1).up()) {

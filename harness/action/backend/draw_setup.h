@@ -29,9 +29,10 @@ raft::Result<Setup> DrawSetup(Random& random,
 // deaf more often where that is fair (harness/action/liveness/core.h).
 uint64_t DrawSettling(uint64_t seed, const Setup& setup, Random& random);
 
-// The same for a subject or the threaded node. A quarter of their phases are
-// quiet. The seed does not decide, because a campaign gives the node every
-// 16th. Where a sick leader yields, a third of the phases have a sick disk.
-uint64_t DrawHostSettling(const World& world, Random& random);
+// The same for any backend. Without Capability::kValues, a quarter of the
+// phases are quiet, and the seed does not decide, because a campaign gives the
+// node every 16th. Where a sick leader yields, a third of the phases have a
+// sick disk.
+uint64_t DrawSettling(uint64_t seed, const World& world, Random& random);
 
 }  // namespace harness

@@ -176,11 +176,11 @@ void MakeFair(const World& world, const Memberships& memberships,
   const uint64_t total = world.setup().total();
   const bool peaceful =
       !outside.guessed && AllHeardArePeaceful(world.setup(), outside);
-  const bool crashes = AbilitiesOf(world).crashes;
+  const bool crashes = world.can(Capability::kCrash);
   const bool atomic =
       world.setup().drive == static_cast<uint64_t>(Drive::kAtomic);
   const bool yields =
-      AbilitiesOf(world).yields_when_sick &&
+      world.can(Capability::kYieldsWhenSick) &&
       std::ranges::count(outside.faults, Fault::kNone) == kLastingNodesMost - 1;
   for (Fault& fault : outside.faults) {
     if (IsSick(fault) && !yields) fault = Fault::kStalled;
@@ -210,12 +210,11 @@ Outside ChooseOutside(const World& world, const SettleOption& option,
       option.settling == Settling::kQuiet) {
     return outside;
   }
-  const Abilities abilities = AbilitiesOf(world);
   const bool guesses =
-      !abilities.foresees_memberships && world.counts().changes != 0;
-  if (guesses && !abilities.shows_log) return outside;
+      !world.can(Capability::kValues) && world.counts().changes != 0;
+  if (guesses && !world.can(Capability::kLog)) return outside;
   const std::optional<Memberships> memberships =
-      abilities.foresees_memberships ? MembershipsOf(world, doer)
+      world.can(Capability::kValues) ? MembershipsOf(world, doer)
                                      : ShownMemberships(world);
   if (!memberships) return outside;
   const uint64_t total = world.setup().total();

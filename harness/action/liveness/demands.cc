@@ -24,13 +24,14 @@ Reason NoLeader() { return {"no_leader", "there is no leader"}; }
 // The index up to which a node has done all that its backend reports.
 raft::Index Reached(const Rounds& rounds, raft::NodeId id) {
   const invariants::NodeView view = rounds.world().member(id).View();
-  return rounds.abilities().applied_index ? view.applied : view.commit;
+  return rounds.world().can(Capability::kAppliedIndex) ? view.applied
+                                                       : view.commit;
 }
 
 // The index that a node has applied, or else the number of its commands.
 uint64_t Applied(const Rounds& rounds, raft::NodeId id) {
   const World& world = rounds.world();
-  return rounds.abilities().applied_index
+  return rounds.world().can(Capability::kAppliedIndex)
              ? world.member(id).applied()
              : world.member(id).commands().size();
 }
@@ -42,16 +43,16 @@ bool IsHealthy(const Rounds& rounds, raft::NodeId id) {
 
 // What every member is to apply, in the unit of Applied.
 uint64_t ToApply(const Rounds& rounds) {
-  return rounds.abilities().applied_index
+  return rounds.world().can(Capability::kAppliedIndex)
              ? Applied(rounds, rounds.Leader())
-             : rounds.world().host->commands().size();
+             : HostOf(rounds.world()).commands().size();
 }
 
 Reason MissingOnLeader(const Rounds& rounds, raft::NodeId leader) {
   const invariants::NodeView view = rounds.world().member(leader).View();
   if (Reached(rounds, leader) >= view.last_index) return {};
   return {"leader_behind",
-          rounds.abilities().applied_index
+          rounds.world().can(Capability::kAppliedIndex)
               ? fmt::format("leader {} has not applied its whole log (last "
                             "index {}, commit index {}, applied index {})",
                             leader, view.last_index, view.commit, view.applied)
@@ -124,7 +125,7 @@ class Transfer {
     constexpr uint64_t kBurst = 8;  // Messages.
     const Setup& setup = world_.setup();
     if (setup.extended_checks == 0 || setup.link_capacity < kBurst ||
-        !rounds_.abilities().overlaps_calls) {
+        !rounds_.world().can(Capability::kOverlappingCalls)) {
       return;
     }
     const bool is_open = world_.clients.OpenCall(1) != nullptr;
@@ -191,7 +192,7 @@ Reason Missing(const Rounds& rounds) {
   const raft::NodeId id = MemberBehind(rounds);
   if (id == raft::kNone) return {};
   return {"member_behind",
-          rounds.abilities().applied_index
+          rounds.world().can(Capability::kAppliedIndex)
               ? fmt::format("node {} has applied index {}, while leader {} has "
                             "applied index {}",
                             id, Applied(rounds, id), leader, ToApply(rounds))
@@ -229,7 +230,8 @@ Reason MissingCommit(const World& world, const Outside& outside,
 }
 
 Reason HandOver(Rounds& rounds) {
-  return rounds.abilities().transfers ? Transfer(rounds).Run() : Reason();
+  return rounds.world().can(Capability::kTransfer) ? Transfer(rounds).Run()
+                                                   : Reason();
 }
 
 uint64_t ElectionBound(const Setup& setup) {

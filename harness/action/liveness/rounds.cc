@@ -15,8 +15,8 @@ constexpr uint64_t kCompactEveryRounds = 50;
 // A host's actions are slow, so its bound is tighter. A follower may catch up
 // one entry at a time, and every message in flight may start such an exchange.
 uint64_t ActionsInRoundMax(const World& world) {
-  if (world.host == nullptr) return kActionsInRound;
-  uint64_t longest = world.host->commands().size();
+  if (world.can(Capability::kValues)) return kActionsInRound;
+  uint64_t longest = HostOf(world).commands().size();
   ForEachUp(world, [&](raft::NodeId id) {
     const invariants::NodeView view = world.member(id).View();
     longest = std::max(longest, view.last_index + 1 - view.first_index);
@@ -34,7 +34,6 @@ Rounds::Rounds(World& world, const Outside& outside, Doer& doer,
       outside_(outside),
       doer_(doer),
       watch_(watch),
-      abilities_(AbilitiesOf(world)),
       actions_max_(ActionsInRoundMax(world)) {}
 
 void Rounds::Do(const Action& action) {
@@ -51,8 +50,7 @@ bool Rounds::interrupted() const {
 }
 
 bool Rounds::over() const {
-  return violation_.has_value() || storm_ || interrupted() ||
-         (world_.host != nullptr && world_.host->stopped());
+  return violation_.has_value() || storm_ || interrupted() || IsOver(world_);
 }
 
 std::string Rounds::Storm() const {
@@ -61,7 +59,7 @@ std::string Rounds::Storm() const {
       fmt::format("the nodes were still busy in round {} after {} actions",
                   passed_, actions_max_);
   const raft::NodeId leader = Leader();
-  if (leader == raft::kNone || !abilities_.compacts) return storm;
+  if (leader == raft::kNone || !world_.can(Capability::kCompact)) return storm;
   return fmt::format("{}, and a new snapshot on leader {} would {}end that",
                      storm, leader, CompactionEndsStorm(leader) ? "" : "not ");
 }
@@ -157,12 +155,12 @@ void Rounds::StopIfRemoved(raft::NodeId leader) {
 // As a transport does, for snapshots of which nothing was heard. A newer one
 // is made before: nobody takes one of a time before it was a member.
 void Rounds::ReportLostSnapshots(raft::NodeId leader) {
-  const bool compacts = abilities_.compacts && !quiet_;
-  if (compacts && !abilities_.snapshot_status &&
+  const bool compacts = world_.can(Capability::kCompact) && !quiet_;
+  if (compacts && !world_.can(Capability::kSnapshotStatus) &&
       passed_ % kCompactEveryRounds == 0) {
     Do({.verb = Verb::kCompact, .node = leader});
   }
-  if (!abilities_.snapshot_status) return;
+  if (!world_.can(Capability::kSnapshotStatus)) return;
   for (raft::NodeId peer = 1; peer <= world_.setup().total(); ++peer) {
     if (!outside_.IsCore(peer)) continue;
     if (!world_.member(leader).AwaitsSnapshot(peer)) continue;

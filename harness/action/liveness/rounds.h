@@ -38,7 +38,6 @@ class Rounds {
 
   const World& world() const { return world_; }
   const Outside& outside() const { return outside_; }
-  const Abilities& abilities() const { return abilities_; }
   // `stall` may be null, and otherwise outlives this.
   void set_stall_watch(StallWatch* stall) { stall_ = stall; }
   // In quiet rounds no client sends a call, and no log is compacted.
@@ -96,7 +95,6 @@ class Rounds {
   const Outside& outside_;
   Doer& doer_;
   const SettleWatch& watch_;
-  const Abilities abilities_;
   StallWatch* stall_ = nullptr;
   std::optional<invariants::Violation> violation_;
   uint64_t passed_ = 0;

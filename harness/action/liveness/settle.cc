@@ -124,19 +124,17 @@ SettleResult RunPhase(World& world, const Outside& outside, bool quiet,
                       Doer& doer, const SettleWatch& watch) {
   const Links links(world, outside);
   Rounds rounds(world, outside, doer, watch);
-  const Abilities& abilities = rounds.abilities();
-  const std::unique_ptr<StallWatch> stall =
-      world.host == nullptr ? nullptr : world.host->WatchStall(rounds);
+  const std::unique_ptr<StallWatch> stall = HostOf(world).WatchStall(rounds);
   rounds.set_stall_watch(stall.get());
   rounds.Do({.verb = Verb::kMend,
-             .option = abilities.own_faults ? kHealOwnFaults : 0});
+             .option = world.can(Capability::kOwnFaults) ? kHealOwnFaults : 0});
   links.CutThem(world, rounds);
   StopAndStart(world, outside, rounds);
   SettleResult result;
   invariants::Settled& settled = result.settled;
   settled.bound =
-      abilities.liveness_rounds != 0
-          ? abilities.liveness_rounds + world.setup().max_skew
+      world.liveness_rounds != 0
+          ? world.liveness_rounds + world.setup().max_skew
           : SettleBound(world.setup(), outside.deaf || outside.frayed);
   invariants::Reason unmet = Demand(rounds, quiet, settled.bound);
   result.violation = rounds.violation();

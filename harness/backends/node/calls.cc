@@ -110,6 +110,7 @@ void Calls::Begin(Call call) {
   // its place among the open calls for long.
   const uint64_t ticks = run_.healed ? run_.settings.setup.election_tick
                                      : run_.settings.deadline_ticks;
+  ++run_.begun;
   call.committed_before = run_.oracle.log().size();
   call.written_before = run_.call_entries.written();
   call.began_tick = watcher_.now();

@@ -36,8 +36,10 @@ inline constexpr std::string_view kNoMachineFailure = "no_machine_failure";
 // Notes after a violation are dropped, because they may result from it.
 class Events {
  public:
-  // Directs goals and notes to the world whose action runs.
-  void Attach(invariants::Milestones& goals, std::vector<std::string>& notes) {
+  // Directs goals, notes and violations to the world whose action runs.
+  void Attach(invariants::Milestones& goals, std::vector<std::string>& notes,
+              ViolationFilter* filter = nullptr) {
+    filter_ = filter;
     goals_ = &goals;
     notes_ = &notes;
   }
@@ -70,12 +72,17 @@ class Events {
   }
 
   void Report(std::optional<invariants::Violation> violation) {
-    if (violation && !violated()) violation_ = std::move(violation);
+    if (!violation || ended_) return;
+    violation_ = filter_ == nullptr ? violation : filter_->Pass(violation);
+    ended_ = violation_ || filter_->ended();
   }
+  // Drops all later notes and violations.
+  void End() { ended_ = true; }
 
   void Reach(invariants::Milestone goal) { goals_->Add(goal); }
 
-  bool violated() const { return violation_.has_value(); }
+  // Also true after an ignored violation that ends the run.
+  bool violated() const { return ended_; }
   const std::optional<invariants::Violation>& violation() const {
     return violation_;
   }
@@ -83,6 +90,8 @@ class Events {
  private:
   invariants::Milestones* goals_ = nullptr;
   std::vector<std::string>* notes_ = nullptr;
+  ViolationFilter* filter_ = nullptr;
+  bool ended_ = false;
   std::optional<invariants::Violation> violation_;
 };
 

@@ -310,6 +310,16 @@ void Host::Flush() {
   life_->process->sent().clear();
 }
 
+uint64_t Host::ArrivedShipments() const {
+  if (life_ == nullptr) return 0;
+  uint64_t sum = 0;
+  for (const Life::Shipment& shipment : life_->shipments) {
+    const Packet& packet = run_.packets[shipment.packet];
+    if (packet.arrived) sum += packet.origin;
+  }
+  return sum;
+}
+
 // Reports each snapshot that has arrived, has timed out, or is for `lost_to`.
 bool Host::ReportShipments(raft::NodeId lost_to) {
   Life& life = *life_;

@@ -49,6 +49,8 @@ class Host {
   // REQUIRES for both: the node is up.
   void Deliver(size_t number);
   void Send(const Action& action, const Call& call);
+  // A hash of which unreported snapshots of this node have arrived.
+  uint64_t ArrivedShipments() const;
 
  private:
   // A process and its observers. Destroying it is a crash.

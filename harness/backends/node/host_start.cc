@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/backend/backend.h"
 #include "harness/backends/node/host.h"
 #include "harness/backends/node/settings.h"
-#include "harness/backends/subject/session.h"
 #include "raft/base/check.h"
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/node_options.h"
@@ -88,8 +88,7 @@ void Host::Found() {
 void Host::Start(uint64_t fault) {
   constexpr uint64_t kOperationsMax = 24;
   if (attempts_ == 0) Found();
-  const uint64_t seed =
-      subject::StartSeed(run_.settings.setup, id_, attempts_++);
+  const uint64_t seed = StartSeed(run_.settings.setup, id_, attempts_++);
   if (fault != 0) {
     disk_.Arm({.kind = fault % 2 == 0 ? DiskFault::Kind::kError
                                       : DiskFault::Kind::kPowerCut,

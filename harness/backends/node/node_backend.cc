@@ -1,142 +1,184 @@
 #include "harness/backends/node/node_backend.h"
 
-#include <fmt/format.h>
-
-#include <exception>
-#include <type_traits>
+#include <algorithm>
+#include <array>
+#include <span>
+#include <string>
+#include <string_view>
 #include <utility>
 
-#include "harness/action/interpreter.h"
-#include "harness/backends/node/run_state.h"
+#include "harness/action/backend/backend.h"
+#include "harness/action/backend/draw_setup.h"
+#include "harness/backends/node/cluster_host.h"
+#include "harness/backends/node/settings.h"
+#include "harness/world/setup.h"
+#include "invariants/node_invariants.h"
 
 namespace harness::node_sim {
+namespace {
 
-template <typename Work>
-bool NodeBackend::On(raft::NodeId id, const Work& work) {
-  node_sim::Host& host = *live_->hosts[id - 1];
-  return !live_->run.events.violated() && host.Handle([&] {
-    if constexpr (!std::is_void_v<decltype(work(host))>) return work(host);
-    work(host);
-    return true;
-  });
-}
+constexpr std::string_view kWorkloadOption = "workload";
 
-World NodeBackend::Begin(const std::shared_ptr<LiveCluster>& live) {
-  const Setup& setup = live->cluster.setup;
-  std::vector<std::shared_ptr<Member>> members;
-  for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-    members.push_back(std::make_shared<NodeMember>(setup, id));
-    live->hosts.push_back(
-        std::make_unique<node_sim::Host>(live->run, live->hosts, id));
-  }
-  World world(setup, std::move(members));
-  const auto backend = std::make_shared<NodeBackend>();
-  world.host = backend;
-  backend->live_ = live;
-  backend->Enter(world);
-  for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-    backend->On(id, [](node_sim::Host& host) { host.Start(0); });
-  }
-  backend->violation_ = live->run.events.violation();
-  return world;
-}
+// The settings that only the core's backend has.
+constexpr auto kCoreOnly = std::to_array<uint64_t Setup::*>(
+    {&Setup::threads, &Setup::v1_changes, &Setup::reuse_ids, &Setup::slow_reads,
+     &Setup::direct_storage, &Setup::sessions_kept,
+     &Setup::disable_conf_change_validation});
 
-Abilities NodeBackend::abilities() const {
-  return {.loopback = true,
-          .long_values = false,
-          .compacts = false,
-          .overlaps_calls = live_->run.settings.calls_max > 2,
-          .own_faults = true,
-          .yields_when_sick = live_->run.settings.yields_when_sick != 0,
-          .applied_index = false,
-          .snapshot_status = false,
-          .foresees_memberships = false,
-          .liveness_rounds = live_->liveness_rounds};
-}
+// The `key` of a client's action selects one of so many draws.
+constexpr uint64_t kVariants = 16;
+constexpr uint64_t kOnDiskOneIn = 8;  // Of the runs.
 
-void NodeBackend::Rewind(World& world) {
-  const auto fresh =
-      std::make_shared<LiveCluster>(live_->run.workload, live_->cluster);
-  fresh->liveness_rounds = live_->liveness_rounds;
-  fresh->undecided = live_->undecided;
-  World repeated = Begin(fresh);
-  for (const Action& action : std::span(live_->actions).first(actions_)) {
-    repeated.host->Apply(repeated, action);
-  }
-  world.ShareMembers(repeated);
-  live_ = fresh;
-}
-
-void NodeBackend::Enter(World& world) {
-  if (actions_ != live_->actions.size()) Rewind(world);
-  live_->run.world = &world;
-  live_->run.backend = this;
-  live_->run.events.Attach(world.record.milestones, notes_);
-}
-
-bool NodeBackend::Do(World& world, const Action& action) {
-  Enter(world);
-  live_->actions.push_back(action);
-  ++actions_;
-  const bool took_effect = Interpret(world, action, *this);
-  commands_ = live_->run.ledger.list().size();
-  violation_ = live_->run.events.violation();
-  return took_effect;
-}
-
-std::optional<invariants::Violation> NodeBackend::Finish(World& world) {
-  if (violation_) return violation_;
-  Enter(world);
-  RunState& run = live_->run;
-  try {
-    if (run.workload.model.model != nullptr && !CheckHistory(run) &&
-        live_->undecided != nullptr) {
-      ++*live_->undecided;
+// The assignments to settings of a Setup, other than `drive`.
+std::vector<std::string> ChosenSettings(std::span<const std::string> pinned) {
+  std::vector<std::string> chosen;
+  for (const SetupField& field : SetupFields()) {
+    for (const std::string& assignment : pinned) {
+      if (field.member != &Setup::drive &&
+          assignment.substr(0, assignment.find('=')) == field.name) {
+        chosen.push_back(assignment);
+      }
     }
-  } catch (const std::exception& exception) {
-    run.events.Panic(1, exception.what());
   }
-  return violation_ = run.events.violation();
+  return chosen;
 }
 
-raft::Entry NodeBackend::Shown(const raft::Entry& entry) const {
-  raft::Entry shown = {.term = entry.term, .index = entry.index};
-  if (entry.type != raft::EntryType::kNormal) {
-    shown.data = raft::Payload("membership change");
-  } else if (const Operation* const operation =
-                 live_->run.operations.Unwrap(entry.data.view())) {
-    shown.data = raft::Payload(fmt::format("command {}", operation->command));
+// Draws the cluster as for the other I/O modes, without what Node lacks.
+Cluster DrawIndependently(const Backend& backend, const SubjectSettings& base,
+                          std::span<const std::string> chosen, Random& random) {
+  Cluster cluster = DrawSmallCluster(backend, base, chosen, random);
+  // The caller reports an invalid assignment when it applies it.
+  Setup& setup = cluster.setup;
+  setup = DrawSetup(random, chosen).value_or(setup);
+  setup.drive = static_cast<uint64_t>(Drive::kNode);
+  setup.spares =
+      std::min(setup.spares, 2 - std::min<uint64_t>(setup.learners, 2));
+  for (const auto field : kCoreOnly) setup.*field = 0;
+  setup.keys = kVariants;
+  return cluster;
+}
+
+class NodeBackend final : public Backend {
+ public:
+  NodeBackend(Info info, std::vector<Workload> workloads, uint64_t* undecided)
+      : Backend(std::move(info)),
+        workloads_(std::move(workloads)),
+        undecided_(undecided) {}
+
+  Capabilities capabilities(const SubjectSettings& settings) const override {
+    return CapabilitiesOf(SettingsOf({Setup(), settings}));
   }
-  return shown;
-}
-
-void NodeBackend::Deliver(World& /*world*/, const Action& action,
-                          const raft::Message& label) {
-  On(action.peer, [&](node_sim::Host& host) { host.Deliver(label.vote); });
-}
-
-void NodeBackend::Dropped(World& world, const Action& action) {
-  if (action.type != raft::MessageType::kSnapStatus) return;
-  world.record.milestones.Add(invariants::Milestone::kChunksLostReply);
-}
-
-bool NodeBackend::HealOwnFaults(World& world, const Action& action) {
-  if (action.option != kHealOwnFaults) return false;
-  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
-    On(id, [](node_sim::Host& host) { host.Heal(); });
+  bool Takes(const SetupField& field) const override {
+    return std::ranges::count(kCoreOnly, field.member) == 0;
   }
-  return true;
+  Cluster DefaultCluster() const override { return DefaultNodeCluster(); }
+
+  std::vector<std::string> Unchecked(
+      const SubjectSettings& settings) const override {
+    std::vector<std::string> names = settings.ignore;
+    for (const invariants::Invariant& row : invariants::All()) {
+      if (!invariants::WhyNotForNode(row.name).empty())
+        names.emplace_back(row.name);
+    }
+    return names;
+  }
+
+  raft::Result<void> Check(const Cluster& cluster) const override {
+    const Setup& setup = cluster.setup;
+    const SubjectSettings& settings = cluster.settings;
+    if (setup.drive != static_cast<uint64_t>(Drive::kNode) ||
+        std::ranges::any_of(kCoreOnly,
+                            [&](auto field) { return setup.*field != 0; })) {
+      return raft::Fail(
+          raft::ErrorCode::kBadConfig,
+          "raft::Node runs only with drive=node, and without threads, "
+          "v1_changes, reuse_ids, slow_reads, direct_storage, sessions_kept "
+          "and "
+          "disable_conf_change_validation");
+    }
+    if (settings.black_box || !settings.without.empty() ||
+        !settings.with.empty()) {
+      return raft::Fail(
+          raft::ErrorCode::kBadConfig,
+          "a run of raft::Node has all its faults and invariants; "
+          "remove without, with and black_box");
+    }
+    return ValidateForSubject(setup);
+  }
+
+  raft::Result<Cluster> DrawFreely(const SubjectSettings& base,
+                                   std::span<const std::string> pinned,
+                                   Random& random) const override {
+    const std::vector<std::string> chosen = ChosenSettings(pinned);
+    Cluster cluster = DrawIndependently(*this, base, chosen, random);
+    Setup& setup = cluster.setup;
+    // A generator of its own leaves the run's other draws as they are.
+    Random seeds = random;
+    Setup standard = setup;
+    if (CombineOptions(Random(seeds.Next()), cluster)) {
+      standard = WithRecommendedConfig(setup);
+    } else if (setup.max_skew == 1) {
+      standard.lease_margin = raft::Config().lease_margin;
+    }
+    for (const std::string& one : chosen) (void)harness::Set(standard, one);
+    if (ValidateForSubject(standard) && InsideAtlas(standard)) setup = standard;
+    if (workloads_.size() > 1 && info().options.back().undrawn > 0 &&
+        Random(seeds.Next()).Below(kOnDiskOneIn) == 0) {
+      cluster.settings.options.back().second = workloads_.back().name;
+    }
+    return cluster;
+  }
+
+  World Start(const Cluster& wanted) override {
+    Cluster cluster = wanted;
+    if (auto valid = Normalize(cluster); !valid) Fail(valid.error());
+    const Workload* workload = &workloads_.front();
+    for (const auto& [option, name] : cluster.settings.options) {
+      if (option != kWorkloadOption || error()) continue;
+      workload = &*std::ranges::find(workloads_, name, &Workload::name);
+    }
+    const auto live = std::make_shared<LiveCluster>(*workload, cluster);
+    live->filter = ViolationFilter(Unchecked(cluster.settings));
+    live->undecided = undecided_;
+    if (const auto& invalid = error()) {
+      live->run.events.Violate(kBackendError, "error", "{}", invalid->Text());
+    }
+    return ClusterHost::Begin(live);
+  }
+
+ private:
+  const std::vector<Workload> workloads_;
+  uint64_t* const undecided_;
+};
+
+}  // namespace
+
+raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
+    std::vector<Workload> workloads, uint64_t* undecided) {
+  Backend::Info info = {.name = "raft::Node with " + workloads.front().name,
+                        .options = SettingsOptions()};
+  Option names = {.name = std::string(kWorkloadOption), .values = {}};
+  for (const Workload& workload : workloads) {
+    if ((workload.make == nullptr && workload.open == nullptr) ||
+        workload.command == nullptr ||
+        (workload.model.model == nullptr) !=
+            (workload.model.translate == nullptr)) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "a workload needs `make` and `command`, or `open` in "
+                        "place of `make`, and its "
+                        "`model` needs both of its fields or neither");
+    }
+    names.values.push_back({.text = workload.name});
+  }
+  // Stored fuzz inputs choose only among the workloads in memory.
+  names.undrawn = workloads.back().open != nullptr ? 1 : 0;
+  if (workloads.size() > 1) info.options.push_back(std::move(names));
+  return std::make_shared<NodeBackend>(std::move(info), std::move(workloads),
+                                       undecided);
 }
 
-bool NodeBackend::SendCall(World& /*world*/, const Action& action,
-                           const Call& call) {
-  return On(action.node,
-            [&](node_sim::Host& host) { host.Send(action, call); });
-}
-
-bool NodeBackend::DoOnNode(World& /*world*/, const Action& action) {
-  return On(action.node,
-            [&](node_sim::Host& host) { return host.Act(action); });
+Cluster DrawUncombinedCluster(const Backend& backend, Random& random) {
+  return DrawIndependently(backend, {}, {}, random);
 }
 
 }  // namespace harness::node_sim

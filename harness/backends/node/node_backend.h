@@ -1,81 +1,25 @@
-// NodeBackend: what happens on a node that is a raft::Node with its DiskLog.
-// docs/contributing/node-simulation.md describes its actions and faults.
+// The backend that draws and starts clusters of raft::Node.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <optional>
-#include <span>
-#include <string>
-#include <string_view>
 #include <vector>
 
-#include "harness/action/host.h"
-#include "harness/backends/node/host.h"
-#include "harness/backends/node/run_state.h"
+#include "harness/action/backend/backend.h"
 #include "harness/backends/node/workload.h"
-#include "harness/backends/subject/protocol/protocol.h"
+#include "raft/base/error.h"
 
 namespace harness::node_sim {
 
-// The running nodes of one world, and of its copies.
-struct LiveCluster {
-  // `workload` outlives it.
-  LiveCluster(const Workload& workload, const subject::Cluster& wanted)
-      : cluster(wanted), run(workload, wanted) {}
+// Draws a cluster with independent options. Stored fuzz inputs that begin with
+// a seed rely on this draw. `backend` is from OpenNodeBackend.
+Cluster DrawUncombinedCluster(const Backend& backend, Random& random);
 
-  const subject::Cluster cluster;
-  RunState run;
-  Host::All hosts;
-  std::vector<Action> actions;  // All so far.
-  uint64_t liveness_rounds = 0;
-  uint64_t* undecided = nullptr;  // Counts histories, if not null.
-};
-
-// Running nodes cannot be copied. When a copy of a world continues after they
-// have moved on, it starts new ones and repeats its actions.
-class NodeBackend final : public harness::Host {
- public:
-  // Starts the nodes, unless `live` has a violation already.
-  static World Begin(const std::shared_ptr<LiveCluster>& live);
-
-  std::shared_ptr<harness::Host> Clone() const override {
-    return std::make_shared<NodeBackend>(*this);
-  }
-  Abilities abilities() const override;
-  std::optional<invariants::Violation> Finish(World& world) override;
-  raft::Entry Shown(const raft::Entry& entry) const override;
-  // The ledger and the workload's model judge the clients' history.
-  bool Checks(std::string_view invariant) const override {
-    return invariant != "linearizability";
-  }
-  std::span<const uint64_t> commands() const override {
-    return std::span(live_->run.ledger.list()).first(commands_);
-  }
-
-  // For the interpreter: see Backend.
-  static bool MayTake(const World& /*world*/, const Action& /*action*/) {
-    return true;
-  }
-  void Deliver(World& world, const Action& action, const raft::Message& label);
-  static void Dropped(World& world, const Action& action);
-  bool HealOwnFaults(World& world, const Action& action);
-  bool SendCall(World& world, const Action& action, const Call& call);
-  bool DoOnNode(World& world, const Action& action);
-
- private:
-  bool Do(World& world, const Action& action) override;
-  void Enter(World& world);
-  void Rewind(World& world);
-  // Calls `work` with the node's Host.
-  template <typename Work>
-  bool On(raft::NodeId id, const Work& work);
-
-  std::shared_ptr<LiveCluster> live_;
-  // How many of the cluster's actions and commands this world has had.
-  size_t actions_ = 0;
-  size_t commands_ = 0;
-};
+// Each run uses one of `workloads`; with several, the option `workload` names
+// it. kBadConfig if one of them lacks a required function. `undecided`, if not
+// null, counts the histories that a workload's model left undecided.
+// REQUIRES: there is at least one workload.
+raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
+    std::vector<Workload> workloads, uint64_t* undecided = nullptr);
 
 }  // namespace harness::node_sim

@@ -40,6 +40,8 @@ class NodeMember final : public DrivenMember {
   // The commands that its state machine has applied.
   std::vector<uint64_t>& list() { return list_; }
   std::span<const uint64_t> commands() const override { return list_; }
+  // A hash of all its inputs so far.
+  uint64_t& history() { return history_; }
   // Sets the actions that have an effect.
   void SetWork(bool take, bool sync, bool hear, bool apply);
   void SetUnsynced(bool unsynced) { unsynced_ = unsynced; }
@@ -57,8 +59,16 @@ class NodeMember final : public DrivenMember {
   bool on_files() const override { return true; }
   size_t unsure() const override { return unsynced_ ? 1 : 0; }
   void AddTo(raft::Fingerprint& fingerprint) const override;
+  void AddAllTo(raft::Fingerprint& fingerprint) const override {
+    fingerprint.Add(history_);
+    AddTo(fingerprint);
+  }
+  std::shared_ptr<Member> Copy() const override {
+    return std::make_shared<NodeMember>(*this);
+  }
 
  private:
+  uint64_t history_ = 0;
   std::vector<uint64_t> list_;
   raft::Index untouched_ = raft::kUnlimited;
   uint64_t promise_left_ = 0;

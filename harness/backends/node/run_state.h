@@ -8,6 +8,7 @@
 #include <map>
 #include <utility>
 
+#include "harness/action/backend/backend.h"
 #include "harness/backends/node/checks/call_entries.h"
 #include "harness/backends/node/checks/log_checks.h"
 #include "harness/backends/node/checks/oracle.h"
@@ -17,7 +18,6 @@
 #include "harness/backends/node/process.h"
 #include "harness/backends/node/settings.h"
 #include "harness/backends/node/workload.h"
-#include "harness/backends/subject/protocol/protocol.h"
 #include "harness/world/world.h"
 #include "invariants/command_ledger.h"
 #include "raft/cluster/state_machine.h"
@@ -27,7 +27,7 @@ namespace harness::node_sim {
 
 struct RunState {
   // `used` outlives it.
-  RunState(const Workload& used, const subject::Cluster& cluster)
+  RunState(const Workload& used, const Cluster& cluster)
       : workload(used),
         settings(SettingsOf(cluster)),
         operations(used, cluster.setup.jitter_seed, cluster.settings.inputs,
@@ -66,7 +66,8 @@ struct RunState {
   uint64_t changes = 0;                  // How many were proposed.
   std::map<raft::Index, bool> accepted;  // The results of Accepts.
   uint64_t calls = 0;                    // How many the clients have made.
-  bool healed = false;                   // The liveness phase is running.
+  uint64_t begun = 0;   // All calls of a node, with retries and changes.
+  bool healed = false;  // The liveness phase is running.
   // The largest snapshot that each node has written or restored. It outlives a
   // process, because a state on disk restarts without a Restore.
   std::map<raft::NodeId, uint64_t> snapshot_bytes;

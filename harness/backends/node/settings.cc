@@ -42,6 +42,17 @@ Setup WithRecommendedConfig(Setup setup) {
   return setup;
 }
 
+Capabilities CapabilitiesOf(const Settings& settings) {
+  using enum Capability;
+  Capabilities can = {kLog,        kRead,         kChange,       kLearners,
+                      kTransfer,   kCrash,        kDuplicate,    kLibrary,
+                      kInputQueue, kCountedTicks, kLoopback,     kOwnFaults,
+                      kLabels,     kWorkload,     kForksByReplay};
+  can.Set(kOverlappingCalls, settings.calls_max > 2);
+  can.Set(kYieldsWhenSick, settings.yields_when_sick != 0);
+  return can;
+}
+
 invariants::Mechanisms MechanismsOf(const Settings& settings,
                                     const Workload& workload) {
   const bool retries = workload.retries;

@@ -6,9 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "harness/action/backend/backend.h"
 #include "harness/backends/node/workload.h"
-#include "harness/backends/subject/protocol/protocol.h"
-#include "harness/backends/subject/subject.h"
 #include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "invariants/goal_needs.h"
@@ -74,16 +73,21 @@ struct Settings {
 };
 
 // Returns all options with the values that a run may draw.
-std::vector<subject::Option> SettingsOptions();
-// Draws the options that DrawCluster leaves out. In some runs, changes others
-// so that a mechanism which needs several of them is in use. Returns true if it
-// has set all options of the library to their defaults instead.
-bool CombineOptions(Random random, subject::Cluster& cluster);
+std::vector<Option> SettingsOptions();
+// Draws the options that DrawSmallCluster leaves out. In some runs, changes
+// others so that a mechanism which needs several of them is in use. Returns
+// true if it has set all options of the library to their defaults instead.
+bool CombineOptions(Random random, Cluster& cluster);
 // Returns `setup` with the values of Config::Recommended.
 Setup WithRecommendedConfig(Setup setup);
 // An option that `cluster` does not set has its first value.
-Settings SettingsOf(const subject::Cluster& cluster);
+Settings SettingsOf(const Cluster& cluster);
 
+// The options have the library's defaults, and no leader is of an older
+// release.
+Cluster DefaultNodeCluster();
+
+Capabilities CapabilitiesOf(const Settings& settings);
 // Returns what the nodes have besides the mechanisms that their Setup selects.
 invariants::Mechanisms MechanismsOf(const Settings& settings,
                                     const Workload& workload);

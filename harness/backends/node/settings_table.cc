@@ -29,7 +29,7 @@ struct Row {
   // Stored fuzz inputs keep their meaning if a new option has weights.
   std::vector<uint64_t> weights = {};
   std::string standard = {};  // The library's default, if there is one.
-  size_t undrawn = 0;         // As in subject::Option.
+  size_t undrawn = 0;         // As in Option.
 };
 
 // A default reserve or preallocated segment would take over 64 MB for each
@@ -197,10 +197,10 @@ const std::vector<Combination>& Combinations() {
 
 }  // namespace
 
-std::vector<subject::Option> SettingsOptions() {
-  std::vector<subject::Option> options;
+std::vector<Option> SettingsOptions() {
+  std::vector<Option> options;
   for (const Row& row : Rows()) {
-    subject::Option& option = options.emplace_back();
+    Option& option = options.emplace_back();
     option.name = row.name;
     option.undrawn = row.weights.empty() ? row.undrawn : row.values.size();
     for (const Value& value : row.values) {
@@ -210,7 +210,7 @@ std::vector<subject::Option> SettingsOptions() {
   return options;
 }
 
-bool CombineOptions(Random random, subject::Cluster& cluster) {
+bool CombineOptions(Random random, Cluster& cluster) {
   for (const Combination& combination : Combinations()) {
     if (random.Below(combination.one_in) != 0) continue;
     for (auto& [name, text] : cluster.settings.options) {
@@ -231,7 +231,17 @@ bool CombineOptions(Random random, subject::Cluster& cluster) {
   return all_defaults;
 }
 
-Settings SettingsOf(const subject::Cluster& cluster) {
+Cluster DefaultNodeCluster() {
+  Cluster cluster = {{.drive = static_cast<uint64_t>(Drive::kNode)}};
+  auto& options = cluster.settings.options;
+  options.emplace_back("older_leaders", "none");
+  for (const Row& row : Rows()) {
+    if (!row.standard.empty()) options.emplace_back(row.name, row.standard);
+  }
+  return cluster;
+}
+
+Settings SettingsOf(const Cluster& cluster) {
   Settings settings = {.setup = cluster.setup};
   for (const Row& row : Rows()) {
     settings.*row.member = row.values.front().number;

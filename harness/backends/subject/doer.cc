@@ -12,26 +12,43 @@
 namespace harness::subject {
 namespace {
 
+namespace has = invariants::has;
+using invariants::Mechanisms;
 using invariants::Milestone;
 using Kind = Request::Kind;
 
+// The hello does not declare these, so they follow from the replies.
+Mechanisms ShownMechanisms(const History& history) {
+  Mechanisms shown = 0;
+  for (const Exchange& exchange : history) {
+    const auto& status = exchange.reply->status;
+    if (status && !status->peers.empty()) shown |= has::kLearners;
+    for (const Event& event : exchange.reply->events) {
+      if (event.kind != Event::Kind::kSend || event.term == 0) continue;
+      if (event.type != raft::MessageType::kProp) shown |= has::kLabels;
+      if (event.type == raft::MessageType::kPreVote) shown |= has::kPreVote;
+    }
+  }
+  return shown;
+}
+
 }  // namespace
 
-SubjectDoer::SubjectDoer(std::shared_ptr<AdapterSession> session,
+SubjectDoer::SubjectDoer(std::shared_ptr<SubjectBackend> backend,
                          const Cluster& cluster)
-    : session_(std::move(session)),
-      rules_(std::make_shared<Rules>(session_->hello(), cluster.settings)),
+    : backend_(std::move(backend)),
+      rules_(std::make_shared<Rules>(backend_->hello(), cluster.settings)),
       holds_events_(cluster.setup.drive != 0 && rules_->Can(Capability::kDisk)),
       resumed_term_(cluster.setup.total()),
       connected_(cluster.setup.total() + 1),
       overflowed_(cluster.setup.total() + 1),
       lost_calls_(rules_->Can(Capability::kLostCalls)) {}
 
-World SubjectDoer::Begin(std::shared_ptr<AdapterSession> session,
+World SubjectDoer::Begin(std::shared_ptr<SubjectBackend> backend,
                          const std::shared_ptr<const Cluster>& cluster,
                          std::string& failure) {
   const Setup& setup = cluster->setup;
-  const auto doer = std::make_shared<SubjectDoer>(std::move(session), *cluster);
+  const auto doer = std::make_shared<SubjectDoer>(std::move(backend), *cluster);
   const uint64_t fail_options =
       doer->rules_->Can(Capability::kStorageErrors) ? kStorageFaults : 1;
   std::vector<std::shared_ptr<Member>> guests;
@@ -40,6 +57,8 @@ World SubjectDoer::Begin(std::shared_ptr<AdapterSession> session,
   }
   World world(setup, std::move(guests));
   world.host = doer;
+  world.capabilities = doer->rules_->capabilities();
+  world.filter = ViolationFilter(doer->rules_->unchecked());
   doer->Send(world, {.kind = Kind::kBegin, .cluster = cluster});
   for (raft::NodeId id = 1; id <= setup.total(); ++id) doer->Start(world, id);
   failure = doer->panic_;
@@ -114,19 +133,11 @@ std::unique_ptr<StallWatch> SubjectDoer::WatchStall(
   return std::make_unique<Stall>(rounds);
 }
 
-Abilities SubjectDoer::abilities() const {
-  return {.duplicates = rules_->Can(Capability::kDuplicate),
-          .loopback = true,
-          .long_values = false,
-          .crashes = rules_->Can(Capability::kCrash),
-          .compacts = rules_->Can(Capability::kCompact),
-          .transfers = rules_->Can(Capability::kTransfer),
-          .own_faults = rules_->Can(Capability::kStorageErrors),
-          .applied_index = false,
-          .snapshot_status = false,
-          .shows_log = rules_->Can(Capability::kLog),
-          .foresees_memberships = false,
-          .liveness_rounds = session_->liveness_rounds()};
+Mechanisms SubjectDoer::mechanisms(const World& world) const {
+  Mechanisms own = has::kCauses | ShownMechanisms(*cursor_.history);
+  if (!world.can(Capability::kLearners)) own &= ~has::kLearners;
+  if (holds_events_) own |= has::kUnsyncedWrites;
+  return own | CommonMechanisms(world.setup(), world.capabilities);
 }
 
 bool SubjectDoer::DoOnNode(World& world, const Action& action) {
@@ -196,7 +207,7 @@ bool SubjectDoer::SendCall(World& world, const Action& action,
   const bool reads = call.is_read && rules_->Can(Capability::kRead);
   const uint64_t command = CommandNumber(action.client, call.command.sequence);
   // Calls are counted per node, so that a node's requests do not depend on the
-  // calls to other nodes. That keeps the session's cache useful.
+  // calls to other nodes. That keeps the backend's cache useful.
   const uint64_t number =
       world.TouchAs<Guest>(action.node).CountCall() * 100 + action.node;
   ledger_.Called(number, command, reads);
@@ -305,12 +316,14 @@ void SubjectDoer::Stop(World& world, raft::NodeId id, uint64_t keep) {
 
 void SubjectDoer::ShutDown(World& world, raft::NodeId id) {
   if (world.MayJoin(id) || !rules_->Can(Capability::kShutdown)) {
-    return Report(invariants::Violation{
-        "no_panic",
-        fmt::format("node {} shut down, but {}", id,
-                    world.MayJoin(id) ? "its removal was never requested"
-                                      : "the capability shutdown is off"),
-        "unexpected_shutdown"});
+    return Report(
+        world,
+        invariants::Violation{
+            "no_panic",
+            fmt::format("node {} shut down, but {}", id,
+                        world.MayJoin(id) ? "its removal was never requested"
+                                          : "the capability shutdown is off"),
+            "unexpected_shutdown"});
   }
   notes_.push_back(fmt::format("Node {} shuts down as a removed node.", id));
   shut_down_ |= uint64_t{1} << id;
@@ -319,10 +332,12 @@ void SubjectDoer::ShutDown(World& world, raft::NodeId id) {
 
 void SubjectDoer::Abort(World& world, raft::NodeId id) {
   if (!storage_faults_.HasFailed(id)) {
-    return Report(invariants::Violation{
-        "no_panic",
-        fmt::format("node {} aborted without an injected storage error", id),
-        "unexpected_abort"});
+    return Report(
+        world, invariants::Violation{
+                   "no_panic",
+                   fmt::format(
+                       "node {} aborted without an injected storage error", id),
+                   "unexpected_abort"});
   }
   notes_.push_back(fmt::format("Node {} aborts after a storage error.", id));
   // The liveness phase restarts nodes only at its beginning.

@@ -11,14 +11,13 @@
 #include <vector>
 
 #include "harness/action/host.h"
-#include "harness/backends/subject/adapter_session.h"
 #include "harness/backends/subject/declared_faults.h"
 #include "harness/backends/subject/goal_counter.h"
 #include "harness/backends/subject/guest.h"
-#include "harness/backends/subject/known_violations.h"
 #include "harness/backends/subject/protocol/protocol.h"
 #include "harness/backends/subject/resumed_term.h"
 #include "harness/backends/subject/rules.h"
+#include "harness/backends/subject/subject_backend.h"
 #include "harness/world/world.h"
 #include "invariants/command_ledger.h"
 #include "invariants/view.h"
@@ -26,35 +25,27 @@
 
 namespace harness::subject {
 
-// The host of one world of guests. AdapterSession::Make creates it.
+// The host of one world of guests. SubjectBackend::Start creates it.
 class SubjectDoer final : public Host {
  public:
   // Begins the cluster and starts all nodes. Sets `failure` if a child process
   // dies, hangs or panics meanwhile.
-  static World Begin(std::shared_ptr<AdapterSession> session,
+  static World Begin(std::shared_ptr<SubjectBackend> backend,
                      const std::shared_ptr<const Cluster>& cluster,
                      std::string& failure);
 
-  SubjectDoer(std::shared_ptr<AdapterSession> session, const Cluster& cluster);
+  SubjectDoer(std::shared_ptr<SubjectBackend> backend, const Cluster& cluster);
 
   std::shared_ptr<Host> Clone() const override {
     return std::make_shared<SubjectDoer>(*this);
   }
-  Abilities abilities() const override;
-  std::optional<invariants::Violation> Judge(
-      std::optional<invariants::Violation> violation) override {
-    Report(std::move(violation));
-    return violation_;
-  }
+  invariants::Mechanisms mechanisms(const World& world) const override;
   void Fit(const World& world, Action& action) const override;
-  bool Checks(std::string_view invariant) const override {
-    return rules_->Checks(invariant) && !known_.MayCause(invariant);
-  }
   std::unique_ptr<StallWatch> WatchStall(const Rounds& rounds) const override;
   std::span<const uint64_t> commands() const override { return ledger_.list(); }
-  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
+  void AddStateTo(raft::Fingerprint& hash) const override;
 
-  // For the interpreter: see Backend.
+  // For the interpreter: see NodeActions.
   bool MayTake(const World& world, const Action& action) const;
   void Deliver(World& world, const Action& action, raft::Message message);
   void Dropped(World& world, const Action& action);
@@ -82,14 +73,13 @@ class SubjectDoer final : public Host {
   // replies.cc
   bool Ask(World& world, Request request);
   void AskOnce(World& world, Request request);
-  std::shared_ptr<const Reply> Send(const World& world, Request request);
+  std::shared_ptr<const Reply> Send(World& world, Request request);
   void Release(World& world, raft::NodeId id, bool stop_at_sync);
   void Play(World& world, Guest& guest, const Event& event);
   void Sent(World& world, raft::NodeId from, const Event& event);
   void Append(World& world, Guest& guest, uint64_t command);
   void Answer(World& world, raft::NodeId id, const Event& event);
-  void Report(std::optional<invariants::Violation> violation);
-  void SkipKnown(std::string_view invariant);
+  void Report(World& world, std::optional<invariants::Violation> violation);
 
   // observe.cc
   void Observe(World& world, Guest& guest, const Reply* finished);
@@ -97,7 +87,7 @@ class SubjectDoer final : public Host {
                      const raft::ConfState& before, invariants::Step& step);
   void Check(World& world, const invariants::Step& step);
 
-  std::shared_ptr<AdapterSession> session_;
+  std::shared_ptr<SubjectBackend> backend_;
   std::shared_ptr<const Rules> rules_;
   Cursor cursor_;
   bool holds_events_;  // Syncs and flushes wait for the action `sync`.
@@ -115,8 +105,7 @@ class SubjectDoer final : public Host {
   StorageFaults storage_faults_;
   LostCalls lost_calls_;
   uint64_t shut_down_ = 0;  // Bit n: node n never starts again.
-  KnownViolations known_;
-  std::string panic_;  // The first panic or hang, even if it is ignored.
+  std::string panic_;       // The first panic or hang, even if it is ignored.
 
   // Of the current action.
   Action action_;

@@ -18,6 +18,9 @@
 
 namespace harness::subject {
 
+// The number of a state of one node in a NodeMemo.
+using NodeState = uint32_t;
+
 // A disk as a list of opaque records, of which a prefix is durable. A value.
 class RecordDisk {
  public:
@@ -67,6 +70,7 @@ class Guest final : public Member {
   void Receive(std::shared_ptr<const Reply> reply);
   // The last reply until its status has been taken; otherwise null.
   const std::shared_ptr<const Reply>& held() const { return held_; }
+  const void* held_output() const override { return held_.get(); }
   // The first event that is held, or null.
   const Event* NextEvent() const;
   void PopEvent() { ++next_event_; }
@@ -85,6 +89,7 @@ class Guest final : public Member {
   // Must follow every change of the disk or the held events.
   void FindWork();
 
+  NodeState& memo_state() { return memo_state_; }
   RecordDisk& disk() { return disk_; }
   const RecordDisk& disk() const { return disk_; }
   std::vector<uint64_t>& list() { return list_; }
@@ -118,7 +123,10 @@ class Guest final : public Member {
   bool on_files() const override { return false; }
   size_t unsure() const override { return 0; }
   void AddTo(raft::Fingerprint& fingerprint) const override;
-  void AddStateTo(raft::Fingerprint& hash) const;  // See state_hashes.cc.
+  void AddAllTo(raft::Fingerprint& hash) const override;
+  std::shared_ptr<Member> Copy() const override {
+    return std::make_shared<Guest>(*this);
+  }
   std::string Describe() const override;
 
  private:
@@ -145,6 +153,7 @@ class Guest final : public Member {
   uint64_t replies_hash_ = 0;
   uint64_t starts_ = 0;
   uint64_t calls_ = 0;
+  NodeState memo_state_ = static_cast<NodeState>(id_);
 };
 
 // REQUIRES: the world's members are guests.

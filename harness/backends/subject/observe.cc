@@ -41,6 +41,28 @@ std::optional<raft::Term> TermBefore(const Reply& reply, const Status& status,
   return guest.leads() && !restores ? guest.TermAt(index) : std::nullopt;
 }
 
+// True if the step's leader commits an entry that the leader of a later term
+// lacks. The invariant leader_completeness judges only elections, so this order
+// of the same events would be reported as one of its consequences.
+bool CommitsAfterElection(const invariants::Step& step, const World& world) {
+  const raft::Index index = step.after.commit;
+  if (step.after.role != raft::Role::kLeader || index <= step.before.commit) {
+    return false;
+  }
+  const std::optional<raft::Term> term = step.log->TermAt(index);
+  if (!term) return false;
+  const invariants::Ghost& ghost = world.ghost;
+  return std::ranges::any_of(ghost.leaders, [&](const auto& leader) {
+    if (leader.term <= step.after.term) return false;
+    const Guest& later = GuestOf(world, leader.node);
+    if (index >= later.first_index()) return later.TermAt(index) != term;
+    // It has compacted its log, and only committed entries are compacted.
+    const raft::Term committed =
+        index < ghost.committed.size() ? ghost.committed[index].term : 0;
+    return committed != 0 && committed != term;
+  });
+}
+
 }  // namespace
 
 // `finished` is the reply whose status takes effect, or null if only messages
@@ -86,7 +108,8 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
     if (violation_ && violation_->invariant == "state_machine_safety") {
       violation_.reset();
     }
-    SkipKnown("leader_completeness");
+    world.filter.SkipKnown("leader_completeness");
+    abandoned_ = true;
   }
   goals_.Stepped(world, *rules_, step, membership_before,
                  has_status ? &*finished->status : nullptr);
@@ -137,7 +160,7 @@ void SubjectDoer::Check(World& world, const invariants::Step& step) {
     }
     auto violation = invariant->check(step, world.ghost);
     if (violation && !resumed_term_.Excuses(*violation)) {
-      Report(std::move(violation));
+      Report(world, std::move(violation));
     }
   }
   world.record.highest_commit =

@@ -8,7 +8,6 @@
 #include "harness/backends/subject/doer.h"
 #include "harness/backends/subject/protocol/codec.h"
 #include "harness/backends/subject/protocol/validate.h"
-#include "harness/trace/trace.h"
 #include "invariants/keys/message_key.h"
 
 namespace harness::subject {
@@ -43,11 +42,13 @@ bool SubjectDoer::Ask(World& world, Request request) {
   for (uint64_t n = 0; !stopped() && GuestOf(world, id).disk().flushes() != 0;
        ++n) {
     if (n == kFlushesMax) {
-      Report(invariants::Violation{
-          "no_hang",
-          fmt::format("node {} still flushes after {} flushes without input",
-                      id, n),
-          "endless_flushes"});
+      Report(world,
+             invariants::Violation{
+                 "no_hang",
+                 fmt::format(
+                     "node {} still flushes after {} flushes without input", id,
+                     n),
+                 "endless_flushes"});
       break;
     }
     world.TouchAs<Guest>(id).disk().EndFlush();
@@ -87,16 +88,18 @@ void SubjectDoer::AskOnce(World& world, Request request) {
 }
 
 // Returns the valid reply, or null if the run stops.
-std::shared_ptr<const Reply> SubjectDoer::Send(const World& world,
-                                               Request request) {
+std::shared_ptr<const Reply> SubjectDoer::Send(World& world, Request request) {
   if (stopped()) return nullptr;
   const raft::NodeId id = request.node;
   const bool starts = request.kind == Request::Kind::kStart;
-  std::shared_ptr<const Reply> reply =
-      session_->Send(cursor_, std::move(request));
+  NodeState no_node = 0;
+  std::shared_ptr<const Reply> reply = backend_->Send(
+      cursor_, std::move(request),
+      id == raft::kNone ? no_node : world.TouchAs<Guest>(id).memo_state());
   if (reply != nullptr && reply->gone) {
     const Event& event = reply->events.front();
-    Report(invariants::Violation{event.invariant, event.text, event.key});
+    Report(world,
+           invariants::Violation{event.invariant, event.text, event.key});
     return nullptr;
   }
   if (reply != nullptr && id != raft::kNone) {
@@ -109,16 +112,16 @@ std::shared_ptr<const Reply> SubjectDoer::Send(const World& world,
                  .needs_status = (guest.up() || starts) && !EndsNode(*reply)});
     if (!problem.empty()) {
       const Request& sent = (*cursor_.history)[cursor_.length - 1].request;
-      session_->Fail(
+      backend_->Fail(
           {raft::ErrorCode::kBadBytes,
            fmt::format("the subject broke the protocol: {}\n  > {}\n  < {}",
-                       problem, Printable(session_->Describe(sent)),
+                       problem, Printable(backend_->Describe(sent)),
                        Printable(Encode(*reply), 600))});
     }
   }
-  const std::optional<raft::Error>& error = session_->error();
+  const std::optional<raft::Error>& error = backend_->error();
   if (!error) return reply;
-  violation_ = {std::string(kSubjectError), Printable(error->Text()), "error"};
+  violation_ = {std::string(kBackendError), Printable(error->Text()), "error"};
   return nullptr;
 }
 
@@ -155,19 +158,20 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
       const size_t before = guest.list().size();
       guest.list().clear();
       for (const uint64_t one : event.commands) Append(world, guest, one);
-      return Report(
-          invariants::ListsNeverShrink(id, before, event.commands.size()));
+      return Report(world, invariants::ListsNeverShrink(id, before,
+                                                        event.commands.size()));
     }
     case Event::Kind::kAnswer:
       return Answer(world, id, event);
     case Event::Kind::kRefuse:
       notes_.push_back(fmt::format("Node {} refuses command {}.", id,
                                    ledger_.FindCall(event.call)->command));
-      return Report(ledger_.Refused(id, event.call));
+      return Report(world, ledger_.Refused(id, event.call));
     case Event::Kind::kPanic:
-      return Report(invariants::Violation{
-          "no_panic", fmt::format("node {}: {}", id, event.text),
-          "panic: " + invariants::WithoutNumbers(event.text)});
+      return Report(world,
+                    invariants::Violation{
+                        "no_panic", fmt::format("node {}: {}", id, event.text),
+                        "panic: " + invariants::WithoutNumbers(event.text)});
     case Event::Kind::kWrite:
       return guest.disk().Write(event.data);
     case Event::Kind::kSync:
@@ -210,7 +214,7 @@ void SubjectDoer::Sent(World& world, raft::NodeId from, const Event& event) {
 void SubjectDoer::Append(World& world, Guest& guest, uint64_t command) {
   guest.list().push_back(command);
   const uint64_t position = guest.list().size();
-  Report(ledger_.Applied(guest.id(), position, command));
+  Report(world, ledger_.Applied(guest.id(), position, command));
   if (position < stores_.size()) return;
   // The first node to reach a position determines the command's result.
   kv::Store store = stores_.back();
@@ -223,7 +227,7 @@ void SubjectDoer::Append(World& world, Guest& guest, uint64_t command) {
 }
 
 void SubjectDoer::Answer(World& world, raft::NodeId id, const Event& event) {
-  Report(ledger_.Answered(id, event.call, event.position));
+  Report(world, ledger_.Answered(id, event.call, event.position));
   const invariants::CommandLedger::Call& call = *ledger_.FindCall(event.call);
   HistoryEvent& operation = *OperationOf(world, call.command);
   const Call* open = world.clients.OpenCall(operation.client);
@@ -248,23 +252,15 @@ void SubjectDoer::Answer(World& world, raft::NodeId id, const Event& event) {
 }
 
 // Keeps the first violation that the user does not ignore.
-void SubjectDoer::Report(std::optional<invariants::Violation> violation) {
+void SubjectDoer::Report(World& world,
+                         std::optional<invariants::Violation> violation) {
   if (!violation) return;
   if (violation->invariant == "no_panic" || violation->invariant == "no_hang") {
     if (panic_.empty()) panic_ = violation->evidence;
     abandoned_ = true;
   }
-  if (violation_ || !rules_->Checks(violation->invariant)) return;
-  if (Checks(violation->invariant) && Checks(SignatureOf(*violation))) {
-    violation_ = std::move(violation);
-  } else {
-    SkipKnown(violation->invariant);
-  }
-}
-
-void SubjectDoer::SkipKnown(std::string_view invariant) {
-  known_.Add(invariant);
-  abandoned_ |= known_.diverged();
+  if (!violation_) violation_ = world.filter.Pass(std::move(violation));
+  abandoned_ |= world.filter.ended();
 }
 
 }  // namespace harness::subject

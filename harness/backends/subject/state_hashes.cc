@@ -24,7 +24,8 @@ void RecordDisk::AddStateTo(raft::Fingerprint& hash) const {
   AddCounted(hash, flushes_);
 }
 
-void Guest::AddStateTo(raft::Fingerprint& hash) const {
+void Guest::AddAllTo(raft::Fingerprint& hash) const {
+  hash.Add(memo_state_);
   AddCounted(hash, {id_, up_ ? 1U : 0U, view_.term, view_.vote,
                     static_cast<uint64_t>(view_.role), view_.lead, view_.commit,
                     view_.applied, first_, term_before_ ? *term_before_ + 1 : 0,
@@ -46,11 +47,6 @@ void ResumedTerm::AddStateTo(raft::Fingerprint& hash) const {
   AddCounted(hash, {resumed_.term, resumed_.node, lost_from_});
 }
 
-void KnownViolations::AddStateTo(raft::Fingerprint& hash) const {
-  hash.Add(invariants_.size());
-  for (const std::string& invariant : invariants_) hash.AddBytes(invariant);
-}
-
 void StorageFaults::AddStateTo(raft::Fingerprint& hash) const {
   AddCounted(hash, {injected_, healed_, failed_});
 }
@@ -67,7 +63,6 @@ void SubjectDoer::AddStateTo(raft::Fingerprint& hash) const {
   resumed_term_.AddStateTo(hash);
   storage_faults_.AddStateTo(hash);
   lost_calls_.AddStateTo(hash);
-  known_.AddStateTo(hash);
   AddCounted(hash, connected_);
   if (rules_->has_connections()) AddCounted(hash, overflowed_);
 }

@@ -9,7 +9,9 @@
 #include "harness/action/apply.h"
 #include "harness/explore/explore.h"
 #include "harness/explore/limits.h"
+#include "harness/explore/start/bounds.h"
 #include "harness/explore/start/start.h"
+#include "harness/trace/replay.h"
 #include "harness/world/random.h"
 
 namespace harness {
@@ -17,6 +19,11 @@ namespace {
 
 constexpr size_t kRunsPerStart = 12;
 constexpr uint64_t kStepsPerRun = 500;
+// Where a fork repeats the actions before the start, they must be few.
+constexpr size_t kSlowRunsPerStart = 3;
+constexpr uint64_t kStepsPerSlowRun = 200;
+// A subject that does nothing reaches no goal.
+constexpr size_t kRunsPerStartMax = 100;
 // A start lies up to this many actions before its goal, so that the search
 // also varies the order of the actions that reach the goal.
 constexpr uint64_t kActionsBeforeGoalMax = 3;
@@ -29,11 +36,12 @@ struct Occurrence {
 
 void AddOccurrences(const Trace& trace, size_t run,
                     std::vector<Occurrence>& occurrences) {
-  World world(trace.setup);
+  World world = InitialWorld(trace);
   Applier applier;
   std::array<bool, invariants::kMilestones> reached = {};
   for (size_t step = 1; step <= trace.actions.size(); ++step) {
     (void)applier.Apply(world, trace.actions[step - 1]);
+    if (IsOver(world)) return;
     for (size_t i = 0; i < reached.size(); ++i) {
       const auto goal = static_cast<invariants::Milestone>(i);
       if (reached[i] || world.record.milestones.Count(goal) == 0) continue;
@@ -56,15 +64,17 @@ Occurrence DrawRarest(std::vector<Occurrence> occurrences, Random& random) {
 
 // Many messages in flight keep a breadth-first search shallow. Half of the
 // searches therefore follow each deviation to its end instead.
-Model DrawBounds(Random& random) {
+Model DrawBounds(Capabilities can, Random& random) {
   Model bounds = DefaultModel();
   bounds.budget[static_cast<size_t>(Budget::kTimeouts)] = 1;
   for (int i = 0; i < 3; ++i) ++bounds.budget[random.Below(kBudgets)];
   bounds.propose_anywhere = random.Below(2);
-  if (random.Below(2) == 0) {
-    bounds.deviations = 3;
+  const bool is_fast = can.Has(Capability::kValues);
+  if (random.Below(2) == 0 || !is_fast) {
+    bounds.deviations = is_fast ? 3 : 2;
     bounds.in_flight = 32;
   }
+  (void)FitBounds(bounds, can);
   return bounds;
 }
 
@@ -93,8 +103,20 @@ raft::Result<void> SearchSeed(const FromRuns& from, const Model& bounds,
   Random random(from.first_seed + all.seeds++);
   std::vector<Trace> runs;
   std::vector<Occurrence> occurrences;
-  while (runs.size() < kRunsPerStart || occurrences.empty()) {
-    Trace run = from.run(random.Next(), kStepsPerRun);
+  const Capabilities can =
+      BackendOf(from.like)->capabilities(ClusterOf(from.like).settings);
+  const bool is_fast = can.Has(Capability::kValues);
+  while (runs.size() < (is_fast ? kRunsPerStart : kSlowRunsPerStart) ||
+         occurrences.empty()) {
+    if (runs.size() == kRunsPerStartMax) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "--from-runs: no run reaches a coverage goal");
+    }
+    raft::Result<Trace> drawn =
+        from.run(from.like, from.pinned, random.Next(),
+                 is_fast ? kStepsPerRun : kStepsPerSlowRun);
+    if (!drawn) return std::unexpected(drawn.error());
+    Trace& run = *drawn;
     all.run_actions += run.actions.size();
     if (run.violation) {
       all.violation_in_run = true;
@@ -110,7 +132,7 @@ raft::Result<void> SearchSeed(const FromRuns& from, const Model& bounds,
   const uint64_t before =
       random.Below(std::min(rare.step, kActionsBeforeGoalMax) + 1);
   const bool draws = WithoutExpectations(bounds) == DefaultModel();
-  const auto model = StartFrom(draws ? DrawBounds(random) : bounds,
+  const auto model = StartFrom(draws ? DrawBounds(can, random) : bounds,
                                runs[rare.run], rare.step - before);
   if (!model) return std::unexpected(model.error());
   auto found = Explore(*model, options);
@@ -127,6 +149,7 @@ raft::Result<DrawnSearches> ExploreFromRuns(
   using std::chrono::milliseconds;
   DrawnSearches all;
   Exploration& total = all.total;
+  total.ignored = ClusterOf(from.like).settings.ignore;
   Limits limits(options);
   while (all.seeds < from.seeds && !total.trace) {
     const uint64_t used = total.counts.transitions + all.run_actions;
@@ -142,7 +165,11 @@ raft::Result<DrawnSearches> ExploreFromRuns(
       rest.time = std::max(rest.time - spent, milliseconds(1));
     }
     if (auto searched = SearchSeed(from, bounds, rest, all); !searched) {
-      return std::unexpected(searched.error());
+      if (searched.error().code != raft::ErrorCode::kStopped) {
+        return std::unexpected(searched.error());
+      }
+      total.reason = searched.error().Text();
+      break;
     }
     total.counts.seconds = limits.Seconds();
     watch(total.counts);

@@ -13,14 +13,18 @@
 
 namespace harness {
 
-// Returns a run of the simulator; complete if it has a violation.
-using RandomRun = std::function<Trace(uint64_t seed, uint64_t steps)>;
+// See TraceOfRandomRun.
+using RandomRun = std::function<raft::Result<Trace>(
+    const Trace& like, std::span<const std::string> pinned, uint64_t seed,
+    uint64_t steps)>;
 
 // The default state limit of the search from one start.
 inline constexpr uint64_t kStatesPerStart = 20'000;
 
 struct FromRuns {
   RandomRun run;
+  Trace like;  // Has the backend and the checks of the runs.
+  std::vector<std::string> pinned;
   uint64_t first_seed = 1;  // Each seed determines one start and its bounds.
   uint64_t seeds = 0;
 };

@@ -4,40 +4,34 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <vector>
 
 #include "harness/explore/model.h"
-#include "harness/explore/subject/node_memo.h"
+#include "harness/trace/prefix.h"
 #include "harness/trace/trace.h"
 #include "harness/world/world.h"
 #include "raft/base/error.h"
 
 namespace harness {
 
-struct Start {
-  Trace prefix;  // Only the cluster and the actions.
-  World world;   // After them.
-  // The first action, from 1 on, whose fingerprint is not the trace's; or 0.
-  uint64_t differs_at = 0;
-
-  // The rest is for a subject, whose start serves only one search.
-  std::shared_ptr<NodeMemo> subject = nullptr;
-  std::vector<NodeState> node_states = {};  // Of `world`, by id.
-  bool ordered_links = false;  // Only a link's oldest message can arrive.
-  // An action on one node may depend on other nodes or links, or change them.
-  bool coupled = false;
+struct Start : TracePrefix {
+  // If the backend has one, the start serves only one search.
+  std::shared_ptr<ReplyMemo> memo;
 };
 
-// Returns null for a model of this library.
-inline NodeMemo* SubjectOf(const Model& model) {
-  return model.start ? model.start->subject.get() : nullptr;
+// True if the backend of the model has the capability.
+inline bool Can(const Model& model, Capability one) {
+  return model.start ? model.start->world.can(one) : kCoreCapabilities.Has(one);
+}
+
+inline ReplyMemo* MemoOf(const Model& model) {
+  return model.start ? model.start->memo.get() : nullptr;
 }
 
 // Returns the model that searches within `bounds` from the state after `step`
 // actions of `trace`. Without `step`, that is the last state without a
 // violation. `terms` and `in_flight` count beyond what that state has.
-// kBadConfig if the trace has no such state, or it cannot be searched. A
-// subject's trace needs its factory, whose error is returned.
+// kBadConfig if the trace has no such state, or it cannot be searched. The
+// backend's error is returned.
 raft::Result<Model> StartFrom(Model bounds, const Trace& trace,
                               std::optional<uint64_t> step);
 

@@ -9,9 +9,8 @@
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
 #include "harness/action/work.h"
-#include "harness/backends/node/node_session.h"
+#include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/service_workload.h"
-#include "harness/backends/subject/session.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
 #include "harness/view/frames.h"
@@ -29,7 +28,7 @@ Trace ThreeNodes(std::vector<std::pair<std::string, std::string>> options) {
   Trace trace;
   trace.setup = {.nodes = 3, .drive = static_cast<uint64_t>(Drive::kNode)};
   trace.subject.emplace().options = std::move(options);
-  trace.factory = OpenNodeSession(ServiceWorkloads()).value();
+  trace.backend = OpenNodeBackend(ServiceWorkloads()).value();
   return trace;
 }
 

@@ -1,3 +1,5 @@
+#include "harness/backends/node/node_backend.h"
+
 #include <gtest/gtest.h>
 
 #include <cstdint>
@@ -12,11 +14,8 @@
 #include "harness/action/liveness/lasting.h"
 #include "harness/action/node_fault.h"
 #include "harness/backends/node/host.h"
-#include "harness/backends/node/node_session.h"
 #include "harness/backends/node/service_workload.h"
 #include "harness/backends/node/settings.h"
-#include "harness/backends/subject/rules.h"
-#include "harness/backends/subject/session.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_runner.h"
 #include "harness/strategy/strategies.h"
@@ -32,8 +31,8 @@
 namespace harness::node_sim {
 namespace {
 
-std::shared_ptr<subject::Session> OpenSession() {
-  return OpenNodeSession(ServiceWorkloads()).value();
+std::shared_ptr<Backend> OpenService() {
+  return OpenNodeBackend(ServiceWorkloads()).value();
 }
 
 // Builds a trace of a cluster, and explains it.
@@ -45,7 +44,7 @@ class Script {
     trace_.setup = {.nodes = nodes,
                     .drive = static_cast<uint64_t>(Drive::kNode)};
     trace_.subject.emplace().options = std::move(options);
-    trace_.factory = OpenSession();
+    trace_.backend = OpenService();
   }
 
   Script& Do(Verb verb, uint64_t option = 0) {
@@ -172,8 +171,8 @@ TEST(NodeBackend, FaultsKeepTheirOptions) {
 }
 
 TEST(NodeBackend, TheOptionsOfChunkedTransfersAreOftenDrawnTogether) {
-  const auto session = OpenSession();
-  const auto transfers = [](const subject::Cluster& cluster) {
+  const auto backend = OpenService();
+  const auto transfers = [](const Cluster& cluster) {
     const Settings drawn = SettingsOf(cluster);
     return drawn.snapshot_chunk_bytes != kWholeSnapshots &&
            drawn.log_kept_max == 0 && drawn.log_kept <= 1 &&
@@ -184,9 +183,9 @@ TEST(NodeBackend, TheOptionsOfChunkedTransfersAreOftenDrawnTogether) {
   for (uint64_t seed = 0; seed < 1000; ++seed) {
     Random random(seed);
     Random copy = random;
-    const auto cluster = subject::DrawCluster(*session, {}, {}, random);
+    const auto cluster = backend->Draw({}, {}, random);
     if (transfers(cluster.value())) ++combined;
-    if (transfers(DrawUncombinedCluster(session->hello(), copy))) ++independent;
+    if (transfers(DrawUncombinedCluster(*backend, copy))) ++independent;
     ASSERT_EQ(random.Next(), copy.Next());
   }
   EXPECT_GT(combined, 150);
@@ -202,10 +201,10 @@ TEST(NodeBackend, ImpostorsAreDetected) {
 }
 
 TEST(NodeBackend, ChecksEveryInvariantButOne) {
-  const subject::Rules rules(OpenSession()->hello(), {});
+  const ViolationFilter filter(OpenService()->Unchecked({}));
   for (const auto table : {invariants::All(), invariants::NodeInvariants()}) {
     for (const invariants::Invariant& row : table) {
-      EXPECT_EQ(rules.Checks(row.name), row.name != "state_machines_agree")
+      EXPECT_EQ(filter.Ignores(row.name), row.name == "state_machines_agree")
           << row.name;
     }
   }
@@ -257,13 +256,13 @@ TEST(NodeBackend, ARunDependsOnlyOnItsTrace) {
   Script first(3, {{"identity", "checked"}, {"snapshot_every", "3"}});
   ASSERT_TRUE(first.Settle().Do(Verb::kCrash, 3).Settle().Shows(""));
   Trace second = first.trace();
-  second.factory = OpenSession();
+  second.backend = OpenService();
   Complete(second);
   EXPECT_EQ(second.fingerprints, first.trace().fingerprints);
 }
 
 TEST(NodeBackend, EveryStrategyCommitsWithoutAViolation) {
-  const SubjectSpec spec = {.open = OpenSession, .settings = {}};
+  const SubjectSpec spec = {.open = OpenService, .settings = {}};
   SubjectRunner runner(spec);
   RunSpec run;
   for (const StrategyRow& strategy : Strategies()) {

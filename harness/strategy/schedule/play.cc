@@ -50,9 +50,7 @@ std::optional<uint64_t> LivenessOption(const Schedule& schedule,
     return schedule.liveness_option;
   }
   Random random(*schedule.liveness_seed);
-  return world.host == nullptr
-             ? DrawSettling(*schedule.liveness_seed, world.setup(), random)
-             : DrawHostSettling(world, random);
+  return DrawSettling(*schedule.liveness_seed, world, random);
 }
 
 }  // namespace
@@ -63,7 +61,8 @@ Trace Play(const Schedule& schedule, World& world, Applier& applier,
   trace.setup = schedule.cluster.setup;
   trace.strategy = "bytes";
   trace.actions.reserve(schedule.Steps() + 1);
-  const auto passes = [&](const Action& action) {
+  const auto passes = [&](Action action) {
+    HostOf(world).Fit(world, action);
     trace.actions.push_back(action);
     trace.violation = applier.Apply(world, action);
     if (watch && !trace.violation) watch(action, world);
@@ -72,7 +71,8 @@ Trace Play(const Schedule& schedule, World& world, Applier& applier,
   try {
     for (const Segment& segment : schedule.segments) {
       const auto strategy = StrategyOf(segment, trace.setup);
-      for (uint64_t step = 0; step < segment.steps; ++step) {
+      for (uint64_t step = 0; step < segment.steps && !world.filter.ended();
+           ++step) {
         if (!passes(strategy->Next(world))) return trace;
       }
     }
@@ -81,7 +81,8 @@ Trace Play(const Schedule& schedule, World& world, Applier& applier,
       trace.violation = CheckEndOfRun(world);
     }
   } catch (const std::exception& thrown) {
-    trace.violation = ThrownBetween(world, thrown.what(), "the schedule");
+    trace.violation =
+        world.filter.Pass(ThrownBetween(world, thrown.what(), "the schedule"));
   }
   return trace;
 }

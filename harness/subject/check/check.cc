@@ -11,11 +11,10 @@
 #include <vector>
 
 #include "harness/action/host.h"
-#include "harness/backends/subject/adapter_session.h"
 #include "harness/backends/subject/guest.h"
 #include "harness/backends/subject/protocol/names.h"
 #include "harness/backends/subject/rules.h"
-#include "harness/backends/subject/session.h"
+#include "harness/backends/subject/subject_backend.h"
 #include "harness/subject/check/scenario.h"
 
 namespace harness::subject {
@@ -223,13 +222,13 @@ constexpr auto kRows = std::to_array<Row>({
 
 class AdapterCheck {
  public:
-  AdapterCheck(Session& session, Cluster cluster,
+  AdapterCheck(SubjectBackend& backend, Cluster cluster,
                const std::function<void(const CheckResult&)>& report)
-      : session_(session), cluster_(std::move(cluster)), report_(report) {}
+      : backend_(backend), cluster_(std::move(cluster)), report_(report) {}
 
   // Returns false if a basic scenario failed.
   bool RunScenarios() {
-    const Rules rules(session_.hello(), cluster_.settings);
+    const Rules rules(backend_.hello(), cluster_.settings);
     for (size_t i = 0; i < kRows.size(); ++i) {
       const Row& row = kRows[i];
       if (row.needs && !rules.Can(*row.needs)) {
@@ -256,7 +255,7 @@ class AdapterCheck {
 
   void RunOptions() {
     const Row row = {"", "a write succeeds", Replicate};
-    const std::vector<Option>& options = session_.hello().options;
+    const std::vector<Option>& options = backend_.hello().options;
     for (size_t i = 0; i < options.size(); ++i) {
       for (size_t k = 1; k < options[i].values.size(); ++k) {
         Cluster cluster = cluster_;
@@ -272,12 +271,12 @@ class AdapterCheck {
     const auto elect = [](Scenario& run) { run.Elect(); };
     Cluster cluster = cluster_;
     std::string failure = Run(elect, cluster);
-    const std::shared_ptr<const History> first = session_.history();
+    const std::shared_ptr<const History> first = backend_.history();
     for (uint64_t i = 0; i < kOtherSeeds; ++i) {
       ++cluster.setup.jitter_seed;
       if (failure.empty()) failure = Run(elect, cluster);
       if (!failure.empty() ||
-          !session_.Difference(*first, *session_.history()).empty()) {
+          !backend_.Difference(*first, *backend_.history()).empty()) {
         Report("seed", "another seed gives another election", failure);
         return;
       }
@@ -288,7 +287,7 @@ class AdapterCheck {
   }
 
   void RunInNewProcess() {
-    session_.Renew();
+    backend_.Renew();
     std::string difference;
     for (size_t i = 0; i < passed_.size() && difference.empty(); ++i) {
       difference = Repeat(passed_[i]);
@@ -311,23 +310,23 @@ class AdapterCheck {
   };
 
   std::string Run(void (*run)(Scenario&), const Cluster& cluster) {
-    session_.ClearError();
-    Scenario scenario(session_, cluster);
+    backend_.ClearError();
+    Scenario scenario(backend_, cluster);
     run(scenario);
-    return WithStatusMistake(session_, scenario.failure());
+    return WithStatusMistake(backend_, scenario.failure());
   }
 
   std::string Repeat(const Passed& passed) {
     const std::string failure = Run(passed.run, passed.cluster);
     const std::string difference =
-        session_.Difference(*passed.history, *session_.history());
+        backend_.Difference(*passed.history, *backend_.history());
     return difference.empty() ? failure : difference;
   }
 
   bool RunTwice(std::string name, const Row& row, const Cluster& cluster) {
     std::string failure = Run(row.run, cluster);
     if (failure.empty()) {
-      Passed passed = {row.run, cluster, session_.history()};
+      Passed passed = {row.run, cluster, backend_.history()};
       failure = Repeat(passed);
       if (failure.empty()) {
         passed_.push_back(std::move(passed));
@@ -341,7 +340,7 @@ class AdapterCheck {
     return Report(std::move(name), row.claim, std::move(failure));
   }
 
-  Session& session_;
+  SubjectBackend& backend_;
   const Cluster cluster_;
   const std::function<void(const CheckResult&)>& report_;
   std::vector<Passed> passed_;
@@ -354,17 +353,14 @@ raft::Result<std::string> CheckSubject(
     const std::function<void(const CheckResult&)>& report) {
   auto owned = std::make_unique<ChildSubject>(options);
   ChildSubject& child = *owned;
-  const auto session = AdapterSession::Open(std::move(owned));
-  if (!session) return std::unexpected(session.error());
-  const Hello& hello = (*session)->hello();
-  Cluster cluster = {Setup(), settings};
-  if (hello.network == NetworkKind::kConnections) {
-    cluster.setup.link_capacity = kConnectionCapacity;
-  }
-  if (auto valid = Normalize(hello, cluster); !valid) {
+  const auto backend = SubjectBackend::Open(std::move(owned));
+  if (!backend) return std::unexpected(backend.error());
+  const Hello& hello = (*backend)->hello();
+  Cluster cluster = {(*backend)->DefaultCluster().setup, settings};
+  if (auto valid = (*backend)->Normalize(cluster); !valid) {
     return std::unexpected(valid.error());
   }
-  AdapterCheck check(**session, cluster, report);
+  AdapterCheck check(**backend, cluster, report);
   check.Report("hello", hello.name, "");
   if (!check.RunScenarios()) {
     report({"the rest", Verdict::kSkipped, "it needs the check above"});

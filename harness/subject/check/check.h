@@ -5,9 +5,9 @@
 #include <functional>
 #include <string>
 
+#include "harness/action/backend/cluster.h"
 #include "harness/backends/subject/process/child_subject.h"
-#include "harness/backends/subject/session.h"
-#include "harness/trace/subject_settings.h"
+#include "harness/backends/subject/subject_backend.h"
 #include "raft/base/error.h"
 
 namespace harness::subject {
@@ -26,9 +26,9 @@ raft::Result<std::string> CheckSubject(
     const ChildOptions& options, const SubjectSettings& settings,
     const std::function<void(const CheckResult&)>& report);
 
-// Returns the `failure` of the session's last run, preceded by the mistake that
+// Returns the `failure` of the backend's last run, preceded by the mistake that
 // probably caused it. Empty if there is neither a failure nor a sure mistake.
-std::string WithStatusMistake(const Session& session,
+std::string WithStatusMistake(const SubjectBackend& backend,
                               const std::string& failure);
 
 }  // namespace harness::subject

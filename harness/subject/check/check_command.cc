@@ -9,10 +9,10 @@
 #include <string>
 #include <string_view>
 
-#include "harness/backends/subject/flags.h"
 #include "harness/backends/subject/protocol/names.h"
 #include "harness/flags/terminal.h"
 #include "harness/subject/check/check.h"
+#include "harness/trace/backend_flags_command.h"
 
 namespace harness {
 namespace {
@@ -31,7 +31,7 @@ void PrintResult(const CheckResult& result) {
   std::fflush(stdout);
 }
 
-int RunChecks(subject::Flags& flags, bool json) {
+int RunChecks(BackendFlags& flags, bool json) {
   nlohmann::json checks = nlohmann::json::array();
   std::array<size_t, kVerdictNames.size()> counts = {};
   const auto report = [&](const CheckResult& result) {
@@ -73,8 +73,9 @@ void AddCheckSubjectCommand(CLI::App& app, int& exit_code) {
       "repeats all of it to check determinism.\n"
       "Exit codes: 0 all checks passed, 1 a check failed, 2 bad usage, or no "
       "valid reply to hello.");
-  const auto flags = std::make_shared<subject::Flags>();
-  flags->AddTo(*check, "command,--subject")->required();
+  const auto flags = std::make_shared<BackendFlags>();
+  flags->AddTo(*check, {.adapter = subject::OpenAdapter}, "command,--subject")
+      ->required();
   const auto json = std::make_shared<bool>(false);
   check->add_flag("--json", *json, "print the results as one JSON object");
   check->callback(

@@ -15,8 +15,8 @@ constexpr uint64_t kAwaitedTimeouts = 40;
 
 }  // namespace
 
-Scenario::Scenario(Session& session, const Cluster& cluster)
-    : session_(session), world_(session.Make(cluster.setup, cluster.settings)) {
+Scenario::Scenario(SubjectBackend& backend, const Cluster& cluster)
+    : backend_(backend), world_(backend.Start(cluster)) {
   // The first action reports what went wrong at the start.
   Apply(world_, {.verb = Verb::kMend});
 }
@@ -26,13 +26,13 @@ std::optional<invariants::Violation> Scenario::Apply(World& world,
   if (!failure_.empty()) return invariants::Violation();
   const std::optional<invariants::Violation> violation =
       applier_.Apply(world, action);
-  if (const auto& error = session_.error()) {
+  if (const auto& error = backend_.error()) {
     failure_ = error->Text();
   } else if (violation) {
-    const Exchange& last = session_.history()->back();
+    const Exchange& last = backend_.history()->back();
     failure_ = fmt::format("{} violated: {}\n  > {}", violation->invariant,
                            violation->evidence,
-                           Printable(session_.Describe(last.request)));
+                           Printable(backend_.Describe(last.request)));
     if (!last.reply->gone) {
       failure_ += "\n  < " + Printable(Encode(*last.reply), 600);
     }
@@ -42,7 +42,7 @@ std::optional<invariants::Violation> Scenario::Apply(World& world,
 }
 
 bool Scenario::Saw(const std::function<bool(const Event&)>& matches) const {
-  return std::ranges::any_of(*session_.history(), [&](const Exchange& one) {
+  return std::ranges::any_of(*backend_.history(), [&](const Exchange& one) {
     return std::ranges::any_of(one.reply->events, matches);
   });
 }

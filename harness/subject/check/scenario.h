@@ -11,7 +11,7 @@
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/rounds.h"
 #include "harness/backends/subject/protocol/protocol.h"
-#include "harness/backends/subject/session.h"
+#include "harness/backends/subject/subject_backend.h"
 #include "harness/world/world.h"
 
 namespace harness::subject {
@@ -20,8 +20,8 @@ namespace harness::subject {
 // written as a plain list of steps.
 class Scenario final : private Doer {
  public:
-  // Starts the nodes. `session` must outlive this.
-  Scenario(Session& session, const Cluster& cluster);
+  // Starts the nodes. `backend` must outlive this.
+  Scenario(SubjectBackend& backend, const Cluster& cluster);
   Scenario(const Scenario&) = delete;
   Scenario& operator=(const Scenario&) = delete;
 
@@ -54,7 +54,7 @@ class Scenario final : private Doer {
   std::optional<invariants::Violation> Apply(World& world,
                                              const Action& action) override;
 
-  Session& session_;
+  SubjectBackend& backend_;
   World world_;
   Applier applier_;
   const Outside healthy_;

@@ -33,10 +33,10 @@ std::string_view MistakeIn(const Status& status, bool may_guess) {
 
 }  // namespace
 
-std::string WithStatusMistake(const Session& session,
+std::string WithStatusMistake(const SubjectBackend& backend,
                               const std::string& failure) {
-  if (session.error()) return failure;
-  const std::shared_ptr<const History> history = session.history();
+  if (backend.error()) return failure;
+  const std::shared_ptr<const History> history = backend.history();
   bool may_guess = !failure.empty();
   for (const Exchange& exchange : *history) {
     const std::optional<Status>& status = exchange.reply->status;
@@ -46,7 +46,7 @@ std::string WithStatusMistake(const Session& session,
     if (mistake.empty()) continue;
     return fmt::format(
         "{}\n  > {}\n  < {}{}{}", mistake,
-        Printable(session.Describe(exchange.request)),
+        Printable(backend.Describe(exchange.request)),
         Printable(Encode(*exchange.reply), 600),
         failure.empty() ? "" : "\n  the probable consequence: ", failure);
   }

@@ -45,8 +45,7 @@ void RenumberWithout(raft::NodeId node, uint64_t nodes, Action& action) {
 }  // namespace
 
 Candidate CandidateOf(const Trace& trace) {
-  Candidate candidate = {
-      {trace.setup, trace.subject.value_or(SubjectSettings())}, {}};
+  Candidate candidate = {ClusterOf(trace), {}};
   for (const Action& action : trace.actions) {
     candidate.steps.push_back({.action = action});
   }
@@ -54,7 +53,7 @@ Candidate CandidateOf(const Trace& trace) {
 }
 
 Trace WithCandidate(Trace trace, const Candidate& candidate) {
-  trace.setup = candidate.cluster.setup;
+  SetCluster(trace, candidate.cluster);
   trace.actions.clear();
   for (const Step& step : candidate.steps) trace.actions.push_back(step.action);
   return trace;

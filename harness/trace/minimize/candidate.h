@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/trace/subject_settings.h"
+#include "harness/action/backend/cluster.h"
 #include "harness/trace/trace.h"
 #include "harness/world/setup.h"
 #include "raft/types.h"
@@ -20,11 +20,6 @@ struct Step {
   bool on_leader = false;
 };
 
-struct Cluster {
-  Setup setup;
-  SubjectSettings settings;  // Empty for the core.
-};
-
 struct Candidate {
   Cluster cluster;
   std::vector<Step> steps;
@@ -32,7 +27,7 @@ struct Candidate {
 
 // The cluster and the actions of a trace.
 Candidate CandidateOf(const Trace& trace);
-// `trace` with the candidate's setup and actions. The rest is left as it was.
+// `trace` with the candidate's cluster and actions. The rest is left as it was.
 Trace WithCandidate(Trace trace, const Candidate& candidate);
 
 // The node that receives input from the action. kNone if it concerns only links

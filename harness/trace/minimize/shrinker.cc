@@ -34,13 +34,13 @@ Shrinker::Shrinker(const Replayer& replayer, Budget& budget,
 }
 
 void Shrinker::Unroll() {
-  TrialResult unrolled = replayer_.replay(best_, {.unroll = true});
+  TrialResult unrolled = replayer_.Replay(best_, {.unroll = true});
   length_max_ = unrolled.steps.size();
   TryWith({best_.cluster, std::move(unrolled.steps)}, Renaming::kNone);
 }
 
 void Shrinker::Reduce() {
-  thorough_ = replayer_.is_fast;
+  thorough_ = replayer_.is_fast();
   CutUnrelated();
   while (!budget_.stopped()) {
     bool changed = CutTicks();
@@ -78,7 +78,7 @@ void Shrinker::Shrink() {
   const Candidate start = best_;
   Reduce();
   Candidate reduced = best_;
-  if (replayer_.is_fast) {
+  if (replayer_.is_fast()) {
     best_ = start;
     ReduceActionsFirst();
     if (best_.steps.size() < reduced.steps.size()) reduced = best_;
@@ -102,7 +102,7 @@ void Shrinker::Shrink() {
 
 bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
   if (!budget_.Proceed(best_.steps.size())) return false;
-  TrialResult result = replayer_.replay(
+  TrialResult result = replayer_.Replay(
       candidate, {.renaming = renaming, .checks_end = at_end_});
   budget_.Spend(result.actions);
   choice_ = result.choice;
@@ -128,7 +128,7 @@ bool Shrinker::Try(const Candidate& candidate) {
     return true;
   }
   // On a connection, a renaming may also have delivered earlier messages.
-  const bool renamed = choice > 0 || (thorough_ && !replayer_.is_fast);
+  const bool renamed = choice > 0 || (thorough_ && !replayer_.is_fast());
   return renamed && TryWith(candidate, Renaming::kNone);
 }
 
@@ -231,7 +231,8 @@ bool Shrinker::CutTicks() {
   for (raft::NodeId node = 1; node <= best_.cluster.setup.total(); ++node) {
     changed |= TryShorter(WithTimeouts(best_, node));
   }
-  return (replayer_.counts_ticks && TryShorter(WithMergedTicks(best_))) ||
+  return (replayer_.can(Capability::kCountedTicks) &&
+          TryShorter(WithMergedTicks(best_))) ||
          changed;
 }
 
@@ -252,7 +253,7 @@ bool Shrinker::CutChunks() {
 
 bool Shrinker::CutPairs() {
   const bool all =
-      replayer_.is_fast && best_.steps.size() <= kAllPairsLengthMax;
+      replayer_.is_fast() && best_.steps.size() <= kAllPairsLengthMax;
   for (size_t second = best_.steps.size();
        second-- > 1 && !budget_.stopped();) {
     const size_t low = all ? 0 : second - std::min(second, kPairDistanceMax);
@@ -268,10 +269,11 @@ bool Shrinker::CutPairs() {
 
 bool Shrinker::SimplifyCluster() {
   bool changed = false;
-  for (const auto& plainer : replayer_.settings) {
-    while (std::ranges::any_of(plainer(best_), [this](const Cluster& cluster) {
-      return Try({cluster, best_.steps});
-    })) {
+  for (size_t i = 0; i < replayer_.settings(); ++i) {
+    while (std::ranges::any_of(replayer_.Plainer(best_, i),
+                               [this](const Cluster& cluster) {
+                                 return Try({cluster, best_.steps});
+                               })) {
       changed = true;
     }
   }

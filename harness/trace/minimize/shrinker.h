@@ -10,21 +10,11 @@
 
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/minimize/candidate.h"
+#include "harness/trace/minimize/replayer.h"
 #include "harness/trace/minimize/trial.h"
 #include "harness/trace/renaming.h"
 
 namespace harness::minimize {
-
-// How the candidates of one backend are run and simplified.
-struct Replayer {
-  // The result has no violation if the backend cannot run the candidate.
-  std::function<TrialResult(const Candidate&, const TrialOptions&)> replay;
-  // One for each setting: the clusters that are plainer in that setting, the
-  // plainest first.
-  std::vector<std::function<std::vector<Cluster>(const Candidate&)>> settings;
-  bool counts_ticks = false;  // The option of a tick is a number of ticks.
-  bool is_fast = false;       // All renamings, pairs and orders can be tried.
-};
 
 // The cheap passes with large effects come first. The result is never longer
 // than the input.

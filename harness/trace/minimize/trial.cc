@@ -23,7 +23,7 @@ class Trial {
       if (IsAboutAMessage(action)) {
         result_.choice =
             std::max(result_.choice, Rename(world_, renaming, action));
-        if (renaming != Renaming::kNone && world_.host != nullptr)
+        if (renaming != Renaming::kNone && world_.can(Capability::kConnections))
           DeliverEarlier(action);
       }
       if (result_.violation) break;
@@ -69,7 +69,7 @@ class Trial {
   void DeliverEarlier(Action& wanted) {
     while (!result_.violation) {
       Action oldest = wanted;
-      world_.host->Fit(world_, oldest);
+      HostOf(world_).Fit(world_, oldest);
       Action existing = wanted;
       if (oldest == wanted || Rename(world_, Renaming::kNone, existing) != 0 ||
           std::ranges::none_of(world_.network.On(wanted.node, wanted.peer),

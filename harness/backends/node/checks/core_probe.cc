@@ -375,7 +375,10 @@ void CoreProbe::Close() {
   if (step_.after.up) step_.answered = answered_;
   if (step_.before.up && step_.after.up) CheckCauses(member);
   step_.reads = nullptr;
-  run_.events.Report(NodeChecker().Check(step_, world.ghost));
+  if (auto first = NodeChecker().Check(step_, world.ghost)) {
+    run_.events.Report(world.filter.PassStep(first, step_, world.ghost));
+    if (world.filter.ended()) run_.events.End();
+  }
   const uint64_t timer = member.memory().timer;
   member.Remember(step_, world.ghost);
   // A restarted node ignores vote requests for the whole of its stored promise,

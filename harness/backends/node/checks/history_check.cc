@@ -1,8 +1,8 @@
 #include <optional>
 #include <string>
 
+#include "harness/action/backend/history_budget.h"
 #include "harness/backends/node/run_state.h"
-#include "harness/trace/end_of_run.h"
 #include "invariants/linearizability/check.h"
 #include "invariants/linearizability/explain.h"
 #include "invariants/linearizability/history.h"

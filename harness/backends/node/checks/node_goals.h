@@ -99,7 +99,7 @@ class NodeGoals {
   std::vector<uint32_t> ended_;  // In this round.
   raft::EntryId ids_entry_;      // The last one, until it is applied.
   bool large_ = false;
-  raft::Problems problems_;        // After the last round.
+  raft::Problems problems_;      // After the last round.
   bool began_transfer_ = false;  // In this round.
 };
 

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/backend/table.h"
 #include "harness/backends/subject/process/process.h"
 #include "harness/backends/subject/subject.h"
 #include "raft/base/error.h"
@@ -18,21 +19,6 @@ namespace harness::subject {
 
 // `hello` may take this many reply timeouts: the command may build the adapter.
 inline constexpr double kHelloTimeouts = 30;
-
-// Counters that several subjects may share.
-struct Usage {
-  std::atomic<uint64_t> requests = 0;
-  std::atomic<uint64_t> processes = 0;
-};
-
-struct ChildOptions {
-  std::string command;  // For /bin/sh.
-  double reply_timeout_seconds = 10;
-  // The pointers may be null.
-  const std::atomic<bool>* interrupted = nullptr;
-  std::shared_ptr<std::FILE> transcript = nullptr;  // Receives every line.
-  std::shared_ptr<Usage> usage = nullptr;
-};
 
 // Starts a process when it needs one. A process that dies or hangs yields a
 // reply that is `gone`, and one that breaks the protocol yields an error.

@@ -7,6 +7,7 @@
 
 #include "harness/backends/subject/protocol/protocol.h"
 #include "harness/backends/subject/subject.h"
+#include "harness/world/printable.h"
 #include "raft/base/error.h"
 
 namespace harness::subject {
@@ -25,10 +26,5 @@ void Encode(const Request& request, const Hello& hello, std::string_view folder,
 
 // For reports and transcripts. Fields with their default value are left out.
 std::string Encode(const Reply& reply);
-
-// Returns `text` as one line of valid UTF-8 that a terminal shows as it is.
-// Control characters, direction overrides and invalid bytes become `\xNN`. Text
-// beyond `bytes_max` is replaced by "...".
-std::string Printable(std::string_view text, size_t bytes_max = 300);
 
 }  // namespace harness::subject

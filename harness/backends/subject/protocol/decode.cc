@@ -210,7 +210,7 @@ raft::Result<Hello> ParseHello(std::string_view line) {
     } else if (field == "can") {
       in.Array([&] {
         const std::optional<size_t> one = ReadName(in, offered);
-        if (one) hello.can.Add(static_cast<Capability>(*one));
+        if (one) hello.can.Set(static_cast<Capability>(*one));
       });
     } else if (field == "network") {
       network = ReadName(in, kNetworkNames);

@@ -21,9 +21,6 @@ inline constexpr auto kChangeNames =
     std::to_array<std::string_view>({"voter", "remove", "learner"});
 inline constexpr auto kNetworkNames =
     std::to_array<std::string_view>({"datagrams", "calls", "connections"});
-inline constexpr auto kCapabilityNames = std::to_array<std::string_view>(
-    {"log", "disk", "read", "compact", "change", "learners", "transfer",
-     "storage_errors", "lost_calls", "shutdown", "crash", "duplicate"});
 
 // The labels `kind`, and the message types that stand for them in traces.
 inline constexpr auto kMessageKindNames = std::to_array<std::string_view>(

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/trace/subject_settings.h"
+#include "harness/action/backend/cluster.h"
 #include "harness/world/setup.h"
 #include "raft/base/payload.h"
 #include "raft/types.h"
@@ -22,12 +22,6 @@ namespace harness::subject {
 inline constexpr uint64_t kLineBytesMax = uint64_t{16} << 20;
 inline constexpr raft::Index kIndexMax = 1'000'000;
 inline constexpr uint64_t kRunBytesMax = uint64_t{256} << 20;
-
-// What a run is about. `settings.options` has every option of the subject.
-struct Cluster {
-  Setup setup;
-  SubjectSettings settings;
-};
 
 struct Request {
   enum class Kind : uint8_t {

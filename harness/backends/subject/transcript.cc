@@ -1,11 +1,11 @@
-#include "harness/backends/subject/session.h"
-
+// The parts of SubjectBackend that show its exchanges.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstddef>
 
 #include "harness/backends/subject/protocol/codec.h"
+#include "harness/backends/subject/subject_backend.h"
 
 namespace harness::subject {
 namespace {
@@ -33,13 +33,13 @@ std::string FromDifference(std::string_view line, std::string_view other) {
 
 }  // namespace
 
-std::string Session::Describe(const Request& request) const {
+std::string SubjectBackend::Describe(const Request& request) const {
   std::string line;
   Encode(request, hello_, "FOLDER", line);
   return Printable(line, kLineBytesMax);
 }
 
-std::string Session::Transcript(const History& history) const {
+std::string SubjectBackend::Transcript(const History& history) const {
   std::string text;
   for (const Exchange& exchange : history) {
     text += fmt::format("> {}\n< {}\n", Describe(exchange.request),
@@ -48,8 +48,8 @@ std::string Session::Transcript(const History& history) const {
   return text;
 }
 
-std::string Session::Difference(const History& first,
-                                const History& second) const {
+std::string SubjectBackend::Difference(const History& first,
+                                       const History& second) const {
   for (size_t i = 0; i < std::min(first.size(), second.size()); ++i) {
     if (HashOf(*first[i].reply) == HashOf(*second[i].reply)) continue;
     const std::string one = Encode(*first[i].reply);

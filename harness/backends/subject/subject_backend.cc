@@ -1,8 +1,11 @@
-#include "harness/backends/subject/adapter_session.h"
+#include "harness/backends/subject/subject_backend.h"
 
 #include <cstddef>
 
 #include "harness/backends/subject/doer.h"
+#include "harness/backends/subject/node_memo.h"
+#include "harness/backends/subject/process/child_subject.h"
+#include "harness/backends/subject/protocol/names.h"
 #include "harness/backends/subject/rules.h"
 #include "raft/base/fingerprint.h"
 
@@ -24,18 +27,50 @@ uint64_t AddInput(const Request& request, Cursor& cursor) {
 
 }  // namespace
 
-raft::Result<std::shared_ptr<AdapterSession>> AdapterSession::Open(
+raft::Result<std::shared_ptr<SubjectBackend>> SubjectBackend::Open(
     std::unique_ptr<Subject> subject) {
   raft::Result<Hello> hello = subject->Greet();
   if (!hello) return std::unexpected(hello.error());
-  return std::shared_ptr<AdapterSession>(
-      new AdapterSession(std::move(subject), *std::move(hello)));
+  return std::shared_ptr<SubjectBackend>(
+      new SubjectBackend(std::move(subject), *std::move(hello)));
 }
 
-World AdapterSession::Make(const Setup& setup,
-                           const SubjectSettings& settings) {
-  auto cluster = std::make_shared<Cluster>(Cluster{setup, settings});
-  if (auto valid = Normalize(hello_, *cluster); !valid) Fail(valid.error());
+raft::Result<std::shared_ptr<Backend>> OpenAdapter(ChildOptions options) {
+  return SubjectBackend::Open(
+      std::make_unique<ChildSubject>(std::move(options)));
+}
+
+SubjectBackend::SubjectBackend(std::unique_ptr<Subject> subject, Hello hello)
+    : Backend({hello.name, hello.implementation,
+               NameIn(kNetworkNames, hello.network), hello.options}),
+      subject_(std::move(subject)),
+      hello_(std::move(hello)) {}
+
+Cluster SubjectBackend::DefaultCluster() const {
+  if (hello_.network != NetworkKind::kConnections) return {};
+  return {{.link_capacity = kConnectionCapacity}};
+}
+
+Backend::Repetition SubjectBackend::Repeat(
+    const std::function<bool()>& recurs) {
+  const std::shared_ptr<const History> first = latest_;
+  Renew();
+  const bool same = recurs();
+  return {Difference(*first, *latest_), same ? "" : Transcript(*first)};
+}
+
+bool SubjectBackend::hung() const {
+  if (latest_->empty() || !latest_->back().reply->gone) return false;
+  return latest_->back().reply->events.front().invariant == "no_hang";
+}
+
+std::shared_ptr<ReplyMemo> SubjectBackend::Memoize() {
+  return std::make_shared<NodeMemo>(shared_from_this());
+}
+
+World SubjectBackend::Start(const Cluster& wanted) {
+  auto cluster = std::make_shared<Cluster>(wanted);
+  if (auto valid = Normalize(*cluster); !valid) Fail(valid.error());
   while (true) {
     const bool was_used = used_;
     std::string failure;
@@ -49,11 +84,12 @@ World AdapterSession::Make(const Setup& setup,
   }
 }
 
-std::shared_ptr<const Reply> AdapterSession::Send(Cursor& cursor,
-                                                  Request request) {
-  if (error_) return nullptr;
+std::shared_ptr<const Reply> SubjectBackend::Send(Cursor& cursor,
+                                                  Request request,
+                                                  NodeState& state) {
+  if (error()) return nullptr;
   if (interceptor_) {
-    std::shared_ptr<const Reply> reply = interceptor_(request);
+    std::shared_ptr<const Reply> reply = interceptor_(request, state);
     cursor.history = std::make_shared<History>();
     cursor.history->push_back({std::move(request), reply});
     cursor.length = 1;
@@ -86,7 +122,7 @@ std::shared_ptr<const Reply> AdapterSession::Send(Cursor& cursor,
   return reply;
 }
 
-std::shared_ptr<const Reply> AdapterSession::Fetch(const Cursor& cursor,
+std::shared_ptr<const Reply> SubjectBackend::Fetch(const Cursor& cursor,
                                                    const Request& request) {
   if (live_ != cursor.history) {
     live_ = cursor.history;
@@ -94,7 +130,7 @@ std::shared_ptr<const Reply> AdapterSession::Fetch(const Cursor& cursor,
   }
   // Position 0 stands for the kBegin.
   for (const raft::NodeId node : {raft::kNone, request.node}) {
-    if (auto gone = CatchUp(cursor, node); gone || error_) return gone;
+    if (auto gone = CatchUp(cursor, node); gone || error()) return gone;
   }
   received_[request.node] = cursor.length + 1;
   return Forward(request);
@@ -102,7 +138,7 @@ std::shared_ptr<const Reply> AdapterSession::Fetch(const Cursor& cursor,
 
 // Sends the requests that `node` has not received. Returns a reply only if the
 // subject is gone.
-std::shared_ptr<const Reply> AdapterSession::CatchUp(const Cursor& cursor,
+std::shared_ptr<const Reply> SubjectBackend::CatchUp(const Cursor& cursor,
                                                      raft::NodeId node) {
   for (size_t& i = received_[node]; i < cursor.length; ++i) {
     const Request& request = (*cursor.history)[i].request;
@@ -113,7 +149,7 @@ std::shared_ptr<const Reply> AdapterSession::CatchUp(const Cursor& cursor,
   return nullptr;
 }
 
-std::shared_ptr<const Reply> AdapterSession::Forward(const Request& request) {
+std::shared_ptr<const Reply> SubjectBackend::Forward(const Request& request) {
   raft::Result<Reply> reply = subject_->Send(request);
   used_ = reply && !reply->gone;
   if (!used_) live_ = nullptr;
@@ -122,13 +158,13 @@ std::shared_ptr<const Reply> AdapterSession::Forward(const Request& request) {
   return nullptr;
 }
 
-void AdapterSession::Renew() {
+void SubjectBackend::Renew() {
   subject_->Renew();
   live_ = nullptr;
   used_ = false;
 }
 
-void AdapterSession::UseCache(bool use) {
+void SubjectBackend::UseCache(bool use) {
   caches_ = use;
   cache_.clear();
 }

@@ -1,4 +1,4 @@
-#include "harness/backends/subject/adapter_session.h"
+#include "harness/backends/subject/subject_backend.h"
 
 #include <gtest/gtest.h>
 
@@ -32,7 +32,7 @@ class TickCounter final : public Subject {
 
 class SessionTest : public testing::Test {
  protected:
-  World Start() { return session->Make(harness::Setup(), {}); }
+  World Start() { return backend->Start({}); }
   // Returns the term of the last node.
   static raft::Term Tick(World& world,
                          std::initializer_list<raft::NodeId> nodes) {
@@ -43,8 +43,8 @@ class SessionTest : public testing::Test {
   }
 
   int requests = 0;
-  std::shared_ptr<Session> session =
-      *AdapterSession::Open(std::make_unique<TickCounter>(requests));
+  std::shared_ptr<SubjectBackend> backend =
+      *SubjectBackend::Open(std::make_unique<TickCounter>(requests));
 };
 
 TEST_F(SessionTest, CopiesOfAWorldContinueIndependently) {
@@ -68,7 +68,7 @@ TEST_F(SessionTest, ACopyThatRepeatsTheSameActionsSendsNothing) {
 }
 
 TEST_F(SessionTest, WithTheCacheOnlyANodeWithNewInputRuns) {
-  session->UseCache(true);
+  backend->UseCache(true);
   World first = Start();
   Tick(first, {1, 2, 3, 1});
   requests = 0;

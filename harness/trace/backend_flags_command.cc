@@ -1,3 +1,5 @@
+#include "harness/trace/backend_flags_command.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,15 +8,12 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/backends/subject/adapter_session.h"
-#include "harness/backends/subject/flags.h"
-#include "harness/backends/subject/protocol/codec.h"
-#include "harness/backends/subject/rules.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
+#include "harness/world/printable.h"
 #include "harness/world/setup.h"
 
-namespace harness::subject {
+namespace harness {
 namespace {
 
 void AddMissing(const std::vector<std::string>& names,
@@ -22,6 +21,24 @@ void AddMissing(const std::vector<std::string>& names,
   for (const std::string& name : names) {
     if (std::ranges::find(list, name) == list.end()) list.push_back(name);
   }
+}
+
+// Splits a value of --ignore: invariants between commas, of which the last may
+// be a signature. A signature has a colon, and extends to the end of the value.
+std::vector<std::string> SplitIgnored(std::string_view value) {
+  std::vector<std::string> parts;
+  while (!value.empty()) {
+    const size_t end = std::min(value.find_first_of(",:"), value.size());
+    if (value.substr(end).starts_with(':')) {
+      std::string_view key = value.substr(end + 1);
+      if (key.starts_with(' ')) key.remove_prefix(1);
+      parts.push_back(fmt::format("{}: {}", value.substr(0, end), key));
+      break;
+    }
+    if (end != 0) parts.emplace_back(value.substr(0, end));
+    value.remove_prefix(std::min(end + 1, value.size()));
+  }
+  return parts;
 }
 
 // An empty group hides an option from the help.
@@ -40,15 +57,14 @@ void ForgetOutcome(Trace& trace) {
 }
 
 // Another version of a subject may lack some of the recorded options.
-void AdaptTo(const Hello& hello, SubjectSettings& settings) {
+void AdaptTo(const Backend::Info& info, SubjectSettings& settings) {
   fmt::print(stderr,
              "raftproof: the trace was recorded with {}, and this subject is "
              "{}; fingerprints are not compared\n",
-             Printable(settings.name), hello.name);
+             Printable(settings.name), info.name);
   std::erase_if(settings.options, [&](const auto& option) {
-    const bool unknown =
-        std::ranges::find(hello.options, option.first, &Option::name) ==
-        hello.options.end();
+    const bool unknown = std::ranges::find(info.options, option.first,
+                                           &Option::name) == info.options.end();
     if (unknown) {
       fmt::print(stderr, "raftproof: the subject has no option {}; ignored\n",
                  Printable(option.first));
@@ -59,10 +75,9 @@ void AdaptTo(const Hello& hello, SubjectSettings& settings) {
 
 }  // namespace
 
-CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names,
-                          BuiltIn built_in) {
-  built_in_ = std::move(built_in);
-  uses_built_in_ = built_in_.is_only_subject;
+CLI::Option* BackendFlags::AddTo(CLI::App& command, BackendTable table,
+                                 const std::string& names) {
+  table_ = std::move(table);
   subject_ = command.add_option(
       names, child_.command,
       "test another Raft implementation: the shell command that starts its "
@@ -81,11 +96,10 @@ CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names,
             "lost_calls, shutdown, crash or duplicate");
   command
       .add_option("--ignore", ignored_,
-                  "do not check this invariant on the subject; or skip a known "
+                  "do not check this invariant; or skip a known "
                   "violation and its consequences, given its signature, such "
                   "as 'election_safety: two_leaders'")
-      ->allow_extra_args(false)
-      ->needs(subject_);
+      ->allow_extra_args(false);
   add_names("--with", settings_.with,
             "also check this optional invariant on the subject");
   command
@@ -104,26 +118,26 @@ CLI::Option* Flags::AddTo(CLI::App& command, const std::string& names,
       .add_option("--transcript", transcript_path_,
                   "write all lines to and from the subject to this file")
       ->needs(subject_);
-  if (built_in_.is_only_subject) HideSubjectOptions(command, subject_);
+  if (table_.adapter == nullptr) HideSubjectOptions(command, subject_);
   return subject_;
 }
 
-CLI::Option* Flags::AddForTrace(CLI::App& command, BuiltIn built_in) {
-  CLI::Option* const subject = AddTo(command, "--subject", std::move(built_in));
+CLI::Option* BackendFlags::AddForTrace(CLI::App& command, BackendTable table) {
+  CLI::Option* const subject = AddTo(command, std::move(table));
   command
       .add_option("--set", assignments_,
                   "override an option of the subject, as name=value")
       ->allow_extra_args(false)
       ->needs(subject);
-  if (built_in_.is_only_subject) command.get_option("--set")->group("");
+  if (table_.adapter == nullptr) command.get_option("--set")->group("");
   return subject;
 }
 
-std::string Flags::AsArguments() const {
+std::string BackendFlags::AsArguments() const {
   return given() ? " --subject " + ShellWord(child_.command) : "";
 }
 
-void Flags::ApplyTo(SubjectSettings& settings) const {
+void BackendFlags::ApplyTo(SubjectSettings& settings) const {
   AddMissing(settings_.without, settings.without);
   for (const std::string& value : ignored_) {
     AddMissing(SplitIgnored(value), settings.ignore);
@@ -132,7 +146,7 @@ void Flags::ApplyTo(SubjectSettings& settings) const {
   if (!level_.empty()) settings.black_box = level_ == "black-box";
 }
 
-raft::Result<ChildOptions> Flags::Options(
+raft::Result<ChildOptions> BackendFlags::Options(
     const std::atomic<bool>* interrupted) {
   if (has_transcript() && child_.transcript == nullptr) {
     std::FILE* const file = std::fopen(transcript_path_.c_str(), "we");
@@ -149,70 +163,79 @@ raft::Result<ChildOptions> Flags::Options(
   return options;
 }
 
-raft::Result<std::shared_ptr<Session>> Flags::Open(
-    const std::atomic<bool>* interrupted) {
-  if (uses_built_in_) return built_in_.open();
-  raft::Result<ChildOptions> options = Options(interrupted);
-  if (!options) return std::unexpected(options.error());
-  return AdapterSession::Open(
-      std::make_unique<ChildSubject>(*std::move(options)));
+OpenBackend BackendFlags::Select(Setup setup,
+                                 std::span<const std::string> pinned,
+                                 const std::atomic<bool>* interrupted) {
+  if (given()) {
+    return [this, interrupted]() -> raft::Result<std::shared_ptr<Backend>> {
+      raft::Result<ChildOptions> options = Options(interrupted);
+      if (!options) return std::unexpected(options.error());
+      return table_.adapter(*std::move(options));
+    };
+  }
+  // The backend reports invalid assignments.
+  for (const std::string& assignment : pinned) (void)Set(setup, assignment);
+  const auto row = table_.by_drive.find(static_cast<Drive>(setup.drive));
+  if (row != table_.by_drive.end()) return row->second;
+  return table_.standard ? table_.standard : table_.by_drive.begin()->second;
 }
 
-raft::Result<std::shared_ptr<Session>> Flags::Attach(
-    Trace& trace, const std::atomic<bool>* interrupted) {
+OpenBackend BackendFlags::occasional() const {
+  if (tests_user_code() || table_.by_drive.empty()) return nullptr;
+  return table_.by_drive.begin()->second;
+}
+
+raft::Result<void> BackendFlags::CheckSelectable(const Trace& trace) const {
   if (!trace.subject) {
-    if (built_in_.is_only_subject) {
-      return raft::Fail(
-          raft::ErrorCode::kBadConfig,
-          "the trace is not a run of a state machine; use raftproof");
-    }
-    if (!given()) return nullptr;
-    return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "--subject: the trace has no `subject` field, so it is a "
-                      "run of this library");
-  }
-  const SubjectSettings recorded = *trace.subject;
-  uses_built_in_ = false;
-  if (trace.setup.drive == static_cast<uint64_t>(Drive::kNode)) SelectBuiltIn();
-  if (!selected()) {
+    if (!tests_user_code()) return {};
     return raft::Fail(
         raft::ErrorCode::kBadConfig,
-        fmt::format(
-            "the trace is a run of {}; pass the command of its adapter "
-            "with --subject",
-            recorded.name.empty() ? "a subject" : Printable(recorded.name)));
+        given() ? "--subject: the trace has no `subject` field, so it is a run "
+                  "of this library"
+                : "the trace is not a run of a state machine; use raftproof");
   }
-  raft::Result<std::shared_ptr<Session>> session = Open(interrupted);
-  if (!session) return session;
-  const Hello& hello = (*session)->hello();
+  if (given() ||
+      table_.by_drive.contains(static_cast<Drive>(trace.setup.drive)))
+    return {};
+  const std::string& name = trace.subject->name;
+  return raft::Fail(raft::ErrorCode::kBadConfig,
+                    fmt::format("the trace is a run of {}; pass the command of "
+                                "its adapter with --subject",
+                                name.empty() ? "a subject" : Printable(name)));
+}
+
+raft::Result<void> BackendFlags::Attach(Trace& trace,
+                                        const std::atomic<bool>* interrupted) {
+  if (auto valid = CheckSelectable(trace); !valid) return valid;
+  const auto opened = Select(trace.setup, {}, interrupted)();
+  if (!opened) return std::unexpected(opened.error());
+  const Backend& backend = **opened;
+  const Backend::Info& info = backend.info();
+  const SubjectSettings recorded = ClusterOf(trace).settings;
   // Another state machine would misread the recorded commands.
-  if (uses_built_in_ && !recorded.name.empty() && recorded.name != hello.name) {
+  if (backend.can(Capability::kWorkload) && !recorded.name.empty() &&
+      recorded.name != info.name) {
     return raft::Fail(
         raft::ErrorCode::kBadConfig,
         fmt::format("the trace is a run of {}, but this program has {}",
-                    Printable(recorded.name), hello.name));
+                    Printable(recorded.name), info.name));
   }
   Cluster cluster = {trace.setup, recorded};
   ApplyTo(cluster.settings);
   if (cluster.settings != recorded || !assignments_.empty()) {
     ForgetOutcome(trace);
   }
-  if (!recorded.name.empty() && recorded.name != hello.name) {
-    AdaptTo(hello, cluster.settings);
+  if (!recorded.name.empty() && recorded.name != info.name) {
+    AdaptTo(info, cluster.settings);
     trace.fingerprints.clear();
   }
   for (const std::string& assignment : assignments_) {
-    if (auto set = Set(hello, assignment, cluster); !set) {
-      return std::unexpected(set.error());
-    }
+    if (auto set = backend.Set(assignment, cluster); !set) return set;
   }
-  if (auto valid = Normalize(hello, cluster); !valid) {
-    return std::unexpected(valid.error());
-  }
-  trace.setup = cluster.setup;
-  trace.subject = std::move(cluster.settings);
-  trace.factory = *session;
-  return session;
+  if (auto valid = backend.Normalize(cluster); !valid) return valid;
+  SetCluster(trace, std::move(cluster));
+  trace.backend = *opened;
+  return {};
 }
 
-}  // namespace harness::subject
+}  // namespace harness

@@ -1,12 +1,12 @@
+#include "harness/world/printable.h"
+
 #include <fmt/format.h>
 
 #include <array>
 #include <bit>
 #include <cstdint>
 
-#include "harness/backends/subject/protocol/codec.h"
-
-namespace harness::subject {
+namespace harness {
 namespace {
 
 bool IsHarmless(uint32_t code) {
@@ -52,4 +52,4 @@ std::string Printable(std::string_view text, size_t bytes_max) {
   return shown;
 }
 
-}  // namespace harness::subject
+}  // namespace harness

@@ -1,4 +1,4 @@
-#include "harness/explore/subject/node_memo.h"
+#include "harness/backends/subject/node_memo.h"
 
 #include <fmt/format.h>
 
@@ -8,41 +8,36 @@
 
 #include "harness/backends/subject/protocol/codec.h"
 
-namespace harness {
+namespace harness::subject {
 namespace {
 
-using RequestKind = subject::Request::Kind;
+using RequestKind = Request::Kind;
 
 constexpr uint64_t kEdgesPerAudit = 256;
 constexpr uint64_t kAuditStepsPerNode = 100;
 
 // After such a reply, the process must begin again.
-bool EndsRun(const subject::Reply& reply) {
-  return reply.gone ||
-         std::ranges::count(reply.events, subject::Event::Kind::kPanic,
-                            &subject::Event::kind) != 0;
+bool EndsRun(const Reply& reply) {
+  return reply.gone || std::ranges::count(reply.events, Event::Kind::kPanic,
+                                          &Event::kind) != 0;
 }
 
-std::string_view StateHashIn(const subject::Reply& reply) {
+std::string_view StateHashIn(const Reply& reply) {
   return reply.status ? reply.status->state_hash : std::string_view();
 }
 
-std::string ShownReply(const subject::Reply& reply) {
-  return subject::Printable(
-      reply.gone ? reply.events.front().text : Encode(reply), 1000);
+std::string ShownReply(const Reply& reply) {
+  return Printable(reply.gone ? reply.events.front().text : Encode(reply),
+                   1000);
 }
 
 }  // namespace
 
-NodeMemo::NodeMemo(std::shared_ptr<subject::AdapterSession> session)
-    : session_(std::move(session)) {
-  session_->Intercept(
-      [this](const subject::Request& request) { return Send(request); });
-}
-
-void NodeMemo::Detach() {
-  session_->Intercept(nullptr);
-  session_->Renew();
+NodeMemo::NodeMemo(std::shared_ptr<SubjectBackend> backend)
+    : backend_(std::move(backend)) {
+  backend_->Intercept([this](const Request& request, NodeState& state) {
+    return Send(request, state);
+  });
 }
 
 NodeMemo::Counts NodeMemo::counts() const {
@@ -52,38 +47,38 @@ NodeMemo::Counts NodeMemo::counts() const {
   return counts;
 }
 
-NodeMemo::ReplyPtr NodeMemo::Send(const subject::Request& request) {
+NodeMemo::ReplyPtr NodeMemo::Send(const Request& request, NodeState& state) {
   if (request.kind == RequestKind::kBegin) {
     roots_.resize(request.cluster->setup.total() + 1);
     std::iota(roots_.begin(), roots_.end(), 0);
     vertices_.resize(std::max(vertices_.size(), roots_.size()));
-    current = live_ = roots_;
+    live_ = roots_;
     begin_.request = request;
     begin_.request.state_hash = true;
     return begin_.reply = Forward(begin_.request);
   }
-  for (const size_t edge : vertices_[current[request.node]].out) {
+  for (const size_t edge : vertices_[state].out) {
     if (edges_[edge].request != request) continue;
-    current[request.node] = edges_[edge].to;
+    state = edges_[edge].to;
     return edges_[edge].reply;
   }
-  return AddEdge(request);
+  return AddEdge(request, state);
 }
 
-NodeMemo::ReplyPtr NodeMemo::AddEdge(const subject::Request& request) {
+NodeMemo::ReplyPtr NodeMemo::AddEdge(const Request& request, NodeState& state) {
   const raft::NodeId node = request.node;
   if ((edges_.size() + 1) % kEdgesPerAudit == 0) Audit(1);
-  if (!MoveTo(node, current[node])) return nullptr;
-  Edge edge = {request, Forward(request), current[node]};
+  if (!MoveTo(node, state)) return nullptr;
+  Edge edge = {request, Forward(request), state};
   if (edge.reply == nullptr) return nullptr;
-  current[node] = live_[node] = edge.to = StateAfter(edge);
+  state = live_[node] = edge.to = StateAfter(edge);
   if (EndsRun(*edge.reply)) live_.clear();
   vertices_[edge.from].out.push_back(edges_.size());
   return edges_.emplace_back(std::move(edge)).reply;
 }
 
 NodeState NodeMemo::StateAfter(const Edge& edge) {
-  const subject::Request& request = edge.request;
+  const Request& request = edge.request;
   const auto next = static_cast<NodeState>(vertices_.size());
   const uint64_t seed = request.kind == RequestKind::kStart
                             ? request.seed
@@ -125,26 +120,23 @@ bool NodeMemo::Repeat(const Edge& edge) {
       StateHashIn(*reply) == StateHashIn(*edge.reply)) {
     return true;
   }
-  session_->Fail(
+  backend_->Fail(
       {raft::ErrorCode::kBadBytes,
        fmt::format(
            "a request got two different replies in the same node state\n"
            "  > {}\n  < {}\n  < {}\n"
            "  Either {}the nodes share state, or the subject is not "
            "deterministic.",
-           subject::Printable(session_->Describe(edge.request)),
-           ShownReply(*edge.reply), ShownReply(*reply),
+           Printable(backend_->Describe(edge.request)), ShownReply(*edge.reply),
+           ShownReply(*reply),
            hashed_.empty() ? "" : "`state_hash` merges different states, ")});
   return false;
 }
 
-NodeMemo::ReplyPtr NodeMemo::Forward(const subject::Request& request) {
-  if (const char* reason = reason_to_stop ? reason_to_stop() : nullptr) {
-    session_->Fail({raft::ErrorCode::kStopped, std::string(reason)});
-  }
-  if (session_->error()) return nullptr;
+NodeMemo::ReplyPtr NodeMemo::Forward(const Request& request) {
+  if (!backend_->Proceed()) return nullptr;
   ++counts_.requests;
-  return session_->Forward(request);
+  return backend_->Forward(request);
 }
 
 // Ticks mostly come in a row: a timer that a hash lacks shows only at its end.
@@ -174,4 +166,4 @@ void NodeMemo::Audit(uint64_t rounds) {
   }
 }
 
-}  // namespace harness
+}  // namespace harness::subject

@@ -1,0 +1,197 @@
+#include "harness/action/backend/backend.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+#include "harness/action/backend/draw_setup.h"
+#include "harness/world/printable.h"
+#include "invariants/node_invariants.h"
+#include "invariants/subject_invariants.h"
+
+namespace harness {
+namespace {
+
+std::unexpected<raft::Error> BadConfig(std::string why) {
+  return raft::Fail(raft::ErrorCode::kBadConfig, std::move(why));
+}
+
+std::vector<std::string_view> ValuesOf(const Option& option) {
+  std::vector<std::string_view> values;
+  values.reserve(option.values.size());
+  for (const Option::Value& value : option.values) values.push_back(value.text);
+  return values;
+}
+
+raft::Result<void> CheckIgnored(std::string_view ignored) {
+  const std::string_view name = ignored.substr(0, ignored.find(':'));
+  if (invariants::FindInvariant(name) == nullptr &&
+      std::ranges::count(invariants::NodeInvariants(), name,
+                         &invariants::Invariant::name) == 0) {
+    return BadConfig(fmt::format(
+        "--ignore: unknown invariant '{}'; `raftproof explain` lists them",
+        Printable(name)));
+  }
+  const std::string_view rest = ignored.substr(name.size());
+  if (rest.empty()) return {};
+  if (!rest.starts_with(": ") || rest == ": ") {
+    return BadConfig(
+        fmt::format("--ignore: '{}' is not a signature; expected '{}: KEY'",
+                    Printable(ignored), name));
+  }
+  // Only the key of a panic is free text.
+  if (name == "no_panic" || !rest.contains(',')) return {};
+  return BadConfig(fmt::format(
+      "--ignore: '{}' is not a signature; give each one its own --ignore",
+      Printable(ignored)));
+}
+
+Setup DrawSmallSetup(Setup setup, Capabilities can, Random& random) {
+  // Three voters reach most states, and reach them fastest.
+  constexpr std::array<uint64_t, 12> kVoters = {3, 3, 3, 3, 3, 3,
+                                                3, 5, 4, 2, 2, 1};
+  setup.nodes = kVoters[random.Below(kVoters.size())];
+  const uint64_t spares = random.Below(3);
+  if (can.Has(Capability::kChange)) setup.spares = spares;
+  const bool holds_events = random.Below(3) != 0;
+  if (holds_events && can.Has(Capability::kDisk)) {
+    setup.drive = static_cast<uint64_t>(Drive::kSync);
+  }
+  setup.clients = 1 + random.Below(4);
+  setup.keys = 1 + random.Below(3);
+  setup.jitter_seed = random.Next();
+  return setup;
+}
+
+class ValueBackend final : public Backend {
+ public:
+  ValueBackend() : Backend({}) {}
+
+  Capabilities capabilities(
+      const SubjectSettings& /*settings*/) const override {
+    return kCoreCapabilities;
+  }
+  World Start(const Cluster& cluster) override {
+    World world(cluster.setup);
+    world.filter = ViolationFilter(cluster.settings.ignore);
+    return world;
+  }
+
+ private:
+  raft::Result<void> Check(const Cluster& cluster) const override {
+    return Validate(cluster.setup);
+  }
+  raft::Result<Cluster> DrawFreely(const SubjectSettings& base,
+                                   std::span<const std::string> pinned,
+                                   Random& random) const override {
+    const raft::Result<Setup> setup = DrawSetup(random, pinned);
+    if (!setup) return std::unexpected(setup.error());
+    return Cluster{*setup, base};
+  }
+};
+
+}  // namespace
+
+std::shared_ptr<Backend> OpenCore() { return std::make_shared<ValueBackend>(); }
+
+raft::Result<void> Backend::Set(std::string_view assignment,
+                                Cluster& cluster) const {
+  const size_t equals = assignment.find('=');
+  const bool has_value = equals != std::string_view::npos;
+  const std::string_view name = assignment.substr(0, equals);
+  if (has_value && std::ranges::count(info_.options, name, &Option::name) > 0) {
+    auto& options = cluster.settings.options;
+    std::erase_if(options, [&](const auto& one) { return one.first == name; });
+    options.emplace_back(name, assignment.substr(equals + 1));
+    return {};
+  }
+  std::vector<std::string_view> names;
+  for (const SetupField& field : SetupFields()) {
+    if (Takes(field)) names.push_back(field.name);
+  }
+  if (!has_value || can(Capability::kLibrary) ||
+      std::ranges::count(names, name) > 0) {
+    return harness::Set(cluster.setup, assignment);
+  }
+  for (const Option& option : info_.options) names.push_back(option.name);
+  return BadConfig(fmt::format("unknown setting '{}'; this subject has {}",
+                               Printable(name), fmt::join(names, ", ")));
+}
+
+raft::Result<void> Backend::Normalize(Cluster& cluster) const {
+  for (const std::string& ignored : cluster.settings.ignore) {
+    if (auto valid = CheckIgnored(ignored); !valid) return valid;
+  }
+  if (auto valid = Check(cluster); !valid) return valid;
+  std::vector<std::pair<std::string, std::string>> options;
+  options.reserve(info_.options.size());
+  for (const Option& option : info_.options) {
+    options.emplace_back(option.name, option.values.front().text);
+  }
+  for (const auto& [name, value] : cluster.settings.options) {
+    const auto option = std::ranges::find(info_.options, name, &Option::name);
+    if (option == info_.options.end()) {
+      return BadConfig(
+          fmt::format("the subject has no option '{}'", Printable(name)));
+    }
+    if (std::ranges::count(option->values, value, &Option::Value::text) == 0) {
+      return BadConfig(fmt::format("{} must be one of {}, not '{}'", name,
+                                   fmt::join(ValuesOf(*option), ", "),
+                                   Printable(value)));
+    }
+    options[static_cast<size_t>(option - info_.options.begin())].second = value;
+  }
+  cluster.settings.options = std::move(options);
+  cluster.settings.name = info_.name;
+  return {};
+}
+
+raft::Result<Cluster> Backend::Draw(const SubjectSettings& base,
+                                    std::span<const std::string> pinned,
+                                    Random& random) const {
+  raft::Result<Cluster> cluster = DrawFreely(base, pinned, random);
+  if (!cluster) return cluster;
+  for (const std::string& assignment : pinned) {
+    if (auto set = Set(assignment, *cluster); !set) {
+      return std::unexpected(set.error());
+    }
+  }
+  if (auto valid = Normalize(*cluster); !valid) {
+    return std::unexpected(valid.error());
+  }
+  return cluster;
+}
+
+bool Backend::Proceed() {
+  if (const char* reason = reason_to_stop ? reason_to_stop() : nullptr) {
+    Fail({raft::ErrorCode::kStopped, std::string(reason)});
+  }
+  return !error_;
+}
+
+Cluster DrawSmallCluster(const Backend& backend, const SubjectSettings& base,
+                         std::span<const std::string> pinned, Random& random) {
+  Cluster cluster = {DrawSmallSetup(backend.DefaultCluster().setup,
+                                    backend.capabilities(base), random),
+                     base};
+  const bool bounded_skew =
+      std::ranges::any_of(pinned, [](const std::string& assignment) {
+        return assignment.starts_with("max_skew=") &&
+               assignment != "max_skew=0";
+      });
+  for (const Option& option : backend.info().options) {
+    // An option that is wholly left to the backend takes no draw, so adding one
+    // does not change the meaning of stored fuzz inputs.
+    const size_t choices = option.values.size() - option.undrawn;
+    const uint64_t drawn = choices == 0 ? 0 : random.Below(choices);
+    // A lease is unsafe by design if clocks drift without a bound.
+    const bool unsafe = option.name == "lease_reads" && !bounded_skew;
+    cluster.settings.options.emplace_back(
+        option.name, option.values[unsafe ? 0 : drawn].text);
+  }
+  return cluster;
+}
+
+}  // namespace harness

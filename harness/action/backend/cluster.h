@@ -1,0 +1,48 @@
+// Cluster: all settings of one run, on any backend.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/world/setup.h"
+
+namespace harness {
+
+// A setting that only one backend has.
+struct Option {
+  struct Value {
+    std::string text;       // As in traces and after --set.
+    std::string json = {};  // As in a subject's hello.
+    friend bool operator==(const Value&, const Value&) = default;
+  };
+  std::string name;
+  std::vector<Value> values;  // The plainest first; at least one.
+  // DrawSmallCluster leaves out so many of the last values.
+  size_t undrawn = 0;
+  friend bool operator==(const Option&, const Option&) = default;
+};
+
+// The settings beyond a Setup, of which the core has only `ignore`. It never
+// holds a command: a trace from a stranger must be safe to replay.
+struct SubjectSettings {
+  std::string name;  // Of the backend. Empty in a scripted trace.
+  // The backend's options, as names and values. Others have their first value.
+  std::vector<std::pair<std::string, std::string>> options;
+  std::vector<std::string> without;  // Capabilities and faults that are off.
+  std::vector<std::string> ignore;   // Invariants and signatures.
+  std::vector<std::string> with;     // Optional invariants that are checked.
+  bool black_box = false;            // Protocol invariants are not checked.
+  // Opaque inputs that the threaded node's workload drew for this run.
+  std::vector<std::string> inputs;
+  friend bool operator==(const SubjectSettings&,
+                         const SubjectSettings&) = default;
+};
+
+struct Cluster {
+  Setup setup;
+  SubjectSettings settings = {};
+  friend bool operator==(const Cluster&, const Cluster&) = default;
+};
+
+}  // namespace harness

@@ -1,0 +1,175 @@
+#include "harness/backends/node/cluster_host.h"
+
+#include <fmt/format.h>
+
+#include <exception>
+#include <type_traits>
+#include <utility>
+
+#include "harness/action/interpreter.h"
+#include "harness/backends/node/run_state.h"
+
+namespace harness::node_sim {
+
+namespace {
+
+uint64_t HashOfWords(std::initializer_list<uint64_t> words) {
+  raft::Fingerprint hash;
+  for (const uint64_t word : words) hash.Add(word);
+  return hash.Get();
+}
+
+uint64_t HashOfInput(const Action& action) {
+  return HashOfWords({static_cast<uint64_t>(action.verb), action.peer,
+                      action.nth, action.client, action.key, action.option});
+}
+
+}  // namespace
+
+// Besides its inputs, a node learns which of its snapshots have arrived, and
+// the checks of a call depend on what had happened when it began.
+template <typename Work>
+bool ClusterHost::On(raft::NodeId id, uint64_t input, const Work& work) {
+  RunState& run = live_->run;
+  node_sim::Host& host = *live_->hosts[id - 1];
+  const size_t packets = run.packets.size();
+  const uint64_t calls = run.begun;
+  const uint64_t arrivals = host.ArrivedShipments();
+  const bool took_effect = !run.events.violated() && host.Handle([&] {
+    if constexpr (!std::is_void_v<decltype(work(host))>) return work(host);
+    work(host);
+    return true;
+  });
+  if (!took_effect) return false;
+  uint64_t& history = run.member(id).history();
+  history = HashOfWords({history, input, arrivals});
+  if (run.begun != calls) {
+    history = HashOfWords(
+        {history, calls, run.oracle.log().size(), run.call_entries.written()});
+  }
+  for (size_t i = packets; i < run.packets.size(); ++i) {
+    run.packets[i].origin = HashOfWords({history, i - packets});
+  }
+  return true;
+}
+
+World ClusterHost::Begin(const std::shared_ptr<LiveCluster>& live) {
+  const Setup& setup = live->cluster.setup;
+  std::vector<std::shared_ptr<Member>> members;
+  for (raft::NodeId id = 1; id <= setup.total(); ++id) {
+    members.push_back(std::make_shared<NodeMember>(setup, id));
+    live->hosts.push_back(
+        std::make_unique<node_sim::Host>(live->run, live->hosts, id));
+  }
+  World world(setup, std::move(members));
+  const auto backend = std::make_shared<ClusterHost>();
+  world.host = backend;
+  world.capabilities = CapabilitiesOf(live->run.settings);
+  world.filter = live->filter;
+  backend->live_ = live;
+  backend->Enter(world);
+  for (raft::NodeId id = 1; id <= setup.total(); ++id) {
+    backend->On(id, id, [](node_sim::Host& host) { host.Start(0); });
+  }
+  backend->violation_ = live->run.events.violation();
+  return world;
+}
+
+void ClusterHost::AddStateTo(raft::Fingerprint& hash) const {
+  const RunState& run = live_->run;
+  run.ledger.AddTo(hash);
+  for (const Operation& one : run.operations.all()) {
+    hash.Add(HashOfWords({one.command, one.called_at, one.returned_at}));
+  }
+  for (const auto& [context, operations] : run.read_requests) {
+    hash.Add(HashOfWords({context, operations}));
+  }
+}
+
+void ClusterHost::Rewind(World& world) {
+  const auto fresh =
+      std::make_shared<LiveCluster>(live_->run.workload, live_->cluster);
+  fresh->filter = live_->filter;
+  fresh->undecided = live_->undecided;
+  World repeated = Begin(fresh);
+  for (const Action& action : std::span(live_->actions).first(actions_)) {
+    repeated.host->Apply(repeated, action);
+  }
+  world.ShareMembers(repeated);
+  live_ = fresh;
+}
+
+void ClusterHost::Enter(World& world) {
+  if (actions_ != live_->actions.size()) Rewind(world);
+  live_->run.world = &world;
+  live_->run.backend = this;
+  live_->run.events.Attach(world.record.milestones, notes_, &world.filter);
+}
+
+bool ClusterHost::Do(World& world, const Action& action) {
+  Enter(world);
+  live_->actions.push_back(action);
+  ++actions_;
+  const bool took_effect = Interpret(world, action, *this);
+  commands_ = live_->run.ledger.list().size();
+  violation_ = live_->run.events.violation();
+  return took_effect;
+}
+
+std::optional<invariants::Violation> ClusterHost::Finish(World& world) {
+  if (IsOver(world)) return violation_;
+  Enter(world);
+  RunState& run = live_->run;
+  try {
+    if (run.workload.model.model != nullptr && !CheckHistory(run) &&
+        live_->undecided != nullptr) {
+      ++*live_->undecided;
+    }
+  } catch (const std::exception& exception) {
+    run.events.Panic(1, exception.what());
+  }
+  return violation_ = run.events.violation();
+}
+
+raft::Entry ClusterHost::Shown(const raft::Entry& entry) const {
+  raft::Entry shown = {.term = entry.term, .index = entry.index};
+  if (entry.type != raft::EntryType::kNormal) {
+    shown.data = raft::Payload("membership change");
+  } else if (const Operation* const operation =
+                 live_->run.operations.Unwrap(entry.data.view())) {
+    shown.data = raft::Payload(fmt::format("command {}", operation->command));
+  }
+  return shown;
+}
+
+void ClusterHost::Deliver(World& /*world*/, const Action& action,
+                          const raft::Message& label) {
+  On(action.peer, OriginOf(label),
+     [&](node_sim::Host& host) { host.Deliver(label.vote); });
+}
+
+void ClusterHost::Dropped(World& world, const Action& action) {
+  if (action.type != raft::MessageType::kSnapStatus) return;
+  world.record.milestones.Add(invariants::Milestone::kChunksLostReply);
+}
+
+bool ClusterHost::HealOwnFaults(World& world, const Action& action) {
+  if (action.option != kHealOwnFaults) return false;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    On(id, HashOfInput(action), [](node_sim::Host& host) { host.Heal(); });
+  }
+  return true;
+}
+
+bool ClusterHost::SendCall(World& /*world*/, const Action& action,
+                           const Call& call) {
+  return On(action.node, HashOfInput(action),
+            [&](node_sim::Host& host) { host.Send(action, call); });
+}
+
+bool ClusterHost::DoOnNode(World& /*world*/, const Action& action) {
+  return On(action.node, HashOfInput(action),
+            [&](node_sim::Host& host) { return host.Act(action); });
+}
+
+}  // namespace harness::node_sim

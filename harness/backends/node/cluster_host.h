@@ -1,0 +1,90 @@
+// ClusterHost: what happens on a node that is a raft::Node with its DiskLog.
+// docs/contributing/node-simulation.md describes its actions and faults.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/action/backend/backend.h"
+#include "harness/action/host.h"
+#include "harness/backends/node/host.h"
+#include "harness/backends/node/run_state.h"
+#include "harness/backends/node/workload.h"
+
+namespace harness::node_sim {
+
+// The running nodes of one world, and of its copies.
+struct LiveCluster {
+  // `workload` outlives it.
+  LiveCluster(const Workload& workload, const Cluster& wanted)
+      : cluster(wanted), run(workload, wanted) {}
+  // The world may be gone when the nodes end.
+  ~LiveCluster() { run.events.End(); }
+
+  const Cluster cluster;
+  RunState run;
+  Host::All hosts;
+  std::vector<Action> actions;    // All so far.
+  ViolationFilter filter;         // Before the first action.
+  uint64_t* undecided = nullptr;  // Counts histories, if not null.
+};
+
+// Running nodes cannot be copied. When a copy of a world continues after they
+// have moved on, it starts new ones and repeats its actions.
+class ClusterHost final : public harness::Host {
+ public:
+  // Starts the nodes, unless `live` has a violation already.
+  static World Begin(const std::shared_ptr<LiveCluster>& live);
+
+  std::shared_ptr<harness::Host> Clone() const override {
+    return std::make_shared<ClusterHost>(*this);
+  }
+  std::optional<invariants::Violation> Finish(World& world) override;
+  raft::Entry Shown(const raft::Entry& entry) const override;
+  invariants::Mechanisms mechanisms(const World& world) const override {
+    return CommonMechanisms(world.setup(), world.capabilities) |
+           MechanismsOf(live_->run.settings, live_->run.workload);
+  }
+  std::vector<std::string> Inputs() const override {
+    return live_->run.operations.Store();
+  }
+  // REQUIRES: no other copy of the world has continued.
+  void AddStateTo(raft::Fingerprint& hash) const override;
+  uint64_t OriginOf(const raft::Message& label) const override {
+    return live_->run.packets[label.vote].origin;
+  }
+  std::span<const uint64_t> commands() const override {
+    return std::span(live_->run.ledger.list()).first(commands_);
+  }
+
+  // For the interpreter: see NodeActions.
+  static bool MayTake(const World& /*world*/, const Action& /*action*/) {
+    return true;
+  }
+  void Deliver(World& world, const Action& action, const raft::Message& label);
+  static void Dropped(World& world, const Action& action);
+  bool HealOwnFaults(World& world, const Action& action);
+  bool SendCall(World& world, const Action& action, const Call& call);
+  bool DoOnNode(World& world, const Action& action);
+
+ private:
+  bool Do(World& world, const Action& action) override;
+  void Enter(World& world);
+  void Rewind(World& world);
+  // Calls `work` with the node's Host, and adds `input` to the node's history.
+  template <typename Work>
+  bool On(raft::NodeId id, uint64_t input, const Work& work);
+
+  std::shared_ptr<LiveCluster> live_;
+  // How many of the cluster's actions and commands this world has had.
+  size_t actions_ = 0;
+  size_t commands_ = 0;
+};
+
+}  // namespace harness::node_sim

@@ -1,0 +1,65 @@
+// The command-line options with which subcommands select a backend.
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/action/backend/table.h"
+#include "harness/trace/trace.h"
+#include "raft/base/error.h"
+
+namespace harness {
+
+class BackendFlags {
+ public:
+  // Adds --ignore, --subject and the options that need it. This object must
+  // outlive the parsing. Returns --subject.
+  CLI::Option* AddTo(CLI::App& command, BackendTable table,
+                     const std::string& names = "--subject");
+  // As AddTo, for a command that reads a trace: also adds --set.
+  CLI::Option* AddForTrace(CLI::App& command, BackendTable table);
+
+  bool given() const { return subject_ != nullptr && subject_->count() != 0; }
+  // True if the command tests a user's Raft or state machine.
+  bool tests_user_code() const { return given() || table_.standard == nullptr; }
+  bool has_transcript() const { return !transcript_path_.empty(); }
+  const Usage& usage() const { return *usage_; }
+  // ` --subject 'COMMAND'` for a printed command line, or nothing.
+  std::string AsArguments() const;
+
+  // Adds --without, --ignore, --with and --level to `settings`.
+  void ApplyTo(SubjectSettings& settings) const;
+  // Opens the transcript when it is first called.
+  raft::Result<ChildOptions> Options(const std::atomic<bool>* interrupted);
+  // Selects the backend of `setup` after the assignments in `pinned`. Threads
+  // may call the result at once after its first call, while this object lives.
+  OpenBackend Select(Setup setup, std::span<const std::string> pinned = {},
+                     const std::atomic<bool>* interrupted = nullptr);
+  // For BackendMix::occasional. May be null.
+  OpenBackend occasional() const;
+
+  // Opens the trace's backend. Warns, and drops the fingerprints, if the
+  // subject or the options differ from the recorded ones.
+  raft::Result<void> Attach(Trace& trace,
+                            const std::atomic<bool>* interrupted = nullptr);
+
+ private:
+  raft::Result<void> CheckSelectable(const Trace& trace) const;
+
+  CLI::Option* subject_ = nullptr;
+  BackendTable table_;
+  ChildOptions child_;
+  std::shared_ptr<Usage> usage_ = std::make_shared<Usage>();
+  std::string transcript_path_;
+  SubjectSettings settings_;
+  std::vector<std::string> ignored_;  // As given, before they are split.
+  std::string level_;
+  std::vector<std::string> assignments_;
+};
+
+}  // namespace harness

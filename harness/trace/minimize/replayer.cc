@@ -1,0 +1,69 @@
+#include "harness/trace/minimize/replayer.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace harness::minimize {
+
+TrialResult Replayer::Replay(const Candidate& candidate,
+                             const TrialOptions& options) const {
+  World world = backend_.Start(candidate.cluster);
+  world.liveness_rounds = liveness_rounds;
+  TrialResult result = RunTrial(std::move(world), candidate.steps, options);
+  const std::optional<raft::Error>& error = backend_.error();
+  if (!error) return result;
+  // A subject may be unable to run a variant, such as a single node.
+  if (error->code == raft::ErrorCode::kStopped) {
+    budget_.Interrupt();
+  } else {
+    backend_.ClearError();
+  }
+  return {};
+}
+
+std::vector<Setup> Replayer::PlainerSetups(const Setup& setup,
+                                           const SetupField& field) const {
+  const auto member = field.member;
+  std::vector<Setup> setups = harness::Plainer(setup, field);
+  if (is_fast() || member == &Setup::clients) return setups;
+  // Shrinker::CutNodes removes nodes. The clock skew that another Raft
+  // tolerates is unknown, so other timing could leave its fault model.
+  const bool is_timing = member == &Setup::max_skew ||
+                         member == &Setup::election_tick ||
+                         member == &Setup::heartbeat_tick;
+  if (member == &Setup::nodes ||
+      (is_timing && setup.max_skew != 0 && !can(Capability::kLibrary))) {
+    return {};
+  }
+  Setup standard = setup;
+  standard.*member = backend_.DefaultCluster().setup.*member;
+  if (standard.*member != Setup().*member) {
+    setups.assign(standard == setup ? 0 : 1, standard);
+  }
+  // The default, and for a set also all nodes.
+  setups.resize(
+      std::min<size_t>(setups.size(), NamesOf(field).is_node_set ? 2 : 1));
+  return setups;
+}
+
+std::vector<Cluster> Replayer::Plainer(const Candidate& from,
+                                       size_t setting) const {
+  const Cluster& cluster = from.cluster;
+  std::vector<Cluster> plainer;
+  if (setting < SetupFields().size()) {
+    for (const Setup& setup :
+         PlainerSetups(cluster.setup, SetupFields()[setting])) {
+      plainer.push_back({setup, cluster.settings});
+    }
+    return plainer;
+  }
+  const size_t at = setting - SetupFields().size();
+  for (const Option::Value& value : backend_.info().options[at].values) {
+    if (cluster.settings.options[at].second == value.text) break;
+    plainer.emplace_back(cluster).settings.options[at].second = value.text;
+  }
+  return plainer;
+}
+
+}  // namespace harness::minimize
