@@ -32,10 +32,6 @@ case "$*" in
   info*) echo "{folder}/built" ;;
 esac
 """
-RAPIDCHECK = """#!/bin/sh
-sleep 0.1
-echo '{"runs": 1, "actions": 100, "violation": null}'
-"""
 # Stands for all programs whose lines are counted.
 COUNTED = """#include <cstring>
 #include <iostream>
@@ -109,7 +105,6 @@ class Host:
     def build(self):
         """What the false Bazel has built."""
         self.write("raft/counted.cc", COUNTED)
-        self.write("built/harness/property/rapidcheck", RAPIDCHECK)
         subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                         "-fcoverage-mapping", "raft/counted.cc", "-o",
                         "bin/counted"), cwd=self.folder, check=True)

@@ -105,6 +105,16 @@ class InstallTest(unittest.TestCase):
             self.assertIn("no violation", self.succeeds(
                 program, "run", "--runs", "3", "--out", self.scratch / "out"))
 
+    def test_a_state_machine_under_rapidcheck(self):
+        source = self.scratch / "checked_bank.cc"
+        source.write_text("".join(
+            (ROOT / "harness/node_sim" / name).read_text()
+            for name in ("example/bank.cc", "rapidcheck_main.cc")))
+        for build in (self.with_pkg_config, self.with_cmake):
+            program = build(tool("clang++"), "rapidcheck", source)
+            self.assertIn("no violation", self.succeeds(
+                program, "rapidcheck", "--runs", "3", "--out", self.scratch / "out"))
+
     def test_a_copy_of_the_examples_builds_and_passes(self):
         copy = self.scratch / "examples"
         layout.install_examples(copy)

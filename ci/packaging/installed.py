@@ -18,6 +18,7 @@ class Component(typing.NamedTuple):
     finds: typing.Tuple[str, ...] = ()  # What CMake is to look for first.
     defines: typing.Tuple[str, ...] = ()  # What its headers want defined.
     package: str = "raft/embed"  # Of its Bazel target.
+    flags: str = ""  # For the linker, of a library without a pkg-config file.
 
 
 COMPONENTS = {
@@ -33,6 +34,8 @@ COMPONENTS = {
         "cluster", ("protobuf",), ("protobuf::libprotobuf",),
         finds=("Protobuf",), package="harness/node_sim"),
     "conformance": Component("simulator", (), (), package="harness/conformance"),
+    "rapidcheck": Component("simulator", (), ("rapidcheck",), flags=" -lrapidcheck",
+                            package="harness/node_sim/rapidcheck"),
 }
 
 
@@ -77,7 +80,7 @@ def install_component(root, name, archive, headers, prefix, version):
     write(prefix / f"lib/pkgconfig/raftproof-{name}.pc", filled(
         root, "component.pc", name=name, version=version, flags=" ".join(flags),
         requires=", ".join([*requires, *component.packages]),
-        threads=" -pthread" if "Threads" in component.finds else ""))
+        threads=" -pthread" if "Threads" in component.finds else component.flags))
     before = [f'include("${{CMAKE_CURRENT_LIST_DIR}}/Raftproof-{one}.cmake")'
               for one in above]
     before += [f"find_dependency({one})" for one in component.finds]

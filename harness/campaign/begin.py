@@ -5,7 +5,7 @@ sees them."""
 import os
 import time
 
-from harness.campaign import falls, migration, occurrences, records
+from harness.campaign import falls, liveness_keys, occurrences, records
 from harness.campaign.engines.engine import fell_in
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.recover import recover
@@ -130,7 +130,7 @@ def begin(store, program, engines, say):
         for campaign in recover(store):
             say(f"recovered the results of killed campaign {campaign}")
         if store.subject():
-            migration.refine_liveness(store, program, say)
+            liveness_keys.refine_liveness(store, program, say)
         identify(store, program, engines, say)
     look_at_known(store, program,
                   {engine.name: engine for engine in engines}, say)

@@ -11,13 +11,11 @@ import pathlib
 import re
 import secrets
 import subprocess
-from collections.abc import Callable
 from typing import Any
 
 from harness.campaign import records, subject_name
-from harness.campaign.build import built_program
 from harness.campaign.program import Program
-from harness.campaign.store import USUAL, Refused, Store, has_results
+from harness.campaign.store import Refused, Store, has_results
 
 MINIMIZE_SECONDS = 30
 # Minimization ends with a replay in a new process, after its time limit.
@@ -123,36 +121,3 @@ def claim(store: Store, implementation: str | None, is_exact: bool = False,
                                 implementation + "\n")
         if is_exact:
             records.write_whole(store.path / subject_name.EXACT, "")
-
-
-def open_default_store(program: SubjectProgram, say: Callable[[str], None],
-                       read: bool) -> Store:
-    """Adds the results that release 0.4.0 kept in a store for each hash."""
-    from harness.campaign.merge import merge  # It imports this module.
-
-    earlier = subject_name.stores_with_hashes(USUAL, program.implementation)
-    store = Store(subject_name.default_store(USUAL, program.implementation),
-                  say, read and not earlier)
-    for other in earlier:
-        if any(not (store.path / "runs" / run.name).exists()
-               for run in other.glob("runs/*.json")):
-            merge(store, other)
-            say(f"merged {other} into {store.path}")
-    return store
-
-
-def open_store(options: argparse.Namespace, say: Callable[[str], None],
-               read: bool = False) -> tuple[Store, SubjectProgram | None]:
-    """Starts the subject of the command line, if any, and opens the store.
-    Raises Refused or OSError."""
-    if options.subject is None:
-        for name in "reply_timeout", "minimize_for":
-            if getattr(options, name, None):
-                raise Refused(f"--{name.replace('_', '-')} needs --subject")
-        return Store(options.store, say, read), None
-    program = SubjectProgram(options.program or built_program(), options)
-    store = (open_default_store(program, say, read) if options.store is USUAL
-             else Store(options.store, say, read))
-    claim(store, program.implementation, program.is_exact, program.guessed)
-    store.subject_command = program.command
-    return store, program

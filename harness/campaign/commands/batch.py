@@ -8,6 +8,7 @@ from harness.campaign import finish, firsts, goals, subject, summary
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
+from harness.campaign.commands.opening import open_store
 from harness.campaign.engines import choose, subjects, table
 from harness.campaign.engines.strategies import refusal_of
 from harness.campaign.program import Program
@@ -99,7 +100,7 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
     try:
         if options.subject is not None and mode != "batch":
             raise Refused("only the mode `batch` takes --subject")
-        store, program = subject.open_store(options, progress.say)
+        store, program = open_store(options, progress.say)
         progress.store = store
         if options.out:
             usable_folder(options.out)

@@ -7,6 +7,7 @@ import pathlib
 import sys
 
 from harness.campaign import called, records, subject, wording
+from harness.campaign.commands.opening import open_store
 from harness.campaign.commands.options import add_program, add_store
 from harness.campaign.report.junit import junit
 from harness.campaign.report.markdown import markdown
@@ -53,7 +54,7 @@ def main(words, _):
         print(line, file=sys.stderr)
 
     try:
-        store, program = subject.open_store(options, say, read=True)
+        store, program = open_store(options, say, read=True)
         folder = options.out or store.path / "report"
         view = write_report(store, folder, program or options.program, say)
         if summary := os.environ.get("GITHUB_STEP_SUMMARY"):

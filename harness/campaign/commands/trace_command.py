@@ -8,6 +8,7 @@ import sys
 from harness.campaign import (bisect, called, falls, finish, promote, subject,
                               wording)
 from harness.campaign.build import built_program, require_checkout
+from harness.campaign.commands.opening import open_store
 from harness.campaign.commands.options import (add_minimize_for, add_program,
                                                add_store)
 from harness.campaign.engines import targets
@@ -145,7 +146,7 @@ def parse_options(words):
 def work(options):
     if options.good or options.promote:
         require_checkout("--promote" if options.promote else "--bisect")
-    store, tool = subject.open_store(options, print, read=True)
+    store, tool = open_store(options, print, read=True)
     if store.subject() and (options.good or options.promote):
         raise Refused("--bisect and --promote are for Raftproof's own library, "
                       f"not for {subject.describe(store.subject())}")

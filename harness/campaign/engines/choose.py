@@ -3,6 +3,7 @@
 import dataclasses
 
 from harness.campaign.engines import table, targets
+from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
 from harness.campaign.engines.strategies import GUIDED, NODE, why_not_the_node
 from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
 from harness.support.installation import HAS_CHECKOUT
@@ -44,12 +45,12 @@ def advise(rows, engines, say):
     """Prints how to run the engines that only a long campaign has."""
     names = {engine.name for engine in engines}
     out = [name for name in table.distinct(rows)
-           if rows[name].use in (Use.LONG, Use.NAMED) and name not in names]
+           if rows[name].use is Use.LONG and name not in names]
     fuzzers = table.members(rows, FUZZ)
     everything = ",".join([STRATEGIES, *(
         name for name in table.distinct(rows) if not rows[name].groups)])
     if out and not HAS_CHECKOUT:
-        say(f"--engines {everything} also runs the model checker")
+        say(f"--engines {everything} also runs the model checker and RapidCheck")
     elif out:
         if set(fuzzers) <= set(out):
             out = [*(name for name in out if name not in fuzzers),
@@ -62,16 +63,25 @@ def choose(store, program, options, run_options, say):
     """The engines of a campaign."""
     rows = table.rows(program)
     context = table.Context(program, store, run_options, options.flags)
-    if names := requested(rows, options):
+    names = requested(rows, options)
+    is_long = not names and options.seconds >= LONG_SECONDS
+    if (is_long or RAPIDCHECK in names) and (reason := why_not_rapidcheck(program)):
+        if names:
+            raise Unknown(f"--engines {RAPIDCHECK}: {reason}")
+        say(f"not running the engine {RAPIDCHECK}: {reason}")
+        del rows[RAPIDCHECK]
+    if names:
         if NODE in names and (reason := why_not_the_node(program, run_options)):
             raise Unknown(f"--engines {NODE}: {reason}")
         context.binaries = table.build(rows, names)
         return [rows[name].make(context) for name in names]
     engines = default_engines(context, say)
-    if options.seconds >= LONG_SECONDS and not run_options:
+    if is_long and not run_options:
         for engine in engines:
             if engine.name == GUIDED:  # It leaves time for the further engines.
                 engine.reserved /= 2
         engines += long_engines(rows, context)
+    elif is_long and RAPIDCHECK in rows:
+        engines.append(rows[RAPIDCHECK].make(context))
     advise(rows, engines, say)
     return engines

@@ -18,6 +18,7 @@ from harness.campaign.engines.engine import (
     Outcome,
     last_words,
 )
+from harness.campaign.engines.shared_options import shared_options
 from harness.campaign.engines.strategies import died
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
@@ -32,15 +33,18 @@ class Explorer(Engine):
     """Proving that nothing falls is no discovery: it has its floor of the time.
     What is unfinished lies in the store's work/, for this build alone.
 
-    Without a store, or with `models=[]`, it only draws starting states."""
+    Without a store, or with `models=[]`, it only draws starting states. So it
+    does with options or for a state machine, which the models do not describe."""
     name = EXPLORE
     floor_only = True
 
-    def __init__(self, store, program, models=None):
+    def __init__(self, store, program, models=None, run_options=()):
+        self.options = shared_options(run_options)
         self.store, self.program = store, program
         self.models = []
         self.model = None  # Of the running slice. None: slices draw starts.
-        if store is None:
+        if store is None or self.options or '"subject":' in call(
+                program.path, "explain", "--json", seconds=10).output:
             return
         self.models = models if models is not None else sorted(
             (ROOT / "corpus/models/large").glob("*.model"))
@@ -105,7 +109,8 @@ class Explorer(Engine):
     def search(self, first: int, end: int) -> list[str]:
         if self.model:
             return [str(self.model)]
-        return ["--from-runs", str(end - first), "--seed", str(first)]
+        return ["--from-runs", str(end - first), "--seed", str(first),
+                *self.options]
 
     def resume(self) -> list[str]:
         if not self.model:
@@ -130,6 +135,7 @@ class Explorer(Engine):
                 end=first + drawn["seeds"], runs=drawn["seeds"],
                 actions=report["transitions"] + drawn["run_actions"])
         outcome.incomplete = self.incomplete()
+        outcome.ignored = report.get("ignored", ())
         if report["verdict"] == "fell":
             seed = 0 if self.model else outcome.end - 1
             outcome.falls = [self.fell(report, folder, seed)]
@@ -169,4 +175,5 @@ class Explorer(Engine):
         fell = shown.get("violation") or report["violation"]
         return Fell(fell.get("signature", fell["invariant"]), "schedule",
                     shown.get("inside_atlas", True), seed,
-                    self.again(seed, seed + 1), fell["evidence"], exhibit=trace)
+                    self.again(seed, seed + 1), fell["evidence"], exhibit=trace,
+                    black_box=fell.get("level") == "black-box")

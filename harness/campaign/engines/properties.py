@@ -2,9 +2,11 @@
 
 import json
 import pathlib
+import shlex
 from collections.abc import Sequence
+from typing import Any
 
-from harness.campaign import build
+from harness.campaign import called
 from harness.campaign.engines.engine import (
     Budget,
     Engine,
@@ -13,34 +15,41 @@ from harness.campaign.engines.engine import (
     fell_in,
     last_words,
 )
+from harness.campaign.engines.shared_options import shared_options
 from harness.campaign.engines.strategies import died
 from harness.campaign.program import Program
+from harness.support.ran import call
 
 RAPIDCHECK = "rapidcheck"
-LABEL = "//harness/property:rapidcheck"
-CONFIG = "--config=opt"
 
 
-def build_if_among(names: Sequence[str]) -> dict[str, pathlib.Path]:
-    """Raises Refused."""
-    return {RAPIDCHECK: build.built(CONFIG, LABEL)[0]} if RAPIDCHECK in names else {}
-
-
-def command_for(seed: int, runs: int) -> str:
-    return f"bazel run {CONFIG} {LABEL} -- --seed {seed} --runs {runs}"
+def why_not_rapidcheck(program: Program) -> str | None:
+    if "--runs" in call(program.path, RAPIDCHECK, "--help", seconds=10).output:
+        return None
+    return (f"{program.path} lacks that command, which needs release 0.6.0 and, for a "
+            "state machine, the component rapidcheck")
 
 
 class RapidCheck(Engine):
     """A slice ends at its first violation."""
     name = RAPIDCHECK
+    floor_only = True
+    reserved = 0.05
+    reserved_on_average = True
 
-    def __init__(self, binary: pathlib.Path, program: Program | None) -> None:
-        self.binary, self.program = binary, program
+    def __init__(self, program: Any, run_options: Sequence[str]) -> None:
+        self.program, self.options = program, shared_options(run_options)
+
+    def words(self, first: int, end: int) -> list[str]:
+        return [RAPIDCHECK, "--seed", str(first), "--runs", str(end - first),
+                *self.options]
+
+    def again(self, first: int, end: int) -> str:
+        return shlex.join([called.RAFTPROOF, *self.words(first, end)])
 
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
-        first, end = budget.seeds
         limit = ["--actions", str(budget.actions)] if budget.actions else []
-        return [str(self.binary), "--seed", str(first), "--runs", str(end - first),
+        return [str(self.program.path), *self.words(*budget.seeds), "--json",
                 "--for", f"{budget.seconds:.2f}s", *limit, "--out", str(folder)]
 
     def outcome(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
@@ -50,14 +59,16 @@ class RapidCheck(Engine):
         except ValueError:
             signature, words = died(code, last_words(folder))
             return Outcome(end=end, died=words, falls=[
-                Fell(signature, "died", True, first, command_for(first, end - first),
+                Fell(signature, "died", True, first, self.again(first, end),
                      words, replays=False)])
         outcome = Outcome(runs=report["runs"], actions=report["actions"],
-                          end=first + report["runs"])
+                          end=first + report["runs"], ignored=report["ignored"])
         if row := report["violation"]:
             trace = pathlib.Path(row["trace"])
+            replayed = fell_in(self.program, trace)
             outcome.falls = [Fell(
-                row["signature"], "schedule", True, row["seed"],
-                command_for(row["seed"], 1), row["evidence"],
-                replays=fell_in(self.program, trace) is not None, exhibit=trace)]
+                row["signature"], "schedule", row["inside_atlas"], row["seed"],
+                self.again(row["seed"], row["seed"] + 1), row["evidence"],
+                replays=replayed is not None, exhibit=trace,
+                black_box=bool(replayed and replayed.black_box))]
         return outcome

@@ -1,4 +1,4 @@
-"""The strategies as engines on a subject.
+"""The engines on a subject.
 
 A run ends at its first violation, so a frequent violation hides rarer ones.
 Each slice therefore ignores the signatures of the known violations.
@@ -11,6 +11,7 @@ from collections.abc import Callable
 
 from harness.campaign import falls, guides, occurrences
 from harness.campaign.engines import table
+from harness.campaign.engines.choose import LONG_SECONDS
 from harness.campaign.engines.engine import (
     Budget,
     Engine,
@@ -18,6 +19,8 @@ from harness.campaign.engines.engine import (
     Outcome,
     last_words,
 )
+from harness.campaign.engines.models import EXPLORE
+from harness.campaign.engines.properties import why_not_rapidcheck
 from harness.campaign.engines.strategies import (
     BAD_USAGE,
     GUIDED,
@@ -26,7 +29,7 @@ from harness.campaign.engines.strategies import (
 )
 from harness.campaign.engines.table import STRATEGIES, Unknown
 from harness.campaign.store import SUBJECT_PLACEHOLDER, Refused, Store
-from harness.campaign.subject import SubjectProgram, printable
+from harness.campaign.subject import SubjectProgram, one_line, printable
 
 # A run cannot continue after these.
 FATAL = {"no_panic", "no_hang"}
@@ -57,36 +60,48 @@ class Search:
                        and falls.state(record) != falls.FIXED})
 
 
-class SubjectStrategy(Engine):
+class SubjectEngine(Engine):
     cwd = "."  # The adapter's command may have relative paths.
-    backend = "subject"
     reserved_on_average = True
 
     def __init__(self, name: str, search: Search, options: list[str]) -> None:
         self.name, self.search, self.options = name, search, options
-        self.slices: dict[pathlib.Path, Strategy] = {}
+        self.slices: dict[pathlib.Path, Engine] = {}
+        self.row = table.command_rows().get(name)
+        self.backend = "" if self.row else "subject"
+        self.gave_up = False
         self.guide = None
+        if self.row:
+            self.floor_only, self.reserved = True, self.make([]).reserved
         if name == GUIDED:
             self.guide = guides.Guide(search.store, options)
             self.reserved = GuidedStrategy.reserved
 
+    def make(self, options: list[str]) -> Engine:
+        if self.row:
+            return self.row.make(table.Context(self.search.program, None, options))
+        return Strategy(self.name, self.search.program, options, self.guide)
+
     def is_done(self) -> bool:
-        return self.search.is_broken
+        return self.search.is_broken or self.gave_up
 
     def command(self, budget: Budget, folder: pathlib.Path) -> list[str]:
         program = self.search.program
         options = list(self.options)
         for signature in self.search.ignored():
             options += "--ignore", signature
-        self.slices[folder] = Strategy(self.name, program, [
-            *SUBJECT_PLACEHOLDER.split(), *options], self.guide)
-        return Strategy(self.name, program, [
-            *program.subject_options(), *options], self.guide).command(budget, folder)
+        self.slices[folder] = self.make([*SUBJECT_PLACEHOLDER.split(), *options])
+        return self.make([*program.subject_options(), *options]).command(budget, folder)
 
     def outcome(self, budget: Budget, folder: pathlib.Path,
                 code: int) -> Outcome:
         strategy = self.slices.pop(folder)
         lines = (folder / "said").read_text(errors="replace").splitlines()
+        # The model checker also needs nodes that share nothing, and right hashes.
+        if code == BAD_USAGE and self.name == EXPLORE:
+            self.gave_up = True
+            return Outcome(end=budget.seeds[1], incomplete=[
+                f"the subject ({one_line(last_words(folder))})"])
         if code == BAD_USAGE and not lines:  # The adapter broke the protocol.
             self.search.is_broken = True
             return Outcome(end=budget.seeds[1],
@@ -94,14 +109,18 @@ class SubjectStrategy(Engine):
         outcome = strategy.outcome(budget, folder, code)
         if outcome.died:
             return outcome
+        for violation in outcome.falls:
+            violation.evidence = printable(violation.evidence)
+            violation.signature = occurrences.numbered(
+                violation.signature, self.search.store.falls())
+        if self.row:
+            return outcome
         report = json.loads(lines[-1])
         # No coverage goal is required of a subject.
         outcome.could = {goal: [actions, 0]
                          for goal, (actions, _) in outcome.could.items()}
         for violation, row in zip(outcome.falls, report["violations"]):
             add_details(violation, row, folder)
-            violation.signature = occurrences.numbered(
-                violation.signature, self.search.store.falls())
         if report["nondeterminism"]:
             self.search.is_broken = True
             outcome.died = printable(report["nondeterminism"])
@@ -110,7 +129,6 @@ class SubjectStrategy(Engine):
 
 def add_details(violation: Fell, row: dict[str, str],
                 folder: pathlib.Path) -> None:
-    violation.evidence = printable(violation.evidence)
     violation.black_box = row["level"] == "black-box"
     if row.get("transcript"):
         lines = (folder / pathlib.Path(row["transcript"]).name).read_bytes()
@@ -120,8 +138,11 @@ def add_details(violation: Fell, row: dict[str, str],
 
 
 def rows_of(program: SubjectProgram) -> table.Table:
-    return {name: row for name, row in table.simulator_rows(program).items()
-            if row.tests_subjects}
+    rows = table.simulator_rows(program)
+    # An earlier release runs neither of these on a subject.
+    if not why_not_rapidcheck(program):
+        rows |= table.command_rows()
+    return {name: row for name, row in rows.items() if row.tests_subjects}
 
 
 def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
@@ -131,11 +152,14 @@ def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
         raise Refused("--transcript records one process; use it with `run` or "
                       "`replay`")
     rows = rows_of(program)
+    usual = table.with_use(rows, table.Use.ALWAYS)
+    if options.seconds >= LONG_SECONDS:
+        usual += table.with_use(rows, table.Use.LONG)
     requested = ([options.strategy] if options.strategy is not None
-                 else options.engines or table.with_use(rows, table.Use.ALWAYS))
+                 else options.engines or usual)
     if wrong := [name for name in requested if name not in (STRATEGIES, *rows)]:
         raise Unknown(f"{', '.join(wrong)} cannot test a subject; choose from "
                       f"{', '.join((STRATEGIES, *rows))}")
     search = Search(store, program, skips_known=not options.until_violation)
-    return [SubjectStrategy(name, search, run_options)
+    return [SubjectEngine(name, search, run_options)
             for name in table.expand(rows, requested)]

@@ -41,7 +41,6 @@ class Use(enum.Enum):
     """When a campaign without --engines runs an engine."""
     ALWAYS = enum.auto()
     LONG = enum.auto()  # In a long campaign, if its program is built.
-    NAMED = enum.auto()  # Never, although a complete campaign has it.
     NEVER = enum.auto()
 
 
@@ -87,11 +86,11 @@ def guided(_: str, context: Context) -> Engine:
 
 
 def explorer(_: str, context: Context) -> Engine:
-    return Explorer(context.store, context.program)
+    return Explorer(context.store, context.program, None, context.run_options)
 
 
-def rapidcheck(name: str, context: Context) -> Engine:
-    return properties.RapidCheck(context.binaries[name], context.program)
+def rapidcheck(_: str, context: Context) -> Engine:
+    return properties.RapidCheck(context.program, context.run_options)
 
 
 def libfuzzer(name: str, context: Context) -> Fuzzer:
@@ -124,17 +123,16 @@ def fuzz_rows() -> Table:
         Row(name + afl.SUFFIX, afl_fuzzer, Use.NEVER, (), label))}
 
 
-def property_rows() -> Table:
-    """An installed copy has none."""
-    row = Row(properties.RAPIDCHECK, rapidcheck, Use.NAMED)
-    return {row.name: row} if HAS_CHECKOUT else {}
+def command_rows() -> Table:
+    """The engines that are other commands of `raftproof`."""
+    return {row.name: row for row in (
+        Row(EXPLORE, explorer, Use.LONG, tests_subjects=True),
+        Row(properties.RAPIDCHECK, rapidcheck, Use.LONG, tests_subjects=True))}
 
 
 def rows(program: Program) -> Table:
     """All engines, by name. Raises Refused."""
-    return {**simulator_rows(program),
-            EXPLORE: Row(EXPLORE, explorer, Use.LONG), **property_rows(),
-            **fuzz_rows()}
+    return {**simulator_rows(program), **command_rows(), **fuzz_rows()}
 
 
 def members(table: Table, group: str) -> list[str]:
@@ -158,8 +156,7 @@ def expand(table: Table, names: Iterable[str]) -> list[str]:
     if not wrong:
         return list(dict.fromkeys(found))
     for name in wrong:
-        if not HAS_CHECKOUT and (name in (FUZZ, LIN, properties.RAPIDCHECK)
-                                 or "_fuzz" in name):
+        if not HAS_CHECKOUT and (name in (FUZZ, LIN) or "_fuzz" in name):
             raise Unknown(needs_checkout(f"--engines {name}"))
     groups = [name for name in (FUZZ, STRATEGIES, LIN) if members(table, name)]
     choices = [name for name in table if name == targets.target_of(name)]
@@ -174,5 +171,5 @@ def build(table: Table, names: Sequence[str]) -> dict[str, pathlib.Path]:
     labels = {targets.target_of(name): table[name].label for name in table}
     own = [name for name in names if table[name].label]
     under_afl = [name for name in own if name.endswith(afl.SUFFIX)]
-    return {**afl.build(under_afl), **properties.build_if_among(names), **targets.build_them(
+    return {**afl.build(under_afl), **targets.build_them(
         [name for name in own if name not in under_afl], labels)}

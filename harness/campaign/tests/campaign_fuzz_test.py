@@ -259,7 +259,7 @@ def test_engines_that_are_out_are_named_with_what_they_take(_, store, program):
     labels = list(targets.targets())
     built = {labels[0]: program.path, f"{labels[1]}-fast": program.path}
     everything = ["explore", "rapidcheck", f"all {len(labels)} fuzz targets"]
-    for seconds, out in ((60, everything), (600, ["rapidcheck", *labels[1:]])):
+    for seconds, out in ((60, everything), (600, labels[1:])):
         said = []
         with mock.patch.object(targets, "built_already", lambda _: built):
             choose.choose(store, program, argparse.Namespace(

@@ -108,6 +108,10 @@ if "--wrong" in words:
 def explore():
     return dict(verdict="all", reason="", states=9, transitions=20)
 
+if sys.argv[1] == "rapidcheck":
+    print("--runs" if "--help" in words else
+          json.dumps(dict(run(), violation=None, ignored=[])))
+    sys.exit(0)
 if "--fingerprints" in words:
     wavers = b"WAVERS" in open(words[0], "rb").read()
     print(1, time.monotonic_ns() if wavers else 7)

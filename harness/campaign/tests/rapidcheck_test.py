@@ -1,6 +1,6 @@
 """The engine `rapidcheck` with a fixed seed: it passes, and finds two mutants.
 
-rapidcheck_test.py (RAFTPROOF RAPIDCHECK) x 3: unmodified, with a mutant of the
+rapidcheck_test.py RAFTPROOF x 3: unmodified, with a mutant of the
 core, and with one of the node
 """
 
@@ -16,24 +16,21 @@ import unittest
 from unittest import mock
 
 from harness.campaign import __main__ as command
-from harness.campaign import build, falls
+from harness.campaign import falls
 from harness.campaign.program import Program
 from harness.campaign.store import Store
 from harness.support.stored_traces import is_of_the_node
 
-PATHS = [pathlib.Path(path).absolute() for path in sys.argv[1:7]]
-SOUND, CORE_MUTANT, NODE_MUTANT = zip(PATHS[::2], PATHS[1::2])
+SOUND, CORE_MUTANT, NODE_MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:4])
 
 
 class RapidCheckTest(unittest.TestCase):
-    def campaign(self, programs, *words):
-        """Runs ci/campaign with programs that are already built."""
+    def campaign(self, program, *words):
         folder = self.enterContext(tempfile.TemporaryDirectory())
-        words = ["ci/campaign", "--engines", "rapidcheck", "--program", str(programs[0]),
+        words = ["ci/campaign", "--engines", "rapidcheck", "--program", str(program),
                  "--store", folder, "--for", "9m", "--seed", "1", "--jobs", "1", "--json",
                  "--no-minimize", *words]
-        with (mock.patch.object(build, "built", return_value=[programs[1]]),
-              mock.patch.object(sys, "argv", words),
+        with (mock.patch.object(sys, "argv", words),
               contextlib.redirect_stdout(io.StringIO()) as output):
             code = command.main()
         return code, json.loads(output.getvalue()), Store(folder)
@@ -45,18 +42,18 @@ class RapidCheckTest(unittest.TestCase):
         self.assertGreater(run["engines"]["rapidcheck"]["actions"], 300_000)
 
     def test_a_failure_is_shrunk_to_a_stored_trace(self):
-        for programs in (CORE_MUTANT, NODE_MUTANT):
-            code, _, store = self.campaign(programs, "--until-violation")
+        for program in (CORE_MUTANT, NODE_MUTANT):
+            code, _, store = self.campaign(program, "--until-violation")
             self.assertEqual(code, 1)
             (name, record), = store.falls().items()
             trace, = store.exhibits(name)
-            self.assertEqual(is_of_the_node(trace.read_text()), programs is NODE_MUTANT)
-            self.assertEqual(Program(programs[0]).replay(trace)["violation"]["signature"],
+            self.assertEqual(is_of_the_node(trace.read_text()), program is NODE_MUTANT)
+            self.assertEqual(Program(program).replay(trace)["violation"]["signature"],
                              record["signature"])
-            self.assertIsNone(Program(SOUND[0]).replay(trace)["violation"])
+            self.assertIsNone(Program(SOUND).replay(trace)["violation"])
 
-            arguments = falls.sample(record)["command"].partition(" -- ")[2].split()
-            said = subprocess.run((programs[1], *arguments), cwd=store.path, text=True,
+            arguments = falls.sample(record)["command"].split()[1:]
+            said = subprocess.run((program, *arguments), cwd=store.path, text=True,
                                   capture_output=True, check=False).stderr
             steps = sum(map(int, re.findall(r"^\w+:\d+:\d+:(\d+)$", said, re.MULTILINE)))
             self.assertLess(steps, int(re.search(r"shrunk from (\d+)", said)[1]))

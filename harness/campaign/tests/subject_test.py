@@ -19,6 +19,7 @@ from xml.etree import ElementTree
 
 from ci.checks import subject_traces
 from harness.campaign import falls, firsts, records, subject, subject_name
+from harness.campaign.commands import opening
 from harness.campaign.store import Store
 from harness.support.paths import ROOT
 
@@ -248,7 +249,7 @@ class SubjectTest(CampaignCase):
     def test_bad_usage_is_refused(self):
         for words, error in (
                 (("--subject", "exit 1"), "cannot start the subject"),
-                ((*SUBJECT, "--engines", "explore"), "cannot test a subject"),
+                ((*SUBJECT, "--engines", "fuzz"), "cannot test a subject"),
                 ((*SUBJECT, "--ignore", "nothing"), "nothing"),
                 ((*SUBJECT, "--transcript", "t"), "--transcript"),
                 ((*SUBJECT, "--slurm", "2"), "does not take --subject"),
@@ -392,9 +393,9 @@ class VersionTest(CampaignCase):
         options = argparse.Namespace(
             subject=f"python3 -B '{self.work}/kit/{ADAPTER}'", store=usual,
             program=PROGRAM, reply_timeout=None)
-        with mock.patch.object(subject, "USUAL", usual):
+        with mock.patch.object(opening, "USUAL", usual):
             for _ in range(2):
-                store, _ = subject.open_store(options, said.append, read=True)
+                store, _ = opening.open_store(options, said.append, read=True)
         self.assertEqual((store.path.name, len(store.runs()), len(said)),
                          ("campaign-toy", 2, 2))
 

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from collections.abc import Sequence
 
-from harness.campaign.engines import properties, table, targets
+from harness.campaign.engines import table, targets
 from harness.campaign.program import Program
 from harness.mutation import hunt_tree, switches
 from harness.mutation.comparison.search import FUZZERS, Programs
@@ -40,9 +40,7 @@ def current(mutants: dict[str, switches.Switch], engines: Sequence[str]) -> Prog
     """Of the checkout. Needs an open hunt_tree.Workshop. Raises Failed."""
     hunt_tree.restore()
     switches.install(mutants, hunt_tree.TREE)
-    binaries = {}
-    if properties.RAPIDCHECK in engines:
-        binaries[properties.RAPIDCHECK] = built(properties.CONFIG, properties.LABEL)
+    binaries: dict[str, pathlib.Path] = {}
     if LIBFUZZER.keys() & engines:
         rows = table.fuzz_rows()
         binaries |= {name: built(targets.CONFIGS[targets.FAST], rows[name].label)

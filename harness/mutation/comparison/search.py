@@ -127,7 +127,7 @@ def engines_of(search: Search, store: Store) -> list[Engine]:
         return list(choose.default_engines(context, print))
     if search.engine == EXPLORE:
         return [Explorer(None, program)]
-    rows = {**table.simulator_rows(program), **table.property_rows()}
+    rows = {**table.simulator_rows(program), **table.command_rows()}
     if search.engine != BASELINE:
         return [rows[search.engine].make(context)]
     return [*(rows[name].make(context)
