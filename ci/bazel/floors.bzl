@@ -99,7 +99,7 @@ ROOMS = {
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
-    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
+    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
 
 BACKEND_USERS = ["harness/raftproof", "harness/node_sim", "harness/conformance", "harness/subject"]

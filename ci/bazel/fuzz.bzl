@@ -2,6 +2,12 @@
 
 load("@rules_cc//cc:defs.bzl", "cc_test")
 
+# The target_compatible_with of a target that always links libFuzzer.
+BRINGS_LIBFUZZER = select({
+    "//harness/fuzz:clang": [],
+    "//conditions:default": ["//harness/fuzz:other_libfuzzer"],
+})
+
 def fuzz_target(name, srcs, deps = [], size = "small", tags = [], **kwargs):
     """A test that replays a corpus; under --config=fuzz a libFuzzer binary.
 

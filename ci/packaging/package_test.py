@@ -164,6 +164,11 @@ class PackageTest(unittest.TestCase):
         self.campaign(0, "--engines", "explore", "--jobs", "1", "--for", "3s")
         self.assertTrue(list(self.work.glob("out/campaign/work/explored/*/*")))
 
+    def test_a_campaign_runs_rapidcheck(self):
+        self.campaign(1, *SMALL, "--engines", "rapidcheck", "--set", "reuse_ids=1",
+                      "--until-violation", "--no-minimize")
+        self.assertTrue(list(self.work.glob("out/campaign/falls/*/*.textproto")))
+
     def test_slurm_jobs_run_the_installed_code(self):
         slurm = FakeSlurm(self.work / "slurm")
         submitter = subprocess.Popen(

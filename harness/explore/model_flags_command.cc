@@ -58,9 +58,9 @@ raft::Result<Trace> OpenTrace(ModelFlags& flags, const Setup& setup,
 }
 
 // Removes the assignments to the backend's options from `set`, and returns
-// them.
+// them. `with_settings` includes the other settings of a cluster.
 raft::Result<std::vector<std::string>> TakeOptions(
-    const Backend& backend, std::vector<std::string>& set) {
+    const Backend& backend, bool with_settings, std::vector<std::string>& set) {
   const std::vector<Option>& options = backend.info().options;
   std::vector<std::string_view> names = ModelNames();
   for (const Option& option : options) names.push_back(option.name);
@@ -68,8 +68,10 @@ raft::Result<std::vector<std::string>> TakeOptions(
     return raft::Fail(raft::ErrorCode::kBadConfig, "--set: " + wrong);
   }
   const auto is_option = [&](const std::string& one) {
-    return std::ranges::count(options, one.substr(0, one.find('=')),
-                              &Option::name) > 0;
+    const std::string name = one.substr(0, one.find('='));
+    return std::ranges::count(options, name, &Option::name) > 0 ||
+           (with_settings &&
+            std::ranges::count(SetupFields(), name, &SetupField::name) > 0);
   };
   std::vector<std::string> taken;
   std::ranges::copy_if(set, std::back_inserter(taken), is_option);
@@ -143,16 +145,9 @@ raft::Result<CountedModel> ModelToSearch(ModelFlags& flags,
   const auto trace = OpenTrace(flags, stored->setup, interrupted);
   if (!trace) return std::unexpected(trace.error());
   std::vector<std::string> set = flags.set;
-  const auto options = TakeOptions(*trace->backend, set);
-  if (!options) return std::unexpected(options.error());
   const bool draws = flags.from_runs.seeds != 0;
-  if (draws &&
-      trace->setup.drive != Setup().drive) {  // It selects the backend.
-    const std::string drive =
-        WithValueName(fmt::format("drive={}", trace->setup.drive));
-    std::erase_if(set,
-                  [&](const auto& one) { return WithValueName(one) == drive; });
-  }
+  const auto options = TakeOptions(*trace->backend, draws, set);
+  if (!options) return std::unexpected(options.error());
   auto model = WithAssignments(*stored, set);
   if (!model) return model;
   const std::string_view name = ClusterSettingIn(set, model->searched);
@@ -164,10 +159,10 @@ raft::Result<CountedModel> ModelToSearch(ModelFlags& flags,
   }
   if (draws) {
     flags.from_runs.like = *trace;
-    flags.from_runs.pinned = *options;
     // Each key is another draw of a workload's command, and so another move.
     if (trace->backend->can(Capability::kWorkload))
       flags.from_runs.pinned.emplace_back("keys=2");
+    std::ranges::copy(*options, std::back_inserter(flags.from_runs.pinned));
   } else if (auto added = AddStart(flags, *trace, *options, *model); !added) {
     return std::unexpected(added.error());
   }

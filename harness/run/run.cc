@@ -191,6 +191,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   result.strategy = result.recipe.strategy->name;
   result.setup = result.recipe.cluster.setup = setup;
   result.capabilities = world.capabilities;
+  world.wants_notes = false;
   actions_.clear();
   seen_.clear();
   FeatureWatch watch;

@@ -128,6 +128,7 @@ class World {
   ViolationFilter filter;
   // Above 0, the bound of a liveness phase. Minimization shortens it.
   uint64_t liveness_rounds = 0;
+  bool wants_notes = true;  // A search does not read Host::notes.
 
   // Of the state, record excluded.
   uint64_t GetFingerprint() const;

@@ -104,6 +104,7 @@ void ClusterHost::Enter(World& world) {
   live_->run.world = &world;
   live_->run.backend = this;
   live_->run.events.Attach(world.record.milestones, notes_, &world.filter);
+  if (!world.wants_notes) live_->run.events.DropNotes();
 }
 
 bool ClusterHost::Do(World& world, const Action& action) {

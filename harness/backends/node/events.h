@@ -44,15 +44,20 @@ class Events {
     notes_ = &notes;
   }
 
+  void DropNotes() { notes_ = nullptr; }
+  // False if a note would be dropped.
+  bool takes_notes() const { return notes_ != nullptr && !ended_; }
+
   template <typename... Args>
   void Note(fmt::format_string<Args...> format, Args&&... args) {
-    if (violated()) return;
+    if (!takes_notes()) return;
     notes_->push_back(fmt::format(format, std::forward<Args>(args)...));
   }
 
   // As Note, about a call of the workload's state machine.
   template <typename... Args>
   void NoteCall(fmt::format_string<Args...> format, Args&&... args) {
+    if (!takes_notes()) return;
     Note("{}{}", kMachineCallPrefix,
          fmt::format(format, std::forward<Args>(args)...));
   }

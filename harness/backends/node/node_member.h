@@ -30,6 +30,11 @@ class NodeMember final : public DrivenMember {
   // The ticks that were left of its lease promise when it went down.
   uint64_t promise_left() const { return promise_left_; }
 
+  // REQUIRES: up().
+  uint64_t uncommitted_bytes() const {
+    return driver().node().core().uncommitted_size();
+  }
+
   Disk& mutable_disk() { return disk_; }
   invariants::NodeMemory& mutable_memory() { return memory_; }
   HandedOut& handed_out() { return handed_out_; }

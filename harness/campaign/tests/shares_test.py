@@ -5,6 +5,7 @@ import unittest
 
 from harness.campaign import goals
 from harness.campaign.bandit import Shares
+from harness.campaign.engines.properties import RapidCheck
 from harness.campaign.engines.strategies import NodeStrategy
 
 
@@ -41,6 +42,17 @@ class SharesTest(unittest.TestCase):
                 self.assertGreaterEqual(spent["node"], sum(spent.values()) / 4)
             self.assertLess(spent["node"], 0.45 * sum(spent.values()))
             self.assertTrue(all(spent.values()))
+
+    def test_rapidcheck_has_a_twentieth_of_10_minutes_on_2_cores(self):
+        for others in (9, 40):
+            names = [*(f"engine{i}" for i in range(others)), "node", "rapidcheck"]
+            shares = Shares(names, ["rapidcheck"], {
+                "node": NodeStrategy.reserved, "rapidcheck": RapidCheck.reserved}, ["rapidcheck"])
+            while (total := sum(shares.spent.values())) < 1200:
+                seconds = max(total / 40, 1)
+                name = shares.next(dict.fromkeys(names, seconds))
+                shares.add(name, seconds, name != "rapidcheck", 0, seconds)
+            self.assertAlmostEqual(shares.spent["rapidcheck"] / total, 0.05, delta=0.02)
 
 
 class LeftOutTest(unittest.TestCase):

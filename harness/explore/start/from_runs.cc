@@ -106,11 +106,13 @@ raft::Result<void> SearchSeed(const FromRuns& from, const Model& bounds,
   const Capabilities can =
       BackendOf(from.like)->capabilities(ClusterOf(from.like).settings);
   const bool is_fast = can.Has(Capability::kValues);
+  size_t attempts = 0;
   while (runs.size() < (is_fast ? kRunsPerStart : kSlowRunsPerStart) ||
          occurrences.empty()) {
-    if (runs.size() == kRunsPerStartMax) {
-      return raft::Fail(raft::ErrorCode::kBadConfig,
-                        "--from-runs: no run reaches a coverage goal");
+    if (++attempts > kRunsPerStartMax) {
+      return raft::Fail(
+          raft::ErrorCode::kBadConfig,
+          "--from-runs: no run of at most 8 nodes reaches a coverage goal");
     }
     raft::Result<Trace> drawn =
         from.run(from.like, from.pinned, random.Next(),

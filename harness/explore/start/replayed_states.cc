@@ -34,6 +34,7 @@ World* ReplayedStates::Enter(const State& state) {
   if (!prefix.backend->Proceed()) return nullptr;
   if (at_ == state.rest()) return &world_;
   world_ = InitialWorld(prefix);
+  world_.wants_notes = false;
   for (const Action& action : prefix.actions) applier_.Apply(world_, action);
   world_.record.milestones = {};
   for (const Action& action : PathTo(state)) applier_.Apply(world_, action);

@@ -57,6 +57,7 @@ std::optional<uint64_t> LivenessOption(const Schedule& schedule,
 
 Trace Play(const Schedule& schedule, World& world, Applier& applier,
            const ActionWatcher& watch) {
+  world.wants_notes = false;
   Trace trace;
   trace.setup = schedule.cluster.setup;
   trace.strategy = "bytes";

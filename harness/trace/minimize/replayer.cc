@@ -10,6 +10,7 @@ TrialResult Replayer::Replay(const Candidate& candidate,
                              const TrialOptions& options) const {
   World world = backend_.Start(candidate.cluster);
   world.liveness_rounds = liveness_rounds;
+  world.wants_notes = false;
   TrialResult result = RunTrial(std::move(world), candidate.steps, options);
   const std::optional<raft::Error>& error = backend_.error();
   if (!error) return result;

@@ -103,10 +103,13 @@ void NodeGoals::Ended(const Operation& operation, const raft::Answer& answer) {
   if (answer.reason == raft::Reason::kNoSpace) {
     events.Reach(Milestone::kProposalRefusedForSpace);
   }
-  // A transfer of leadership gives the same refusal.
-  if (member().leads() && view.transferee == raft::kNone &&
-      member().setup().max_uncommitted_size != 0 &&
-      answer.detail.contains("uncommitted")) {
+  // A transfer of leadership and too many calls give the same reason.
+  const uint64_t limit = member().setup().max_uncommitted_size;
+  if (answer.reason == raft::Reason::kBusy && member().leads() &&
+      view.transferee == raft::kNone && limit != 0 &&
+      member().uncommitted_bytes() > 0 &&
+      member().uncommitted_bytes() + Operations::Wrap(operation).size() >
+          limit) {
     events.Reach(Milestone::kProposalTooLarge);
   }
 }
@@ -175,9 +178,12 @@ void NodeGoals::CountProblems(const raft::Glance& glance) {
   if (glance.problems.snapshot_loop && !problems_.snapshot_loop) {
     run_.events.Reach(Milestone::kSnapshotLoopReported);
   }
-  const bool large = glance.complaint.contains("the state has");
-  if (large && !large_) run_.events.Reach(Milestone::kSnapshotTooLarge);
-  large_ = large;
+  const uint64_t failed = glance.snapshot_counts.failed;
+  if (std::exchange(failed_snapshots_, failed) < failed && has_limits_ &&
+      !glance.load.large_snapshots &&
+      run_.snapshot_bytes[node_] > run_.settings.snapshot_bytes_max) {
+    run_.events.Reach(Milestone::kSnapshotTooLarge);
+  }
   problems_ = glance.problems;
 }
 

@@ -6,7 +6,6 @@
 #include <optional>
 #include <set>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "harness/backends/node/events.h"
@@ -88,7 +87,9 @@ class NodeGoals {
   };
 
   void CountProblems(const raft::Glance& glance);
-  const DrivenMember& member() const { return run_.world->driven(node_); }
+  const NodeMember& member() const {
+    return static_cast<const NodeMember&>(run_.world->member(node_));
+  }
 
   RunState& run_;
   const raft::NodeId node_;
@@ -96,9 +97,10 @@ class NodeGoals {
   // Operations by their numbers.
   std::map<uint32_t, Proposals> proposals_;
   std::set<uint32_t> batched_;
-  std::vector<uint32_t> ended_;  // In this round.
-  raft::EntryId ids_entry_;      // The last one, until it is applied.
-  bool large_ = false;
+  std::vector<uint32_t> ended_;           // In this round.
+  raft::EntryId ids_entry_;               // The last one, until it is applied.
+  const bool has_limits_ = !run_.healed;  // See WithRaisedLimits.
+  uint64_t failed_snapshots_ = 0;
   raft::Problems problems_;      // After the last round.
   bool began_transfer_ = false;  // In this round.
 };
