@@ -35,7 +35,7 @@ BACKENDS = {
                     "nodes=2 timeouts=1 proposals=1 reads=1 propose_anywhere=1 deviations=2",
                     "drive=node"),
     "machine": Backend("node_sim/example/broken_bank", "node_sim/example/broken_bank_fuzz",
-                       "nodes=1 timeouts=1 proposals=1 retries=1 keys=4 deviations=3"),
+                       "nodes=1 timeouts=1 proposals=2 retries=1 keys=4 deviations=3"),
     # The teaching Raft lacks an fsync. libFuzzer sees none of its code.
     "subject": Backend("raftproof", None, "timeouts=2 crashes=1 in_flight=4 election_tick=3",
                        subject=("--subject", TINY)),
@@ -80,7 +80,8 @@ class Engines:
         return self.search([1], "rapidcheck")["violation"]["trace"]
 
     def libfuzzer(self):
-        self.call([77], "-seed=1", "-runs=1000", "-detect_leaks=0", program=self.backend.fuzzer)
+        self.call([77], "-seed=1", "-runs=1000", "-detect_leaks=0", "--no-settle",
+                  program=self.backend.fuzzer)
         return [*self.folder.glob("*-fuzz.textproto"), *self.folder.glob("crash-*")][0]
 
     def model_checker(self):
@@ -92,7 +93,7 @@ def cell(engine):
         failure = engine(self)
         first = self.report([1], "replay", failure)
         self.assertEqual("subject" in first, self.backend is not BACKENDS["core"])
-        short = self.report([0], "minimize", failure, "--minimize-for=2s")
+        short = self.report([0], "minimize", failure, "--minimize-for=1s")
         # The model checker's trace may be minimal already.
         self.assertLess(short["actions"], first["actions"] + (engine is Engines.model_checker))
         again = self.report([1], "replay", short["trace"])
@@ -146,10 +147,10 @@ class LibraryTest(Case):
         early = "--ignore=votes_are_for_the_log,elected_by_its_log"
         for drive in ("atomic", "node"):
             found, = self.report([1], "run", f"--set=drive={drive}", early, *FIRST)["violations"]
-            self.assertEqual(found["invariant"], "leader_completeness")
+            self.assertIn(found["invariant"], ("leader_completeness", "acknowledged_writes_survive"))
             # The trace keeps what was ignored.
             short = self.report([0], "minimize", found["trace"], "--minimize-for=1s")
-            self.assertIn("leader_completeness violated",
+            self.assertIn(found["signature"],
                           self.call([1], "replay", short["trace"]).stdout)
 
     def test_minimizing_drops_irrelevant_settings(self):

@@ -377,7 +377,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   run->add_option(
          "--from", options->start.from,
          "begin each run with the cluster and the actions of this trace")
-      ->excludes("--set", "--nodes", "--inputs");
+      ->excludes("--set", "--nodes");
   run->add_option(
          "--step", options->start.step,
          "the number of those actions; by default all, or all before a "

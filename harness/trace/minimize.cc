@@ -12,7 +12,6 @@
 #include "harness/trace/replay.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
-#include "raft/base/check.h"
 
 namespace harness {
 namespace {
@@ -121,9 +120,7 @@ class Minimization {
 
 Trace Minimize(const Trace& trace, const MinimizeWatch& watch) {
   minimize::Budget budget(minimize::kCoreReplays, /*seconds=*/0, watch);
-  raft::Result<Trace> minimized = Minimize(trace, budget);
-  if (!minimized) raft::PanicWith("the trace has no violation");
-  return *std::move(minimized);
+  return Minimize(trace, budget).value();
 }
 
 raft::Result<Trace> Minimize(const Trace& trace, minimize::Budget& budget) {

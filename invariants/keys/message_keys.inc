@@ -5,6 +5,42 @@
 // harness/action/core_backend.cc
 {"apply-1", "the node has pending work or a membership that no step reported"},
 
+// harness/backends/node/checks/core_probe.cc
+{"core_probe-1", "the log has an entry at index {} that no node wrote"},
+
+// harness/backends/node/checks/history_check.cc
+{"history_check-1", "the workload's history does not fit its model: {}"},
+
+// harness/backends/node/checks/impostors.cc
+{"impostors-1", "a copy of node {} cannot start: {}"},
+
+// harness/backends/node/host.cc
+{"host-1", "it sends to the unknown node {}"},
+
+// harness/backends/node/host_start.cc
+{"host_start-1", "the workload's log fails on the initial members of node {}: {}"},
+{"host_faults-1", "cannot create the log of node {}"},
+
+// harness/backends/node/node_disk.cc
+{"node_disk-1", "cannot create the simulated directory {}"},
+
+// harness/backends/node/operations.cc
+{"operations-1", "the workload returned an empty command, which a node refuses"},
+
+// harness/backends/node/process.cc
+{"process-1", "the workers of node {} never become idle"},
+
+// harness/backends/node/sim_executor.cc
+{"sim_executor-1", "the simulator has no action for another worker named '{}'"},
+{"sim_executor-2", "the simulator supports one timer per node"},
+
+// harness/backends/node/workload.h
+{"workload-1", "Draw::Below needs a positive bound"},
+
+// harness/backends/node/workload_files.cc
+{"oracle-1", "Workload::make returned null"},
+{"workload_files-1", "Workload::open fails on an empty directory: {}"},
+
 // harness/durable/disk_model.cc
 {"disk_model-1", "a snapshot that was opened is in memory"},
 
@@ -61,42 +97,6 @@
 {"history_fuzz-3", "the parse error does not name the file: {}"},
 {"history_fuzz-4", "the history changed in a round trip:\n{}{}"},
 
-// harness/backends/node/host.cc
-{"host-1", "it sends to the unknown node {}"},
-
-// harness/backends/node/host_start.cc
-{"host_start-1", "the workload's log fails on the initial members of node {}: {}"},
-{"host_faults-1", "cannot create the log of node {}"},
-
-// harness/backends/node/node_disk.cc
-{"node_disk-1", "cannot create the simulated directory {}"},
-
-// harness/backends/node/operations.cc
-{"operations-1", "the workload returned an empty command, which a node refuses"},
-
-// harness/backends/node/process.cc
-{"process-1", "the workers of node {} never become idle"},
-
-// harness/backends/node/sim_executor.cc
-{"sim_executor-1", "the simulator has no action for another worker named '{}'"},
-{"sim_executor-2", "the simulator supports one timer per node"},
-
-// harness/backends/node/workload_files.cc
-{"oracle-1", "Workload::make returned null"},
-{"workload_files-1", "Workload::open fails on an empty directory: {}"},
-
-// harness/backends/node/checks/core_probe.cc
-{"core_probe-1", "the log has an entry at index {} that no node wrote"},
-
-// harness/backends/node/checks/history_check.cc
-{"history_check-1", "the workload's history does not fit its model: {}"},
-
-// harness/backends/node/checks/impostors.cc
-{"impostors-1", "a copy of node {} cannot start: {}"},
-
-// harness/backends/node/workload.h
-{"workload-1", "Draw::Below needs a positive bound"},
-
 // harness/run/golden.cc
 {"golden-1", "unknown strategy '{}'"},
 
@@ -123,10 +123,8 @@
 // harness/trace/minimize/shrinker.cc
 {"shrinker-1", "the trace has no violation"},
 
-// harness/trace/replay.cc
-{"replay-1", "the trace needs its subject"},
-
 // harness/trace/trace.cc
+{"replay-1", "the trace needs its subject"},
 {"signature-1", "a violation of {} has no key"},
 
 // harness/trace/trace_fuzz.cc

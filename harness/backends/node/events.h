@@ -79,6 +79,12 @@ class Events {
   void Report(std::optional<invariants::Violation> violation) {
     if (!violation || ended_) return;
     violation_ = filter_ == nullptr ? violation : filter_->Pass(violation);
+    // The oracle has one log, so it cannot follow replicas that have diverged.
+    const std::string& name = violation->invariant;
+    if (!violation_ &&
+        (name == "state_machine_safety" || name == "only_calls_are_applied")) {
+      filter_->SkipKnown(name);
+    }
     ended_ = violation_ || filter_->ended();
   }
   // Drops all later notes and violations.

@@ -246,6 +246,20 @@ class SubjectTest(CampaignCase):
         self.assertEqual(row["state"], "flaky")
         self.assertRegex(row["story"], "(?s)transcript.*only once")
 
+    def test_rapidcheck_and_the_model_checker_find_the_deliberate_bug(self):
+        for engine in ("rapidcheck", "explore"):
+            self.campaign(1, *SUBJECT, *SEARCH[:-2], "--engines", engine, "--nodes", "3",
+                          "--until-violation", "--no-minimize", store=engine)
+            record, = Store(self.work / engine).falls().values()
+            self.assertRegex(falls.sample(record)["command"],
+                             f" {engine} .*--subject COMMAND --set nodes=3")
+
+    def test_a_wrong_state_hash_stops_only_the_model_checker(self):
+        self.edit(RAFT, *FIX)
+        self.edit(ADAPTER, "def state_hash(self", "state_hash = lambda _: 1\n    def unused(self")
+        self.assertIn("Incomplete models", self.campaign(
+            0, *SUBJECT, *SEARCH[:-2], "--engines", "explore,random", "--runs", "8"))
+
     def test_bad_usage_is_refused(self):
         for words, error in (
                 (("--subject", "exit 1"), "cannot start the subject"),
