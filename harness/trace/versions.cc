@@ -2,7 +2,7 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 11;
+const uint32_t kFingerprintVersion = 12;
 const uint32_t kOldestComparableVersion = 4;
 const uint32_t kOldestComparableNodeVersion = 11;
 const uint32_t kOldestComparableSubjectVersion = 4;
