@@ -58,6 +58,7 @@ struct Said {
   Json json;
   std::string junit;
   int exit_code = 0;
+  bool fails_with_one_client = false;
 };
 
 class Command {
@@ -83,6 +84,7 @@ class Command {
     Json results = Json::array();
     std::vector<std::string> cases;
     int exit_code = 0;
+    size_t lone_failures = 0;
     LimitMemory(options_.process_bytes);
     if (options_.seconds > 0) {
       deadline_ = ProgressMeter::Clock::now() + Milliseconds(options_.seconds);
@@ -95,10 +97,18 @@ class Command {
           std::fputs(said.error.c_str(), stderr);
           if (!options_.json) std::fputs(said.out.c_str(), stdout);
           exit_code = Worse(exit_code, said.exit_code);
+          if (said.fails_with_one_client) ++lone_failures;
           if (options_.json) results.push_back(std::move(said.json));
           cases.push_back(std::move(said.junit));
         },
         /*in_parallel=*/MemoryLeft() >= kParallelBytesMin);
+    if (lone_failures != 0 && histories_.size() > 1) {
+      fmt::print(stderr,
+                 "raftproof lin: each file was checked alone, and {} failed "
+                 "with only one client; "
+                 "if the files record one test, pass --join\n",
+                 lone_failures);
+    }
     if (options_.json) {
       std::fputs((Json{{"files", std::move(results)}}.dump(
                       -1, ' ', false, Json::error_handler_t::replace) +
@@ -172,6 +182,12 @@ class Command {
     }
     if (!options_.junit.empty()) said.junit = JunitCases(verdict);
     said.exit_code = ExitCodeOf(verdict);
+    const auto& operations = verdict.loaded.history.operations;
+    said.fails_with_one_client =
+        said.exit_code == 1 &&
+        std::ranges::all_of(operations, [&](const lin::Operation& one) {
+          return one.process == operations.front().process;
+        });
     return said;
   }
 

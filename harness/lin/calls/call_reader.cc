@@ -16,6 +16,13 @@ bool IsOutput(const FieldSlot& slot) {
          (slot.role == Role::kValue && IsInResponse(slot));
 }
 
+// A status of 0 means success, unless --types gives that to another number.
+bool ZeroIsSuccess(const Rules& rules) {
+  return std::ranges::none_of(rules.types, [](const auto& type) {
+    return IsDigits(type.first) && FindOutcome(type.second) == OutcomeWord::kOk;
+  });
+}
+
 }  // namespace
 
 std::string CallReader::FunctionName(const FieldSlot& slot,
@@ -136,7 +143,8 @@ void CallReader::ReadStatus(bool has_type, Ending& ending, Call& call) {
       ending.Add(*outcome);
     } else if (truth && !slot.use->meaning.is_weak) {
       ending.done = truth;
-    } else if (!IsNullWord(slot.datum) && spelling != "0") {
+    } else if (!IsNullWord(slot.datum) &&
+               (spelling != "0" || !ZeroIsSuccess(rules_))) {
       if (!slot.use->meaning.is_weak) invalid = &slot;
       continue;
     }

@@ -338,6 +338,16 @@ raft::Result<void> EventReader::Invoke(const Event& event, size_t& open) {
 
 raft::Result<void> EventReader::Return(const Event& event, size_t& open) {
   if (open == kNone) {
+    // A client may log a note, unless it may be an update whose call is lost.
+    if (event.type == OutcomeWord::kUnknown &&
+        event.function != CallReader::kNoFunction) {
+      const auto function = log_.meanings[event.function];
+      if (!function || Asks(*function)) {
+        ++log_.left_out.of_others;
+        fields_.Close(nullptr, false);
+        return {};
+      }
+    }
     return Bad(fmt::format("process {} returns without a pending operation{}{}",
                            log_.values.Text(event.process),
                            invoked_ ? "" : "; ", invoked_ ? "" : kNoOrder));

@@ -86,6 +86,11 @@ constexpr std::string_view kMetadataWords =
     "severity "
     "cached redirected forwarded retried fault faults nemesis ";
 
+// Participles that describe a test's conditions, and no operation's result.
+constexpr std::string_view kScenarioWords =
+    " partitioned isolated crashed restarted paused delayed degraded skewed "
+    "injected batched pipelined compressed encrypted sharded sampled traced ";
+
 // These never put a failure in doubt. A name matches whole, apart from a unit,
 // `id` and kAffixes.
 constexpr std::string_view kExemptNames =
@@ -168,7 +173,7 @@ FieldName DescribeName(std::string_view name) {
         ListHas(" code status statuscode http grpc rc errno ", word);
     field.is_past |= ListHas(" did was got held had ", word) ||
                      (word.ends_with("ed") && !word.ends_with("abled") &&
-                      !word.ends_with("eed"));
+                      !word.ends_with("eed") && !ListHas(kScenarioWords, word));
     field.is_negative |= SuggestsFailure(word) || ListHas(" timed exc ", word);
   }
   field.is_metadata = (field.is_metadata || has_time) &&

@@ -170,17 +170,43 @@ bool RecordFields::HasResultMember(lin::Value value) const {
   return false;
 }
 
+// Whether the value is an object that reports a failure, at any depth.
+bool RecordFields::HasFailureMember(lin::Value value) const {
+  if (!lin::Values::IsList(value)) return false;
+  const std::vector<lin::Value> members = MembersOf(log_.values, value);
+  for (size_t i = 1; i + 1 < members.size(); i += 2) {
+    if (HasFailureMember(members[i + 1])) return true;
+    const FieldUse* const use = log_.fields.Find(
+        slots_.size(), MemberName(log_.values, members[i]), rules_);
+    const Datum datum = Datum::From(log_.values, members[i + 1]);
+    if (use == nullptr || !use->meaning.suggests_result || IsNullWord(datum))
+      continue;
+    const std::string text = SpellingOf(datum, log_.values);
+    const bool is_false = FlagOf(datum, log_.values) == false;
+    if (SuggestsFailure(text) ||
+        (use->meaning.role == Role::kDone && is_false) ||
+        (use->meaning.is_code && text.size() == 3 && text.starts_with("50")) ||
+        (use->meaning.role == Role::kError && !is_false &&
+         !ReportsNoError(text))) {
+      return true;
+    }
+  }
+  return false;
+}
+
 // Whether an unread field may change what a completed update means.
 bool RecordFields::MayBeResult(const FieldSlot& slot, Function function,
                                const Call& call) const {
   const FieldName& name = slot.use->meaning;
   if (name.is_metadata && slot.role == Role::kNone) {
-    return name.has_result_word && SuggestsFailure(slot.datum.Word());
+    return (name.has_result_word && SuggestsFailure(slot.datum.Word())) ||
+           HasFailureMember(slot.datum.value);
   }
   const std::string spelling = SpellingOf(slot.datum, log_.values);
   // A flag such as `completed` has the name of a time.
   if (slot.role == Role::kReturned && TruthOf(spelling) == false) return true;
-  if (slot.role == Role::kNone && HasResultMember(slot.datum.value)) {
+  if (slot.role == Role::kNone && (HasResultMember(slot.datum.value) ||
+                                   HasFailureMember(slot.datum.value))) {
     return true;
   }
   if (slot.role >= Role::kTime || slot.role == Role::kProcess ||
@@ -282,6 +308,10 @@ bool RecordFields::MayBeValueRead(const FieldSlot& slot, const Call& call) {
   if (slot.role != Role::kNone) {
     return slot.role >= Role::kExists && slot.role <= Role::kError &&
            !IsUnset(slot);
+  }
+  if ((call.result == lin::kUnseen || log_.IsEmpty(call.result)) &&
+      HasFailureMember(slot.datum.value)) {
+    return true;
   }
   if (slot.use->meaning.is_metadata) return false;
   if (call.result == lin::kUnseen) return true;

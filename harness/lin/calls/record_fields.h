@@ -89,6 +89,7 @@ class RecordFields {
   bool HoldsFields(const FieldSlot& slot,
                    const std::vector<lin::Value>& members);
   void ApplyOkValues(Call* call);
+  bool HasFailureMember(lin::Value value) const;
   bool HasResultMember(lin::Value value) const;
   bool MayBeResult(const FieldSlot& slot, Function function,
                    const Call& call) const;

@@ -17,7 +17,8 @@ std::string InWords(const LeftOut& left_out) {
   };
   add(left_out.failed, "operation", " that failed");
   add(left_out.silent, "operation", " without an effect or result");
-  add(left_out.of_others, "event", " from a non-client process");
+  add(left_out.of_others, "event",
+      " from a non-client process or without a call");
   add(left_out.lines, "line", " without an operation");
   return words;
 }

@@ -122,6 +122,49 @@ class LinColumnsTest(unittest.TestCase):
                 self.expect(1, *shlex.split(advice[1]))
         self.assertGreater(advised, len(SEEDS) / 2)
 
+    def record(self, *rows):
+        self.file.write_text("\n".join(
+            json.dumps({"call": 2 * i, "end": 2 * i + 1, **row}) for i, row in enumerate(rows)))
+
+    def test_status_0_is_no_success_beside_another_number(self):
+        self.record({"op": "put", "value": 1, "status": 200},
+                    {"op": "put", "value": 2, "status": 0},
+                    {"op": "get", "output": 1, "status": 200})
+        self.assertIn("invalid status 0", self.expect(2, "--types=200=ok"))
+        self.expect(0, "--types=200=ok,0=unknown")
+        self.expect(1, "--types=200=ok,0=ok")
+
+    def test_an_error_inside_metadata_is_noticed(self):
+        for lost in {"op": "put", "value": 2}, {"op": "get", "output": None}:
+            for code, server in ((2, {"error": "EOF"}), (2, {"status": 503}), (2, {"ok": False}),
+                                 (2, {"rpc": {"err": "timeout"}}), (1, {"error": None}),
+                                 (1, {"status": 200, "state": "leader"})):
+                self.record({"op": "put", "value": 1}, {**lost, "server": server},
+                            {"op": "get", "output": 1})
+                self.expect(code)
+
+    def test_a_constant_condition_is_not_the_result_of_a_delete(self):
+        rows = ({"op": "put", "value": 1}, {"op": "get", "output": 1}, {"op": "delete"},
+                {"op": "get", "output": None})
+        for code, name in (0, "partitioned"), (0, "is_isolated"), (2, "erased"):
+            self.record(*({**row, name: False} for row in rows))
+            self.expect(code)
+
+    def test_an_info_without_a_call_is_skipped_unless_it_may_be_an_update(self):
+        for code, event in ((0, ":info :f :start-capture"), (0, ":info :f :read"),
+                            (2, ":info :f :write :value 5"), (2, ":ok :f :read :value 5")):
+            self.file.write_text("\n".join(f"{{:process 0 :type {one}}}" for one in (
+                event, ":invoke :f :write :value 4", ":ok :f :write :value 4",
+                ":invoke :f :read", ":ok :f :read :value 4")))
+            self.expect(code)
+
+    def test_files_of_one_client_each_get_the_advice_to_join(self):
+        other = self.file.with_name("other")
+        other.write_text("call,end,client,op,value\n3,4,b,put,2\n5,6,b,get,1\n")
+        self.file.write_text("call,end,client,op,value\n1,5,a,put,1\n7,8,a,get,1\n")
+        self.assertIn("pass --join", self.expect(1, other))
+        self.assertNotIn("--join", self.expect(0, other, "--join"))
+
 
 if __name__ == "__main__":
     RAFTPROOF = pathlib.Path(sys.argv.pop(1)).resolve()
