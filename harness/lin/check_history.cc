@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "harness/flags/memory_limit.h"
 #include "harness/lin/calls/etcd_order.h"
-#include "harness/lin/memory_limit.h"
 #include "harness/lin/other_readings.h"
 #include "harness/lin/read_history.h"
 #include "invariants/linearizability/check.h"

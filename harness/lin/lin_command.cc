@@ -13,11 +13,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/flags/memory_limit.h"
 #include "harness/flags/units.h"
 #include "harness/lin/check_history.h"
 #include "harness/lin/formats/unicode.h"
 #include "harness/lin/in_order.h"
-#include "harness/lin/memory_limit.h"
 #include "harness/lin/progress_meter.h"
 #include "harness/lin/report/history_page.h"
 #include "harness/lin/report/junit.h"

@@ -1,4 +1,4 @@
-#include "harness/lin/memory_limit.h"
+#include "harness/flags/memory_limit.h"
 
 #include <sys/resource.h>
 
