@@ -115,16 +115,10 @@ class FilesTest(unittest.TestCase):
             explored += 1
         self.assertEqual(explored, 3)
 
-    def test_a_checkpoint_resumes_until_the_states_of_the_core_change(self):
-        model = V3 / "models/elect.model"
-        _, comparable = replays.recorded()["0.3.0/traces/drive_0.textproto"]
-        done = self.raftproof(
-            0 if comparable else 2, "explore", model, "--json", "--set", "semantics=1",
-            "--resume", V3 / "models/elect.checkpoint", "--checkpoint", "next")
-        if comparable:
-            self.assertEqual(json.loads(done.stdout)["states"], count_in(model))
-        else:
-            self.assertIn("version", done.stderr)
+    def test_a_checkpoint_of_another_build_is_refused(self):
+        done = self.raftproof(2, "explore", V3 / "models/elect.model",
+                              "--resume", V3 / "models/elect.checkpoint", "--checkpoint", "next")
+        self.assertIn("from another version", done.stderr)
 
     def campaign(self, code, store, *options):
         return self.programs.expect(

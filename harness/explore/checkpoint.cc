@@ -25,7 +25,7 @@ namespace {
 // The first line, up to the versions.
 constexpr std::string_view kMagic = "raftproof exploration ";
 // Goes up when what follows is stored otherwise.
-constexpr uint64_t kFormat = 1;
+constexpr uint64_t kFormat = 2;
 constexpr uint64_t kBytesOfAState = 24;
 constexpr uint64_t kWordsMax = 1 << 10;
 
@@ -45,6 +45,9 @@ constexpr auto kCounts = std::to_array<uint64_t ExploreCounts::*>({
     &ExploreCounts::depth,
     &ExploreCounts::with_node_names,
     &ExploreCounts::bytes,
+    &ExploreCounts::leader_terms,
+    &ExploreCounts::highest_commit,
+    &ExploreCounts::used_budgets,
 });
 constexpr auto kRealCounts = std::to_array<double ExploreCounts::*>({
     &ExploreCounts::with_all_names,

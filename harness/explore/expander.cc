@@ -40,6 +40,15 @@ void Search::Fell(const State& state, std::optional<Move> move) {
   stop = true;
 }
 
+void CountProgress(const Parts& parts, const State& state,
+                   ExploreCounts& counts) {
+  for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
+    const ReplicaPart& node = parts.replicas[state.replica(id)];
+    if (node.leads) counts.leader_terms |= uint64_t{1} << node.term % 64;
+    counts.highest_commit = std::max(counts.highest_commit, node.commit);
+  }
+}
+
 Expander::Expander(Search& search)
     : search_(search),
       stepper_(search.model, search.parts, search.memo,
@@ -63,6 +72,7 @@ void Expander::Found(const State& state, uint32_t same) {
   // In how many states that differ only in their names it is one.
   const uint64_t orbit = search_.parts.renamings().size() / same;
   ++counts_.states;
+  CountProgress(search_.parts, state, counts_);
   counts_.with_node_names += orbit;
   counts_.with_all_names += static_cast<double>(
       orbit * ClientsInOtherWays(search_.model,
@@ -189,6 +199,9 @@ void Expander::InsertAll(const Sink& sink) {
     const Reached& reached = reached_[i];
     counts_.depth = std::max(counts_.depth, visits_[i].distance);
     if (visits_[i].seen == Seen::kNew) Found(reached.state, reached.same);
+    if (const auto budget = reached.move.budget) {
+      counts_.used_budgets |= uint64_t{1} << static_cast<size_t>(*budget);
+    }
     sink(reached.state, ArrivalOf(reached, visits_[i].key), reached.is_default);
   }
 }
@@ -268,6 +281,10 @@ void Expander::AddTo(ExploreCounts& counts) const {
   counts.depth = std::max(counts.depth, counts_.depth);
   counts.with_node_names += counts_.with_node_names;
   counts.with_all_names += counts_.with_all_names;
+  counts.leader_terms |= counts_.leader_terms;
+  counts.highest_commit =
+      std::max(counts.highest_commit, counts_.highest_commit);
+  counts.used_budgets |= counts_.used_budgets;
 }
 
 }  // namespace harness

@@ -49,6 +49,10 @@ struct Search {
   void Fell(const State& state, std::optional<Move> move);
 };
 
+// Adds the leaders and commit indexes of `state` to `counts`.
+void CountProgress(const Parts& parts, const State& state,
+                   ExploreCounts& counts);
+
 // One per thread, in lines of the cache of its own.
 class alignas(128) Expander {
  public:

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string_view>
+#include <system_error>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -30,6 +33,23 @@ constexpr uint64_t kLookEvery = 256;
 // Of a subject's memo, before a search without a violation ends.
 constexpr uint64_t kFinalAudits = 100;
 
+// A subject's backend counts these goals from a node's earlier requests, which
+// differ between the paths to a merged state.
+invariants::Milestones WithoutPathGoals(const invariants::Milestones& all) {
+  using enum invariants::Milestone;
+  constexpr std::array kPathGoals = {kStragglerTold,     kFollowerFound,
+                                     kFollowerCaughtUp,  kReadForwarded,
+                                     kProposalForwarded, kRestartedFromSnapshot,
+                                     kTransferDone};
+  invariants::Milestones kept;
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    const auto goal = static_cast<invariants::Milestone>(i);
+    if (std::ranges::count(kPathGoals, goal) == 0)
+      kept.Add(goal, all.Count(goal));
+  }
+  return kept;
+}
+
 class Explorer {
  public:
   Explorer(const Model& model, const ExploreOptions& options,
@@ -47,6 +67,7 @@ class Explorer {
       if (auto resumed = Resume(); !resumed) return resumed;
     }
     const State first = expanders_[0]->Begin();
+    CountProgress(search_.parts, first, at_start_);
     if (options.resume.empty()) {
       now_.Push(first, {}, 0);
       levels_ = {1};
@@ -86,8 +107,7 @@ class Explorer {
     const std::optional<raft::Error>& error = backend.error();
     if (error) search_.fall.reset();
     Exploration found = Finish();
-    // They depend on the path to a merged state.
-    if (memo != nullptr) found.milestones = {};
+    if (memo != nullptr) found.milestones = WithoutPathGoals(found.milestones);
     if (!error) return found;
     if (error->code != raft::ErrorCode::kStopped) return std::unexpected(*error);
     found.end = Exploration::End::kUndecided;
@@ -131,7 +151,11 @@ class Explorer {
     const size_t workers = std::min(expanders_.size(), blocks_.size());
     shares_ = Shares(blocks_.size(), workers);
     for (size_t i = 1; i < workers; ++i) {
-      threads.emplace_back([&, i] { found[i] = Work(i, distance); });
+      try {
+        threads.emplace_back([&, i] { found[i] = Work(i, distance); });
+      } catch (const std::system_error&) {
+        End("a limit of memory or threads prevents that many --jobs");
+      }
     }
     found[0] = Work(0, distance);
     for (std::thread& thread : threads) thread.join();
@@ -323,6 +347,9 @@ class Explorer {
       }
     }
     result_.counts = Counts();
+    result_.elections = static_cast<uint64_t>(
+        std::popcount(result_.counts.leader_terms & ~at_start_.leader_terms));
+    result_.commits = result_.counts.highest_commit - at_start_.highest_commit;
     result_.milestones = MilestonesReached();
     result_.milestones.Add(invariants::Milestone::kSettled,
                            result_.counts.settled);
@@ -351,6 +378,7 @@ class Explorer {
   std::vector<uint64_t> levels_;
   std::atomic<bool> pause_ = false;  // Until a checkpoint is written.
   ExploreCounts before_;             // Of what a checkpoint had done.
+  ExploreCounts at_start_;
   invariants::Milestones milestones_before_;
   std::vector<Frontier::Block> blocks_;  // Of what is expanded.
   Shares shares_;                        // Of them.

@@ -8,7 +8,10 @@
 #include <atomic>
 #include <csignal>
 #include <cstdio>
+#include <iterator>
+#include <limits>
 #include <memory>
+#include <new>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
@@ -18,6 +21,7 @@
 #include "harness/explore/model.h"
 #include "harness/explore/model_flags_command.h"
 #include "harness/explore/report_command.h"
+#include "harness/explore/scope.h"
 #include "harness/explore/start/start.h"
 #include "harness/explore/state_count.h"
 #include "harness/flags/called.h"
@@ -58,14 +62,36 @@ void ShowCheckpoint(const Options& options, const Exploration& found) {
     fmt::print(stderr, "raftproof explore: --checkpoint: {}\n",
                found.checkpoint_failed);
   } else if (!options.json && !path.empty() &&
-             found.end == Exploration::End::kUndecided) {
+             found.end == Exploration::End::kUndecided &&
+             found.counts.waiting != 0) {
     fmt::print("to continue, repeat the command with --resume {}\n", path);
   }
 }
 
+std::vector<std::string> Restrictions(const Options& options,
+                                      const Model& model,
+                                      const Exploration& found) {
+  const bool from_runs = options.from_runs.seeds != 0;
+  std::vector<std::string> lines = RestrictionsOfBounds(model, found);
+  if (from_runs && DrawsBounds(model))
+    lines.emplace_back("each search had small random bounds");
+  if (!from_runs &&
+      model.setup.drive == static_cast<uint64_t>(Drive::kAtomic)) {
+    lines.emplace_back(
+        "writes were atomic (drive=atomic): no crash between a send and its "
+        "fsync");
+  }
+  const Trace& like = model.start ? model.start->trace : options.from_runs.like;
+  const SubjectSettings settings = ClusterOf(like).settings;
+  std::ranges::copy(
+      RestrictionsOfBackend(settings, BackendOf(like)->capabilities(settings)),
+      std::back_inserter(lines));
+  return lines;
+}
+
 // What is stored, and the trace; then the exit code.
 int Finish(const Options& options, const CountedModel& counted,
-           const Exploration& found, const DrawnSearches* drawn = nullptr) {
+           Exploration found, const DrawnSearches* drawn = nullptr) {
   const Model& model = counted.searched;
   std::string path;
   if (found.trace) {
@@ -80,13 +106,25 @@ int Finish(const Options& options, const CountedModel& counted,
     if (!written) return Refuse(std::string(written.error().Text()));
   }
   const std::vector<std::string> missed = MissedGoals(counted, found);
+  const bool complete = found.end == Exploration::End::kAll;
+  const CountComparison comparison =
+      complete ? CompareCount(counted, found) : CountComparison();
+  const bool fails = comparison.fails || !missed.empty();
+  if (complete && !fails && !comparison.matches &&
+      (drawn == nullptr || !DrawsBounds(model))) {
+    found.reason = WhyVacuous(model, found);
+    if (!found.reason.empty()) found.end = Exploration::End::kUndecided;
+  }
+  const std::vector<std::string> restrictions =
+      Restrictions(options, model, found);
   if (options.json) {
     nlohmann::json report = explore_report::JsonOf(model, found, path, missed);
+    report["restrictions"] = restrictions;
     if (drawn != nullptr) report["from_runs"] = explore_report::JsonOf(*drawn);
     fmt::print("{}\n", report.dump(-1, ' ', false,
                                    nlohmann::json::error_handler_t::replace));
   } else {
-    explore_report::ShowReport(model, found);
+    explore_report::ShowReport(model, found, restrictions);
     if (drawn != nullptr) explore_report::ShowStarts(*drawn);
     if (found.trace) {
       fmt::print("counterexample: {} actions, {}\nreplay it: {} replay {}\n",
@@ -103,14 +141,13 @@ int Finish(const Options& options, const CountedModel& counted,
     if (!note.empty()) fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
   ShowCheckpoint(options, found);
-  if (found.end == Exploration::End::kAll && found.counts.transitions == 0 &&
+  if (complete && found.counts.beyond == 0 && found.counts.transitions == 0 &&
       drawn == nullptr) {
     return Refuse(
         "the bounds allow no action; raise one, as in --set timeouts=1");
   }
   if (found.end == Exploration::End::kFell) return 1;
   if (found.end == Exploration::End::kUndecided) return 3;
-  const CountComparison comparison = CompareCount(counted, found);
   if (!comparison.message.empty()) {
     fmt::print(stderr, "raftproof explore: {}\n", comparison.message);
   }
@@ -118,11 +155,14 @@ int Finish(const Options& options, const CountedModel& counted,
     fmt::print(stderr, "raftproof explore: the goal '{}' was not reached\n",
                goal);
   }
-  return comparison.fails || !missed.empty() ? 1 : 0;
+  return fails ? 1 : 0;
 }
 
 int SearchAndReport(Options& options, const CountedModel& model) {
+  bool suggested = false;
   const auto watch = [&](const ExploreCounts& counts) {
+    suggested = suggested || explore_report::SuggestStateHash(model.searched,
+                                                              counts.seconds);
     explore_report::ShowProgress(counts, options.shown_at);
   };
   const auto end_progress = [] {
@@ -138,6 +178,11 @@ int SearchAndReport(Options& options, const CountedModel& model) {
   const auto found = Explore(model.searched, options.explore, watch);
   end_progress();
   if (!found) return Refuse(std::string(found.error().Text()));
+  // A search that a limit has ended is too slow, however short it was.
+  if (!suggested && found->end == Exploration::End::kUndecided) {
+    explore_report::SuggestStateHash(model.searched,
+                                     std::numeric_limits<double>::max());
+  }
   return Finish(options, model, *found);
 }
 
@@ -164,6 +209,14 @@ int Run(Options& options) {
   options.explore.interrupted = &interrupted;
   std::signal(SIGINT, [](int) { interrupted = true; });
   std::signal(SIGTERM, [](int) { interrupted = true; });
+  // An exception would count as a panic of the code under test.
+  std::set_new_handler([] {
+    std::fputs(
+        "raftproof explore: undecided: out of memory; a lower --memory ends "
+        "the search with a report\n",
+        stderr);
+    _exit(3);
+  });
   return SearchAndReport(options, *model);
 }
 
@@ -216,8 +269,9 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
   explore->footer(
       "Exit codes: 0 no violation, 1 a violation, a missed goal of goals= or "
       "a state count that differs "
-      "from states=, 2 bad usage or input, 3 stopped by a limit or "
-      "interrupted. A differing count is only a warning if the file's "
+      "from states=, 2 bad usage or input, 3 stopped by a limit, "
+      "interrupted, or the bounds prevent an election or a requested call. A "
+      "differing count is only a warning if the file's "
       "semantics= is missing or from another version. The file's count is "
       "not compared if --set changes the states that are searched.");
   explore->add_option("model", options->model,

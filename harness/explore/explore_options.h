@@ -67,6 +67,10 @@ struct ExploreCounts {
   uint64_t bytes =
       0;  // That the process held at most, less what it began with.
   double seconds = 0;
+  // Over all states:
+  uint64_t leader_terms = 0;  // Bit t % 64: a node led in term t.
+  uint64_t highest_commit = 0;
+  uint64_t used_budgets = 0;  // A bit for each Budget.
 };
 
 struct Exploration {
@@ -75,6 +79,9 @@ struct Exploration {
   End end = End::kUndecided;
   std::string reason;  // Which budget ended it; empty unless kUndecided.
   ExploreCounts counts;
+  // Beyond the starting state: terms with a leader, and the most commits.
+  uint64_t elections = 0;
+  uint64_t commits = 0;
   invariants::Milestones milestones;  // Reached; how often means nothing.
   std::optional<Trace> trace;         // Of what fell; fingerprints included.
   bool depth_bound = false;  // States at the model's depth were left as they

@@ -28,7 +28,10 @@ class HugeAllocator {
     // A page more, so that the block can begin where one does.
     void* mapped = mmap(nullptr, Pages(bytes) + kPage, PROT_READ | PROT_WRITE,
                         MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    if (mapped == MAP_FAILED) throw std::bad_alloc();
+    if (mapped == MAP_FAILED) {
+      if (const std::new_handler handler = std::get_new_handler()) handler();
+      throw std::bad_alloc();
+    }
     const size_t before = -reinterpret_cast<uintptr_t>(mapped) % kPage;
     char* block = static_cast<char*>(mapped) + before;
     if (before != 0) munmap(mapped, before);

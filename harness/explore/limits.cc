@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <fstream>
 
+#include "harness/flags/memory_limit.h"
+
 namespace harness {
 namespace {
 
@@ -49,6 +51,12 @@ const char* Limits::Reached(uint64_t states, uint64_t transitions,
   const uint64_t bytes = Resident();  // Also without a budget: for BytesMost.
   if (options_.memory != 0 && bytes > options_.memory) {
     return "the memory limit was reached";
+  }
+  // A table may grow before the next check, and a checkpoint needs memory too.
+  const uint64_t reserve =
+      std::clamp(bytes / 2, uint64_t{32} << 20, uint64_t{512} << 20);
+  if (MemoryLeftInContainer() < reserve) {
+    return "the memory limit of the process or its container was reached";
   }
   return nullptr;
 }

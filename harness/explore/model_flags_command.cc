@@ -146,7 +146,7 @@ raft::Result<CountedModel> ModelToSearch(ModelFlags& flags,
   if (!trace) return std::unexpected(trace.error());
   std::vector<std::string> set = flags.set;
   const bool draws = flags.from_runs.seeds != 0;
-  const auto options = TakeOptions(*trace->backend, draws, set);
+  auto options = TakeOptions(*trace->backend, draws, set);
   if (!options) return std::unexpected(options.error());
   auto model = WithAssignments(*stored, set);
   if (!model) return model;
@@ -156,6 +156,17 @@ raft::Result<CountedModel> ModelToSearch(ModelFlags& flags,
         raft::ErrorCode::kBadConfig,
         fmt::format("{} cannot be set: the starting state has its own cluster",
                     name));
+  }
+  // A subject may send before its fsync, and only drive=sync crashes it there.
+  const Capabilities can =
+      trace->backend->capabilities(ClusterOf(*trace).settings);
+  const bool sets_drive = std::ranges::any_of(
+      flags.set,
+      [](const std::string& one) { return one.starts_with("drive="); });
+  if (!can.Has(Capability::kLibrary) && can.Has(Capability::kDisk) &&
+      model->searched.Limit(Budget::kCrashes) != 0 && !sets_drive &&
+      !flags.from && stored->Limit(Budget::kCrashes) == 0) {
+    options->emplace_back("drive=sync");
   }
   if (draws) {
     flags.from_runs.like = *trace;

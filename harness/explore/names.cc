@@ -25,7 +25,11 @@ uint64_t KindOf(const Setup& setup, uint64_t id) {
 std::vector<Names> RenamingsOf(const Model& model, bool symmetry) {
   Names names(model.setup.total() + 1);
   std::iota(names.begin(), names.end(), 0);
-  if (!symmetry || model.Limit(Budget::kChanges) != 0) return {names};
+  // The bytes of a disk's files contain node ids.
+  const bool has_files =
+      model.setup.drive == static_cast<uint64_t>(Drive::kDisk);
+  if (!symmetry || has_files || model.Limit(Budget::kChanges) != 0)
+    return {names};
   std::vector<Names> renamings;
   do {
     bool same = true;

@@ -78,6 +78,7 @@ ReplicaPart::ReplicaPart(std::shared_ptr<Member> of) : member(std::move(of)) {
   if (!up) return;
   const invariants::NodeView view = member->View();
   term = view.term;
+  commit = view.commit != 0 ? view.commit : member->commands().size();
   leads = member->leads();
   follows = view.lead != raft::kNone && !leads;
   campaigns = !leads && member->configuration().voters.Contains(member->id());

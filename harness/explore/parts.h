@@ -30,6 +30,7 @@ struct ReplicaPart {
 
   std::shared_ptr<Member> member;
   raft::Term term = 0;
+  raft::Index commit = 0;  // Without a log, the number of applied commands.
   PartId durable = 0;  // Stands for what is durable and promised here.
   uint32_t crash_ends = 1;  // See Disk::ends.
   bool up = false;

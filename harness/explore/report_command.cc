@@ -68,7 +68,22 @@ void ShowProgress(const ExploreCounts& counts, double& shown_at) {
       PerSecond(counts.states, counts.seconds), Expected(counts)));
 }
 
-void ShowReport(const Model& model, const Exploration& found) {
+bool SuggestStateHash(const Model& model, double seconds) {
+  constexpr double kSlowSeconds = 10;
+  const ReplyMemo* const memo = MemoOf(model);
+  if (seconds < kSlowSeconds || memo == nullptr || memo->counts().hashed != 0)
+    return false;
+  fmt::print(stderr,
+             "{}raftproof explore: the subject reports no `state_hash`; with "
+             "one, equal states merge "
+             "and the search is much smaller "
+             "(docs/subject-protocol.md#state-hashes)\n",
+             isatty(STDERR_FILENO) != 0 ? "\n" : "");
+  return true;
+}
+
+void ShowReport(const Model& model, const Exploration& found,
+                const std::vector<std::string>& restrictions) {
   const ExploreCounts& c = found.counts;
   const auto states = static_cast<double>(c.states);
   fmt::print("{}\n", Verdict(found));
@@ -114,7 +129,13 @@ void ShowReport(const Model& model, const Exploration& found) {
   for (const std::string& name : found.ignored) {
     fmt::print("{:<34} {}\n", "ignored", Printable(name));
   }
-  std::string_view title = "coverage goals reached";
+  std::string_view title = "restrictions";
+  for (const std::string& line : restrictions) {
+    fmt::print("{:<34} {}\n", std::exchange(title, ""), line);
+  }
+  fmt::print("{:<34} {}\n", "terms with a new leader", found.elections);
+  fmt::print("{:<34} {}\n", "most commits in a schedule", found.commits);
+  title = "coverage goals reached";
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
     if (found.milestones.Count(milestone) == 0) continue;
@@ -154,6 +175,8 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
       {"states_with_all_names", c.with_all_names},
       {"bytes", c.bytes},
       {"seconds", c.seconds},
+      {"elections", found.elections},
+      {"commits", found.commits},
       {"missed_goals", missed_goals},
       {"ignored", found.ignored},
       {"levels", found.levels}};

@@ -65,7 +65,7 @@ CountComparison CompareCount(const CountedModel& model,
             *described.states,
             model.searched.start ? "--from, --ignore or --subject" : "--set")};
   }
-  if (*described.states == states) return {};
+  if (*described.states == states) return {.matches = true};
   if (described.semantics == kCountSemantics) {
     return {.fails = true,
             .message = fmt::format(

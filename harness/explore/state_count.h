@@ -28,6 +28,7 @@ void SearchInstead(CountedModel& model, const Model& searched);
 
 struct CountComparison {
   bool fails = false;
+  bool matches = false;      // A count is stated for this search, and is right.
   std::string message = {};  // One line, or empty.
 };
 

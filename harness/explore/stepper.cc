@@ -140,7 +140,9 @@ const Effect* Stepper::Recall(const State& state, const Move& move,
 // Gives `world_` all parts of the state but its network.
 void Stepper::Load(const State& state) {
   if (!Can(model_, Capability::kValues)) {
+    const invariants::Milestones goals = milestones();
     world_ = WorldWithoutNetwork(model_, parts_, state);
+    world_.record.milestones = goals;
     return;
   }
   for (raft::NodeId id = 1; id <= state.nodes(); ++id) {
@@ -312,6 +314,7 @@ Stepper::Stepped Stepper::StepWorld(const State& state, const Move& move,
   if (replayed_) return StepByReplay(state, move, next);
   World world = WorldOf(state);
   violation_ = applier_.Apply(world, NamedIn(world, parts_, move));
+  world_.record.milestones += world.record.milestones;
   if (violation_) return {.outcome = Outcome::kFell};
   if (world.record.no_ops != 0) return {.outcome = Outcome::kNothing};
   if (world.network.in_flight() > model_.in_flight) {

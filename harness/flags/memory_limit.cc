@@ -91,4 +91,8 @@ uint64_t MemoryLeft() {
                   Difference(SoftLimit(RLIMIT_AS), OwnBytes("VmSize:")));
 }
 
+uint64_t MemoryLeftInContainer() {
+  return std::min(MemoryLeft(), AvailableInCgroups());
+}
+
 }  // namespace harness

@@ -17,4 +17,7 @@ uint64_t MemoryLimit();
 // How much more the process may allocate.
 uint64_t MemoryLeft();
 
+// The same, but also within the limits of the process's cgroups.
+uint64_t MemoryLeftInContainer();
+
 }  // namespace harness

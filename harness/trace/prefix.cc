@@ -59,7 +59,7 @@ raft::Result<TracePrefix> PrefixOf(const Trace& trace,
     }
   }
   if (error) return std::unexpected(*error);
-  if (world.record.no_ops > trace.no_ops) {
+  if (world.record.no_ops != 0) {
     prefix.warnings.push_back(
         fmt::format("{} of the first {} actions were not applicable",
                     world.record.no_ops, count));

@@ -90,6 +90,10 @@ void AddSearch(Exploration one, DrawnSearches& all) {
   sum.with_all_names += one.counts.with_all_names;
   sum.depth = std::max(sum.depth, one.counts.depth);
   sum.bytes = std::max(sum.bytes, one.counts.bytes);
+  sum.leader_terms |= one.counts.leader_terms;
+  sum.used_budgets |= one.counts.used_budgets;
+  all.total.elections = std::max(all.total.elections, one.elections);
+  all.total.commits = std::max(all.total.commits, one.commits);
   all.total.milestones += one.milestones;
   all.total.depth_bound |= one.depth_bound;
   all.total.trace = std::move(one.trace);
@@ -133,9 +137,9 @@ raft::Result<void> SearchSeed(const FromRuns& from, const Model& bounds,
   ++all.starts_by_goal[std::string(invariants::Name(rare.goal))];
   const uint64_t before =
       random.Below(std::min(rare.step, kActionsBeforeGoalMax) + 1);
-  const bool draws = WithoutExpectations(bounds) == DefaultModel();
-  const auto model = StartFrom(draws ? DrawBounds(can, random) : bounds,
-                               runs[rare.run], rare.step - before);
+  const auto model =
+      StartFrom(DrawsBounds(bounds) ? DrawBounds(can, random) : bounds,
+                runs[rare.run], rare.step - before);
   if (!model) return std::unexpected(model.error());
   auto found = Explore(*model, options);
   if (!found) return std::unexpected(found.error());

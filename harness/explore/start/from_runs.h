@@ -45,4 +45,9 @@ raft::Result<DrawnSearches> ExploreFromRuns(
     const FromRuns& from, const Model& bounds, const ExploreOptions& options,
     const std::function<void(const ExploreCounts&)>& watch);
 
+// True if each seed draws its own bounds, because the user has set none.
+inline bool DrawsBounds(const Model& bounds) {
+  return WithoutExpectations(bounds) == DefaultModel();
+}
+
 }  // namespace harness

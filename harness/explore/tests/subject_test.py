@@ -67,13 +67,36 @@ class SubjectTest(ExploreCase):
 
     def test_the_missing_fsync_has_a_shortest_trace(self):
         tiny = self.tiny()
-        found = self.explore(1, *tiny, *CRASH)
+        found = self.explore(1, *tiny, *CRASH, "--set=drive=atomic")
         self.assertEqual((found["violation"]["invariant"], found["actions"]),
                          ("leader_completeness", 10))
         self.raftproof(1, "replay", found["trace"], *tiny)
         again = self.explore(1, *tiny, "--from", found["trace"], "--step=4",
                              *sets("timeouts=1 crashes=1"))
         self.assertEqual((again["from_step"], again["actions"]), (4, 10))
+
+    def test_a_crash_comes_between_a_reply_and_its_late_fsync(self):
+        words = (*sets("nodes=3 timeouts=2 crashes=1 in_flight=3 election_tick=3"), *self.tiny("""
+            state_hash = tinyraft_adapter.TinyNode.state_hash
+            def transmit(self, to, message):
+                super().transmit(to, message)
+                if message["type"] == "append_reply":
+                    self.sync()"""))
+        self.assertEqual(self.explore(1, *words)["violation"]["invariant"], "leader_completeness")
+        stored = self.write("stored.model", "crashes=1")
+        for atomic in "--set=drive=atomic", stored:
+            found = self.explore(0, atomic, *words)
+            self.assertIn("writes were atomic", str(found["restrictions"]))
+
+    def test_the_report_has_what_happened_and_what_was_left_out(self):
+        words = (*self.tiny(), *ELECTION, "--set=proposals=1")
+        found = self.explore(0, *words)
+        self.assertEqual((found["elections"], found["commits"]), (1, 2))
+        self.assertIn("leader elected", found["milestones"])
+        text = self.raftproof(0, "explore", *words, "--without=disk", "--level=black-box").stdout
+        for line in "--without disk", "only black-box invariants", "only leaders":
+            self.assertIn(line, text)
+        self.assertIn("state_hash", self.raftproof(3, "explore", *words, "--states=5").stderr)
 
     def test_a_connection_keeps_its_order(self):
         methods = """
