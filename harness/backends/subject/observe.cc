@@ -142,6 +142,9 @@ void SubjectDoer::ObserveLeader(const World& world, const Guest& guest,
     }
     peer->term = voter.View().term;
     peer->last = voter.LastEntry();
+    // A leader may send entries before the fsync that delays its status (thesis
+    // §10.2.1). They have replaced the log with which the voter voted.
+    if (peer->last.term >= step.after.term) peer->last = {};
   }
   step.peers = peers_;
 }
