@@ -80,7 +80,7 @@ class Explorer {
 
   raft::Result<Exploration> Run() {
     if (const auto& start = search_.model.start) {
-      result_.ignored = ClusterOf(start->trace).settings.ignore;
+      result_.ignored = Unreported(ClusterOf(start->trace).settings);
       return RunOn(*start->trace.backend, start->memo.get());
     }
     RunInOrder();

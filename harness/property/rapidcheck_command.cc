@@ -116,7 +116,7 @@ raft::Result<void> Search(Options& options, Searched& searched) {
 
 // harness/campaign/engines/properties.py reads the JSON form.
 raft::Result<void> Report(const Options& options, const Searched& searched) {
-  const std::vector<std::string>& ignored = options.settings.ignore;
+  const std::vector<std::string> ignored = Unreported(options.settings);
   nlohmann::json json = {{"runs", searched.runs},
                          {"actions", searched.actions},
                          {"ignored", ignored},

@@ -89,6 +89,7 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
   report["strategy"] = trace.strategy;
   report["seed"] = trace.seed;
   report["actions_in_trace"] = trace.actions.size();
+  report["masked"] = result.masked;
   report["no_ops"] = result.no_ops;
   report["fingerprints_compared"] = ComparesFingerprints(trace);
   report["fingerprints_agreed"] = Agreed(trace, result);
@@ -143,9 +144,11 @@ void ShowText(const Trace& trace, const ReplayResult& result,
                ComparableActions(trace));
   }
   const Cluster cluster = ClusterOf(trace);
-  for (const std::string& name : cluster.settings.ignore) {
+  for (const std::string& name : Unreported(cluster.settings)) {
     fmt::print("ignored: {}\n", Printable(name));
   }
+  if (result.masked && !result.violation)
+    fmt::print("an ignored violation ended the checks early\n");
   for (const std::string& line : contradictions) fmt::print("{}\n", line);
   if (result.no_ops != 0) {
     fmt::print("{} of the actions were not applicable and had no effect\n",

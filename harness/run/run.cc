@@ -73,7 +73,8 @@ bool IsCounted(Feature feature) {
 }
 
 RunCoverage CoverageOf(const World& world, const SubjectSettings& settings) {
-  RunCoverage coverage = {HostOf(world).mechanisms(world), settings.ignore};
+  RunCoverage coverage = {HostOf(world).mechanisms(world),
+                          Unreported(settings)};
   for (const auto table :
        {invariants::All(), invariants::SubjectInvariants()}) {
     for (const invariants::Invariant& invariant : table) {

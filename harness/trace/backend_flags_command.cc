@@ -100,6 +100,18 @@ CLI::Option* BackendFlags::AddTo(CLI::App& command, BackendTable table,
                   "violation and its consequences, given its signature, such "
                   "as 'election_safety: two_leaders'")
       ->allow_extra_args(false);
+  command
+      .add_option("--known", settings_.known,
+                  "as --ignore with a signature, but after a violation of the "
+                  "protocol, the run "
+                  "continues under state_machine_safety and linearizability")
+      ->allow_extra_args(false)
+      ->check([](const std::string& text) {
+        return text.contains(": ") ? ""
+                                   : "expected a signature, such as "
+                                     "'election_safety: two_leaders'";
+      })
+      ->needs(subject_);
   add_names("--with", settings_.with,
             "also check this optional invariant on the subject");
   command
@@ -142,6 +154,7 @@ void BackendFlags::ApplyTo(SubjectSettings& settings) const {
   for (const std::string& value : ignored_) {
     AddMissing(SplitIgnored(value), settings.ignore);
   }
+  AddMissing(settings_.known, settings.known);
   AddMissing(settings_.with, settings.with);
   if (!level_.empty()) settings.black_box = level_ == "black-box";
 }

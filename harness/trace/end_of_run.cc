@@ -165,7 +165,7 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     auto violation = invariants::CheckAll(step, world.ghost);
     if (!violation) return std::nullopt;
     violation->key = KeyOfConflict(told, part);
-    if (world.filter.Pass(violation)) return violation;
+    if (auto passed = world.filter.Pass(violation)) return passed;
   }
   return std::nullopt;
 }

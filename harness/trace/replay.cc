@@ -34,6 +34,7 @@ ReplayResult Run(const Trace& trace,
   if (!result.violation && result.actions == trace.actions.size()) {
     result.violation = CheckEndOfRun(world);
   }
+  result.masked = world.filter.ended() || world.filter.following();
   result.no_ops = world.record.no_ops;
   result.milestones = world.record.milestones;
   result.inputs = HostOf(world).Inputs();

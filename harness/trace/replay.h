@@ -22,6 +22,7 @@ struct ReplayResult {
   // when the trace was made; 0 if there is none.
   uint64_t differs_at = 0;
   uint64_t no_ops = 0;
+  bool masked = false;  // An ignored violation ended the checks early.
   invariants::Milestones milestones;
   std::vector<std::string> inputs;  // See Host::Inputs.
 };

@@ -114,6 +114,9 @@ std::string SettingsArguments(const SubjectSettings& settings) {
   for (const std::string& name : settings.ignore) {
     text += " --ignore " + ShellWord(name);
   }
+  for (const std::string& name : settings.known) {
+    text += " --known " + ShellWord(name);
+  }
   for (const std::string& name : settings.with) text += " --with " + name;
   return text + (settings.black_box ? " --level black-box" : "");
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "invariants/all.h"
+#include "invariants/subject_invariants.h"
 
 namespace harness {
 namespace {
@@ -37,11 +38,22 @@ bool Causes(std::string_view cause, std::string_view effect) {
          (cause == "answers_are_true" || cause == "reads_are_fresh");
 }
 
+bool IsOfProtocol(std::string_view name) {
+  return invariants::ReportedLevel(name) != invariants::Level::kBlackBox;
+}
+
+std::string KeyAfter(std::string signature) {
+  return "follows." + signature.replace(signature.find(": "), 2, ".");
+}
+
 }  // namespace
 
-ViolationFilter::ViolationFilter(std::vector<std::string> ignored) {
+ViolationFilter::ViolationFilter(std::vector<std::string> ignored,
+                                 std::vector<std::string> followed) {
   if (ignored.empty()) return;
   ignored_ = std::make_shared<std::vector<std::string>>(std::move(ignored));
+  if (followed.empty()) return;
+  followed_ = std::make_shared<std::vector<std::string>>(std::move(followed));
 }
 
 bool ViolationFilter::Ignores(std::string_view name) const {
@@ -50,10 +62,11 @@ bool ViolationFilter::Ignores(std::string_view name) const {
 
 ViolationFilter::Found ViolationFilter::Pass(Found found) {
   if (!found) return found;
+  if (following_) return PassFollowing(*std::move(found));
   const std::string& name = found->invariant;
   if (!Ignores(name)) {
     if (!MayCause(name) && !Ignores(name + ": " + found->key)) return found;
-    SkipKnown(name);
+    SkipKnown(name, name + ": " + found->key);
   }
   ended_ |= name == "no_panic" || name == "no_hang";
   return std::nullopt;
@@ -73,9 +86,36 @@ ViolationFilter::Found ViolationFilter::PassStep(Found first,
   return std::nullopt;
 }
 
-void ViolationFilter::SkipKnown(std::string_view invariant) {
+ViolationFilter::Found ViolationFilter::PassFollowing(
+    invariants::Violation found) {
+  const std::string& name = found.invariant;
+  ended_ |= name == "no_panic" || name == "no_hang";
+  if (name != "state_machine_safety" && name != "linearizability")
+    return std::nullopt;
+  ended_ |= Ignores(name + ": " + found.key);
+  const auto causes = [&](const std::string& known) {
+    return Causes(known, name);
+  };
+  if (ended_ || Ignores(name) || std::ranges::any_of(known_, causes))
+    return std::nullopt;
+  found.key = KeyAfter(*cause_);
+  found.evidence += " (after the known violation " + *cause_ + ")";
+  return found;
+}
+
+void ViolationFilter::SkipKnown(std::string_view invariant,
+                                std::string_view signature) {
   if (!Has(known_, invariant)) known_.emplace_back(invariant);
-  ended_ |= Diverges(invariant);
+  const bool is_followed = followed_ != nullptr && Has(*followed_, signature);
+  if (is_followed && IsOfProtocol(invariant))
+    cause_ = &*std::ranges::find(*followed_, signature);
+  if (ended_ || !Diverges(invariant)) return;
+  // One report of a cause's consequences is enough.
+  following_ = cause_ != nullptr && IsOfProtocol(invariant) &&
+               (is_followed || !Ignores(signature)) &&
+               !Ignores("state_machine_safety: " + KeyAfter(*cause_)) &&
+               !Ignores("linearizability: " + KeyAfter(*cause_));
+  ended_ = !following_;
 }
 
 bool ViolationFilter::MayCause(std::string_view invariant) const {
@@ -86,6 +126,7 @@ bool ViolationFilter::MayCause(std::string_view invariant) const {
 
 void ViolationFilter::AddStateTo(raft::Fingerprint& hash) const {
   for (const std::string& invariant : known_) hash.AddBytes(invariant);
+  if (cause_ != nullptr) hash.AddBytes(*cause_);
   if (ended_) hash.Add(1);
 }
 

@@ -3,6 +3,10 @@
 // A run continues past an ignored violation, so that it hides no other bug. An
 // ignored signature is a known bug: what it can cause is not reported either,
 // and the run ends when the nodes have diverged. A panic or a hang ends it too.
+//
+// A protocol violation may also be a false alarm. After a followed one
+// (--known) the run continues instead, under state_machine_safety and
+// linearizability alone. Their key is then `follows.INVARIANT.KEY`.
 #pragma once
 
 #include <memory>
@@ -23,8 +27,9 @@ class ViolationFilter {
   using Found = std::optional<invariants::Violation>;
 
   ViolationFilter() = default;
-  // `ignored` has names of invariants, and signatures.
-  explicit ViolationFilter(std::vector<std::string> ignored);
+  // `ignored` has names of invariants, and signatures. It includes `followed`.
+  explicit ViolationFilter(std::vector<std::string> ignored,
+                           std::vector<std::string> followed = {});
 
   bool Ignores(std::string_view name) const;
   // Returns `found`, unless it is ignored or may follow from a known bug.
@@ -34,9 +39,10 @@ class ViolationFilter {
   Found PassStep(Found first, const invariants::Step& step,
                  invariants::Ghost& ghost);
   // Records a violation that is known, or that may follow from a known one.
-  void SkipKnown(std::string_view invariant);
+  void SkipKnown(std::string_view invariant, std::string_view signature);
   // True if the run cannot continue after a dropped violation.
   bool ended() const { return ended_; }
+  bool following() const { return following_; }
 
   void AddStateTo(raft::Fingerprint& hash) const;
   friend bool operator==(const ViolationFilter&,
@@ -44,9 +50,13 @@ class ViolationFilter {
 
  private:
   bool MayCause(std::string_view invariant) const;
+  Found PassFollowing(invariants::Violation found);
 
   std::shared_ptr<const std::vector<std::string>> ignored_;  // Null: none.
   std::vector<std::string> known_;  // Invariants, without repeats.
+  std::shared_ptr<const std::vector<std::string>> followed_;  // Null: none.
+  const std::string* cause_ = nullptr;  // The one of `followed_` that occurred.
+  bool following_ = false;
   bool ended_ = false;
 };
 

@@ -121,7 +121,7 @@ raft::Result<void> Backend::Set(std::string_view assignment,
 }
 
 raft::Result<void> Backend::Normalize(Cluster& cluster) const {
-  for (const std::string& ignored : cluster.settings.ignore) {
+  for (const std::string& ignored : Unreported(cluster.settings)) {
     if (auto valid = CheckIgnored(ignored); !valid) return valid;
   }
   if (auto valid = Check(cluster); !valid) return valid;

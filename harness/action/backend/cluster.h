@@ -31,6 +31,7 @@ struct SubjectSettings {
   std::vector<std::pair<std::string, std::string>> options;
   std::vector<std::string> without;  // Capabilities and faults that are off.
   std::vector<std::string> ignore;   // Invariants and signatures.
+  std::vector<std::string> known;    // Signatures: see ViolationFilter.
   std::vector<std::string> with;     // Optional invariants that are checked.
   bool black_box = false;            // Protocol invariants are not checked.
   // Opaque inputs that the threaded node's workload drew for this run.
@@ -38,6 +39,13 @@ struct SubjectSettings {
   friend bool operator==(const SubjectSettings&,
                          const SubjectSettings&) = default;
 };
+
+// The values of --ignore and --known.
+inline std::vector<std::string> Unreported(const SubjectSettings& settings) {
+  std::vector<std::string> names = settings.ignore;
+  names.insert(names.end(), settings.known.begin(), settings.known.end());
+  return names;
+}
 
 struct Cluster {
   Setup setup;

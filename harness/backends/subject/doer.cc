@@ -58,7 +58,8 @@ World SubjectDoer::Begin(std::shared_ptr<SubjectBackend> backend,
   World world(setup, std::move(guests));
   world.host = doer;
   world.capabilities = doer->rules_->capabilities();
-  world.filter = ViolationFilter(doer->rules_->unchecked());
+  world.filter =
+      ViolationFilter(doer->rules_->unchecked(), doer->rules_->followed());
   doer->Send(world, {.kind = Kind::kBegin, .cluster = cluster});
   for (raft::NodeId id = 1; id <= setup.total(); ++id) doer->Start(world, id);
   failure = doer->panic_;

@@ -102,14 +102,15 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
   if (rules_->Checks("log_matching")) {
     resumed_term_.ForgetRewritten(step, world.ghost);
   }
-  if (!rules_->Checks(kMissingEntry) && rules_->Checks("leader_completeness") &&
+  if (!world.filter.following() && !rules_->Checks(kMissingEntry) &&
+      rules_->Checks("leader_completeness") &&
       CommitsAfterElection(step, world)) {
+    world.filter.SkipKnown("leader_completeness", kMissingEntry);
     // The node has applied the entry earlier in this step.
     if (violation_ && violation_->invariant == "state_machine_safety") {
-      violation_.reset();
+      violation_ = world.filter.Pass(violation_);
     }
-    world.filter.SkipKnown("leader_completeness");
-    abandoned_ = true;
+    abandoned_ |= world.filter.ended();
   }
   goals_.Stepped(world, *rules_, step, membership_before,
                  has_status ? &*finished->status : nullptr);

@@ -73,11 +73,25 @@ raft::Result<void> CheckSetup(const Hello& hello, const Setup& setup) {
   return Validate(setup);
 }
 
+// Release 0.5.0 had several signatures for one diagnosis of a stall.
+std::string CurrentStallSignature(const std::string& name) {
+  constexpr std::string_view kCatchUp = "progress: no_catch_up.";
+  if (name.starts_with(kCatchUp))
+    return "progress: member_behind." + name.substr(kCatchUp.size());
+  const bool voters_differ = name.starts_with("progress: no_leader.") &&
+                             name.ends_with(".voters_differ");
+  return voters_differ ? "progress: no_leader.voters_differ" : name;
+}
+
 }  // namespace
 
 Rules::Rules(const Hello& hello, const SubjectSettings& settings)
-    : offered_(hello.can), unchecked_(settings.ignore) {
+    : offered_(hello.can), unchecked_(Unreported(settings)) {
   using enum Capability;
+  std::ranges::transform(unchecked_, unchecked_.begin(), CurrentStallSignature);
+  for (const std::string& signature : settings.known) {
+    if (!Lists(settings.ignore, signature)) followed_.push_back(signature);
+  }
   for (const Capability one : {kCrash, kCountedTicks, kLoopback,
                                kOverlappingCalls, kLabels, kChildProcess}) {
     offered_.Set(one);

@@ -37,6 +37,8 @@ class Rules {
   // own invariant.
   bool Checks(std::string_view invariant) const;
   const std::vector<std::string>& unchecked() const { return unchecked_; }
+  // Those of them that only --known names.
+  const std::vector<std::string>& followed() const { return followed_; }
   // The checked invariants that judge a Step, in the order of their table.
   std::span<const invariants::Invariant* const> step_invariants() const {
     return step_invariants_;
@@ -46,6 +48,7 @@ class Rules {
   Capabilities offered_;
   Capabilities can_;
   std::vector<std::string> unchecked_;
+  std::vector<std::string> followed_;
   std::vector<const invariants::Invariant*> step_invariants_;
 };
 

@@ -114,10 +114,12 @@ std::string Stall::Key(std::string_view symptom) const {
   // The symptom then depends on the moment at which the phase ends.
   if (IsRecent(leader_changed_)) return "no_leader.leaders_change";
   if (symptom == "no_leader") {
-    return with(Election()) + (VotersDiffer(world_) ? ".voters_differ" : "");
+    return with(VotersDiffer(world_) ? "voters_differ" : Election());
   }
   if (symptom == "member_behind") return with(Member(MemberBehind(rounds_)));
-  if (symptom == "no_catch_up") return with(Member(LaggingVoter(rounds_)));
+  if (symptom == "no_catch_up") {
+    return "member_behind." + Member(LaggingVoter(rounds_));
+  }
   const Guest& leader = GuestOf(world_, rounds_.Leader());
   const raft::Index commit = leader.View().commit;
   // The symptom then depends on which calls are open.

@@ -155,7 +155,7 @@ raft::Result<DrawnSearches> ExploreFromRuns(
   using std::chrono::milliseconds;
   DrawnSearches all;
   Exploration& total = all.total;
-  total.ignored = ClusterOf(from.like).settings.ignore;
+  total.ignored = Unreported(ClusterOf(from.like).settings);
   Limits limits(options);
   while (all.seeds < from.seeds && !total.trace) {
     const uint64_t used = total.counts.transitions + all.run_actions;

@@ -116,6 +116,21 @@ class IgnoreTest(SubjectCase):
             unchecked = flag, "--level=black-box"
             self.assertEqual(self.signature(command, trace, *unchecked), diverged)
 
+    def test_only_data_loss_is_reported_after_a_known_protocol_violation(self):
+        known = "election_safety: two_leaders"
+        key = "follows.election_safety.two_leaders"
+        leads = status("leader", 2)
+        command = fake({"start": [status()], "tick": [leads],
+                        "call": [{**events(REFUSE, APPLY), **leads}]}, can=["log"])
+        trace = self.script(TICK, "TICK node: 2", WRITE, "PROPOSE node: 2 client: 2", nodes=2)
+        self.assertEqual(self.signature(command, trace), known)
+        self.assertEqual(self.signature(command, trace, "--known", known),
+                         f"state_machine_safety: {key}")
+        for more in (f"--ignore={known}", f"--known=state_machine_safety: {key}",
+                     f"--known=linearizability: {key}"):
+            report = self.replay(command, trace, "--known", known, more)
+            self.assertEqual((report["violation"], report["masked"]), (None, True))
+
     def test_linearizability_is_ignored_by_signature(self):
         stale = {"read": [events({"is": "answer", "call": "$call"})]}
         command = fake(stale, can=["read"])

@@ -69,7 +69,7 @@ class LivenessTest(SubjectCase):
             'DELIVER node: 1 peer: 2 type: "MsgApp" term: 1 nth: 1',
             'DELIVER node: 2 peer: 1 type: "MsgAppResp" term: 1 index: 2',
         )
-        key = "progress: no_catch_up.not_replicated.responses"
+        key = "progress: member_behind.not_replicated.responses"
         self.assertEqual(
             self.signature(command, self.script(*lag, QUIET, nodes=3)), key)
         self.assertIn(key, self.found(command, 80))

@@ -50,7 +50,7 @@ class StallTest(SubjectCase):
             second = stays(2, status(), deliver=reply)
             self.assert_key(f"no_leader.{key}", first | second)
         removed = stays(2, status(voters=[1]))
-        self.assert_key("no_leader.votes_unanswered.voters_differ", asks | removed)
+        self.assert_key("no_leader.voters_differ", asks | removed)
 
     def test_the_start_of_the_phase_does_not_count(self):
         once = {"tick 1": [{**CANDIDATE, **send(2, "vote")}, status()]}
