@@ -144,6 +144,36 @@ class CrashTest(unittest.TestCase):
         self.assert_hung(done, event, "the minimization")
         self.assertEqual(len(list(self.folder.glob("kept/*.textproto"))), 1)
 
+    def isolated(self, failure, command="run --until-violation --no-minimize"):
+        self.mutant = {"failure": failure, "term": 3}
+        done = self.raftproof(f"{command} --isolate --json")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        report = json.loads(done.stdout)
+        return report.get("violation") or report["violations"][0]
+
+    def test_an_isolated_crash_is_a_violation_with_a_short_trace(self):
+        signatures = set()
+        for failure in (*SIGNALS, "loop"):
+            with self.subTest(failure):
+                found = self.isolated(failure, f"run --until-violation {WATCHDOG} --minimize-for 2s")
+                self.assertRegex(found["signature"], "^no_(panic: crash|hang): .* in .*raft::")
+                signatures.add(found["signature"])
+                short = found["minimized"]["trace"]
+                self.assertIn(found["signature"], self.raftproof(f"replay {short}").stdout)
+                self.mutant = {}
+                self.assertEqual(self.raftproof(f"replay {short} --regression").returncode, 0)
+        self.assertEqual(len(signatures), len(SIGNALS) + 1)
+
+    def test_other_engines_and_the_node_isolate_too(self):
+        for command in ("rapidcheck --for 1s", "explore --from-runs 9",
+                        "run --set drive=node --until-violation --no-minimize"):
+            self.assertRegex(self.isolated("abort", command)["signature"], "crash: SIGABRT in")
+
+    def test_an_isolated_crash_can_be_ignored(self):
+        signature = shlex.quote(self.isolated("abort")["signature"])
+        done = self.raftproof(f"run --runs 5 --isolate --no-minimize --ignore {signature}")
+        self.assertEqual(done.returncode, 0, done.stdout)
+
     def test_a_paused_process_is_not_reported(self):
         command = [self.program, "run", "--for", "1", *WATCHDOG.split()]
         with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE) as run:

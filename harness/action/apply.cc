@@ -24,6 +24,18 @@ std::optional<invariants::Violation> NotStarted(World& world) {
   return std::nullopt;
 }
 
+// Stands in for the action in which a child process crashed.
+[[gnu::noinline]] std::optional<invariants::Violation> StopAtCrash(
+    World& world, const Action& action) {
+  auto violation = world.filter.Pass(world.crash->violation);
+  if (violation && world.host != nullptr) {
+    TouchHost(world).Judge(violation);
+    return world.host->Apply(world, action);  // It only clears its notes.
+  }
+  ++world.record.actions;
+  return violation;
+}
+
 }  // namespace
 
 std::optional<invariants::Violation> Applier::Apply(World& world,
@@ -34,6 +46,9 @@ std::optional<invariants::Violation> Applier::Apply(World& world,
     ++world.record.actions;
     ++world.record.no_ops;
     return std::nullopt;
+  }
+  if (world.crash && world.crash->StopsAt(world.record.actions)) [[unlikely]] {
+    return StopAtCrash(world, action);
   }
   if (world.host != nullptr) [[unlikely]] {
     return settles && !world.host->stopped()
@@ -82,6 +97,9 @@ std::optional<invariants::Violation> Applier::ApplySettle(
 }
 
 std::optional<invariants::Violation> FinishRun(World& world) {
+  if (world.crash && world.crash->StopsAt(CrashPoint::kEnd)) {
+    return world.filter.Pass(world.crash->violation);
+  }
   return world.host == nullptr ? world.filter.Pass(LookAtAll(world))
                                : TouchHost(world).Finish(world);
 }

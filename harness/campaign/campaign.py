@@ -14,7 +14,8 @@ import secrets
 import shutil
 import time
 
-from harness.campaign import falls, firsts, records, runs, seeds, sightings
+from harness.campaign import (crashes, falls, firsts, records, runs, seeds,
+                              sightings)
 from harness.campaign.bandit import Shares
 from harness.campaign.engines.engine import Budget
 from harness.campaign.signals import on_signals
@@ -170,6 +171,8 @@ class Campaign:
         outcome = ended.outcome()
         if outcome.died and self.store.is_full():
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
+        if outcome.died and ended.engine.can_isolate:
+            outcome = self.isolate(ended) or outcome
         first, claimed_end = ended.budget.seeds
         end = claimed_end if outcome.end is None else outcome.end
         self.next_seed[slot] = max(end, first), self.next_seed[slot][1]
@@ -201,6 +204,15 @@ class Campaign:
                 f"engine {ended.engine.name} failed: {outcome.died}")
         self.watch.slice(self, ended, outcome)
         shutil.rmtree(ended.folder, ignore_errors=True)
+
+    def isolate(self, ended):
+        """After a crash that repeats, all engines isolate their runs."""
+        outcome = crashes.repeat_isolated(ended.engine.program, ended.budget,
+                                          ended.folder)
+        for engine in self.engines.values():
+            if outcome and engine.can_isolate and "--isolate" not in engine.options:
+                engine.options = [*engine.options, "--isolate"]
+        return outcome
 
     def keep_falls(self, engine, fallen):
         """Returns their names, and how many of them are new here."""

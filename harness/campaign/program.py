@@ -9,7 +9,7 @@ import tempfile
 from harness.campaign import called, records
 from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
-from harness.support.stored_traces import is_of_the_node, stripped
+from harness.support.stored_traces import field, is_of_the_node, stripped
 
 CALLED = called.RAFTPROOF
 REPLAY_SECONDS = 60
@@ -90,7 +90,8 @@ class Program:
 
     def minimize(self, trace, out):
         # A trace of the node would take minutes, and leave no result in time.
+        text = trace.read_text(errors="replace")
         limit = (("--minimize-for", f"{MINIMIZE_SECONDS // 2}s")
-                 if is_of_the_node(trace.read_text(errors="replace")) else ())
+                 if is_of_the_node(text) or field(text, "isolation_ms") else ())
         return self.ask("minimize", trace, "--out", out, *limit,
-                        seconds=MINIMIZE_SECONDS)
+                        seconds=MINIMIZE_SECONDS * (3 if limit else 1))

@@ -313,6 +313,9 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
                       "same model, order and library");
   AddStartOptions(*explore, *options);
   options->subject.AddTo(*explore, backends);
+  explore->get_option("--isolate")
+      ->needs("--from-runs")
+      ->description("as run --isolate, for the random runs of --from-runs");
   explore
       ->add_option("--node-states", options->node_states,
                    "write the distinct states of single nodes to this file, as "

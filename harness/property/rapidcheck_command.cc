@@ -72,6 +72,7 @@ raft::Result<std::vector<ScheduleSpace>> OpenSpaces(Options& options) {
     if (open == nullptr) continue;
     const auto backend = open();
     if (!backend) return std::unexpected(backend.error());
+    if (options.settings.isolation_ms != 0) (*backend)->StopWhen(&interrupted);
     Random random(options.seed);
     const auto drawn =
         spaces.emplace_back(*backend, options.set, options.settings)

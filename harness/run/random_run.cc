@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "harness/action/crash/isolation.h"
 #include "harness/run/run.h"
 #include "harness/trace/replay.h"
 
@@ -25,7 +26,9 @@ raft::Result<Trace> TraceOfRandomRun(const Trace& like,
       DrawCluster(*trace.backend, spec, random);
   if (!cluster) return std::unexpected(cluster.error());
   SetCluster(trace, *cluster);
-  World world = InitialWorld(trace);
+  World world = StartIsolated(*trace.backend, *cluster, [&](World& own) {
+    (void)Runner().RunIn(own, spec, random, nullptr);
+  });
   // Only a named strategy can be refused.
   RunResult result = Runner().RunIn(world, spec, random, nullptr).value();
   trace.strategy = result.strategy;

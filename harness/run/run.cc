@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/action/backend/draw_setup.h"
+#include "harness/action/crash/isolation.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
 #include "harness/run/sights.h"
@@ -158,7 +159,10 @@ raft::Result<RunResult> Runner::RunOnce(const RunSpec& spec,
   Random random(spec.seed);
   raft::Result<Cluster> cluster = DrawCluster(*backend_, spec, random);
   if (!cluster) return std::unexpected(cluster.error());
-  World world = backend_->Start(*cluster);
+  if (cluster->settings.isolation_ms != 0) backend_->StopWhen(interrupted);
+  World world = StartIsolated(*backend_, *cluster, [&](World& own) {
+    (void)RunIn(own, spec, random, nullptr);
+  });
   raft::Result<RunResult> result = RunIn(world, spec, random, interrupted);
   if (!result) return result;
   if (const auto& error = backend_->error()) return std::unexpected(*error);

@@ -184,6 +184,11 @@ std::string WrongIn(const Options& options, const Backend& backend) {
   if (std::string wrong = WrongNames(first.pinned, fields); !wrong.empty()) {
     return "--set: " + wrong;
   }
+  const uint32_t isolation =
+      first.from ? first.from->isolation_ms : first.settings.isolation_ms;
+  if (isolation != 0 && options.spec.jobs != 1) {
+    return "isolated runs need --jobs 1; a campaign uses all cores";
+  }
   if (first.depth && first.strategy != "pct") {
     return "--depth needs --strategy pct";
   }
@@ -236,6 +241,11 @@ int Search(Options& options) {
   }
   if (auto made = MakeOutFolder(options.folder); !made)
     return fail(made.error());
+  if (uint32_t& limit = spec.first.settings.isolation_ms;
+      limit != 0 && spec.watchdog_seconds) {
+    limit = static_cast<uint32_t>(
+        std::clamp(*spec.watchdog_seconds * 1000, 1.0, 1e9));
+  }
   if (!options.has_steps) spec.first.steps = DefaultSteps(**backend);
   const std::string name = (*backend)->info().name;
   const bool has_levels = !(*backend)->can(Capability::kValues);

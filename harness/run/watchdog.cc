@@ -12,6 +12,7 @@
 #include <mutex>
 #include <system_error>
 
+#include "harness/action/crash/isolation.h"
 #include "harness/action/interpreter.h"
 #include "harness/strategy/bytes.h"
 #include "harness/trace/files.h"
@@ -72,7 +73,7 @@ iovec Piece(std::string_view text) {
 }  // namespace
 
 double DefaultWatchdogSeconds(uint64_t actions) {
-  const double base = HasSanitizer() ? 60 : 10;
+  const double base = DefaultHangMilliseconds() / 1000.0;
   const uint64_t millions = actions / 1'000'000;
   return base * static_cast<double>(1 + millions);
 }
@@ -103,6 +104,9 @@ void Watchdog::Watch(std::string_view activity, std::string_view command,
   // The leading newline ends a progress line on a terminal.
   report_prefix_ = fmt::format("\nraftproof: {} ", activity);
   report_suffix_ = fmt::format("\n  reproduce it: {}\n", command);
+  if (!command.contains(" --isolate") && !command.contains(" --subject")) {
+    report_suffix_ += "  add --isolate to get a stack and a trace\n";
+  }
   limit_text_ = fmt::format("{:g} s of CPU time (--watchdog sets the limit)",
                             limit_seconds.value_or(0));
   limit_seconds_ = limit_seconds;

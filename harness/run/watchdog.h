@@ -22,10 +22,11 @@ double DefaultWatchdogSeconds(uint64_t actions);
 // Watches the thread that creates it; only that thread may use or destroy it.
 //
 // After SIGSEGV (a stack overflow too), SIGBUS, SIGFPE, SIGILL, SIGABRT or a
-// fatal sanitizer report, it writes two lines to stderr:
+// fatal sanitizer report, it writes these lines to stderr:
 //
 //   raftproof: the run crashed with SIGSEGV
 //     reproduce it: COMMAND
+//     add --isolate to get a stack and a trace
 //
 // The process then ends as it would have without a watchdog. A thread that
 // exceeds its limit gets a similar report, and the process ends with SIGXCPU.

@@ -8,7 +8,9 @@ import re
 import shlex
 
 REPORT = re.compile(
-    r"^raftproof: the .*\n  reproduce it: .* (run --seed (\d+) .*)$", re.MULTILINE
+    r"^raftproof: the .*\n  reproduce it: .* ((?:run|rapidcheck) --seed (\d+) .*)$"
+    r"(\n  add --isolate .*)?",
+    re.MULTILINE,
 )
 
 
@@ -16,12 +18,13 @@ REPORT = re.compile(
 class Crash:
     seed: int
     arguments: list[str]  # For raftproof; they repeat the run.
+    can_isolate: bool = False  # The program has --isolate, and ran without it.
 
 
 def parse(errors: str) -> Crash | None:
     """Returns the first report in a process's stderr, if there is one."""
     found = REPORT.search(errors)
-    return Crash(int(found[2]), shlex.split(found[1])) if found else None
+    return Crash(int(found[2]), shlex.split(found[1]), bool(found[3])) if found else None
 
 
 def without_report(errors: str) -> str:

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/action/crash/isolation.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/world/printable.h"
@@ -130,6 +131,11 @@ CLI::Option* BackendFlags::AddTo(CLI::App& command, BackendTable table,
       .add_option("--transcript", transcript_path_,
                   "write all lines to and from the subject to this file")
       ->needs(subject_);
+  command
+      .add_flag("--isolate", isolates_,
+                "try each run in a child process first, so that a crash or an "
+                "endless loop is a violation; half as fast")
+      ->excludes(subject_);
   if (table_.adapter == nullptr) HideSubjectOptions(command, subject_);
   return subject_;
 }
@@ -156,6 +162,8 @@ void BackendFlags::ApplyTo(SubjectSettings& settings) const {
   }
   AddMissing(settings_.known, settings.known);
   AddMissing(settings_.with, settings.with);
+  if (isolates_ && settings.isolation_ms == 0)
+    settings.isolation_ms = DefaultHangMilliseconds();
   if (!level_.empty()) settings.black_box = level_ == "black-box";
 }
 

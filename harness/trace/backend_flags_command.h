@@ -59,6 +59,7 @@ class BackendFlags {
   SubjectSettings settings_;
   std::vector<std::string> ignored_;  // As given, before they are split.
   std::string level_;
+  bool isolates_ = false;
   std::vector<std::string> assignments_;
 };
 

@@ -33,7 +33,8 @@ class Minimization {
     if (auto valid = backend_->Normalize(best_.cluster); !valid) {
       return std::unexpected(valid.error());
     }
-    first_ = RunTrial(backend_->Start(best_.cluster), best_.steps, {});
+    first_ =
+        RunTrial(InitialWorld(WithCandidate(trace_, best_)), best_.steps, {});
     if (const auto& error = backend_->error()) return std::unexpected(*error);
     if (!first_.violation) {
       return raft::Fail(raft::ErrorCode::kBadConfig,

@@ -59,6 +59,7 @@ raft::Result<TracePrefix> PrefixOf(const Trace& trace,
     }
   }
   if (error) return std::unexpected(*error);
+  world.crash = nullptr;  // Other actions will follow.
   if (world.record.no_ops != 0) {
     prefix.warnings.push_back(
         fmt::format("{} of the first {} actions were not applicable",

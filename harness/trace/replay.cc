@@ -7,6 +7,7 @@
 #include <map>
 
 #include "harness/action/apply.h"
+#include "harness/action/crash/isolation.h"
 #include "harness/trace/end_of_run.h"
 #include "raft/base/check.h"
 
@@ -72,7 +73,14 @@ std::vector<std::pair<std::string, uint64_t>> Reached(
 }
 
 World InitialWorld(const Trace& trace) {
-  return BackendOf(trace)->Start(ClusterOf(trace));
+  return StartIsolated(*BackendOf(trace), ClusterOf(trace), [&](World& world) {
+    Applier applier;
+    applier.audits = true;
+    for (const Action& action : trace.actions) {
+      if (applier.Apply(world, action)) return;
+    }
+    (void)CheckEndOfRun(world);
+  });
 }
 
 size_t ComparableActions(const Trace& trace) {
@@ -177,6 +185,11 @@ void Complete(Trace& trace) {
 Backend::Repetition Repeat(Trace& trace, std::string_view signature) {
   const std::shared_ptr<Backend> backend = BackendOf(trace);
   trace.violation.reset();
+  // Replays of an endless loop need not wait as long as its discovery.
+  if (signature.starts_with("no_hang: ")) {
+    trace.isolation_ms =
+        std::min(trace.isolation_ms, DefaultHangMilliseconds() / 10);
+  }
   return backend->Repeat([&] {
     Trace repeated = trace;
     Complete(repeated);

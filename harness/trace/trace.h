@@ -32,7 +32,8 @@ struct Trace {
   std::optional<uint64_t> accepted_no_ops;  // See regression.h.
   std::optional<SubjectSettings> subject;  // Absent in a run of this library.
   std::vector<std::string>
-      ignore;  // Only without `subject`, which has its own.
+      ignore;                 // Only without `subject`, which has its own.
+  uint32_t isolation_ms = 0;  // As in SubjectSettings, which has 0 here.
   // Not stored. A trace with `subject` needs it in order to be replayed.
   std::shared_ptr<Backend> backend;
   friend bool operator==(const Trace&, const Trace&) = default;

@@ -118,6 +118,7 @@ std::string SettingsArguments(const SubjectSettings& settings) {
     text += " --known " + ShellWord(name);
   }
   for (const std::string& name : settings.with) text += " --with " + name;
+  if (settings.isolation_ms != 0) text += " --isolate";
   return text + (settings.black_box ? " --level black-box" : "");
 }
 

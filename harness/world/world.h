@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -36,6 +37,22 @@ struct Record {
 
   // The call of a client; null if there was none.
   HistoryEvent* Find(uint64_t client, uint64_t sequence);
+};
+
+// Where a run crashes (harness/action/crash/isolation.h). A position is the
+// number of finished actions, or kEnd for the checks at the end of the run.
+struct CrashPoint {
+  static constexpr uint64_t kEnd = UINT64_MAX - 1;
+  static constexpr uint64_t kNowhere = UINT64_MAX;
+
+  std::atomic<uint64_t>* reached = nullptr;  // A child process reports here.
+  uint64_t position = kNowhere;
+  invariants::Violation violation = {};
+
+  bool StopsAt(uint64_t now) const {
+    if (reached != nullptr) *reached = now;
+    return now >= position;
+  }
 };
 
 // Copies share replicas until one of them touches one. Only Apply
@@ -126,6 +143,7 @@ class World {
   std::shared_ptr<Host> host;  // Read it through HostOf.
   Capabilities capabilities = kCoreCapabilities;
   ViolationFilter filter;
+  std::shared_ptr<const CrashPoint> crash;  // Only in an isolated run.
   // Above 0, the bound of a liveness phase. Minimization shortens it.
   uint64_t liveness_rounds = 0;
   bool wants_notes = true;  // A search does not read Host::notes.

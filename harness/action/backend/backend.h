@@ -7,6 +7,7 @@
 // give it a place in the program's BackendTable.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -98,6 +99,12 @@ class Backend {
   // `reason_to_stop` other than null becomes.
   bool Proceed();
   std::function<const char*()> reason_to_stop;
+  // Sets `reason_to_stop`. The flag may be null.
+  void StopWhen(const std::atomic<bool>* interrupted) {
+    reason_to_stop = [interrupted] {
+      return interrupted != nullptr && *interrupted ? "interrupted" : nullptr;
+    };
+  }
 
   // Calls `recurs`, which repeats the last run and compares its result, without
   // any state of earlier runs.

@@ -1,6 +1,7 @@
 // Cluster: all settings of one run, on any backend.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -23,8 +24,9 @@ struct Option {
   friend bool operator==(const Option&, const Option&) = default;
 };
 
-// The settings beyond a Setup, of which the core has only `ignore`. It never
-// holds a command: a trace from a stranger must be safe to replay.
+// The settings beyond a Setup, of which the core has only `ignore` and
+// `isolation_ms`. It never holds a command: a trace from a stranger must be
+// safe to replay.
 struct SubjectSettings {
   std::string name;  // Of the backend. Empty in a scripted trace.
   // The backend's options, as names and values. Others have their first value.
@@ -36,6 +38,8 @@ struct SubjectSettings {
   bool black_box = false;            // Protocol invariants are not checked.
   // Opaque inputs that the threaded node's workload drew for this run.
   std::vector<std::string> inputs;
+  // Above 0, runs are isolated (isolation.h), with this CPU time for an action.
+  uint32_t isolation_ms = 0;
   friend bool operator==(const SubjectSettings&,
                          const SubjectSettings&) = default;
 };

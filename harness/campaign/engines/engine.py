@@ -92,6 +92,8 @@ class Engine:
     backend = ""        # What its runs test, if they count coverage goals.
     shortest_seconds = 1  # Of a slice that is worth starting.
     at_a_time = None    # Slices of it, at most; None: any number.
+    can_isolate = False  # It has `program`, and `options` that take --isolate.
+    starts_slowly = False  # It needs few and long slices.
 
     def is_done(self):
         """Whether there is nothing left for it to do."""

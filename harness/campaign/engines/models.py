@@ -36,6 +36,7 @@ class Explorer(Engine):
     Without a store, or with `models=[]`, it only draws starting states. So it
     does with options or for a state machine, which the models do not describe."""
     name = EXPLORE
+    can_isolate = True
     floor_only = True
 
     def __init__(self, store, program, models=None, run_options=()):

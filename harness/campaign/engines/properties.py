@@ -33,6 +33,7 @@ def why_not_rapidcheck(program: Program) -> str | None:
 class RapidCheck(Engine):
     """A slice ends at its first violation."""
     name = RAPIDCHECK
+    can_isolate = True
     floor_only = True
     reserved = 0.05
     reserved_on_average = True

@@ -3,7 +3,7 @@
 import argparse
 from collections.abc import Sequence
 
-NAMES = ("subject", "reply-timeout", "set", "ignore", "without", "with", "level")
+NAMES = ("subject", "reply-timeout", "set", "ignore", "known", "without", "with", "level")
 
 
 def shared_options(run_options: Sequence[str]) -> list[str]:
@@ -13,5 +13,5 @@ def shared_options(run_options: Sequence[str]) -> list[str]:
     for name in NAMES:
         parser.add_argument(f"--{name}", dest=name, action="extend", nargs="+")
     given = vars(parser.parse_known_args(run_options)[0])
-    return [word for name in NAMES for value in given[name] or ()
-            for word in (f"--{name}", value)]
+    return [*(word for name in NAMES for value in given[name] or ()
+              for word in (f"--{name}", value)), *{"--isolate"} & set(run_options)]

@@ -85,6 +85,7 @@ class Strategy(Engine):
     """`options` are for `raftproof run`, whoever wrote them. With a `guide`
     (guides.py) the search is guided."""
     shortest_seconds = 0.25
+    can_isolate = True
 
     def __init__(self, name, program, options=(), guide=None):
         self.name, self.program, self.guide = name, program, guide

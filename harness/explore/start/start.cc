@@ -17,6 +17,7 @@ raft::Result<Model> StartFrom(Model bounds, const Trace& trace,
   raft::Result<TracePrefix> prefix = PrefixOf(trace, step);
   if (!prefix) return std::unexpected(prefix.error());
   Start start = {*std::move(prefix), std::move(memo)};
+  start.trace.isolation_ms = 0;
   bounds.setup = trace.setup;
   bounds.terms =
       bounds.terms + start.highest_term - 1;  // A model counts from term 1.

@@ -1,5 +1,6 @@
 #include "harness/strategy/schedule/space.h"
 
+#include "harness/action/crash/isolation.h"
 #include "harness/action/host.h"
 #include "harness/strategy/strategies.h"
 
@@ -42,7 +43,9 @@ raft::Result<Played> ScheduleSpace::Run(const Schedule& schedule,
                                         Applier& applier,
                                         const ActionWatcher& watch) {
   Cluster cluster = WithBase(schedule.cluster);
-  World world = backend_->Start(cluster);
+  World world = StartIsolated(*backend_, cluster, [&](World& own) {
+    (void)Play(schedule, own, applier);
+  });
   Trace trace = Play(schedule, world, applier, watch);
   if (const auto& error = backend_->error()) return std::unexpected(*error);
   if (trace.violation) cluster.settings.inputs = HostOf(world).Inputs();

@@ -4,14 +4,22 @@
 #include <optional>
 #include <utility>
 
+#include "harness/action/crash/isolation.h"
+
 namespace harness::minimize {
 
 TrialResult Replayer::Replay(const Candidate& candidate,
                              const TrialOptions& options) const {
-  World world = backend_.Start(candidate.cluster);
-  world.liveness_rounds = liveness_rounds;
-  world.wants_notes = false;
-  TrialResult result = RunTrial(std::move(world), candidate.steps, options);
+  const auto run = [&](World& world) {
+    world.liveness_rounds = liveness_rounds;
+    world.wants_notes = false;
+    return RunTrial(std::move(world), candidate.steps, options);
+  };
+  // Each candidate that hangs uses up the limit. The result gets the full one.
+  Cluster cluster = candidate.cluster;
+  cluster.settings.isolation_ms = (cluster.settings.isolation_ms + 4) / 5;
+  World world = StartIsolated(backend_, cluster, run);
+  TrialResult result = run(world);
   const std::optional<raft::Error>& error = backend_.error();
   if (!error) return result;
   // A subject may be unable to run a variant, such as a single node.

@@ -1,0 +1,31 @@
+"""Turns the death of a slice into an ordinary violation, with `--isolate`."""
+
+import pathlib
+import shlex
+from typing import Any
+
+from harness.campaign import called
+from harness.campaign.engines.engine import Budget, Outcome, fell_in, last_words
+from harness.support import crash_report
+
+# An endless loop uses 10 s of CPU time, or 60 s under a sanitizer.
+REPEAT_SECONDS = 300
+
+
+def repeat_isolated(program: Any, budget: Budget, folder: pathlib.Path) -> Outcome | None:
+    """Repeats the fatal run. Returns the slice's violations, or None unless that
+    run has one."""
+    crash = crash_report.parse(last_words(folder))
+    if not crash or not crash.can_isolate:
+        return None
+    quickly = "--no-minimize" if crash.arguments[0] == "run" else "--for=1s"
+    program.ask(*crash.arguments, "--isolate", quickly, "--out", folder / "isolated",
+                seconds=REPEAT_SECONDS)
+    fatal, earlier = ([found for path in sorted(where.glob("*.textproto"))
+                       if (found := fell_in(program, path))]
+                      for where in (folder / "isolated", folder))
+    if not fatal:
+        return None
+    fatal[0].command = shlex.join([called.RAFTPROOF, *crash.arguments, "--isolate"])
+    return Outcome(runs=crash.seed + 1 - budget.seeds[0], end=crash.seed + 1,
+                   falls=[*earlier, *fatal])
