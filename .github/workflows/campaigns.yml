@@ -56,7 +56,7 @@ jobs:
       - name: Warn if no store was restored
         run: test -f out/campaign/format || echo "::warning::$NO_STORE"
       - name: Run a campaign on the change
-        run: ci/campaign pr --base "origin/$GITHUB_BASE_REF" --for "$CHANGE_TIME"
+        run: ci/campaign pr --base "origin/$GITHUB_BASE_REF" --for "$CHANGE_TIME" --acknowledged ci/acknowledged.txt
       - name: Write the report
         if: always()
         run: ci/campaign report --out report
@@ -99,7 +99,7 @@ jobs:
           # All machines begin at one number, each in a window of its own.
           ci/campaign batch --seed "$GITHUB_RUN_ID$GITHUB_RUN_ATTEMPT" \
             --shard "$SHARD/$SHARDS" --engines strategies,guided,node,rapidcheck,fuzz,explore \
-            --for "$NIGHT_TIME"
+            --for "$NIGHT_TIME" --acknowledged ci/acknowledged.txt
       - uses: actions/upload-artifact@v7
         if: always()
         with:

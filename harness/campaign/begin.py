@@ -7,7 +7,7 @@ import time
 
 from harness.campaign import falls, liveness_keys, occurrences, records
 from harness.campaign.engines.engine import fell_in
-from harness.campaign.keys.signatures_030 import upgraded
+from harness.campaign.fixes import Status, status_of
 from harness.campaign.recover import recover
 from harness.campaign.store import SCHEDULES, UNSORTED
 from harness.campaign.wording import count
@@ -66,47 +66,20 @@ def keep(store, fell, engine, build):
     store.add_fall(record)
 
 
-def still_falls(store, program, engines, name, record):
-    """Whether any of its traces or inputs falls as it did; None if there is
-    none that can be asked: an input needs its target."""
-    target = falls.who_asks(record, engines)
-    answers = []
-    signature = record["signature"]
-    if store.subject():
-        signature = occurrences.reported(signature)
-    for path in store.exhibits(name):
-        if record["kind"] == "schedule":
-            report = program.replay(path)
-            if report is None:
-                continue
-            now = upgraded((report["violation"] or {}).get("signature", ""))
-        elif record["kind"] == "input" and target:
-            now = target.signature_under(path)
-        else:
-            return None
-        if now == signature:
-            return True
-        answers.append(now)
-    if answers and store.subject() and falls.state(record) != falls.FIXED:
-        shortest = store.exhibits(name)[0]
-        return program.signature_with_other_seeds(shortest) == signature
-    return False if answers else None
-
-
 def look_at_known(store, program, engines, say):
     """Replays what is known, first what was not replayed for longest, and says
-    what came of it, and which were not asked."""
+    what came of it, and which were not asked. Returns each one's Status."""
     end = time.monotonic() + SECONDS
-    late, without = [], []
+    statuses = {}
     for name, record in sorted(store.falls().items(), key=lambda row: (
             falls.last_replay(row[1]), -falls.last(row[1]))):
-        if time.monotonic() > end:
-            late.append(name)
+        status = statuses[name] = (Status.LATE if time.monotonic() > end else
+                                   status_of(store, program, engines, name, record))
+        if status in (Status.MASKED, Status.INAPPLICABLE):
+            say(f"{name}: {status.value}")
+        if status not in (Status.FAILS, Status.PASSES):
             continue
-        fell = still_falls(store, program, engines, name, record)
-        if fell is None:
-            without.append(name)
-            continue
+        fell = status is Status.FAILS
         asked = program
         if record["kind"] == "input":
             asked = falls.who_asks(record, engines)
@@ -116,12 +89,13 @@ def look_at_known(store, program, engines, say):
         since = f" since {commit}" if commit else ""
         say(f"{name}: " + ("still reproduces" if fell else
                            f"does not reproduce{since}"))
-    for names, why in (
-            (late, f"the {SECONDS} s limit was reached; they go first next "
-             "time"),
-            (without, "no trace, or the fuzz target is not in this campaign")):
-        if names:
+    for status, why in (
+            (Status.LATE, f"the {SECONDS} s limit was reached; they go first "
+             "next time"),
+            (Status.UNAVAILABLE, Status.UNAVAILABLE.value)):
+        if names := [name for name in statuses if statuses[name] is status]:
             say(f"not replayed ({why}): {' '.join(names)}")
+    return statuses
 
 
 def begin(store, program, engines, say):
@@ -132,5 +106,5 @@ def begin(store, program, engines, say):
         if store.subject():
             liveness_keys.refine_liveness(store, program, say)
         identify(store, program, engines, say)
-    look_at_known(store, program,
-                  {engine.name: engine for engine in engines}, say)
+    return look_at_known(store, program,
+                         {engine.name: engine for engine in engines}, say)

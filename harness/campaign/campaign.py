@@ -116,6 +116,8 @@ class Campaign:
     def slices_of(self, engine):
         """How many of its slices make a round. If little time is unreserved,
         they are shorter, so that every engine still gets a turn."""
+        if engine.starts_slowly:
+            return len(self.engines)
         unreserved = 1 - sum(self.shares.reserved.values())
         if engine.reserved or unreserved >= 0.5:
             return self.round_slices
@@ -305,7 +307,8 @@ class Campaign:
                     self.store.add_fall(dict(record, told={
                         self.name: self.now()}))
             self.note("end", how=how, why=self.stopped or "",
-                      excused=sorted(excused))
+                      excused=sorted(excused), failing=sorted(told),
+                      damaged=sorted(self.store.damaged))
             self.save()
             self.store.remove_work(self.work)
         except OSError as error:

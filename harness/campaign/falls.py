@@ -119,6 +119,11 @@ def moments(record):
     return sorted(fell), sorted(silent)
 
 
+def occurred_since(record, time):
+    """Whether a search or a replay has shown it since then."""
+    return any(when >= time for when, _ in moments(record)[0])
+
+
 def state(record, campaigns=()):
     """As these campaigns must see it: what they told themselves is still new to
     them."""

@@ -6,6 +6,7 @@ import shutil
 from collections.abc import Callable
 
 from harness.campaign import falls
+from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.migration import Record, moved
 from harness.campaign.store import Store
 from harness.campaign.subject import SubjectProgram
@@ -43,7 +44,7 @@ def refine_one(
     for path in (traces := store.exhibits(name)):
         violation = (program.replay(path) or {}).get("violation") or {}
         signature = violation.get("signature", "")
-        prefixes = (record["signature"] + ".", *OF_SEVERAL_SYMPTOMS)
+        prefixes = (upgraded(record["signature"] + "."), *OF_SEVERAL_SYMPTOMS)
         if signature.startswith(prefixes):
             shown[path] = violation
     if not shown:

@@ -42,16 +42,12 @@ def read_others(store, folder, pattern="*.json"):
         try:
             yield records.read(path)
         except records.Damaged as damaged:
-            left_out(store)(path, damaged)
-
-
-def left_out(store):
-    return lambda path, why: store.say(f"{path}: {why}; skipped")
+            store.note_damage(path, damaged)
 
 
 def merge_exhibits(store, other, renamed):
     for folder in sorted((other / "falls").glob("*")):
-        for path, data in exhibits_in(folder, left_out(store)):
+        for path, data in exhibits_in(folder, store.note_damage):
             store.copy_exhibit(renamed.get(folder.name, folder.name), path,
                                data)
 
@@ -61,7 +57,7 @@ def merge_inputs(store, other):
     for folder in INPUTS:
         paths = [path for target in sorted((other / folder).glob("*"))
                  for path in records.files_in(target)]
-        for path, data in whole_files(paths, left_out(store)):
+        for path, data in whole_files(paths, store.note_damage):
             to = store.path / folder / path.parent.name / records.digest(data)
             if not to.exists():
                 records.write_whole(to, data, synced=False)

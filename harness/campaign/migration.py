@@ -44,7 +44,7 @@ def moved(record: Record, signature: str) -> Record:
         record,
         signature=signature,
         sightings=sightings,
-        former={former: passed},
+        former=dict.fromkeys((*record.get("former", ()), former), passed),
     )
 
 

@@ -58,7 +58,7 @@ def parse(line):
     try:
         record = json.loads(line)
         said = record.pop("sum")
-    except (ValueError, KeyError, AttributeError, TypeError):
+    except (ValueError, KeyError, AttributeError, TypeError, RecursionError):
         raise Damaged("not a valid record")
     if said != digest(text_of(record)):
         raise Damaged("checksum mismatch")

@@ -7,7 +7,7 @@ killed its journal is left, and the next one on the store makes the record.
 
 import itertools
 
-from harness.campaign import goals, records, seeds
+from harness.campaign import falls, goals, records, seeds
 
 POINTS = 60  # Of a curve: seconds, actions, milestones, and sightings.KINDS.
 DONE, INTERRUPTED = "done", "interrupted"
@@ -67,13 +67,23 @@ def fold(journal):
                           len(run["milestones"]), *known])
         elif line["is"] == "end":
             run["how"] = line["how"]
-            run["excused"] = line.get("excused", [])
+            for names in "excused", "failing", "damaged":
+                run[names] = line.get(names, [])
     # What a slice had claimed when it was killed counts as run.
     taken += [[first, end] for first, end in claimed.items()]
     run["seeds"] = seeds.merged(taken)
     run["twice"] = seeds.count(taken) - seeds.count(run["seeds"])
     run["curve"] = thinned(curve)
     return run
+
+
+def fails(night, name, record):
+    """Whether a violation fails these campaigns, which are in order of time."""
+    # A shard may have been repeated, and then its last judgement counts.
+    judged = {run["shard"][0]: name in run.get("failing", ()) for run in night
+              if name in (*run.get("failing", ()), *run.get("excused", ()))}
+    return any(judged.values()) if judged else falls.is_red(
+        record, [run["campaign"] for run in night])
 
 
 def total(run, what):

@@ -91,6 +91,7 @@ class Store:
     def __init__(self, path, say=print, read=False):
         self.path, self.say = pathlib.Path(path).resolve(), say
         self.subject_command = None  # From the command line.
+        self.damaged = set()  # The names of the files that were set aside.
         if read and not (self.path / "format").exists():
             raise Refused(f"{self.path}: not a campaign store")
         usable_folder(self.path)
@@ -131,7 +132,20 @@ class Store:
         aside.parent.mkdir(exist_ok=True)
         with contextlib.suppress(FileNotFoundError):  # Another one saw it, too.
             os.replace(path, aside)
+            self.damaged.add(path.name)
             self.say(f"{path}: {why}; moved to {aside}")
+
+    def damaged_since(self, when):
+        """The names of the files that any command has set aside since then."""
+        parts = (path.name.rpartition(".") for path in self.path.glob("damaged/*"))
+        return {name for name, _, nanoseconds in parts
+                if nanoseconds.isdecimal() and int(nanoseconds) >= when * 1e9}
+
+    def note_damage(self, path, why):
+        """Of a file of another store, which stays where it is."""
+        self.say(f"{path}: {why}; skipped")
+        records.write_whole(
+            self.path / "damaged" / f"{path.name}.{time.time_ns()}", f"{path}: {why}\n")
 
     def read(self, path):
         """The record there, or None if there is none that can be read."""

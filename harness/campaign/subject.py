@@ -11,6 +11,7 @@ import pathlib
 import re
 import secrets
 import subprocess
+import time
 from typing import Any
 
 from harness.campaign import records, subject_name
@@ -69,11 +70,18 @@ class SubjectProgram(Program):
         # --program may name that release. It has no `replay --regression`, and
         # cannot ignore a signature.
         self.is_040 = bool(re.search(r"\b0\.4\.0\b", self.build["version"]))
+        self.has_known = b"--known" in super().run("run", "--help", stdout=subprocess.PIPE).stdout
         # Nothing shows whether the subject's code has changed, so each campaign
         # counts as a new build. A stored trace that passes is then "fixed".
         self.build = {"sum": secrets.token_hex(8), "commit": "",
                       "version": f"{name} under {self.build['version']}",
                       "subject": name}
+
+    def start_seconds(self) -> float:
+        """How long a start of the adapter takes, once it is built."""
+        began = time.monotonic()
+        self.run("explain", *self.subject_options(), stdin=subprocess.DEVNULL, capture_output=True)
+        return time.monotonic() - began
 
     def subject_options(self) -> list[str]:
         return [f"--subject={self.command}", *self.timeout]

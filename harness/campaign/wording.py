@@ -74,15 +74,22 @@ def failures(states: list[str], outside: int) -> str:
     """Counts the violations that fail a campaign, like `2 new violations and
     1 regression`. `outside` of them are outside the fault model."""
     regressions = states.count(falls.RETURNED)
+    known = states.count(falls.KNOWN)
     phrase = " and ".join(
         count(number, noun) for number, noun in (
-            (len(states) - regressions, "new violation"),
+            (len(states) - regressions - known, "new violation"),
+            (known, "known violation"),
             (regressions, "regression")) if number)
     if not outside:
         return phrase
     if outside < len(states):
         return f"{phrase}, {outside} of them {OUTSIDE}"
     return f"{phrase}, {'all ' if outside > 1 else ''}{OUTSIDE}"
+
+
+def damage(files: set[str]) -> str:
+    return ("the store had damaged files, so results may be missing: "
+            + ", ".join(sorted(files)))
 
 
 def result(view: dict[str, Any]) -> str:

@@ -4,7 +4,8 @@ import json
 import shutil
 import sys
 
-from harness.campaign import finish, firsts, goals, subject, summary
+from harness.campaign import (finish, firsts, fixes, goals, subject, summary,
+                              wording)
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
@@ -51,14 +52,17 @@ def copy_out(store, red, folder):
             shutil.copyfile(path, folder / f"{name}{path.suffix}")
 
 
-def conclude(store, program, campaign, options, judge):
+def conclude(store, program, campaign, options, judge, statuses, worsened):
     """Says what came of it. Returns the exit code."""
     before = red = finish.reds(store, campaign.name)
+    worse = {}
     campaign.watch.clear()
     first = firsts.first_runs(campaign.known, campaign.known_before)
     try:
         if not campaign.stopped:  # By a signal, or a full disk.
             with cut_short(campaign.stop):
+                fixes.confirm(store, campaign, statuses)
+                before = red = finish.reds(store, campaign.name)
                 first += firsts.postponed(store)
                 if not store.subject():  # The fuzzers test only our library.
                     firsts.keep(store, program, first)
@@ -66,6 +70,12 @@ def conclude(store, program, campaign, options, judge):
                     finish.shorten_each(store, program, campaign.engines, red,
                                         campaign.watch.say)
                 red = judge(store, red)
+                worse = worsened(store, program, options, campaign, red)
+        if options.acknowledged:
+            red = options.acknowledged.failing(store.falls(), red,
+                                               campaign.fallen, statuses)
+            before = {*before, *statuses, *campaign.fallen}
+        red = red | worse
         if options.out:
             copy_out(store, red, options.out)
     except OSError as error:
@@ -73,6 +83,8 @@ def conclude(store, program, campaign, options, judge):
     if campaign.stopped:
         firsts.postpone(store, first, campaign.name)
     run = campaign.close(told=red, excused=set(before) - set(red))
+    if store.damaged:
+        campaign.failed["damage"] = f"Inconclusive: {wording.damage(store.damaged)}"
     if options.json:
         lines = [json.dumps({**run, **goals.LeftOut([run]).facts()})]
     else:
@@ -90,12 +102,14 @@ def split(words):
     return words[:at], words[at + 1:]
 
 
-def campaign(parser, words, mode, pick, judge=lambda _, red: red):
+def campaign(parser, words, mode, pick, judge=lambda _, red: red,
+             worsened=lambda *_: {}):
     """A campaign from the command line to its exit code. `pick` chooses engines
-    as choose.choose does, `judge` which of the red falls stay so."""
+    as choose.choose does, `judge` which of the red falls stay so. `worsened`
+    returns the known violations that fail it anyway."""
     ours, flags = split(words)
     options, rest = parser.parse_known_args(ours)
-    options.flags = flags
+    options.flags, options.rest = flags, rest
     progress = Progress()
     try:
         if options.subject is not None and mode != "batch":
@@ -114,8 +128,9 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)
         early = []  # Signals.
+        statuses = {}
         with cut_short(early.append):
-            begin(store, program, engines, progress.say)
+            statuses = begin(store, program, engines, progress.say)
         running = Campaign(store, plan_of(options, words, mode, rows), engines,
                            program.build, progress)
     except (Refused, choose.Unknown, OSError) as refused:
@@ -126,4 +141,5 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red):
         running.stop(name)
     with on_signals(running.stop):
         running.run()
-        return conclude(store, program, running, options, judge)
+        return conclude(store, program, running, options, judge, statuses,
+                        worsened)

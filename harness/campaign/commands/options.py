@@ -6,6 +6,7 @@ import pathlib
 import re
 
 from harness.campaign import called
+from harness.campaign.acknowledged import Acknowledged
 from harness.campaign.store import USUAL
 from harness.campaign.subject import add_subject
 from harness.support import units
@@ -13,10 +14,11 @@ from harness.support import units
 EXIT_CODES = """\
 Exit codes:
     0    no new violation, even if the campaign was interrupted
-    1    a new violation or a regression
+    1    a new violation or a regression; with --acknowledged, any violation
+         that the file does not list
     2    bad usage or input
-    3    inconclusive: an engine failed, the disk was full, or a required
-         coverage goal was not reached
+    3    inconclusive: an engine failed, the disk was full, a file of the
+         store was damaged, or a required coverage goal was not reached
     130  interrupted before the campaign started"""
 
 
@@ -91,8 +93,8 @@ def parser_of_campaigns(description, usual="1m"):
                         "target (TARGET-fast omits the sanitizers, TARGET-afl "
                         "uses AFL++). `strategies`, `fuzz` and `lin` name "
                         "groups. Default: the strategies, `guided` and `node`; with "
-                        "--for 10m or more, also `explore` and the fuzz "
-                        "targets that are already built")
+                        "--for 10m or more, also `rapidcheck`, `explore` and "
+                        "the fuzz targets that are already built")
     parser.add_argument("--strategy", help="run only this strategy")
     parser.add_argument("--runs", type=units.count, default=0, metavar="N",
                         help="stop after N runs")
@@ -100,6 +102,9 @@ def parser_of_campaigns(description, usual="1m"):
                         help="stop after about N actions, like 20M")
     parser.add_argument("--until-violation", action="store_true",
                         help="stop at the first violation, even a known one")
+    parser.add_argument("--acknowledged", type=Acknowledged, metavar="FILE",
+                        help="fail on every violation that still occurs, unless "
+                        "a line of FILE has its name or signature")
     parser.add_argument("--no-minimize", action="store_true",
                         help="do not minimize failing traces")
     parser.add_argument("--counters", action="store_true",

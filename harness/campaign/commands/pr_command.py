@@ -3,11 +3,13 @@
 import re
 import subprocess
 
-from harness.campaign import bisect, called, coverage
+from harness.campaign import bisect, called, coverage, frequency
 from harness.campaign.bisect import git
+from harness.campaign.build import RAFTPROOF
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import parser_of_campaigns
 from harness.campaign.engines import choose, table
+from harness.campaign.program import Program
 from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
@@ -20,8 +22,9 @@ measured by the `coverage` mode, get most of the time. The other engines get a
 minimum share, and their fuzz targets are not built. The threaded node keeps at
 least a quarter of the time.
 
-A violation fails the campaign only if it is not yet known and does not
-reproduce on the merge base. The merge base is built only for that check."""
+A new violation fails the campaign unless it reproduces on the merge base. Any
+other one fails it if the change has it more often than the merge base, in equally
+many runs (p < 0.01). The merge base is built only for these checks."""
 HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 
 
@@ -93,6 +96,26 @@ def judge_by(base, say):
     return judge
 
 
+def worsened(store, program, options, campaign, red):
+    """The other violations that the campaign saw and the change has more often."""
+    say, stored = campaign.watch.say, store.falls()
+    given = ["--seed", str(campaign.plan.start), *options.rest]
+    known = {name: frequency.options_for(store, name, given)
+             for name, record in stored.items() if name in campaign.fallen
+             and name not in red and record["kind"] == "schedule"}
+    if not known:
+        return {}
+    say("comparing known violations with the merge base ...")
+    with bisect.Tree() as tree:
+        try:
+            base = Program(tree.built(merge_base(options.base), RAFTPROOF))
+        except bisect.Unbuilt as unbuilt:
+            say(f"their frequencies are not compared: {unbuilt}")
+            return {}
+        return {name: stored[name] for name in frequency.more_frequent(
+            base, program, known, options.seconds / 10, say)}
+
+
 def main(words, _):
     parser = parser_of_campaigns(DESCRIPTION, usual="10m")
     parser.prog = f"{called.CAMPAIGN} pr"
@@ -104,4 +127,4 @@ def main(words, _):
     if not HAS_CHECKOUT:
         parser.exit(2, f"{parser.prog}: {needs_checkout('this mode')}\n")
     return batch.campaign(parser, words, "pr", pick,
-                          judge_by(options.base, Progress().say))
+                          judge_by(options.base, Progress().say), worsened)

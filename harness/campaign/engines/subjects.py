@@ -1,12 +1,13 @@
 """The engines on a subject.
 
 A run ends at its first violation, so a frequent violation hides rarer ones.
-Each slice therefore ignores the signatures of the known violations.
+Each slice therefore gets the signatures of the known violations as --known.
 """
 
 import argparse
 import json
 import pathlib
+import time
 from collections.abc import Callable
 
 from harness.campaign import falls, guides, occurrences
@@ -24,6 +25,7 @@ from harness.campaign.engines.properties import why_not_rapidcheck
 from harness.campaign.engines.strategies import (
     BAD_USAGE,
     GUIDED,
+    MIXED,
     GuidedStrategy,
     Strategy,
 )
@@ -33,11 +35,17 @@ from harness.campaign.subject import SubjectProgram, one_line, printable
 
 # A run cannot continue after these.
 FATAL = {"no_panic", "no_hang"}
+# A slice starts the adapter 3 times, twice to check that it is deterministic.
+SLICE_IN_STARTS = 30
 TRANSCRIPT_BYTES_MAX = 2**20  # The end of a longer transcript is kept.
 
 
 def invariant_of(signature: str) -> str:
     return signature.partition(":")[0]
+
+
+def cause_of(signature: str) -> str:
+    return occurrences.reported(signature).partition(": follows.")[2]
 
 
 class Search:
@@ -48,27 +56,40 @@ class Search:
         self.store, self.program = store, program
         self.skips_known = skips_known and not program.is_040
         self.is_broken = False  # The adapter's results cannot be trusted.
+        self.began = time.time()
+        self.slice_seconds = max(1, round(SLICE_IN_STARTS * program.start_seconds()))
 
     def ignored(self) -> list[str]:
-        """The signatures that the next slice ignores."""
+        """The signatures that the next slice ignores: those that this version
+        of the subject has shown. The search must be free to find the others."""
         if not self.skips_known:
             return []
         return sorted({occurrences.reported(record["signature"])
                        for record in self.store.falls().values()
                        if record["kind"] == "schedule"
                        and invariant_of(record["signature"]) not in FATAL
-                       and falls.state(record) != falls.FIXED})
+                       and falls.occurred_since(record, self.began)})
+
+    def without_repeats(self, found: list[Fell]) -> list[Fell]:
+        """The consequences of a known violation are reported under one invariant."""
+        first: dict[str, str] = {}
+        for signature in (*self.ignored(), *(one.signature for one in found)):
+            first.setdefault(cause_of(signature), invariant_of(signature))
+        return [one for one in found if not cause_of(one.signature)
+                or first[cause_of(one.signature)] == invariant_of(one.signature)]
 
 
 class SubjectEngine(Engine):
     cwd = "."  # The adapter's command may have relative paths.
     reserved_on_average = True
+    starts_slowly = True
 
     def __init__(self, name: str, search: Search, options: list[str]) -> None:
         self.name, self.search, self.options = name, search, options
         self.slices: dict[pathlib.Path, Engine] = {}
         self.row = table.command_rows().get(name)
         self.backend = "" if self.row else "subject"
+        self.shortest_seconds = search.slice_seconds
         self.gave_up = False
         self.guide = None
         if self.row:
@@ -89,7 +110,7 @@ class SubjectEngine(Engine):
         program = self.search.program
         options = list(self.options)
         for signature in self.search.ignored():
-            options += "--ignore", signature
+            options += "--known" if program.has_known else "--ignore", signature
         self.slices[folder] = self.make([*SUBJECT_PLACEHOLDER.split(), *options])
         return self.make([*program.subject_options(), *options]).command(budget, folder)
 
@@ -113,13 +134,14 @@ class SubjectEngine(Engine):
             violation.evidence = printable(violation.evidence)
             violation.signature = occurrences.numbered(
                 violation.signature, self.search.store.falls())
+        found, outcome.falls = outcome.falls, self.search.without_repeats(outcome.falls)
         if self.row:
             return outcome
         report = json.loads(lines[-1])
         # No coverage goal is required of a subject.
         outcome.could = {goal: [actions, 0]
                          for goal, (actions, _) in outcome.could.items()}
-        for violation, row in zip(outcome.falls, report["violations"]):
+        for violation, row in zip(found, report["violations"]):
             add_details(violation, row, folder)
         if report["nondeterminism"]:
             self.search.is_broken = True
@@ -152,7 +174,8 @@ def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
         raise Refused("--transcript records one process; use it with `run` or "
                       "`replay`")
     rows = rows_of(program)
-    usual = table.with_use(rows, table.Use.ALWAYS)
+    # Both draw from all strategies, in far fewer processes than an engine each.
+    usual = [name for name in (GUIDED, MIXED) if name in rows]
     if options.seconds >= LONG_SECONDS:
         usual += table.with_use(rows, table.Use.LONG)
     requested = ([options.strategy] if options.strategy is not None

@@ -76,7 +76,10 @@ def key_of(subject: str, text: str) -> str | None:
 
 @functools.cache
 def upgraded(signature: str) -> str:
-    """Returns any signature that is not a message of 0.3.0 unchanged."""
+    """Also merges the keys that 0.5.0 had for one stall of a subject. Returns a
+    current signature unchanged."""
+    signature = re.sub(r"^progress: no_catch_up\.", "progress: member_behind.", signature)
+    signature = re.sub(r"(?<=^progress: no_leader)\.\w+(?=\.voters_differ)", "", signature)
     subject, _, text = signature.partition(": ")
     key = key_of(subject, text)
     return f"{subject}: {key}" if key else signature

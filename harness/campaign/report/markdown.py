@@ -9,6 +9,7 @@ from harness.campaign.sightings import KINDS
 
 # An underscore inside a word and a bracket that starts no link are plain text.
 MARKUP = re.compile(r"[\\|`*~$&]|(?<![^\W_])_|_(?![^\W_])|(?<=\])[(:\[]")
+EXPLANATION_MAX = 20_000  # Characters.
 
 
 class Markup(str):
@@ -42,15 +43,34 @@ def violations(rows):
         ("State", "Violation", "Times", "Replay"),
         ((wording.STATES[row["state"]], row["title"], row["times"],
           Markup(" or ".join(filter(None, (
-              cell(row["page"] or row["file"] or ""), code(row["see"]))))))
+              cell(row["page"] or row["file"] or ""),
+              code(row["replay"] or row["see"]))))))
          for row in rows))
     if not all(row["inside_atlas"] for row in rows):
         yield f"\n{wording.OUTSIDE_EXPLAINED}"
 
 
+def block(text):
+    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", text))])
+    return f"{fence}text\n{text.rstrip()}\n{fence}\n"
+
+
+def explanations(rows):
+    for row in rows:
+        text = row["story"] or row["evidence"]
+        # GitHub drops a summary above 1 MiB. The end has the violation.
+        most = min(EXPLANATION_MAX, 10 * EXPLANATION_MAX // len(rows))
+        yield f"### {cell(row['title'])}\n"
+        yield block(text if len(text) <= most else "…" + text[-most:])
+        if row["replay"]:
+            yield "To replay it, run this beside the report's folder:\n"
+            yield block(row["replay"])
+
+
 def lines(view):
     yield f"## {cell(wording.result(view))}"
     yield ""
+    yield from explanations([row for row in view["falls"] if row["red"]])
     for label, value in scope(view):
         yield f"- **{label}:** {cell(value)}"
     yield ""

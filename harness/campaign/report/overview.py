@@ -2,7 +2,8 @@
 
 import datetime
 
-from harness.campaign import called, falls, goals, runs, sightings, wording
+from harness.campaign import (called, falls, goals, guides, runs, sightings,
+                              wording)
 from harness.campaign.merge import doubled
 from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
@@ -44,7 +45,6 @@ def row_of_fall(store, name, record, night):
     stories = [story_of(path) for path in shown if story_of(path).exists()]
     return {
         "name": name, "state": falls.state(record, night),
-        "red": falls.is_red(record, night),
         "signature": record["signature"], "kind": record["kind"],
         "former_signatures": sorted(record.get("former", ())),
         "title": wording.title(record), "headline": wording.headline(record),
@@ -60,6 +60,7 @@ def row_of_fall(store, name, record, night):
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
         "file": None, "page": None,  # Beside the report: see pages.py.
+        "replay": None,  # The command for that file.
         "story": stories[0].read_text(errors="replace") if stories else None}
 
 
@@ -131,12 +132,14 @@ def reservations(night, rows):
         yield f"only {heard} of {shards} shards are in the store"
 
 
-def verdict(night, red, never, died):
+def verdict(night, red, never, died, damaged):
     """One word, and a sentence."""
     if red:
         return "red", wording.failures(
             [row["state"] for row in red],
             sum(not row["inside_atlas"] for row in red))
+    if damaged:
+        return "unfit", wording.damage(damaged)
     if not night:
         return "unfit", "the store has no campaign"
     if died:
@@ -160,9 +163,8 @@ def overview(store):
     names = [run["campaign"] for run in night]
     rows = [row_of_fall(store, name, record, names)
             for name, record in fallen.items()]
-    excused = {name for run in night for name in run.get("excused", ())}
     for row in rows:
-        row["red"] = row["red"] and row["name"] not in excused
+        row["red"] = runs.fails(night, row["name"], fallen[row["name"]])
     rows.sort(key=lambda row: (
         row["state"] == falls.FIXED, not row["black_box"],
         ORDER.index(row["state"]), row["name"]))
@@ -170,13 +172,18 @@ def overview(store):
     left_out = goals.LeftOut(night)
     never = sorted({gap.goal for gap in left_out.required()})
     died = [name for name, row in engines.items() if row["died"]]
+    seen, coverage = store.seen(), store.coverage()
+    measured, settings = store.measured(), store.settings()
+    store.read_all(guides.FOLDER)
+    damaged = store.damaged.union(
+        store.damaged_since(night[0]["began"] if night else 0),
+        *(run.get("damaged", ()) for run in night))
     word, sentence = verdict(night, [row for row in rows if row["red"]], never,
-                             died)
+                             died, damaged)
     sentence = "; ".join((sentence, *reservations(night, rows)))
     looked = sum(run["looked"] for run in all_runs.values())
     is_counted = estimate.among(all_runs.values())
     silent = silent_runs(night, fallen)
-    seen, coverage = store.seen(), store.coverage()
     times, could = {}, {}
     for run in all_runs.values():
         goals.add_counts(times, run["milestones"])
@@ -190,8 +197,8 @@ def overview(store):
                       for kind, known in sightings.by_kind(seen).items()},
         "inputs": [[target, len(rows), *map(sum, list(zip(*rows.values()))[:2]),
                     max(row[2] for row in rows.values())]
-                   for target, rows in sorted(store.measured().items())],
-        "unseen": unseen(seen, times, coverage, could, store.settings()),
+                   for target, rows in sorted(measured.items())],
+        "unseen": unseen(seen, times, coverage, could, settings),
         "coverage": coverage and {
             "tree": tree_of(coverage["files"]), "commit": coverage["commit"],
             "history": growth(coverage["history"], all_runs)},

@@ -1,12 +1,33 @@
 """What shows a new fall to people who have the report, but not the store: its
 trace or input beside it, and of a trace a page."""
 
+import os
+import shlex
 import shutil
 import subprocess
 
+from harness.campaign import called
 from harness.campaign.build import built_program
+from harness.campaign.engines import targets
 from harness.campaign.program import Program
 from harness.campaign.store import Refused
+from harness.support.installation import HAS_CHECKOUT
+
+
+def replay_command(store, row, folder, program):
+    """For the directory that holds the report's folder. None if there is none."""
+    file = shlex.quote(f"{folder.resolve().name}/{row['file']}")
+    if row["kind"] != "schedule":
+        engine = targets.replayer_of(store.falls()[row["name"]])
+        label = HAS_CHECKOUT and targets.targets().get(targets.target_of(engine))
+        return (f'bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
+                if label else None)
+    if store.subject():
+        return f"{called.RAFTPROOF} replay {file} {store.subject_option()}"
+    # A state machine has a program of its own. Slurm's copy is temporary.
+    if program and not program.resolve().is_relative_to(store.path):
+        return f"{shlex.quote(os.path.join('.', program))} replay {file}"
+    return f"{called.RAFTPROOF} replay {file}"
 
 
 def add_pages(store, rows, folder, program, say):
@@ -18,6 +39,7 @@ def add_pages(store, rows, folder, program, say):
         path = store.path / row["exhibit"]
         row["file"] = f"{row['name']}{path.suffix or '.input'}"
         shutil.copyfile(path, folder / row["file"])
+        row["replay"] = replay_command(store, row, folder, program)
     schedules = [row for row in shown if row["kind"] == "schedule"]
     if not schedules:
         return

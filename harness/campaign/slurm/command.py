@@ -55,6 +55,8 @@ def parse(parser: argparse.ArgumentParser,
     ours = attach_values(ours)
     options, rest = parser.parse_known_args(ours)
     options.words, options.rest, options.flags = ours, rest, flags
+    if options.acknowledged:  # The tasks run in another directory.
+        options.words = [*ours, f"--acknowledged={options.acknowledged.path}"]
     if not options.slurm:
         raise Refused("--sbatch needs --slurm")
     if options.subject is not None:

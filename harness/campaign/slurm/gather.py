@@ -48,14 +48,15 @@ def merge_tasks(submission: Submission, store: Store) -> None:
 
 
 def conclude(submission: Submission, store: Store,
-             campaigns: list[str]) -> dict[str, Record]:
+             every: list[Record]) -> dict[str, Record]:
     """Does the work that killed and cancelled tasks left. Returns the new
     violations and regressions by name."""
     program = Program(submission.program)
+    campaigns = [run["campaign"] for run in every]
     with records.locked(store.path / "work/begins"):
         begin.identify(store, program, [], store.say)
     red = {name: record for name, record in store.falls().items()
-           if falls.is_red(record, campaigns)}
+           if runs.fails(every, name, record)}
     if submission.plan.minimize:
         finish.shorten_each(store, program, {}, red, store.say)
     if submission.plan.out:
@@ -87,7 +88,7 @@ def exit_code(submission: Submission, result: Record) -> int:
 def result_of(submission: Submission, store: Store) -> Record:
     attempts = {task: submission.attempts(task) for task in submission.tasks()}
     every = [run for task in attempts.values() for run in task]
-    red = conclude(submission, store, [run["campaign"] for run in every])
+    red = conclude(submission, store, every)
     view = write_report(store, store.path / "report", submission.program,
                         store.say)
     result = {

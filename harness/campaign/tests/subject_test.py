@@ -99,6 +99,23 @@ class SubjectTest(CampaignCase):
         self.assertIn("1 regression", self.campaign(
             1, *SUBJECT, *FIRST, "--runs", "1", "--without", "crash"))
 
+    def test_data_loss_after_a_known_protocol_violation_is_reported_once(self):
+        self.edit(RAFT, *FIX)
+        self.edit(RAFT, ">= ours)", ">= (0, 0))")
+        self.campaign(1, *SUBJECT, *FIRST)
+        (known,) = self.report()["falls"]
+        self.assertFalse(known["black_box"])
+        key = "follows." + known["signature"].replace(": ", ".")
+        for _ in range(2):
+            self.start(*SUBJECT, *SEARCH, "--runs=40", "--no-minimize").communicate()
+            self.assertEqual(sum(key in row["signature"] for row in self.report()["falls"]), 1)
+
+    def test_the_adapter_is_seldom_started(self):
+        self.edit(RAFT, *FIX)
+        slow = "--subject", f"sleep 1; {COMMAND}"
+        self.campaign(0, *slow, "--seed=1", "--jobs=1", "--runs=40", "--for=9m", "--steps=50")
+        self.assertLessEqual(len((self.work / "started").read_text()), 12)
+
     def test_the_summary_and_the_report_name_what_was_left_out(self):
         signature = "election_safety: two_leaders"
         output = self.campaign(

@@ -1,0 +1,34 @@
+"""The file of --acknowledged: violations that may occur without failing a campaign."""
+
+import argparse
+import pathlib
+from collections.abc import Collection
+from typing import Any
+
+from harness.campaign import falls
+from harness.campaign.fixes import Status
+from harness.campaign.keys.signatures_030 import upgraded
+
+Records = dict[str, dict[str, Any]]
+
+
+class Acknowledged:
+    """A type for argparse. Each line is a name, a signature or a # comment."""
+
+    def __init__(self, path: str) -> None:
+        self.path = pathlib.Path(path).resolve()
+        try:
+            lines = self.path.read_text(encoding="utf-8-sig").splitlines()
+        except (OSError, UnicodeDecodeError) as error:
+            raise argparse.ArgumentTypeError(f"cannot read {path}: {error}") from None
+        self.lines = {upgraded(line.strip()) for line in lines}
+
+    def failing(self, stored: Records, red: Records, seen: Collection[str],
+                statuses: dict[str, Status]) -> Records:
+        """The violations that still occur and are not listed. One without a
+        confirmed fix counts, unless this campaign has no way to replay it."""
+        remaining = {name: record for name, record in stored.items() if name in seen or (
+            statuses.get(name) not in (None, Status.PASSES, Status.UNAVAILABLE)
+            and falls.state(record) != falls.FIXED)}
+        return {name: record for name, record in (red | remaining).items() if not self.lines & {
+            name, record["signature"].strip(), *falls.former_names(record)}}

@@ -1,0 +1,183 @@
+"""The states of violations, and the verdicts of campaigns on a state machine.
+
+    verdicts_test.py FAULTY_COUNTER [UNITTEST ARGUMENT...]
+"""
+
+import contextlib
+import json
+import os
+import pathlib
+import re
+import resource
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+from harness.campaign import bisect, falls, frequency
+from harness.campaign.commands import pr_command
+from harness.campaign.store import Store
+from harness.support.paths import ROOT
+
+COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
+SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
+QUICK = *SEARCH, "--no-minimize"
+
+
+class VerdictsTest(unittest.TestCase):
+    def setUp(self):
+        self.work = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.store = self.work / "store"
+
+    def build(self, faults, name="counter"):
+        """Each list of faults gives another build."""
+        path = self.work / name
+        path.write_text(f'#!/bin/sh\nFAULTS={faults} exec "{COUNTER}" "$@"\n')
+        path.chmod(0o755)
+        return path
+
+    def campaign(self, codes, *words):
+        program = () if words[0] == "merge" else ("--program=counter",)
+        done = subprocess.run((ROOT / "ci/campaign", *words, "--store=store", *program),
+                              cwd=self.work, text=True, capture_output=True, check=False)
+        self.assertIn(done.returncode, codes, done.stdout + done.stderr)
+        self.assertNotIn("Traceback", done.stderr)
+        return done.stdout + done.stderr
+
+    def report(self):
+        self.campaign([0], "report", "--out=report")
+        return json.loads((self.work / "report/report.json").read_text())
+
+    def state(self, pattern):
+        (state,) = {row["state"] for row in self.report()["falls"]
+                    if re.search(pattern, row["signature"])}
+        return state
+
+    def test_a_crash_is_new_known_and_fixed_and_each_site_has_a_signature(self):
+        self.build("apply")
+        self.assertNotIn("failed:", self.campaign([1], *SEARCH))
+        (row,) = self.report()["falls"]
+        self.assertRegex(row["signature"], "^no_panic: crash: .* in Counter::Apply")
+        self.assertEqual(row["state"], "new")
+        self.assertIn("Counter::Apply", row["story"])
+        self.assertIn("still reproduces", self.campaign([0], *QUICK))
+        self.build("restore")
+        self.campaign([1], *QUICK)
+        self.assertEqual(self.state("Counter::Restore"), "new")
+        self.build("none")
+        self.campaign([0], *QUICK)
+        self.assertEqual(self.state("Counter::"), "fixed")
+
+    def test_an_endless_loop_has_a_trace(self):
+        self.build("loop")
+        self.campaign([1], *QUICK, "--until-violation", "--watchdog=0.5")
+        self.assertEqual(self.state("^no_hang: endless loop in Counter::Apply$"), "new")
+
+    def test_an_earlier_violation_confirms_no_fix(self):
+        self.build("late")
+        self.campaign([1], *QUICK)
+        self.build("late,early")
+        self.assertIn("another violation ends its traces", self.campaign([1], *QUICK))
+        self.assertEqual(self.state("late"), "known")
+
+    def test_inapplicable_actions_need_a_search_to_confirm_a_fix(self):
+        self.build("late")
+        self.campaign([1], *QUICK)
+        store = Store(self.store)
+        (name,) = store.falls()
+        head = store.exhibits(name)[0].read_text()
+        stale = re.sub(r"(?m)^(fingerprints|no_ops): .*\n", "", head).replace("READY", "RESTART")
+        shutil.rmtree(self.store / "falls" / name)
+        store.add_exhibit(name, stale.encode(), ".textproto")
+        shutil.copytree(self.store, self.work / "stale")
+        for faults, more, state in (("late,", (), "known"), ("none", (), "fixed"),
+                                    ("late,", ("--ignore=no_panic",), "known")):
+            shutil.rmtree(self.store)
+            shutil.copytree(self.work / "stale", self.store)
+            self.build(faults)
+            self.assertIn("actions do not apply", self.campaign([0], *QUICK, *more))
+            self.assertEqual(self.state("late"), state)
+
+    def test_a_violation_fails_every_night_until_it_is_acknowledged_or_fixed(self):
+        self.build("late")
+        words = *QUICK, "--acknowledged=list"
+        self.assertIn("cannot read list", self.campaign([2], *words))
+        (self.work / "list").write_text("")
+        self.campaign([1], *words)
+        self.assertIn("1 known violation", self.campaign([1], *words, "--seed=2"))
+        (row,) = self.report()["falls"]
+        self.assertEqual((row["state"], row["red"]), ("known", True))
+        self.campaign([0], *QUICK)
+        for code, line in (0, row["name"]), (0, row["signature"]), (1, f"# {row['name']}"):
+            (self.work / "list").write_text(f"# Why.\r\n{line}\r\n")
+            self.campaign([code], *words)
+            self.assertEqual(self.report()["verdict"], ("green", "red")[code])
+        self.build("none")
+        self.campaign([0], *words)
+
+    def test_the_summary_explains_first_and_its_command_needs_no_store(self):
+        self.build("early")
+        self.campaign([1], *SEARCH)
+        (row,) = self.report()["falls"]
+        opening = (self.work / "report/report.md").read_text().partition("**Tested:**")[0]
+        self.assertIn(row["story"].strip(), opening)
+        self.assertIn(row["replay"], opening)
+        shutil.rmtree(self.store)
+        done = subprocess.run(row["replay"], shell=True, cwd=self.work, text=True,
+                              capture_output=True, check=False)
+        self.assertIn(row["signature"], done.stdout)
+
+    def test_a_damaged_file_gives_no_pass(self):
+        self.build("early")
+        self.campaign([1], *QUICK)
+        self.campaign([0], *QUICK, "--seed=2")
+        self.assertEqual(self.report()["verdict"], "green")
+        whole = self.store.rename(self.work / "whole")
+        files = {path.parent: path for path in whole.glob("[fgr]*/**/*.*")}.values()
+        for number, path in enumerate((*files, *whole.glob("*.json"))):
+            with self.subTest(path):
+                data = path.read_bytes()
+                path.write_bytes((b"", b"\xff" + data, b"[" * 10**5, data[:-9])[number % 4])
+                for words in ("report",), QUICK, ("merge", "whole"):
+                    shutil.rmtree(self.store, ignore_errors=True)
+                    if words[0] != "merge":
+                        shutil.copytree(whole, self.store)
+                    self.campaign([1, 3] if words is QUICK else [0], *words)
+                    self.assertNotEqual(self.report()["verdict"], "green", words)
+                path.write_bytes(data)
+
+    def test_a_change_fails_if_it_makes_a_known_violation_more_frequent(self):
+        change = self.build("early")
+        self.campaign([1], *QUICK)
+        for code, faults in (0, "early"), (1, "none"):
+            tree = mock.Mock(built=lambda *_, faults=faults: self.build(faults, "base"))
+            with (mock.patch.object(bisect, "Tree", return_value=contextlib.nullcontext(tree)),
+                  mock.patch.object(pr_command, "git", return_value=""),
+                  mock.patch.object(frequency, "RUNS_MAX", 30), mock.patch.dict(os.environ)):
+                self.assertEqual(code, pr_command.main(
+                    [*QUICK, f"--program={change}", f"--store={self.store}"], ""))
+
+    def test_the_p_value_is_that_of_fishers_exact_test(self):
+        self.assertAlmostEqual(frequency.p_value(1, 3, 4), 17 / 70)
+        self.assertAlmostEqual(frequency.p_value(0, 7, 10**6), 2**-7, places=5)
+        self.assertAlmostEqual(frequency.p_value(9, 0, 100), 1)
+
+    def test_stored_stalls_with_one_diagnosis_merge_and_stay_known(self):
+        store = Store(self.store)
+        for key in ("no_leader.terms_rise.voters_differ", "no_leader.votes_refused.voters_differ",
+                    "no_catch_up.not_applied", "member_behind.not_applied"):
+            record = falls.fall(f"progress: {key}", kind="schedule", inside_atlas=True)
+            record["sightings"]["a"] = falls.sighting(1, "calm", 1, {"sum": "", "commit": ""}, "", "")
+            store.add_fall(dict(record, told={"a": 1}))
+        self.assertCountEqual(
+            [(one["signature"], falls.state(one), falls.times(one))
+             for one in Store(self.store).falls().values()],
+            [("progress: no_leader.voters_differ", "known", 2),
+             ("progress: member_behind.not_applied", "known", 2)])
+
+
+if __name__ == "__main__":
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+    unittest.main()
