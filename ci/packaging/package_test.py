@@ -300,7 +300,7 @@ class PackageTest(unittest.TestCase):
                 "raftproof run --json --until": "--until-violation",
                 "raftproof campaign pr": "pr prune",
                 "raftproof campaign --slu": "--slurm",
-                "raftproof campaign --step": "--steps",
+                "raftproof campaign --step": "--step --steps",
                 "raftproof campaign trace x --bis": "--bisect",
                 "raftproof chaos --fau": "--faults",
                 # A value is a file name, even if it looks like a command.

@@ -83,7 +83,7 @@ class Events {
     const std::string& name = violation->invariant;
     if (!violation_ &&
         (name == "state_machine_safety" || name == "only_calls_are_applied")) {
-      filter_->SkipKnown(name);
+      filter_->SkipKnown(name, name + ": " + violation->key);
     }
     ended_ = violation_ || filter_->ended();
   }

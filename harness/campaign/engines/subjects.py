@@ -5,6 +5,7 @@ Each slice therefore gets the signatures of the known violations as --known.
 """
 
 import argparse
+import dataclasses
 import json
 import pathlib
 import time
@@ -161,6 +162,10 @@ def add_details(violation: Fell, row: dict[str, str],
 
 def rows_of(program: SubjectProgram) -> table.Table:
     rows = table.simulator_rows(program)
+    # `mixed` draws from all strategies, in far fewer processes than an engine each.
+    for name in (MIXED, *table.members(rows, STRATEGIES)):
+        rows[name] = dataclasses.replace(
+            rows[name], use=table.Use.ALWAYS if name == MIXED else table.Use.NEVER)
     # An earlier release runs neither of these on a subject.
     if not why_not_rapidcheck(program):
         rows |= table.command_rows()
@@ -174,8 +179,7 @@ def choose(store: Store, program: SubjectProgram, options: argparse.Namespace,
         raise Refused("--transcript records one process; use it with `run` or "
                       "`replay`")
     rows = rows_of(program)
-    # Both draw from all strategies, in far fewer processes than an engine each.
-    usual = [name for name in (GUIDED, MIXED) if name in rows]
+    usual = table.with_use(rows, table.Use.ALWAYS)
     if options.seconds >= LONG_SECONDS:
         usual += table.with_use(rows, table.Use.LONG)
     requested = ([options.strategy] if options.strategy is not None

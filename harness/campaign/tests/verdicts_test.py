@@ -23,6 +23,7 @@ from harness.support.paths import ROOT
 
 COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
 SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
+THROWN = "^no_panic: (?!crash)"
 QUICK = *SEARCH, "--no-minimize"
 
 
@@ -78,9 +79,9 @@ class VerdictsTest(unittest.TestCase):
     def test_an_earlier_violation_confirms_no_fix(self):
         self.build("late")
         self.campaign([1], *QUICK)
-        self.build("late,early")
+        self.build("late,apply")
         self.assertIn("another violation ends its traces", self.campaign([1], *QUICK))
-        self.assertEqual(self.state("late"), "known")
+        self.assertEqual(self.state(THROWN), "known")
 
     def test_inapplicable_actions_need_a_search_to_confirm_a_fix(self):
         self.build("late")
@@ -98,7 +99,7 @@ class VerdictsTest(unittest.TestCase):
             shutil.copytree(self.work / "stale", self.store)
             self.build(faults)
             self.assertIn("actions do not apply", self.campaign([0], *QUICK, *more))
-            self.assertEqual(self.state("late"), state)
+            self.assertEqual(self.state(THROWN), state)
 
     def test_a_violation_fails_every_night_until_it_is_acknowledged_or_fixed(self):
         self.build("late")

@@ -17,7 +17,6 @@
 #include "harness/backends/node/service_workload.h"
 #include "harness/backends/node/settings.h"
 #include "harness/run/run.h"
-#include "harness/run/subject_runner.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
@@ -262,8 +261,7 @@ TEST(NodeBackend, ARunDependsOnlyOnItsTrace) {
 }
 
 TEST(NodeBackend, EveryStrategyCommitsWithoutAViolation) {
-  const SubjectSpec spec = {.open = OpenService, .settings = {}};
-  SubjectRunner runner(spec);
+  Runner runner(OpenService);
   RunSpec run;
   for (const StrategyRow& strategy : Strategies()) {
     run.strategy = strategy.name;
