@@ -175,8 +175,10 @@ class NodeSearchTest(Engines, Case):
 
     def test_merged_histories_lose_no_state_of_a_node(self):
         words = "explore", *sets("nodes=2 timeouts=2 crashes=1 depth=6")
-        merged = self.search([0], *words, "--node-states=merged")
-        every = self.search([0], *words, "--node-states=every", "--set=partial_order=0")
+        # No election ends at this depth.
+        merged = self.search([3], *words, "--node-states=merged")
+        every = self.search([3], *words, "--node-states=every", "--set=partial_order=0")
+        self.assertEqual((merged["waiting"], every["waiting"]), (0, 0))
         self.assertLess(2 * merged["states"], every["states"])
         self.assertEqual((self.folder / "merged").read_text(), (self.folder / "every").read_text())
 

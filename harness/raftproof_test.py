@@ -474,7 +474,7 @@ def a_count_is_compared_only_for_the_search_that_it_describes():
     wrong = f"states=1\nsemantics={now}\n"
     for other in ("--order depth --set depth=5", "--set depth=5",
                   "--set deviations=1", "--set node_symmetry=0",
-                  "--set in_flight=2", "--set nodes=2", "--set beats=1"):
+                  "--set in_flight=3", "--set nodes=2", "--set beats=1"):
         for lines in (wrong, "states=1\n"):
             said = explore(lines, other)
             expect(said, 0, "states=1 is not compared")

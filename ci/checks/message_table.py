@@ -34,7 +34,7 @@ ERRORS = re.compile(
     r"raft/(base/error|wire/|confchange/|storage/|log/|core/|example/kv/"
     r"|durable/(wal|snapshots|disk_storage|file_system)/)"
     r"|harness/world/(?!setup|replica_view|driven_member|disk/disk_usage"
-    r"|bounded_sessions)|.*_fuzz\.cc"
+    r"|bounded_sessions|violation_filter)|.*_fuzz\.cc"
 )
 TOKEN = re.compile(
     r"""//[^\n]*|/\*.*?\*/|^\#include[^\n]*|R"\(.*?\)"

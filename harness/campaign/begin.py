@@ -75,7 +75,7 @@ def look_at_known(store, program, engines, say):
             falls.last_replay(row[1]), -falls.last(row[1]))):
         status = statuses[name] = (Status.LATE if time.monotonic() > end else
                                    status_of(store, program, engines, name, record))
-        if status in (Status.MASKED, Status.INAPPLICABLE):
+        if status in (Status.MASKED, Status.BROKEN, Status.INAPPLICABLE):
             say(f"{name}: {status.value}")
         if status not in (Status.FAILS, Status.PASSES):
             continue

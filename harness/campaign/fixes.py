@@ -18,6 +18,7 @@ class Status(enum.Enum):
     INAPPLICABLE = "some of its actions do not apply; it is fixed unless this search finds it"
     PASSES = "does not reproduce"
     MASKED = "another violation ends its traces first, so it may remain"
+    BROKEN = "its replay crashed, hung or was refused, so it may remain"
     UNAVAILABLE = "no trace, or the fuzz target is not in this campaign"
     LATE = "not replayed in time"
 
@@ -30,7 +31,7 @@ def compare(signature: str, shown: str) -> Status:
 
 def replay(program: Any, trace: pathlib.Path, signature: str) -> Status:
     if (report := program.replay(trace)) is None:
-        return Status.UNAVAILABLE
+        return Status.BROKEN
     if report["violation"]:
         return compare(signature, upgraded(report["violation"]["signature"]))
     if report.get("masked"):
@@ -56,7 +57,7 @@ def status_of(store: Store, program: Any, engines: Record, name: str, record: Re
     status = next(one for one in Status if one in found)
     if falls.state(record) == falls.FIXED:
         return Status.PASSES if status is Status.INAPPLICABLE else status
-    if (status is not Status.UNAVAILABLE and store.subject()
+    if (status not in (Status.BROKEN, Status.UNAVAILABLE) and store.subject()
             and program.signature_with_other_seeds(paths[0]) == signature):
         return Status.FAILS
     return status
@@ -82,7 +83,10 @@ def confirm(store: Store, campaign: Any, statuses: dict[str, Status]) -> None:
         if statuses.get(name) is not Status.INAPPLICABLE or name in campaign.fallen:
             continue
         signature = occurrences.reported(record["signature"])
-        if (is_sound and backend_of(store, name) in run["backends"]
+        traces = "".join(path.read_text(errors="replace") for path in store.exhibits(name))
+        lacks_faults = any(f'without: "{one.split()[1]}"' not in traces
+                           for one in ignored if one.startswith("--without "))
+        if (is_sound and not lacks_faults and backend_of(store, name) in run["backends"]
                 and not {signature, signature.partition(":")[0]} & set(ignored)):
             store.add_fall(falls.replayed(record, campaign.build, campaign.now(), False))
             campaign.watch.say(f"{name}: does not reproduce, and the search did not find it")

@@ -79,6 +79,8 @@ def fold(journal):
 
 def fails(night, name, record):
     """Whether a violation fails these campaigns, which are in order of time."""
+    if falls.state(record) == falls.FIXED:
+        return False
     # A shard may have been repeated, and then its last judgement counts.
     judged = {run["shard"][0]: name in run.get("failing", ()) for run in night
               if name in (*run.get("failing", ()), *run.get("excused", ()))}

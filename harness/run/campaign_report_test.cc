@@ -79,6 +79,7 @@ TEST(CampaignReport, EndsWithWhatFellOrWasNeverReached) {
       text.ends_with("2 violations\n"
                      "  progress in 2 runs\n"
                      "    seed 8: node 7 waits\n"
+                     "    signature: progress: node #\n"
                      "    minimized from 0 to 4 actions: a.min\n"
                      "    explanation: a.story\n"))
       << text;

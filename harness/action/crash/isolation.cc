@@ -45,6 +45,7 @@ struct ChildReport {
   int cause = 0;  // A signal, or kBySanitizer.
   std::array<void*, kStackFramesMax> frames = {};
   size_t depth = 0;
+  void* outermost = nullptr;  // The last frame of every complete stack.
   // Of the timer's samples at one position:
   uint64_t sampled_position = 0;
   uint64_t samples = 0;
@@ -79,14 +80,17 @@ void OnChildTimer(int signal) {
   std::array<void*, kStackFramesMax> frames = {};
   const auto now = std::span(frames).first(
       static_cast<size_t>(backtrace(frames.data(), kStackFramesMax)));
-  const auto before = std::span(report.frames).first(report.depth);
-  const auto same = static_cast<size_t>(
-      std::mismatch(now.rbegin(), now.rend(), before.rbegin(), before.rend())
-          .first -
-      now.rbegin());
-  report.common = before.empty() ? now.size() : std::min(report.common, same);
-  report.frames = frames;
-  report.depth = now.size();
+  // Some code, such as a linker's stub, cannot be unwound.
+  if (!now.empty() && now.back() == report.outermost) {
+    const auto before = std::span(report.frames).first(report.depth);
+    const auto same = static_cast<size_t>(
+        std::mismatch(now.rbegin(), now.rend(), before.rbegin(), before.rend())
+            .first -
+        now.rbegin());
+    report.common = before.empty() ? now.size() : std::min(report.common, same);
+    report.frames = frames;
+    report.depth = now.size();
+  }
   if (report.samples < report.samples_max) return;
   report.cause = signal;
   _exit(1);
@@ -178,7 +182,9 @@ class IsolatedChild {
     Require(mkdtemp(folder.data()) != nullptr, folder);
     folder_ = folder;
     // The first call loads the unwinder, which a signal handler must not do.
-    backtrace(report_->frames.data(), 1);
+    const int depth = backtrace(report_->frames.data(), kStackFramesMax);
+    report_->outermost =
+        report_->frames[static_cast<size_t>(std::max(depth, 1) - 1)];
     std::fflush(nullptr);
   }
 

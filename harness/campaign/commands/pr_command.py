@@ -23,8 +23,8 @@ minimum share, and their fuzz targets are not built. The threaded node keeps at
 least a quarter of the time.
 
 A new violation fails the campaign unless it reproduces on the merge base. Any
-other one fails it if the change has it more often than the merge base, in equally
-many runs (p < 0.01). The merge base is built only for these checks."""
+other one fails it if the change has it more often than the merge base, in
+equally many runs (p < 0.01). The merge base is built only for these checks."""
 HUNK = re.compile(r"^@@ -\S+ \+(\d+)(?:,(\d+))? @@")
 
 

@@ -40,7 +40,7 @@ def find(store, beginning):
 
 
 def tell(store, name, record):
-    night = [run["campaign"] for run in overview.last_night(store.runs())]
+    night = overview.last_night(store.runs())
     row = overview.row_of_fall(store, name, record, night)
     print(f"{row['title']}\n{wording.STATES[row['state']]}: "
           f"{overview.history_of(row)}")

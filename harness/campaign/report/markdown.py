@@ -6,6 +6,7 @@ from harness.campaign import wording
 from harness.campaign.report import estimate
 from harness.campaign.report.scope import scope
 from harness.campaign.sightings import KINDS
+from harness.campaign.subject import printable
 
 # An underscore inside a word and a bracket that starts no link are plain text.
 MARKUP = re.compile(r"[\\|`*~$&]|(?<![^\W_])_|_(?![^\W_])|(?<=\])[(:\[]")
@@ -51,8 +52,9 @@ def violations(rows):
 
 
 def block(text):
-    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", text))])
-    return f"{fence}text\n{text.rstrip()}\n{fence}\n"
+    escaped = re.sub(r"[&<`|]|(?<=\])\(", lambda found: f"&#{ord(found[0])};",
+                     printable(text.rstrip()))
+    return f"<pre>\n{escaped}\n</pre>\n"
 
 
 def explanations(rows):

@@ -40,11 +40,13 @@ def last_night(all_runs):
 
 
 def row_of_fall(store, name, record, night):
+    campaigns = [run["campaign"] for run in night]
     sample = falls.sample(record)
     shown = store.exhibits(name)
     stories = [story_of(path) for path in shown if story_of(path).exists()]
     return {
-        "name": name, "state": falls.state(record, night),
+        "name": name, "state": falls.state(record, campaigns),
+        "red": runs.fails(night, name, record),
         "signature": record["signature"], "kind": record["kind"],
         "former_signatures": sorted(record.get("former", ())),
         "title": wording.title(record), "headline": wording.headline(record),
@@ -160,11 +162,8 @@ def growth(history, all_runs):
 def overview(store):
     all_runs, fallen = store.runs(), store.falls()
     night = last_night(all_runs)
-    names = [run["campaign"] for run in night]
-    rows = [row_of_fall(store, name, record, names)
+    rows = [row_of_fall(store, name, record, night)
             for name, record in fallen.items()]
-    for row in rows:
-        row["red"] = runs.fails(night, row["name"], fallen[row["name"]])
     rows.sort(key=lambda row: (
         row["state"] == falls.FIXED, not row["black_box"],
         ORDER.index(row["state"]), row["name"]))

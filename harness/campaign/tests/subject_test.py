@@ -168,7 +168,7 @@ class SubjectTest(CampaignCase):
         rows = self.report()["falls"]
         self.assertEqual((rows[0]["black_box"], rows[-1]["black_box"]),
                          (True, False))
-        self.assertRegex(rows[0]["command"], "--ignore .*term_never_retreats")
+        self.assertRegex(rows[0]["command"], "--known .*term_never_retreats")
 
     def test_options_reach_the_runs(self):
         self.edit(RAFT, *FIX)
@@ -314,7 +314,7 @@ class SignatureTest(CampaignCase):
         self.assertEqual(self.states(), {IDLE: "known", GRANTED: "known"})
         command, = (row["command"] for row in self.report()["falls"]
                     if row["signature"] == GRANTED)
-        self.assertIn(f"--ignore '{IDLE}'", command)
+        self.assertIn(f"--known '{IDLE}'", command)
 
     def test_only_a_stored_trace_shows_a_regression(self):
         self.edit(RAFT, *IDLE_ALONE)

@@ -4,6 +4,7 @@
 """
 
 import contextlib
+import html
 import json
 import os
 import pathlib
@@ -23,7 +24,7 @@ from harness.support.paths import ROOT
 
 COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
 SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
-THROWN = "^no_panic: (?!crash)"
+LATE = "^(?!no_panic|no_machine_failure)"
 QUICK = *SEARCH, "--no-minimize"
 
 
@@ -79,9 +80,11 @@ class VerdictsTest(unittest.TestCase):
     def test_an_earlier_violation_confirms_no_fix(self):
         self.build("late")
         self.campaign([1], *QUICK)
-        self.build("late,apply")
-        self.assertIn("another violation ends its traces", self.campaign([1], *QUICK))
-        self.assertEqual(self.state(THROWN), "known")
+        for faults, line in (("late,early", "another violation ends its traces"),
+                             ("late,apply", "its replay crashed")):
+            self.build(faults)
+            self.assertIn(line, self.campaign([1], *QUICK))
+            self.assertEqual(self.state(LATE), "known")
 
     def test_inapplicable_actions_need_a_search_to_confirm_a_fix(self):
         self.build("late")
@@ -94,12 +97,12 @@ class VerdictsTest(unittest.TestCase):
         store.add_exhibit(name, stale.encode(), ".textproto")
         shutil.copytree(self.store, self.work / "stale")
         for faults, more, state in (("late,", (), "known"), ("none", (), "fixed"),
-                                    ("late,", ("--ignore=no_panic",), "known")):
+                                    ("late,", ("--ignore", name.partition("-")[0]), "known")):
             shutil.rmtree(self.store)
             shutil.copytree(self.work / "stale", self.store)
             self.build(faults)
             self.assertIn("actions do not apply", self.campaign([0], *QUICK, *more))
-            self.assertEqual(self.state(THROWN), state)
+            self.assertEqual(self.state(LATE), state)
 
     def test_a_violation_fails_every_night_until_it_is_acknowledged_or_fixed(self):
         self.build("late")
@@ -123,7 +126,7 @@ class VerdictsTest(unittest.TestCase):
         self.campaign([1], *SEARCH)
         (row,) = self.report()["falls"]
         opening = (self.work / "report/report.md").read_text().partition("**Tested:**")[0]
-        self.assertIn(row["story"].strip(), opening)
+        self.assertIn(row["story"].strip(), html.unescape(opening))
         self.assertIn(row["replay"], opening)
         shutil.rmtree(self.store)
         done = subprocess.run(row["replay"], shell=True, cwd=self.work, text=True,

@@ -39,13 +39,13 @@ class FromTraceTest(ExploreCase):
 
     def test_the_start_keeps_its_cut_links(self):
         # Each of the 2 timeouts, or healing.
-        found = self.explore(0, *self.start("ISOLATE node: 1", nodes=2),
+        found = self.explore(3, *self.start("ISOLATE node: 1", nodes=2),
                              *sets("timeouts=1 depth=1"))
         self.assertEqual(found["levels"], [1, 3])
 
     def test_terms_and_messages_count_from_the_start(self):
         # Each of the 5 vote requests, or each of the 2 timeouts.
-        found = self.explore(0, *self.start(*[TIMEOUT] * 5, nodes=2, jitter=1),
+        found = self.explore(3, *self.start(*[TIMEOUT] * 5, nodes=2, jitter=1),
                              *sets("timeouts=1 terms=1 in_flight=1 depth=1"))
         self.assertEqual(found["levels"], [1, 7])
 

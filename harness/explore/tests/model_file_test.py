@@ -15,7 +15,7 @@ class ModelFileTest(ExploreCase):
                          ["read answered"])
         self.assertIn("'read answered' was not reached",
                       self.raftproof(1, "explore", model).stderr)
-        self.explore(0, model, *sets("depth=2"))
+        self.explore(0, model, *sets("depth=4"))
         self.explore(3, model, "--states", 2)
 
     def test_goals_on_the_command_line_describe_its_search(self):

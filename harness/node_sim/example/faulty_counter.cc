@@ -22,7 +22,6 @@ class Counter final : public raft::StateMachine {
     if (count_ == 1 && Has("early")) throw std::runtime_error("early");
     if (count_ == 2 && Has("apply")) *nowhere_ = 1;
     while (count_ == 2 && Has("loop")) nowhere_ = nullptr;
-    if (count_ == 3 && Has("late")) throw std::runtime_error("late");
     return "";
   }
   raft::Result<std::string> Changed(
@@ -55,6 +54,10 @@ int main(int argc, char** argv) {
        .command =
            [](harness::Draw& draw) {
              return std::to_string(draw.Below(1 << 30));
+           },
+       .check =
+           [](raft::StateMachine& machine) {
+             return !Has("late") || machine.Query("") != "3";
            }},
       argc, argv);
 }
