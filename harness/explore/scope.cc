@@ -81,9 +81,8 @@ std::vector<std::string> RestrictionsOfBounds(const Model& model,
 
 std::vector<std::string> RestrictionsOfBackend(const SubjectSettings& settings,
                                                Capabilities can) {
-  std::vector<std::string> lines;
-  for (const std::string& name : settings.without)
-    lines.push_back("--without " + name);
+  std::vector<std::string> lines = settings.without;
+  for (std::string& line : lines) line.insert(0, "--without ");
   if (can.Has(Capability::kLibrary)) return lines;
   if (settings.black_box || !can.Has(Capability::kLog)) {
     lines.emplace_back("only black-box invariants were checked");

@@ -22,7 +22,9 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <system_error>
+#include <utility>
 #include <vector>
 
 #include "harness/action/crash/stack.h"
@@ -174,7 +176,7 @@ class IsolatedChild {
         mmap(nullptr, sizeof(ChildReport), PROT_READ | PROT_WRITE,
              MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     Require(memory != MAP_FAILED, "mmap");
-    report_ = new (memory) ChildReport;
+    report_ = std::construct_at(static_cast<ChildReport*>(memory));
     Require(pipe2(pipe_.data(), O_CLOEXEC) == 0, "pipe");
     // A child that dies cannot remove its temporary files.
     std::string folder =

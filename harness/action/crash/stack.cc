@@ -54,6 +54,7 @@ std::string Addr2Line(const std::string& file, uintptr_t offset) {
       "llvm-addr2line \"$@\"",
       quoted, offset);
   std::string text;
+  // NOLINTNEXTLINE(bugprone-command-processor): the one path in it is quoted.
   if (std::FILE* const pipe = popen(command.c_str(), "re")) {
     for (int c = 0; (c = std::fgetc(pipe)) != EOF;)
       text += static_cast<char>(c);

@@ -14,7 +14,6 @@ from collections.abc import Callable, Iterator
 from harness.campaign import (
     begin,
     called,
-    falls,
     finish,
     firsts,
     records,
