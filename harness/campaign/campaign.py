@@ -116,8 +116,8 @@ class Campaign:
     def slices_of(self, engine):
         """How many of its slices make a round. If little time is unreserved,
         they are shorter, so that every engine still gets a turn."""
-        if engine.starts_slowly:
-            return len(self.engines)
+        if engine.starts_slowly and not engine.floor_only:
+            return sum(not one.floor_only for one in self.engines.values())
         unreserved = 1 - sum(self.shares.reserved.values())
         if engine.reserved or unreserved >= 0.5:
             return self.round_slices

@@ -38,6 +38,7 @@ from harness.campaign.subject import SubjectProgram, one_line, printable
 FATAL = {"no_panic", "no_hang"}
 # A slice starts the adapter 3 times, twice to check that it is deterministic.
 SLICE_IN_STARTS = 30
+SLICE_SECONDS_MIN = 5
 TRANSCRIPT_BYTES_MAX = 2**20  # The end of a longer transcript is kept.
 
 
@@ -58,7 +59,8 @@ class Search:
         self.skips_known = skips_known and not program.is_040
         self.is_broken = False  # The adapter's results cannot be trusted.
         self.began = time.time()
-        self.slice_seconds = max(1, round(SLICE_IN_STARTS * program.start_seconds()))
+        self.slice_seconds = max(SLICE_SECONDS_MIN, SLICE_IN_STARTS * program.start_seconds())
+        self.met_fatal = False  # A violation that no slice can skip.
 
     def ignored(self) -> list[str]:
         """The signatures that the next slice ignores: those that this version
@@ -113,6 +115,9 @@ class SubjectEngine(Engine):
         for signature in self.search.ignored():
             options += "--known" if program.has_known else "--ignore", signature
         self.slices[folder] = self.make([*SUBJECT_PLACEHOLDER.split(), *options])
+        # The next slice skips a new violation, so this one need not repeat it.
+        if self.search.skips_known and not self.search.met_fatal and not self.row:
+            options.append("--until-violation")
         return self.make([*program.subject_options(), *options]).command(budget, folder)
 
     def outcome(self, budget: Budget, folder: pathlib.Path,
@@ -132,6 +137,7 @@ class SubjectEngine(Engine):
         if outcome.died:
             return outcome
         for violation in outcome.falls:
+            self.search.met_fatal |= invariant_of(violation.signature) in FATAL
             violation.evidence = printable(violation.evidence)
             violation.signature = occurrences.numbered(
                 violation.signature, self.search.store.falls())

@@ -113,7 +113,7 @@ class SubjectTest(CampaignCase):
     def test_the_adapter_is_seldom_started(self):
         self.edit(RAFT, *FIX)
         slow = "--subject", f"sleep 1; {COMMAND}"
-        self.campaign(0, *slow, "--seed=1", "--jobs=1", "--runs=40", "--for=9m", "--steps=50")
+        self.campaign(0, *slow, "--seed=1", "--jobs=1", "--runs=40", "--for=10m", "--steps=50")
         self.assertLessEqual(len((self.work / "started").read_text()), 12)
 
     def test_the_summary_and_the_report_name_what_was_left_out(self):
