@@ -178,7 +178,7 @@ class NodeSearchTest(Engines, Case):
         # No election ends at this depth.
         merged = self.search([3], *words, "--node-states=merged")
         every = self.search([3], *words, "--node-states=every", "--set=partial_order=0")
-        self.assertEqual((merged["waiting"], every["waiting"]), (0, 0))
+        self.assertEqual({merged["reason"], every["reason"]}, {"no node ever led; raise depth"})
         self.assertLess(2 * merged["states"], every["states"])
         self.assertEqual((self.folder / "merged").read_text(), (self.folder / "every").read_text())
 

@@ -26,7 +26,7 @@ LIBRARIES = {
     "zlib.h": ("zlib1g-dev", "-lz"),
 }
 LIBC = ("arpa/", "linux/", "netinet/", "sys/", "dirent.h", "fcntl.h", "poll.h",
-        "pthread.h", "strings.h", "unistd.h")
+        "pthread.h", "strings.h", "unistd.h", "dlfcn.h", "execinfo.h", "link.h")
 
 
 def build(folder, flags):

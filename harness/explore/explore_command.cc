@@ -56,14 +56,14 @@ int Refuse(const std::string& why) {
 }
 
 // How to go on with what is unfinished.
-void ShowCheckpoint(const Options& options, const Exploration& found) {
+void ShowCheckpoint(const Options& options, const Exploration& found,
+                    bool complete) {
   const std::string& path = options.explore.checkpoint;
   if (!found.checkpoint_failed.empty()) {
     fmt::print(stderr, "raftproof explore: --checkpoint: {}\n",
                found.checkpoint_failed);
   } else if (!options.json && !path.empty() &&
-             found.end == Exploration::End::kUndecided &&
-             found.counts.waiting != 0) {
+             found.end == Exploration::End::kUndecided && !complete) {
     fmt::print("to continue, repeat the command with --resume {}\n", path);
   }
 }
@@ -140,7 +140,7 @@ int Finish(const Options& options, const CountedModel& counted,
         FaultModelNote(explore_report::SetupForFaultModel(model, found));
     if (!note.empty()) fmt::print("\n{}\n", Wrapped(note, TerminalWidth()));
   }
-  ShowCheckpoint(options, found);
+  ShowCheckpoint(options, found, complete);
   if (complete && found.counts.beyond == 0 && found.counts.transitions == 0 &&
       drawn == nullptr) {
     return Refuse(
