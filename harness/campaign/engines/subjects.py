@@ -92,7 +92,7 @@ class SubjectEngine(Engine):
         self.slices: dict[pathlib.Path, Engine] = {}
         self.row = table.command_rows().get(name)
         self.backend = "" if self.row else "subject"
-        self.shortest_seconds = search.slice_seconds
+        self.shortest_seconds = round(search.slice_seconds)
         self.gave_up = False
         self.guide = None
         if self.row:
