@@ -5,6 +5,7 @@ import pathlib
 from typing import Any
 
 from harness.campaign import falls, goals, occurrences, runs
+from harness.campaign.engines.strategies import CORE, NODE
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.store import Store
 from harness.support.stored_traces import field, is_of_the_node
@@ -63,11 +64,14 @@ def status_of(store: Store, program: Any, engines: Record, name: str, record: Re
     return status
 
 
-def backend_of(store: Store, name: str) -> str:
+def text_of_traces(store: Store, name: str) -> str:
+    return "\n".join(path.read_text(errors="replace") for path in store.exhibits(name))
+
+
+def backend_of(store: Store, traces: str) -> str:
     if store.subject():
         return "subject"
-    traces = (path.read_text(errors="replace") for path in store.exhibits(name))
-    return "node" if any(map(is_of_the_node, traces)) else "core"
+    return NODE if is_of_the_node(traces) else CORE
 
 
 def confirm(store: Store, campaign: Any, statuses: dict[str, Status]) -> None:
@@ -83,10 +87,10 @@ def confirm(store: Store, campaign: Any, statuses: dict[str, Status]) -> None:
         if statuses.get(name) is not Status.INAPPLICABLE or name in campaign.fallen:
             continue
         signature = occurrences.reported(record["signature"])
-        traces = "".join(path.read_text(errors="replace") for path in store.exhibits(name))
+        traces = text_of_traces(store, name)
         lacks_faults = any(f'without: "{one.split()[1]}"' not in traces
                            for one in ignored if one.startswith("--without "))
-        if (is_sound and not lacks_faults and backend_of(store, name) in run["backends"]
+        if (is_sound and not lacks_faults and backend_of(store, traces) in run["backends"]
                 and not {signature, signature.partition(":")[0]} & set(ignored)):
             store.add_fall(falls.replayed(record, campaign.build, campaign.now(), False))
             campaign.watch.say(f"{name}: does not reproduce, and the search did not find it")

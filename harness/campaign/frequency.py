@@ -10,7 +10,7 @@ from typing import Any
 
 from harness.campaign import falls
 from harness.campaign.engines.strategies import NODE, drive_of
-from harness.campaign.fixes import backend_of
+from harness.campaign.fixes import backend_of, text_of_traces
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.store import Store
 from harness.support.stored_traces import field
@@ -33,9 +33,10 @@ def p_value(before: int, after: int, runs: int) -> float:
 def options_for(store: Store, name: str, given: Sequence[str]) -> tuple[str, ...]:
     """The options of `run` with which the violation can occur."""
     options = list(given)
-    if backend_of(store, name) == NODE and not drive_of(given):
+    traces = text_of_traces(store, name)
+    if backend_of(store, traces) == NODE and not drive_of(given):
         options += "--set", f"drive={NODE}"
-    if any(field(path.read_text(errors="replace"), "isolation_ms") for path in store.exhibits(name)):
+    if field(traces, "isolation_ms"):
         options.append("--isolate")
     return tuple(options)
 

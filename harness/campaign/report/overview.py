@@ -173,7 +173,7 @@ def overview(store):
     died = [name for name, row in engines.items() if row["died"]]
     seen, coverage = store.seen(), store.coverage()
     measured, settings = store.measured(), store.settings()
-    store.read_all(guides.FOLDER)
+    store.read_all(guides.FOLDER)  # Only to notice a damaged one.
     damaged = store.damaged.union(
         store.damaged_since(night[0]["began"] if night else 0),
         *(run.get("damaged", ()) for run in night))
