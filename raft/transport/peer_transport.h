@@ -81,6 +81,13 @@ class PeerTransport : public Transport {
   }
   // The node keeps its messages within these. A wrapper forwards this call.
   virtual TransportLimits limits() const { return {}; }
+  // Returns a count that grows while the bytes of an incomplete append, or of a
+  // snapshot, arrive from `id`. Followers report it, so that a leader can tell
+  // a slow link from one that hangs. Returns nothing if the transport cannot
+  // count. It never waits. A wrapper forwards this call.
+  virtual std::optional<uint64_t> BulkBytesFrom(NodeId /*id*/) const {
+    return std::nullopt;
+  }
 };
 
 }  // namespace raft

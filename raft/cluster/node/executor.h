@@ -62,6 +62,9 @@ class Executor {
   virtual std::chrono::nanoseconds Now() = 0;
   // Returns 64 bits that differ between nodes and between restarts.
   virtual uint64_t Random() = 0;
+  // Precedes a blocking wait for a worker. An executor without threads runs its
+  // other workers until `done` is true. The default leaves the caller to block.
+  virtual void RunUntil(const std::function<bool()>& /*done*/) {}
 };
 
 // Returns the default executor: a thread for each queue and timer, the time

@@ -35,6 +35,8 @@ struct Problems {
   bool sick_disk = false;      // It is stalled or nearly full.
   bool stalled_apply = false;  // Not reported beside a sick disk.
   bool snapshot_loop = false;  // A peer needs one snapshot after another.
+  // As leader, it cannot replicate its entries, or lately could not.
+  bool stalled_replication = false;
 };
 
 // What anybody may know of a node at any time; a little behind.

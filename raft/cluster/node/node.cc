@@ -21,7 +21,11 @@ class Mailbox {
     value_ = std::move(value);
     came_.notify_all();
   }
-  T Take() {
+  T Take(Executor& executor) {
+    executor.RunUntil([this] {
+      const std::lock_guard lock(mutex_);
+      return value_.has_value();
+    });
     std::unique_lock lock(mutex_);
     came_.wait(lock, [this] { return value_.has_value(); });
     return std::move(*value_);
@@ -187,7 +191,7 @@ Answer Node::Wait(const std::function<void(Done)>& begin) {
   RunOutsideAnswers([&] {
     begin([mailbox](Answer&& answer) { mailbox->Put(std::move(answer)); });
   });
-  return mailbox->Take();
+  return mailbox->Take(*options_.executor);
 }
 
 void Node::Propose(Payload command, uint64_t ticks, Done done) {
@@ -296,7 +300,7 @@ Result<Status> Node::GetStatus() {
   const bool posted =
       loop_thread_.Post([this, mailbox] { mailbox->Put(loop_->GetStatus()); });
   if (!posted) return raft::Fail(ErrorCode::kStopped);
-  return mailbox->Take();
+  return mailbox->Take(*options_.executor);
 }
 
 void Node::Tick() {

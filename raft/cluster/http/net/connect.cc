@@ -202,6 +202,9 @@ class Connecting : public std::enable_shared_from_this<Connecting> {
 
 void Connect(Loop& loop, const Address& address, std::shared_ptr<Tls> tls,
              Milliseconds limit, OnConnected done) {
+  if (loop.queue() != nullptr) {
+    return loop.queue()->Connect(address, limit, std::move(done));
+  }
   auto connecting = std::make_shared<Connecting>(loop, address, std::move(tls),
                                                  limit, std::move(done));
   // It lives and ends on the loop's thread, whoever calls.

@@ -114,6 +114,12 @@ Result<std::unique_ptr<Listener>> Listener::Open(Loop& loop,
                                                  uint16_t port,
                                                  std::shared_ptr<Tls> tls,
                                                  OnAccepted on_accepted) {
+  if (loop.queue() != nullptr) {
+    auto opened = loop.queue()->Listen({tls != nullptr, host, port},
+                                       std::move(on_accepted));
+    if (!opened) return std::unexpected(std::move(opened.error()));
+    return std::unique_ptr<Listener>(new Listener(*std::move(opened)));
+  }
   const auto text =
       fmt::format("listening on {}", HostAndPort({.host = host, .port = port}));
   const auto addresses = AddressesOf(host);
@@ -148,13 +154,15 @@ Listener::Listener(std::vector<std::shared_ptr<State>> states)
 Listener::~Listener() { Close(); }
 
 bool Listener::IsLoopbackOnly() const {
-  return std::ranges::all_of(
-      states_, [](const auto& state) { return state->is_loopback; });
+  return !states_.empty() &&
+         std::ranges::all_of(
+             states_, [](const auto& state) { return state->is_loopback; });
 }
 
 void Listener::Close() {
   // Closed on the loop's thread, it may be destroyed on another one.
   if (std::exchange(closed_, true)) return;
+  of_network_.reset();
   for (const auto& state : states_) {
     error_code ignored;
     state->pause.Cancel();

@@ -13,7 +13,19 @@ namespace raft::http {
 
 namespace asio = boost::asio;
 
+std::chrono::steady_clock::time_point LoopDoor::Now() const {
+  if (network_ == nullptr) return std::chrono::steady_clock::now();
+  return std::chrono::steady_clock::time_point(network_->Now());
+}
+
+std::chrono::system_clock::time_point LoopDoor::Date() const {
+  if (network_ == nullptr) return std::chrono::system_clock::now();
+  return std::chrono::system_clock::time_point(
+      std::chrono::floor<std::chrono::microseconds>(network_->Now()));
+}
+
 bool LoopDoor::Post(Task task) {
+  if (queue_ != nullptr) return queue_->Post(std::move(task));
   const std::lock_guard lock(mutex_);
   if (context_ == nullptr) return false;
   asio::post(*context_, std::move(task));
@@ -54,10 +66,21 @@ Loop::Loop(std::function<void(const std::exception&)> on_exception)
   thread_id_ = thread_.get_id();
 }
 
+Loop::Loop(Network& network) : door_(std::make_shared<LoopDoor>()) {
+  door_->network_ = &network;
+  door_->queue_ = network.NewLoop();
+}
+
 Loop::~Loop() { Stop(); }
+
+asio::io_context& Loop::context() {
+  RAFT_CHECK(context_ != nullptr, "a loop on a Network has no Asio context");
+  return *context_;
+}
 
 void Loop::RunAndWait(const std::function<void()>& task) {
   if (IsCurrent()) return task();
+  if (queue() != nullptr) return queue()->RunAndWait(task);
   std::promise<void> done;
   const auto run = [&] {
     try {
@@ -74,11 +97,13 @@ void Loop::RunAndWait(const std::function<void()>& task) {
 }
 
 bool Loop::IsCurrent() const {
+  if (queue() != nullptr) return queue()->IsCurrent();
   return std::this_thread::get_id() == thread_id_;
 }
 
 void Loop::Stop() {
   RAFT_CHECK(!IsCurrent(), "Loop::Stop called on the loop thread");
+  if (queue() != nullptr) return queue()->Stop();
   const std::lock_guard lock(stopping_);
   {
     const std::lock_guard door_lock(door_->mutex_);
@@ -97,13 +122,20 @@ struct Timer::State {
   uint64_t count = 0;  // Of Set: an older callback has nothing to say.
 };
 
-Timer::Timer(Loop& loop) : state_(std::make_shared<State>(loop.context())) {}
+Timer::Timer(Loop& loop) {
+  if (loop.queue() != nullptr) {
+    of_network_ = loop.queue()->NewTimer();
+  } else {
+    state_ = std::make_shared<State>(loop.context());
+  }
+}
 
 Timer::~Timer() { Cancel(); }
 
 void Timer::Set(Milliseconds delay, Task task) {
   RAFT_CHECK(task != nullptr, "a timer of {} ms has an empty task",
              delay.count());
+  if (of_network_ != nullptr) return of_network_->Set(delay, std::move(task));
   state_->task = std::move(task);
   state_->timer.expires_after(delay);
   state_->timer.async_wait(
@@ -114,6 +146,7 @@ void Timer::Set(Milliseconds delay, Task task) {
 }
 
 void Timer::Cancel() {
+  if (of_network_ != nullptr) return of_network_->Cancel();
   state_->task = nullptr;
   ++state_->count;
   state_->timer.cancel();

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "raft/base/move_only_function.h"
+#include "raft/cluster/http/net/network.h"
 
 namespace boost::asio {
 class io_context;
@@ -25,11 +26,17 @@ class LoopDoor {
  public:
   // False if the loop has stopped; the task was dropped then.
   bool Post(Task task);
+  // The loop's monotonic clock, and its date.
+  std::chrono::steady_clock::time_point Now() const;
+  std::chrono::system_clock::time_point Date() const;
 
  private:
   friend class Loop;
   std::mutex mutex_;
   boost::asio::io_context* context_ = nullptr;  // Null: closed.
+  // With a Network, these replace the context.
+  Network* network_ = nullptr;
+  std::unique_ptr<Network::Queue> queue_;
 };
 
 // One thread runs everything that is posted and every callback of the sockets
@@ -43,6 +50,8 @@ class Loop {
   // Passes such an exception to `on_exception`, on the thread, and goes on. A
   // Panic still ends the process.
   explicit Loop(std::function<void(const std::exception&)> on_exception);
+  // Runs on `network` instead of a thread and the operating system's sockets.
+  explicit Loop(Network& network);
   // Stops first.
   ~Loop();
 
@@ -60,8 +69,12 @@ class Loop {
   void Stop();
 
   const std::shared_ptr<LoopDoor>& door() const { return door_; }
-  // For those who make sockets.
-  boost::asio::io_context& context() { return *context_; }
+  std::chrono::steady_clock::time_point Now() const { return door_->Now(); }
+  // For those who make sockets. REQUIRES: the loop has no Network.
+  boost::asio::io_context& context();
+  // Both are null without a Network.
+  Network* network() const { return door_->network_; }
+  Network::Queue* queue() const { return door_->queue_.get(); }
 
  private:
   std::unique_ptr<boost::asio::io_context> context_;
@@ -86,7 +99,9 @@ class Timer {
 
  private:
   struct State;
+  // One of these is null.
   std::shared_ptr<State> state_;
+  std::unique_ptr<Network::OneShotTimer> of_network_;
 };
 
 }  // namespace raft::http

@@ -98,9 +98,12 @@ class Listener {
  private:
   struct State;
   explicit Listener(std::vector<std::shared_ptr<State>> states);
+  explicit Listener(std::unique_ptr<Network::Port> port)
+      : port_(port->number()), of_network_(std::move(port)) {}
   std::vector<std::shared_ptr<State>> states_;  // One for each address.
   uint16_t port_;
   bool closed_ = false;
+  std::unique_ptr<Network::Port> of_network_;  // Replaces `states_`.
 };
 
 }  // namespace raft::http

@@ -4,7 +4,6 @@
 #include <map>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -159,12 +158,12 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
         ClientOptions{.tls = options_.tls,
                       .progress = options_.times.progress,
                       .answer_bytes_max = kApplicationBytesMax});
-    calls_.insert(client);
+    calls_[++last_call_] = client;
     client->Call(ApplicationRequest(options_, id, body), {}, patience,
-                 [this, weak = std::weak_ptr(client),
+                 [this, number = last_call_,
                   done = std::move(done)](Result<Response> response) mutable {
-                   const std::shared_ptr<Client> used = weak.lock();
-                   calls_.erase(used);
+                   const std::shared_ptr<Client> used =
+                       std::move(calls_.extract(number).mapped());
                    if (!response && !used->has_sent()) {
                      response.error().code = ErrorCode::kUnavailable;
                    }
@@ -193,6 +192,9 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   struct Running {
     Running(State& state, Receiver& receiver)
         : context{state.loop_, state.options_, receiver},
+          decoding(state.loop_.network() == nullptr
+                       ? Loop()
+                       : Loop(*state.loop_.network())),
           posts(
               state.loop_, decoding, state.options_, state.members_, receiver,
               [&state](NodeId from, size_t bytes) {
@@ -205,6 +207,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
               [&state](StreamWish wish, std::unique_ptr<OpenAnswer> answer) {
                 state.Attach(wish, std::move(answer));
               }),
+          probes(state.loop_),
           calls(state.options_, state.members_),
           routes(state.server_options_.tls, state.members_,
                  state.options_.logger) {
@@ -269,7 +272,8 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   // The loop's.
   bool ended_ = false;
   std::optional<Timer> expiry_;  // Of `introduced_`.
-  std::set<std::shared_ptr<Client>> calls_;
+  uint64_t last_call_ = 0;
+  std::map<uint64_t, std::shared_ptr<Client>> calls_;
   std::map<NodeId, std::unique_ptr<Peer>> peers_;
 };
 

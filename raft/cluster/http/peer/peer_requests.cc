@@ -18,8 +18,10 @@ namespace {
 constexpr size_t kLongBytes = 1 << 20;
 
 // RFC 3339, in UTC, with nanoseconds.
-std::string Now() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
+std::string Now(const Loop* loop) {
+  const auto date =
+      loop == nullptr ? std::chrono::system_clock::now() : loop->door()->Date();
+  const auto now = date.time_since_epoch();
   const auto seconds = std::chrono::floor<std::chrono::seconds>(now);
   const auto rest =
       std::chrono::duration_cast<std::chrono::nanoseconds>(now - seconds);
@@ -140,9 +142,10 @@ void WantedStreams::Handle(Request&& request, Answer answer) {
 }
 
 void Probes::Handle(Request&&, Answer answer) {
-  answer.Send({.status = 200,
-               .headers = {{"Content-Type", "application/json"}},
-               .body = fmt::format("{{\"OK\":true,\"Now\":\"{}\"}}\n", Now())});
+  answer.Send(
+      {.status = 200,
+       .headers = {{"Content-Type", "application/json"}},
+       .body = fmt::format("{{\"OK\":true,\"Now\":\"{}\"}}\n", Now(loop_))});
 }
 
 }  // namespace raft::http

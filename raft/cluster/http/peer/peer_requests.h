@@ -87,9 +87,16 @@ class WantedStreams : public Handler {
 // GET /raft/probing: anybody asks whether this node is there.
 class Probes : public Handler {
  public:
+  Probes() = default;
+  // Responds with the date of `loop`, which outlives it.
+  explicit Probes(const Loop& loop) : loop_(&loop) {}
+
   std::optional<Response> Refuse(const Request&) override { return {}; }
   uint64_t BodyBytesMax(const Request&) override { return 0; }
   void Handle(Request&& request, Answer answer) override;
+
+ private:
+  const Loop* loop_ = nullptr;
 };
 
 }  // namespace raft::http

@@ -19,10 +19,10 @@ void Prober::Probe() {
   request.target = kProbingPath;
   client_.Call(
       std::move(request), {}, context_.options.times.progress,
-      [this, begun = Clock::now()](const Result<Response>& answer) {
+      [this, begun = context_.loop.Now()](const Result<Response>& answer) {
         round_trip_.reset();
         if (answer && answer->status == 200) {
-          const Clock::duration took = Clock::now() - begun;
+          const Clock::duration took = context_.loop.Now() - begun;
           round_trip_ =
               std::chrono::duration_cast<std::chrono::microseconds>(took);
           round_trips_->Add(took);

@@ -52,7 +52,7 @@ void Connection::Begin(Connections& waiting, Connections& busy,
   holders_ = &holders;
   in_ = &waiting;
   place_ = waiting.insert(waiting.end(), shared_from_this());
-  end_ = Clock::now() + limits_.head;
+  end_ = door_->Now() + limits_.head;
   socket_->Open(limits_.head, [self = shared_from_this()](Result<void> opened) {
     if (!opened || self->waiting_ == nullptr) return self->Close();
     self->certificate_ = self->socket_->PeerCertificate();
@@ -100,7 +100,7 @@ void Connection::Hold(size_t bytes, bool of_request) {
   auto& all = holders_->connections;
   if (held_ == 0 && bytes != 0) {
     all.push_back(this);
-    held_since_ = Clock::now();
+    held_since_ = door_->Now();
   }
   if (held_ != 0 && bytes == 0) all.erase(std::ranges::find(all, this));
   if (std::exchange(holds_request_, of_request))
@@ -124,7 +124,7 @@ bool Connection::MakeRoom(bool optional) {
         *std::ranges::find_if(all, [too_many](const Connection* one) {
           return !one->handled_ && (too_many || one->holds_request_);
         });
-    if (oldest == this || Clock::now() <= oldest->held_since_ + limits_.head) {
+    if (oldest == this || door_->Now() <= oldest->held_since_ + limits_.head) {
       return !optional;
     }
     oldest->Shed();
@@ -145,7 +145,7 @@ void Connection::Shed() {
 
 Milliseconds Connection::LeftUntilEnd() const {
   const auto left =
-      std::chrono::duration_cast<Milliseconds>(end_ - Clock::now());
+      std::chrono::duration_cast<Milliseconds>(end_ - door_->Now());
   return std::max(left, Milliseconds(0));
 }
 
@@ -169,8 +169,8 @@ void Connection::HasRead(const Result<std::string_view>& bytes) {
   // The request was shed during this read; the response is being written.
   if (phase_ == Phase::kAnswering) return;
   if (!bytes || bytes->empty()) return Close();
-  if (lingers()) return Clock::now() < end_ ? Read() : Close();
-  if (!parser_.begun()) end_ = Clock::now() + limits_.head;
+  if (lingers()) return door_->Now() < end_ ? Read() : Close();
+  if (!parser_.begun()) end_ = door_->Now() + limits_.head;
   if (!parser_.Put(*bytes)) {
     return RefuseAndClose(
         Malformed(parser_.error_status(), limits_.head_bytes_max));
@@ -280,7 +280,7 @@ void Connection::Write(Response response, bool keep_alive) {
   keep_alive &= !SameWord(response.headers.Get("Connection"), "close");
   std::vector<Piece> pieces(2);
   pieces[0].text = DatedHeadOf(response, response.body.size(), keep_alive,
-                               parser_.is_http10());
+                               parser_.is_http10(), door_->Date());
   if (!head_only_) pieces[1].text = std::move(response.body);
   socket_->Write(std::move(pieces), limits_.progress,
                  [self = shared_from_this(), keep_alive](Result<void> written) {
@@ -296,7 +296,7 @@ void Connection::NextRequest() {
   answered_ = true;
   head_taken_ = false;
   head_only_ = false;
-  end_ = Clock::now() + limits_.head;
+  end_ = door_->Now() + limits_.head;
   if (!parser_.Next()) {
     return RefuseAndClose(
         Malformed(parser_.error_status(), limits_.head_bytes_max));
@@ -311,7 +311,7 @@ void Connection::Linger() {
   phase_ = Phase::kLingering;
   Hold(0);
   socket_->EndWriting();
-  end_ = Clock::now() + limits_.linger;
+  end_ = door_->Now() + limits_.linger;
   MoveTo(*waiting_);
   Read();
 }
@@ -323,7 +323,7 @@ bool Connection::BeginOpen(Response head, uint64_t bytes) {
   const bool http10 = parser_.is_http10();
   AddCacheControl(head);
   std::string text = DatedHeadOf(head, http10 ? bytes : kEndless,
-                                 !http10 && !head_only_, http10);
+                                 !http10 && !head_only_, http10, door_->Date());
   if (head_only_) {
     WriteOpen({{std::move(text), {}}},
               [self = shared_from_this()](const Result<void>& written) {

@@ -42,12 +42,12 @@ bool IsBare(unsigned status) {
 }
 
 // The Date field (RFC 9110 §5.6.7), which is formatted once a second.
-std::string_view DateField() {
+std::string_view DateField(std::chrono::system_clock::time_point date) {
   constexpr std::string_view kDays = "SunMonTueWedThuFriSat";
   constexpr std::string_view kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
   thread_local std::time_t formatted = -1;
   thread_local std::string field;
-  const std::time_t now = std::time(nullptr);
+  const std::time_t now = std::chrono::system_clock::to_time_t(date);
   if (std::exchange(formatted, now) == now) return field;
   std::tm utc{};
   gmtime_r(&now, &utc);
@@ -153,7 +153,14 @@ std::string HeadOf(const Response& response, uint64_t length, bool keep_alive) {
 
 std::string DatedHeadOf(const Response& response, uint64_t length,
                         bool keep_alive, bool http10) {
-  return ResponseHead(response, length, keep_alive, http10, DateField());
+  return DatedHeadOf(response, length, keep_alive, http10,
+                     std::chrono::system_clock::now());
+}
+
+std::string DatedHeadOf(const Response& response, uint64_t length,
+                        bool keep_alive, bool http10,
+                        std::chrono::system_clock::time_point date) {
+  return ResponseHead(response, length, keep_alive, http10, DateField(date));
 }
 
 }  // namespace raft::http

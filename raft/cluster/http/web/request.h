@@ -1,6 +1,7 @@
 // What HTTP says: requests, answers and their headers, as plain data.
 #pragma once
 
+#include <chrono>
 #include <memory>
 #include <optional>
 #include <string>
@@ -83,5 +84,8 @@ std::string HeadOf(const Response& response, uint64_t length, bool keep_alive);
 // the connection stays open, and gets an endless body without chunks.
 std::string DatedHeadOf(const Response& response, uint64_t length,
                         bool keep_alive, bool http10);
+std::string DatedHeadOf(const Response& response, uint64_t length,
+                        bool keep_alive, bool http10,
+                        std::chrono::system_clock::time_point date);
 
 }  // namespace raft::http

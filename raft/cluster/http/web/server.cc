@@ -69,7 +69,7 @@ struct Server::State {
 
 Result<std::unique_ptr<Server>> Server::Open(Loop& loop, Handler& handler,
                                              ServerOptions options) {
-  const size_t files = ConnectionsMax();
+  const size_t files = loop.network() == nullptr ? ConnectionsMax() : SIZE_MAX;
   options.limits.connections_max =
       std::min(options.limits.connections_max, files - TurnedAwayMax(files));
   RAFT_CHECK(options.limits.connections_max > 0,

@@ -14,8 +14,6 @@ using raft::http::Address;
 using raft::http::IsLoopback;
 using raft::http::IsWildcard;
 
-// Each peer has six.
-constexpr size_t kPeerConnectionsMax = 100;
 // For both kinds of peer connections, the log, and clients that read a 503.
 constexpr size_t kReservedFiles = 384;
 constexpr size_t kClientsBytesMax = 128 << 20;

@@ -12,6 +12,9 @@
 
 namespace kv {
 
+// Each peer has six.
+inline constexpr size_t kPeerConnectionsMax = 100;
+
 // The member's peer URL in --cluster. REQUIRES: ParseFlags returned `flags`.
 raft::http::Address OwnPeerAddress(const Flags& flags);
 

@@ -32,7 +32,7 @@ raft::Result<void> Peers::SetMember(raft::NodeId id, std::string_view address) {
 
 void Peers::RemoveMember(raft::NodeId id) {
   const std::lock_guard lock(mutex_);
-  leaving_.try_emplace(id, Clock::now());
+  leaving_.try_emplace(id, now_());
   fallback_.Remove(id);
 }
 
@@ -41,7 +41,7 @@ void Peers::RemoveMember(raft::NodeId id) {
 void Peers::Joined(raft::NodeId id, const std::string& address) {
   {
     const std::lock_guard lock(mutex_);
-    if (!fallback_.Record(id, address, Clock::now())) return;
+    if (!fallback_.Record(id, address, now_())) return;
   }
   (void)SetMember(id, address);
 }

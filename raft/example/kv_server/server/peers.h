@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -30,8 +31,10 @@ class Peers : public raft::PeerTransport, public Roster {
 
   // `addresses` are those with which the server begins.
   Peers(raft::PeerTransport& transport,
-        std::map<raft::NodeId, std::string> addresses)
+        std::map<raft::NodeId, std::string> addresses,
+        std::function<Clock::time_point()> now = Clock::now)
       : transport_(transport),
+        now_(std::move(now)),
         addresses_(addresses),
         fallback_(std::move(addresses)) {}
 
@@ -45,6 +48,9 @@ class Peers : public raft::PeerTransport, public Roster {
     return transport_.CarryIdentity(gate);
   }
   raft::TransportLimits limits() const override { return transport_.limits(); }
+  std::optional<uint64_t> BulkBytesFrom(raft::NodeId id) const override {
+    return transport_.BulkBytesFrom(id);
+  }
 
   void Joined(raft::NodeId id, const std::string& address) override;
   void Left(raft::NodeId id) override;
@@ -58,6 +64,7 @@ class Peers : public raft::PeerTransport, public Roster {
 
  private:
   raft::PeerTransport& transport_;
+  const std::function<Clock::time_point()> now_;
   std::mutex mutex_;
   bool started_ = false;                           // Under mutex_, as the next.
   std::map<raft::NodeId, std::string> addresses_;  // Of who was not set yet.

@@ -94,9 +94,8 @@ raft::http::Response BackupHead(const raft::EntryId& place) {
 
 }  // namespace
 
-BackupSender::BackupSender(raft::http::Loop& loop)
-    : loop_(loop),
-      worker_(raft::ThreadExecutor(), "kv-backup", [] {}, nullptr) {}
+BackupSender::BackupSender(raft::http::Loop& loop, raft::Executor& executor)
+    : loop_(loop), worker_(executor, "kv-backup", [] {}, nullptr) {}
 
 void BackupSender::Send(raft::PictureAt state,
                         std::shared_ptr<raft::http::Answer> answer) {

@@ -16,7 +16,7 @@ namespace kv {
 class BackupSender {
  public:
   // `loop` is that of the clients' server, and outlives this object.
-  explicit BackupSender(raft::http::Loop& loop);
+  BackupSender(raft::http::Loop& loop, raft::Executor& executor);
   ~BackupSender() { Stop(); }
   BackupSender(const BackupSender&) = delete;
   BackupSender& operator=(const BackupSender&) = delete;

@@ -22,7 +22,7 @@ void LongReads::Close() {
 void LongReads::StartWaiting() {
   for (; !waiting_.empty(); waiting_.pop_front()) {
     const Read& read = waiting_.front();
-    if (closed_ || Clock::now() > read.deadline) {
+    if (closed_ || clock_.Now() > read.deadline) {
       read.refuse();
       continue;
     }

@@ -7,6 +7,8 @@
 #include <deque>
 #include <functional>
 
+#include "raft/cluster/http/net/loop.h"
+
 namespace kv {
 
 // Single-threaded.
@@ -22,7 +24,8 @@ class LongReads {
   };
 
   // A longer read runs alone.
-  explicit LongReads(uint64_t bytes_max) : bytes_max_(bytes_max) {}
+  LongReads(const raft::http::Loop& clock, uint64_t bytes_max)
+      : clock_(clock), bytes_max_(bytes_max) {}
 
   // Starts `read` once the earlier ones leave room for it.
   void Add(Read read);
@@ -34,6 +37,7 @@ class LongReads {
  private:
   void StartWaiting();
 
+  const raft::http::Loop& clock_;
   const uint64_t bytes_max_;
   uint64_t bytes_ = 0;  // Of the started reads.
   std::deque<Read> waiting_;

@@ -5,7 +5,6 @@
 
 #include <cinttypes>
 #include <cstdio>
-#include <random>
 #include <utility>
 
 #include "raft/base/byte_string.h"
@@ -31,11 +30,6 @@ constexpr uint64_t kAddressBytesMax = 4096;
 // of the quorum, is reached a moment later: a change is not refused at once.
 constexpr int kLooksMax = 10;
 constexpr raft::http::Milliseconds kBetweenLooks{150};
-
-uint64_t Drawn() {
-  std::random_device random;
-  return uint64_t{random()} << 32 | random();
-}
 
 // How much memory this process has.
 uint64_t ResidentBytes() {
@@ -89,7 +83,7 @@ Service::Service(ServiceOptions options, raft::Node& node,
       transport_(transport),
       counters_(counters),
       loop_(loop),
-      number_(Drawn()) {
+      number_(options_.executor->Random()) {
   transport_.ServeMembers([this](std::string bytes, raft::http::Answer answer) {
     loop_.Post(
         [this, bytes = std::move(bytes), answer = std::move(answer)]() mutable {
@@ -266,7 +260,8 @@ raft::Result<Report> Service::GetReport() const {
                 .complaint = glance.complaint,
                 .members = {},
                 .peers = transport_.Status(),
-                .memory_bytes = ResidentBytes(),
+                .memory_bytes = options_.memory_bytes ? options_.memory_bytes()
+                                                      : ResidentBytes(),
                 .node = glance};
   AddStorageTo(report);
   return report;

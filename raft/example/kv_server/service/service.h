@@ -46,6 +46,9 @@ struct ServiceOptions {
   const StateSummary* summary = nullptr;  // Machine::summary. Required.
   bool raftexample_member_routes = true;
   std::chrono::milliseconds patience{5000};  // `patience_ticks` as a duration.
+  raft::Executor* executor = &raft::ThreadExecutor();  // That of the node.
+  // Returns the size of the process. Null: the operating system is queried.
+  std::function<uint64_t()> memory_bytes = nullptr;
 };
 
 // Called on the thread of `loop`, which is its server's. Each request is asked of the node
@@ -132,11 +135,11 @@ class Service : public raft::http::Handler {
   std::atomic<uint64_t> number_;  // Makes commands unique: the next one.
   std::vector<Wish> postponed_;
   std::optional<raft::http::Timer> pause_;  // Until they are weighed again.
-  LongReads long_reads_{32 << 20};
+  LongReads long_reads_{loop_, 32 << 20};
   std::deque<std::function<void()>> long_results_;  // Each sends one.
   QuorumWatch quorum_;
-  mutable LoopWatch loop_watch_;  // Of the waits in GetReport.
-  BackupSender backups_{loop_};
+  mutable LoopWatch loop_watch_{loop_};  // Of the waits in GetReport.
+  BackupSender backups_{loop_, *options_.executor};
 };
 
 }  // namespace kv

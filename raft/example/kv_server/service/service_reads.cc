@@ -71,7 +71,7 @@ void Service::FinishRead(const Call& call, const AnswerPtr& answer,
   const uint64_t bytes = 2 * *needed;  // The result may grow meanwhile.
   long_reads_.Add(
       {.bytes = bytes,
-       .deadline = LongReads::Clock::now() + options_.patience,
+       .deadline = loop_.Now() + options_.patience,
        .start = [this, call, answer, bytes] { ReadAgain(call, answer, bytes); },
        .refuse =
            [this, answer] {
