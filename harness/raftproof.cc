@@ -106,9 +106,14 @@ int Run(int argc, char** argv) {
     return harness::node_sim::OpenNodeBackend(
         harness::node_sim::ServiceWorkloads());
   };
+  const auto open_server = [&] {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      harness::LaunchServerSimulation(argc, argv));
+  };
   const harness::BackendTable backends = {
       .standard = harness::OpenCore,
-      .by_drive = {{harness::Drive::kNode, open_node}},
+      .by_drive = {{harness::Drive::kNode, open_node},
+                   {harness::Drive::kServer, open_server}},
       .adapter = harness::subject::OpenAdapter};
   int exit_code = 0;
   harness::AddRunCommand(app, exit_code, backends);

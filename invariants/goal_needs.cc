@@ -172,6 +172,17 @@ Mechanisms NeedsOf(Milestone goal) {
       return kPeers | kNode;
     case kClockWrapped:
       return kLateClock;
+    case kStreamEnded:
+    case kSnapshotPostFailed:
+    case kSilenceNoticed:
+    case kWriteBlocked:
+    case kClientTurnedAway:
+    case kSlowClientClosed:
+      return kConnectionFaults;
+    case kSnapshotUnderLoad:
+    case kStalledLeaderYielded:
+    case kHeartbeatsPassedBulk:
+      return kSteadyLoad;
   }
   return 0;
 }

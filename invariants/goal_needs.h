@@ -73,6 +73,9 @@ inline constexpr Mechanisms kDuplicates = kOne << 42;
 inline constexpr Mechanisms kEmptyProbes = kOne << 43;
 inline constexpr Mechanisms kSnapshotLimit = kOne << 44;
 inline constexpr Mechanisms kLateClock = kOne << 45;
+// Whole servers only.
+inline constexpr Mechanisms kConnectionFaults = kOne << 46;
+inline constexpr Mechanisms kSteadyLoad = kOne << 47;
 
 }  // namespace has
 

@@ -244,6 +244,27 @@ constexpr auto kRows = std::to_array<Row>({
      "respond or keep up."},
     {"clock passed 32 bits",
      "A threaded node's clock reached 2^31 or 2^32 milliseconds."},
+    {"stream ended in good order",
+     "A peer's stream ended with a last chunk, as etcd and proxies end it."},
+    {"snapshot post failed",
+     "The HTTP transport reported a snapshot or a chunk as lost."},
+    {"silent connection closed",
+     "A server closed a connection that had carried nothing for its time "
+     "limit."},
+    {"socket buffer full",
+     "A server's write waited for room in a socket's buffer."},
+    {"client turned away", "An overloaded server responded with 503."},
+    {"slow client disconnected",
+     "A server closed the connection of a client that had stopped in "
+     "mid-request."},
+    {"caught up by snapshot under load",
+     "A member received a snapshot and caught up while clients kept writing."},
+    {"leader that cannot replicate stepped down",
+     "A leader whose large frames hung reported it, and stopped sending "
+     "heartbeats."},
+    {"heartbeats passed a long value",
+     "A value crossed a link for more than an election timeout, and the leader "
+     "stayed."},
 });
 static_assert(kRows.size() == kMilestones);
 

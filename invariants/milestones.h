@@ -114,8 +114,17 @@ enum class Milestone : uint8_t {
   kStalledMachineReported,
   kTransferRefused,
   kClockWrapped,
+  kStreamEnded,
+  kSnapshotPostFailed,
+  kSilenceNoticed,
+  kWriteBlocked,
+  kClientTurnedAway,
+  kSlowClientClosed,
+  kSnapshotUnderLoad,
+  kStalledLeaderYielded,
+  kHeartbeatsPassedBulk,
 };
-inline constexpr size_t kMilestones = 98;
+inline constexpr size_t kMilestones = 107;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

@@ -8,6 +8,7 @@
 #include "invariants/all.h"
 #include "invariants/milestones.h"
 #include "invariants/node_invariants.h"
+#include "invariants/server_invariants.h"
 #include "invariants/subject_invariants.h"
 
 namespace invariants {
@@ -141,6 +142,17 @@ void PrintNodes() {
   }
 }
 
+void PrintServers() {
+  fmt::print(
+      "\n## Whole servers\n\n"
+      "The [server simulation](server-simulation.md) checks `linearizability`, "
+      "`no_panic`, `progress`, `resources_are_bounded` and these:\n\n"
+      "| Invariant | Property |\n|---|---|\n");
+  for (const Invariant& row : ServerInvariants()) {
+    fmt::print("| `{}` | {} |\n", row.name, row.claim);
+  }
+}
+
 void PrintManual() {
   fmt::print(kIntroduction, All().size());
   const Topic last = std::ranges::max(All(), {}, &Invariant::topic).topic;
@@ -149,6 +161,7 @@ void PrintManual() {
   }
   PrintSubjects();
   PrintNodes();
+  PrintServers();
   fmt::print("{}", kSignatures);
   fmt::print(kGoals, kMilestones);
   for (size_t i = 0; i < kMilestones; ++i) {

@@ -72,10 +72,12 @@ ROOMS = {
     "harness/world": _CHECKED,
     "harness/durable": _WORLD + ["harness/flags", "raft/cluster/state_machine", "raft/cluster/node"],
     "harness/action": _WORLD,
-    # A backend uses no other, and nothing above the interpreter. Only programs,
-    # the installed APIs and harness/subject may name one: see BACKEND_USERS.
+    # A backend uses nothing above the interpreter. Only programs, the installed
+    # APIs and harness/subject may name one: see BACKEND_USERS. Servers contain
+    # nodes, and use their disks.
     "harness/backends/subject": _ACTION,
     "harness/backends/node": _ACTION + ["raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/backends/server": _ACTION + _HTTP + ["harness/backends/node", "raft/cluster/http/peer", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/trace": _ACTION + ["harness/flags"],
     "harness/launcher": [],
     "harness/subject/kits/c": [],
@@ -99,10 +101,11 @@ ROOMS = {
     "corpus/compat": _DRIVEN + _DURABLE + _HTTP + ["raft/cluster/http/peer", "raft/cluster/node", "raft/cluster/recording", "harness/conformance", "harness/node_sim", "harness/subject/kits/c"],
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
+    "harness/raftproof_server": _ACTION + ["harness/backends/server", "harness/node_sim"],
     "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
 
-BACKEND_USERS = ["harness/raftproof", "harness/node_sim", "harness/conformance", "harness/subject"]
+BACKEND_USERS = ["harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere
@@ -151,6 +154,7 @@ _FILE_ROOMS = {
     "raft/example/durable_nodes": "raft/example",
     "raft/example/one_node": "raft/example",
     "harness/raftproof": "harness",
+    "harness/raftproof_server": "harness",
 }
 
 def seen_from_above(room):

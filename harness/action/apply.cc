@@ -51,7 +51,8 @@ std::optional<invariants::Violation> Applier::Apply(World& world,
     return StopAtCrash(world, action);
   }
   if (world.host != nullptr) [[unlikely]] {
-    return settles && !world.host->stopped()
+    return settles && !world.host->stopped() &&
+                   !world.can(Capability::kVirtualTime)
                ? ApplySettle(world, action)
                : TouchHost(world).Apply(world, action);
   }

@@ -12,6 +12,8 @@
 
 #include "harness/action/action.h"
 #include "harness/action/backend/mechanisms.h"
+#include "harness/action/timeline.h"
+#include "harness/world/random.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 #include "raft/types.h"
@@ -60,8 +62,8 @@ class Host {
   // True once the run cannot continue. All actions are then no-ops.
   bool stopped() const { return violation_.has_value() || abandoned_; }
 
-  // As Applier::Apply; a kSettle is a no-op. REQUIRES: this is the host of
-  // `world` and of no other.
+  // As Applier::Apply; a kSettle needs Capability::kVirtualTime. REQUIRES: this
+  // is the host of `world` and of no other.
   std::optional<invariants::Violation> Apply(World& world,
                                              const Action& action) {
     ++world.record.actions;
@@ -118,6 +120,16 @@ class Host {
       const Rounds& /*rounds*/) const {
     return nullptr;
   }
+  // These four are for Capability::kVirtualTime. The first returns at most
+  // `steps` actions. The last names the checks that the settings switch off.
+  virtual std::vector<Action> DrawActions(uint64_t /*steps*/,
+                                          Random& /*random*/) const {
+    return {};
+  }
+  virtual Timeline timeline() const { return {}; }
+  virtual std::vector<Measurement> measurements() const { return {}; }
+  virtual std::vector<std::string> unchecked() const { return {}; }
+
   // The commands that any node has applied, in order.
   virtual std::span<const uint64_t> commands() const { return {}; }
   // The messages that the last action sent over a cut or full link.

@@ -58,6 +58,32 @@ int Fail(std::string_view name, std::string_view reason) {
 
 }  // namespace
 
+std::string LaunchServerSimulation(int argc, char** argv) {
+  const std::string_view command = argv[1];
+  if (command == "explore" || command == "rapidcheck") {
+    return "drive=server supports only run, replay, minimize and view";
+  }
+  std::error_code error;
+  const char* const chosen = std::getenv("RAFTPROOF_SERVER");
+  const std::string program =
+      chosen != nullptr
+          ? chosen
+          : fs::read_symlink("/proc/self/exe", error).string() + "_server";
+  for (const std::string_view word : std::span(argv + 1, argv + argc)) {
+    // This process has consumed it.
+    if (word == "-" || (fs::is_fifo(word, error) && word != "/dev/stdout")) {
+      return "a trace with drive=server must be a file; to use a pipe, call " +
+             program;
+    }
+  }
+  execv(program.c_str(), argv);
+  error.assign(errno, std::generic_category());
+  return fmt::format(
+      "drive=server needs the program {}: {}; in a checkout, use ci/raftproof "
+      "or build //harness:raftproof_server",
+      program, error.message());
+}
+
 bool IsPythonCommand(std::string_view name) {
   return std::ranges::find(kPythonCommands, name, &PythonCommand::name) !=
          kPythonCommands.end();

@@ -1,8 +1,9 @@
-// Starts the subcommands that are written in Python.
+// Starts the subcommands that are written in Python, and the server simulation.
 #pragma once
 
 #include <array>
 #include <span>
+#include <string>
 #include <string_view>
 
 namespace harness {
@@ -26,5 +27,10 @@ bool IsPythonCommand(std::string_view name);
 // Returns only on failure: it prints the error and returns exit code 2.
 int LaunchPythonCommand(std::string_view name,
                         std::span<const char* const> arguments);
+
+// Replaces this process with the server simulation, which gets the same command
+// line. That program is $RAFTPROOF_SERVER, or else has this one's path and
+// `_server`. Returns only on failure, with the reason.
+std::string LaunchServerSimulation(int argc, char** argv);
 
 }  // namespace harness

@@ -28,25 +28,37 @@ int SimulationMain(const Workload& workload, int argc, char** argv) {
 
 int SimulationMainWith(AddCommand further, const Workload& workload, int argc,
                        char** argv) {
-  CLI::App app("Tests a state machine on simulated Raft nodes under faults");
-  app.formatter(std::make_shared<Help>());
-  app.require_subcommand(1);
-  app.set_version_flag("--version", fmt::format("raftproof {} with {}",
-                                                raft::kVersion, workload.name));
-  app.footer(
-      "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
-      "input, 3 interrupted or undecided.");
   const BackendTable nodes = {
       .by_drive = {{Drive::kNode,
                     [&] { return node_sim::OpenNodeBackend({workload}); }}}};
+  const auto searches = [&](CLI::App& app, int& exit_code) {
+    AddExploreCommand(app, exit_code, nodes, TraceOfRandomRun);
+    if (further != nullptr) further(app, exit_code, nodes);
+  };
+  return BackendMain(
+      "Tests a state machine on simulated Raft nodes under faults",
+      workload.name, nodes, searches, argc, argv);
+}
+
+int BackendMain(const std::string& description, const std::string& tested,
+                const BackendTable& backends,
+                const std::function<void(CLI::App&, int& exit_code)>& searches,
+                int argc, char** argv) {
+  CLI::App app(description);
+  app.formatter(std::make_shared<Help>());
+  app.require_subcommand(1);
+  app.set_version_flag(
+      "--version", fmt::format("raftproof {} with {}", raft::kVersion, tested));
+  app.footer(
+      "Exit codes: 0 success, 1 a violation or a mismatch, 2 invalid usage or "
+      "input, 3 interrupted or undecided.");
   int exit_code = 0;
-  AddRunCommand(app, exit_code, nodes);
-  AddExploreCommand(app, exit_code, nodes, TraceOfRandomRun);
-  if (further != nullptr) further(app, exit_code, nodes);
-  AddReplayCommand(app, exit_code, nodes);
-  AddMinimizeCommand(app, exit_code, nodes);
-  AddViewCommand(app, exit_code, nodes);
-  AddExplainCommand(app, exit_code, nodes);
+  AddRunCommand(app, exit_code, backends);
+  if (searches != nullptr) searches(app, exit_code);
+  AddReplayCommand(app, exit_code, backends);
+  AddMinimizeCommand(app, exit_code, backends);
+  AddViewCommand(app, exit_code, backends);
+  AddExplainCommand(app, exit_code, backends);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -296,6 +296,13 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
   }
   json["not_reached"] = result.coverage.NotReached();
   json["ignored"] = result.coverage.ignored();
+  for (const auto& row : result.coverage.Distributions()) {
+    json["measured"][row.name] = {{"count", row.count},
+                                  {"sum", row.sum},
+                                  {"median", row.median},
+                                  {"p99", row.p99},
+                                  {"max", row.max}};
+  }
   json["without"] = report.spec.first.settings.without;
 }
 

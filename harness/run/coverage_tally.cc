@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <numeric>
 #include <string_view>
 
 #include "harness/world/printable.h"
@@ -39,6 +40,9 @@ std::string ListParagraph(std::string_view title, const Items& items,
 void CoverageTally::Add(const RunResult& run) {
   const invariants::Milestones& reached = run.record.milestones;
   reached_ += reached;
+  for (const auto& [name, value] : run.coverage.measurements) {
+    measured_[name].push_back(value);
+  }
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto goal = static_cast<Milestone>(i);
     // A subject may have mechanisms that its hello cannot declare.
@@ -66,13 +70,38 @@ std::vector<std::string> CoverageTally::NotReached() const {
   return names;
 }
 
+std::vector<CoverageTally::Distribution> CoverageTally::Distributions() const {
+  std::vector<Distribution> all;
+  for (auto [name, values] : measured_) {
+    std::ranges::sort(values);
+    all.push_back({.name = name,
+                   .count = values.size(),
+                   .sum = std::reduce(values.begin(), values.end()),
+                   .median = values[values.size() / 2],
+                   .p99 = values[values.size() * 99 / 100],
+                   .max = values.back()});
+  }
+  return all;
+}
+
 size_t CoverageTally::Applicable() const {
   return actions_.size() - static_cast<size_t>(std::ranges::count(actions_, 0));
 }
 
 std::string TextOf(const CoverageTally& tally, size_t width) {
   const std::vector<std::string> names = tally.NotReached();
-  return ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
+  constexpr std::string_view kRow = "{:<44}{:>7}{:>9}{:>9}{:>9}\n";
+  std::string table;
+  for (const auto& row : tally.Distributions()) {
+    if (table.empty()) {
+      table = "\n" + fmt::format(kRow, "Measured", "count", "median", "99%",
+                                 "largest");
+    }
+    table += fmt::format(kRow, "  " + row.name, row.count, row.median, row.p99,
+                         row.max);
+  }
+  return table +
+         ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
                                    names.size(), tally.Applicable()),
                        names, width) +
          ListParagraph("Ignored or not checked", tally.ignored(), width);

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -29,14 +30,26 @@ class CoverageTally {
   // The invariants and signatures that some run did not check or report.
   const std::set<std::string>& ignored() const { return ignored_; }
 
+  // The values of one Measurement over all runs.
+  struct Distribution {
+    std::string name;
+    uint64_t count = 0;
+    uint64_t sum = 0;
+    uint64_t median = 0;
+    uint64_t p99 = 0;
+    uint64_t max = 0;
+  };
+  std::vector<Distribution> Distributions() const;
+
  private:
   std::array<uint64_t, invariants::kMilestones> actions_ = {};
   invariants::Milestones reached_;
   std::set<std::string> ignored_;
+  std::map<std::string, std::vector<uint64_t>> measured_;
 };
 
-// Returns a paragraph for the goals that were not reached, and one for the
-// ignored checks. Empty if there are neither.
+// Returns the measurements, the goals that were not reached, and the ignored
+// checks, a paragraph each. Empty if there are none.
 std::string TextOf(const CoverageTally& tally, size_t width);
 
 }  // namespace harness

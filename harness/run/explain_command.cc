@@ -1,5 +1,3 @@
-#include "harness/run/commands.h"
-
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -15,6 +13,7 @@
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
+#include "harness/run/commands.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/backend_flags_command.h"
 #include "harness/world/named_values.h"
@@ -22,6 +21,7 @@
 #include "invariants/all.h"
 #include "invariants/milestones.h"
 #include "invariants/node_invariants.h"
+#include "invariants/server_invariants.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
@@ -107,8 +107,9 @@ void AddValues(const ValueNames& names, uint64_t least, uint64_t most,
 
 std::vector<Term> Terms() {
   std::vector<Term> terms;
-  for (const auto table : {invariants::All(), invariants::SubjectInvariants(),
-                           invariants::NodeInvariants()}) {
+  for (const auto table :
+       {invariants::All(), invariants::SubjectInvariants(),
+        invariants::NodeInvariants(), invariants::ServerInvariants()}) {
     for (const invariants::Invariant& invariant : table) {
       terms.push_back(
           {"invariant", invariant.name, std::string(invariant.claim)});
@@ -255,16 +256,21 @@ int ExplainSubject(BackendFlags& flags, bool json) {
   }
   std::vector<Term> terms = Terms();
   std::erase_if(terms, [&](const Term& term) {
+    const bool of_server = backend.can(Capability::kVirtualTime);
+    if (term.kind == "strategy") return of_server;
     if (term.kind == "invariant") {
+      if (std::ranges::count(invariants::ServerInvariants(), term.name,
+                             &invariants::Invariant::name) != 0) {
+        return !of_server || filter.Ignores(term.name);
+      }
       return filter.Ignores(term.name) ||
              (!backend.can(Capability::kWorkload) &&
               std::ranges::count(invariants::NodeInvariants(), term.name,
                                  &invariants::Invariant::name) != 0);
     }
-    return term.kind != "strategy" &&
-           (term.kind != "setting" ||
-            !backend.Takes(*std::ranges::find(SetupFields(), term.name,
-                                              &SetupField::name)));
+    return term.kind != "setting" ||
+           !backend.Takes(
+               *std::ranges::find(SetupFields(), term.name, &SetupField::name));
   });
   if (!json) fmt::print("{}\n", text);
   PrintTerms(terms, json, report);

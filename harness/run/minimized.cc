@@ -50,7 +50,9 @@ raft::Result<Minimized> MinimizeAloud(const Trace& trace, double seconds,
   if (!terminal) next += interval;
   minimize::Budget budget(
       BackendOf(trace)->can(Capability::kValues) ? minimize::kCoreReplays
-                                                 : minimize::kSubjectReplays,
+      : BackendOf(trace)->can(Capability::kVirtualTime)
+          ? minimize::kServerReplays
+          : minimize::kSubjectReplays,
       seconds, [&](const MinimizeProgress& progress) {
         if (steady_clock::now() >= next) {
           next = steady_clock::now() + interval;

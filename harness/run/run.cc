@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <iterator>
 #include <utility>
 
 #include "harness/action/backend/draw_setup.h"
@@ -60,6 +61,32 @@ raft::Result<std::unique_ptr<Strategy>> MakeStrategy(const RunSpec& spec,
   return strategy;
 }
 
+class FixedActions final : public Strategy {
+ public:
+  explicit FixedActions(std::vector<Action> actions)
+      : actions_(std::move(actions)) {}
+  Action Next(const World& /*world*/) override { return actions_[next_++]; }
+
+ private:
+  std::vector<Action> actions_;
+  size_t next_ = 0;
+};
+
+// For Capability::kVirtualTime. Lowers `steps` to the number of actions.
+raft::Result<std::unique_ptr<Strategy>> DrawFromHost(const RunSpec& spec,
+                                                     const World& world,
+                                                     Random& random,
+                                                     uint64_t& steps) {
+  if (!spec.strategy.empty() || spec.guided || spec.parent != nullptr) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "drive=server draws its own actions: remove --strategy, "
+                      "--guided and --vary");
+  }
+  std::vector<Action> actions = HostOf(world).DrawActions(steps, random);
+  steps = actions.size();
+  return std::make_unique<FixedActions>(std::move(actions));
+}
+
 void SortUnique(std::vector<Feature>& features) {
   std::sort(features.begin(), features.end());
   features.erase(std::unique(features.begin(), features.end()), features.end());
@@ -85,6 +112,9 @@ RunCoverage CoverageOf(const World& world, const SubjectSettings& settings) {
       }
     }
   }
+  std::ranges::move(HostOf(world).unchecked(),
+                    std::back_inserter(coverage.ignored));
+  coverage.measurements = HostOf(world).measurements();
   // Reads then go through the log, as commands.
   if (!world.can(Capability::kRead)) {
     coverage.ignored.emplace_back("reads_are_fresh");
@@ -191,16 +221,20 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
                                       const std::atomic<bool>* interrupted) {
   const Setup& setup = world.setup();
   RunResult result;
-  const auto strategy = MakeStrategy(spec, world, random, result.recipe);
+  const bool is_coarse = world.can(Capability::kVirtualTime);
+  uint64_t steps = spec.steps;
+  const auto strategy = is_coarse
+                            ? DrawFromHost(spec, world, random, steps)
+                            : MakeStrategy(spec, world, random, result.recipe);
   if (!strategy) return std::unexpected(strategy.error());
-  result.strategy = result.recipe.strategy->name;
+  result.strategy = is_coarse ? "server" : result.recipe.strategy->name;
   result.setup = result.recipe.cluster.setup = setup;
   result.capabilities = world.capabilities;
   world.wants_notes = false;
   actions_.clear();
   seen_.clear();
   FeatureWatch watch;
-  looks_ = spec.looks;
+  looks_ = spec.looks && !is_coarse;
   applier_.audits = spec.audits;
   applier_.interrupted = interrupted;
   while (spec.from != nullptr && !result.violation &&
@@ -208,7 +242,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
     actions_.push_back(spec.from->actions[actions_.size()]);
     result.violation = applier_.Apply(world, actions_.back());
   }
-  const uint64_t steps = result.violation ? 0 : spec.steps;
+  if (result.violation) steps = 0;
   for (uint64_t step = 0; step < steps; ++step) {
     if (interrupted != nullptr &&
         interrupted->load(std::memory_order_relaxed)) {
@@ -232,8 +266,9 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   result.scheduled_goals = world.record.milestones;
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
-    actions_.push_back({.verb = Verb::kSettle,
-                        .option = DrawSettling(spec.seed, world, random)});
+    actions_.push_back(
+        {.verb = Verb::kSettle,
+         .option = is_coarse ? 0 : DrawSettling(spec.seed, world, random)});
     result.violation = applier_.Apply(world, actions_.back());
     result.cut_short = !result.violation && interrupted != nullptr &&
                        interrupted->load(std::memory_order_relaxed);

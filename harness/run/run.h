@@ -14,6 +14,7 @@
 #include "harness/action/apply.h"
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/cluster.h"
+#include "harness/action/timeline.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
@@ -30,6 +31,7 @@ struct RunCoverage {
   invariants::Mechanisms mechanisms = 0;
   // The values of --ignore, and the invariants that were switched off.
   std::vector<std::string> ignored = {};
+  std::vector<Measurement> measurements = {};
 };
 
 // Everything that a run depends on.

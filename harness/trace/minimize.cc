@@ -42,7 +42,8 @@ class Minimization {
     }
     signature_ = SignatureOf(*first_.violation);
     best_.steps = first_.steps;
-    const bool is_liveness = first_.violation->invariant == "progress";
+    const bool is_liveness = first_.violation->invariant == "progress" &&
+                             !backend_->can(Capability::kVirtualTime);
     for (const uint64_t timeouts : kQuickTimeouts) {
       if (!is_liveness || replayer_.is_fast() || ReduceQuickly(timeouts)) break;
     }

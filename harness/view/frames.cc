@@ -46,6 +46,19 @@ raft::NodeId FailedNode(const invariants::Violation& violation) {
   return id;
 }
 
+void RecordTimeline(const Trace& trace, Frames& frames) {
+  std::shared_ptr<const Host> host;
+  const ReplayResult result = Replay(
+      trace,
+      [&](uint64_t, const Action&, const World& world) { host = world.host; });
+  if (host != nullptr) frames.timeline = host->timeline();
+  frames.differs_at = result.differs_at;
+  if (const auto& shown =
+          result.violation ? result.violation : trace.violation) {
+    frames.violation = {*shown, result.actions, !result.violation};
+  }
+}
+
 // Builds the frames step by step.
 class Filmer {
  public:
@@ -344,6 +357,10 @@ Frames FramesOf(const Trace& trace, std::string title) {
   frames.origin = OriginOf(trace);
   frames.nodes = trace.setup.total();
   frames.members = trace.setup.members();
+  if (frames.can(Capability::kVirtualTime)) {
+    RecordTimeline(trace, frames);
+    return frames;
+  }
   Filmer filmer(trace, frames);
   for (const Action& action : trace.actions) {
     std::optional<invariants::Violation> violation;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/action/timeline.h"
 #include "harness/trace/trace.h"
 #include "invariants/view.h"
 #include "raft/types.h"
@@ -175,6 +176,8 @@ struct Frames {
   std::vector<ShownStep> steps;
   std::optional<ShownViolation> violation;
   uint64_t differs_at = 0;  // As in ReplayResult.
+  // With Capability::kVirtualTime, this replaces the steps and their parts.
+  Timeline timeline;
 
   // REQUIRES: there is such a step and such a node.
   const ShownNode& At(uint64_t step, raft::NodeId node) const {

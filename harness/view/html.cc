@@ -6,6 +6,7 @@
 #include "harness/view/badges.h"
 #include "harness/view/page.h"
 #include "harness/view/story.h"
+#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 #include "raft/describe/name.h"
 
@@ -162,6 +163,7 @@ std::string JsonOf(const Frames& frames) {
 }
 
 std::string PageOf(const Frames& frames) {
+  if (frames.can(Capability::kVirtualTime)) return TimelinePage(frames);
   std::string page(PagePart("html"));
   Fill(page, "/*style*/", PagePart("css"));
   Fill(page, "/*script*/", PagePart("js"));

@@ -6,6 +6,7 @@
 
 #include "harness/view/badges.h"
 #include "harness/view/story.h"
+#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -67,6 +68,19 @@ void AddStep(const Frames& frames, uint64_t number, std::string& text) {
 std::string MermaidOf(const Frames& frames) {
   std::string text = fmt::format("sequenceDiagram\n  %% {}: {}\n",
                                  Escaped(frames.title), Escaped(frames.setup));
+  if (frames.can(Capability::kVirtualTime)) {
+    for (const Timeline::Event& event : frames.timeline.events) {
+      if (event.kind == Timeline::Kind::kLog) continue;
+      text += fmt::format("  Note over {}: {} ms, {}\n",
+                          event.node == raft::kNone
+                              ? "cluster"
+                              : fmt::format("member{}", event.node),
+                          event.time_ms, Escaped(event.text));
+    }
+    if (!frames.violation) return text;
+    return text + fmt::format("  Note over cluster: {}\n",
+                              Escaped(TimelineVerdict(frames)));
+  }
   for (raft::NodeId id = 1; id <= frames.nodes; ++id) {
     text += fmt::format("  participant n{} as node {}\n", id, id);
   }

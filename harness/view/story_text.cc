@@ -10,6 +10,7 @@
 
 #include "harness/view/frames.h"
 #include "harness/view/story.h"
+#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -58,6 +59,8 @@ std::string FallOf(const Frames& frames) {
 }
 
 std::string StoryText(const Frames& frames) {
+  if (frames.can(Capability::kVirtualTime))
+    return TimelineText(frames, /*with_log=*/false);
   const std::string violation = FallOf(frames);
   const std::string calls = MachineCalls(frames);
   std::string text;

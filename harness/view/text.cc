@@ -8,6 +8,7 @@
 
 #include "harness/view/badges.h"
 #include "harness/view/story.h"
+#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -253,10 +254,13 @@ class Drawer {
 }  // namespace
 
 std::string TextOf(const Frames& frames) {
+  if (frames.can(Capability::kVirtualTime))
+    return TimelineText(frames, /*with_log=*/true);
   return Drawer(frames, kWidth, /*lane_min=*/18).Draw();
 }
 
 std::string TextOf(const Frames& frames, size_t width) {
+  if (frames.can(Capability::kVirtualTime)) return TextOf(frames);
   return Drawer(frames, width, /*lane_min=*/8).Draw();
 }
 

@@ -48,6 +48,9 @@ enum class Capability : uint8_t {
   kForksByReplay,     // A fork repeats all actions on new nodes.
   kIndependentNodes,  // An action on a node changes no other node or link.
   kChildProcess,      // The nodes may die, hang or keep state between runs.
+  // Actions are coarse, and the seed decides all between them. The host draws
+  // them, runs the liveness phase, and keeps a timeline.
+  kVirtualTime,
 };
 
 // In the order of Capability.

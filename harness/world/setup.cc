@@ -15,14 +15,14 @@ constexpr uint64_t kAny = std::numeric_limits<uint64_t>::max();
 constexpr uint64_t kMask = (1 << 9) - 1;  // The most of masks alone.
 
 // In the order of Drive.
-constexpr std::array<std::string_view, 6> kDriveNames = {
-    "atomic", "sync", "async", "late", "disk", "node"};
+constexpr std::array<std::string_view, 7> kDriveNames = {
+    "atomic", "sync", "async", "late", "disk", "node", "server"};
 
 constexpr auto kFields = std::to_array<SetupField>({
     {"nodes", &Setup::nodes, 1, 9, "initial voters"},
     {"learners", &Setup::learners, 0, 4, "initial learners"},
     {"spares", &Setup::spares, 0, 4, "empty nodes that may join later"},
-    {"drive", &Setup::drive, 0, 5, "I/O mode"},
+    {"drive", &Setup::drive, 0, 6, "I/O mode"},
     {"clients", &Setup::clients, 1, 16, "clients, with one request at a time"},
     {"keys", &Setup::keys, 1, 16, "keys that the clients use"},
     {"jitter_seed", &Setup::jitter_seed, 0, kAny,
@@ -209,6 +209,9 @@ raft::Result<void> Validate(const Setup& setup) {
   if (setup.drive == static_cast<uint64_t>(Drive::kNode)) {
     return Refuse(
         "drive=node selects the threaded node, but this runs the core");
+  }
+  if (setup.drive == static_cast<uint64_t>(Drive::kServer)) {
+    return Refuse("drive=server selects whole servers, but this runs the core");
   }
   if (setup.heartbeat_tick >= setup.election_tick) {
     return Refuse("heartbeat_tick must be below election_tick");

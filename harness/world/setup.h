@@ -20,6 +20,7 @@ enum class Drive : uint8_t {
   kLate = 3,    // And what a node hears from its append thread.
   kDisk = 4,    // As async, on the library's own storage.
   kNode = 5,    // raft::Node (harness/node_sim): a worker's round.
+  kServer = 6,  // kv_server (harness/backends/server): a span of virtual time.
 };
 
 // Numbers only, so that a setup can be set, printed and stored field by field.

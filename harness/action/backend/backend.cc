@@ -9,6 +9,7 @@
 #include "harness/action/backend/draw_setup.h"
 #include "harness/world/printable.h"
 #include "invariants/node_invariants.h"
+#include "invariants/server_invariants.h"
 #include "invariants/subject_invariants.h"
 
 namespace harness {
@@ -29,6 +30,8 @@ raft::Result<void> CheckIgnored(std::string_view ignored) {
   const std::string_view name = ignored.substr(0, ignored.find(':'));
   if (invariants::FindInvariant(name) == nullptr &&
       std::ranges::count(invariants::NodeInvariants(), name,
+                         &invariants::Invariant::name) == 0 &&
+      std::ranges::count(invariants::ServerInvariants(), name,
                          &invariants::Invariant::name) == 0) {
     return BadConfig(fmt::format(
         "--ignore: unknown invariant '{}'; `raftproof explain` lists them",

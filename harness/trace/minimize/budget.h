@@ -31,6 +31,7 @@ namespace minimize {
 // begins.
 inline constexpr uint64_t kCoreReplays = 10'000'000;
 inline constexpr uint64_t kSubjectReplays = 50'000;
+inline constexpr uint64_t kServerReplays = 500;
 
 class Budget {
  public:

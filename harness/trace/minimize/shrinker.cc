@@ -121,6 +121,7 @@ bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
 bool Shrinker::Try(const Candidate& candidate) {
   length_max_ = std::min(candidate.steps.size(), best_.steps.size());
   if (TryWith(candidate, Renaming::kNearest)) return true;
+  if (replayer_.can(Capability::kVirtualTime)) return false;  // No names.
   const size_t choice = choice_;
   if (thorough_ && choice > 1 &&
       (TryWith(candidate, Renaming::kNewest) ||

@@ -56,6 +56,11 @@ void SimFile::Write(uint64_t offset, std::string_view bytes) {
 }
 
 void SimFile::Resize(uint64_t size) {
+  // Growing changes no sector, so only the unsure ones need a note.
+  if (size > bytes_.size() &&
+      sectors_.lower_bound(bytes_.size() / kSectorBytes) == sectors_.end()) {
+    return Changing(0, 0, [&] { bytes_.resize(size, '\0'); });
+  }
   // Whatever the disk may have from the new end on becomes zeros.
   uint64_t end = std::max<uint64_t>(size, bytes_.size());
   if (!sectors_.empty()) {

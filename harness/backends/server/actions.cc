@@ -1,0 +1,199 @@
+#include "harness/backends/server/actions.h"
+
+#include "harness/backends/server/call.h"
+#include "harness/backends/server/checks/connection_watch.h"
+#include "harness/backends/server/slow_client.h"
+
+namespace harness::server_sim {
+namespace {
+
+// The fields of an initializer list are evaluated in order, so several draws
+// may stand in one.
+class ActionDrawer {
+ public:
+  ActionDrawer(const Settings& settings, Random& random)
+      : setup_(settings.setup), random_(random) {}
+
+  std::vector<Action> Faults(size_t count) {
+    using Self = ActionDrawer;
+    // Each run leaves some kinds out (swarm testing).
+    std::vector kinds = {&Self::Request, &Self::Request, &Self::Pause};
+    for (const auto kind :
+         {&Self::Outage, &Self::Partition, &Self::BreakConnection,
+          &Self::BreakSnapshot, &Self::Slowness, &Self::Administer}) {
+      kinds.insert(kinds.end(), OneOf({0, 0, 1, 2}), kind);
+    }
+    Tick(OneOf({100, 2500, 2500}));
+    while (actions_.size() < count)
+      (this->*kinds[random_.Below(kinds.size())])();
+    actions_.resize(count);
+    return actions_;
+  }
+
+  std::vector<Action> Disturbances(size_t count) {
+    while (actions_.size() < count) {
+      const uint64_t kind = random_.Below(10);
+      if (kind < 3) {
+        Add({.verb = kind == 0 ? Verb::kCrash : Verb::kKill,
+             .key = random_.Below(4),
+             .option = OneOf({500, 3000, 8000, 17'000})});
+      } else if (kind < 5) {
+        if (setup_.spares != 0)
+          actions_.insert(actions_.end(), 1 + random_.Below(3),
+                          {.verb = Verb::kChange});
+      } else if (kind == 5) {
+        Add({.verb = Verb::kTransfer, .key = random_.Below(4)});
+      } else {
+        Add(kind == 6   ? Fault::kHangLargeFrames
+            : kind == 7 ? Fault::kLongValue
+                        : Fault::kLeaderDies,
+            {.nth = random_.Below(8)});
+      }
+    }
+    actions_.resize(count);
+    return actions_;
+  }
+
+ private:
+  uint64_t OneOf(std::initializer_list<uint64_t> values) {
+    return values.begin()[random_.Below(values.size())];
+  }
+  NodeId Member() { return 1 + random_.Below(setup_.nodes); }
+  NodeId MemberOrLeader() {
+    return random_.Below(3) == 0 ? raft::kNone : Member();
+  }
+
+  void Add(const Action& action) { actions_.push_back(action); }
+  void Add(Fault fault, Action action) {
+    action.verb = Verb::kFail;
+    action.option = std::to_underlying(fault);
+    Add(action);
+  }
+  void Tick(uint64_t ms) { Add({.verb = Verb::kTick, .option = ms}); }
+  void Pause() { Tick(OneOf({1, 5, 30, 200, 1000, 2500})); }
+
+  void Request() {
+    if (random_.Below(3) == 0) {
+      return Add({.verb = Verb::kRead,
+                  .node = MemberOrLeader(),
+                  .nth = OneOf({0, 0, 10}),
+                  .key = random_.Below(kConditionalKey + 1)});
+    }
+    const uint64_t kind = OneOf({0, 0, 0, 1, 1, 2, 3, 3});
+    Add({.verb = Verb::kPropose,
+         .node = MemberOrLeader(),
+         .index = OneOf({0, 0, 0, 300, 3000, 3000, 20'000, 60'000}),
+         .nth = kind < 2 ? OneOf({0, 0, 0, 0, 3, 20}) : 0,
+         .key = random_.Below(kConditionalKey),
+         .option = kind});
+  }
+
+  // Lets a fault last, with requests meanwhile. Long ones exceed the limit on
+  // silence.
+  void Last() {
+    Request();
+    Tick(OneOf({20, 300, 1500, 3000, 7000}));
+    Request();
+    Tick(OneOf({1, 30, 200}));
+  }
+
+  void Outage() {
+    const NodeId id = 1 + random_.Below(setup_.total());
+    const uint64_t kind = random_.Below(3);
+    Request();
+    Tick(OneOf({1, 3, 30}));
+    if (kind == 0) {
+      Add(Fault::kStop, {.node = id});
+    } else {
+      Add({.verb = kind == 1 ? Verb::kKill : Verb::kCrash, .node = id});
+    }
+    Last();
+    if (random_.Below(8) != 0) Add({.verb = Verb::kRestart, .node = id});
+  }
+
+  void Partition() {
+    const uint64_t kind = random_.Below(5);
+    if (kind < 2)
+      Add({.verb = Verb::kCut, .node = MemberOrLeader(), .peer = Member()});
+    if (kind == 2) Add(Fault::kHangLargeFrames, {.node = MemberOrLeader()});
+    if (kind > 2) Add({.verb = Verb::kIsolate, .node = MemberOrLeader()});
+    Last();
+    if (random_.Below(8) != 0) Add({.verb = Verb::kMend});
+  }
+
+  void Aim(uint64_t purpose) {
+    const Fault fault =
+        random_.Below(5) == 0 ? Fault::kSilenceNext : Fault::kResetNext;
+    Add(fault, {.index = random_.Below(OneOf({50, 400, 3000})),
+                .nth = random_.Below(2),
+                .key = purpose});
+  }
+
+  void BreakConnection() {
+    const uint64_t purpose = OneOf({0, 0, 1, 1, 1, 3, 4, 5});
+    if (random_.Below(2) == 0) Aim(purpose);  // At the reconnection.
+    const auto fault = static_cast<Fault>(OneOf({0, 0, 0, 1, 4}));
+    Add(fault, {.index = random_.Below(OneOf({1, 50, 3000})),
+                .nth = random_.Below(40),
+                .key = purpose});
+    Request();
+    Pause();
+  }
+
+  // A member falls behind, and the snapshot for it meets faults.
+  void BreakSnapshot() {
+    const NodeId id = Member();
+    Add({.verb = Verb::kKill, .node = id});
+    Tick(2500);
+    Add({.verb = Verb::kPropose, .index = 3000, .nth = 24});
+    Tick(500);
+    if (random_.Below(2) == 0)
+      Add(Fault::kSlowWorker, {.index = OneOf({300, 1500})});
+    for (uint64_t i = random_.Below(4); i > 0; --i)
+      Aim(std::to_underlying(Purpose::kSnapshotPost));
+    Add({.verb = Verb::kRestart, .node = id});
+    Last();
+  }
+
+  void Slowness() {
+    if (random_.Below(2) == 0)
+      return Add(Fault::kSlowClient,
+                 {.node = Member(), .key = random_.Below(SlowClient::kHabits)});
+    Action slow = {.node = Member(),
+                   .index = OneOf({300, 2000, 7000}),
+                   .key = random_.Below(4)};
+    Add(Fault::kSlowWorker, slow);
+    Last();
+    slow.index = 1;
+    Add(Fault::kSlowWorker, slow);
+  }
+
+  void Administer() {
+    if (setup_.spares == 0 || random_.Below(2) == 0) {
+      Add({.verb = Verb::kTransfer,
+           .node = MemberOrLeader(),
+           .peer = Member()});
+    } else {
+      Add({.verb = Verb::kChange,
+           .node = MemberOrLeader(),
+           .option = random_.Below(4)});
+    }
+    Pause();
+  }
+
+  const Setup& setup_;
+  Random& random_;
+  std::vector<Action> actions_;
+};
+
+}  // namespace
+
+std::vector<Action> DrawActions(const Settings& settings, uint64_t steps,
+                                Random& random) {
+  ActionDrawer drawer(settings, random);
+  return settings.phase == Phase::kFaults
+             ? drawer.Faults((steps + 15) / 16)
+             : drawer.Disturbances((steps + 599) / 600);
+}
+
+}  // namespace harness::server_sim

@@ -1,0 +1,54 @@
+// Call: a request of a simulated client, and its reply.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "raft/types.h"
+
+namespace harness::server_sim {
+
+// Keys below this one are only read and written, which is cheap to check.
+inline constexpr uint64_t kConditionalKey = 4;
+
+struct Call {
+  // Traces store the first four numbers.
+  enum class Kind : uint8_t {
+    kPut,
+    kSessionPut,  // If its outcome is unknown, it is repeated at another
+                  // member.
+    kDelete,
+    kSwap,  // A put on the condition that the key has the value last seen.
+    kGet,
+    kTransfer,
+    kAddLearner,
+    kAddVoter,
+    kPromote,
+    kRemove,
+  };
+
+  Kind kind = Kind::kGet;
+  raft::NodeId at = raft::kNone;
+  uint64_t key = 0;
+  uint64_t bytes = 0;                 // Of the value, at least.
+  raft::NodeId member = raft::kNone;  // Of a transfer or a change.
+
+  bool has_key() const { return kind <= Kind::kGet; }
+  bool writes() const { return kind < Kind::kGet; }
+};
+
+struct Reply {
+  unsigned status = 0;    // As in HTTP. 0: no response.
+  raft::Index index = 0;  // Of the entry, or the last one that a read saw.
+  std::string text = {};  // Why it failed.
+
+  // True if the cluster has served the call, even if a condition failed.
+  bool served() const {
+    return status / 100 == 2 || status == 404 || status == 412;
+  }
+};
+
+using OnReply = std::function<void(const Reply&)>;
+
+}  // namespace harness::server_sim

@@ -1,0 +1,101 @@
+#include "harness/backends/server/checks/http_history.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "harness/action/backend/history_budget.h"
+#include "invariants/linearizability/check.h"
+#include "invariants/linearizability/explain.h"
+#include "invariants/linearizability/model.h"
+
+namespace harness::server_sim {
+
+size_t HttpHistory::Begin(const Call& call) {
+  facts_.push_back({.bytes = call.bytes});
+  lin::Operation& operation = operations_.emplace_back();
+  operation.process = static_cast<lin::Value>(operations_.size());
+  operation.key = static_cast<uint32_t>(call.key);
+  operation.status = lin::Status::kUnknown;
+  operation.called_at = ++time_;
+  if (call.kind == Call::Kind::kDelete) {
+    operation.verb = lin::Verb::kDelete;
+  } else if (call.writes()) {
+    const bool swaps = call.kind == Call::Kind::kSwap;
+    operation.verb = swaps ? lin::Verb::kCompareAndSet : lin::Verb::kWrite;
+    operation.argument = operation.process;
+    if (swaps) operation.expected = last_seen_;
+  }
+  return operations_.size();
+}
+
+std::string HttpHistory::ValueOf(size_t number) const {
+  std::string value = fmt::format("{}-", number);
+  const size_t bytes = facts_[number - 1].bytes;
+  while (value.size() < bytes) value.append(value, 0, bytes - value.size());
+  return value;
+}
+
+std::optional<std::string> HttpHistory::ExpectedBy(size_t number) const {
+  const lin::Value expected = operations_[number - 1].expected;
+  if (expected == lin::kNil) return std::nullopt;
+  return ValueOf(static_cast<size_t>(expected));
+}
+
+lin::Value HttpHistory::Decode(std::string_view body) {
+  size_t number = 0;
+  std::from_chars(body.data(), body.data() + body.size(), number);
+  if (number == 0 || number > facts_.size() || body != ValueOf(number)) {
+    run_.events.Violate(kResponsesAreValid, "value",
+                        "a read returned {} bytes that no client has written",
+                        body.size());
+    return lin::kNil;
+  }
+  facts_[number - 1].was_read = true;
+  return static_cast<lin::Value>(number);
+}
+
+void HttpHistory::OnServed(size_t number, unsigned status,
+                           std::string_view body) {
+  lin::Operation& operation = operations_[number - 1];
+  const bool reads = operation.verb == lin::Verb::kRead;
+  operation.returned_at = ++time_;
+  operation.status = status == 412 ? lin::Status::kFailed : lin::Status::kOk;
+  if (status == 404) operation.result = lin::kNil;
+  if (status == 200) operation.result = Decode(body);
+  if (operation.key == kConditionalKey && status != 412)
+    last_seen_ = reads ? operation.result : operation.argument;
+}
+
+bool HttpHistory::Check() {
+  lin::History history;
+  for (size_t i = 0; i < operations_.size(); ++i) {
+    const lin::Operation& operation = operations_[i];
+    const Facts& facts = facts_[i];
+    if (facts.refusal != 0 && facts.was_read) {
+      run_.events.Violate(kResponsesAreValid, "refused_write",
+                          "request {} to write key {} got status {}, but a "
+                          "read returned its value",
+                          i + 1, operation.key, facts.refusal);
+    }
+    // Without conditions, a write that nobody has read explains nothing.
+    const bool may_matter =
+        facts.was_read || (operation.key == kConditionalKey &&
+                           operation.verb != lin::Verb::kRead);
+    if (facts.refusal != 0 ||
+        (operation.status == lin::Status::kUnknown && !may_matter))
+      continue;
+    history.operations.push_back(operation);
+    while (history.keys.size() <= operation.key)
+      history.keys.push_back(std::to_string(history.keys.size()));
+  }
+  const lin::Model& model = *lin::FindModel("kv");
+  const lin::Report report = lin::Check(history, model, BudgetOfARun());
+  if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {
+    run_.events.Violate("linearizability", "http", "{}",
+                        lin::InOneLine(history, model, *part));
+  }
+  return report.verdict != lin::Verdict::kUndecided;
+}
+
+}  // namespace harness::server_sim

@@ -1,0 +1,52 @@
+// HttpHistory: the requests for keys and their responses, as clients saw them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/backends/server/call.h"
+#include "harness/backends/server/run.h"
+#include "invariants/linearizability/history.h"
+
+namespace harness::server_sim {
+
+// Each write has a value of its own, which begins with the operation's number.
+class HttpHistory {
+ public:
+  explicit HttpHistory(Run& run) : run_(run) {}
+
+  // Returns the operation's number, from 1 on. REQUIRES: call.has_key().
+  size_t Begin(const Call& call);
+  std::string ValueOf(size_t number) const;
+  // The value that a kSwap expects. Nothing: the key is to be absent.
+  std::optional<std::string> ExpectedBy(size_t number) const;
+
+  // An operation without one of these has an unknown outcome.
+  void OnServed(size_t number, unsigned status, std::string_view body);
+  void OnRefused(size_t number, unsigned status) {
+    facts_[number - 1].refusal = status;
+  }
+
+  // Returns false if the check was undecided.
+  bool Check();
+
+ private:
+  struct Facts {
+    uint64_t bytes = 0;
+    unsigned refusal = 0;
+    bool was_read = false;
+  };
+
+  lin::Value Decode(std::string_view body);
+
+  Run& run_;
+  std::vector<lin::Operation> operations_;
+  std::vector<Facts> facts_;
+  lin::Time time_ = 0;
+  lin::Value last_seen_ = lin::kNil;  // Of kConditionalKey.
+};
+
+}  // namespace harness::server_sim

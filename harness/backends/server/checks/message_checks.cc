@@ -1,0 +1,232 @@
+#include "harness/backends/server/checks/message_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "raft/cluster/node/snapshot_chunk.h"
+#include "raft/describe/describe.h"
+#include "raft/wire/encoded_size.h"
+
+namespace harness::server_sim {
+namespace {
+
+using raft::MessageType;
+
+uint64_t HashOfHead(NodeId to, const raft::Message& message) {
+  raft::Fingerprint hash;
+  for (const uint64_t word :
+       {to, message.from, static_cast<uint64_t>(message.type), message.term,
+        message.index, message.commit})
+    hash.Add(word);
+  hash.AddBytes(message.context.view());
+  return hash.Get();
+}
+
+}  // namespace
+
+class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
+ public:
+  Tap(MessageChecks& checks, NodeId id, raft::PeerTransport& inner)
+      : checks_(checks), id_(id), inner_(inner) {}
+  // A process that has ended reports nothing.
+  ~Tap() override {
+    for (auto& [ends, channel] : checks_.channels_) {
+      if (ends.first != id_) continue;
+      channel = {};
+      channel.reported = checks_.sent_;
+    }
+  }
+
+  raft::Result<void> Start(raft::Receiver& receiver) override {
+    node_ = &receiver;
+    return inner_.Start(*this);
+  }
+  void Send(raft::Message&& message) override {
+    checks_.OnSend(id_, message);
+    inner_.Send(std::move(message));
+  }
+  raft::Result<void> SetMember(NodeId id, std::string_view address) override {
+    checks_.channels_[{id_, id}].is_member = true;
+    return inner_.SetMember(id, address);
+  }
+  void RemoveMember(NodeId id) override {
+    checks_.channels_[{id_, id}].is_member = false;
+    inner_.RemoveMember(id);
+  }
+  void Stop() override { inner_.Stop(); }
+  std::optional<uint64_t> CarryIdentity(raft::IdentityGate& gate) override {
+    return inner_.CarryIdentity(gate);
+  }
+  raft::TransportLimits limits() const override { return inner_.limits(); }
+  std::optional<uint64_t> BulkBytesFrom(NodeId id) const override {
+    return inner_.BulkBytesFrom(id);
+  }
+
+ private:
+  raft::Result<void> Deliver(raft::Message&& message) override {
+    Channel* const channel = checks_.OnDeliver(id_, message);
+    const bool is_snapshot = message.type == MessageType::kSnap;
+    raft::Result<void> taken = node_->Deliver(std::move(message));
+    if (taken && is_snapshot && channel != nullptr) ++channel->taken_snapshots;
+    return taken;
+  }
+  void Unreachable(NodeId id) override {
+    checks_.channels_[{id_, id}].reported = checks_.sent_;
+    node_->Unreachable(id);
+  }
+  void SnapshotEnded(NodeId id, bool arrived) override {
+    checks_.OnSnapshotEnded(id_, id, arrived);
+    node_->SnapshotEnded(id, arrived);
+  }
+  void Removed() override { node_->Removed(); }
+
+  MessageChecks& checks_;
+  const NodeId id_;
+  raft::PeerTransport& inner_;
+  raft::Receiver* node_ = nullptr;
+};
+
+std::unique_ptr<raft::PeerTransport> MessageChecks::Watch(
+    NodeId id, raft::PeerTransport& inner) {
+  return std::make_unique<Tap>(*this, id, inner);
+}
+
+MessageChecks::Lane MessageChecks::LaneOf(const raft::Message& message) {
+  if (message.type == MessageType::kProp) return Lane::kProposals;
+  if (message.type == MessageType::kApp) return Lane::kAppends;
+  return message.type == MessageType::kSnap ? Lane::kSnapshots : Lane::kSmall;
+}
+
+void MessageChecks::OnSend(NodeId from, const raft::Message& message) {
+  Channel& channel = channels_[{from, message.to}];
+  undelivered_.emplace(HashOfHead(message.to, message),
+                       Sent{message, from, &channel, ++sent_, run_.now()});
+  if (!channel.is_member) channel.reported = sent_;
+  if (message.type != MessageType::kPreVote &&
+      message.type != MessageType::kPreVoteResp) {
+    highest_term_ = std::max(highest_term_, message.term);
+  }
+  if (message.type == MessageType::kHeartbeat)
+    last_heartbeat_[from] = run_.now();
+  if (message.type != MessageType::kSnap) return;
+  ++channel.open_snapshots;
+  const std::optional<raft::SnapshotChunk> chunk = raft::ChunkIn(message);
+  if (chunk && chunk->offset != 0) return;
+  ++snapshots_to_[message.to];
+  run_.events.Reach(Milestone::kSnapshotSent);
+  run_.Note(Timeline::Kind::kSnapshot, message.to,
+            "Member {} begins to send member {} a snapshot at index {}.", from,
+            message.to, chunk ? chunk->id.end.index : message.snapshot->index);
+}
+
+// Of equal messages it takes the oldest that cannot be lost, or else the
+// newest.
+MessageChecks::Channel* MessageChecks::OnDeliver(NodeId to,
+                                                 const raft::Message& message) {
+  auto [copy, end] = undelivered_.equal_range(HashOfHead(to, message));
+  auto found = end;
+  for (; copy != end && (found == end || found->second.is_reported()); ++copy) {
+    if (copy->second.message == message) found = copy;
+  }
+  if (found == end) {
+    run_.events.Violate(
+        kMessagesArriveOnce, "not_sent",
+        "member {} received a {} from member {} with term {} and index {} that "
+        "was not sent, or had already arrived",
+        to, raft::Name(message.type), message.from, message.term,
+        message.index);
+    return nullptr;
+  }
+  const Sent sent = std::move(undelivered_.extract(found).mapped());
+  const Lane lane = LaneOf(message);
+  if (lane == Lane::kSmall)
+    longest_delay_ = std::max(longest_delay_, run_.now() - sent.time);
+  if (lane == Lane::kProposals &&
+      std::exchange(sent.channel->last_proposal, sent.number) > sent.number &&
+      !sent.is_reported()) {
+    run_.events.Violate(kMessagesArriveOnce, "proposal_overtaken",
+                        "the proposal that member {} forwarded to member {} at "
+                        "{} arrived after a later one",
+                        sent.from, to, SecondsText(sent.time));
+  }
+  if (run_.settings.outbox_messages != 0) CheckBacklog(sent);
+  return sent.channel;
+}
+
+// Earlier messages that arrived after `sent` was sent were waiting then. Those
+// that the outbox could not hold must have been in a write or a socket's
+// buffer.
+void MessageChecks::CheckBacklog(const Sent& sent) {
+  constexpr uint64_t kWriteBytes = 64 << 10;
+  constexpr uint64_t kConnections = 2;  // An old one may still deliver.
+  std::vector<Delivery>& deliveries =
+      sent.channel->deliveries[LaneOf(sent.message)];
+  uint64_t count = 0;
+  uint64_t bytes = 0;
+  uint64_t largest = 0;
+  for (auto one = deliveries.rbegin();
+       one != deliveries.rend() && one->time > sent.time; ++one) {
+    if (one->number > sent.number || ++count <= run_.settings.outbox_messages)
+      continue;
+    bytes += one->bytes;
+    largest = std::max(largest, one->bytes);
+  }
+  deliveries.push_back(
+      {sent.number, run_.now(), raft::wire::EncodedSize(sent.message)});
+  if (bytes <= kConnections * (kWriteBytes + (2 * largest) +
+                               (2 * run_.settings.buffer_bytes)))
+    return;
+  run_.events.Violate(node_sim::kResourcesAreBounded, "outbox",
+                      "at {}, member {} held {} messages for member {}, with "
+                      "{} bytes beyond an outbox of {}",
+                      SecondsText(sent.time), sent.from, count, sent.message.to,
+                      bytes, run_.settings.outbox_messages);
+}
+
+// One failure may stand for several snapshots.
+void MessageChecks::OnSnapshotEnded(NodeId from, NodeId to, bool arrived) {
+  Channel& channel = channels_[{from, to}];
+  if (!arrived) {
+    if (std::exchange(channel.open_snapshots, 0) > 0)
+      run_.events.Reach(Milestone::kSnapshotPostFailed);
+    return;
+  }
+  if (channel.taken_snapshots == 0) {
+    return run_.events.Violate(kLossesAreReported, "false_arrival",
+                               "member {} reported that a snapshot had "
+                               "arrived, but member {} has not taken it",
+                               from, to);
+  }
+  --channel.taken_snapshots;
+  if (channel.open_snapshots > 0) --channel.open_snapshots;
+}
+
+std::optional<invariants::Violation> MessageChecks::FindUnreported(
+    Micros time) const {
+  const std::string invariant(kLossesAreReported);
+  for (const auto& [ends, channel] : channels_) {
+    if (channel.open_snapshots == 0) continue;
+    return invariants::Violation{
+        invariant,
+        fmt::format(
+            "member {} never learned the outcome of its snapshot for member {}",
+            ends.first, ends.second),
+        "snapshot"};
+  }
+  for (const auto& [hash, sent] : undelivered_) {
+    if (sent.time >= time || sent.is_reported()) continue;
+    return invariants::Violation{
+        invariant,
+        fmt::format("the {} that member {} sent at {} never arrived, and "
+                    "member {} was not reported as unreachable",
+                    raft::Name(sent.message.type), sent.from,
+                    SecondsText(sent.time), sent.message.to),
+        "message"};
+  }
+  return std::nullopt;
+}
+
+}  // namespace harness::server_sim

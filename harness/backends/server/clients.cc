@@ -1,0 +1,225 @@
+#include "harness/backends/server/clients.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "raft/example/kv_server/store/entity_tag.h"
+
+namespace harness::server_sim {
+namespace {
+
+using CallKind = Call::Kind;
+
+// A request makes at most 3 calls of 5 s each on its node.
+constexpr std::chrono::seconds kClientPatience{20};
+constexpr uint64_t kNodePatienceTicks = 50;
+constexpr size_t kIdleConnectionsMax = 32;
+
+bool IsDocumented(const Call& call, unsigned status) {
+  if (status == 503 || status == 504) return true;
+  if (call.kind == CallKind::kGet) return status == 200 || status == 404;
+  if (status == 204) return true;
+  if (!call.has_key()) return status == 307 || status == 404 || status == 409;
+  if (call.kind == CallKind::kDelete) return status == 404;
+  return status == 507 || (status == 412 && call.kind == CallKind::kSwap);
+}
+
+raft::http::Request MemberRequest(const Call& call) {
+  raft::http::Request request;
+  request.method = "POST";
+  request.target = fmt::format("/-/members/{}", call.member);
+  if (call.kind == CallKind::kTransfer) {
+    request.target += "/lead";
+  } else if (call.kind == CallKind::kPromote) {
+    request.target += "/promote";
+  } else if (call.kind == CallKind::kAddLearner) {
+    request.method = "PUT";
+    request.target += "?learner";
+  } else {
+    // A follower passes the routes of raftexample on to the leader.
+    request.target = fmt::format("/{}", call.member);
+    if (call.kind == CallKind::kRemove) request.method = "DELETE";
+  }
+  if (call.kind == CallKind::kAddLearner || call.kind == CallKind::kAddVoter)
+    request.body = std::string_view(PeerUrl(call.member));
+  return request;
+}
+
+}  // namespace
+
+Clients::Clients(Run& run, Servers& servers)
+    : run_(run),
+      servers_(servers),
+      process_(run.tcp, kClientMachine, run.Stream("clients").Next(),
+               [&run](const raft::Error& error) {
+                 run.events.Panic(raft::kNone, error.Text());
+               }) {}
+
+size_t Clients::Send(const Call& call, OnReply done) {
+  const uint64_t number = ++last_number_;
+  const bool uses_http = run_.settings.phase != Phase::kLoadOnDisk;
+  const size_t operation =
+      uses_http && call.has_key() ? history_.Begin(call) : 0;
+  open_[number] = {call, std::move(done), operation};
+  uses_http ? SendRequest(number) : CallNode(number);
+  return operation;
+}
+
+void Clients::Drain() {
+  constexpr Micros kLimit = 60 * kSecond;
+  const auto drained = [this, last = last_number_] {
+    return open_.empty() || open_.begin()->first > last;
+  };
+  if (run_.WaitUntil(kLimit, drained)) return;
+  run_.events.Violate(kResponsesAreValid, "unanswered",
+                      "a call has not ended within {}", SecondsText(kLimit));
+}
+
+void Clients::CallNode(uint64_t number) {
+  const Call call = open_.at(number).call;
+  if (!servers_.up(call.at)) return Finish(number, {.text = "it is down"});
+  raft::Node& node = *servers_.program(call.at).direct_node();
+  // The node also answers when the run has ended, and the clock has stopped.
+  const raft::Done done = [this, number,
+                           &clock = run_.clock](raft::Answer&& answer) {
+    constexpr std::array kStatusByOutcome = {204U, 503U, 504U};
+    const Reply reply = {kStatusByOutcome[std::to_underlying(answer.outcome)],
+                         answer.place.index, std::move(answer.detail)};
+    clock.At(clock.now(), [this, number, reply] { Finish(number, reply); });
+  };
+  if (call.writes())
+    return node.Propose(raft::Payload(std::string(call.bytes + 1, 'c')),
+                        kNodePatienceTicks, done);
+  if (call.kind == CallKind::kGet)
+    return node.Read("", kNodePatienceTicks, done);
+  if (call.kind == CallKind::kTransfer)
+    return node.Transfer(call.member, kNodePatienceTicks, done);
+  using Type = raft::ConfChangeType;
+  raft::ConfChangeV2 change;
+  change.changes.push_back({call.kind == CallKind::kRemove ? Type::kRemoveNode
+                            : call.kind == CallKind::kAddLearner
+                                ? Type::kAddLearnerNode
+                                : Type::kAddNode,
+                            call.member});
+  node.Change(change, kNodePatienceTicks, done);
+}
+
+raft::http::Request Clients::RequestOf(const Open& open) const {
+  const Call& call = open.call;
+  if (!call.has_key()) return MemberRequest(call);
+  raft::http::Request request;
+  request.target = fmt::format("/-/kv/{}", call.key);
+  if (call.kind == CallKind::kGet) {
+    // All clocks are exact, so a lease read is linearizable.
+    if (run_.settings.leases != 0 && open.operation % 4 != 0)
+      request.target += "?level=lease";
+    return request;
+  }
+  request.method = call.kind == CallKind::kDelete ? "DELETE" : "PUT";
+  if (call.kind != CallKind::kDelete)
+    request.body = std::string_view(history_.ValueOf(open.operation));
+  if (call.kind == CallKind::kSessionPut) {
+    request.headers.Add("Client-Id", std::to_string(open.operation));
+    request.headers.Add("Client-Sequence", "1");
+  } else if (call.kind == CallKind::kSwap) {
+    const std::optional<std::string> expected =
+        history_.ExpectedBy(open.operation);
+    request.headers.Add(expected ? "If-Match" : "If-None-Match",
+                        expected ? kv::EntityTagOf(*expected) : "*");
+  }
+  return request;
+}
+
+void Clients::SendRequest(uint64_t number) {
+  Open& open = open_.at(number);
+  const NodeId at = open.call.at;
+  open.incarnation = servers_.incarnation(at);
+  if (auto& idle = idle_[{at, open.incarnation}]; !idle.empty()) {
+    open.client = std::move(idle.back());
+    idle.pop_back();
+  } else {
+    open.client = std::make_unique<raft::http::Client>(
+        loop_, raft::http::Address{false, Tcp::HostOf(at), kClientPort},
+        raft::http::ClientOptions{.answer_bytes_max = SIZE_MAX});
+  }
+  open.client->Call(RequestOf(open), {}, kClientPatience,
+                    std::bind_front(&Clients::OnResponse, this, number));
+}
+
+void Clients::OnResponse(uint64_t number,
+                         const raft::Result<raft::http::Response>& response) {
+  Open& open = open_.at(number);
+  Reply reply;
+  if (response) {
+    reply.status = response->status;
+    const std::string_view index = response->headers.Get("Raft-Index");
+    std::from_chars(index.data(), index.data() + index.size(), reply.index);
+    reply.text = response->body.substr(
+        0, response->body.find(reply.status == 200 ? '-' : '\n'));
+  } else {
+    reply.text = response.error().Text();
+  }
+  CheckReply(open, reply);
+  auto& idle = idle_[{open.call.at, open.incarnation}];
+  if (idle.size() < kIdleConnectionsMax) idle.push_back(std::move(open.client));
+  if (open.operation == 0) return Finish(number, reply);
+
+  if (reply.served()) {
+    history_.OnServed(open.operation, reply.status, response->body);
+  } else if (reply.status != 0 && reply.status != 504) {
+    if (!open.repeated) history_.OnRefused(open.operation, reply.status);
+  } else if (open.call.kind == CallKind::kSessionPut &&
+             !std::exchange(open.repeated, true)) {
+    open.call.at = (open.call.at % run_.settings.setup.nodes) + 1;
+    return SendRequest(number);
+  }
+  Finish(number, reply);
+}
+
+void Clients::CheckReply(const Open& open, const Reply& reply) {
+  const Call& call = open.call;
+  if (reply.status == 0) {
+    if (call.has_key() && reply.text.ends_with("did not respond in time") &&
+        servers_.incarnation(call.at) == open.incarnation) {
+      run_.events.Violate(kResponsesAreValid, "unanswered",
+                          "member {} has not answered request {} within {} s",
+                          call.at, open.operation, kClientPatience.count());
+    }
+    return;
+  }
+  if (reply.text.ends_with("overloaded"))
+    run_.events.Reach(Milestone::kClientTurnedAway);
+  const uint64_t limit = run_.settings.value_bytes_max;
+  if (limit != 0 && call.bytes > limit) {
+    if (reply.status == 413 || reply.status == 503) return;
+    run_.events.Violate(
+        node_sim::kResourcesAreBounded, "body",
+        "member {} answered a body of {} bytes with status {}; the limit is {}",
+        call.at, call.bytes, reply.status, limit);
+  } else if (!IsDocumented(call, reply.status)) {
+    const raft::http::Request request = RequestOf(open);
+    run_.events.Violate(kResponsesAreValid, "status",
+                        "member {} answered {} {} with status {}: {}", call.at,
+                        request.method, request.target, reply.status,
+                        reply.text);
+  }
+}
+
+void Clients::Finish(uint64_t number, const Reply& reply) {
+  const Open open = std::move(open_.extract(number).mapped());
+  if (open.call.has_key() && reply.served()) {
+    run_.events.Reach(open.call.writes() ? Milestone::kWriteAcknowledged
+                                         : Milestone::kReadAnswered);
+  } else if (open.call.writes() && reply.status == 503) {
+    run_.events.Reach(Milestone::kProposalDropped);
+  }
+  if (open.done != nullptr && !run_.events.violated()) open.done(reply);
+}
+
+}  // namespace harness::server_sim

@@ -1,0 +1,61 @@
+// Clients: sends calls to the members, and checks each response.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "harness/backends/server/call.h"
+#include "harness/backends/server/checks/http_history.h"
+#include "harness/backends/server/servers.h"
+#include "raft/cluster/http/web/client.h"
+
+namespace harness::server_sim {
+
+class Clients {
+ public:
+  Clients(Run& run, Servers& servers);
+
+  // Returns the number of a call for a key in the history, or else 0. `done`
+  // may be null, and is not called once the run has ended.
+  size_t Send(const Call& call, OnReply done = nullptr);
+  // Waits for the replies to all calls so far. Each call has a time limit.
+  void Drain();
+
+  HttpHistory& history() { return history_; }
+  raft::http::Loop& loop() { return loop_; }
+
+ private:
+  struct Open {
+    Call call;
+    OnReply done;
+    size_t operation = 0;
+    bool repeated = false;
+    uint64_t incarnation = 0;  // Of the member.
+    std::unique_ptr<raft::http::Client> client = nullptr;
+  };
+
+  void CallNode(uint64_t number);
+  void SendRequest(uint64_t number);
+  raft::http::Request RequestOf(const Open& open) const;
+  void OnResponse(uint64_t number,
+                  const raft::Result<raft::http::Response>& response);
+  void CheckReply(const Open& open, const Reply& reply);
+  void Finish(uint64_t number, const Reply& reply);
+
+  Run& run_;
+  Servers& servers_;
+  HttpHistory history_{run_};
+  Process process_;
+  raft::http::Loop loop_{process_};
+  uint64_t last_number_ = 0;
+  std::map<uint64_t, Open> open_;
+  // By member and incarnation.
+  std::map<std::pair<NodeId, uint64_t>,
+           std::vector<std::unique_ptr<raft::http::Client>>>
+      idle_;
+};
+
+}  // namespace harness::server_sim

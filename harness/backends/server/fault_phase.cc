@@ -1,0 +1,257 @@
+#include "harness/backends/server/fault_phase.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/backends/server/slow_client.h"
+
+namespace harness::server_sim {
+namespace {
+
+// Resets `end`, or silences its connection, after `bytes` more have reached it.
+void BreakAfter(Run& run, const Connection& connection, const Action& action,
+                bool silences) {
+  Endpoint& end =
+      action.nth % 2 == 0 ? *connection.dialler : *connection.dialler->far;
+  auto strike = [&run, &end, silences, name = connection.Describe()] {
+    if (silences) {
+      end.silent = end.far->silent = true;
+      return run.Note(Timeline::Kind::kFault, end.machine,
+                      "Nothing more passes {}.", name);
+    }
+    run.Note(Timeline::Kind::kFault, end.machine, "The {} end of {} is reset.",
+             end.dialled ? "dialling" : "accepting", name);
+    Tcp::Reset(end);
+  };
+  if (action.index == 0) return strike();
+  end.trap = std::move(strike);
+  end.trap_at = end.received + std::min<uint64_t>(action.index, UINT32_MAX);
+}
+
+class FaultPhase final : public Interpreter {
+ public:
+  FaultPhase(Run& run, Servers& servers, Clients& clients)
+      : run_(run), servers_(servers), clients_(clients) {
+    background_.emplace(
+        run, "requests", run.settings.requests_per_s, [this](Random& random) {
+          constexpr std::array kKinds = {Call::Kind::kGet, Call::Kind::kGet,
+                                         Call::Kind::kPut,
+                                         Call::Kind::kSessionPut};
+          clients_.Send({.kind = kKinds[random.Below(kKinds.size())],
+                         .at = 1 + random.Below(setup_.nodes),
+                         .key = random.Below(kConditionalKey - 1)});
+        });
+  }
+
+  bool Do(const Action& action) override {
+    if (action.node > setup_.total() || action.peer > setup_.total())
+      return false;
+    const std::optional<Fault> fault = FaultOf(action);
+    if (action.verb == Verb::kTick) {
+      run_.Note(Timeline::Kind::kAction, raft::kNone, "{} pass.",
+                SecondsText(DurationOf(action.option)));
+      run_.Wait(DurationOf(action.option));
+    } else if (action.verb == Verb::kMend) {
+      servers_.HealLinks();
+    } else if (fault && *fault <= Fault::kEndStream) {
+      return BreakConnection(*fault, action);
+    } else {
+      const NodeId id =
+          action.node != raft::kNone ? action.node : servers_.Leader();
+      return id != raft::kNone &&
+             (fault ? Inject(*fault, id, action) : DoAt(id, action));
+    }
+    return true;
+  }
+
+  void BeginLiveness() override {
+    background_.reset();
+    run_.WaitUntil(kElectionBound, [this] {
+      return std::ranges::all_of(slow_clients_, &SlowClient::done);
+    });
+  }
+
+ private:
+  bool DoAt(NodeId id, const Action& action) {
+    switch (action.verb) {
+      case Verb::kPropose:
+      case Verb::kRead:
+        return Request(id, action);
+      case Verb::kKill:
+        return servers_.End(id, Ending::kKill);
+      case Verb::kCrash:
+        return servers_.End(id, Ending::kPowerCut);
+      case Verb::kRestart:
+        return servers_.Start(id);
+      case Verb::kCut:
+        if (action.peer == raft::kNone || action.peer == id) return false;
+        run_.Note(Timeline::Kind::kFault, id,
+                  "The link from member {} to member {} falls silent.", id,
+                  action.peer);
+        return run_.tcp.link(id, action.peer).cut = true;
+      case Verb::kIsolate:
+        run_.Note(Timeline::Kind::kFault, id,
+                  "All links between member {} and its peers fall silent.", id);
+        for (NodeId peer = 1; peer <= setup_.total(); ++peer)
+          run_.tcp.link(id, peer).cut = run_.tcp.link(peer, id).cut = true;
+        return true;
+      case Verb::kTransfer:
+        if (action.peer == raft::kNone) return false;
+        Send({.kind = Call::Kind::kTransfer, .at = id, .member = action.peer});
+        return true;
+      case Verb::kChange: {
+        constexpr std::array kKinds = {
+            Call::Kind::kAddVoter, Call::Kind::kRemove, Call::Kind::kAddLearner,
+            Call::Kind::kPromote};
+        if (setup_.spares == 0 || action.option >= kKinds.size()) return false;
+        servers_.Start(setup_.total());
+        Send({.kind = kKinds[action.option],
+              .at = id,
+              .member = setup_.total()});
+        return true;
+      }
+      default:
+        return false;
+    }
+  }
+
+  bool Request(NodeId id, const Action& action) {
+    constexpr uint64_t kRepeatsMax = 1000;
+    constexpr uint64_t kBytesMax = 8 << 20;
+    if (action.option > std::to_underlying(Call::Kind::kSwap) ||
+        action.key > kConditionalKey || action.nth > kRepeatsMax ||
+        action.index > kBytesMax / (action.nth + 1))
+      return false;
+    Call call = {.at = id, .key = action.key};
+    if (action.verb == Verb::kPropose) {
+      call.kind = static_cast<Call::Kind>(action.option);
+      if (call.kind >= Call::Kind::kDelete) call.key = kConditionalKey;
+      if (call.kind != Call::Kind::kDelete) call.bytes = action.index;
+    }
+    Send(call, action.nth);
+    return true;
+  }
+
+  // Only the first copy's reply is noted.
+  void Send(const Call& call, uint64_t repeats = 0) {
+    constexpr std::array kVerbs = {"put",
+                                   "put in a session",
+                                   "delete",
+                                   "compare and set",
+                                   "get",
+                                   "transfer the leadership to",
+                                   "add as a learner",
+                                   "add",
+                                   "promote",
+                                   "remove"};
+    const size_t number = clients_.Send(
+        call,
+        [&run = run_, at = call.at, action = run_.action](const Reply& reply) {
+          run.Note(
+              Timeline::Kind::kObservation, at,
+              "The request of action {} gets {}{}{}.", action,
+              reply.status == 0 ? "no response" : std::to_string(reply.status),
+              reply.text.empty() ? "" : ": ", reply.text);
+        });
+    for (uint64_t i = 0; i < repeats; ++i) clients_.Send(call);
+    run_.Note(Timeline::Kind::kAction, call.at,
+              "Request{} at member {}: {} {} {}{}{}.",
+              number == 0 ? "" : fmt::format(" {}", number), call.at,
+              kVerbs[std::to_underlying(call.kind)],
+              call.has_key() ? "key" : "member",
+              call.has_key() ? call.key : call.member,
+              call.bytes == 0 ? "" : fmt::format(", {} bytes", call.bytes),
+              repeats == 0 ? "" : fmt::format(", {} times", repeats + 1));
+  }
+
+  bool Inject(Fault fault, NodeId id, const Action& action) {
+    constexpr std::array kWorkers = {raft::kReadWorker, raft::kAppendWorker,
+                                     raft::kSnapshotWorker, raft::kApplyWorker};
+    if (fault == Fault::kHangLargeFrames) {
+      servers_.HangLargeFrames(id);
+    } else if (fault == Fault::kSlowWorker && servers_.up(id) &&
+               action.key < kWorkers.size()) {
+      const Micros latency = std::min(DurationOf(action.index), 10 * kSecond);
+      run_.Note(Timeline::Kind::kFault, id,
+                "Each round of {} on member {} takes up to {}.",
+                kWorkers[action.key], id, SecondsText(latency));
+      servers_.threads(id).SetLatency(kWorkers[action.key], latency);
+    } else if (fault == Fault::kSlowClient &&
+               action.key < SlowClient::kHabits) {
+      slow_clients_.push_back(std::make_shared<SlowClient>(
+          run_, static_cast<SlowClient::Habit>(action.key)));
+      slow_clients_.back()->Connect(clients_.loop(), id);
+    } else {
+      return fault == Fault::kStop && servers_.End(id, Ending::kStop);
+    }
+    return true;
+  }
+
+  bool BreakConnection(Fault fault, const Action& action) {
+    if (action.key >= kPurposes) return false;
+    const auto purpose = static_cast<Purpose>(action.key);
+    const bool silences =
+        fault == Fault::kSilence || fault == Fault::kSilenceNext;
+    // The client would blame the server for the missing response.
+    if (silences && purpose == Purpose::kClient) return false;
+    if (fault == Fault::kResetNext || fault == Fault::kSilenceNext) {
+      run_.Note(Timeline::Kind::kAction, raft::kNone,
+                "The next {} will fail after {} bytes.", NameOf(purpose),
+                action.index);
+      servers_.connections().BeforeNext(
+          purpose, [&run = run_, action, silences](const Connection& next) {
+            BreakAfter(run, next, action, silences);
+          });
+      return true;
+    }
+    const std::vector<Connection> healthy =
+        servers_.connections().Healthy(purpose);
+    if (healthy.empty()) return false;
+    const Connection& chosen = healthy[action.nth / 2 % healthy.size()];
+    if (fault == Fault::kEndStream) return EndStream(chosen);
+    if (action.index != 0)
+      run_.Note(Timeline::Kind::kAction, raft::kNone,
+                "After {} more bytes, {} will fail.", action.index,
+                chosen.Describe());
+    BreakAfter(run_, chosen, action, silences);
+    return true;
+  }
+
+  // Our servers only ever cut a stream off. The last chunk must follow a whole
+  // one.
+  bool EndStream(const Connection& stream) {
+    const EndpointPtr sender = FarEnd(stream.dialler);
+    if (!stream.is_stream() || stream.dialler->received == 0 ||
+        sender->blocked_since != kNever)
+      return false;
+    run_.Note(Timeline::Kind::kFault, sender->machine,
+              "A proxy ends {} in good order.", stream.Describe());
+    run_.events.Reach(Milestone::kStreamEnded);
+    sender->unsent.Put("0\r\n\r\n");
+    sender->ends = true;
+    run_.tcp.Flush(sender);
+    return true;
+  }
+
+  Run& run_;
+  const Setup& setup_ = run_.settings.setup;
+  Servers& servers_;
+  Clients& clients_;
+  std::optional<Arrivals> background_;
+  std::vector<std::shared_ptr<SlowClient>> slow_clients_;
+};
+
+}  // namespace
+
+std::unique_ptr<Interpreter> NewFaultPhase(Run& run, Servers& servers,
+                                           Clients& clients) {
+  return std::make_unique<FaultPhase>(run, servers, clients);
+}
+
+}  // namespace harness::server_sim

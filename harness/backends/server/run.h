@@ -1,0 +1,95 @@
+// Run: what all parts of one simulation share.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "harness/action/timeline.h"
+#include "harness/backends/node/events.h"
+#include "harness/backends/server/os/tcp.h"
+#include "harness/backends/server/settings.h"
+
+namespace harness::server_sim {
+
+using invariants::Milestone;
+using raft::NodeId;
+
+// See invariants/server_invariants.cc.
+inline constexpr std::string_view kMessagesArriveOnce = "messages_arrive_once";
+inline constexpr std::string_view kLossesAreReported = "losses_are_reported";
+inline constexpr std::string_view kConnectionsAreManaged =
+    "connections_are_managed";
+inline constexpr std::string_view kResponsesAreValid = "responses_are_valid";
+inline constexpr std::string_view kProgressUnderLoad = "progress_under_load";
+inline constexpr std::string_view kStalledLeadersYield =
+    "stalled_leaders_yield";
+inline constexpr std::string_view kHeartbeatsPassBulkData =
+    "heartbeats_pass_bulk_data";
+
+// A member's machine has the number of its id.
+inline constexpr size_t kClientMachine = 0;
+inline constexpr uint16_t kPeerPort = 2380;
+inline constexpr uint16_t kClientPort = 2379;
+
+// The documented time limits. The checks do not read them from the product.
+inline constexpr Micros kSilenceLimit = 5 * kSecond;
+inline constexpr Micros kSnapshotAnswerLimit = 60 * kSecond;
+
+std::string PeerUrl(NodeId id);
+// As in `1.250 s`.
+std::string SecondsText(Micros time);
+
+struct Run {
+  explicit Run(const Settings& chosen);
+
+  Micros now() const { return clock.now(); }
+  // Returns a generator for one purpose, which no other draw disturbs.
+  Random Stream(std::string_view purpose, uint64_t number = 0) const;
+  // The bytes that other members have transmitted to `id`.
+  uint64_t BytesTo(NodeId id);
+
+  // Both return early after a violation. The second returns whether `done`
+  // became true within `limit`.
+  void Wait(Micros time);
+  bool WaitUntil(Micros limit, const std::function<bool()>& done);
+
+  template <typename... Args>
+  void Note(Timeline::Kind kind, NodeId id, fmt::format_string<Args...> format,
+            Args&&... args) {
+    if (!events.takes_notes()) return;
+    timeline.events.push_back(
+        {now() / kMillisecond, action, kind, id,
+         fmt::format(format, std::forward<Args>(args)...)});
+  }
+  void Measure(std::string name, uint64_t value) {
+    if (!events.violated()) measurements.push_back({std::move(name), value});
+  }
+
+  const Settings settings;
+  node_sim::Events events;
+  EventQueue clock;
+  Tcp tcp;
+  uint64_t action = 0;  // The number of the one that runs.
+  Timeline timeline;
+  std::vector<Measurement> measurements;
+};
+
+// Calls `send` about `per_second` times a second, whatever became of earlier
+// calls, until it is destroyed.
+class Arrivals {
+ public:
+  Arrivals(Run& run, std::string_view name, uint64_t per_second,
+           std::function<void(Random&)> send);
+
+ private:
+  Random random_;
+  Alarm alarm_;
+};
+
+}  // namespace harness::server_sim

@@ -1,0 +1,210 @@
+#include "harness/backends/server/servers.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace harness::server_sim {
+
+// As in kv_server's main function.
+constexpr Micros kLookInterval = 100 * kMillisecond;
+
+struct Servers::Running final : raft::Logger {
+  Running(Run& shared, NodeId member, uint64_t seed)
+      : run(shared),
+        id(member),
+        process(run.tcp, id, seed, [this](const raft::Error& error) {
+          run.events.Panic(id, error.Text());
+        }) {}
+
+  bool Wants(raft::LogLevel level) const override {
+    return level >= raft::LogLevel::kInfo && run.events.takes_notes();
+  }
+  void Write(raft::LogLevel /*level*/, std::string_view line) override {
+    run.Note(Timeline::Kind::kLog, id, "  [{}] {}", id, line);
+  }
+
+  Run& run;
+  const NodeId id;
+  Process process;
+  std::unique_ptr<Program> program;
+  // As last noted.
+  raft::Term led_term = 0;
+  std::string complaint;
+};
+
+Servers::Servers(Run& run) : run_(run), machines_(run.settings.setup.total()) {
+  look_.Set(run.now());
+}
+
+Servers::~Servers() {
+  for (NodeId id = 1; id <= machines_.size(); ++id) End(id, Ending::kKill);
+}
+
+Program& Servers::program(NodeId id) {
+  return *machines_[id - 1].running->program;
+}
+
+Threads& Servers::threads(NodeId id) {
+  return machines_[id - 1].running->process.threads();
+}
+
+raft::Glance Servers::GlanceOf(NodeId id) const {
+  return up(id) ? machines_[id - 1].running->program->GetGlance()
+                : raft::Glance();
+}
+
+NodeId Servers::Leader() const {
+  std::pair<raft::Term, NodeId> best = {0, raft::kNone};
+  for (NodeId id = 1; id <= machines_.size(); ++id) {
+    const raft::Glance glance = GlanceOf(id);
+    if (glance.soft_state.role == raft::Role::kLeader)
+      best = std::max(best, {glance.term, id});
+  }
+  return best.second;
+}
+
+bool Servers::Start(NodeId id) {
+  if (up(id)) return false;
+  Machine& machine = machines_[id - 1];
+  if (machine.incarnation++ > 0) {
+    run_.events.Reach(Milestone::kRestarted);
+    run_.Note(Timeline::Kind::kFault, id, "Member {} restarts.", id);
+  }
+  machine.running = std::make_unique<Running>(
+      run_, id, run_.Stream(PeerUrl(id), machine.incarnation).Next());
+  Running& running = *machine.running;
+  running.program = NewProgram({run_.settings, id, running.process,
+                                machine.storage, messages_, running});
+  raft::Result<void> started;
+  raft::CatchInto(
+      [&](const raft::Error& error) { started = std::unexpected(error); },
+      [&] { started = running.program->Start(); });
+  ResetLatencies(id);
+  if (started) return true;
+  run_.events.Panic(id,
+                    fmt::format("cannot start: {}", started.error().Text()));
+  return End(id, Ending::kKill);
+}
+
+void Servers::ResetLatencies(NodeId id) {
+  const Micros fsync = run_.settings.fsync_ms * kMillisecond;
+  threads(id).SetLatency(raft::kAppendWorker, fsync);
+  threads(id).SetLatency(raft::kReadWorker, fsync);
+  // It syncs a file and its directory.
+  threads(id).SetLatency(raft::kSnapshotWorker, 2 * fsync);
+  threads(id).SetLatency(raft::kApplyWorker, 0);
+}
+
+// A killed program is stopped too, but without its network and its disk.
+bool Servers::End(NodeId id, Ending ending) {
+  constexpr std::array kVerbs = {"is killed", "loses power", "shuts down"};
+  if (!up(id)) return false;
+  run_.Note(Timeline::Kind::kFault, id, "Member {} {}.", id,
+            kVerbs[std::to_underlying(ending)]);
+  Machine& machine = machines_[id - 1];
+  Storage& storage = machine.storage;
+  const raft::Index applied = storage.applied;
+  ++machine.incarnation;
+  std::unique_ptr<Running> running = std::move(machine.running);
+  if (ending != Ending::kStop) {
+    running->process.Disconnect(ending == Ending::kPowerCut);
+    storage.disk.Disconnect();
+  }
+  raft::CatchInto(
+      [&](const raft::Error& error) { run_.events.Panic(id, error.Text()); },
+      [&] { running->program->Stop(); });
+  running->process.threads().Drain();
+  if (const size_t open = running->process.OpenSockets()) {
+    run_.events.Violate(kConnectionsAreManaged, "after_stop",
+                        "member {} has {} open connections after Stop", id,
+                        open);
+  }
+  running.reset();
+  storage.disk.EndProcess();
+  if (ending == Ending::kKill) storage.applied = applied;
+  if (ending == Ending::kPowerCut) {
+    storage.applied = storage.flushed;
+    storage.disk.CutPower(run_.Stream(PeerUrl(id), machine.incarnation)
+                              .Below(node_sim::NodeDisk::kPowerCuts));
+  }
+  return true;
+}
+
+void Servers::HangLargeFrames(NodeId id) {
+  run_.Note(Timeline::Kind::kFault, id,
+            "Connections from member {} hang on more than {} bytes at once.",
+            id, Tcp::kPacketBytes);
+  for (NodeId to = 1; to <= machines_.size(); ++to)
+    run_.tcp.link(id, to).hangs_on_large = true;
+}
+
+void Servers::HealLinks() {
+  run_.Note(Timeline::Kind::kFault, raft::kNone, "All links are healed.");
+  for (NodeId from = 1; from <= machines_.size(); ++from) {
+    for (NodeId to = 1; to <= machines_.size(); ++to) {
+      Link& link = run_.tcp.link(from, to);
+      link.cut = link.hangs_on_large = false;
+    }
+  }
+  run_.tcp.Resume();
+}
+
+void Servers::LookAtAll() {
+  look_.Set(run_.now() + kLookInterval);
+  connections_.Check();
+  for (NodeId id = 1; id <= machines_.size(); ++id) {
+    if (up(id)) LookAt(id);
+    if (!run_.events.takes_notes()) continue;
+    run_.timeline.samples[id - 1].push_back({run_.now() / kMillisecond, up(id),
+                                             GlanceOf(id).applied,
+                                             run_.BytesTo(id)});
+  }
+}
+
+void Servers::LookAt(NodeId id) {
+  NoteChanges(id);
+  for (const raft::http::PeerStatus& peer : program(id).transport().Status()) {
+    if (peer.id > machines_.size() || !(peer.heard || peer.hears_us)) continue;
+    const Micros silence = run_.now() - run_.tcp.link(peer.id, id).arrived_at;
+    if (silence <= kSilenceLimit + kSecond) continue;
+    run_.events.Violate(kConnectionsAreManaged, "status",
+                        "member {} counts member {} as connected, but has "
+                        "received nothing from it for {}",
+                        id, peer.id, SecondsText(silence));
+  }
+  bool removed = false;
+  std::optional<std::string> failure = program(id).Look(removed);
+  // Only a spare is ever removed.
+  if (removed && id <= run_.settings.setup.nodes)
+    failure = "it takes itself for removed";
+  if (failure)
+    run_.events.Panic(id, "stopped without a disk fault: " + *failure);
+  if (removed) End(id, Ending::kStop);
+}
+
+void Servers::NoteChanges(NodeId id) {
+  constexpr auto kKind = Timeline::Kind::kObservation;
+  Running& running = *machines_[id - 1].running;
+  const raft::Glance glance = GlanceOf(id);
+  const raft::Term led =
+      glance.soft_state.role == raft::Role::kLeader ? glance.term : 0;
+  if (led != running.led_term && led == 0) {
+    run_.Note(kKind, id, "Member {} has stepped down.", id);
+  } else if (led != running.led_term) {
+    run_.events.Reach(Milestone::kLeaderElected);
+    run_.Note(kKind, id, "Member {} leads in term {}.", id, led);
+  }
+  if (glance.complaint != running.complaint && !glance.complaint.empty()) {
+    run_.Note(kKind, id, "Member {} reports: {}.", id, glance.complaint);
+  }
+  running.led_term = led;
+  running.complaint = glance.complaint;
+}
+
+}  // namespace harness::server_sim

@@ -1,0 +1,63 @@
+// Settings: the options of a run of servers (docs/server-simulation.md).
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/action/backend/cluster.h"
+#include "harness/backends/server/os/event_queue.h"
+#include "harness/world/random.h"
+
+namespace harness::server_sim {
+
+// The shortest election timeout of kv_server, E in the manual.
+inline constexpr Micros kElectionTimeout = kSecond;
+// 40 longest election timeouts.
+inline constexpr Micros kElectionBound = 80 * kElectionTimeout;
+
+enum class Phase : uint8_t { kFaults, kLoad, kLoadOnDisk };
+
+struct Settings {
+  Setup setup;
+  Phase phase = Phase::kFaults;
+
+  uint64_t link_kb_per_s = 0;
+  uint64_t rtt_ms = 0;
+  uint64_t fsync_ms = 0;
+  uint64_t snapshot_every = 0;  // 0: by the size of the log.
+
+  // Drawn for kFaults. For the limits, 0 is the shipped value.
+  uint64_t requests_per_s = 0;
+  uint64_t buffer_bytes = 0;
+  uint64_t fragments = 0;
+  uint64_t leases = 0;
+  uint64_t log_kept = 0;
+  uint64_t chunk_bytes = 0;
+  uint64_t outbox_messages = 0;
+  uint64_t client_connections = 0;
+  uint64_t value_bytes_max = 0;
+  uint64_t quota_bytes = 0;
+
+  // Drawn for the load phases.
+  uint64_t write_percent = 0;  // Of the link's rate.
+  uint64_t writes_per_s = 0;
+  uint64_t reads_per_s = 0;
+  uint64_t state_kb = 0;
+
+  // B and W of the manual, in bytes per second.
+  uint64_t link_rate() const { return 1000 * link_kb_per_s; }
+  uint64_t write_rate() const { return link_rate() * write_percent / 100; }
+};
+
+std::vector<Option> ServerOptions();
+// A missing option has its first value.
+Settings SettingsOf(const Cluster& cluster);
+// Draws the phase, unless `pinned` has it, and then the options of that phase.
+void DrawOptions(std::span<const std::string> pinned, Random& random,
+                 SubjectSettings& settings);
+// The `name=value` of each option that is outside the load phase's premise.
+std::vector<std::string> OutsidePremise(const Settings& settings);
+
+}  // namespace harness::server_sim

@@ -1,0 +1,120 @@
+#include "harness/backends/server/simulation.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/backends/server/fault_phase.h"
+#include "harness/backends/server/load_phase.h"
+
+namespace harness::server_sim {
+
+constexpr Micros kLivenessBound = kElectionBound + kSnapshotAnswerLimit;
+
+Simulation::Simulation(const Settings& settings) : run_(settings) {}
+
+// The world may be gone.
+Simulation::~Simulation() {
+  std::vector<std::string> notes;
+  run_.events.Attach(late_goals_, notes);
+  run_.events.DropNotes();
+  run_.events.End();
+}
+
+void Simulation::StartMembers() {
+  Random random = run_.Stream("start");
+  for (NodeId id = 1; id <= run_.settings.setup.nodes; ++id) {
+    servers_.Start(id);
+    run_.Wait(random.Below(100 * kMillisecond));
+  }
+  phase_ = run_.settings.phase == Phase::kFaults
+               ? NewFaultPhase(run_, servers_, clients_)
+               : NewLoadPhase(run_, servers_, clients_);
+}
+
+bool Simulation::Do(const Action& action) {
+  try {
+    if (phase_ == nullptr) StartMembers();
+    ++run_.action;
+    if (run_.events.violated()) return true;
+    if (action.verb != Verb::kSettle) return phase_->Do(action);
+    CheckLiveness();
+  } catch (const std::exception& thrown) {
+    run_.events.Panic(raft::kNone, thrown.what());
+  }
+  return true;
+}
+
+// Repeats the call until it is served.
+bool Simulation::IsServedBy(Micros deadline, const Call& call) {
+  const auto reply = std::make_shared<Reply>();
+  for (Call next = call; run_.now() <= deadline && !run_.events.violated();
+       run_.Wait(200 * kMillisecond)) {
+    clients_.Send(next, [reply](const Reply& came) { *reply = came; });
+    clients_.Drain();
+    if (reply->served()) return true;
+    if (reply->status == 507)
+      next = {Call::Kind::kDelete, call.at, kConditionalKey};
+  }
+  // A missing report is the more precise finding.
+  run_.events.Report(
+      servers_.messages().FindUnreported(deadline - kLivenessBound));
+  const std::string_view what = call.writes() ? "write" : "read";
+  run_.events.Violate("progress", fmt::format("server.no_{}", what),
+                      "member {} has served no {} within {} of healing; the "
+                      "last one got status {} ({})",
+                      call.at, what, SecondsText(kLivenessBound), reply->status,
+                      reply->text);
+  return false;
+}
+
+// Connections that have fallen silent stay so.
+void Simulation::CheckLiveness() {
+  const Setup& setup = run_.settings.setup;
+  const Micros healed = run_.now();
+  const Micros deadline = healed + kLivenessBound;
+  const auto left = [&] { return deadline - std::min(deadline, run_.now()); };
+  run_.Note(Timeline::Kind::kAction, raft::kNone, "The liveness phase begins.");
+  servers_.HealLinks();
+  servers_.connections().Disarm();
+  for (NodeId id = 1; id <= setup.total(); ++id) {
+    if (servers_.incarnation(id) > 0) servers_.Start(id);
+    if (servers_.up(id)) servers_.ResetLatencies(id);
+  }
+  phase_->BeginLiveness();
+  run_.events.Reach(Milestone::kSettled);
+
+  // A write would hide the loss of an earlier one, so the reads come first.
+  for (uint64_t key = 0; key <= kConditionalKey; ++key) {
+    if (!IsServedBy(deadline, {Call::Kind::kGet, (key % setup.nodes) + 1, key}))
+      return;
+  }
+  for (NodeId id = 1; id <= setup.nodes; ++id) {
+    if (!IsServedBy(deadline, {Call::Kind::kPut, id})) return;
+    for (NodeId peer = 1; peer <= setup.nodes; ++peer) {
+      if (peer == id || run_.WaitUntil(left(), [&] {
+            return servers_.connections().HasStreams(id, peer);
+          }))
+        continue;
+      return run_.events.Violate(
+          "progress", "server.no_stream",
+          "member {} lacks a stream from member {} after {} without faults", id,
+          peer, SecondsText(kLivenessBound));
+    }
+  }
+  std::optional<invariants::Violation> unreported;
+  run_.WaitUntil(left(), [&] {
+    unreported = servers_.messages().FindUnreported(healed);
+    return !unreported;
+  });
+  run_.events.Report(unreported);
+  run_.Measure("recovery after healing, ms",
+               (run_.now() - healed) / kMillisecond);
+}
+
+}  // namespace harness::server_sim

@@ -1,0 +1,37 @@
+// Simulation: the servers and clients of one run, and its liveness phase.
+#pragma once
+
+#include <memory>
+
+#include "harness/backends/server/actions.h"
+#include "harness/backends/server/clients.h"
+
+namespace harness::server_sim {
+
+// Attach its run's events before each call.
+class Simulation {
+ public:
+  explicit Simulation(const Settings& settings);
+  ~Simulation();
+
+  // The first action starts the members. Returns false for a no-op.
+  bool Do(const Action& action);
+  // Returns false if the check was undecided.
+  bool CheckHistory() { return clients_.history().Check(); }
+
+  Run& run() { return run_; }
+  const Servers& servers() const { return servers_; }
+
+ private:
+  void StartMembers();
+  void CheckLiveness();
+  bool IsServedBy(Micros deadline, const Call& call);
+
+  invariants::Milestones late_goals_;  // Reached while it is destroyed.
+  Run run_;
+  Servers servers_{run_};
+  Clients clients_{run_, servers_};
+  std::unique_ptr<Interpreter> phase_;
+};
+
+}  // namespace harness::server_sim

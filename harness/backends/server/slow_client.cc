@@ -1,0 +1,77 @@
+#include "harness/backends/server/slow_client.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+#include "harness/backends/server/call.h"
+
+namespace harness::server_sim {
+
+void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
+  constexpr std::array<std::string_view, kHabits> kTexts = {
+      "stops within the head of a request",
+      "stops within the body of a request",
+      "sends a byte of a request every second",
+      "sends requests and reads no response"};
+  run_.Note(Timeline::Kind::kFault, member, "A client of member {} {}.", member,
+            kTexts[std::to_underlying(habit_)]);
+  raft::http::Connect(loop, {false, Tcp::HostOf(member), kClientPort}, nullptr,
+                      std::chrono::seconds(1),
+                      [weak = weak_from_this()](
+                          const raft::Result<raft::http::SocketPtr>& socket) {
+                        const auto self = weak.lock();
+                        if (self == nullptr || !socket) return;
+                        self->socket_ =
+                            std::static_pointer_cast<SimSocket>(*socket);
+                        self->connected_at_ = self->run_.now();
+                        self->Write(self->FirstBytes());
+                        self->alarm_.Set(self->run_.now() + kSecond);
+                      });
+}
+
+// If the server took the unfinished put, a read would return its bytes.
+std::string SlowClient::FirstBytes() const {
+  if (habit_ == Habit::kStopsInBody)
+    return "PUT /-/kv/0 HTTP/1.1\r\nContent-Length: 30000\r\n\r\n" +
+           std::string(20'000, 'x');
+  if (habit_ != Habit::kReadsNothing) return "GET /-/kv/0 HTTP/1.1\r\nX: ";
+  std::string requests;
+  for (uint64_t key = 0; key <= kConditionalKey; ++key)
+    requests += fmt::format("GET /-/kv/{} HTTP/1.1\r\n\r\n", key);
+  return requests;
+}
+
+void SlowClient::Write(std::string bytes) {
+  socket_->Write({{std::move(bytes), {}}}, raft::http::kNoLimit,
+                 [](const raft::Result<void>&) {});
+}
+
+// A head may take 10 s. A body may pause for 5 s, and as long after a 503.
+void SlowClient::Look() {
+  constexpr Micros kLimit = 10 * kSecond;
+  const Endpoint& server = *socket_->endpoint().far;
+  const Micros waited = run_.now() - connected_at_;
+  if (server.held && waited <= kLimit) {
+    if (habit_ == Habit::kTrickles) Write("x");
+    return alarm_.Set(run_.now() + kSecond);
+  }
+  if (habit_ != Habit::kReadsNothing && server.received > 0 &&
+      waited >= kSilenceLimit) {
+    if (server.held) {
+      run_.events.Violate(kConnectionsAreManaged, "slow_client",
+                          "member {} has waited for {} for the rest of a "
+                          "request; the limit is {}",
+                          server.machine, SecondsText(waited),
+                          SecondsText(kLimit));
+    } else {
+      run_.events.Reach(Milestone::kSlowClientClosed);
+    }
+  }
+  socket_->Close();
+}
+
+}  // namespace harness::server_sim

@@ -1,0 +1,44 @@
+// SlowClient: a client that stops in mid-request, or reads no response.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "harness/backends/server/os/sim_socket.h"
+#include "harness/backends/server/run.h"
+#include "raft/cluster/http/net/loop.h"
+
+namespace harness::server_sim {
+
+// Checks that the server closes an unfinished request. ConnectionWatch checks
+// the same for a blocked response.
+class SlowClient : public std::enable_shared_from_this<SlowClient> {
+ public:
+  // Traces store these numbers.
+  enum class Habit : uint8_t {
+    kStopsInHead,
+    kStopsInBody,
+    kTrickles,
+    kReadsNothing
+  };
+  static constexpr uint64_t kHabits = 4;
+
+  SlowClient(Run& run, Habit habit) : run_(run), habit_(habit) {}
+
+  void Connect(raft::http::Loop& loop, NodeId member);
+  bool done() const { return alarm_.due() == kNever; }
+
+ private:
+  std::string FirstBytes() const;
+  void Write(std::string bytes);
+  void Look();
+
+  Run& run_;
+  const Habit habit_;
+  std::shared_ptr<SimSocket> socket_;
+  Micros connected_at_ = 0;
+  Alarm alarm_{run_.clock, [this] { Look(); }};
+};
+
+}  // namespace harness::server_sim

@@ -1,0 +1,206 @@
+#include "harness/view/timeline_view.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "harness/view/page.h"
+#include "harness/world/printable.h"
+
+namespace harness {
+namespace {
+
+// The colours are those of page/colours.css.
+constexpr std::string_view kTimelineStyle = R"(
+html, body { display: block; height: auto; overflow: visible; }
+article { max-width: 1000px; margin: auto; padding: 16px; overflow-wrap: anywhere; }
+article h2 { margin: 20px 0 4px; }
+article pre { white-space: pre-wrap; font: 13px/1.5 var(--mono); }
+.plot { width: 100%; font: 13px var(--sans); }
+.plot text { fill: var(--faint); }
+.plot path { fill: none; stroke-width: 2; }
+.verdict { padding: 10px; background: var(--raised); border: 1px solid var(--bad); }
+)";
+
+std::string AsHtmlText(std::string_view text) {
+  std::string html;
+  for (const char c : text) {
+    const bool is_markup = c == '<' || c == '>' || c == '&';
+    html += is_markup ? fmt::format("&#{};", int{c}) : std::string(1, c);
+  }
+  return html;
+}
+
+std::string EventLine(const Timeline::Event& event) {
+  return fmt::format("{:>4}.{:03} s  {}", event.time_ms / 1000,
+                     event.time_ms % 1000, Printable(event.text, SIZE_MAX));
+}
+
+std::string EventLines(const Timeline& timeline, bool with_log) {
+  std::string text;
+  uint64_t action = 0;
+  for (const Timeline::Event& event : timeline.events) {
+    if (event.kind == Timeline::Kind::kLog && !with_log) continue;
+    text += fmt::format(
+        "{:>4} {}\n",
+        event.action == action ? "" : fmt::format("{}.", event.action),
+        EventLine(event));
+    action = event.action;
+  }
+  return text;
+}
+
+// Returns 1, 2 or 5 times a power of 10, for at most 8 lines of a grid.
+uint64_t GridStep(uint64_t range) {
+  for (uint64_t power = 1;; power *= 10) {
+    for (const uint64_t step : {power, 2 * power, 5 * power}) {
+      if (range / step < 8) return step;
+    }
+  }
+}
+
+// One field of the samples over time, with a line per member.
+class TimelinePlot {
+ public:
+  TimelinePlot(const Timeline& timeline, uint64_t Timeline::Sample::* field,
+               double unit)
+      : timeline_(timeline), field_(field), unit_(unit) {
+    for (const auto& samples : timeline.samples) {
+      for (const Timeline::Sample& sample : samples) {
+        end_ms_ = std::max(end_ms_, sample.time_ms);
+        top_ = std::max(top_, sample.*field);
+      }
+    }
+    if (!timeline.events.empty())
+      end_ms_ = std::max(end_ms_, timeline.events.back().time_ms);
+  }
+
+  std::string Html(std::string_view title) const {
+    std::string svg = Grid();
+    for (size_t i = 0; i < timeline_.samples.size(); ++i) svg += Line(i + 1);
+    for (const Timeline::Event& event : timeline_.events) svg += Mark(event);
+    return fmt::format(
+        "<h2>{0}</h2><svg class='plot' role='img' aria-label='{0}' viewBox='0 "
+        "0 1000 280'>{1}</svg>\n",
+        title, svg);
+  }
+
+ private:
+  uint64_t X(uint64_t time_ms) const { return 60 + (910 * time_ms / end_ms_); }
+  uint64_t Y(uint64_t value) const { return 250 - (230 * value / top_); }
+
+  std::string Grid() const {
+    std::string svg;
+    for (uint64_t value = 0; value <= top_; value += GridStep(top_)) {
+      svg += fmt::format(
+          "<path d='M60 {0}H970' stroke='var(--line)'/><text x='54' y='{0}' "
+          "dy='4' text-anchor='end'>{1}</text>",
+          Y(value), static_cast<double>(value) / unit_);
+    }
+    for (uint64_t ms = 0; ms <= end_ms_; ms += GridStep(end_ms_)) {
+      svg +=
+          fmt::format("<text x='{}' y='272' text-anchor='middle'>{} s</text>",
+                      X(ms), static_cast<double>(ms) / 1000);
+    }
+    return svg;
+  }
+
+  // It has a gap while the member is down.
+  std::string Line(raft::NodeId id) const {
+    std::string path;
+    bool was_up = false;
+    for (const Timeline::Sample& sample : timeline_.samples[id - 1]) {
+      if (sample.up) {
+        path += fmt::format("{}{} {}", was_up ? 'L' : 'M', X(sample.time_ms),
+                            Y(sample.*field_));
+      }
+      was_up = sample.up;
+    }
+    return fmt::format(
+        "<path d='{0}' stroke='var(--t{1})'><title>Member {1}</title></path>",
+        path, id);
+  }
+
+  std::string Mark(const Timeline::Event& event) const {
+    if (event.kind == Timeline::Kind::kFault) {
+      return fmt::format(
+          "<g><title>{0}</title><path d='M{1} 16V250' stroke='var(--bad)' "
+          "stroke-dasharray='2 4'/><text x='{1}' y='12' "
+          "text-anchor='middle'>{2}</text></g>",
+          AsHtmlText(EventLine(event)), X(event.time_ms), event.action);
+    }
+    if (event.kind != Timeline::Kind::kSnapshot) return "";
+    uint64_t value = 0;
+    for (const Timeline::Sample& sample : timeline_.samples[event.node - 1]) {
+      if (sample.time_ms <= event.time_ms && sample.up) value = sample.*field_;
+    }
+    return fmt::format(
+        "<circle cx='{}' cy='{}' r='5' "
+        "fill='var(--t{})'><title>{}</title></circle>",
+        X(event.time_ms), Y(value), event.node, AsHtmlText(EventLine(event)));
+  }
+
+  const Timeline& timeline_;
+  uint64_t Timeline::Sample::* const field_;
+  const double unit_;
+  uint64_t end_ms_ = 1;
+  uint64_t top_ = 1;
+};
+
+}  // namespace
+
+std::string TimelineVerdict(const Frames& frames) {
+  std::string text = "No invariant is violated.";
+  if (const auto& shown = frames.violation) {
+    text = shown->stored
+               ? fmt::format("The recorded violation of {} does not occur.",
+                             shown->what.invariant)
+               : fmt::format("{} is violated: {}.", shown->what.invariant,
+                             shown->what.evidence);
+  }
+  if (frames.differs_at != 0) {
+    text +=
+        fmt::format(" The run differs from the recorded one after action {}.",
+                    frames.differs_at);
+  }
+  return Printable(text, SIZE_MAX);
+}
+
+std::string TimelineText(const Frames& frames, bool with_log) {
+  return fmt::format("{}\n\n{}\n{}\n", frames.setup,
+                     EventLines(frames.timeline, with_log),
+                     TimelineVerdict(frames));
+}
+
+std::string TimelinePage(const Frames& frames) {
+  const Timeline& timeline = frames.timeline;
+  std::string page = fmt::format(
+      "<!doctype html>\n<html lang='en'><meta charset='utf-8'><meta "
+      "name='viewport' "
+      "content='width=device-width'><title>{0}</title><style>{1}{2}</"
+      "style><article><h1>{0}</h1><p>{3}</p><p class='verdict'>{4}</p><p>",
+      AsHtmlText(frames.title), PagePart("css"), kTimelineStyle,
+      AsHtmlText(frames.setup), AsHtmlText(TimelineVerdict(frames)));
+  for (size_t id = 1; id <= timeline.samples.size(); ++id) {
+    page += fmt::format("<b style='color: var(--t{0})'>&#9473; Member {0}</b> ",
+                        id);
+  }
+  page +=
+      "<br>A dot marks the start of a snapshot. A dotted line marks a fault or "
+      "its end, with the number of its action.</p>\n";
+  page += TimelinePlot(timeline, &Timeline::Sample::applied, 1)
+              .Html("Applied index");
+  page += TimelinePlot(timeline, &Timeline::Sample::received_bytes, 1e6)
+              .Html("MB sent to each member");
+  return page + fmt::format(
+                    "<h2>Events</h2><pre>{}</pre><details><summary>With the "
+                    "members' log "
+                    "lines</summary><pre>{}</pre></details><pre>{}</pre></"
+                    "article></html>\n",
+                    AsHtmlText(EventLines(timeline, false)),
+                    AsHtmlText(EventLines(timeline, true)),
+                    AsHtmlText(frames.replay));
+}
+
+}  // namespace harness

@@ -1,0 +1,44 @@
+#include "invariants/server_invariants.h"
+
+#include <array>
+
+namespace invariants {
+namespace {
+
+constexpr auto kServerInvariants = std::to_array<Invariant>({
+    {"messages_arrive_once",
+     "Each delivered message equals one that was sent, and is delivered once. "
+     "Forwarded proposals keep their order unless a loss is reported.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"losses_are_reported",
+     "The transport reports the peer of a lost message as unreachable, and "
+     "reports the true outcome of each snapshot.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"connections_are_managed",
+     "A silent connection is closed within its time limit, and a healthy "
+     "stream stays open. No connection outlives Stop.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"responses_are_valid",
+     "A running server answers every request in time, with a documented "
+     "status. A write that got 413, 503 or 507 never takes effect.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"progress_under_load",
+     "Under steady load within the premise, catching up, membership changes, "
+     "transfers and failover stay within their bounds, and disturb nobody "
+     "else.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"stalled_leaders_yield",
+     "A leader that cannot replicate to a healthy quorum reports it and steps "
+     "down.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"heartbeats_pass_bulk_data",
+     "A value that takes several election timeouts to cross a link delays no "
+     "heartbeat, and causes no election.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
+});
+
+}  // namespace
+
+std::span<const Invariant> ServerInvariants() { return kServerInvariants; }
+
+}  // namespace invariants
