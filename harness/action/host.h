@@ -120,8 +120,9 @@ class Host {
       const Rounds& /*rounds*/) const {
     return nullptr;
   }
-  // These four are for Capability::kVirtualTime. The first returns at most
-  // `steps` actions. The last names the checks that the settings switch off.
+  // These four are for Capability::kVirtualTime. The first returns the actions
+  // of a run, more with more `steps`. The last names the checks that the
+  // settings switch off.
   virtual std::vector<Action> DrawActions(uint64_t /*steps*/,
                                           Random& /*random*/) const {
     return {};

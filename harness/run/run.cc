@@ -72,7 +72,7 @@ class FixedActions final : public Strategy {
   size_t next_ = 0;
 };
 
-// For Capability::kVirtualTime. Lowers `steps` to the number of actions.
+// For Capability::kVirtualTime. Sets `steps` to the number of actions.
 raft::Result<std::unique_ptr<Strategy>> DrawFromHost(const RunSpec& spec,
                                                      const World& world,
                                                      Random& random,

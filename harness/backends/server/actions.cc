@@ -50,7 +50,6 @@ class ActionDrawer {
             {.nth = random_.Below(8)});
       }
     }
-    actions_.resize(count);
     return actions_;
   }
 
@@ -193,7 +192,7 @@ std::vector<Action> DrawActions(const Settings& settings, uint64_t steps,
   ActionDrawer drawer(settings, random);
   return settings.phase == Phase::kFaults
              ? drawer.Faults((steps + 15) / 16)
-             : drawer.Disturbances((steps + 599) / 600);
+             : drawer.Disturbances((steps + 999) / 1000);
 }
 
 }  // namespace harness::server_sim

@@ -52,7 +52,7 @@ class Interpreter {
   virtual void BeginLiveness() = 0;
 };
 
-// An action stands for 16 of `steps`, and one of a load phase for 600.
+// An action stands for 16 of `steps`, and a disturbance for 1,000.
 std::vector<Action> DrawActions(const Settings& settings, uint64_t steps,
                                 Random& random);
 

@@ -40,6 +40,12 @@ struct Servers::Running final : raft::Logger {
 
 Servers::Servers(Run& run) : run_(run), machines_(run.settings.setup.total()) {
   look_.Set(run.now());
+  if (run.settings.phase == Phase::kFaults) return;
+  // Tracking each sector of the load would double the CPU time.
+  SimFileSystem files;
+  files.WriteThrough();
+  for (Machine& machine : machines_)
+    machine.storage.disk = node_sim::NodeDisk(files);
 }
 
 Servers::~Servers() {

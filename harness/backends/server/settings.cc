@@ -32,8 +32,8 @@ const std::vector<OptionRow>& OptionRows() {
       {"link_kb_per_s",
        &S::link_kb_per_s,
        kAll,
-       {1000, 4000, 500, 250},
-       {40'000}},
+       {1000, 2000, 500, 250},
+       {20'000}},
       {"rtt_ms", &S::rtt_ms, kAll, {1, 10, 40, 100}, {400}, 100},
       {"fsync_ms", &S::fsync_ms, kAll, {1, 5, 20, 50}, {200}, 50},
       {"snapshot_every", &S::snapshot_every, kAll, {0, 500, 100, 20}},
@@ -53,7 +53,7 @@ const std::vector<OptionRow>& OptionRows() {
       {"write_percent", &S::write_percent, kLoad, {5, 10, 25}, {60}, 25},
       {"writes_per_s", &S::writes_per_s, kLoad, {40, 100}},
       {"reads_per_s", &S::reads_per_s, kLoad, {0, 20, 50, 400}},
-      {"state_kb", &S::state_kb, kLoad, {0, 1000, 5000}, {50'000}},
+      {"state_kb", &S::state_kb, kLoad, {0, 1000, 3000}, {30'000}},
   };
   return rows;
 }

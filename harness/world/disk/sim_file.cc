@@ -55,6 +55,13 @@ void SimFile::Write(uint64_t offset, std::string_view bytes) {
   });
 }
 
+void SimFile::WriteThrough(uint64_t offset, std::string_view bytes) {
+  if (bytes.empty()) return;
+  Sync();
+  if (offset > bytes_.size()) bytes_.resize(offset, '\0');
+  bytes_.replace(offset, bytes.size(), bytes);
+}
+
 void SimFile::Resize(uint64_t size) {
   // Growing changes no sector, so only the unsure ones need a note.
   if (size > bytes_.size() &&

@@ -39,6 +39,8 @@ class SimFile {
 
   // Writes at `offset`; a gap before it becomes zeros.
   void Write(uint64_t offset, std::string_view bytes);
+  // The same, but no power cut loses the bytes.
+  void WriteThrough(uint64_t offset, std::string_view bytes);
   // Cuts off, or lengthens with zeros.
   void Resize(uint64_t size);
   // What is dirty is on the disk as it is seen. What is clean stays as unsure

@@ -225,7 +225,9 @@ SimFileSystem::Result<void> SimFileSystem::Write(FileHandle file,
     bytes = bytes.substr(0, end_max - offset);
     why = kNoSpace;
   }
-  Changed(HandleOf(file).number).file.Write(offset, bytes);
+  SimFile& changed = Changed(HandleOf(file).number).file;
+  writes_through_ ? changed.WriteThrough(offset, bytes)
+                  : changed.Write(offset, bytes);
   if (bytes.size() == all.size()) return {};
   return Failed("write", NameOf(file), why);
 }

@@ -94,6 +94,8 @@ class SimFileSystem : public raft::durable::FileSystem {
 
   // Makes every Discard fail, so that the next start finds the temporary files.
   void KeepDiscardedFiles() { keeps_discarded_ = true; }
+  // Makes every write durable at once, which is much faster for megabytes.
+  void WriteThrough() { writes_through_ = true; }
   void SetFault(const FileFault& fault) { fault_ = fault; }
   void ClearFault() { fault_.reset(); }
   // True until it has struck, or for as long as it lasts.
@@ -181,6 +183,7 @@ class SimFileSystem : public raft::durable::FileSystem {
   uint64_t calls_ = 0;
   uint64_t discards_ = 0;
   bool keeps_discarded_ = false;
+  bool writes_through_ = false;
 };
 
 }  // namespace harness
