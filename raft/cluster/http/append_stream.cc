@@ -30,10 +30,11 @@ void AppendStreamWriter::Write(const Message& message, std::string& out) {
     out += static_cast<char>(kLinkHeartbeat);
     return;
   }
-  RAFT_CHECK(message.type == MessageType::kApp,
+  const bool is_append = message.type == MessageType::kApp;
+  RAFT_CHECK(is_append || message.type == MessageType::kProp,
              "cannot send message type {} on an append stream",
              static_cast<int>(message.type));
-  const bool follows_on = message.index == place_.index &&
+  const bool follows_on = is_append && message.index == place_.index &&
                           message.log_term == place_.term &&
                           message.log_term == message.term;
   if (!follows_on) {

@@ -26,7 +26,8 @@ struct AppendStreamPlace {
 // The sending end, of one stream. A value; for one thread.
 class AppendStreamWriter {
  public:
-  // Appends the frame of an append, or of a link heartbeat, to `out`.
+  // Appends the frame of an append, a proposal or a link heartbeat to `out`.
+  // Every reader, etcd's too, takes any type in the frame of a whole message.
   void Write(const Message& message, std::string& out);
 
  private:

@@ -13,11 +13,11 @@ Peer::Peer(PeerContext& context, NodeId id, const Address& address,
       outbox_(std::move(outbox)),
       messages_(
           context, StreamKind::kMessages,
-          [this] { return NextOnMessageStream(); }, [this] { StreamLost(); }),
+          [this] { return outbox_->Take(Waiting::kQuick); },
+          [this] { StreamLost(); }),
       appends_(
           context, StreamKind::kAppends,
-          [this] { return outbox_->Take(Waiting::kAppends); },
-          [this] { StreamLost(); }),
+          [this] { return NextOnAppendStream(); }, [this] { StreamLost(); }),
       quick_posts_(
           context, id, address,
           [this]() -> std::optional<Message> {
@@ -30,9 +30,9 @@ Peer::Peer(PeerContext& context, NodeId id, const Address& address,
       large_posts_(
           context, id, address, [this] { return NextLargeToPost(); },
           [this] {
-            if (messages_.attached()) return;
+            if (appends_.attached()) return;
             outbox_->Clear(Waiting::kProposals);
-            if (!appends_.attached()) outbox_->Clear(Waiting::kAppends);
+            outbox_->Clear(Waiting::kAppends);
           }),
       snapshot_posts_(
           context, id, address,
@@ -75,18 +75,21 @@ PeerStatus Peer::Status() const {
           .rejection = heard_messages_.rejection()};
 }
 
-std::optional<Message> Peer::NextOnMessageStream() {
-  if (auto quick = outbox_->Take(Waiting::kQuick)) return quick;
-  if (auto proposal = outbox_->Take(Waiting::kProposals)) return proposal;
-  if (appends_.attached()) return std::nullopt;
+// A proposal must not overtake one that was posted before the stream came.
+std::optional<Message> Peer::NextOnAppendStream() {
+  if (!posts_proposal_) {
+    if (auto proposal = outbox_->Take(Waiting::kProposals)) return proposal;
+  }
   return outbox_->Take(Waiting::kAppends);
 }
 
+// Called whenever the previous post has ended.
 std::optional<Message> Peer::NextLargeToPost() {
-  if (messages_.attached()) return std::nullopt;
-  if (auto proposal = outbox_->Take(Waiting::kProposals)) return proposal;
+  if (std::exchange(posts_proposal_, false)) appends_.Wake();
   if (appends_.attached()) return std::nullopt;
-  return outbox_->Take(Waiting::kAppends);
+  std::optional<Message> proposal = outbox_->Take(Waiting::kProposals);
+  posts_proposal_ = proposal.has_value();
+  return proposal ? std::move(proposal) : outbox_->Take(Waiting::kAppends);
 }
 
 void Peer::StreamLost() {

@@ -40,10 +40,9 @@ struct PeerStatus {
 
 // Chooses a way for each message when there is room on it:
 //   snapshots           always posted;
-//   appends             the append stream, if the peer hears one;
-//   they without, and   the message stream, if the peer hears one;
-//   everything else
-//   all of these else   posted.
+//   appends, proposals  the append stream if the peer hears one, else posted;
+//   everything else     the message stream if the peer hears one, else posted.
+// Bulk data thus never shares a connection with heartbeats and votes.
 // Belongs to the loop's thread.
 class Peer {
  public:
@@ -59,7 +58,7 @@ class Peer {
   PeerStatus Status() const;
 
  private:
-  std::optional<Message> NextOnMessageStream();
+  std::optional<Message> NextOnAppendStream();
   std::optional<Message> NextLargeToPost();
   void StreamLost();
 
@@ -76,6 +75,7 @@ class Peer {
   StreamReceiver heard_appends_;
   Prober prober_;
   uint64_t posted_bytes_ = 0;  // By the peer.
+  bool posts_proposal_ = false;  // `large_posts_` has one in flight.
 };
 
 }  // namespace raft::http
