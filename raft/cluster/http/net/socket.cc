@@ -66,9 +66,12 @@ class Patience {
   void EndRead() { read_end_ = kNever; }
   void BeginWrite(Milliseconds limit) {
     write_limit_ = limit;
-    Begin(write_end_, limit);
+    Begin(write_look_, limit == kNoLimit ? limit : LookIntervalFor(limit));
+    write_end_ = limit == kNoLimit
+                     ? kNever
+                     : write_look_ - LookIntervalFor(limit) + limit;
   }
-  void EndWrite() { write_end_ = kNever; }
+  void EndWrite() { write_end_ = write_look_ = kNever; }
 
   void Cancel() { timer_.cancel(); }
   // True if it has closed the socket.
@@ -95,8 +98,11 @@ class Patience {
   void Look() {
     armed_ = kNever;
     const auto now = Clock::now();
-    if (write_end_ <= now && has_moved_()) write_end_ = now + write_limit_;
-    const auto next = std::min(read_end_, write_end_);
+    if (write_look_ <= now) {
+      if (has_moved_()) write_end_ = now + write_limit_;
+      write_look_ = std::min(write_end_, now + LookIntervalFor(write_limit_));
+    }
+    const auto next = std::min(read_end_, write_look_);
     if (next == kNever) return;
     if (next > now) return Arm(next);
     ended_ = true;
@@ -110,6 +116,7 @@ class Patience {
   Clock::time_point armed_ = kNever;
   Clock::time_point read_end_ = kNever;
   Clock::time_point write_end_ = kNever;
+  Clock::time_point write_look_ = kNever;  // When to call `has_moved_`.
   Milliseconds write_limit_ = kNoLimit;
   bool ended_ = false;
 };

@@ -1,6 +1,7 @@
 // Socket: a connection's bytes, with or without TLS, and the patience with it.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <string>
@@ -19,6 +20,12 @@
 namespace raft::http {
 
 inline constexpr Milliseconds kNoLimit = Milliseconds::max();
+
+// How often to look for progress within a time limit. Progress counts from the
+// look that finds it, so a single look at the end would double the limit.
+constexpr Milliseconds LookIntervalFor(Milliseconds limit) {
+  return std::clamp(limit / 20, Milliseconds(1), Milliseconds(250));
+}
 
 // Bytes to be written: a string, and behind it a payload, which is not copied.
 struct Piece {

@@ -207,7 +207,11 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
               [&state](StreamWish wish, std::unique_ptr<OpenAnswer> answer) {
                 state.Attach(wish, std::move(answer));
               }),
-          probes(state.loop_),
+          probes(state.loop_,
+                 [&state](NodeId from) {
+                   const auto peer = state.peers_.find(from);
+                   if (peer != state.peers_.end()) peer->second->NoteActivity();
+                 }),
           calls(state.options_, state.members_),
           routes(state.server_options_.tls, state.members_,
                  state.options_.logger) {

@@ -43,6 +43,26 @@ Peer::Peer(PeerContext& context, NodeId id, const Address& address,
   RAFT_CHECK(outbox_ != nullptr && id != context.options.own.node,
              "invalid peer {} for node {}", IdText(id),
              IdText(context.options.own.node));
+  WatchSilence();
+}
+
+uint64_t Peer::ReceivedBytes() const {
+  return heard_messages_.heard_bytes() + heard_appends_.heard_bytes() +
+         posted_bytes_;
+}
+
+// Writes to a dead connection succeed until its buffer is full, so only the
+// peer's silence shows that it no longer reads. A live peer dials again.
+void Peer::WatchSilence() {
+  const Milliseconds limit = context_.options.times.progress;
+  if (std::exchange(watched_bytes_, ReceivedBytes()) != ReceivedBytes())
+    NoteActivity();
+  if (silent_for_ >= limit) {
+    messages_.Detach();
+    appends_.Detach();
+  }
+  silent_for_ += LookIntervalFor(limit);
+  silence_.Set(LookIntervalFor(limit), [this] { WatchSilence(); });
 }
 
 void Peer::Wake() {
@@ -57,6 +77,7 @@ void Peer::Wake() {
 }
 
 void Peer::Attach(StreamKind kind, std::unique_ptr<OpenAnswer> answer) {
+  NoteActivity();
   (kind == StreamKind::kAppends ? appends_ : messages_)
       .Attach(std::move(answer));
 }
@@ -70,8 +91,7 @@ PeerStatus Peer::Status() const {
           .sent_bytes = messages_.sent_bytes() + appends_.sent_bytes() +
                         quick_posts_.sent_bytes() + large_posts_.sent_bytes() +
                         snapshot_posts_.sent_bytes(),
-          .received_bytes = heard_messages_.heard_bytes() +
-                            heard_appends_.heard_bytes() + posted_bytes_,
+          .received_bytes = ReceivedBytes(),
           .rejection = heard_messages_.rejection()};
 }
 

@@ -53,6 +53,8 @@ class Peer {
   void Wake();
   // The peer has posted a message of so many bytes.
   void HasPosted(uint64_t bytes) { posted_bytes_ += bytes; }
+  // The peer has sent something other than a message.
+  void NoteActivity() { silent_for_ = {}; }
   // The peer hears a stream of ours; the one of that kind before is closed.
   void Attach(StreamKind kind, std::unique_ptr<OpenAnswer> answer);
   PeerStatus Status() const;
@@ -61,6 +63,8 @@ class Peer {
   std::optional<Message> NextOnAppendStream();
   std::optional<Message> NextLargeToPost();
   void StreamLost();
+  uint64_t ReceivedBytes() const;
+  void WatchSilence();
 
   PeerContext& context_;
   const NodeId id_;
@@ -76,6 +80,9 @@ class Peer {
   Prober prober_;
   uint64_t posted_bytes_ = 0;  // By the peer.
   bool posts_proposal_ = false;  // `large_posts_` has one in flight.
+  Timer silence_{context_.loop};
+  Milliseconds silent_for_{0};
+  uint64_t watched_bytes_ = 0;  // ReceivedBytes at the last look.
 };
 
 }  // namespace raft::http

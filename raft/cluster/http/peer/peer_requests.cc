@@ -141,7 +141,9 @@ void WantedStreams::Handle(Request&& request, Answer answer) {
   if (auto stream = answer.Begin(head)) attach_(*wish, std::move(stream));
 }
 
-void Probes::Handle(Request&&, Answer answer) {
+void Probes::Handle(Request&& request, Answer answer) {
+  if (const auto from = IdFrom(request.headers.Get("X-Server-From")))
+    probed_(*from);
   answer.Send(
       {.status = 200,
        .headers = {{"Content-Type", "application/json"}},

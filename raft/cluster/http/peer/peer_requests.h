@@ -88,8 +88,10 @@ class WantedStreams : public Handler {
 class Probes : public Handler {
  public:
   Probes() = default;
-  // Responds with the date of `loop`, which outlives it.
-  explicit Probes(const Loop& loop) : loop_(&loop) {}
+  // Responds with the date of `loop`, which outlives it. `probed` receives the
+  // id of each sender that names one.
+  Probes(const Loop& loop, std::function<void(NodeId)> probed)
+      : loop_(&loop), probed_(std::move(probed)) {}
 
   std::optional<Response> Refuse(const Request&) override { return {}; }
   uint64_t BodyBytesMax(const Request&) override { return 0; }
@@ -97,6 +99,7 @@ class Probes : public Handler {
 
  private:
   const Loop* loop_ = nullptr;
+  std::function<void(NodeId)> probed_ = [](NodeId) {};
 };
 
 }  // namespace raft::http

@@ -17,6 +17,8 @@ void Prober::Probe() {
   using Clock = std::chrono::steady_clock;
   Request request;
   request.target = kProbingPath;
+  // The only sign of life for an idle peer that cannot dial this node.
+  request.headers.Add("X-Server-From", IdText(context_.options.own.node));
   client_.Call(
       std::move(request), {}, context_.options.times.progress,
       [this, begun = context_.loop.Now()](const Result<Response>& answer) {

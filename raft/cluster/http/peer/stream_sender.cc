@@ -39,6 +39,7 @@ void StreamSender::Attach(std::unique_ptr<OpenAnswer> answer) {
 }
 
 void StreamSender::Detach() {
+  if (answer_ == nullptr) return;
   answer_ = nullptr;
   heartbeat_.Cancel();
   // What was written last may have been lost, and nobody would say so.

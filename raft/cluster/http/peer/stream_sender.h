@@ -28,6 +28,8 @@ class StreamSender {
 
   // From now on the peer hears `answer`; the stream it had is closed.
   void Attach(std::unique_ptr<OpenAnswer> answer);
+  // Closes the stream, if there is one, and calls `lost`.
+  void Detach();
   bool attached() const { return answer_ != nullptr; }
   uint64_t sent_bytes() const { return sent_bytes_; }
   // Sends what there is, unless it is still sending.
@@ -36,7 +38,6 @@ class StreamSender {
  private:
   void Write(std::string bytes);
   void WriteHeartbeat();
-  void Detach();
   void Encode(const Message& message, std::string& out);
 
   PeerContext& context_;

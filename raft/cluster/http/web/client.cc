@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -94,12 +95,19 @@ class Client::State : public std::enable_shared_from_this<State> {
     WaitFor(options_.progress);
   }
 
-  void WaitFor(Milliseconds patience) {
-    timer_.Set(patience, [self = shared_from_this(), patience] {
+  // Once the response has begun, only its own bytes are progress.
+  void WaitFor(Milliseconds patience, Milliseconds waited = {}) {
+    const bool looks = !parser_.begun();
+    const Milliseconds left = patience - waited;
+    const Milliseconds step =
+        looks ? std::min(left, LookIntervalFor(patience)) : left;
+    timer_.Set(step, [self = shared_from_this(), patience, looks,
+                      waited = waited + step] {
       RAFT_CHECK(self->socket_ != nullptr,
                  "waiting for {} without a connection", self->host());
       // What was written may take its time to leave this machine.
-      if (self->socket_->HasMoved()) return self->WaitFor(patience);
+      if (looks && self->socket_->HasMoved()) return self->WaitFor(patience);
+      if (waited < patience) return self->WaitFor(patience, waited);
       self->End(Fail(ErrorCode::kIo,
                      fmt::format("{} did not respond in time", self->host())));
     });
