@@ -28,6 +28,7 @@
 #include "raft/cluster/node/loop/leadership_transfers.h"
 #include "raft/cluster/node/loop/loop_context.h"
 #include "raft/cluster/node/loop/read_queue.h"
+#include "raft/cluster/node/loop/replication_watch.h"
 #include "raft/cluster/node/loop/snapshot_schedule.h"
 #include "raft/cluster/node/loop/vote_filter.h"
 #include "raft/cluster/node/loop_state.h"
@@ -52,10 +53,12 @@ namespace raft {
 // happens.
 class Loop : private Effects {
  public:
-  // Without `identity`, which outlives it, the loop exchanges no ids.
+  // Without `identity`, which outlives it, the loop exchanges no ids. Without
+  // `peers`, it reports no bytes in transit.
   Loop(const NodeOptions& options, Driver driver, LogStore& log,
        Transport& transport, StateMachine& machine, Workers workers,
-       IdentityKeeper* identity = nullptr, DurableStart durable = {});
+       IdentityKeeper* identity = nullptr, DurableStart durable = {},
+       const PeerTransport* peers = nullptr);
 
   // Restores the newest snapshot. Until then nothing is written, sent or
   // applied, whatever else is called.
@@ -181,6 +184,7 @@ class Loop : private Effects {
   ReadQueue reads_{options_,       driver_,          calls_,
                    apply_.queue(), apply_.applier(), life_};
   DiskHealth health_{options_, driver_.node(), log_};
+  ReplicationWatch replication_;
   CampaignTimer campaign_timer_{driver_.node()};
   VoteFilter vote_filter_{driver_.node().core()};
   LeaderWatch leader_watch_{context_};

@@ -76,9 +76,10 @@ Node::Node(NodeOptions options, std::unique_ptr<LogStore> log,
       loop_thread_(
           *options_.executor, kLoopWorker, [this] { loop_->Work(); },
           [this](const Error& error) { loop_->Abort(error); }) {
-  loop_ = std::make_unique<Loop>(
-      options_, std::move(driver), *log_, transport_, machine,
-      Workers{loop_thread_, apply_, pictures_}, &identity_, std::move(durable));
+  loop_ =
+      std::make_unique<Loop>(options_, std::move(driver), *log_, transport_,
+                             machine, Workers{loop_thread_, apply_, pictures_},
+                             &identity_, std::move(durable), &transport_);
   log_->Start(loop_thread_,
               [this](const Result<size_t>& writes) { loop_->Written(writes); });
 }

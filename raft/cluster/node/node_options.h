@@ -143,8 +143,9 @@ struct NodeOptions {
   uint64_t result_bytes_max = 16 << 20;
   // A leader whose disk is stalled or full transfers leadership to a healthy
   // member, and a follower with such a disk lets the others campaign first
-  // (disk_health.h). So it is with a state machine that hangs.
-  // Glance::complaint reports the cause in either case.
+  // (disk_health.h). So it is with a state machine that hangs. A leader that
+  // cannot replicate steps down (replication_watch.h).
+  // Glance::complaint reports the cause in each case.
   bool yields_when_sick = true;
 
   // Called from the loop when this node learns of a leader or of its new term,

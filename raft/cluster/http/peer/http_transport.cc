@@ -172,6 +172,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   }
 
   Loop& loop() { return loop_; }
+  const Members& members() const { return members_; }
 
   uint16_t port() const {
     RAFT_CHECK(server_ != nullptr,
@@ -191,7 +192,11 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
   // What there is once a receiver is known.
   struct Running {
     Running(State& state, Receiver& receiver)
-        : context{state.loop_, state.options_, receiver},
+        : context{.loop = state.loop_,
+                  .options = state.options_,
+                  .receiver = receiver,
+                  .on_bulk =
+                      std::bind_front(&Members::AddBulkBytes, &state.members_)},
           decoding(state.loop_.network() == nullptr
                        ? Loop()
                        : Loop(*state.loop_.network())),
@@ -201,7 +206,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
                 const auto peer = state.peers_.find(from);
                 if (peer != state.peers_.end()) peer->second->HasPosted(bytes);
               },
-              std::bind_front(&State::Introduce, &state)),
+              std::bind_front(&State::Introduce, &state), context.on_bulk),
           streams(
               state.options_, state.members_,
               [&state](StreamWish wish, std::unique_ptr<OpenAnswer> answer) {
@@ -303,6 +308,10 @@ std::optional<uint64_t> HttpTransport::CarryIdentity(IdentityGate& gate) {
   return state_->CarryIdentity(gate);
 }
 TransportLimits HttpTransport::limits() const { return state_->limits(); }
+std::optional<uint64_t> HttpTransport::BulkBytesFrom(NodeId id) const {
+  return state_->members().BulkBytesFrom(id);
+}
+
 uint16_t HttpTransport::port() const { return state_->port(); }
 std::vector<PeerStatus> HttpTransport::Status() { return state_->Status(); }
 void HttpTransport::ServeMembers(ApplicationHandler handler) {

@@ -36,6 +36,18 @@ Members::Standing Members::StandingOf(NodeId id) const {
                                          : Standing::kMember;
 }
 
+void Members::AddBulkBytes(NodeId id, uint64_t bytes) {
+  const std::lock_guard lock(mutex_);
+  const auto found = members_.find(id);
+  if (found != members_.end()) found->second.bulk_bytes += bytes;
+}
+
+uint64_t Members::BulkBytesFrom(NodeId id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = members_.find(id);
+  return found == members_.end() ? 0 : found->second.bulk_bytes;
+}
+
 bool Members::Put(Message&& message) {
   // With the lock, so that nothing comes into an outbox that was replaced.
   const std::lock_guard lock(mutex_);

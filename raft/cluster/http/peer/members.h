@@ -32,10 +32,15 @@ class Members {
   // end somebody must be told.
   bool Put(Message&& message);
 
+  // The count of PeerTransport::BulkBytesFrom. It is 0 for an unknown node.
+  void AddBulkBytes(NodeId id, uint64_t bytes);
+  uint64_t BulkBytesFrom(NodeId id) const;
+
  private:
   struct Member {
     std::string address;
     std::shared_ptr<Outbox> outbox;  // Null: removed.
+    uint64_t bulk_bytes = 0;
   };
   const OutboxLimits limits_;
   mutable std::mutex mutex_;

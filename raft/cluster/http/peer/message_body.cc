@@ -15,6 +15,7 @@ constexpr uint8_t kSnapshotOfMessage = wire::BytesTag(9);
 constexpr uint8_t kDataOfSnapshot = wire::BytesTag(1);
 
 constexpr std::string_view kSnapshotBegins = "\x08\x07";
+constexpr std::string_view kAppendBegins = "\x08\x03";
 
 void AppendHead(uint8_t tag, uint64_t size, std::string& out) {
   char bytes[11];
@@ -50,6 +51,10 @@ MessageBody BodyOf(const Message& message) {
 
 bool BeginsAsSnapshot(std::string_view body) {
   return body.starts_with(kSnapshotBegins);
+}
+
+bool BeginsAsAppend(std::string_view body) {
+  return body.starts_with(kAppendBegins);
 }
 
 }  // namespace raft::http

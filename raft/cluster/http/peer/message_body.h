@@ -20,5 +20,7 @@ MessageBody BodyOf(const Message& message);
 // True if `body`, whole or cut off, begins as a snapshot's message does: all
 // encoders write the type first.
 bool BeginsAsSnapshot(std::string_view body);
+// The same for an append.
+bool BeginsAsAppend(std::string_view body);
 
 }  // namespace raft::http

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 
 #include "raft/base/logger.h"
@@ -49,6 +50,8 @@ struct PeerContext {
   const PeerOptions& options;
   Receiver& receiver;
   bool removal_told = false;
+  // Receives the bytes that PeerTransport::BulkBytesFrom counts.
+  std::function<void(NodeId, size_t)> on_bulk = [](NodeId, size_t) {};
 
   // Tells the receiver once.
   void TellRemoved() {

@@ -79,6 +79,12 @@ uint64_t PostedMessages::BodyBytesMax(const Request& request) {
                                         : options_.frame_bytes_max;
 }
 
+void PostedMessages::OnPartialBody(const Request& request, size_t bytes) {
+  if (!BeginsAsSnapshot(request.body) && !BeginsAsAppend(request.body)) return;
+  if (const auto from = IdFrom(request.headers.Get("X-Server-From")))
+    bulk_(*from, bytes);
+}
+
 void PostedMessages::Handle(Request&& request, Answer answer) {
   const Named named = SenderOf(request);
   const size_t bytes = request.body.size();
@@ -121,6 +127,8 @@ Response PostedMessages::Judge(const PeerIdentity& sender,
   const Result<void> admitted = AdmitMessage(options_, sender, *message);
   if (!admitted) return Refusal(412, admitted.error().Text());
   taken_(message->from, bytes);
+  // A short chunk arrives in one piece.
+  if (message->type == MessageType::kSnap) bulk_(message->from, bytes);
   const auto delivered = receiver_.Deliver(*std::move(message));
   if (!delivered) return Refusal(500, delivered.error().Text());
   return {.status = 204};

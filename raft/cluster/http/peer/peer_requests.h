@@ -35,17 +35,19 @@ class PostedMessages : public Handler {
   PostedMessages(
       Loop& loop, Loop& decoding, const PeerOptions& options,
       const Members& members, Receiver& receiver, OnTaken taken,
-      OnNamed named = [](auto, auto) {})
+      OnNamed named = [](auto, auto) {}, OnTaken bulk = [](auto, auto) {})
       : loop_(loop),
         decoding_(decoding),
         options_(options),
         members_(members),
         receiver_(receiver),
         taken_(std::move(taken)),
-        named_(std::move(named)) {}
+        named_(std::move(named)),
+        bulk_(std::move(bulk)) {}
 
   std::optional<Response> Refuse(const Request& request) override;
   uint64_t BodyBytesMax(const Request& request) override;
+  void OnPartialBody(const Request& request, size_t bytes) override;
   void Handle(Request&& request, Answer answer) override;
 
  private:
@@ -64,6 +66,7 @@ class PostedMessages : public Handler {
   Receiver& receiver_;
   const OnTaken taken_;
   const OnNamed named_;
+  const OnTaken bulk_;  // As PeerContext::on_bulk.
 };
 
 // GET /raft/stream/...: a member wants to hear this node.

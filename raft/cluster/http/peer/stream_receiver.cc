@@ -67,6 +67,9 @@ Client::OnBytes StreamReceiver::Reader() {
       auto read = reader.Read(bytes, [&](Message&& message) {
         if (taken) taken = Deliver(std::move(message));
       });
+      if (kind_ == StreamKind::kAppends && !reader.between_frames()) {
+        context_.on_bulk(peer_, bytes.size());
+      }
       return read ? taken : read;
     };
   };

@@ -175,6 +175,8 @@ void Connection::HasRead(const Result<std::string_view>& bytes) {
     return RefuseAndClose(
         Malformed(parser_.error_status(), limits_.head_bytes_max));
   }
+  if (head_taken_ && !parser_.done())
+    handler_.OnPartialBody(parser_.message(), bytes->size());
   MoveTo(*waiting_);
   GoOn();
 }

@@ -69,6 +69,11 @@ uint64_t Routes::ContentLengthMax(const Request& request) {
   return handler == nullptr ? 0 : handler->ContentLengthMax(request);
 }
 
+void Routes::OnPartialBody(const Request& request, size_t bytes) {
+  if (Handler* const handler = HandlerFor(request))
+    handler->OnPartialBody(request, bytes);
+}
+
 void Routes::Handle(Request&& request, Answer answer) {
   Handler* const handler = HandlerFor(request);
   RAFT_CHECK(handler != nullptr, "no handler for {} {}", request.method,

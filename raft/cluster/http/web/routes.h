@@ -26,6 +26,7 @@ class Routes : public Handler {
   uint64_t BodyBytesMax(const Request& request) override;
   void Handle(Request&& request, Answer answer) override;
   uint64_t ContentLengthMax(const Request& request) override;
+  void OnPartialBody(const Request& request, size_t bytes) override;
 
  private:
   struct Route {

@@ -115,6 +115,9 @@ class Handler {
   virtual uint64_t ContentLengthMax(const Request& /*request*/) {
     return UINT64_MAX;
   }
+  // Called when `bytes` more of an accepted request have arrived, if its body
+  // is still incomplete.
+  virtual void OnPartialBody(const Request& /*request*/, size_t /*bytes*/) {}
 };
 
 struct ServerOptions {

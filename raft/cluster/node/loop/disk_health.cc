@@ -96,7 +96,7 @@ void DiskHealth::Tick() {
   }
   full_ticks_ = is_low ? full_ticks_ + 1 : 0;
   if (full_ticks_ > 0 || HasWriteOlderThan(kSlowTimeouts)) {
-    unfit_until_ = now_ + (kUnfitTimeouts * timeout());
+    MarkUnfit();
   }
   std::erase_if(reports_, [this](const auto& report) {
     return now_ - report.second.tick > timeout();
@@ -174,7 +174,7 @@ void DiskHealth::TransferLeadership() {
   Log(options_.config.logger, LogLevel::kWarn,
       "transferring leadership to member {}, because {}", successor, Problem());
   // A successor with equally slow flushes must not pass the leadership back.
-  unfit_until_ = now_ + (kUnfitTimeouts * timeout());
+  MarkUnfit();
   tried_in_[successor] = ++attempts_;
   next_attempt_ =
       now_ + (timeout() << std::min(attempts_, kBackoffDoublingsMax));
@@ -195,6 +195,16 @@ std::string DiskHealth::Problem() const {
       "the state machine of this member has made no progress after entry {} "
       "for more than {} election timeouts",
       apply_.applied, kStalledTimeouts);
+}
+
+void DiskHealth::MarkUnfit() {
+  unfit_until_ = now_ + (kUnfitTimeouts * timeout());
+}
+
+bool DiskHealth::IsHealthyPeer(NodeId id) const {
+  const auto report = reports_.find(id);
+  return report != reports_.end() &&
+         report->second.condition == Condition::kHealthy;
 }
 
 std::vector<NodeId> DiskHealth::SickPeers() const {

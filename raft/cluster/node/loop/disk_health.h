@@ -60,6 +60,10 @@ class DiskHealth {
   bool IsApplyStalled() const;
   // On a leader, the peers that have reported that they should not lead.
   std::vector<NodeId> SickPeers() const;
+  // True if `id` has reported good health within the last election timeout.
+  bool IsHealthyPeer(NodeId id) const;
+  // For a while, this member reports that it should not lead.
+  void MarkUnfit();
 
  private:
   // The values are sent to peers.

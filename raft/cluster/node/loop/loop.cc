@@ -19,7 +19,8 @@ void AddProblem(std::string& line, const std::string& problem) {
 
 Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
            Transport& transport, StateMachine& machine, Workers workers,
-           IdentityKeeper* identity, DurableStart durable)
+           IdentityKeeper* identity, DurableStart durable,
+           const PeerTransport* peers)
     : options_(options),
       durable_(std::move(durable)),
       driver_(std::move(driver)),
@@ -33,7 +34,8 @@ Loop::Loop(const NodeOptions& options, Driver driver, LogStore& log,
       // leave room for the acknowledgements.
       batcher_(options.messages_max / 2,
                std::min(options.config.max_size_per_message,
-                        options.message_bytes_max / 2)) {
+                        options.message_bytes_max / 2)),
+      replication_(options, driver_.node(), health_, peers) {
   identity_.SetUnused(core().log().LastEntryId().term <= 1);
   if (options_.watcher != nullptr) options_.watcher->Attached(driver_);
 }
@@ -162,8 +164,11 @@ void Loop::Tick(uint64_t missed) {
 void Loop::TickHealthAndPromise() {
   health_.OnApplyProgress(apply_.Progress(reads_.querying()));
   health_.Tick();
+  replication_.Tick(snapshots_.making_wanted());
   vote_filter_.Tick();
-  campaign_timer_.Tick(identity_.DefersToRecovery() || vote_filter_.HoldsTerm()
+  campaign_timer_.Tick(identity_.DefersToRecovery() ||
+                               vote_filter_.HoldsTerm() ||
+                               replication_.DefersCampaign()
                            ? kUnlimited
                            : health_.TimeoutsBeforeCampaign());
   if (now_ == options_.config.earlier_promise) {
@@ -241,6 +246,7 @@ void Loop::TakeHeartbeatResponse(Message& response) {
                          response);
   }
   health_.OnHeartbeatResponse(response);
+  replication_.OnHeartbeatResponse(response);
   transfers_.OnResponse(response.from);
 }
 
@@ -327,12 +333,15 @@ void Loop::Publish() {
     }
     AddProblem(glance.complaint, identity_.Refusals());
     AddProblem(glance.complaint, health_.Problem());
+    const std::string stall = replication_.Problem();
+    AddProblem(glance.complaint, stall);
     glance.load = Load(0);
     glance.sick_peers = health_.SickPeers();
     const bool sick_disk = health_.HasSickDisk();
     glance.problems = {.sick_disk = sick_disk,
                        .stalled_apply = !sick_disk && health_.IsApplyStalled(),
-                       .snapshot_loop = snapshots_.reports_loop()};
+                       .snapshot_loop = snapshots_.reports_loop(),
+                       .stalled_replication = !stall.empty()};
   }
   RAFT_CHECK(glance.applied <= glance.commit,
              "node {:x} applied index {} beyond commit index {}", core().id(),

@@ -125,6 +125,7 @@ void Loop::OnSaved(const Result<SavedSnapshot>& saved) {
 void Loop::AddToHeartbeatResponse(Message& response) const {
   StatePromise(OwnPromise(options_, log_), response);
   health_.ReportIn(response);
+  replication_.ReportIn(response);
 }
 
 TransferContext Loop::MakeTransferContext() {

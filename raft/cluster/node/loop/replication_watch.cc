@@ -1,0 +1,138 @@
+#include "raft/cluster/node/loop/replication_watch.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "raft/base/logger.h"
+#include "raft/cluster/node/watcher.h"
+#include "raft/quorum/joint.h"
+
+namespace raft {
+namespace {
+
+// All in election timeouts. A follower reports a slow disk after 1.
+constexpr uint64_t kStallReportedTimeouts = 2;
+constexpr uint64_t kStepDownTimeouts = 3;
+constexpr uint64_t kNoCampaignTimeouts = 6;
+constexpr uint64_t kStepDownReportedTimeouts = 10;
+// Every member's links may be as bad, so each step-down doubles the next wait.
+constexpr uint64_t kStepDownDoublingsMax = 5;
+constexpr uint64_t kStepDownForgottenTimeouts = 1000;
+
+// Older versions and etcd neither set nor read this field of a heartbeat
+// response.
+constexpr auto kBulkReport = &Message::vote;
+
+}  // namespace
+
+// Beside members of etcd, messages stay exactly as theirs.
+void ReplicationWatch::ReportIn(Message& heartbeat_response) const {
+  if (transport_ == nullptr || options_.old_changes) return;
+  const std::optional<uint64_t> bytes =
+      transport_->BulkBytesFrom(heartbeat_response.to);
+  if (bytes) heartbeat_response.*kBulkReport = *bytes + 1;
+}
+
+void ReplicationWatch::OnHeartbeatResponse(const Message& response) {
+  const auto found = followers_.find(response.from);
+  if (found == followers_.end() || response.term != core().term()) return;
+  Follower& follower = found->second;
+  if (std::exchange(follower.report, response.*kBulkReport) !=
+      response.*kBulkReport)
+    follower.moving_until = MovingUntil();
+}
+
+// DiskHealth watches the leader's own disk, so that counts as up to date.
+Index ReplicationWatch::ReplicatedIndex() const {
+  return CommittedIndex(core().tracker().voters(), [this](NodeId id) {
+    return id == core().id() ? core().log().LastIndex()
+                             : core().tracker().progress().Find(id)->match;
+  });
+}
+
+// Only voters that lack the first pending entry bring its commit nearer.
+bool ReplicationWatch::IsMoving() {
+  const Tracker& tracker = core().tracker();
+  std::erase_if(followers_, [&](const auto& one) {
+    return !tracker.voters().Contains(one.first);
+  });
+  bool moving = false;
+  for (const auto& [id, progress] : tracker.progress()) {
+    if (id == core().id() || !tracker.voters().Contains(id)) continue;
+    Follower& follower = followers_[id];
+    if (std::exchange(follower.match, progress.match) < progress.match &&
+        progress.match < replicated_)
+      follower.moving_until = MovingUntil();
+    moving |= progress.match <= replicated_ && now_ < follower.moving_until;
+  }
+  return moving;
+}
+
+bool ReplicationWatch::OthersCanLead() const {
+  const auto is_able = [this](NodeId id) -> uint64_t {
+    const auto found = followers_.find(id);
+    return found != followers_.end() && found->second.report != 0 &&
+           health_.IsHealthyPeer(id);
+  };
+  return CommittedIndex(core().tracker().voters(), is_able) == 1;
+}
+
+void ReplicationWatch::Tick(bool makes_snapshot) {
+  ++now_;
+  if (!SteppedDownWithin(kStepDownForgottenTimeouts)) step_downs_ = 0;
+  if (core().role() != Role::kLeader) {
+    followers_.clear();
+    stalled_ = replaceable_ = 0;
+    return;
+  }
+  const Index before = std::exchange(replicated_, ReplicatedIndex());
+  const uint64_t limit = (kStepDownTimeouts * timeout())
+                         << std::min(step_downs_, kStepDownDoublingsMax);
+  if (IsMoving() || makes_snapshot) {
+    stalled_ -= std::min<uint64_t>(stalled_, 1);
+  } else {
+    stalled_ = std::min(stalled_ + 1, limit);
+  }
+  if (replicated_ != before || replicated_ >= core().log().LastIndex())
+    stalled_ = 0;
+  replaceable_ = stalled_ > 0 && OthersCanLead() ? replaceable_ + 1 : 0;
+  if (options_.yields_when_sick && std::min(stalled_, replaceable_) >= limit)
+    StepDown();
+}
+
+void ReplicationWatch::StepDown() {
+  Log(options_.config.logger, LogLevel::kWarn, "stepping down, because {}",
+      Problem());
+  ++step_downs_;
+  stepped_down_at_ = now_;
+  stalled_ = 0;
+  health_.MarkUnfit();
+  Announce(options_.watcher, DriverInput::kCall);
+  node_.StepDown();
+}
+
+bool ReplicationWatch::SteppedDownWithin(uint64_t timeouts) const {
+  return step_downs_ > 0 && now_ - stepped_down_at_ < timeouts * timeout();
+}
+
+bool ReplicationWatch::DefersCampaign() const {
+  return SteppedDownWithin(kNoCampaignTimeouts);
+}
+
+std::string ReplicationWatch::Problem() const {
+  if (core().role() != Role::kLeader) {
+    if (!SteppedDownWithin(kStepDownReportedTimeouts)) return {};
+    return "this member stepped down, because its heartbeats reached the "
+           "others and its entries did not: check its links, such as their MTU";
+  }
+  if (stalled_ < kStallReportedTimeouts * timeout()) return {};
+  return fmt::format(
+      "entry {} of this leader has not reached a quorum, and has made no "
+      "progress for {} election timeouts or more",
+      replicated_ + 1, kStallReportedTimeouts);
+}
+
+}  // namespace raft
