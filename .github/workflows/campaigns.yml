@@ -98,7 +98,7 @@ jobs:
         run: |
           # All machines begin at one number, each in a window of its own.
           ci/campaign batch --seed "$GITHUB_RUN_ID$GITHUB_RUN_ATTEMPT" \
-            --shard "$SHARD/$SHARDS" --engines strategies,guided,node,rapidcheck,fuzz,explore \
+            --shard "$SHARD/$SHARDS" --engines strategies,guided,node,server,rapidcheck,fuzz,explore \
             --for "$NIGHT_TIME" --acknowledged ci/acknowledged.txt
       - uses: actions/upload-artifact@v7
         if: always()

@@ -20,7 +20,8 @@ DOOR_ACTIONS_MAX = 30
 
 def unproven(root, bugs):
     """Yields the invariants that are the first to catch no planted bug."""
-    table = (root / "invariants/all.cc").read_text()
+    table = "".join((root / f"invariants/{name}.cc").read_text()
+                    for name in ("all", "server_invariants"))
     names = re.findall(r'^ +\{"(\w+)",', table, re.MULTILINE)
     if not names:
         yield "invariants/all.cc: no invariants found in the table"

@@ -214,6 +214,8 @@ TIERS = {"nightly": {
                      "simulated clusters (ci/campaign)", 60, output="out/campaign"),
     "fuzz": Part(timed("ci/fuzz", "--share"), "all fuzz targets (ci/fuzz)", 60,
                  output="out/fuzz"),
+    "server": Part(timed("ci/campaign", "--engines", "server", "--for"),
+                   "whole servers in virtual time", 30, output="out/campaign"),
     "rapidcheck": Part(timed("ci/campaign", "--engines", "rapidcheck", "--for"),
                        "RapidCheck's schedules from fresh seeds", 10,
                        output="out/campaign"),

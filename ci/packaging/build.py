@@ -9,6 +9,7 @@ from ci.packaging import installed
 from harness.support.paths import ROOT
 
 PROGRAMS = {"raftproof": "//harness:raftproof",
+            "raftproof_server": "//harness:raftproof_server",
             "kv_server": "//raft/example/kv_server:kv_server",
             "kv": "//raft/example/kv_server:kv"}
 

@@ -169,6 +169,11 @@ class PackageTest(unittest.TestCase):
                       "--until-violation", "--no-minimize")
         self.assertTrue(list(self.work.glob("out/campaign/falls/*/*.textproto")))
 
+    def test_a_campaign_runs_the_server_simulation(self):
+        done = self.expect(0, "raftproof", "campaign", "--engines", "server", "--runs", "2",
+                           "--seed", "1", "--jobs", "1", "--json")
+        self.assertIn("server", json.loads(done.stdout)["left_out_by_backend"])
+
     def test_slurm_jobs_run_the_installed_code(self):
         slurm = FakeSlurm(self.work / "slurm")
         submitter = subprocess.Popen(

@@ -133,6 +133,6 @@ class BuiltProgramTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    paths = [pathlib.Path(word).resolve() for word in sys.argv[1:5]]
-    PRODUCTS = build.Products(dict(zip(build.PROGRAMS, paths)), paths[3].parent)
+    paths = [pathlib.Path(word).resolve() for word in sys.argv[1:6]]
+    PRODUCTS = build.Products(dict(zip(build.PROGRAMS, paths)), paths[4].parent)
     unittest.main(argv=sys.argv[:1], verbosity=2)

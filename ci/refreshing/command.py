@@ -22,6 +22,7 @@ from ci.refreshing import generated, handwritten, models, released, versions
 from ci.refreshing.changes import Changes
 from ci.refreshing.search import cpu_seconds
 from ci.refreshing.traces import Traces
+from harness.campaign.build import SERVER_SIMULATION
 from harness.mutation import explore
 from harness.mutation.hunting import say
 from harness.mutation.mutant_programs import (
@@ -69,7 +70,7 @@ def refresh(changes: Changes, options: argparse.Namespace) -> None:
     building.run("the tools", (ROOT / "ci/setup", "--build"))
     base = versions.of_last_commit()
     generated.refresh_lists(changes)
-    library = Raftproof(*building.build(LABEL))
+    library = Raftproof(building.build(LABEL, SERVER_SIMULATION)[0])
     step("replaying seeded runs and stored traces")
     seeds, states = generated.refresh(changes), released.check(changes)
     traces = Traces(changes, library, traces_in("traces", "beyond"))

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from harness.mutation.mutant_programs import Raftproof
-from harness.support.stored_traces import is_of_the_node
+from harness.support.stored_traces import is_of_servers, is_of_the_node
 
 SETTING = re.compile(r'^(?:setup|  options) {\s*name: "(\w+)"\s*(?:value: "?([^"\s]*)"?\s*)?}',
                      re.MULTILINE)
@@ -38,16 +38,17 @@ class Search:
     def failures(self, trace: str, invariant: str,
                  options: Sequence[str] | None = None) -> Iterator[pathlib.Path]:
         """Yields failing runs, in turns on the trace's cluster and with `options`."""
-        choices = [settings_of(trace)]
+        choices = [["--set=drive=server"] if is_of_servers(trace) else settings_of(trace)]
         if options is not None:
             choices.append([*options, *["--set=drive=node"] * is_of_the_node(trace)])
         for number, choice in enumerate(itertools.cycle(choices)):
             if cpu_seconds() >= self.end:
                 return
+            guide = ["--guide", str(self.folder / f"guide{number % len(choices)}.json")]
             # Most mutants fail at once, so the slices start small.
             report = self.program.report(
                 "run", *choice, "--seed", 1 + number * SEEDS_PER_SLICE,
-                "--guide", self.folder / f"guide{number % len(choices)}.json",
+                *(["--until-violation"] if is_of_servers(trace) else guide),
                 "--actions", 20_000 << min(number // 2, 4), "--for", self.time_left(),
                 "--no-minimize", "--out", self.folder)
             yield from (pathlib.Path(found["trace"]) for found in report["violations"]

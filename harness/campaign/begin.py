@@ -25,7 +25,7 @@ def identify(store, program, engines, say):
         if folder.name == SCHEDULES:
             for path in files:
                 if fell := fell_in(program, path):
-                    keep(store, fell, "a killed campaign", program.build)
+                    keep(store, fell, "a killed campaign", program.build_for(path))
                 path.unlink()
         elif asked:
             for path in files:
@@ -80,11 +80,11 @@ def look_at_known(store, program, engines, say):
         if status not in (Status.FAILS, Status.PASSES):
             continue
         fell = status is Status.FAILS
-        asked = program
+        build = program.build_for(*store.exhibits(name))
         if record["kind"] == "input":
-            asked = falls.who_asks(record, engines)
+            build = falls.who_asks(record, engines).build
         record = store.add_fall(falls.replayed(
-            record, asked.build, round(time.time(), 3), fell))
+            record, build, round(time.time(), 3), fell))
         commit = falls.since(record)
         since = f" since {commit}" if commit else ""
         say(f"{name}: " + ("still reproduces" if fell else

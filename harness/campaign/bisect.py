@@ -5,10 +5,10 @@ import pathlib
 import shutil
 import subprocess
 
-from harness.campaign.build import RAFTPROOF
+from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION
 from harness.campaign.engines import targets
 from harness.campaign.engines.fuzzers import Fuzzer
-from harness.campaign.program import Program
+from harness.campaign.program import Program, needs_servers
 from harness.support.paths import CACHE, ROOT
 
 TREE = CACHE / "bisect"
@@ -81,7 +81,8 @@ def falls_at(tree, commit, record, path):
     commit. Raises Unbuilt."""
     if record["kind"] == "schedule":
         # As for tests, whose builds a cache may have.
-        program = Program(tree.built(commit, RAFTPROOF))
+        label = SERVER_SIMULATION if needs_servers(path) else RAFTPROOF
+        program = Program(tree.built(commit, label))
         return falls_with(program, path, record["signature"].split(":")[0])
     name = targets.replayer_of(record)
     label = targets.targets().get(targets.target_of(name))

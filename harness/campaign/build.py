@@ -1,5 +1,7 @@
 """Sets up and builds what a campaign needs; the time that takes is not its."""
 
+import functools
+import os
 import pathlib
 import subprocess
 
@@ -9,6 +11,7 @@ from harness.support.installation import (
 from harness.support.paths import ROOT
 
 RAFTPROOF = "//harness:raftproof"
+SERVER_SIMULATION = "//harness:raftproof_server"
 
 
 def require_checkout(what):
@@ -45,3 +48,14 @@ def programs(config, *targets):
 
 def built_program():
     return executable() or built("--config=opt", RAFTPROOF)[0]
+
+
+@functools.cache
+def server_simulation(program: pathlib.Path) -> pathlib.Path:
+    """The program that `program` starts for drive=server, which may be missing.
+    That of the checkout's own build is brought up to date. Raises Refused."""
+    own = [path.resolve() for path in ROOT.glob("bazel-out/*-opt-opt/bin/harness/raftproof")]
+    # A test would wait for the Bazel that runs it.
+    if HAS_CHECKOUT and program in own and "TEST_TMPDIR" not in os.environ:
+        built("--config=opt", SERVER_SIMULATION)
+    return program.with_name(program.name + "_server")

@@ -224,8 +224,9 @@ class Campaign:
                                 inside_atlas=fell.inside_atlas,
                                 black_box=fell.black_box)
             name = falls.name_of(fell.signature)
-            # Schedules are replayed by raftproof, whoever found them.
-            build = (fell.kind != "schedule" and engine.build) or self.build
+            # A fuzzer's schedules are replayed by raftproof.
+            is_own = fell.kind != "schedule" or not engine.target
+            build = (is_own and engine.build) or self.build
             times = self.fallen.get(name, 0) + fell.times
             record["sightings"][self.name] = falls.sighting(
                 self.now(), engine.name, fell.seed, build, fell.command,

@@ -5,10 +5,10 @@ import pathlib
 from typing import Any
 
 from harness.campaign import falls, goals, occurrences, runs
-from harness.campaign.engines.strategies import CORE, NODE
+from harness.campaign.engines.strategies import CORE, NODE, SERVER
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.store import Store
-from harness.support.stored_traces import field, is_of_the_node
+from harness.support.stored_traces import field, is_of_servers, is_of_the_node
 
 Record = dict[str, Any]
 
@@ -71,10 +71,12 @@ def text_of_traces(store: Store, name: str) -> str:
 def backend_of(store: Store, traces: str) -> str:
     if store.subject():
         return "subject"
+    if is_of_servers(traces):
+        return SERVER
     return NODE if is_of_the_node(traces) else CORE
 
 
-def confirm(store: Store, campaign: Any, statuses: dict[str, Status]) -> None:
+def confirm(store: Store, program: Any, campaign: Any, statuses: dict[str, Status]) -> None:
     """Marks the violations with inapplicable actions as fixed, if the finished
     campaign could have found them and did not."""
     run = campaign.record()
@@ -92,7 +94,8 @@ def confirm(store: Store, campaign: Any, statuses: dict[str, Status]) -> None:
                            for one in ignored if one.startswith("--without "))
         if (is_sound and not lacks_faults and backend_of(store, traces) in run["backends"]
                 and not {signature, signature.partition(":")[0]} & set(ignored)):
-            store.add_fall(falls.replayed(record, campaign.build, campaign.now(), False))
+            build = program.build_for(*store.exhibits(name))
+            store.add_fall(falls.replayed(record, build, campaign.now(), False))
             campaign.watch.say(f"{name}: does not reproduce, and the search did not find it")
         else:
             campaign.watch.say(f"{name}: this search cannot confirm a fix")

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from harness.campaign import falls
-from harness.campaign.engines.strategies import NODE, drive_of
+from harness.campaign.engines.strategies import NODE, SERVER, drive_of
 from harness.campaign.fixes import backend_of, text_of_traces
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.store import Store
@@ -34,8 +34,8 @@ def options_for(store: Store, name: str, given: Sequence[str]) -> tuple[str, ...
     """The options of `run` with which the violation can occur."""
     options = list(given)
     traces = text_of_traces(store, name)
-    if backend_of(store, traces) == NODE and not drive_of(given):
-        options += "--set", f"drive={NODE}"
+    if (backend := backend_of(store, traces)) in (NODE, SERVER) and not drive_of(given):
+        options += "--set", f"drive={backend}"
     if field(traces, "isolation_ms"):
         options.append("--isolate")
     return tuple(options)

@@ -7,9 +7,10 @@ import subprocess
 import tempfile
 
 from harness.campaign import called, records
+from harness.campaign.build import server_simulation
 from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
-from harness.support.stored_traces import field, is_of_the_node, stripped
+from harness.support.stored_traces import field, is_of_servers, is_of_the_node, stripped
 
 CALLED = called.RAFTPROOF
 REPLAY_SECONDS = 60
@@ -35,6 +36,13 @@ def build_of(path):
     return {"sum": records.digest(path.read_bytes()), "commit": commit()}
 
 
+def needs_servers(word):
+    """Whether an argument of `raftproof` selects drive=server, or is such a trace."""
+    if str(word).endswith(".textproto") and os.path.isfile(word):
+        return is_of_servers(pathlib.Path(word).read_text(errors="replace"))
+    return str(word).endswith(("drive=server", "drive=6"))
+
+
 class Program:
     """Raises OSError if there is none."""
 
@@ -49,8 +57,17 @@ class Program:
         return self.run("--version", text=True,
                         stdout=subprocess.PIPE).stdout.strip()
 
+    def build_for(self, *words):
+        """The build that runs with these arguments. A change of the transport
+        alters only the server simulation."""
+        if any(map(needs_servers, words)) and server_simulation(self.path).exists():
+            return self.build | build_of(server_simulation(self.path))
+        return self.build
+
     def run(self, *words, **options):
         """Under the name that its advice shall have."""
+        if any(map(needs_servers, words)):
+            server_simulation(self.path)
         return subprocess.run((CALLED, *map(str, words)), executable=self.path,
                               **options)
 
@@ -92,6 +109,7 @@ class Program:
         # A trace of the node would take minutes, and leave no result in time.
         text = trace.read_text(errors="replace")
         limit = (("--minimize-for", f"{MINIMIZE_SECONDS // 2}s")
-                 if is_of_the_node(text) or field(text, "isolation_ms") else ())
+                 if is_of_the_node(text) or is_of_servers(text)
+                 or field(text, "isolation_ms") else ())
         return self.ask("minimize", trace, "--out", out, *limit,
                         seconds=MINIMIZE_SECONDS * (3 if limit else 1))

@@ -29,7 +29,7 @@ int LaunchPythonCommand(std::string_view name,
                         std::span<const char* const> arguments);
 
 // Replaces this process with the server simulation, which gets the same command
-// line. That program is $RAFTPROOF_SERVER, or else has this one's path and
+// line. That program has this one's path and
 // `_server`. Returns only on failure, with the reason.
 std::string LaunchServerSimulation(int argc, char** argv);
 

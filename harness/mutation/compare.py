@@ -87,7 +87,8 @@ def mutants_of(options: argparse.Namespace) -> list[str]:
         return list(options.mutants or json.loads(SETS.read_text())[
             "held_out" if options.held_out else "tuning"])
     scored = [name for name, bug in planted_bugs(ROOT).items()
-              if not bug.equivalent and switches.switch_of(bug, ROOT)]
+              if not bug.equivalent and not bug.needs_servers
+              and switches.switch_of(bug, ROOT)]
     if options.sample > len(scored):
         raise Failed(f"--sample: only {len(scored)} mutants can be compared")
     return random.Random(options.seed).sample(scored, options.sample)

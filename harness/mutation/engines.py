@@ -19,7 +19,7 @@ from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table
 from harness.campaign.engines.engine import Budget as SliceBudget
 from harness.campaign.engines.fuzzers import SEARCHED
-from harness.campaign.engines.strategies import MIXED, NODE, why_not_the_node
+from harness.campaign.engines.strategies import MIXED, NODE, SERVER, why_not_the_node
 from harness.campaign.program import Program
 from harness.campaign.slices import Slice
 from harness.campaign.store import Store
@@ -102,7 +102,8 @@ def simulate(built, bug, engine, seed, budget, watch=None):
     context = table.Context(program, run_options=[*bug.run_options(),
                                                   *UNTIL_VIOLATION])
     piece = Slice(
-        table.simulator_rows(program)[engine].make(context),
+        table.server(engine, context) if engine == SERVER
+        else table.simulator_rows(program)[engine].make(context),
         SliceBudget(budget.seconds, [seed, seed + seeds.BLOCK],
                     budget.actions or 0),
         OUT / "slice")
@@ -219,11 +220,13 @@ def replay(program, trace):
     return violation["invariant"] if violation else None
 
 
-def minimize(program, hunted):
+def minimize(program, hunted, slowly=False):
     """Returns the file with the minimized trace of what was found, and notes
-    its length; None if that takes too long."""
+    its length; None if that takes too long. With `slowly`, replays are slow,
+    and a partial result will do."""
     short = OUT / "short.textproto"
     ran = call(program, "minimize", "--json", hunted.file, "--out", short,
+               *["--minimize-for", f"{MINIMIZE_SECONDS // 2}s"] * slowly,
                seconds=MINIMIZE_SECONDS)
     try:
         hunted.result.minimized = json.loads(ran.output)["actions"]

@@ -5,7 +5,8 @@ and searches for a violation. Prints one row per mutant and engine, then the
 mutation score. The default engine, `mixed`, is a plain `raftproof run`: it
 picks a strategy for each run, and runs the threaded node for one seed in 16.
 With --no-options, each mutant meets the default campaign: its engines and
-their shares.
+their shares. Mutants of the transport and the server, and those with the line
+`# engine: server`, always meet the engine `server` instead.
 
     ci/hunt votes_for_any_log --engines all
     ci/hunt --all      all mutants, 3 seeds, each mutant's 2 best engines on the
@@ -48,11 +49,13 @@ import sys
 import tempfile
 import time
 
+from harness.campaign.build import SERVER_SIMULATION
 from harness.mutation import (engines, random_hunt, regression_traces, relink,
                               scoreboard)
-from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED
-from harness.mutation.hunt_tree import Built, Workshop, build, build_each
+from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED, SERVER
+from harness.mutation.hunt_tree import SERVERS, Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
+from harness.mutation.mutant_programs import label_for
 from harness.mutation.planted_bugs import planted_bugs
 from harness.support import children, units
 from harness.support.building import Failed
@@ -129,19 +132,27 @@ def hunt_all(hunt, listed, relinker=None):
             known = [engine for engine in best if engine in listed]
             rest = [engine for engine in USUAL if engine not in known]
             chosen[bug.name] = [*known, *rest][:len(USUAL)]
+    plain = {False: hunt.plain}  # By PlantedBug.needs_servers.
+    if of_servers := [bug.name for bug in hunt.bugs if bug.needs_servers]:
+        chosen |= dict.fromkeys(of_servers, [SERVER])
+        plain[True] = (Built(relinker.program(SERVER_SIMULATION)) if relinker
+                       else build(what=SERVERS))
+        if plain[True].complaint:
+            sys.exit(f"ci/hunt: unmodified program: {plain[True].complaint}")
     named = "best 2 per mutant" if options.all else " ".join(options.engines)
     say(f"mutants: {len(hunt.bugs)}; engines: {named}")
     section = False
     bugs = [(bug, bool(LIBFUZZER.keys() & set(chosen[bug.name])))
             for bug in hunt.bugs]
     builds = build_each(bugs, say) if relinker is None else (
-        (bug, relinker.build(random_hunt.PROGRAM, bug)) for bug in hunt.bugs)
+        (bug, relinker.build(label_for(bug), bug)) for bug in hunt.bugs)
     for i, (bug, built) in enumerate(builds):
         if bug.equivalent and not section:
             section = True
             print("Equivalent or out of the simulator's reach, so not scored:")
         say(f"[{i + 1}/{len(hunt.bugs)}] {bug.name} "
             f"(built in {built.seconds:.1f} s)")
+        hunt.plain = plain[bug.needs_servers]
         hunt.bug(bug, built, chosen[bug.name])
         if bug.equivalent:
             print(f"  {bug.category}: {bug.equivalent}", flush=True)
@@ -270,9 +281,9 @@ def choose_engines(options, listed):
         return
     options.engines = options.engines.split(",")
     for engine in options.engines:
-        if engine not in listed:
+        if engine not in listed and options.engines != [SERVER]:
             refuse(f"unknown engine '{engine}'; choose from: "
-                   f"{' '.join(listed)}")
+                   f"{' '.join(listed)}; or {SERVER} alone")
 
 
 def finish(hunt):
@@ -307,9 +318,10 @@ def hunt_at_random(options):
             sys.exit(f"ci/hunt: {error}")
 
 
-def make_relinker(folder):
+def make_relinker(folder, bugs):
+    labels = sorted({random_hunt.PROGRAM, *map(label_for, bugs)})
     try:
-        return relink.Relinker(relink.build_and_plan([random_hunt.PROGRAM]),
+        return relink.Relinker(relink.build_and_plan(labels),
                                pathlib.Path(folder))
     except Failed as error:
         sys.exit(f"ci/hunt: unmodified program: {error}")
@@ -329,12 +341,15 @@ def main():
     if options.no_options:
         for bug in bugs:
             bug.header.pop("run", None)
+    if options.engines == SERVER:
+        for bug in bugs:
+            bug.header["engine"] = SERVER
     hunt = Hunt(options, bugs, show_row)
     subprocess.run([ROOT / "ci/setup", "--fuzz"], check=True)
     with Workshop(), tempfile.TemporaryDirectory() as folder:
         say("building the unmodified program (the first build takes minutes) "
             "...")
-        relinker = make_relinker(folder) if options.relink else None
+        relinker = make_relinker(folder, bugs) if options.relink else None
         hunt.plain = (Built(relinker.program(random_hunt.PROGRAM)) if relinker
                       else build())
         if hunt.plain.complaint:

@@ -26,6 +26,7 @@ SOURCES = ("WORKSPACE", "BUILD.bazel", ".bazelrc", ".bazelrc.toolchain",
 SAY_SECONDS = 30
 PROGRAM = ("--config=hunt", "harness", "raftproof")
 PROGRAM_IN_UNITS = ("--config=hunt-units", *PROGRAM[1:])
+SERVERS = ("--config=hunt", "harness", "raftproof_server")
 FUZZER = ("--config=fuzz-hunt", "harness/fuzz", "schedule_fuzz")
 
 
@@ -89,7 +90,9 @@ def build(bug=None, fuzzes=False, what=PROGRAM):
     restore()
     if bug is not None and (complaint := bug.apply(TREE)):
         return Built(complaint=f"the patch does not apply:\n{complaint}")
-    name = bug.name if bug else "without_bugs"
+    name = bug.name if bug else "without_bugs" + "_server" * (what == SERVERS)
+    if what == PROGRAM and bug and bug.needs_servers:
+        what = SERVERS
     if what == PROGRAM and bug and bug.touches(".h"):
         what = PROGRAM_IN_UNITS
     built = Built()

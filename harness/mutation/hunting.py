@@ -139,7 +139,7 @@ class Hunt:
                 short = None
                 # Each minimizing costs about as much as a hunt: once is enough.
                 if not any(results) and not hunted.death:
-                    short = minimize(built.program, hunted)
+                    short = minimize(built.program, hunted, engine == engines.SERVER)
                     if short:
                         shortest = (result.minimized, short.read_text())
                 self.keep_find(bug, engine, seed, hunted, short)

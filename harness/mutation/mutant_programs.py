@@ -9,6 +9,7 @@ import tempfile
 from collections.abc import Iterable
 from typing import Any
 
+from harness.campaign.build import SERVER_SIMULATION
 from harness.mutation import relink, switches
 from harness.mutation.planted_bugs import PlantedBug
 from harness.support.building import Failed
@@ -16,9 +17,13 @@ from harness.support.paths import ROOT
 from harness.support.ran import call, ended
 
 LABEL = "//harness:raftproof"
-FOLDER = ROOT / "out/mutants"  # A subfolder for the current unmodified program.
+FOLDER = ROOT / "out/mutants"  # A subfolder for each current unmodified program.
 
 Report = dict[str, Any]
+
+
+def label_for(bug: PlantedBug) -> str:
+    return str(SERVER_SIMULATION) if bug.needs_servers else LABEL
 
 
 class NoReport(Exception):
@@ -49,12 +54,20 @@ class MutantPrograms:
     def __init__(self, bugs: Iterable[PlantedBug]) -> None:
         self.programs: dict[str, Raftproof] = {}
         self.broken: dict[str, str] = {}
+        by_label: dict[str, list[PlantedBug]] = {}
+        for bug in bugs:
+            by_label.setdefault(label_for(bug), []).append(bug)
+        for label, group in by_label.items():
+            self._add(label, group)
+
+    def _add(self, label: str, bugs: list[PlantedBug]) -> None:
+        self._label, folder = label, FOLDER / label.partition(":")[2]
         with tempfile.TemporaryDirectory() as scratch:
-            self._relinker = relink.Relinker(relink.build_and_plan([LABEL]),
+            self._relinker = relink.Relinker(relink.build_and_plan([label]),
                                              pathlib.Path(scratch))
-            self._cache = FOLDER / digest(self._relinker.program(LABEL).read_bytes())
+            self._cache = folder / digest(self._relinker.program(label).read_bytes())
             if not self._cache.exists():
-                shutil.rmtree(FOLDER, ignore_errors=True)
+                shutil.rmtree(folder, ignore_errors=True)
                 self._cache.mkdir(parents=True)
             switched = {}
             for bug in bugs:
@@ -71,7 +84,7 @@ class MutantPrograms:
         kept = self._cache / digest(repr(sorted(texts.items())).encode())
         if not kept.exists():
             partial = kept.with_suffix(".partial")
-            shutil.move(self._relinker.rebuild(LABEL, texts, below), partial)
+            shutil.move(self._relinker.rebuild(self._label, texts, below), partial)
             partial.replace(kept)
         return kept
 

@@ -4,6 +4,7 @@
     # source: where such a bug was seen, or the rule that it breaks
     # invariant: the one expected to fall
     # run: options of `raftproof run` that find it (this line may be left out)
+    # engine: `server` if only the server simulation finds it
     # equivalent: why nobody can tell the difference; only if nobody can
     # unreachable: why the simulator cannot trigger it, although it is a bug
     # test: who can, though no run can or runs need long for it. The label of
@@ -24,7 +25,10 @@ import tempfile
 from harness.support.building import Failed
 
 NEEDED = ("effect", "source", "invariant")
-OPTIONAL = ("run", "equivalent", "unreachable", "test", "chaos", "faults")
+OPTIONAL = ("run", "engine", "equivalent", "unreachable", "test", "chaos", "faults")
+# raftproof itself has none of this code.
+SERVER_CODE = ("raft/cluster/http/", "raft/example/kv_server/server/",
+               "raft/example/kv_server/service/")
 HEADER = re.compile(r"#\s*([a-z]+):\s*(.*?)\s*$")
 
 
@@ -44,6 +48,8 @@ class PlantedBug:
                 yield f"{self.patch.name}: unknown header `# {key}: ...`"
             elif key in OPTIONAL and not value:
                 yield f"{self.patch.name}: empty header `# {key}: ...`"
+            elif key == "engine" and value != "server":
+                yield f"{self.patch.name}: `# engine:` must be `server`"
 
     def untested(self, root):
         """Yields what is wrong with the test that it names, if it does."""
@@ -71,6 +77,12 @@ class PlantedBug:
         """`equivalent`, `unreachable` or `scored`."""
         return next((key for key in ("equivalent", "unreachable")
                      if self.header.get(key)), "scored")
+
+    @property
+    def needs_servers(self) -> bool:
+        """Whether the server simulation is the program to search with."""
+        return self.header.get("engine") == "server" or any(
+            file.startswith(SERVER_CODE) for file in self.files())
 
     def files(self) -> list[str]:
         return re.findall(r"^\+\+\+ b/(\S+)", self.patch.read_text(), re.MULTILINE)

@@ -14,6 +14,10 @@ def is_of_the_node(trace: str) -> bool:
     return bool(re.search(r'^  name: "drive"\n  value: 5$', trace, re.MULTILINE))
 
 
+def is_of_servers(trace: str) -> bool:
+    return bool(re.search(r'^  name: "drive"\n  value: 6$', trace, re.MULTILINE))
+
+
 def length(trace: str) -> int:
     return trace.count("\nactions")
 
@@ -52,7 +56,7 @@ def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterato
 def why_not_kept(trace: str, report: dict[str, Any], inside: bool = True,
                  actions_max: int = KEPT_ACTIONS_MAX) -> str | None:
     """The same for a new trace, which has yet to be `stripped` and `named`."""
-    if length(trace) > actions_max and not is_of_the_node(trace):
+    if length(trace) > actions_max and not (is_of_the_node(trace) or is_of_servers(trace)):
         return f"it has {length(trace)} actions, and the limit is {actions_max}"
     return next(problems(named(stripped(trace), report), report, inside), None)
 

@@ -61,7 +61,7 @@ def conclude(store, program, campaign, options, judge, statuses, worsened):
     try:
         if not campaign.stopped:  # By a signal, or a full disk.
             with cut_short(campaign.stop):
-                fixes.confirm(store, campaign, statuses)
+                fixes.confirm(store, program, campaign, statuses)
                 before = red = finish.reds(store, campaign.name)
                 first += firsts.postponed(store)
                 if not store.subject():  # The fuzzers test only our library.

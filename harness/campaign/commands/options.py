@@ -89,11 +89,12 @@ def parser_of_campaigns(description, usual="1m"):
     parser.add_argument("--engines", type=names, metavar="A,B",
                         help="engines to run: a strategy, `guided` (the guided "
                         "search of the core), `node` (the threaded node), "
+                        "`server` (whole servers in virtual time), "
                         "`rapidcheck`, `explore` (the model checker), or a fuzz "
                         "target (TARGET-fast omits the sanitizers, TARGET-afl "
                         "uses AFL++). `strategies`, `fuzz` and `lin` name "
                         "groups. Default: the strategies, `guided` and `node`; with "
-                        "--for 10m or more, also `rapidcheck`, `explore` and "
+                        "--for 10m or more, also `server`, `rapidcheck`, `explore` and "
                         "the fuzz targets that are already built")
     parser.add_argument("--strategy", help="run only this strategy")
     parser.add_argument("--runs", type=units.count, default=0, metavar="N",

@@ -5,11 +5,11 @@ import subprocess
 
 from harness.campaign import bisect, called, coverage, frequency
 from harness.campaign.bisect import git
-from harness.campaign.build import RAFTPROOF
+from harness.campaign.build import RAFTPROOF, SERVER_SIMULATION
 from harness.campaign.commands import batch
 from harness.campaign.commands.options import parser_of_campaigns
 from harness.campaign.engines import choose, table
-from harness.campaign.program import Program
+from harness.campaign.program import Program, needs_servers
 from harness.campaign.progress import Progress
 from harness.campaign.store import Refused
 from harness.campaign.wording import count
@@ -109,6 +109,8 @@ def worsened(store, program, options, campaign, red):
     with bisect.Tree() as tree:
         try:
             base = Program(tree.built(merge_base(options.base), RAFTPROOF))
+            if any(needs_servers(word) for words in known.values() for word in words):
+                tree.built(merge_base(options.base), SERVER_SIMULATION)
         except bisect.Unbuilt as unbuilt:
             say(f"their frequencies are not compared: {unbuilt}")
             return {}

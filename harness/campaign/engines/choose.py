@@ -4,7 +4,15 @@ import dataclasses
 
 from harness.campaign.engines import table, targets
 from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
-from harness.campaign.engines.strategies import GUIDED, NODE, why_not_the_node
+from harness.campaign.engines.strategies import (
+    GUIDED,
+    NODE,
+    SERVER,
+    SERVER_DRIVES,
+    drive_of,
+    why_not_the_node,
+    why_not_the_server,
+)
 from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
 from harness.support.installation import HAS_CHECKOUT
 
@@ -50,7 +58,8 @@ def advise(rows, engines, say):
     everything = ",".join([STRATEGIES, *(
         name for name in table.distinct(rows) if not rows[name].groups)])
     if out and not HAS_CHECKOUT:
-        say(f"--engines {everything} also runs the model checker and RapidCheck")
+        say(f"to run all engines, use --engines {everything}; not running: "
+            f"{', '.join(out)}")
     elif out:
         if set(fuzzers) <= set(out):
             out = [*(name for name in out if name not in fuzzers),
@@ -64,12 +73,18 @@ def choose(store, program, options, run_options, say):
     rows = table.rows(program)
     context = table.Context(program, store, run_options, options.flags)
     names = requested(rows, options)
+    if drive_of(run_options) in SERVER_DRIVES:
+        if set(names) - {SERVER}:
+            raise Unknown(f"only the engine {SERVER} runs drive={SERVER}")
+        names = [SERVER]
     is_long = not names and options.seconds >= LONG_SECONDS
-    if (is_long or RAPIDCHECK in names) and (reason := why_not_rapidcheck(program)):
-        if names:
-            raise Unknown(f"--engines {RAPIDCHECK}: {reason}")
-        say(f"not running the engine {RAPIDCHECK}: {reason}")
-        del rows[RAPIDCHECK]
+    for name, why_not in ((RAPIDCHECK, lambda: why_not_rapidcheck(program)),
+                          (SERVER, lambda: why_not_the_server(program, run_options))):
+        if (is_long or name in names) and (reason := why_not()):
+            if names:
+                raise Unknown(f"--engines {name}: {reason}")
+            say(f"not running the engine {name}: {reason}")
+            del rows[name]
     if names:
         if NODE in names and (reason := why_not_the_node(program, run_options)):
             raise Unknown(f"--engines {NODE}: {reason}")
@@ -81,7 +96,8 @@ def choose(store, program, options, run_options, say):
             if engine.name == GUIDED:  # It leaves time for the further engines.
                 engine.reserved /= 2
         engines += long_engines(rows, context)
-    elif is_long and RAPIDCHECK in rows:
-        engines.append(rows[RAPIDCHECK].make(context))
+    elif is_long:
+        engines += [rows[name].make(context) for name in (SERVER, RAPIDCHECK)
+                    if name in rows]
     advise(rows, engines, say)
     return engines

@@ -16,10 +16,12 @@ from harness.support.ran import call
 MIXED = "mixed"  # Each run draws one.
 NODE = "node"    # The same, on the threaded node.
 GUIDED = "guided"  # Most runs vary one that reached a rare coverage goal.
+SERVER = "server"  # Whole servers in virtual time.
 CORE = "core"
 BAD_USAGE = 2
 DRIVE = re.compile(r"(?:--set=)?drive=(.*)")
 NODE_DRIVES = ("node", "5")
+SERVER_DRIVES = ("server", "6")
 
 
 def strategies_of(program):
@@ -69,6 +71,13 @@ def why_not_the_node(program, options):
     if (drive := drive_of(options)) not in (None, *NODE_DRIVES):
         return f"drive={drive} selects another I/O mode"
     return refusal_of(program, NodeStrategy(program, options).options)
+
+
+def why_not_the_server(program, options):
+    """The same for the server simulation, which this may build."""
+    if (drive := drive_of(options)) not in (None, *SERVER_DRIVES):
+        return f"drive={drive} selects another I/O mode"
+    return refusal_of(program, ServerStrategy(program, options).options)
 
 
 def died(code, words):
@@ -174,3 +183,18 @@ class NodeStrategy(Strategy):
         super().__init__(MIXED, program, options,
                          guides.Guide(store, options) if guided else None)
         self.name = NODE
+
+
+class ServerStrategy(Strategy):
+    """kv_server and the HTTP transport, under faults and under load."""
+
+    shortest_seconds = 2
+    floor_only = True  # It reports no features that could earn it more.
+    reserved = 0.15
+    reserved_on_average = True
+
+    def __init__(self, program, options=()):
+        drive = [] if drive_of(options) else ["--set", f"drive={SERVER}"]
+        super().__init__(MIXED, program, [*drive, *options])
+        self.name = self.backend = SERVER
+        self.build = program.build_for(*self.options)

@@ -16,8 +16,10 @@ from harness.campaign.engines.strategies import (
     GUIDED,
     MIXED,
     NODE,
+    SERVER,
     GuidedStrategy,
     NodeStrategy,
+    ServerStrategy,
     Strategy,
     can_guide,
     strategies_of,
@@ -40,7 +42,7 @@ class Unknown(Exception):
 class Use(enum.Enum):
     """When a campaign without --engines runs an engine."""
     ALWAYS = enum.auto()
-    LONG = enum.auto()  # In a long campaign, if its program is built.
+    LONG = enum.auto()  # In a long campaign; a fuzz target only if it is built.
     NEVER = enum.auto()
 
 
@@ -79,6 +81,10 @@ def strategy(name: str, context: Context) -> Engine:
 def node(_: str, context: Context) -> Engine:
     return NodeStrategy(context.program, context.run_options, context.store,
                         can_guide(context.program))
+
+
+def server(_: str, context: Context) -> Engine:
+    return ServerStrategy(context.program, context.run_options)
 
 
 def guided(_: str, context: Context) -> Engine:
@@ -132,7 +138,8 @@ def command_rows() -> Table:
 
 def rows(program: Program) -> Table:
     """All engines, by name. Raises Refused."""
-    return {**simulator_rows(program), **command_rows(), **fuzz_rows()}
+    return {**simulator_rows(program), SERVER: Row(SERVER, server, Use.LONG),
+            **command_rows(), **fuzz_rows()}
 
 
 def members(table: Table, group: str) -> list[str]:

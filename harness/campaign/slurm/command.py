@@ -16,9 +16,10 @@ import time
 from typing import NoReturn
 
 from harness.campaign import finish, records, runs, seeds, subject
-from harness.campaign.build import built_program
+from harness.campaign.build import built_program, server_simulation
 from harness.campaign.commands import batch
 from harness.campaign.engines import choose
+from harness.campaign.engines.strategies import SERVER
 from harness.campaign.program import Program
 from harness.campaign.progress import LINE_SECONDS, tell
 from harness.campaign.signals import on_signals
@@ -94,6 +95,8 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
     for engine in engines:
         if engine.target:
             shutil.copy(engine.binary, folder / "bin" / engine.name)
+        elif engine.name == SERVER:
+            shutil.copy(server_simulation(program.path), folder / "bin/raftproof_server")
     records.write_whole(folder / "job.sh", SCRIPT)
     records.write(folder / "plan.json", dataclasses.asdict(plan))
     return Submission(folder)
