@@ -22,6 +22,8 @@ class SnapshotReceiver {
   // `message_context` is the context of the chunk's message.
   void OnChunk(const SnapshotChunk& chunk, const Payload& message_context);
   void Tick();
+  // True while a chunk is being written, or the file is being verified.
+  bool writing() const { return transfer_ && transfer_->writing; }
 
  private:
   struct Transfer {

@@ -272,9 +272,13 @@ void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
                                         executor_.queued(WorkerId::kLoop) ==
                                     0);
   stalled_ticks_ = waits ? stalled_ticks_ + 1 : 0;
+  // A report of stalled replication alone is about something else.
+  const bool complains = glance.problems.stalled_replication
+                             ? glance.complaint.contains("; ")
+                             : !glance.complaint.empty();
   // The first tick may have preceded the batch, and the second begins the wait.
   if (stalled_ticks_ < 2 + (kTimeouts * core().config().election_tick) ||
-      !glance.complaint.empty() || glance.stopped) {
+      complains || glance.stopped) {
     return;
   }
   run_.events.Violate(

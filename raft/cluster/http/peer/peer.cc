@@ -97,10 +97,11 @@ PeerStatus Peer::Status() const {
 
 // A proposal must not overtake one that was posted before the stream came.
 std::optional<Message> Peer::NextOnAppendStream() {
-  if (!posts_proposal_) {
-    if (auto proposal = outbox_->Take(Waiting::kProposals)) return proposal;
-  }
-  return outbox_->Take(Waiting::kAppends);
+  if (posts_proposal_) return outbox_->Take(Waiting::kAppends);
+  // After a change of leader, either kind may have a backlog that is outdated.
+  std::swap(turn_, next_turn_);
+  if (auto message = outbox_->Take(turn_)) return message;
+  return outbox_->Take(next_turn_);
 }
 
 // Called whenever the previous post has ended.

@@ -80,6 +80,8 @@ class Peer {
   Prober prober_;
   uint64_t posted_bytes_ = 0;  // By the peer.
   bool posts_proposal_ = false;  // `large_posts_` has one in flight.
+  Waiting turn_ = Waiting::kProposals;  // On the append stream.
+  Waiting next_turn_ = Waiting::kAppends;
   Timer silence_{context_.loop};
   Milliseconds silent_for_{0};
   uint64_t watched_bytes_ = 0;  // ReceivedBytes at the last look.

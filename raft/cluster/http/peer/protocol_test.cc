@@ -219,16 +219,20 @@ TEST_F(BeatingTest, AnIdleStreamIsNeverSilentForLong) {
   }
 }
 
-TEST_F(ProtocolTest, AppendsTakeTheMessageStreamWhereTheyHaveNoneOfTheirOwn) {
+TEST_F(ProtocolTest, BulkDataNeverTakesTheMessageStream) {
   const SocketPtr socket = Connected();
   Write(socket, kMessagesWanted);
   std::string bytes;
   AppendMessageFrame(LinkHeartbeat(), bytes);
   ReadTo(socket, bytes);
-  const Message append = MessageTo(2, MessageType::kApp, 5);
-  node_.transport.Send(Message(append));
+  for (const MessageType type : {MessageType::kApp, MessageType::kProp}) {
+    node_.transport.Send(MessageTo(2, type, 5));
+    EXPECT_EQ(node_.unreachable.Take(), 2u) << "nobody takes its post";
+  }
+  const Message vote = MessageTo(2, MessageType::kVote, 5);
+  node_.transport.Send(Message(vote));
   std::string frame;
-  AppendMessageFrame(append, frame);
+  AppendMessageFrame(vote, frame);
   EXPECT_NE(ReadTo(socket, frame).find(frame), std::string::npos);
 }
 

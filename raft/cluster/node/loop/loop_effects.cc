@@ -125,7 +125,8 @@ void Loop::OnSaved(const Result<SavedSnapshot>& saved) {
 void Loop::AddToHeartbeatResponse(Message& response) const {
   StatePromise(OwnPromise(options_, log_), response);
   health_.ReportIn(response);
-  replication_.ReportIn(response);
+  // The leader waits for this disk then, and not for its link.
+  if (!receiver_.writing()) replication_.ReportIn(response);
 }
 
 TransferContext Loop::MakeTransferContext() {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <utility>
 
@@ -53,22 +54,48 @@ Index ReplicationWatch::ReplicatedIndex() const {
   });
 }
 
-// Only voters that lack the first pending entry bring its commit nearer.
-bool ReplicationWatch::IsMoving() {
+// It is well below half of the 5 s after which a hung connection is replaced.
+uint64_t ReplicationWatch::MovingUntil() const {
+  uint64_t ticks = timeout() / 2;
+  if (options_.tick.count() > 0)
+    ticks = std::min<uint64_t>(ticks, std::chrono::seconds(1) / options_.tick);
+  return now_ + ticks + options_.config.heartbeat_tick + 1;
+}
+
+uint64_t ReplicationWatch::StepDownTicks() const {
+  return (kStepDownTimeouts * timeout())
+         << std::min(step_downs_, kStepDownDoublingsMax);
+}
+
+// With `waits`, the same entry is pending as at the last tick.
+void ReplicationWatch::TickFollowers(bool waits, bool makes_snapshot) {
   const Tracker& tracker = core().tracker();
   std::erase_if(followers_, [&](const auto& one) {
     return !tracker.voters().Contains(one.first);
   });
-  bool moving = false;
   for (const auto& [id, progress] : tracker.progress()) {
     if (id == core().id() || !tracker.voters().Contains(id)) continue;
     Follower& follower = followers_[id];
-    if (std::exchange(follower.match, progress.match) < progress.match &&
-        progress.match < replicated_)
-      follower.moving_until = MovingUntil();
-    moving |= progress.match <= replicated_ && now_ < follower.moving_until;
+    const bool advanced =
+        std::exchange(follower.match, progress.match) < progress.match;
+    if (advanced && waits) follower.moving_until = MovingUntil();
+    if (!waits || progress.match > replicated_) {
+      follower.stalled = 0;
+    } else if (now_ < follower.moving_until ||
+               (makes_snapshot && progress.next < core().log().FirstIndex())) {
+      follower.stalled -= std::min<uint64_t>(follower.stalled, 1);
+    } else {
+      follower.stalled = std::min(follower.stalled + 1, StepDownTicks());
+    }
   }
-  return moving;
+}
+
+// Progress of too few voters commits nothing.
+uint64_t ReplicationWatch::StallOfBestQuorum() const {
+  const auto health = [this](NodeId id) {
+    return kUnlimited - (id == core().id() ? 0 : followers_.at(id).stalled);
+  };
+  return kUnlimited - CommittedIndex(core().tracker().voters(), health);
 }
 
 bool ReplicationWatch::OthersCanLead() const {
@@ -89,17 +116,12 @@ void ReplicationWatch::Tick(bool makes_snapshot) {
     return;
   }
   const Index before = std::exchange(replicated_, ReplicatedIndex());
-  const uint64_t limit = (kStepDownTimeouts * timeout())
-                         << std::min(step_downs_, kStepDownDoublingsMax);
-  if (IsMoving() || makes_snapshot) {
-    stalled_ -= std::min<uint64_t>(stalled_, 1);
-  } else {
-    stalled_ = std::min(stalled_ + 1, limit);
-  }
-  if (replicated_ != before || replicated_ >= core().log().LastIndex())
-    stalled_ = 0;
+  TickFollowers(replicated_ == before && replicated_ < core().log().LastIndex(),
+                makes_snapshot);
+  stalled_ = StallOfBestQuorum();
   replaceable_ = stalled_ > 0 && OthersCanLead() ? replaceable_ + 1 : 0;
-  if (options_.yields_when_sick && std::min(stalled_, replaceable_) >= limit)
+  if (options_.yields_when_sick &&
+      std::min(stalled_, replaceable_) >= StepDownTicks())
     StepDown();
 }
 
@@ -132,7 +154,8 @@ std::string ReplicationWatch::Problem() const {
   return fmt::format(
       "entry {} of this leader has not reached a quorum, and has made no "
       "progress for {} election timeouts or more",
-      replicated_ + 1, kStallReportedTimeouts);
+      std::max(replicated_, core().log().committed()) + 1,
+      kStallReportedTimeouts);
 }
 
 }  // namespace raft

@@ -47,16 +47,19 @@ class ReplicationWatch {
     uint64_t report = 0;  // Its count of bytes plus 1; 0: it reports none.
     Index match = 0;
     uint64_t moving_until = 0;  // A while after either has changed.
+    // Ticks without progress minus those with it. A connection that delivers a
+    // prefix after each redial thus still counts as stalled.
+    uint64_t stalled = 0;
   };
 
   const Raft& core() const { return node_.core(); }
   uint64_t timeout() const { return options_.config.election_tick; }
-  uint64_t MovingUntil() const {
-    return now_ + (timeout() / 2) + (2 * options_.config.heartbeat_tick);
-  }
+  uint64_t MovingUntil() const;
   bool SteppedDownWithin(uint64_t timeouts) const;
   Index ReplicatedIndex() const;
-  bool IsMoving();
+  uint64_t StepDownTicks() const;
+  void TickFollowers(bool waits, bool makes_snapshot);
+  uint64_t StallOfBestQuorum() const;
   bool OthersCanLead() const;
   void StepDown();
 
@@ -68,8 +71,6 @@ class ReplicationWatch {
   uint64_t now_ = 0;
   std::map<NodeId, Follower> followers_;
   Index replicated_ = 0;
-  // Ticks without progress minus those with it, since `replicated_` changed. A
-  // connection that hangs again after each redial thus still counts as stalled.
   uint64_t stalled_ = 0;
   uint64_t replaceable_ = 0;  // Ticks in a row with OthersCanLead.
   uint64_t step_downs_ = 0;   // Recent ones.
