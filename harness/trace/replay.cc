@@ -85,7 +85,7 @@ World InitialWorld(const Trace& trace) {
 
 size_t ComparableActions(const Trace& trace) {
   const uint32_t version = trace.fingerprint_version;
-  const bool of_node = trace.setup.drive == static_cast<uint64_t>(Drive::kNode);
+  const bool of_node = trace.setup.drive >= static_cast<uint64_t>(Drive::kNode);
   const uint32_t oldest = of_node         ? kOldestComparableNodeVersion
                           : trace.subject ? kOldestComparableSubjectVersion
                                           : kOldestComparableVersion;

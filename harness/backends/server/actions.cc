@@ -78,7 +78,7 @@ class ActionDrawer {
                   .nth = OneOf({0, 0, 10}),
                   .key = random_.Below(kConditionalKey + 1)});
     }
-    const uint64_t kind = OneOf({0, 0, 0, 1, 1, 2, 3, 3});
+    const uint64_t kind = OneOf({0, 0, 0, 1, 1, 2, 3, 3, 4});
     Add({.verb = Verb::kPropose,
          .node = MemberOrLeader(),
          .index = OneOf({0, 0, 0, 300, 3000, 3000, 20'000, 60'000}),
@@ -114,7 +114,9 @@ class ActionDrawer {
     const uint64_t kind = random_.Below(5);
     if (kind < 2)
       Add({.verb = Verb::kCut, .node = MemberOrLeader(), .peer = Member()});
-    if (kind == 2) Add(Fault::kHangLargeFrames, {.node = MemberOrLeader()});
+    if (kind == 2)
+      Add(Fault::kHangLargeFrames,
+          {.node = MemberOrLeader(), .nth = random_.Below(2)});
     if (kind > 2) Add({.verb = Verb::kIsolate, .node = MemberOrLeader()});
     Last();
     if (random_.Below(8) != 0) Add({.verb = Verb::kMend});

@@ -13,13 +13,14 @@ namespace harness::server_sim {
 inline constexpr uint64_t kConditionalKey = 4;
 
 struct Call {
-  // Traces store the first four numbers.
+  // Traces store the first five numbers.
   enum class Kind : uint8_t {
     kPut,
     kSessionPut,  // If its outcome is unknown, it is repeated at another
                   // member.
     kDelete,
     kSwap,  // A put on the condition that the key has the value last seen.
+    kDeleteEqual,  // A delete on that condition.
     kGet,
     kTransfer,
     kAddLearner,
@@ -36,6 +37,12 @@ struct Call {
 
   bool has_key() const { return kind <= Kind::kGet; }
   bool writes() const { return kind < Kind::kGet; }
+  bool deletes() const {
+    return kind == Kind::kDelete || kind == Kind::kDeleteEqual;
+  }
+  bool compares() const {
+    return kind == Kind::kSwap || kind == Kind::kDeleteEqual;
+  }
 };
 
 struct Reply {

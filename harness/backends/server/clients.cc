@@ -16,8 +16,12 @@ namespace {
 
 using CallKind = Call::Kind;
 
-// A request makes at most 3 calls of 5 s each on its node.
-constexpr std::chrono::seconds kClientPatience{20};
+// A request for a key makes at most 3 calls of 5 s each on its node, and a
+// membership change 12.
+std::chrono::seconds PatienceFor(const Call& call) {
+  return std::chrono::seconds(call.has_key() ? 20 : 70);
+}
+
 constexpr uint64_t kNodePatienceTicks = 50;
 constexpr size_t kIdleConnectionsMax = 32;
 
@@ -27,7 +31,7 @@ bool IsDocumented(const Call& call, unsigned status) {
   if (status == 204) return true;
   if (!call.has_key()) return status == 307 || status == 404 || status == 409;
   if (call.kind == CallKind::kDelete) return status == 404;
-  return status == 507 || (status == 412 && call.kind == CallKind::kSwap);
+  return status == 507 || (status == 412 && call.compares());
 }
 
 raft::http::Request MemberRequest(const Call& call) {
@@ -63,6 +67,7 @@ Clients::Clients(Run& run, Servers& servers)
 
 size_t Clients::Send(const Call& call, OnReply done) {
   const uint64_t number = ++last_number_;
+  requested_removal_ |= call.kind == CallKind::kRemove;
   const bool uses_http = run_.settings.phase != Phase::kLoadOnDisk;
   const size_t operation =
       uses_http && call.has_key() ? history_.Begin(call) : 0;
@@ -72,7 +77,7 @@ size_t Clients::Send(const Call& call, OnReply done) {
 }
 
 void Clients::Drain() {
-  constexpr Micros kLimit = 60 * kSecond;
+  constexpr Micros kLimit = 90 * kSecond;
   const auto drained = [this, last = last_number_] {
     return open_.empty() || open_.begin()->first > last;
   };
@@ -121,13 +126,13 @@ raft::http::Request Clients::RequestOf(const Open& open) const {
       request.target += "?level=lease";
     return request;
   }
-  request.method = call.kind == CallKind::kDelete ? "DELETE" : "PUT";
-  if (call.kind != CallKind::kDelete)
+  request.method = call.deletes() ? "DELETE" : "PUT";
+  if (!call.deletes())
     request.body = std::string_view(history_.ValueOf(open.operation));
   if (call.kind == CallKind::kSessionPut) {
     request.headers.Add("Client-Id", std::to_string(open.operation));
     request.headers.Add("Client-Sequence", "1");
-  } else if (call.kind == CallKind::kSwap) {
+  } else if (call.compares()) {
     const std::optional<std::string> expected =
         history_.ExpectedBy(open.operation);
     request.headers.Add(expected ? "If-Match" : "If-None-Match",
@@ -148,7 +153,7 @@ void Clients::SendRequest(uint64_t number) {
         loop_, raft::http::Address{false, Tcp::HostOf(at), kClientPort},
         raft::http::ClientOptions{.answer_bytes_max = SIZE_MAX});
   }
-  open.client->Call(RequestOf(open), {}, kClientPatience,
+  open.client->Call(RequestOf(open), {}, PatienceFor(open.call),
                     std::bind_front(&Clients::OnResponse, this, number));
 }
 
@@ -185,11 +190,12 @@ void Clients::OnResponse(uint64_t number,
 void Clients::CheckReply(const Open& open, const Reply& reply) {
   const Call& call = open.call;
   if (reply.status == 0) {
-    if (call.has_key() && reply.text.ends_with("did not respond in time") &&
+    if (reply.text.ends_with("did not respond in time") &&
         servers_.incarnation(call.at) == open.incarnation) {
-      run_.events.Violate(kResponsesAreValid, "unanswered",
-                          "member {} has not answered request {} within {} s",
-                          call.at, open.operation, kClientPatience.count());
+      run_.events.Violate(
+          kResponsesAreValid, "unanswered",
+          "member {} has not answered a request for {} within {} s", call.at,
+          RequestOf(open).target, PatienceFor(call).count());
     }
     return;
   }
@@ -202,6 +208,11 @@ void Clients::CheckReply(const Open& open, const Reply& reply) {
         node_sim::kResourcesAreBounded, "body",
         "member {} answered a body of {} bytes with status {}; the limit is {}",
         call.at, call.bytes, reply.status, limit);
+  } else if (call.writes() && reply.status == 204 && reply.index == 0) {
+    run_.events.Violate(
+        kResponsesAreValid, "index",
+        "member {} acknowledged request {} without its Raft-Index", call.at,
+        open.operation);
   } else if (!IsDocumented(call, reply.status)) {
     const raft::http::Request request = RequestOf(open);
     run_.events.Violate(kResponsesAreValid, "status",

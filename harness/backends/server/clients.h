@@ -24,6 +24,8 @@ class Clients {
   // Waits for the replies to all calls so far. Each call has a time limit.
   void Drain();
 
+  // True once the removal of a member was requested.
+  bool requested_removal() const { return requested_removal_; }
   HttpHistory& history() { return history_; }
   raft::http::Loop& loop() { return loop_; }
 
@@ -51,6 +53,7 @@ class Clients {
   Process process_;
   raft::http::Loop loop_{process_};
   uint64_t last_number_ = 0;
+  bool requested_removal_ = false;
   std::map<uint64_t, Open> open_;
   // By member and incarnation.
   std::map<std::pair<NodeId, uint64_t>,

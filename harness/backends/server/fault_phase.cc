@@ -124,7 +124,7 @@ class FaultPhase final : public Interpreter {
   bool Request(NodeId id, const Action& action) {
     constexpr uint64_t kRepeatsMax = 1000;
     constexpr uint64_t kBytesMax = 8 << 20;
-    if (action.option > std::to_underlying(Call::Kind::kSwap) ||
+    if (action.option > std::to_underlying(Call::Kind::kDeleteEqual) ||
         action.key > kConditionalKey || action.nth > kRepeatsMax ||
         action.index > kBytesMax / (action.nth + 1))
       return false;
@@ -132,7 +132,7 @@ class FaultPhase final : public Interpreter {
     if (action.verb == Verb::kPropose) {
       call.kind = static_cast<Call::Kind>(action.option);
       if (call.kind >= Call::Kind::kDelete) call.key = kConditionalKey;
-      if (call.kind != Call::Kind::kDelete) call.bytes = action.index;
+      if (!call.deletes()) call.bytes = action.index;
     }
     Send(call, action.nth);
     return true;
@@ -144,6 +144,7 @@ class FaultPhase final : public Interpreter {
                                    "put in a session",
                                    "delete",
                                    "compare and set",
+                                   "compare and delete",
                                    "get",
                                    "transfer the leadership to",
                                    "add as a learner",
@@ -174,7 +175,7 @@ class FaultPhase final : public Interpreter {
     constexpr std::array kWorkers = {raft::kReadWorker, raft::kAppendWorker,
                                      raft::kSnapshotWorker, raft::kApplyWorker};
     if (fault == Fault::kHangLargeFrames) {
-      servers_.HangLargeFrames(id);
+      servers_.HangLargeFrames(id, action.nth % 2 != 0);
     } else if (fault == Fault::kSlowWorker && servers_.up(id) &&
                action.key < kWorkers.size()) {
       const Micros latency = std::min(DurationOf(action.index), 10 * kSecond);

@@ -150,6 +150,7 @@ class LoadPhase final : public Interpreter {
     clients_.Drain();
     (void)load_.TakeFailure();
     disturb();
+    run_.Wait(kE);
     clients_.Drain();
     DemandTerm(kProgressUnderLoad, term);
     if (const std::string failure = load_.TakeFailure(); !failure.empty()) {
@@ -287,6 +288,11 @@ class LoadPhase final : public Interpreter {
   void Transfer(const Action& action) {
     Operate("transfer", Call::Kind::kTransfer, Follower(action.key),
             "transfer the leadership to");
+    if (servers_.Leader() == Follower(action.key)) return;
+    Miss(kProgressUnderLoad, "transfer",
+         fmt::format(
+             "member {} does not lead after a transfer to it has succeeded",
+             Follower(action.key)));
   }
 
   bool AwaitFailover() {
@@ -312,17 +318,19 @@ class LoadPhase final : public Interpreter {
                 [&] { CatchUp(old, since); });
   }
 
-  void HangLeader(const Action& /*action*/) {
-    constexpr Micros kBound = 8 * kE;
+  void HangLeader(const Action& action) {
+    constexpr Micros kBound = 10 * kE;
     has_hung_ = true;
     load_.SendTo({Follower(0), Follower(1)});
-    servers_.HangLargeFrames(leader_);
+    servers_.HangLargeFrames(leader_, action.nth % 2 != 0);
     load_.Grow(leader_, 2 * Tcp::kPacketBytes);
     const Micros began = run_.now();
     bool reported = false;
     MessageChecks& messages = servers_.messages();
     const bool yielded = run_.WaitUntil(kBound, [&] {
-      reported = reported || !servers_.GlanceOf(leader_).complaint.empty();
+      const raft::Glance glance = servers_.GlanceOf(leader_);
+      reported |= glance.soft_state.role == raft::Role::kLeader &&
+                  !glance.complaint.empty();
       return messages.last_heartbeat_of(leader_) + (kE / 2) < run_.now();
     });
     const Micros led =
@@ -335,7 +343,7 @@ class LoadPhase final : public Interpreter {
                        leader_, SecondsText(kBound)));
     } else if (reported) {
       run_.events.Reach(Milestone::kStalledLeaderYielded);
-    } else if (led > 5 * kE / 2) {
+    } else if (led > 3 * kE) {
       Miss(kStalledLeadersYield, "unreported",
            fmt::format(
                "member {} could not replicate for {}, and reported no problem",
@@ -365,8 +373,10 @@ class LoadPhase final : public Interpreter {
     run_.Note(Timeline::Kind::kFault, at, "A client puts {} kB at member {}.",
               bytes / 1000, at);
     (void)servers_.messages().TakeLongestDelay();
+    const uint64_t sent_before = run_.BytesTo(Follower(0));
     load_.Grow(at, bytes);
-    run_.Wait(((at == leader_ ? 1 : 2) * TimeFor(bytes)) + kE);
+    const Micros ideal = (at == leader_ ? 1 : 2) * TimeFor(bytes);
+    run_.Wait(ideal + kE);
     DemandTerm(kHeartbeatsPassBulkData, term);
     const Micros delay = servers_.messages().TakeLongestDelay();
     if (delay > kDelayBound) {
@@ -375,8 +385,17 @@ class LoadPhase final : public Interpreter {
                        "kB; the bound is {}",
                        SecondsText(delay), bytes / 1000,
                        SecondsText(kDelayBound)));
-    } else if (bytes > settings_.link_rate()) {
+    } else if (bytes > settings_.link_rate() &&
+               run_.BytesTo(Follower(0)) - sent_before >= bytes) {
       run_.events.Reach(Milestone::kHeartbeatsPassedBulk);
+    }
+    // The steady writes alone are fewer bytes. A reset may lose the value.
+    if (run_.BytesTo(Follower(0)) - sent_before < bytes &&
+        (action.nth & 4) == 0) {
+      Miss(kProgressUnderLoad, "long_value",
+           fmt::format("a value of {} kB has not reached member {} within the "
+                       "bound of {}",
+                       bytes / 1000, Follower(0), SecondsText(ideal + kE)));
     }
     MeasureShare("heartbeat_delay", delay, kDelayBound);
     servers_.Start(Follower(1));

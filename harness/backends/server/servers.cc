@@ -142,12 +142,14 @@ bool Servers::End(NodeId id, Ending ending) {
   return true;
 }
 
-void Servers::HangLargeFrames(NodeId id) {
+void Servers::HangLargeFrames(NodeId id, bool passes_prefix) {
   run_.Note(Timeline::Kind::kFault, id,
             "Connections from member {} hang on more than {} bytes at once.",
             id, Tcp::kPacketBytes);
-  for (NodeId to = 1; to <= machines_.size(); ++to)
+  for (NodeId to = 1; to <= machines_.size(); ++to) {
     run_.tcp.link(id, to).hangs_on_large = true;
+    run_.tcp.link(id, to).passes_prefix = passes_prefix;
+  }
 }
 
 void Servers::HealLinks() {
@@ -176,6 +178,12 @@ void Servers::LookAtAll() {
 void Servers::LookAt(NodeId id) {
   NoteChanges(id);
   for (const raft::http::PeerStatus& peer : program(id).transport().Status()) {
+    if (messages_.WasRemoved(id, peer.id)) {
+      run_.events.Violate(
+          kConnectionsAreManaged, "removed_peer",
+          "member {} has removed member {}, and still lists it as a peer", id,
+          peer.id);
+    }
     if (peer.id > machines_.size() || !(peer.heard || peer.hears_us)) continue;
     const Micros silence = run_.now() - run_.tcp.link(peer.id, id).arrived_at;
     if (silence <= kSilenceLimit + kSecond) continue;

@@ -26,7 +26,7 @@ class Servers {
   // Gives the workers their usual latencies. REQUIRES: up(id).
   void ResetLatencies(NodeId id);
   // Makes the connections from `id` to its peers hang on large frames.
-  void HangLargeFrames(NodeId id);
+  void HangLargeFrames(NodeId id, bool passes_prefix);
   // Ends all faults of the links.
   void HealLinks();
 

@@ -94,9 +94,12 @@ void Simulation::CheckLiveness() {
     if (!IsServedBy(deadline, {Call::Kind::kGet, (key % setup.nodes) + 1, key}))
       return;
   }
-  for (NodeId id = 1; id <= setup.nodes; ++id) {
+  const bool spare_has_joined = servers_.GlanceOf(setup.total()).applied > 0 &&
+                                !clients_.requested_removal();
+  const NodeId last = spare_has_joined ? setup.total() : setup.nodes;
+  for (NodeId id = 1; id <= last; ++id) {
     if (!IsServedBy(deadline, {Call::Kind::kPut, id})) return;
-    for (NodeId peer = 1; peer <= setup.nodes; ++peer) {
+    for (NodeId peer = 1; peer <= last; ++peer) {
       if (peer == id || run_.WaitUntil(left(), [&] {
             return servers_.connections().HasStreams(id, peer);
           }))

@@ -7,16 +7,16 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/backends/server/call.h"
-
 namespace harness::server_sim {
+
+constexpr size_t kPipelinedRequests = 5;
 
 void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
   constexpr std::array<std::string_view, kHabits> kTexts = {
       "stops within the head of a request",
       "stops within the body of a request",
       "sends a byte of a request every second",
-      "sends requests and reads no response"};
+      "sends requests and reads no response", "sends several requests at once"};
   run_.Note(Timeline::Kind::kFault, member, "A client of member {} {}.", member,
             kTexts[std::to_underlying(habit_)]);
   raft::http::Connect(loop, {false, Tcp::HostOf(member), kClientPort}, nullptr,
@@ -29,6 +29,7 @@ void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
                             std::static_pointer_cast<SimSocket>(*socket);
                         self->connected_at_ = self->run_.now();
                         self->Write(self->FirstBytes());
+                        if (self->habit_ == Habit::kPipelines) self->Read();
                         self->alarm_.Set(self->run_.now() + kSecond);
                       });
 }
@@ -38,10 +39,12 @@ std::string SlowClient::FirstBytes() const {
   if (habit_ == Habit::kStopsInBody)
     return "PUT /-/kv/0 HTTP/1.1\r\nContent-Length: 30000\r\n\r\n" +
            std::string(20'000, 'x');
-  if (habit_ != Habit::kReadsNothing) return "GET /-/kv/0 HTTP/1.1\r\nX: ";
+  if (habit_ < Habit::kReadsNothing) return "GET /-/kv/0 HTTP/1.1\r\nX: ";
   std::string requests;
-  for (uint64_t key = 0; key <= kConditionalKey; ++key)
-    requests += fmt::format("GET /-/kv/{} HTTP/1.1\r\n\r\n", key);
+  for (uint64_t key = 0; key < kPipelinedRequests; ++key)
+    requests += habit_ == Habit::kPipelines
+                    ? "GET /-/livez HTTP/1.1\r\n\r\n"
+                    : fmt::format("GET /-/kv/{} HTTP/1.1\r\n\r\n", key);
   return requests;
 }
 
@@ -50,8 +53,37 @@ void SlowClient::Write(std::string bytes) {
                  [](const raft::Result<void>&) {});
 }
 
+void SlowClient::Read() {
+  socket_->Read(
+      raft::http::kNoLimit,
+      [weak = weak_from_this()](const raft::Result<std::string_view>& bytes) {
+        const auto self = weak.lock();
+        if (self == nullptr || !bytes || bytes->empty()) return;
+        self->responses_ += *bytes;
+        self->Read();
+      });
+}
+
+// These requests need no disk and no peer. An overloaded server may close.
+void SlowClient::CountResponses() {
+  const Endpoint& own = socket_->endpoint();
+  size_t count = 0;
+  for (size_t at = 0;
+       (at = responses_.find("HTTP/1.1 200", at)) != std::string::npos; ++at)
+    ++count;
+  if (count != kPipelinedRequests && !own.failed && own.far->held &&
+      !own.far->ends) {
+    run_.events.Violate(
+        kResponsesAreValid, "pipelining",
+        "member {} has served {} of {} requests that were sent at once",
+        own.far->machine, count, kPipelinedRequests);
+  }
+  socket_->Close();
+}
+
 // A head may take 10 s. A body may pause for 5 s, and as long after a 503.
 void SlowClient::Look() {
+  if (habit_ == Habit::kPipelines) return CountResponses();
   constexpr Micros kLimit = 10 * kSecond;
   const Endpoint& server = *socket_->endpoint().far;
   const Micros waited = run_.now() - connected_at_;

@@ -1,4 +1,5 @@
-// SlowClient: a client that stops in mid-request, or reads no response.
+// SlowClient: a client that stops in mid-request, reads no response, or sends
+// further requests before it reads.
 #pragma once
 
 #include <cstdint>
@@ -20,9 +21,10 @@ class SlowClient : public std::enable_shared_from_this<SlowClient> {
     kStopsInHead,
     kStopsInBody,
     kTrickles,
-    kReadsNothing
+    kReadsNothing,
+    kPipelines
   };
-  static constexpr uint64_t kHabits = 4;
+  static constexpr uint64_t kHabits = 5;
 
   SlowClient(Run& run, Habit habit) : run_(run), habit_(habit) {}
 
@@ -32,12 +34,15 @@ class SlowClient : public std::enable_shared_from_this<SlowClient> {
  private:
   std::string FirstBytes() const;
   void Write(std::string bytes);
+  void Read();
+  void CountResponses();
   void Look();
 
   Run& run_;
   const Habit habit_;
   std::shared_ptr<SimSocket> socket_;
   Micros connected_at_ = 0;
+  std::string responses_;
   Alarm alarm_{run_.clock, [this] { Look(); }};
 };
 

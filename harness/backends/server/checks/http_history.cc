@@ -20,6 +20,11 @@ size_t HttpHistory::Begin(const Call& call) {
   operation.called_at = ++time_;
   if (call.kind == Call::Kind::kDelete) {
     operation.verb = lin::Verb::kDelete;
+  } else if (call.kind == Call::Kind::kDeleteEqual) {
+    operation.verb = lin::Verb::kCompareAndSet;
+    // No key ever has this operation's own value.
+    operation.expected =
+        last_seen_ == lin::kNil ? operation.process : last_seen_;
   } else if (call.writes()) {
     const bool swaps = call.kind == Call::Kind::kSwap;
     operation.verb = swaps ? lin::Verb::kCompareAndSet : lin::Verb::kWrite;

@@ -21,7 +21,7 @@ class HttpHistory {
   // Returns the operation's number, from 1 on. REQUIRES: call.has_key().
   size_t Begin(const Call& call);
   std::string ValueOf(size_t number) const;
-  // The value that a kSwap expects. Nothing: the key is to be absent.
+  // The value that a comparison expects. Nothing: the key is to be absent.
   std::optional<std::string> ExpectedBy(size_t number) const;
 
   // An operation without one of these has an unknown outcome.

@@ -50,10 +50,12 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
   }
   raft::Result<void> SetMember(NodeId id, std::string_view address) override {
     checks_.channels_[{id_, id}].is_member = true;
+    checks_.channels_[{id_, id}].was_removed = false;
     return inner_.SetMember(id, address);
   }
   void RemoveMember(NodeId id) override {
     checks_.channels_[{id_, id}].is_member = false;
+    checks_.channels_[{id_, id}].was_removed = true;
     inner_.RemoveMember(id);
   }
   void Stop() override { inner_.Stop(); }

@@ -28,6 +28,10 @@ class MessageChecks {
   // been reported as lost, or if a snapshot has no outcome.
   std::optional<invariants::Violation> FindUnreported(Micros time) const;
 
+  // True if node `from` has last called RemoveMember for `id`.
+  bool WasRemoved(NodeId from, NodeId id) {
+    return channels_[{from, id}].was_removed;
+  }
   // Of the messages so far, without pre-votes.
   raft::Term highest_term() const { return highest_term_; }
   // The number of snapshots that were begun for `id`.
@@ -47,6 +51,7 @@ class MessageChecks {
   // From one node to another. Messages are numbered as they are sent.
   struct Channel {
     bool is_member = false;
+    bool was_removed = false;
     uint64_t reported = 0;       // Messages up to this one may be lost.
     uint64_t last_proposal = 0;  // That was delivered.
     uint64_t open_snapshots = 0;

@@ -101,9 +101,12 @@ bool Tcp::CanTransmit(const Endpoint& end) {
   if (end.failed || end.silent || !Carries(end.machine, far.machine))
     return false;
   if (end.unsent.empty()) return end.ends && !end.fin_sent;
-  if (link(end.machine, far.machine).hangs_on_large &&
-      end.unsent.size() > kPacketBytes)
+  const Link& used = link(end.machine, far.machine);
+  if (used.hangs_on_large &&
+      (used.passes_prefix ? end.sent_prefix
+                          : end.unsent.size() > kPacketBytes)) {
     return false;
+  }
   return end.in_flight + far.unread.size() < options_.buffer_bytes;
 }
 
@@ -137,7 +140,9 @@ void Tcp::Transmit(Link& link, const EndpointPtr& end) {
   const size_t share =
       std::clamp<size_t>(link.bytes_per_second * kSegmentTime / kSecond,
                          kPacketBytes, kSegmentBytesMax);
-  std::string bytes = end->unsent.Take(std::min(window, share));
+  end->sent_prefix = link.hangs_on_large && end->unsent.size() > kPacketBytes;
+  std::string bytes = end->unsent.Take(
+      std::min(window, end->sent_prefix ? kPacketBytes : share));
   end->fin_sent = bytes.empty();
   end->in_flight += bytes.size();
   link.bytes += bytes.size();

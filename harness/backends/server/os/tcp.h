@@ -48,11 +48,12 @@ struct Endpoint {
   bool ends = false;      // A FIN follows `unsent`.
   bool fin_sent = false;
   bool fin_received = false;
-  bool closed = false;      // Arriving data causes a reset.
-  bool failed = false;      // The kernel has dropped it.
-  bool silent = false;      // It transmits nothing, for good.
-  Micros active_at = 0;     // When bytes last arrived, at either end.
-  Micros confirmed_at = 0;  // When a keep-alive probe was last answered.
+  bool closed = false;       // Arriving data causes a reset.
+  bool failed = false;       // The kernel has dropped it.
+  bool silent = false;       // It transmits nothing, for good.
+  bool sent_prefix = false;  // See Link::passes_prefix.
+  Micros active_at = 0;      // When bytes last arrived, at either end.
+  Micros confirmed_at = 0;   // When a keep-alive probe was last answered.
 
   // Runs once, in place of the byte that follows `trap_at` received ones.
   std::function<void()> trap;
@@ -74,6 +75,7 @@ struct Link {
   bool cut = false;
   // A connection hangs once it has more than Tcp::kPacketBytes to send.
   bool hangs_on_large = false;
+  bool passes_prefix = false;  // It hangs after the first packet of those.
 
   uint64_t bytes = 0;  // Transmitted so far.
   Micros arrived_at = 0;

@@ -227,13 +227,17 @@ TEST_F(ProtocolTest, BulkDataNeverTakesTheMessageStream) {
   ReadTo(socket, bytes);
   for (const MessageType type : {MessageType::kApp, MessageType::kProp}) {
     node_.transport.Send(MessageTo(2, type, 5));
-    EXPECT_EQ(node_.unreachable.Take(), 2u) << "nobody takes its post";
   }
+  EXPECT_EQ(node_.unreachable.Take(), 2u) << "nobody takes the post";
   const Message vote = MessageTo(2, MessageType::kVote, 5);
   node_.transport.Send(Message(vote));
   std::string frame;
   AppendMessageFrame(vote, frame);
-  EXPECT_NE(ReadTo(socket, frame).find(frame), std::string::npos);
+  const std::string heard = ReadTo(socket, frame);
+  EXPECT_TRUE(heard.contains(frame));
+  for (const MessageType type : {MessageType::kApp, MessageType::kProp}) {
+    EXPECT_FALSE(heard.contains(wire::Encode(MessageTo(2, type, 5))));
+  }
 }
 
 TEST_F(ProtocolTest, ANewStreamReplacesTheOldOne) {

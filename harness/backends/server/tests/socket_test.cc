@@ -1,4 +1,6 @@
-// Sockets on loopback, plain and with TLS.
+// The same cases on loopback and on the simulated network keep the model
+// honest.
+
 #include "raft/cluster/http/net/socket.h"
 
 #include <gtest/gtest.h>
@@ -8,6 +10,7 @@
 #include <thread>
 #include <vector>
 
+#include "harness/backends/server/test_network.h"
 #include "raft/cluster/http/net/await.h"
 #include "raft/cluster/http/net/loop.h"
 
@@ -18,18 +21,26 @@ constexpr Milliseconds kShort{50};
 constexpr Milliseconds kLong{20'000};
 
 // Two ends of one connection.
-class SocketTest : public ::testing::Test {
+class SocketTest : public ::testing::TestWithParam<bool> {
  protected:
+  static bool IsSimulated() { return GetParam(); }
+
+  template <typename T>
+  T Take(Arrivals<T>& arrivals) {
+    if (IsSimulated()) network_.WaitUntil([&] { return arrivals.size() > 0; });
+    return arrivals.Take();
+  }
+
   void SetUp() override {
     auto listener = Listener::Open(
-        loop_, "127.0.0.1", 0, nullptr,
+        loop_, host_, 0, nullptr,
         [this](SocketPtr socket) { accepted_.Put(std::move(socket)); });
     ASSERT_TRUE(listener.has_value()) << listener.error().Text();
     listener_ = *std::move(listener);
     auto connected = ConnectTo(listener_->port());
     ASSERT_TRUE(connected.has_value()) << connected.error().Text();
     near_ = *connected;
-    far_ = accepted_.Take();
+    far_ = Take(accepted_);
   }
 
   void TearDown() override {
@@ -44,9 +55,9 @@ class SocketTest : public ::testing::Test {
   Result<SocketPtr> ConnectTo(uint16_t port) {
     Arrivals<Result<SocketPtr>> connected;
     Connect(
-        loop_, {.host = "127.0.0.1", .port = port}, nullptr, kLong,
+        loop_, {.host = host_, .port = port}, nullptr, kLong,
         [&](Result<SocketPtr> socket) { connected.Put(std::move(socket)); });
-    return connected.Take();
+    return Take(connected);
   }
 
   Result<std::string> Read(const SocketPtr& socket, Milliseconds limit) {
@@ -57,7 +68,7 @@ class SocketTest : public ::testing::Test {
         read.Put(std::string(*bytes));
       });
     });
-    return read.Take();
+    return Take(read);
   }
 
   Result<void> Write(const SocketPtr& socket, std::vector<Piece> pieces,
@@ -67,17 +78,35 @@ class SocketTest : public ::testing::Test {
       socket->Write(std::move(pieces), limit,
                     [&](Result<void> result) { written.Put(result); });
     });
-    return written.Take();
+    return Take(written);
   }
 
-  Loop loop_;
+  harness::server_sim::TestNetwork network_;
+  Loop real_loop_;
+  Loop& loop_ = IsSimulated() ? network_.loop(1) : real_loop_;
+  const std::string host_ =
+      IsSimulated() ? harness::server_sim::Tcp::HostOf(1) : "127.0.0.1";
   std::unique_ptr<Listener> listener_;
   Arrivals<SocketPtr> accepted_;
   SocketPtr near_;
   SocketPtr far_;
 };
 
-TEST_F(SocketTest, CarriesPiecesInOrder) {
+class RealSocketTest : public SocketTest {};
+
+INSTANTIATE_TEST_SUITE_P(BothNetworks, SocketTest, ::testing::Bool());
+INSTANTIATE_TEST_SUITE_P(Loopback, RealSocketTest, ::testing::Values(false));
+
+TEST_P(SocketTest, ClosingWithUnreadBytesResetsTheConnection) {
+  ASSERT_TRUE(Write(near_, {{"unread", {}}}, kLong));
+  network_.Wait(harness::server_sim::kSecond);
+  loop_.RunAndWait([this] { far_->Close(); });
+  const auto read = Read(near_, kLong);
+  ASSERT_FALSE(read.has_value());
+  EXPECT_EQ(read.error().Text(), "reading: Connection reset by peer");
+}
+
+TEST_P(SocketTest, CarriesPiecesInOrder) {
   std::vector<Piece> pieces;
   std::string wanted;
   for (int i = 0; i < 40; ++i) {
@@ -91,38 +120,38 @@ TEST_F(SocketTest, CarriesPiecesInOrder) {
   EXPECT_EQ(read, wanted);
 }
 
-TEST_F(SocketTest, SaysThatTheOtherEndHasClosed) {
+TEST_P(SocketTest, SaysThatTheOtherEndHasClosed) {
   loop_.Post([this] { near_->EndWriting(); });
   EXPECT_EQ(Read(far_, kLong), "");
   ASSERT_TRUE(Write(far_, {{"still", {}}}, kLong));
   EXPECT_EQ(Read(near_, kLong), "still");
 }
 
-TEST_F(SocketTest, LosesPatienceWithOneWhoSaysNothing) {
+TEST_P(SocketTest, LosesPatienceWithOneWhoSaysNothing) {
   const auto read = Read(near_, kShort);
   ASSERT_FALSE(read.has_value());
   EXPECT_EQ(read.error().Text(), "reading: timed out");
   EXPECT_EQ(Read(far_, kLong), "") << "it has closed";
 }
 
-TEST_F(SocketTest, LosesPatienceWithOneWhoReadsNothing) {
+TEST_P(SocketTest, LosesPatienceWithOneWhoReadsNothing) {
   const auto written =
       Write(near_, {{std::string(16 << 20, 'x'), {}}}, Milliseconds(300));
   ASSERT_FALSE(written.has_value());
   EXPECT_EQ(written.error().Text(), "writing: timed out");
 }
 
-TEST_F(SocketTest, KeepsAnEarlierLimitAlthoughALaterOneWasSetBefore) {
+TEST_P(SocketTest, KeepsAnEarlierLimitAlthoughALaterOneWasSetBefore) {
   Arrivals<Result<void>> written;
   loop_.Post([&] {
     near_->Read(kLong, [](const Result<std::string_view>&) {});
     near_->Write({{std::string(16 << 20, 'x'), {}}}, Milliseconds(300),
                  [&](Result<void> result) { written.Put(result); });
   });
-  EXPECT_FALSE(written.Take().has_value());
+  EXPECT_FALSE(Take(written).has_value());
 }
 
-TEST_F(SocketTest, AnswersWhatIsUnderWayWhenItIsClosed) {
+TEST_P(SocketTest, AnswersWhatIsUnderWayWhenItIsClosed) {
   Arrivals<bool> read;
   loop_.Post([&] {
     near_->Read(kNoLimit, [&](const Result<std::string_view>& bytes) {
@@ -130,12 +159,12 @@ TEST_F(SocketTest, AnswersWhatIsUnderWayWhenItIsClosed) {
     });
     near_->Close();
   });
-  EXPECT_FALSE(read.Take());
+  EXPECT_FALSE(Take(read));
   EXPECT_FALSE(Read(near_, kLong).has_value());
   EXPECT_FALSE(Write(near_, {{"x", {}}}, kLong).has_value());
 }
 
-TEST_F(SocketTest, MayGoWhenItsPatienceIsAboutToEnd) {
+TEST_P(RealSocketTest, MayGoWhenItsPatienceIsAboutToEnd) {
   ASSERT_TRUE(Write(far_, {{"x", {}}}, kLong));
   Arrivals<bool> gone;
   std::unique_ptr<Timer> timer;
@@ -151,38 +180,41 @@ TEST_F(SocketTest, MayGoWhenItsPatienceIsAboutToEnd) {
       std::this_thread::sleep_for(2 * kShort);
     });
   });
-  gone.Take();
+  Take(gone);
   loop_.RunAndWait([&] { timer.reset(); });
 }
 
-TEST_F(SocketTest, SaysWhyItCannotConnect) {
+TEST_P(SocketTest, SaysWhyItCannotConnect) {
   const uint16_t port = listener_->port();
   loop_.RunAndWait([this] { listener_.reset(); });
   const auto refused = ConnectTo(port);
   ASSERT_FALSE(refused.has_value());
-  EXPECT_EQ(refused.error().Text(),
-            "connecting to 127.0.0.1:" + std::to_string(port) +
-                ": Connection refused");
+  EXPECT_EQ(refused.error().Text(), "connecting to " + host_ + ":" +
+                                        std::to_string(port) +
+                                        ": Connection refused");
 }
 
-TEST_F(SocketTest, SaysWhyItCannotListen) {
-  const auto taken = Listener::Open(loop_, "127.0.0.1", listener_->port(),
-                                    nullptr, [](const SocketPtr&) {});
+TEST_P(SocketTest, SaysWhyItCannotListen) {
+  const auto taken = Listener::Open(loop_, host_, listener_->port(), nullptr,
+                                    [](const SocketPtr&) {});
   ASSERT_FALSE(taken.has_value());
-  EXPECT_EQ(taken.error().Text(),
-            "listening on 127.0.0.1:" + std::to_string(listener_->port()) +
-                ": Address already in use");
+  EXPECT_EQ(taken.error().Text(), "listening on " + host_ + ":" +
+                                      std::to_string(listener_->port()) +
+                                      ": Address already in use");
+}
+
+TEST_P(RealSocketTest, RefusesToListenOnAnInvalidName) {
   EXPECT_FALSE(
       Listener::Open(loop_, "no host", 0, nullptr, [](const SocketPtr&) {
       }).has_value());
 }
 
 // A name is looked up in another thread; this one every machine knows.
-TEST_F(SocketTest, ConnectsToAName) {
+TEST_P(RealSocketTest, ConnectsToAName) {
   Arrivals<Result<SocketPtr>> connected;
   Connect(loop_, {.host = "localhost", .port = listener_->port()}, nullptr,
           kLong, [&](Result<SocketPtr> socket) { connected.Put(socket); });
-  const auto socket = connected.Take();
+  const auto socket = Take(connected);
   ASSERT_TRUE(socket.has_value()) << socket.error().Text();
   loop_.RunAndWait([&] { (*socket)->Close(); });
 }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/backends/server/test_network.h"
 #include "raft/cluster/http/net/await.h"
 #include "raft/cluster/http/net/loop.h"
 #include "raft/cluster/http/net/socket.h"
@@ -16,20 +17,15 @@ namespace raft::http {
 namespace {
 
 constexpr Milliseconds kPatience{40'000};
-constexpr size_t kLargeBytes = 16 << 20;  // More than socket buffers hold.
+constexpr size_t kLargeBytes = 4 << 20;  // More than socket buffers hold.
 
 // Leaves every response to the test.
 class OverloadTest : public ::testing::Test, public Handler {
  protected:
-  void TearDown() override {
-    loop_.RunAndWait([this] {
-      for (const SocketPtr& socket : sockets_) socket->Close();
-      sockets_.clear();
-    });
-    // A blocked write keeps its connection alive until the loop has run its
-    // cancellation, which takes up to two further turns.
-    server_.reset();
-    for (int turn = 0; turn < 4; ++turn) loop_.RunAndWait([] {});
+  template <typename T>
+  T Take(Arrivals<T>& arrivals) {
+    network_.WaitUntil([&] { return arrivals.size() > 0; });
+    return arrivals.Take();
   }
 
   std::optional<Response> Refuse(const Request&) override { return {}; }
@@ -47,14 +43,16 @@ class OverloadTest : public ::testing::Test, public Handler {
   // Connects, and returns once all bytes are written.
   SocketPtr Send(std::string bytes) {
     Arrivals<Result<void>> written;
-    Connect(loop_, {.host = "127.0.0.1", .port = server_->port()}, nullptr,
-            kPatience, [&](const Result<SocketPtr>& socket) {
-              sockets_.push_back(socket.value());
-              sockets_.back()->Write(
-                  {{std::move(bytes), {}}}, kPatience,
-                  [&](const Result<void>& done) { written.Put(done); });
-            });
-    const Result<void> result = written.Take();
+    Connect(
+        loop_,
+        {.host = harness::server_sim::Tcp::HostOf(1), .port = server_->port()},
+        nullptr, kPatience, [&](const Result<SocketPtr>& socket) {
+          sockets_.push_back(socket.value());
+          sockets_.back()->Write(
+              {{std::move(bytes), {}}}, kPatience,
+              [&](const Result<void>& done) { written.Put(done); });
+        });
+    const Result<void> result = Take(written);
     EXPECT_TRUE(result) << result.error().Text();
     return sockets_.back();
   }
@@ -66,7 +64,7 @@ class OverloadTest : public ::testing::Test, public Handler {
         read.Put(std::string(bytes ? *bytes : bytes.error().Text()));
       });
     });
-    return read.Take().substr(0, 300);
+    return Take(read).substr(0, 300);
   }
 
   void ExpectOverloaded(const SocketPtr& socket) {
@@ -80,7 +78,8 @@ class OverloadTest : public ::testing::Test, public Handler {
            "\r\n\r\n" + std::string(sent, 'x');
   }
 
-  Loop loop_;
+  harness::server_sim::TestNetwork network_;
+  Loop& loop_ = network_.loop(1);
   Arrivals<Answer> pending_;
   std::unique_ptr<Server> server_;
   std::vector<SocketPtr> sockets_;
@@ -97,7 +96,7 @@ TEST_F(OverloadTest, AnOversizedBodyIsRefusedAtItsHeadAndMayStillBeSent) {
 TEST_F(OverloadTest, AClientBeyondTheConnectionLimitGets503) {
   Serve({.connections_max = 1});
   const SocketPtr first = Send(Put(0, 0));
-  Answer answer = pending_.Take();
+  Answer answer = Take(pending_);
   for (const size_t bytes : {size_t{0}, kLargeBytes, size_t{1}}) {
     ExpectOverloaded(Send(Put(bytes, bytes)));
   }
@@ -108,7 +107,7 @@ TEST_F(OverloadTest, AClientBeyondTheConnectionLimitGets503) {
 TEST_F(OverloadTest, AnUploadBeyondTheMemoryLimitGets503) {
   Serve({.bytes_max = 1 << 20, .head = kPatience});
   Send("GET / HTTP/1.1\r\n\r\n");
-  pending_.Take().Send({.body = std::string(kLargeBytes, 'x')});
+  Take(pending_).Send({.body = std::string(kLargeBytes, 'x')});
   ExpectOverloaded(Send(Put(kLargeBytes, kLargeBytes)));
   EXPECT_EQ(pending_.size(), 0U);
 }
@@ -117,7 +116,7 @@ TEST_F(OverloadTest, OnlyTheResponseToAGetIsReplacedWhenMemoryIsShort) {
   Serve({.bytes_max = 1 << 20, .head = kPatience});
   const auto respond = [this](const std::string& request) {
     SocketPtr socket = Send(request);
-    pending_.Take().Send({.body = std::string(kLargeBytes, 'x')});
+    Take(pending_).Send({.body = std::string(kLargeBytes, 'x')});
     return socket;
   };
   const std::string get = "GET / HTTP/1.1\r\n\r\n";
