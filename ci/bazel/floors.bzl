@@ -90,7 +90,7 @@ ROOMS = {
     "harness/explore": _CHOSEN + ["harness/flags"],
     "harness/run": _CHOSEN + ["harness/flags", "harness/view", "harness/explore"],
     "harness/property": _RUN + ["harness/flags", "harness/view"],
-    "harness/node_sim": _RUN + ["harness/explore", "harness/property", "harness/backends/node", "harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/node_sim": _RUN + ["harness/explore", "harness/property", "harness/backends/node", "harness/backends/server", "harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
     "harness/conformance": _CHOSEN + _HTTP + ["harness/backends/node", "harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,

@@ -12,7 +12,9 @@ namespace {
 class ActionDrawer {
  public:
   ActionDrawer(const Settings& settings, Random& random)
-      : setup_(settings.setup), random_(random) {}
+      : setup_(settings.setup),
+        compacts_early_(settings.log_kept == 2),
+        random_(random) {}
 
   std::vector<Action> Faults(size_t count) {
     using Self = ActionDrawer;
@@ -23,10 +25,16 @@ class ActionDrawer {
           &Self::BreakSnapshot, &Self::Slowness, &Self::Administer}) {
       kinds.insert(kinds.end(), OneOf({0, 0, 1, 2}), kind);
     }
+    // A later fault may undo a stall, so short runs show more of those.
+    count = std::max<size_t>(count / OneOf({1, 2, 4}), 1);
     Tick(OneOf({100, 2500, 2500}));
     while (actions_.size() < count)
       (this->*kinds[random_.Below(kinds.size())])();
     actions_.resize(count);
+    if (compacts_early_) {
+      Add({.verb = Verb::kMend});
+      BreakSnapshot();
+    }
     return actions_;
   }
 
@@ -124,8 +132,9 @@ class ActionDrawer {
 
   void Aim(uint64_t purpose) {
     const Fault fault =
-        random_.Below(5) == 0 ? Fault::kSilenceNext : Fault::kResetNext;
-    Add(fault, {.index = random_.Below(OneOf({50, 400, 3000})),
+        random_.Below(3) == 0 ? Fault::kSilenceNext : Fault::kResetNext;
+    Add(fault, {.term = OneOf({0, 300, 600}),
+                .index = random_.Below(OneOf({50, 400, 3000})),
                 .nth = random_.Below(2),
                 .key = purpose});
   }
@@ -141,19 +150,34 @@ class ActionDrawer {
     Pause();
   }
 
-  // A member falls behind, and the snapshot for it meets faults.
+  // Members fall behind, and the snapshots for them meet faults. Two transfers
+  // share the snapshot, so one can restart while its last read is pending.
   void BreakSnapshot() {
-    const NodeId id = Member();
-    Add({.verb = Verb::kKill, .node = id});
+    constexpr uint64_t kPurpose = std::to_underlying(Purpose::kSnapshotPost);
+    std::vector<NodeId> lagging = {Member()};
+    if (setup_.nodes >= 5) lagging.push_back((lagging[0] % setup_.nodes) + 1);
+    for (const NodeId id : lagging) Add({.verb = Verb::kKill, .node = id});
     Tick(2500);
-    Add({.verb = Verb::kPropose, .index = 3000, .nth = 24});
-    Tick(500);
-    if (random_.Below(2) == 0)
-      Add(Fault::kSlowWorker, {.index = OneOf({300, 1500})});
-    for (uint64_t i = random_.Below(4); i > 0; --i)
-      Aim(std::to_underlying(Purpose::kSnapshotPost));
-    Add({.verb = Verb::kRestart, .node = id});
-    Last();
+    // No background request shortens this key.
+    Add({.verb = Verb::kPropose,
+         .index = 6000,
+         .nth = 24,
+         .key = kConditionalKey - 1});
+    Tick(1000);
+    if (random_.Below(2) == 0) {
+      // A chunk arrives, and its post fails while the next one is being read.
+      Add(Fault::kSlowWorker, {.index = OneOf({600, 1200})});
+      Add(Fault::kSilenceNext,
+          {.term = OneOf({100, 200}), .index = 1, .key = kPurpose});
+    } else {
+      for (uint64_t i = random_.Below(4); i > 0; --i) Aim(kPurpose);
+    }
+    if (setup_.spares != 0 && random_.Below(2) == 0)
+      Add({.verb = Verb::kChange,
+           .option = std::to_underlying(Change::kAddLearner)});
+    for (const NodeId id : lagging) Add({.verb = Verb::kRestart, .node = id});
+    Tick(OneOf({100, 6000, 6000}));
+    Pause();
   }
 
   void Slowness() {
@@ -173,7 +197,7 @@ class ActionDrawer {
     if (setup_.spares == 0 || random_.Below(2) == 0) {
       Add({.verb = Verb::kTransfer,
            .node = MemberOrLeader(),
-           .peer = Member()});
+           .peer = 1 + random_.Below(setup_.total())});
     } else {
       Add({.verb = Verb::kChange,
            .node = MemberOrLeader(),
@@ -183,6 +207,7 @@ class ActionDrawer {
   }
 
   const Setup& setup_;
+  const bool compacts_early_;
   Random& random_;
   std::vector<Action> actions_;
 };

@@ -14,16 +14,25 @@
 namespace harness::server_sim {
 namespace {
 
-// Resets `end`, or silences its connection, after `bytes` more have reached it.
+// Resets one end, or silences the connection, after `index` more bytes have
+// reached that end.
 void BreakAfter(Run& run, const Connection& connection, const Action& action,
                 bool silences) {
   Endpoint& end =
       action.nth % 2 == 0 ? *connection.dialler : *connection.dialler->far;
-  auto strike = [&run, &end, silences, name = connection.Describe()] {
+  const Micros lasts = action.term == 0 ? kNever : DurationOf(action.term);
+  auto strike = [&run, &end, silences, lasts,
+                 weak = std::weak_ptr(connection.dialler),
+                 name = connection.Describe()] {
     if (silences) {
       end.silent = end.far->silent = true;
-      return run.Note(Timeline::Kind::kFault, end.machine,
-                      "Nothing more passes {}.", name);
+      run.Note(
+          Timeline::Kind::kFault, end.machine, "Nothing more passes {}{}.",
+          name,
+          lasts == kNever ? "" : ", until a reset after " + SecondsText(lasts));
+      if (lasts == kNever) return;
+      return run.clock.At(run.now() + lasts,
+                          [dialler = weak.lock()] { Tcp::Reset(*dialler); });
     }
     run.Note(Timeline::Kind::kFault, end.machine, "The {} end of {} is reset.",
              end.dialled ? "dialling" : "accepting", name);

@@ -13,6 +13,8 @@ namespace {
 
 // The shipped 16 MB would have to be zeroed twice for each member.
 constexpr uint64_t kSegmentBytes = 256 << 10;
+// A state on disk stands for one that is this many times larger.
+constexpr uint64_t kScale = 500;
 
 template <typename Limit>
 void Override(Limit& limit, uint64_t value) {
@@ -26,7 +28,9 @@ raft::Result<std::unique_ptr<raft::DiskLog>> OpenSimulatedLog(
   options.snapshot_directory = node_sim::kSnapshotDirectory;
   options.log.segment_bytes = kSegmentBytes;
   options.reserve_bytes = kSegmentBytes;
-  options.cache_bytes = 16 << 20;
+  options.cache_bytes = in.settings.phase == Phase::kLoadOnDisk
+                            ? options.cache_bytes / kScale
+                            : 16 << 20;
   options.snapshot_chunk_bytes = kv::Flags().snapshot_chunk_bytes;
   Override(options.snapshot_chunk_bytes, in.settings.chunk_bytes);
   return raft::DiskLog::Open(
@@ -107,8 +111,10 @@ class KvProgram final : public Program {
 // It has only an index and a size. drive=node checks the contents of states.
 class SizedState final : public raft::StateMachine {
  public:
-  SizedState(Storage& storage, uint64_t bytes)
-      : storage_(storage), bytes_(bytes) {}
+  SizedState(Storage& storage, const Settings& settings)
+      : storage_(storage),
+        bytes_(1 + (1000 * settings.state_kb)),
+        streamed_(settings.streamed != 0) {}
 
   raft::Result<std::string> Apply(const raft::Entry& entry) override {
     storage_.applied = entry.index;
@@ -127,6 +133,7 @@ class SizedState final : public raft::StateMachine {
     storage_.applied = snapshot.index;
     return {};
   }
+  bool RestoresInPieces() const override { return streamed_; }
   std::optional<raft::Index> DurableIndex() override {
     return storage_.applied;
   }
@@ -139,6 +146,7 @@ class SizedState final : public raft::StateMachine {
  private:
   Storage& storage_;
   const uint64_t bytes_;
+  const bool streamed_;
 };
 
 class PlainNode final : public Program {
@@ -154,9 +162,9 @@ class PlainNode final : public Program {
     options.config.jitter_seed = options.executor->Random();
     for (NodeId id = 1; id <= setup.nodes && in_.id <= setup.nodes; ++id)
       options.founders.push_back({id});
-    // The state stands for one that is this many times larger.
-    constexpr uint64_t kScale = 500;
+    options.config.max_size_per_message /= 8;  // Less would not fill a link.
     options.log_kept /= kScale;
+    options.log_kept_max /= kScale;
     options.log_kept_bytes /= kScale;
     options.snapshot_log_bytes_min /= kScale;
     Override(options.snapshot_every, in_.settings.snapshot_every);
@@ -199,7 +207,7 @@ class PlainNode final : public Program {
       {.host = Tcp::HostOf(in_.id), .port = kPeerPort}};
   const std::unique_ptr<raft::PeerTransport> tap_ =
       in_.messages.Watch(in_.id, transport_);
-  SizedState state_{in_.storage, 1 + (1000 * in_.settings.state_kb)};
+  SizedState state_{in_.storage, in_.settings};
   std::unique_ptr<raft::Node> node_;
 };
 

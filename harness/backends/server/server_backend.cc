@@ -185,7 +185,7 @@ class ServerBackend final : public Backend {
                                    std::span<const std::string> pinned,
                                    Random& random) const override {
     Cluster cluster = {DefaultCluster().setup, base};
-    cluster.setup.nodes = random.Below(8) == 0 ? 5 : 3;
+    cluster.setup.nodes = random.Below(4) == 0 ? 5 : 3;
     cluster.setup.spares = random.Below(2);
     cluster.setup.jitter_seed = random.Next();
     DrawOptions(pinned, random, cluster.settings);

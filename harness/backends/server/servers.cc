@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/interpreter.h"
+
 namespace harness::server_sim {
 
 // As in kv_server's main function.
@@ -165,6 +167,7 @@ void Servers::HealLinks() {
 
 void Servers::LookAtAll() {
   look_.Set(run_.now() + kLookInterval);
+  NoteProgress();  // A long action is no hang while its clock advances.
   connections_.Check();
   for (NodeId id = 1; id <= machines_.size(); ++id) {
     if (up(id)) LookAt(id);

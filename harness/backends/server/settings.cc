@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <map>
 #include <string_view>
 
 namespace harness::server_sim {
@@ -36,7 +37,7 @@ const std::vector<OptionRow>& OptionRows() {
        {20'000}},
       {"rtt_ms", &S::rtt_ms, kAll, {1, 10, 40, 100}, {400}, 100},
       {"fsync_ms", &S::fsync_ms, kAll, {1, 5, 20, 50}, {200}, 50},
-      {"snapshot_every", &S::snapshot_every, kAll, {0, 500, 100, 20}},
+      {"snapshot_every", &S::snapshot_every, kAll, {0, 500, 20, 10}},
       {"requests_per_s", &S::requests_per_s, kFaults, {0, 10, 50}, {500}},
       {"buffer_bytes",
        &S::buffer_bytes,
@@ -44,8 +45,8 @@ const std::vector<OptionRow>& OptionRows() {
        {4 << 20, 65'536, 4096, 512, 64}},
       {"fragments", &S::fragments, kFaults, {0, 1}},
       {"leases", &S::leases, kFaults, {0, 1}},
-      {"log_kept", &S::log_kept, kFaults, {0, 20, 2}},
-      {"chunk_bytes", &S::chunk_bytes, kFaults, {0, 20'000, 2000}},
+      {"log_kept", &S::log_kept, kFaults, {0, 10, 2}},
+      {"chunk_bytes", &S::chunk_bytes, kFaults, {0, 5000, 2000}},
       {"outbox_messages", &S::outbox_messages, kFaults, {0, 4}},
       {"client_connections", &S::client_connections, kFaults, {0, 64, 8}},
       {"value_bytes_max", &S::value_bytes_max, kFaults, {0, 50'000}},
@@ -54,6 +55,7 @@ const std::vector<OptionRow>& OptionRows() {
       {"writes_per_s", &S::writes_per_s, kLoad, {40, 100}},
       {"reads_per_s", &S::reads_per_s, kLoad, {0, 20, 50, 400}},
       {"state_kb", &S::state_kb, kLoad, {0, 1000, 3000}, {30'000}},
+      {"streamed", &S::streamed, kLoad, {1, 0}},
   };
   return rows;
 }
@@ -93,7 +95,8 @@ Settings SettingsOf(const Cluster& cluster) {
 void DrawOptions(std::span<const std::string> pinned, Random& random,
                  SubjectSettings& settings) {
   constexpr std::string_view kPrefix = "phase=";
-  constexpr auto kShares = std::to_array<size_t>({0, 0, 0, 0, 0, 0, 1, 2});
+  constexpr auto kShares =
+      std::to_array<size_t>({0, 0, 0, 0, 0, 0, 0, 1, 2, 2});
   std::string_view phase = kPhaseNames[kShares[random.Below(kShares.size())]];
   for (const std::string_view assignment : pinned) {
     if (assignment.starts_with(kPrefix))
@@ -101,6 +104,13 @@ void DrawOptions(std::span<const std::string> pinned, Random& random,
   }
   settings.options.emplace_back("phase", phase);
   const bool has_faults = phase == kPhaseNames[0];
+  // Independent draws would rarely let one snapshot travel in chunks for long.
+  std::map<std::string_view, uint64_t> fixed;
+  if (has_faults && random.Below(4) == 0) {
+    fixed = {{"snapshot_every", 10},    {"log_kept", 2},
+             {"chunk_bytes", 2000},     {"requests_per_s", 0},
+             {"client_connections", 0}, {"quota_bytes", 0}};
+  }
   for (const OptionRow& row : OptionRows()) {
     if (row.use == (has_faults ? DrawnFor::kLoad : DrawnFor::kFaults)) continue;
     // Frequent snapshots of a large state would take most of the CPU time.
@@ -108,7 +118,9 @@ void DrawOptions(std::span<const std::string> pinned, Random& random,
         !has_faults && row.field == &Settings::snapshot_every;
     const uint64_t value =
         row.values[random.Below(is_costly ? 2 : row.values.size())];
-    settings.options.emplace_back(row.name, std::to_string(value));
+    settings.options.emplace_back(
+        row.name,
+        std::to_string(fixed.try_emplace(row.name, value).first->second));
   }
 }
 

@@ -45,6 +45,7 @@ struct Settings {
   uint64_t writes_per_s = 0;
   uint64_t reads_per_s = 0;
   uint64_t state_kb = 0;
+  uint64_t streamed = 0;  // The state on disk restores in pieces.
 
   // B and W of the manual, in bytes per second.
   uint64_t link_rate() const { return 1000 * link_kb_per_s; }

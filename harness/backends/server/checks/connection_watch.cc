@@ -86,6 +86,17 @@ void ConnectionWatch::CheckSilence(const Connection& connection) {
         end->machine, SecondsText(run_.now() - end->blocked_since),
         connection.Describe(), SecondsText(kSilenceLimit));
   }
+  const Endpoint& sender = *dialler.far;
+  const Micros unheard =
+      run_.now() - run_.tcp.link(dialler.machine, sender.machine).arrived_at;
+  // A refusal takes only one write.
+  if (connection.is_stream() && sender.writes > 1 && sender.held &&
+      unheard > kSilenceLimit + kClosingSlack) {
+    run_.events.Violate(
+        kConnectionsAreManaged, "silent_reader",
+        "{} is still open, although nothing has arrived from member {} for {}",
+        connection.Describe(), dialler.machine, SecondsText(unheard));
+  }
   const bool awaits_bytes =
       connection.is_stream() || dialler.received == connection.received_before;
   if (connection.purpose == Purpose::kClient || !awaits_bytes) return;

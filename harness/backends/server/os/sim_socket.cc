@@ -65,6 +65,7 @@ void SimSocket::Write(std::vector<raft::http::Piece> pieces, Milliseconds limit,
                       OnWritten done) {
   RAFT_CHECK(!writing_, "concurrent writes on one socket");
   writing_ = true;
+  ++end_->writes;
   finish_write_ = [self = shared_from_this(),
                    done = std::move(done)]() mutable {
     self->writing_ = false;

@@ -61,6 +61,7 @@ struct Endpoint {
 
   // These belong to the process's socket.
   std::function<void()> on_change;
+  uint64_t writes = 0;
   bool held = false;              // The process has it, and has not closed it.
   Micros blocked_since = kNever;  // A write has found no room since then.
 };

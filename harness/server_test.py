@@ -1,0 +1,117 @@
+#!/usr/bin/env python3
+"""drive=server through the commands that users type."""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+
+BUILT = pathlib.Path("harness").absolute()
+LOOPS = ("--set", "phase=load_on_disk", "--set", "state_kb=1000", "--set", "snapshot_every=0",
+         "--set", "write_percent=25", "--set", "reads_per_s=0", "--set", "streamed=1",
+         "--until-violation")
+
+
+class ServerTest(unittest.TestCase):
+    def setUp(self):
+        self.work = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.program = pathlib.Path(shutil.copy(BUILT / "raftproof", self.work))
+        self.server = self.work / "raftproof_server"
+        self.install("raftproof_server")
+
+    def install(self, name):
+        self.server.unlink(missing_ok=True)
+        self.server.symlink_to(BUILT / name)
+
+    def expect(self, code, *command, **options):
+        done = subprocess.run([*map(str, command)], text=True, capture_output=True,
+                              check=False, **options)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done
+
+    def raftproof(self, code, *words, **options):
+        return self.expect(code, self.program, *words, cwd=self.work, **options)
+
+    def search(self, code, *words, **options):
+        return json.loads(self.raftproof(code, "run", "--set", "drive=server", "--json",
+                                         "--no-minimize", *words, **options).stdout)
+
+    def campaign(self, code, *words):
+        done = self.expect(code, sys.executable, "-m", "harness.campaign", "--program",
+                           self.program, "--store", self.work / "store", "--jobs", 1,
+                           "--seed", 1, "--no-minimize", *words)
+        return done.stdout + done.stderr
+
+    def test_runs_are_silent_reach_every_goal_and_stay_far_from_the_bounds(self):
+        report = self.search(0, "--runs", 120)
+        self.assertEqual((report["not_reached"], report["ignored"]), ([], []))
+        self.assertEqual(report["undecided_histories"], 0)
+        shares = [row["max"] for name, row in report["measured"].items() if "bound" in name]
+        self.assertGreater(len(shares), 6)
+        self.assertLessEqual(max(shares), 50)
+
+    def test_a_snapshot_loop_is_a_trace_that_replays_shrinks_and_is_plotted(self):
+        self.install("planted_server")
+        found, = self.search(1, *LOOPS, "--steps", 6000, "--runs", 20)["violations"]
+        self.assertEqual(found["signature"], "progress_under_load: snapshots")
+        self.assertRegex(found["evidence"], r"the bound is 3 \(links of \d+ kB/s.* writes/s")
+        replay = self.raftproof(1, "replay", found["trace"],
+                                env=os.environ | {"MALLOC_PERTURB_": "85", "TZ": "Asia/Tokyo"})
+        self.assertRegex(replay.stdout, r"(\d+) of \1 fingerprints match")
+
+        short = self.work / "<i>.textproto"
+        report = self.raftproof(0, "minimize", found["trace"], "--out", short, "--json")
+        self.assertEqual(json.loads(report.stdout)["actions"], 1)
+        story = self.raftproof(0, "view", short, "--story", "--html", "page.html").stdout
+        self.assertEqual(story.count("a snapshot at index"), 4, story)
+        page = (self.work / "page.html").read_text()
+        self.assertEqual((page.count("<svg class='plot'"), page.count("<circle")), (2, 8))
+        self.assertIn("stroke-dasharray='2 4'", page)
+        self.assertNotIn("<i>", page)
+        self.assertIn("became leader", self.raftproof(0, "view", short).stdout)
+        self.assertIn("Note over", self.raftproof(0, "view", short, "--mermaid").stdout)
+        self.assertIn("must be a file",
+                      self.raftproof(2, "replay", "-", input=short.read_text()).stderr)
+
+        self.install("raftproof_server")
+        self.raftproof(0, "replay", short, "--regression", "--other-seeds", 3)
+        self.raftproof(0, "run", "--from", short, "--runs", 2)
+
+    def test_a_campaign_notices_a_fix_that_changes_only_the_server(self):
+        self.install("planted_server")
+        self.campaign(1, "--engines", "server", "--runs", 50, *LOOPS)
+        self.install("raftproof_server")
+        self.assertIn("does not reproduce", self.campaign(0, "--engines", "server", "--runs", 2))
+        self.install("planted_server")
+        self.assertIn("regress", self.campaign(1, "--engines", "server", "--runs", 2).lower())
+
+    def test_only_a_long_campaign_has_the_engine(self):
+        self.assertRegex(self.campaign(0, "--runs", 2), r"not running: server")
+        long = ("--for", "10m", "--runs", 2, "--set", "nodes=3")
+        self.assertNotRegex(self.campaign(0, *long), r"not running(:| the engine) server")
+        self.server.unlink()
+        self.assertIn("not running the engine server: drive=server needs the program",
+                      self.campaign(0, *long))
+
+    def test_an_option_outside_the_premise_is_named(self):
+        report = self.search(0, "--runs", 1, "--set", "phase=load", "--set", "fsync_ms=200",
+                             "--set", "state_kb=0", "--set", "reads_per_s=0")
+        self.assertIn("progress_under_load (with fsync_ms=200)", report["ignored"])
+
+    def test_what_servers_cannot_do_is_refused(self):
+        for words, error in ((("run", "--nodes", 2), "3 to 7 nodes"),
+                             (("run", "--strategy", "pct"), "draws its own actions"),
+                             (("run", "--guided"), "draws its own actions"),
+                             (("run", "--set", "rtt_ms=7"), "must be one of"),
+                             (("run", "--set", "pre_vote=all"), "unknown setting"),
+                             (("rapidcheck",), "supports only"),
+                             (("explore",), "supports only")):
+            self.assertIn(error, self.raftproof(2, *words, "--set", "drive=server").stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
