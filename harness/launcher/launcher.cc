@@ -64,7 +64,8 @@ std::string LaunchServerSimulation(int argc, char** argv) {
     return "drive=server supports only run, replay, minimize and view";
   }
   std::error_code error;
-  const std::string program = fs::read_symlink("/proc/self/exe", error).string() + "_server";
+  const std::string program =
+      fs::read_symlink("/proc/self/exe", error).string() + "_server";
   for (const std::string_view word : std::span(argv + 1, argv + argc)) {
     // This process has consumed it.
     if (word == "-" || (fs::is_fifo(word, error) && word != "/dev/stdout")) {

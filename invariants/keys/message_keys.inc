@@ -297,6 +297,7 @@
 {"listener-1", "the listener has no accept callback"},
 
 // raft/cluster/http/net/loop.cc
+{"loop-12", "a loop on a Network has no Asio context"},
 {"loop-10", "Loop::Stop called on the loop thread"},
 {"loop-11", "a timer of {} ms has an empty task"},
 

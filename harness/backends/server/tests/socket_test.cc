@@ -109,7 +109,7 @@ TEST_P(SocketTest, ClosingWithUnreadBytesResetsTheConnection) {
 TEST_P(SocketTest, CarriesPiecesInOrder) {
   std::vector<Piece> pieces;
   std::string wanted;
-  for (int i = 0; i < 40; ++i) {
+  for (size_t i = 0; i < 40; ++i) {
     const std::string text(i * 100, static_cast<char>('a' + i % 26));
     pieces.push_back({text, Payload("payload")});
     wanted += text + "payload";
