@@ -93,6 +93,7 @@ class ServerTest(unittest.TestCase):
         self.assertRegex(self.campaign(0, "--runs", 2), r"not running: server")
         long = ("--for", "10m", "--runs", 2, "--set", "nodes=3")
         self.assertNotRegex(self.campaign(0, *long), r"not running(:| the engine) server")
+        self.campaign(0, "--engines", "strategies,guided,node,server,rapidcheck", "--runs", 9)
         self.server.unlink()
         self.assertIn("not running the engine server: drive=server needs the program",
                       self.campaign(0, *long))

@@ -14,6 +14,7 @@ FLOOR = 0.25   # Of the time, for all floors together.
 FADES = 0.7    # What a slice counts for when the next one of its engine ends.
 FALL = 0.5     # A new fall counts as if the cover had grown by half.
 PACE = 0.3     # What a slice counts for in the pace of all.
+RESERVED = 0.9  # Of the time at most, for all reserved parts together.
 
 
 class Shares:
@@ -23,7 +24,9 @@ class Shares:
 
     def __init__(self, names, floors_only=(), reserved=None, on_average=()):
         self.names, self.floors_only = list(names), set(floors_only)
-        self.reserved = reserved or {}
+        reserved = reserved or {}
+        excess = max(sum(reserved.values()) / RESERVED, 1)
+        self.reserved = {name: part / excess for name, part in reserved.items()}
         self.on_average = set(on_average)
         self.pace = None  # How fast all grow now, per second.
         self.grown = dict.fromkeys(names, 0.0)

@@ -11,7 +11,7 @@ from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands.opening import open_store
 from harness.campaign.engines import choose, subjects, table
-from harness.campaign.engines.strategies import refusal_of
+from harness.campaign.engines.strategies import SERVER, refusal_of
 from harness.campaign.program import Program
 from harness.campaign.progress import Progress, tell
 from harness.campaign.signals import cut_short, on_signals
@@ -24,8 +24,10 @@ def run_options(options, rest):
     return [*rest, *ending]
 
 
-def check_run_options(program, words):
+def check_run_options(program, words, engines):
     """Raises Refused with what `raftproof run` says of them, if it does."""
+    if engines == [SERVER]:
+        return  # It has settings of its own, and choose.py checks them.
     if refusal := refusal_of(program, words):
         raise Refused(refusal)
 
@@ -124,7 +126,7 @@ def campaign(parser, words, mode, pick, judge=lambda _, red: red,
             subject.claim(store, None)
             program = Program(options.program or built_program())
             rows = table.rows(program)
-        check_run_options(program, rest)
+        check_run_options(program, rest, options.engines)
         engines = pick(store, program, options, run_options(options, rest),
                        progress.say)
         early = []  # Signals.

@@ -77,7 +77,7 @@ def prepare(store: Store, options: argparse.Namespace) -> Submission:
     if options.out:
         usable_folder(options.out)
     program = Program(options.program or built_program())
-    batch.check_run_options(program, options.rest)
+    batch.check_run_options(program, options.rest, options.engines)
     engines = choose.choose(store, program, options,
                             batch.run_options(options, options.rest), say)
     plan = Plan(
