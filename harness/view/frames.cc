@@ -47,6 +47,12 @@ raft::NodeId FailedNode(const invariants::Violation& violation) {
 }
 
 void RecordTimeline(const Trace& trace, Frames& frames) {
+  Cluster shown_cluster = ClusterOf(trace);
+  for (const Option& option : trace.backend->info().options) {
+    std::erase(shown_cluster.settings.options,
+               std::pair(option.name, option.values.front().text));
+  }
+  frames.setup = DescribeCluster(shown_cluster);
   std::shared_ptr<const Host> host;
   const ReplayResult result = Replay(
       trace,
