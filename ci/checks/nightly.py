@@ -37,6 +37,7 @@ COUNTED = re.compile(r"(\d+) passed, (\d+) failed")
 STRESSED = "//raft/cluster/... //raft/example/kv_server/..."
 # Where else there is more than one thread.
 THREADED = ("//raft/base:payload_test", "//raft/durable/wal:log_test",
+            "//harness/backends/server:socket_test",
             "//raft/durable/disk_storage:disk_halves_test",
             "//raft/example/guide:threads_test", "//harness/run:campaign_test",
             "//harness/explore:explore_test", "//harness/explore:memo_test",
