@@ -252,7 +252,7 @@ constexpr auto kRows = std::to_array<Row>({
      "A server closed a connection that had carried nothing for its time "
      "limit."},
     {"socket buffer full",
-     "A server's write waited for room in a socket's buffer."},
+     "A server's write waited for space in a socket's buffer."},
     {"client turned away", "An overloaded server responded with 503."},
     {"slow client disconnected",
      "A server closed the connection of a client that had stopped in "

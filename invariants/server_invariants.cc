@@ -19,7 +19,7 @@ constexpr auto kServerInvariants = std::to_array<Invariant>({
      "stream stays open. No connection outlives Stop.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"responses_are_valid",
-     "A running server answers every request in time, with a documented "
+     "A running server responds to every request in time, with a documented "
      "status. A write that got 413, 503 or 507 never takes effect.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"progress_under_load",
