@@ -198,7 +198,7 @@ def explains_to_programs():
     assert sum(map(len, entries.values())) == len(headings)
     chosen = json.loads(raftproof("explain", "--json", "drive")[1])
     drive, = chosen.pop("settings")
-    assert drive["values"]["async"] == 2 and drive["max"] == 5, drive
+    assert drive["values"]["async"] == 2 and drive["max"] == 6, drive
     assert not any(chosen.values()), chosen
     expect(raftproof("explain", "disk", "full"), 0, "disk full (counter)")
 
@@ -222,7 +222,7 @@ def named_values_give_the_same_runs_as_numbers():
     assert report("drive=async", "pre_vote=1,3", "check_quorum=all") == numbers
     assert report("drive=sync", "pre_vote=1,3", "check_quorum=all") != numbers
     expect(raftproof("run", "--set", "drive=fast", "--out", TEMPORARY), 2,
-           "--set: drive must be atomic, sync, async, late, disk or node")
+           "--set: drive must be atomic, sync, async, late, disk, node or server")
 
 
 def every_report_states_that_a_run_is_outside_the_fault_model():

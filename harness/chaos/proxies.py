@@ -56,9 +56,9 @@ class Dialled(Half):
             head = data.partition(b"\r\n\r\n")[0] + b"\r\n"
             sender = SENDER.search(head)
             source = sender and self.proxies.names.get(sender[1].decode())
-            self.proxies.links[source, self.target].ids = {
-                name.lower(): value
-                for name, value in IDS.findall(head.decode("latin-1"))}
+            if ids := IDS.findall(head.decode("latin-1")):  # A probe has none.
+                self.proxies.links[source, self.target].ids = {
+                    name.lower(): value for name, value in ids}
             asyncio.get_running_loop().create_task(self.dial(source))
         super().data_received(data)
 

@@ -28,6 +28,11 @@ DIFFERENCES = (
      "a follower uses ReadIndex, whereas raftexample reads local state"),
     (OURS, r"message stream: Heartbeat(Resp)? .*context",
      "the leader confirms its leadership for ReadIndex"),
+    (OURS, r".* append stream: Prop .*",
+     "a long proposal must not delay heartbeat responses"),
+    (ETCD, r".* message stream: Prop .*", "proposals share a stream with heartbeats"),
+    (OURS, r"GET /raft/probing .*: header x-server-from",
+     "a probe shows that its sender is alive"),
 )
 
 

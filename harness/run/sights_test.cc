@@ -55,7 +55,7 @@ TEST(Sights, AllSettingsAreNamedWhetherARunHasThemOrNot) {
     EXPECT_TRUE(names.contains(name)) << name;
   }
   EXPECT_TRUE(names.contains("drive=5"));
-  EXPECT_FALSE(names.contains("drive=6"));
+  EXPECT_FALSE(names.contains("drive=7"));
 
   std::vector<Feature> features;
   AddPairs(harness::Setup(), features);

@@ -57,10 +57,10 @@ TEST(NamedValues, EveryPrintedValueParsesBack) {
 }
 
 TEST(NamedValues, AnErrorListsTheAllowedValues) {
-  EXPECT_EQ(
-      Parsed("drive=asynch"),
-      "drive must be atomic, sync, async, late, disk or node (0 to 5), not "
-      "'asynch'");
+  EXPECT_EQ(Parsed("drive=asynch"),
+            "drive must be atomic, sync, async, late, disk, node or server (0 "
+            "to 6), not "
+            "'asynch'");
   EXPECT_EQ(Parsed("jitter=all"),
             "jitter must be off or on (0 or 1), not 'all'");
   EXPECT_EQ(Parsed("nodes=1,3"),
