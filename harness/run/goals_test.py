@@ -53,6 +53,17 @@ STATE_GOALS = {
     "log kept for another member",
     "older state refused",
 }
+SERVER_GOALS = {
+    "stream ended in good order",
+    "snapshot post failed",
+    "silent connection closed",
+    "socket buffer full",
+    "client turned away",
+    "slow client disconnected",
+    "caught up by snapshot under load",
+    "leader that cannot replicate stepped down",
+    "heartbeats passed a long value",
+}
 CHANGE_GOALS = {"removed member campaigned"}
 FAULT_GOALS = {
     "receipt overtaken",
@@ -145,6 +156,7 @@ class GoalsTest(unittest.TestCase):
         self.assertEqual(
             set(drawn["milestones"]) - applicable(drawn),
             {
+                *SERVER_GOALS,
                 "campaign forced",
                 "leader forgotten",
                 "entries kept without their term",
@@ -191,7 +203,7 @@ class GoalsTest(unittest.TestCase):
         self.assertEqual(
             set(report["milestones"]) - applicable(report),
             NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS | CHANGE_GOALS
-            | FAULT_GOALS,
+            | FAULT_GOALS | SERVER_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

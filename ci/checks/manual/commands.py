@@ -75,7 +75,12 @@ def help_of(*words: str) -> str:
 def settings_of(raftproof: pathlib.Path) -> set[str]:
     """Returns the names that --set takes."""
     terms = json.loads(subprocess.check_output((raftproof, "explain", "--json")))
-    return {row["name"] for row in terms["settings"] + terms["bounds"]}
+    names = {row["name"] for row in terms["settings"] + terms["bounds"]}
+    # The server simulation lists its own settings when it refuses one.
+    refusal = subprocess.run(
+        (raftproof, "run", "--set", "drive=server", "--set", "unknown=1"),
+        capture_output=True, text=True, check=False).stderr
+    return names | set(re.findall(r"\w+", refusal.split(" has ")[1].splitlines()[0]))
 
 
 @dataclasses.dataclass

@@ -258,7 +258,8 @@ def test_targets_get_their_dictionary_and_their_options():
 def test_engines_that_are_out_are_named_with_what_they_take(_, store, program):
     labels = list(targets.targets())
     built = {labels[0]: program.path, f"{labels[1]}-fast": program.path}
-    everything = ["explore", "rapidcheck", f"all {len(labels)} fuzz targets"]
+    everything = ["server", "explore", "rapidcheck",
+                  f"all {len(labels)} fuzz targets"]
     for seconds, out in ((60, everything), (600, labels[1:])):
         said = []
         with mock.patch.object(targets, "built_already", lambda _: built):
