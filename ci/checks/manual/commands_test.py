@@ -86,6 +86,8 @@ class RunTest(unittest.TestCase):
         for name, program in PROGRAMS.items():
             (built / FOLDERS[name]).mkdir(parents=True, exist_ok=True)
             shutil.copy(program, built / FOLDERS[name])
+        shutil.copy(PROGRAMS["raftproof"].with_name("raftproof_server"),
+                    built / "harness")
         write_program(built / "bazel", BAZEL)
         path = [built, *(built / folder for folder in FOLDERS.values()),
                 os.environ["PATH"]]
