@@ -73,7 +73,7 @@ bool Simulation::IsServedBy(Micros deadline, const Call& call) {
   return false;
 }
 
-// Connections that have fallen silent stay so.
+// Silent connections stay silent.
 void Simulation::CheckLiveness() {
   const Setup& setup = run_.settings.setup;
   const Micros healed = run_.now();
