@@ -394,14 +394,14 @@ def says_where_a_replay_contradicts_the_trace():
     replay_with(f'invariant: "{fell}"', 'invariant: "progress"', 3,
                 "\nthe trace records a violation of progress\n")
     replay_with("no_ops: ", "no_ops: 9", 3, "no-ops, but the replay had ")
-    replay_with('name: "leader elected"\n  count: ',
-                'name: "leader elected"\n  count: 9', 3,
+    replay_with('name: "leader elected" count: ',
+                'name: "leader elected" count: 9', 3,
                 "of 'leader elected', but the replay had ")
     head, _, last = text.rpartition("actions {")
     changed.write_text(head + "actions {\n")
     expect(raftproof("replay", changed), 2, "the trace is truncated")
     # The action before the last one is the wipe, which is a violation by itself.
-    shorter = head.rpartition("actions {")[0] + last[last.index("}\n") + 2:]
+    shorter = head.rpartition("actions {")[0] + last[last.index("\n") + 1:]
     shorter = re.sub(r", \d+, \d+\]\n", "]\n", shorter)
     changed.write_text(shorter)
     expect(raftproof("replay", changed), 2, "is truncated or was edited")

@@ -37,7 +37,8 @@ std::optional<Violation> CommandLedger::Applied(raft::NodeId node,
                      fmt::format("node {} applied command {} at position {}, "
                                  "but command {} was already applied there",
                                  node, command, position, known),
-                     "different_command"};
+                     "different_command",
+                     {.command = command}};
   }
   if (proposal->second.unrefused_calls != 0) return std::nullopt;
   return Violation{
@@ -45,7 +46,8 @@ std::optional<Violation> CommandLedger::Applied(raft::NodeId node,
       fmt::format("node {} applied command {} after every call with it was "
                   "refused",
                   node, command),
-      "applied_after_refusal"};
+      "applied_after_refusal",
+      {.command = command}};
 }
 
 std::optional<Violation> CommandLedger::Answered(raft::NodeId node,
@@ -58,7 +60,8 @@ std::optional<Violation> CommandLedger::Answered(raft::NodeId node,
         fmt::format("node {} responded to command {} with position "
                     "{}, but no node has applied that position",
                     node, made.command, position),
-        "unapplied_position"};
+        "unapplied_position",
+        {.command = made.command}};
   }
   freshest_ = std::max(freshest_, position);
   if (!made.is_read && list_[position - 1] != made.command) {
@@ -67,7 +70,8 @@ std::optional<Violation> CommandLedger::Answered(raft::NodeId node,
         fmt::format("node {} responded to command {} with position {}, which "
                     "holds command {}",
                     node, made.command, position, list_[position - 1]),
-        "other_command"};
+        "other_command",
+        {.command = made.command}};
   }
   if (!made.is_read || position >= made.floor) return std::nullopt;
   return Violation{
@@ -75,7 +79,8 @@ std::optional<Violation> CommandLedger::Answered(raft::NodeId node,
       fmt::format("node {} served read {} from a list of length {}, but an "
                   "operation at position {} had completed before it started",
                   node, made.command, position, made.floor),
-      "stale_read"};
+      "stale_read",
+      {.command = made.command}};
 }
 
 std::optional<Violation> CommandLedger::Refused(raft::NodeId node,
@@ -89,7 +94,8 @@ std::optional<Violation> CommandLedger::Refused(raft::NodeId node,
       "refused_calls_stay_out",
       fmt::format("node {} refused command {}, which was already applied", node,
                   made.command),
-      "refused_after_applying"};
+      "refused_after_applying",
+      {.command = made.command}};
 }
 
 void CommandLedger::AddTo(raft::Fingerprint& hash) const {

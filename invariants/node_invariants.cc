@@ -43,6 +43,9 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
     {"workload_check",
      "The workload's own check holds after every Apply and Restore.", nullptr,
      0, Topic::kApplying, Level::kBlackBox},
+    {"user_property",
+     "Each Always of a workload or a scenario holds after every action.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
     {"no_machine_failure",
      "Without an injected fault, a state machine neither throws nor returns an "
      "error, and a snapshot writes the same bytes each time.",

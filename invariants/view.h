@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "invariants/facts.h"
@@ -182,6 +183,22 @@ struct Step {
   }
 };
 
+// The call that a violation concerns. Either field identifies it; 0 is unknown.
+struct CallAtFault {
+  uint64_t command = 0;   // 100 times the client's sequence, plus the client.
+  uint64_t action = 0;    // The world's count of actions when the call began.
+  std::string text = {};  // With `action`.
+};
+
+struct MessageAtFault {
+  raft::NodeId from = raft::kNone;  // kNone: there is none.
+  raft::NodeId to = raft::kNone;
+  raft::MessageType type = raft::MessageType::kHup;
+  raft::Term term = 0;
+  raft::Index index = 0;
+  bool is_trigger = false;  // Its handling is wrong; it may itself be right.
+};
+
 // What fell, with its evidence.
 struct Violation {
   std::string invariant;  // The name in the table.
@@ -190,6 +207,19 @@ struct Violation {
   // the evidence is worded. Campaign stores keep it, so it must never change.
   // Trace files do not store it: it is empty in a violation read from one.
   std::string key = {};
+  // Trace files do not store these either.
+  CallAtFault call = {};
+  MessageAtFault message = {};
+
+  Violation About(uint64_t client, uint64_t sequence) && {
+    call.command = (sequence * 100) + client;
+    return std::move(*this);
+  }
+  Violation About(const raft::Message& sent) && {
+    message = {sent.from, sent.to, sent.type, sent.term, sent.index};
+    return std::move(*this);
+  }
+
   // Ignores the key, so that a trace equals its stored copy.
   friend bool operator==(const Violation& a, const Violation& b) {
     return a.invariant == b.invariant && a.evidence == b.evidence;

@@ -71,7 +71,7 @@ ROOMS = {
     "harness/flags": [],
     "harness/world": _CHECKED,
     "harness/durable": _WORLD + ["harness/flags", "raft/cluster/state_machine", "raft/cluster/node"],
-    "harness/action": _WORLD,
+    "harness/action": _WORLD + ["raft/cluster/state_machine"],
     # A backend uses nothing above the interpreter. Only programs, the installed
     # APIs and harness/subject may name one: see BACKEND_USERS. Servers contain
     # nodes, and use their disks.
@@ -91,6 +91,7 @@ ROOMS = {
     "harness/run": _CHOSEN + ["harness/flags", "harness/view", "harness/explore"],
     "harness/property": _RUN + ["harness/flags", "harness/view"],
     "harness/node_sim": _RUN + ["harness/explore", "harness/property", "harness/backends/node", "harness/backends/server", "harness/fuzz", "harness/flags", "harness/view", "raft/cluster/state_machine", "raft/cluster/node", "raft/example/kv_server"],
+    "harness/scenario": _RUN + ["harness/explore", "harness/node_sim", "harness/backends/node", "harness/backends/subject", "raft/example/kv_server"],
     "harness/conformance": _CHOSEN + _HTTP + ["harness/backends/node", "harness/node_sim", "raft/cluster/http/peer", "raft/cluster/node", "raft/example/sqlite"],
     "harness/script": _RUN + ["harness/flags"],
     "harness/canary": _SEARCH,
@@ -105,7 +106,7 @@ ROOMS = {
     "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
 }
 
-BACKEND_USERS = ["harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/subject"]
+BACKEND_USERS = ["harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/scenario", "harness/subject"]
 
 # A header that only some files may name, although the floors would allow more:
 # the beginnings of those files' paths. Tests and benches may name it anywhere

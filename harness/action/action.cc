@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <bit>
 #include <charconv>
 #include <optional>
 
@@ -28,7 +29,7 @@ constexpr auto kFields = std::to_array<Field>({
     {"option", &Action::option},
 });
 
-constexpr std::array<std::string_view, kVerbs> kNames = {
+constexpr std::array<std::string_view, kAllVerbs> kNames = {
     "",
     "deliver",
     "drop",
@@ -66,6 +67,8 @@ constexpr std::array<std::string_view, kVerbs> kNames = {
     "batch",
     "fill",
     "kill",
+    "run",
+    "snapshot",
 };
 
 std::unexpected<raft::Error> Refuse(std::string why) {
@@ -121,7 +124,7 @@ std::string Describe(const Action& action) {
       text += fmt::format(" type={}", raft::Name(action.type));
     }
   }
-  return text;
+  return action.until_idle ? text + " until_idle" : text;
 }
 
 raft::Result<Action> ParseAction(std::string_view text) {
@@ -135,15 +138,40 @@ raft::Result<Action> ParseAction(std::string_view text) {
     if (first) {
       first = false;
       uint64_t verb = 1;
-      while (verb < kVerbs && kNames[verb] != word) ++verb;
-      if (verb == kVerbs) return Refuse(fmt::format("unknown verb '{}'", word));
+      while (verb < kAllVerbs && kNames[verb] != word) ++verb;
+      if (verb == kAllVerbs)
+        return Refuse(fmt::format("unknown verb '{}'", word));
       action.verb = static_cast<Verb>(verb);
+    } else if (word == "until_idle") {
+      action.until_idle = true;
     } else if (auto parsed = ParseField(word, action); !parsed) {
       return std::unexpected(parsed.error());
     }
   }
   if (first) return Refuse("expected a verb");
   return action;
+}
+
+raft::NodeId ReceiverOf(const Action& action) {
+  switch (action.verb) {
+    case Verb::kDeliver:
+      return action.peer;
+    case Verb::kDrop:
+    case Verb::kDuplicate:
+    case Verb::kCut:
+    case Verb::kHeal:
+    case Verb::kIsolate:
+    case Verb::kPartition:
+    case Verb::kMend:
+    case Verb::kAbandon:
+    case Verb::kSettle:
+      return raft::kNone;
+    case Verb::kRun:
+      return std::has_single_bit(action.option) ? std::bit_width(action.option)
+                                                : raft::kNone;
+    default:
+      return action.node;
+  }
 }
 
 }  // namespace harness

@@ -56,17 +56,23 @@ enum class Verb : uint8_t {
   kLeave = 31,        // Leaving a joint membership is proposed to a node.
   kSettle = 32,       // All is well for a while; see settle.h. `option`: see
                       // Settling and, for what lasts, lasting.h.
-  kHear = 33,  // Drive late: a node hears an answer of its append thread.
+  kHear = 33,   // Drive late: a node hears an answer of its append thread.
   kBatch = 34,  // Several things are proposed to a node in one message: the
                 // calls of the clients of the mask `option` (who has none
                 // begins one), and the change `nth` (see Change) of each node
                 // of the mask `key`; a call, a change, and so on by turns.
-  kFill = 35,  // Drive disk: a node's disk has only `option` bytes of space
-               // left, until the node is started again.
+  kFill = 35,   // Drive disk: a node's disk has only `option` bytes of space
+                // left, until the node is started again.
   kKill = 36,  // Drive disk: a node goes down, and the power stays on: all that
                // it wrote is there, synced or not. kCrash may follow.
+  // No engine draws the following verbs.
+  kRun = 37,  // The nodes of the mask `option` run and exchange messages until
+              // they are idle, and again after each of `key` ticks.
+  kSnapshot = 38,  // Drive node: the application calls TakeSnapshot.
 };
-inline constexpr uint64_t kVerbs = 37;  // One more than the last.
+// One more than the last verb that engines draw, and than the last of all.
+inline constexpr uint64_t kVerbs = 37;
+inline constexpr uint64_t kAllVerbs = 39;
 
 // What a kChange does to `peer` (0: it names nobody, and changes nothing).
 enum class Change : uint8_t {
@@ -100,11 +106,12 @@ enum class Fared : uint8_t { kWell = 0, kBadly = 1 };
 // Which fields mean something depends on the verb; the others are 0.
 struct Action {
   Verb verb = Verb::kTick;
+  bool until_idle = false;  // The receiver then runs until it is idle.
   raft::NodeId node = 0;  // Who it happens to; the sender of a message or link.
   raft::NodeId peer = 0;  // The receiver; whom a change is about.
   raft::MessageType type = raft::MessageType::kHup;
   raft::Term term = 0;
-  raft::Index index = 0;
+  raft::Index index = 0;  // Of a call: see Host::AddRequest.
   uint64_t nth = 0;  // Of a message among equals.
   uint64_t client = 0;
   uint64_t key = 0;
@@ -136,5 +143,14 @@ std::string Describe(const Action& action);
 raft::Result<Action> ParseAction(std::string_view text);
 
 std::string_view Name(Verb verb);
+
+// The node that receives input from the action. kNone if it concerns only links
+// or clients, or several nodes.
+raft::NodeId ReceiverOf(const Action& action);
+
+// The mask that has only this node. Empty for kNone.
+constexpr uint64_t MaskOfNode(raft::NodeId id) {
+  return id - 1 < 64 ? uint64_t{1} << (id - 1) : 0;
+}
 
 }  // namespace harness

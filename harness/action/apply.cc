@@ -2,6 +2,8 @@
 
 #include <exception>
 
+#include "harness/action/check_properties.h"
+#include "harness/action/coarse.h"
 #include "harness/action/host.h"
 #include "harness/action/interpreter.h"
 #include "harness/action/liveness/lasting.h"
@@ -40,6 +42,42 @@ std::optional<invariants::Violation> NotStarted(World& world) {
 
 std::optional<invariants::Violation> Applier::Apply(World& world,
                                                     const Action& action) {
+  if (IsCoarse(action)) [[unlikely]]
+    return ApplyCoarse(world, action);
+  if (world.properties) [[unlikely]]
+    return ApplyWithProperties(world, action);
+  return ApplyPlain(world, action);
+}
+
+[[gnu::noinline]] std::optional<invariants::Violation> Applier::ApplyCoarse(
+    World& world, const Action& action) {
+  const uint64_t actions = world.record.actions;
+  const uint64_t no_ops = world.record.no_ops;
+  std::optional<invariants::Violation> violation;
+  if (world.host != nullptr) TouchHost(world).BeginParts();
+  ForEachPart(world, action, [&](const Action& part) {
+    violation = Apply(world, part);
+    if (world.record.no_ops != no_ops) return false;
+    if (watch_part) watch_part(world, part);
+    return !violation && !IsOver(world);
+  });
+  if (world.host != nullptr) TouchHost(world).EndParts();
+  if (world.record.actions != actions) return violation;
+  return ApplyPlain(world, Action());  // A no-op, which reports a failed start.
+}
+
+[[gnu::noinline]] std::optional<invariants::Violation>
+Applier::ApplyWithProperties(World& world, const Action& action) {
+  const uint64_t no_ops = world.record.no_ops;
+  auto violation = ApplyPlain(world, action);
+  const bool unchanged =
+      world.record.no_ops != no_ops && world.record.actions > 1;
+  return violation || unchanged || IsOver(world) ? violation
+                                                 : CheckProperties(world);
+}
+
+std::optional<invariants::Violation> Applier::ApplyPlain(World& world,
+                                                         const Action& action) {
   NoteProgress();
   const bool settles = action.verb == Verb::kSettle;
   if (world.filter.ended() && !HostOf(world).stopped()) [[unlikely]] {

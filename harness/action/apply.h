@@ -28,6 +28,8 @@ class Applier final : public Doer {
 
   // If set, called after each of the actions that a kSettle is made of.
   std::function<void(const World&, const Action&)> watch_settle;
+  // The same for each part of a coarse action (coarse.h).
+  std::function<void(const World&, const Action&)> watch_part;
   // If set, a kSettle ends where it is once this is true, and demands nothing.
   const std::atomic<bool>* interrupted = nullptr;
   // If set, every invariant is asked in every step (see invariants::Audit), and
@@ -35,6 +37,12 @@ class Applier final : public Doer {
   bool audits = false;
 
  private:
+  std::optional<invariants::Violation> ApplyPlain(World& world,
+                                                  const Action& action);
+  std::optional<invariants::Violation> ApplyCoarse(World& world,
+                                                   const Action& action);
+  std::optional<invariants::Violation> ApplyWithProperties(
+      World& world, const Action& action);
   std::optional<invariants::Violation> ApplySettle(World& world,
                                                    const Action& action);
 

@@ -18,6 +18,10 @@
 #include "invariants/view.h"
 #include "raft/types.h"
 
+namespace raft {
+class StateMachine;
+}
+
 namespace harness {
 
 // The option of the kMend that also ends a backend's own faults.
@@ -67,12 +71,18 @@ class Host {
   std::optional<invariants::Violation> Apply(World& world,
                                              const Action& action) {
     ++world.record.actions;
-    lost_.clear();
-    notes_.clear();
+    if (!in_parts_) ClearNotes();
     // A violation may have happened while the nodes started.
     if (!violation_ && !Do(world, action)) ++world.record.no_ops;
     return violation_;
   }
+  // Between these two, `lost` and `notes` cover all actions.
+  void BeginParts() {
+    ClearNotes();
+    in_parts_ = true;
+  }
+  void EndParts() { in_parts_ = false; }
+
   // Ends the run if its liveness phase has a violation.
   std::optional<invariants::Violation> Judge(
       std::optional<invariants::Violation> violation) {
@@ -111,6 +121,20 @@ class Host {
   }
   // What a trace of the run so far stores as SubjectSettings::inputs.
   virtual std::vector<std::string> Inputs() const { return {}; }
+  // These three are for Capability::kWorkload. The first returns the `index` of
+  // a call that sends `bytes` instead of a draw.
+  virtual uint64_t AddRequest(std::string_view /*bytes*/) { return 0; }
+  virtual std::string ResponseTo(uint64_t /*command*/) const { return {}; }
+  // Null while the node is down. REQUIRES, as does the next: no other copy of
+  // the world has continued.
+  virtual raft::StateMachine* MachineOf(raft::NodeId /*id*/) const {
+    return nullptr;
+  }
+  // The queues and open calls inside a node, a line each.
+  virtual std::vector<std::string> Pending(raft::NodeId /*id*/) const {
+    return {};
+  }
+
   // For the model checker: all of this that can influence a later verdict.
   virtual void AddStateTo(raft::Fingerprint& /*hash*/) const {}
   // With Capability::kForksByReplay, a hash of the history that sent a message.
@@ -147,6 +171,14 @@ class Host {
   bool abandoned_ = false;
   std::vector<raft::Message> lost_;
   std::vector<std::string> notes_;
+
+ private:
+  void ClearNotes() {
+    lost_.clear();
+    notes_.clear();
+  }
+
+  bool in_parts_ = false;
 };
 
 inline const Host& HostOf(const World& world) {

@@ -29,8 +29,9 @@ inline void Do(World& world, std::initializer_list<std::string_view> texts) {
 inline void DeliverAll(World& world) {
   Applier applier;
   while (world.network.in_flight() > 0) {
-    applier.Apply(world,
-                  Action::About(Verb::kDeliver, world.network.NameOf(0)));
+    const auto violation = applier.Apply(
+        world, Action::About(Verb::kDeliver, world.network.NameOf(0)));
+    ASSERT_FALSE(violation.has_value()) << violation->evidence;
   }
 }
 

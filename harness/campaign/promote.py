@@ -3,8 +3,9 @@ input the seeds of its target. Tests replay all that is there."""
 
 import re
 import shutil
+import sys
 
-from harness.support.stored_traces import TRACES, named, stripped, why_not_kept
+from harness.support.stored_traces import TRACES, is_mostly_skipped, named, stripped
 
 FALLS = "the violation still reproduces; fix it before using --promote"
 
@@ -21,12 +22,16 @@ def promote_trace(program, trace, as_name, folder=None):
         raise Unfit("the trace cannot be replayed")
     if report["violation"]:
         raise Unfit(FALLS)
-    if why := why_not_kept(text, report):
-        raise Unfit(f"the trace cannot be a regression test: {why}")
-    to = (folder or TRACES) / f"{as_name}.textproto"
+    folder = folder or TRACES.with_name("traces" if report["inside_atlas"] else "beyond")
+    to = folder / f"{as_name}.textproto"
     if to.exists():
         raise Unfit(f"{to.name} already exists; choose another name with --as")
-    to.write_text(named(stripped(text), report))
+    text = named(stripped(text), report)
+    if is_mostly_skipped(text, report):
+        text += f"accepted_no_ops: {report['no_ops']}\n"
+        print(f"{report['no_ops']} of the actions do not apply after the fix. Put the bug "
+              "back to check that the trace still fails.", file=sys.stderr)
+    to.write_text(text)
     return to
 
 

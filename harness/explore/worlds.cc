@@ -27,7 +27,10 @@ World WorldWithoutNetwork(const Model& model, const Parts& parts,
   world.Put(rest.counts);
   world.host = rest.host;
   world.filter = rest.filter;
-  if (model.start) world.capabilities = model.start->world.capabilities;
+  if (model.start) {
+    world.capabilities = model.start->world.capabilities;
+    world.properties = model.start->world.properties;
+  }
   world.record.history = rest.history;
   return world;
 }

@@ -3,23 +3,16 @@
 #include <fmt/format.h>
 
 #include <cstdio>
-#include <cstdlib>
-#include <filesystem>
 #include <memory>
-#include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/workload_files.h"
-#include "harness/flags/terminal.h"
-#include "harness/run/coverage_tally.h"
-#include "harness/run/guide/guide.h"
+#include "harness/node_sim/test_search.h"
 #include "harness/run/guide/recipe.h"
-#include "harness/run/minimized.h"
 #include "harness/run/run.h"
 #include "harness/run/watchdog.h"
-#include "harness/trace/minimize.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
@@ -32,101 +25,6 @@ namespace harness {
 namespace {
 
 using BackendPtr = std::shared_ptr<Backend>;
-
-// A test has less time than a command.
-constexpr uint64_t kReplaysInATest = 5'000;
-
-SimulationResult WithError(SimulationResult result, const raft::Error& error) {
-  result.error = error.Text();
-  fmt::print(stderr, "raftproof: cannot simulate: {}\n", result.error);
-  return result;
-}
-
-std::string OutputDirectory(const SimulationOptions& options) {
-  if (!options.out.empty()) return options.out;
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets a variable.
-  const char* const of_test = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR");
-  return of_test != nullptr ? of_test : "out";
-}
-
-std::string HowToRepeat(const RunSpec& run) {
-  return fmt::format(
-      "harness::Simulate with .seed = {} and .runs = 1{}", run.seed,
-      run.parent ? fmt::format(" and .vary = \"{}\"", ToText(*run.parent))
-                 : "");
-}
-
-// Minimizing takes far less time if a short run has the same violation.
-Trace ShortestFailure(Runner& runner, RunSpec run, const RunResult& failed,
-                      double seconds) {
-  constexpr uint64_t kShortSteps = 300;
-  constexpr int kShortRuns = 200;
-  if (!failed.trace || !failed.violation) {
-    throw std::logic_error("a failing run has no trace");
-  }
-  Trace shortest = *failed.trace;
-  const std::string signature = SignatureOf(*failed.violation);
-  run.steps = kShortSteps;
-  minimize::Budget budget(kReplaysInATest, seconds, nullptr);
-  for (int i = 0; i < kShortRuns && shortest.actions.size() > kShortSteps + 1;
-       ++i) {
-    if (!budget.Proceed(shortest.actions.size())) break;
-    ++run.seed;
-    const raft::Result<RunResult> done = runner.Run(run);
-    if (!done) continue;
-    const auto& recorded = done->trace;
-    if (!recorded) continue;
-    const Trace& trace = *recorded;
-    if (trace.violation && SignatureOf(*trace.violation) == signature)
-      shortest = trace;
-  }
-  return shortest;
-}
-
-// Minimizes the failing run, stores it, and prints it.
-void ReportViolation(const BackendPtr& backend, Trace trace,
-                     const SimulationOptions& options,
-                     SimulationResult& result) {
-  trace.backend = backend;
-  MinimizationEnd end = MinimizationEnd::kComplete;
-  if (trace.violation) {
-    minimize::Budget budget(kReplaysInATest, options.minimize_seconds, nullptr);
-    if (auto minimized = Minimize(trace, budget)) {
-      trace = *std::move(minimized);
-      end = budget.end();
-    }
-    backend->ClearError();
-  }
-  if (trace.violation) {
-    result.evidence = trace.violation->evidence;
-    result.explanation = ExplainMinimized(trace, end);
-  }
-  result.trace_actions = trace.actions.size();
-  fmt::print(stderr, "{}\n{} violated with seed {}: {}\n", result.explanation,
-             result.invariant, result.seed, result.evidence);
-  if (!trace.violation) {
-    fmt::print(stderr,
-               "  it did not recur when the run was repeated, so the workload "
-               "is not deterministic\n");
-  }
-  const std::string directory = OutputDirectory(options);
-  std::error_code ignored;  // Writing the trace then fails with a reason.
-  std::filesystem::create_directories(directory, ignored);
-  const raft::Result<Kept> kept =
-      Keep(trace,
-           fmt::format("{}/{}-{}.min.textproto", directory, result.invariant,
-                       result.seed),
-           end);
-  if (!kept) {
-    fmt::print(stderr, "  cannot write the trace: {}\n", kept.error().Text());
-    return;
-  }
-  result.trace_path = kept->trace;
-  fmt::print(stderr,
-             "  replay it: harness::ReplayTrace(workload, \"{0}\"), or the "
-             "command `replay {0}` of the workload's program\n",
-             kept->trace);
-}
 
 std::string DescribeStale(const std::string& path, const Trace& trace,
                           const Regression& regression) {
@@ -141,54 +39,19 @@ std::string DescribeStale(const std::string& path, const Trace& trace,
 SimulationResult Simulate(const Workload& workload,
                           const SimulationOptions& options) {
   SimulationResult result;
-  if (options.runs == 0 || options.steps == 0) {
-    return WithError(result, {raft::ErrorCode::kBadConfig,
-                              "`runs` and `steps` must be at least 1"});
-  }
+
   const raft::Result<BackendPtr> backend =
-      node_sim::OpenNodeBackend({workload}, &result.undecided);
+      node_sim::OpenNodeBackend({workload});
   if (!backend) return WithError(result, backend.error());
-  Runner runner([&] { return backend; });
-  Watchdog watchdog;
-  CoverageTally coverage;
   RunSpec run;
-  run.steps = options.steps;
   run.pinned = options.set;
-  Guide guide;
-  if (!options.vary.empty()) {
-    const raft::Result<RunRecipe> recipe = ParseRecipe(options.vary);
-    if (!recipe) return WithError(result, recipe.error());
-    run.parent = std::make_shared<RunRecipe>(*recipe);
+  SearchInTest(*backend, run, options, result);
+  if (!result.trace_path.empty()) {
+    fmt::print(stderr,
+               "  replay it: harness::ReplayTrace(workload, \"{0}\"), or the "
+               "command `replay {0}` of the workload's program\n",
+               result.trace_path);
   }
-  const bool guided = options.guided && run.parent == nullptr;
-  for (; result.runs < options.runs; ++result.runs) {
-    run.seed = options.seed + result.runs;
-    if (guided) run.parent = guide.Select(run.seed);
-    watchdog.Watch(
-        "the simulation", HowToRepeat(run),
-        options.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
-    const raft::Result<RunResult> done = runner.Run(run);
-    if (!done) return WithError(result, done.error());
-    result.actions += done->record.actions;
-    coverage.Add(*done);
-    guide.Add(*done);
-    const auto& violation = done->violation;
-    if (!violation) continue;
-    ++result.runs;
-    result.invariant = violation->invariant;
-    result.evidence = violation->evidence;
-    result.seed = run.seed;
-    fmt::print(stderr, "Seed {} violates {}. Minimizing the trace ...\n",
-               run.seed, result.invariant);
-    ReportViolation(
-        *backend, ShortestFailure(runner, run, *done, options.minimize_seconds),
-        options, result);
-    if (run.parent) result.vary = ToText(*run.parent);
-    fmt::print(stderr, "  run it again: {}\n", HowToRepeat(run));
-    break;
-  }
-  result.not_reached = coverage.NotReached();
-  if (result) fmt::print(stderr, "{}", TextOf(coverage, TerminalWidth()));
   if (result && workload.real_folders) {
     fmt::print(stderr, "Not checked in real folders: I/O errors, and {}.\n",
                node_sim::CanCutPowerInRealFolders()

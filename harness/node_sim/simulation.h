@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -68,14 +69,17 @@ struct SimulationResult {
   // those that the trace accepts. Such a trace may pass although its bug
   // remains.
   uint64_t stale_actions = 0;
+  // For each Sometimes, the number of actions after which it held.
+  std::map<std::string, uint64_t> sometimes = {};
 
   // True if the simulation ran and found no violation.
   explicit operator bool() const { return error.empty() && invariant.empty(); }
 };
 
-// Runs until the first violation, minimizes it, and prints its explanation to
-// stderr. Without one, it prints the coverage goals that were not reached. If
-// the state machine crashes or loops, it prints the seed and the process ends.
+// Runs until the first violation, stores and minimizes it, and prints its
+// explanation to stderr. Without one, it prints the coverage goals that were
+// not reached. If the state machine crashes or loops, it prints the seed and
+// the process ends.
 [[nodiscard]] SimulationResult Simulate(const Workload& workload,
                                         const SimulationOptions& options = {});
 

@@ -290,6 +290,10 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
     json["could_reach"][name] = {{"actions", actions},
                                  {"enough", ActionsFor(milestone)}};
   }
+  for (const auto& [name, count] : result.coverage.user_goals()) {
+    json["milestones"][name] = count;
+    json["could_reach"][name] = {{"actions", result.actions}, {"enough", 0}};
+  }
   json["never_reached"] = nlohmann::json::array();
   for (const Milestone milestone : result.missing) {
     json["never_reached"].push_back(std::string(invariants::Name(milestone)));

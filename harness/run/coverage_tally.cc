@@ -40,6 +40,7 @@ std::string ListParagraph(std::string_view title, const Items& items,
 void CoverageTally::Add(const RunResult& run) {
   const invariants::Milestones& reached = run.record.milestones;
   reached_ += reached;
+  for (const auto& [name, count] : run.user_goals) user_goals_[name] += count;
   for (const auto& [name, value] : run.coverage.measurements) {
     measured_[name].push_back(value);
   }
@@ -61,6 +62,9 @@ void CoverageTally::Add(const RunResult& run) {
 
 std::vector<std::string> CoverageTally::NotReached() const {
   std::vector<std::string> names;
+  for (const auto& [name, count] : user_goals_) {
+    if (count == 0) names.push_back(name);
+  }
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto goal = static_cast<Milestone>(i);
     if (actions_[i] != 0 && reached_.Count(goal) == 0) {
@@ -85,7 +89,8 @@ std::vector<CoverageTally::Distribution> CoverageTally::Distributions() const {
 }
 
 size_t CoverageTally::Applicable() const {
-  return actions_.size() - static_cast<size_t>(std::ranges::count(actions_, 0));
+  return user_goals_.size() + actions_.size() -
+         static_cast<size_t>(std::ranges::count(actions_, 0));
 }
 
 std::string TextOf(const CoverageTally& tally, size_t width) {
@@ -99,6 +104,10 @@ std::string TextOf(const CoverageTally& tally, size_t width) {
     }
     table += fmt::format(kRow, "  " + row.name, row.count, row.median, row.p99,
                          row.max);
+  }
+  for (const auto& [name, count] : tally.user_goals()) {
+    table += fmt::format("{}{}: true after {} actions\n",
+                         table.empty() ? "\n" : "", name, count);
   }
   return table +
          ListParagraph(fmt::format("Coverage goals not reached ({} of {})",

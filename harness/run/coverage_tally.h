@@ -27,6 +27,10 @@ class CoverageTally {
   std::vector<std::string> NotReached() const;
   // The number of goals that applied to some run.
   size_t Applicable() const;
+  // The sums of RunResult::user_goals.
+  const std::map<std::string, uint64_t>& user_goals() const {
+    return user_goals_;
+  }
   // The invariants and signatures that some run did not check or report.
   const std::set<std::string>& ignored() const { return ignored_; }
 
@@ -44,6 +48,7 @@ class CoverageTally {
  private:
   std::array<uint64_t, invariants::kMilestones> actions_ = {};
   invariants::Milestones reached_;
+  std::map<std::string, uint64_t> user_goals_;
   std::set<std::string> ignored_;
   std::map<std::string, std::vector<uint64_t>> measured_;
 };

@@ -42,14 +42,16 @@ std::string WithoutEnding(const std::string& path) {
 }  // namespace
 
 raft::Result<Minimized> MinimizeAloud(const Trace& trace, double seconds,
-                                      const std::atomic<bool>& interrupted) {
+                                      const std::atomic<bool>& interrupted,
+                                      uint64_t replays) {
   using std::chrono::steady_clock;
   const bool terminal = isatty(STDERR_FILENO) != 0;
-  const std::chrono::milliseconds interval(terminal ? 200 : 10'000);
+  const std::chrono::milliseconds interval(terminal ? 200 : 3'000);
   steady_clock::time_point next = steady_clock::now();
   if (!terminal) next += interval;
   minimize::Budget budget(
-      BackendOf(trace)->can(Capability::kValues) ? minimize::kCoreReplays
+      replays != 0                                 ? replays
+      : BackendOf(trace)->can(Capability::kValues) ? minimize::kCoreReplays
       : BackendOf(trace)->can(Capability::kVirtualTime)
           ? minimize::kServerReplays
           : minimize::kSubjectReplays,

@@ -18,9 +18,11 @@ struct Minimized {
 
 // Minimizes a failing trace, and shows the progress on stderr. `seconds` above
 // 0 replaces the default budget. Ends early with what it has when `interrupted`
-// becomes true. Errors are those of Minimize.
+// becomes true. `replays` above 0 replaces the number of replays. Errors are
+// those of Minimize.
 raft::Result<Minimized> MinimizeAloud(const Trace& trace, double seconds,
-                                      const std::atomic<bool>& interrupted);
+                                      const std::atomic<bool>& interrupted,
+                                      uint64_t replays = 0);
 
 // Follows a minimized trace's length in a report: ` (out of time; may not be
 // minimal)`. Empty for kComplete.

@@ -1,5 +1,3 @@
-#include "harness/run/commands.h"
-
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -13,12 +11,14 @@
 #include <system_error>
 #include <vector>
 
+#include "harness/action/check_properties.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
-#include "harness/run/action_printer.h"
+#include "harness/run/commands.h"
+#include "harness/run/inspection.h"
 #include "harness/run/subject_search.h"
 #include "harness/run/watchdog.h"
 #include "harness/trace/backend_flags_command.h"
@@ -37,11 +37,8 @@ constexpr int kSilent = 0;
 constexpr int kFalls = 1;
 constexpr int kOtherwise = 3;
 
-struct Options {
+struct Options : InspectionOptions {
   std::string path;
-  bool verbose = false;
-  uint64_t step = 0;  // 0: none in particular.
-  bool fingerprints = false;
   bool ignore_fingerprints = false;
   bool regression = false;
   bool accept = false;
@@ -58,25 +55,47 @@ uint64_t Agreed(const Trace& trace, const ReplayResult& result) {
   return std::min<uint64_t>(result.actions, ComparableActions(trace));
 }
 
-void ShowSubjectDifference(const Trace& trace, const ReplayResult& result) {
-  if (trace.violation) {
-    const bool recurs = result.violation && result.violation->invariant ==
-                                                trace.violation->invariant;
-    fmt::print("the recorded violation of {} {} in these actions\n",
-               Printable(trace.violation->invariant),
-               recurs ? "still occurs" : "does not occur");
+// Reports what a change of the code has done to the recorded violation.
+void ShowChange(const Options& options, Trace trace,
+                const ReplayResult& result) {
+  if (!trace.violation || (result.violation && result.differs_at == 0)) return;
+  const std::string recorded = Printable(trace.violation->invariant);
+  if (recorded == kUserProperty && trace.backend->properties.empty()) {
+    fmt::print(
+        "\nThis program does not have the violated property, and did not check "
+        "it.\n");
+    return;
   }
+  const bool compared = ComparesFingerprints(trace);
+  trace.fingerprints.clear();
+  // A replay of the core ends at its first difference.
+  const bool ended_early =
+      result.differs_at != 0 && trace.backend->can(Capability::kValues);
+  const auto found = ended_early ? Replay(trace).violation : result.violation;
+  std::string text = "The recorded violation of " + recorded;
+  if (!found) {
+    text += " is gone.";
+  } else if (found->invariant == recorded) {
+    text += " still occurs.";
+  } else {
+    text += fmt::format(" is replaced by one of {}.", found->invariant);
+  }
+  if (result.differs_at != 0) {
+    text += fmt::format(
+        " The run first differs from the recorded one at action {}. That is "
+        "expected if the code has changed; otherwise the code is not "
+        "deterministic.",
+        result.differs_at);
+  } else if (compared) {
+    text += " No compared state differs from the recorded one.";
+  }
+  fmt::print("\n{}\n", Wrapped(text, TerminalWidth()));
+  if (found) return;
   fmt::print(
-      "\n{}\n",
-      Wrapped(fmt::format(
-                  "The state differs from the recorded one after action {} of "
-                  "{}. That is expected if the subject or its adapter has "
-                  "changed; otherwise the subject is not deterministic. A "
-                  "changed subject may have the same bug with other actions, "
-                  "so search again with `run`. To keep the trace as a test, "
-                  "replay it with --regression.",
-                  result.differs_at, trace.actions.size()),
-              TerminalWidth()));
+      "The bug may remain with other actions or seeds. To test the fix:\n  {} "
+      "replay {}{} --regression\n",
+      ShellWord(Called()), ShellWord(options.path),
+      options.subject.AsArguments());
 }
 
 // Nothing but the contradictions depends on why the trace was made.
@@ -101,6 +120,7 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
                            {"evidence", result.violation->evidence},
                            {"signature", SignatureOf(*result.violation)}};
   }
+  if (result.began_at != 0) report["violation"]["began_at"] = result.began_at;
   if (trace.subject) report["subject"] = trace.subject->name;
   if (trace.subject && result.violation) {
     report["violation"]["level"] = invariants::Name(
@@ -124,22 +144,26 @@ void ShowText(const Trace& trace, const ReplayResult& result,
         trace.fingerprint_version, kFingerprintVersion);
   }
   const bool is_exact = trace.backend->can(Capability::kValues);
-  if (result.differs_at != 0 && is_exact) {
+  if (result.differs_at != 0) {
     fmt::print(
         "the state differs from the recorded one after action {} of {}: {}\n",
         result.differs_at, trace.actions.size(),
         Describe(trace.actions[result.differs_at - 1]));
-  } else if (result.violation) {
+  }
+  const bool is_whole = result.differs_at == 0 || !is_exact;
+  if (is_whole && result.violation) {
     fmt::print("{} at action {}: {}\n",
                Bad(result.violation->invariant + " violated"), result.actions,
                result.violation->evidence);
     fmt::print("signature: {}\n", SignatureOf(*result.violation));
-  } else {
+    if (result.began_at != 0) {
+      fmt::print("the call at fault began at action {}: {}\n", result.began_at,
+                 Describe(trace.actions[result.began_at - 1]));
+    }
+  } else if (is_whole) {
     fmt::print("{} actions, {}\n", result.actions, Good("no violation"));
   }
-  if (result.differs_at != 0 && !is_exact) {
-    ShowSubjectDifference(trace, result);
-  } else if (ComparesFingerprints(trace)) {
+  if (ComparesFingerprints(trace)) {
     fmt::print("{} of {} fingerprints match\n", Agreed(trace, result),
                ComparableActions(trace));
   }
@@ -233,31 +257,16 @@ int Replay(Options& options) {
     return RunRegression(options, *trace);
   }
   if (options.ignore_fingerprints) trace->fingerprints.clear();
-  Watcher watch;
-  ActionPrinter printer;
-  if (options.step != 0) {
-    watch = [&options](uint64_t number, const Action& action,
-                       const World& world) {
-      if (number + 1 != options.step && number != options.step) return;
-      fmt::print("{} {}\n{}", number, Describe(action), world.Describe());
-    };
-  } else if (options.verbose) {
-    watch = [&printer](uint64_t number, const Action& action,
-                       const World& world) {
-      printer.Show(number, action, world);
-    };
-  } else if (options.fingerprints) {
-    watch = [](uint64_t number, const Action&, const World& world) {
-      fmt::print("{} {}\n", number, world.GetFingerprint());
-    };
-  }
-  const ReplayResult result = Replay(*trace, watch);
+  const raft::Result<ReplayResult> inspected = Inspect(*trace, options);
+  if (!inspected) return Refuse(inspected.error());
+  const ReplayResult& result = *inspected;
   if (const auto& error = trace->backend->error()) return Refuse(*error);
   const auto contradictions = Contradictions(*trace, result);
   if (options.json) {
     ShowJson(*trace, result, contradictions);
   } else {
     ShowText(*trace, result, contradictions);
+    ShowChange(options, *trace, result);
   }
   return CodeOf(*trace, result, contradictions);
 }
@@ -276,7 +285,8 @@ void AddRegressionOptions(CLI::App& replay, Options& options) {
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{0}, uint64_t{1'000'000}))
       ->needs(regression);
-  for (const char* name : {"--verbose", "--step", "--fingerprints"}) {
+  for (const char* name :
+       {"--verbose", "--step", "--fingerprints", "--log", "--break"}) {
     regression->excludes(name);
     accept->excludes(name);
   }
@@ -307,9 +317,9 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
       replay->add_flag("--verbose", options->verbose,
                        "print each action and the nodes that it changed");
   replay
-      ->add_option(
-          "--step", options->step,
-          "print all nodes before and after the action with this number")
+      ->add_option("--step", options->step,
+                   "print all nodes, queues and open calls before and after "
+                   "the action with this number")
       ->check(CLI::Range(uint64_t{1}, uint64_t{1000000000}))
       ->excludes(verbose);
   auto* fingerprints =
@@ -322,6 +332,14 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
       ->excludes(fingerprints);
   replay->add_flag("--ignore-fingerprints", options->ignore_fingerprints,
                    "do not compare the states with the recorded ones");
+  replay
+      ->add_flag("--log", options->log,
+                 "print the library's log lines under each action")
+      ->excludes("--json");
+  replay
+      ->add_option("--break", options->breakpoint,
+                   "under a debugger, stop before the action with this number")
+      ->check(CLI::Range(uint64_t{1}, uint64_t{1000000000}));
   AddRegressionOptions(*replay, *options);
   AddWatchdogOption(*replay, options->watchdog_seconds);
   options->subject.AddForTrace(*replay, backends);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/action/backend/draw_setup.h"
+#include "harness/action/check_properties.h"
 #include "harness/action/crash/isolation.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
@@ -274,6 +275,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
                        interrupted->load(std::memory_order_relaxed);
   }
   if (whole && !result.violation) result.violation = CheckEndOfRun(world);
+  result.user_goals = UserGoals(world);
   result.record = std::move(world.record);
   if (result.violation || spec.keeps_actions) result.actions = actions_;
   return result;

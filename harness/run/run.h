@@ -69,6 +69,7 @@ struct RunResult {
   Record record;
   invariants::Milestones scheduled_goals;  // Before the liveness phase.
   RunCoverage coverage;
+  std::map<std::string, uint64_t> user_goals;  // See UserGoals.
   std::optional<invariants::Violation> violation;
   // Up to the violation; without one only if they are kept.
   std::vector<Action> actions;

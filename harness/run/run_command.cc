@@ -123,6 +123,8 @@ raft::Result<Shortened> MinimizeAndKeep(const Options& options,
   auto opened = mix.IsOccasional(fallen.seed) ? mix.occasional() : mix.usual();
   if (!opened) return std::unexpected(opened.error());
   trace.backend = *std::move(opened);
+  fmt::print(stderr, "minimizing {} ({} actions) ...\n",
+             PathOf(options.folder, fallen), trace.actions.size());
   const auto minimized =
       MinimizeAloud(trace, options.minimize_seconds, interrupted);
   if (!minimized) return std::unexpected(minimized.error());

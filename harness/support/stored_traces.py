@@ -7,15 +7,15 @@ from typing import Any
 from harness.support.paths import ROOT
 
 TRACES = ROOT / "corpus/traces"
-KEPT_ACTIONS_MAX = 60  # For a new trace of the core.
+KEPT_ACTIONS_MAX = 60  # For a trace of the core that a search of a mutant stores.
 
 
 def is_of_the_node(trace: str) -> bool:
-    return bool(re.search(r'^  name: "drive"\n  value: 5$', trace, re.MULTILINE))
+    return bool(re.search(r'^setup {\s*name: "drive"\s+value: 5\b', trace, re.MULTILINE))
 
 
 def is_of_servers(trace: str) -> bool:
-    return bool(re.search(r'^  name: "drive"\n  value: 6$', trace, re.MULTILINE))
+    return bool(re.search(r'^setup {\s*name: "drive"\s+value: 6\b', trace, re.MULTILINE))
 
 
 def length(trace: str) -> int:
@@ -33,6 +33,10 @@ def goals(trace: str) -> list[str]:
             re.findall(r'^milestones {\s*name: "([^"]*)"', trace, re.MULTILINE)]
 
 
+def is_mostly_skipped(trace: str, report: dict[str, Any]) -> bool:
+    return bool(report["no_ops"] * 2 >= length(trace))
+
+
 def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterator[str]:
     """Why a stored trace is no regression test, given its replay on the library.
 
@@ -47,7 +51,8 @@ def problems(trace: str, report: dict[str, Any], inside: bool = True) -> Iterato
         yield "it has fingerprints, which every change of the library outdates"
     no_ops = report["no_ops"]
     accepted = int(field(trace, "accepted_no_ops") or field(trace, "no_ops") or 0)
-    if no_ops > accepted or no_ops * 2 >= length(trace):
+    if no_ops > accepted or (is_mostly_skipped(trace, report)
+                             and not field(trace, "accepted_no_ops")):
         yield f"{no_ops} of its {length(trace)} actions do not apply"
     if lost := [goal for goal in goals(trace) if not report["milestones"].get(goal)]:
         yield f"it misses goals that it records: {', '.join(lost)}"
@@ -63,12 +68,12 @@ def why_not_kept(trace: str, report: dict[str, Any], inside: bool = True,
 
 def stripped(trace):
     """Without what does not hold in the library without the bug."""
-    return re.sub(r"^(fingerprints: .*|(accepted_)?no_ops: .*|milestones {\n(  .*\n)*})\n",
+    return re.sub(r"^(fingerprints: .*|(accepted_)?no_ops: .*|milestones {(.*|\n(  .*\n)*)})\n",
                   "", trace, flags=re.MULTILINE)
 
 
 def named(trace, report):
     """With what it does in the library without the bug, which a test holds."""
-    trace += "".join(f'milestones {{\n  name: "{name}"\n  count: {count}\n}}\n'
+    trace += "".join(f'milestones {{ name: "{name}" count: {count} }}\n'
                      for name, count in report["milestones"].items() if count)
     return trace + (f"no_ops: {report['no_ops']}\n" if report["no_ops"] else "")

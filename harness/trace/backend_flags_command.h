@@ -31,6 +31,8 @@ class BackendFlags {
   const Usage& usage() const { return *usage_; }
   // ` --subject 'COMMAND'` for a printed command line, or nothing.
   std::string AsArguments() const;
+  // The value of --subject.
+  const std::string& command() const { return child_.command; }
 
   // Adds --without, --ignore, --with and --level to `settings`.
   void ApplyTo(SubjectSettings& settings) const;

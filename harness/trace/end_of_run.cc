@@ -122,11 +122,9 @@ lin::History HistoryOf(const Record& record, bool named) {
 
 namespace {
 
-// The Violation::key of a history without a linearization. It describes the
-// operation of the conflict that returned last: its kind, whether it found a
-// value, and whether it is impossible by itself.
-std::string KeyOfConflict(const lin::History& history,
-                          const lin::PartReport& report) {
+// The operation of the conflict that returned last.
+const Operation* LastOfConflict(const lin::History& history,
+                                const lin::PartReport& report) {
   const Operation* last = nullptr;
   const auto end = [](const Operation& operation) {
     return operation.returned_at == lin::kNever ? lin::kAlways
@@ -136,6 +134,15 @@ std::string KeyOfConflict(const lin::History& history,
     const Operation& next = history.operations[report.part[witness.position]];
     if (last == nullptr || end(next) > end(*last)) last = &next;
   }
+  return last;
+}
+
+// The Violation::key of a history without a linearization. It describes the
+// operation of the conflict that returned last: its kind, whether it found a
+// value, and whether it is impossible by itself.
+std::string KeyOfConflict(const lin::History& history,
+                          const lin::PartReport& report) {
+  const Operation* const last = LastOfConflict(history, report);
   std::string key = last->verb == lin::Verb::kRead         ? "read"
                     : last->verb == lin::Verb::kWrite      ? "write"
                     : last->verb == lin::Verb::kDelete     ? "delete"
@@ -165,6 +172,9 @@ std::optional<invariants::Violation> CheckHistory(World& world,
     auto violation = invariants::CheckAll(step, world.ghost);
     if (!violation) return std::nullopt;
     violation->key = KeyOfConflict(told, part);
+    const HistoryEvent& call =
+        record.history[LastOfConflict(told, part) - told.operations.data()];
+    violation->call.command = CommandNumber(call.client, call.sequence);
     if (auto passed = world.filter.Pass(violation)) return passed;
   }
   return std::nullopt;

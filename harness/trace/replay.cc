@@ -17,7 +17,8 @@ namespace {
 // Runs `trace`; `after` sees each step and may end the run by returning false.
 ReplayResult Run(const Trace& trace,
                  const std::function<bool(uint64_t, const World&)>& after,
-                 const Watcher& watch = nullptr) {
+                 const Watcher& watch = nullptr,
+                 const Watcher& before = nullptr) {
   World world = InitialWorld(trace);
   Applier applier;
   applier.audits = true;
@@ -26,14 +27,24 @@ ReplayResult Run(const Trace& trace,
     applier.watch_settle = [&](const World& now, const Action& action) {
       watch(result.actions + 1, action, now);
     };
+    applier.watch_part = applier.watch_settle;
   }
+  std::vector<uint64_t> counts;  // Of the world's actions, after each.
   for (const Action& action : trace.actions) {
+    if (before) before(result.actions + 1, action, world);
     result.violation = applier.Apply(world, action);
+    counts.push_back(world.record.actions);
     ++result.actions;
     if (!after(result.actions, world) || result.violation) break;
   }
   if (!result.violation && result.actions == trace.actions.size()) {
     result.violation = CheckEndOfRun(world);
+  }
+  if (const uint64_t began =
+          result.violation ? BeginningOfCall(*result.violation, world.record)
+                           : 0) {
+    result.began_at =
+        std::ranges::lower_bound(counts, began) - counts.begin() + 1;
   }
   result.masked = world.filter.ended() || world.filter.following();
   result.no_ops = world.record.no_ops;
@@ -72,6 +83,16 @@ std::vector<std::pair<std::string, uint64_t>> Reached(
   return reached;
 }
 
+uint64_t BeginningOfCall(const invariants::Violation& violation,
+                         const Record& record) {
+  if (violation.call.action != 0) return violation.call.action;
+  for (const HistoryEvent& call : record.history) {
+    if (CommandNumber(call.client, call.sequence) == violation.call.command)
+      return call.called_at;
+  }
+  return 0;
+}
+
 World InitialWorld(const Trace& trace) {
   return StartIsolated(*BackendOf(trace), ClusterOf(trace), [&](World& world) {
     Applier applier;
@@ -105,7 +126,8 @@ bool ComparesFingerprints(const Trace& trace) {
   return ComparableActions(trace) > 0;
 }
 
-ReplayResult Replay(const Trace& trace, const Watcher& watch) {
+ReplayResult Replay(const Trace& trace, const Watcher& watch,
+                    const Watcher& before) {
   const size_t comparable = ComparableActions(trace);
   uint64_t differs_at = 0;
   ReplayResult result = Run(
@@ -118,7 +140,7 @@ ReplayResult Replay(const Trace& trace, const Watcher& watch) {
         }
         return differs_at == 0 || !world.can(Capability::kValues);
       },
-      watch);
+      watch, before);
   result.differs_at = differs_at;
   return result;
 }

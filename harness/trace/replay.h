@@ -21,6 +21,7 @@ struct ReplayResult {
   // The first action, from 1 on, after which the world was another one than
   // when the trace was made; 0 if there is none.
   uint64_t differs_at = 0;
+  uint64_t began_at = 0;  // The action that began the call at fault; 0: none.
   uint64_t no_ops = 0;
   bool masked = false;  // An ignored violation ended the checks early.
   invariants::Milestones milestones;
@@ -28,9 +29,14 @@ struct ReplayResult {
 };
 
 // Called after each action, numbered from 1 on, and after each of those that a
-// kSettle is made of, under its number.
+// kSettle or a coarse action is made of, under its number.
 using Watcher =
     std::function<void(uint64_t number, const Action&, const World&)>;
+
+// The world's count of actions when the violation's call began; 0 if it names
+// none.
+uint64_t BeginningOfCall(const invariants::Violation& violation,
+                         const Record& record);
 
 // The world before the first action. REQUIRES: as for BackendOf.
 World InitialWorld(const Trace& trace);
@@ -44,7 +50,9 @@ bool ComparesFingerprints(const Trace& trace);
 // (fingerprints of another version are not compared). After the last one comes
 // what is asked at the end of a run (end_of_run.h). A subject's run continues
 // after a difference, to show whether its violation still occurs.
-ReplayResult Replay(const Trace& trace, const Watcher& watch = nullptr);
+// `before` precedes each action.
+ReplayResult Replay(const Trace& trace, const Watcher& watch = nullptr,
+                    const Watcher& before = nullptr);
 
 // The milestones that were reached and how often, by their names, as a trace
 // stores them.

@@ -19,6 +19,8 @@
 
 namespace harness {
 
+inline constexpr uint32_t kTraceFormat = 1;
+
 struct Trace {
   Setup setup;
   std::string strategy;
@@ -49,6 +51,13 @@ std::shared_ptr<Backend> BackendOf(const Trace& trace);
 // what was expected there; unknown fields, verbs and formats are errors.
 std::string ToText(const Trace& trace);
 raft::Result<Trace> ParseTrace(std::string_view text);
+
+// The text of a trace with the same cluster and no actions. It omits the
+// settings that have their defaults. REQUIRES: as for BackendOf.
+std::string ClusterText(const Trace& trace);
+// The cluster without the options that have their first value. REQUIRES: the
+// same.
+Cluster ClusterWithoutDefaults(const Trace& trace);
 
 // The same of a file. Errors name it.
 raft::Result<Trace> ReadTrace(const std::string& path);

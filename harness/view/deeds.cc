@@ -31,6 +31,9 @@ class Deeds {
         is_(after_.view) {
     for (const size_t position : step_.sent) {
       const ShownMessage& message = frames_.messages[position];
+      // A run leaves many messages behind, of which few matter later.
+      if (step_.action.verb == Verb::kRun && message.fate != Fate::kDelivered)
+        continue;
       if (message.from == id && !message.copy_of) sent_.push_back(&message);
     }
   }

@@ -35,7 +35,7 @@ bool RunsTheLoopToo(const Frames& frames, uint64_t number, raft::NodeId id) {
     return !frames.messages[message].copy_of;
   });
   return frames.can(Capability::kInputQueue) && !IsWork(step.action.verb) &&
-         before.has_input && after.view.up &&
+         step.action.verb != Verb::kRun && before.has_input && after.view.up &&
          (after.view != before.view || sends || !step.answered.empty());
 }
 

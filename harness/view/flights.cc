@@ -96,7 +96,7 @@ void Flights::FollowLink(const World& before, const World& after,
     if (!taken && now.size() < is.size() && is[now.size()] == was[i]) {
       now.push_back(link[i]);
     } else if (frames_.can(Capability::kLabels) && named != i &&
-               IsOneAction(step)) {
+               IsOneAction(step) && step.action.verb != Verb::kRun) {
       End(link[i], Fate::kLost);  // Its connection broke.
     } else {
       const bool arrives = named == i && before.member(to).up();

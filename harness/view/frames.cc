@@ -11,8 +11,10 @@
 #include "harness/action/look_at.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
+#include "harness/view/cause.h"
 #include "harness/view/deferred_work.h"
 #include "harness/view/flights.h"
+#include "harness/view/folding.h"
 #include "harness/view/settle_parts.h"
 #include "harness/view/shown_calls.h"
 #include "harness/view/shown_entries.h"
@@ -47,12 +49,6 @@ raft::NodeId FailedNode(const invariants::Violation& violation) {
 }
 
 void RecordTimeline(const Trace& trace, Frames& frames) {
-  Cluster shown_cluster = ClusterOf(trace);
-  for (const Option& option : trace.backend->info().options) {
-    std::erase(shown_cluster.settings.options,
-               std::pair(option.name, option.values.front().text));
-  }
-  frames.setup = DescribeCluster(shown_cluster);
   std::shared_ptr<const Host> host;
   const ReplayResult result = Replay(
       trace,
@@ -106,6 +102,7 @@ class Filmer {
     } else {
       if (action.verb != Verb::kSettle) NoteMachineCalls();
       FilmAction(before, StepBy(action), violation ? &*violation : nullptr);
+      if (!violation && !latent_) FoldLastStep(frames_);
     }
     applier_.watch_settle = nullptr;
     Compare();
@@ -128,7 +125,10 @@ class Filmer {
     return {violation, frames_.steps.size() - 1, false};
   }
 
-  void AddCalls() { calls_.AddTo(frames_, world_); }
+  void AddCalls() {
+    calls_.AddTo(frames_, world_);
+    MarkCause(world_.record, frames_);
+  }
 
  private:
   static ShownStep StepBy(const Action& action) {
@@ -217,7 +217,8 @@ class Filmer {
     }
     step.machine_calls = std::exchange(machine_calls_, {});
     frames_.steps.push_back(std::move(step));
-    calls_.Note(after);
+    frames_.steps.back().actions = after.record.actions;
+    calls_.Note(after, frames_.steps.size() - 1);
     flights_.Follow(before, after);
     if (const auto violation = CheckLeaders(after); !violation) {
       latent_.reset();
@@ -358,7 +359,7 @@ Frames FramesOf(const Trace& trace, std::string title) {
   frames.title = std::move(title);
   frames.capabilities =
       BackendOf(trace)->capabilities(ClusterOf(trace).settings);
-  frames.setup = DescribeCluster(ClusterOf(trace));
+  frames.setup = DescribeCluster(ClusterWithoutDefaults(trace));
   frames.fault_model_note = FaultModelNote(trace.setup);
   frames.origin = OriginOf(trace);
   frames.nodes = trace.setup.total();

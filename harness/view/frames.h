@@ -112,6 +112,11 @@ struct LeftOut {
 
 struct ShownStep {
   uint64_t number = 0;  // The action's, in the trace.
+  uint64_t actions = 0;  // The world's count after it.
+  // Above 0, it stands for the actions from this number on, none of which has
+  // a visible effect.
+  uint64_t folded_from = 0;
+  std::string mark;  // Its part in the violation, if any.
   Action action;
   std::string text;  // The action's; step 0, the beginning, has none.
   // A settle phase that fails is a step for all that is left out, and then one
@@ -148,6 +153,7 @@ struct ShownViolation {
   invariants::Violation what;
   uint64_t step = 0;    // That makes it true; it may be detected later.
   bool stored = false;  // The trace says so, but it did not happen here.
+  std::string cause = {};  // Sentences that name the call or message at fault.
 };
 
 struct Frames {
@@ -170,9 +176,9 @@ struct Frames {
   std::vector<ShownNode> states;
   std::vector<ShownMessage> messages;
   std::vector<ShownCall> calls;
-  // Step 0 is the beginning, and others stand at their numbers unless fsyncs
-  // are implied; parts of a settle phase, if there are any, come last. What
-  // names a step above says where it stands.
+  // Step 0 is the beginning, and others stand at their numbers unless steps are
+  // folded or fsyncs are implied; parts of a settle phase, if there are any,
+  // come last. What names a step above says where it stands.
   std::vector<ShownStep> steps;
   std::optional<ShownViolation> violation;
   uint64_t differs_at = 0;  // As in ReplayResult.

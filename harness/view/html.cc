@@ -86,6 +86,7 @@ json ToJson(const Frames& frames, uint64_t number, const std::string& story) {
                 {"ended", step.ended},
                 {"badges", BadgesToJson(frames, number)}};
   if (step.no_op) shown["noOp"] = true;
+  if (!step.mark.empty()) shown["mark"] = step.mark;
   if (step.action.verb == Verb::kWipe && !step.no_op) {
     shown["wiped"] = step.action.node;
   }
@@ -101,6 +102,7 @@ json ToJson(const ShownViolation& violation, const std::string& text) {
           {"evidence", violation.what.evidence},
           {"step", violation.step},
           {"stored", violation.stored},
+          {"cause", violation.cause},
           {"text", text}};
 }
 

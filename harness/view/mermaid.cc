@@ -93,8 +93,11 @@ std::string MermaidOf(const Frames& frames) {
   };
   for (uint64_t step = 0; step < frames.steps.size(); ++step) {
     if (step != 0) AddStep(frames, step, text);
+    if (const ShownStep& one = frames.steps[step]; !one.mark.empty())
+      add_note(NumberOf(one) + ". " + one.mark);
     if (frames.violation && frames.violation->step == step) {
       add_note(FallOf(frames));
+      add_note(frames.violation->cause);
     }
   }
   for (const std::string& line : frames.stall) add_note(line);

@@ -28,13 +28,13 @@ void MarkAbandoned(Frames& frames) {
 
 }  // namespace
 
-void ShownCalls::Note(const World& world) {
+void ShownCalls::Note(const World& world, uint64_t step) {
   const std::vector<HistoryEvent>& history = world.record.history;
-  ++step_;
-  calls_.resize(history.size(), {.called = step_});
+
+  calls_.resize(history.size(), {.called = step});
   for (size_t i = 0; i < calls_.size(); ++i) {
     if (calls_[i].answered == 0 && history[i].answered_at != 0) {
-      calls_[i].answered = step_;
+      calls_[i].answered = step;
     }
   }
 }

@@ -13,7 +13,7 @@ namespace harness {
 class ShownCalls {
  public:
   // To be called for each step from 1 on, with the world after it.
-  void Note(const World& world);
+  void Note(const World& world, uint64_t step);
   // Adds the calls to `frames`. `end` is the last world that was noted.
   void AddTo(Frames& frames, const World& end) const;
 
@@ -23,7 +23,6 @@ class ShownCalls {
     uint64_t answered = 0;  // 0: never.
   };
 
-  uint64_t step_ = 0;
   std::vector<Steps> calls_;  // As Record::history.
 };
 

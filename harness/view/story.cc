@@ -31,6 +31,8 @@ class Teller {
         hides_thread_(!names_threads && IsWork(step_.action.verb)) {}
 
   std::string Tell() {
+    if (step_.folded_from != 0)
+      return hides_thread_ ? "" : Sentence(step_.text);
     if (!step_.place) return TellIt();
     if (step_.place->quiet) return Sentence(step_.text);
     const uint64_t round = step_.place->round;
@@ -130,12 +132,14 @@ class Teller {
                              return frames_.messages[message].fate == fate;
                            });
     };
-    if (const auto delivered = count(Fate::kDelivered); delivered > 0) {
+    const bool is_run = step_.action.verb == Verb::kRun;
+    if (const auto delivered = count(Fate::kDelivered);
+        delivered > 0 && !is_run) {
       text += fmt::format(" {} in-flight message{} delivered.", delivered,
                           delivered == 1 ? " is" : "s are");
     }
     for (const raft::NodeId node : step_.touched) {
-      const auto deeds = DeedsOf(frames_, number_, node, /*all=*/false);
+      const auto deeds = DeedsOf(frames_, number_, node, /*all=*/is_run);
       if (!deeds.empty()) {
         text += fmt::format(" Node {} {}.", node, Listed(deeds));
       }
@@ -146,7 +150,8 @@ class Teller {
   Opening Open() const {
     const Action& action = step_.action;
     if (std::string words = SubjectOpening(frames_, number_); !words.empty()) {
-      return {std::move(words), action.verb != Verb::kFail};
+      return {std::move(words),
+              action.verb != Verb::kFail && ReceiverOf(action) != raft::kNone};
     }
     switch (action.verb) {
       case Verb::kDeliver:
@@ -209,6 +214,8 @@ class Teller {
       case Verb::kTransfer:
         return Request(
             fmt::format("to transfer leadership to node {}", action.peer));
+      case Verb::kSnapshot:
+        return Request("to take a snapshot");
       case Verb::kForget:
         return Request("to forget its leader");
       case Verb::kCampaign:
@@ -393,6 +400,8 @@ std::vector<std::string> StoryOf(const Frames& frames, bool names_threads) {
   std::vector<std::string> story = {Beginning(frames)};
   for (uint64_t step = 1; step < frames.steps.size(); ++step) {
     story.push_back(Teller(frames, step, names_threads).Tell());
+    const std::string& mark = frames.steps[step].mark;
+    if (!mark.empty()) story.back() += " [" + mark + "]";
   }
   return story;
 }

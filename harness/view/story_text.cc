@@ -77,6 +77,8 @@ std::string StoryText(const Frames& frames) {
     text += fmt::format("{}. {}\n", NumberOf(frames.steps[step]), story[step]);
   }
   if (!violation.empty()) text += violation + "\n";
+  if (frames.violation && !frames.violation->cause.empty())
+    text += frames.violation->cause + "\n";
   for (const std::string& line : frames.stall) text += line + "\n";
   const std::string& note = frames.fault_model_note;
   return note.empty() ? text : text + note + "\n";

@@ -11,6 +11,7 @@
 
 #include "harness/action/host.h"
 #include "harness/flags/shell_word.h"
+#include "harness/view/batch_words.h"
 #include "harness/view/words.h"
 #include "harness/world/printable.h"
 #include "harness/world/setup.h"
@@ -46,6 +47,16 @@ std::string TickOpening(const Frames& frames, uint64_t number) {
   const ShownStep& step = frames.steps[number];
   if (step.resumes == 0 && (led || Campaigns(frames, number))) return {};
   return fmt::format("node {} ticks", action.node);
+}
+
+std::string RunOpening(const Action& action) {
+  const bool alone = ReceiverOf(action) != raft::kNone;
+  return fmt::format("{} {} {} {}", alone ? "node" : "nodes",
+                     NumbersIn(action.option),
+                     alone ? "runs" : "exchange messages",
+                     action.key == 0 ? "until idle"
+                                     : fmt::format("for {} tick{}", action.key,
+                                                   action.key == 1 ? "" : "s"));
 }
 
 // See NodeDisk::CutPower. Whether any data was unsynced is not known.
@@ -171,9 +182,10 @@ void UseSubjectTexts(Frames& frames) {
 }
 
 std::string SubjectOpening(const Frames& frames, uint64_t number) {
-  if (!frames.can(Capability::kLabels)) return {};
   const ShownStep& step = frames.steps[number];
   const Action& action = step.action;
+  if (action.verb == Verb::kRun) return RunOpening(action);
+  if (!frames.can(Capability::kLabels)) return {};
   if (action.verb == Verb::kSync && step.resumes != 0) {
     return fmt::format("node {} completes its fsync from step {}", action.node,
                        NumberOf(frames.steps[step.resumes]));

@@ -75,11 +75,19 @@ class Drawer {
           place && place->quiet) {
         continue;
       }
+      if (const ShownStep& one = frames_.steps[step]; one.folded_from != 0) {
+        text += Note(NumberOf(one) + ": " + one.text);
+        continue;
+      }
       text += Row(NumberOf(frames_.steps[step]), CellsOf(step), step);
       text += Note(LeftOutIn(frames_.steps[step]));
+      if (const std::string& mark = frames_.steps[step].mark; !mark.empty())
+        text += Note("↑ " + mark);
     }
     const std::string fall = FallOf(frames_);
     if (!fall.empty()) text += "\n" + fall + "\n";
+    if (frames_.violation && !frames_.violation->cause.empty())
+      text += frames_.violation->cause + "\n";
     for (const std::string& line : frames_.stall) text += line + "\n";
     if (frames_.differs_at != 0) {
       text += fmt::format(
@@ -123,6 +131,13 @@ class Drawer {
     if (step.no_op) {
       cell(step.action.node)
           .push_back(fmt::format("({})", Name(step.action.verb)));
+    } else if (step.action.verb == Verb::kRun) {
+      for (const raft::NodeId id : step.touched) {
+        if ((step.action.option & MaskOfNode(id)) == 0) continue;
+        cell(id).push_back(step.action.key == 0
+                               ? "run"
+                               : fmt::format("run ×{}", step.action.key));
+      }
     } else if (!arrives) {
       cell(step.action.node).push_back(What(step));
     }

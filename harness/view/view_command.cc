@@ -25,6 +25,7 @@
 #include "harness/view/mermaid.h"
 #include "harness/view/recorded.h"
 #include "harness/view/story.h"
+#include "harness/view/test_source.h"
 #include "harness/view/text.h"
 #include "raft/cluster/recording/moment.h"
 
@@ -42,6 +43,7 @@ struct Options {
   bool text = false;
   bool mermaid = false;
   bool story = false;
+  bool test = false;
   BackendFlags subject;
 };
 
@@ -55,8 +57,8 @@ std::string NameOf(const std::string& path) {
 }
 
 raft::Result<Frames> FramesOfTrace(const std::string& text,
-                                   const std::string& path,
-                                   BackendFlags& flags) {
+                                   const std::string& path, Options& options) {
+  BackendFlags& flags = options.subject;
   auto trace = ParseTraceOrBytes(text, path);
   if (!trace) return std::unexpected(trace.error());
   if (auto attached = flags.Attach(*trace); !attached) {
@@ -67,6 +69,14 @@ raft::Result<Frames> FramesOfTrace(const std::string& text,
     return std::unexpected(*error);
   frames.replay = fmt::format("{} replay {}{} --verbose", ShellWord(Called()),
                               ShellWord(path), flags.AsArguments());
+  if (!options.test) return frames;
+  if (frames.can(Capability::kVirtualTime)) {
+    return raft::Fail(raft::ErrorCode::kBadConfig,
+                      "--test: scenarios do not run whole servers; keep the "
+                      "trace as the test");
+  }
+  fmt::print("{}", TestSourceOf(*trace, frames, flags.command(),
+                                flags.tests_user_code() && !flags.given()));
   return frames;
 }
 
@@ -116,12 +126,14 @@ int View(Options& options) {
   if (recorded && options.subject.given()) {
     return Refuse("--subject needs a trace, not a recording");
   }
+  if (recorded && options.test)
+    return Refuse("--test needs a trace, not a recording");
   const auto made = recorded ? FramesOfRecordings(options, *text)
-                             : FramesOfTrace(*text, first, options.subject);
+                             : FramesOfTrace(*text, first, options);
   if (!made) return Refuse(made.error().Text());
   const Frames& frames = *made;
-  const bool nothing_else =
-      !options.story && !options.mermaid && options.html.empty();
+  const bool nothing_else = !options.test && !options.story &&
+                            !options.mermaid && options.html.empty();
   if (options.text || nothing_else) {
     const bool must_fit = isatty(STDOUT_FILENO) != 0;
     fmt::print("{}",
@@ -162,6 +174,9 @@ void AddViewCommand(CLI::App& app, int& exit_code,
                  "print a Mermaid sequence diagram");
   view->add_flag("--story", options->story,
                  "print an explanation of each step");
+  view->add_flag("--test", options->test,
+                 "print a GoogleTest that repeats the trace")
+      ->excludes("--text", "--story", "--mermaid", "--html");
   options->subject.AddForTrace(*view, backends);
   view->callback([options, &exit_code] { exit_code = View(*options); });
 }

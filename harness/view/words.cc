@@ -63,6 +63,8 @@ std::string Entries(const Frames& frames, std::span<const size_t> entries) {
 }
 
 std::string NumberOf(const ShownStep& step) {
+  if (step.folded_from != 0)
+    return fmt::format("{}-{}", step.folded_from, step.number);
   return step.place ? fmt::format("{}.{}", step.number, step.place->part)
                     : fmt::format("{}", step.number);
 }

@@ -15,11 +15,12 @@
 
 namespace harness {
 
-Replica::Replica(const Setup& setup, raft::NodeId id, bool empty)
-    : DrivenMember(
-          setup, id,
-          Disk(setup, id,
-               empty ? raft::MemoryStorage() : FirstDisk(setup, id))) {
+Replica::Replica(const Setup& setup, raft::NodeId id, bool empty,
+                 raft::Logger* logger)
+    : DrivenMember(setup, id,
+                   Disk(setup, id,
+                        empty ? raft::MemoryStorage() : FirstDisk(setup, id))),
+      logger_(logger) {
   if (setup.sessions_kept != 0) {
     sessions_.emplace(setup.sessions_kept, setup.clients);
   }
@@ -116,6 +117,7 @@ void Replica::Start(Output& output, std::optional<uint64_t> fails) {
     }
     raft::Config config = CoreConfigOf(setup_, id_);
     config.applied = snapshot->index;
+    config.logger = logger_;
     auto node = raft::RawNode::Create(config, disk_.node_storage());
     RAFT_CHECK(node.has_value(), "cannot start node {}: {}", id_,
                node.error().Text());

@@ -28,10 +28,13 @@ class Replica final : public DrivenMember {
  public:
   // A node with an empty disk, or, for a member that is not `empty`, one that
   // holds the snapshot with which the cluster begins. Up, unless it panics.
-  Replica(const Setup& setup, raft::NodeId id, bool empty = false);
+  Replica(const Setup& setup, raft::NodeId id, bool empty = false,
+          raft::Logger* logger = nullptr);
   // A node that is broken and has nothing to show.
   Replica(const Setup& setup, raft::NodeId id, const std::string& why_broken);
   Replica(const Replica& other) = default;
+
+  raft::Logger* logger() const { return logger_; }
 
   // True if shown_membership(), and the work that it is said to have, are as its
   // driver says.
@@ -121,6 +124,7 @@ class Replica final : public DrivenMember {
   kv::Store store_;
   uint64_t last_change_ = 0;  // Of the membership changes made so far.
   std::optional<BoundedSessions> sessions_;  // With Setup::sessions_kept.
+  raft::Logger* logger_ = nullptr;
 };
 
 }  // namespace harness

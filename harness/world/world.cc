@@ -22,9 +22,10 @@ World::World(const Setup& setup, std::vector<std::shared_ptr<Member>> members)
   counts_.ticks.resize(setup.total());
 }
 
-World::World(const Setup& setup) : World(setup, {}) {
+World::World(raft::Logger* logger, const Setup& setup) : World(setup, {}) {
   for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-    replicas_.push_back(std::make_shared<Replica>(setup, id));
+    replicas_.push_back(
+        std::make_shared<Replica>(setup, id, /*empty=*/false, logger));
   }
 }
 
@@ -55,7 +56,8 @@ void World::CatchUp(raft::NodeId id) {
 }
 
 void World::Wipe(raft::NodeId id) {
-  replicas_[id - 1] = std::make_shared<Replica>(setup_, id, /*empty=*/true);
+  replicas_[id - 1] = std::make_shared<Replica>(setup_, id, /*empty=*/true,
+                                                replica(id).logger());
   CatchUp(id);
 }
 

@@ -12,6 +12,7 @@
 #include "harness/world/clients.h"
 #include "harness/world/member.h"
 #include "harness/world/network.h"
+#include "harness/world/properties.h"
 #include "harness/world/replica.h"
 #include "harness/world/setup.h"
 #include "harness/world/violation_filter.h"
@@ -34,6 +35,8 @@ struct Record {
   raft::Index highest_indexed = 0;  // Of the log, that history knows.
   // Parts of the history that the check at the end of the run left undecided.
   uint64_t undecided = 0;
+  // For each of World::properties, the actions after which it held.
+  std::vector<uint64_t> held;
 
   // The call of a client; null if there was none.
   HistoryEvent* Find(uint64_t client, uint64_t sequence);
@@ -60,7 +63,9 @@ struct CrashPoint {
 class World {
  public:
   // REQUIRES: `setup` is valid.
-  explicit World(const Setup& setup);
+  explicit World(const Setup& setup) : World(nullptr, setup) {}
+  // The same with nodes that write to `logger`, which outlives the world.
+  World(raft::Logger* logger, const Setup& setup);
   // A world of a subject. REQUIRES: one member for each id, in order.
   World(const Setup& setup, std::vector<std::shared_ptr<Member>> members);
 
@@ -143,6 +148,7 @@ class World {
   std::shared_ptr<Host> host;  // Read it through HostOf.
   Capabilities capabilities = kCoreCapabilities;
   ViolationFilter filter;
+  std::shared_ptr<const std::vector<UserProperty>> properties;  // Null: none.
   std::shared_ptr<const CrashPoint> crash;  // Only in an isolated run.
   // Above 0, the bound of a liveness phase. Minimization shortens it.
   uint64_t liveness_rounds = 0;

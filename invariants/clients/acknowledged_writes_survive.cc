@@ -15,7 +15,8 @@ std::optional<Violation> AcknowledgedWritesSurvive(const Step& step,
         fmt::format("node {} acknowledged entry {} to client {}, but its "
                     "commit index is only {}",
                     step.node, answer.index, answer.client, step.after.commit),
-        "not_committed"};
+        "not_committed"}
+        .About(answer.client, answer.sequence);
   }
   if (!BecameLeader(step) || !ghost.acknowledged || step.log == nullptr) {
     return std::nullopt;

@@ -35,7 +35,8 @@ std::optional<Violation> ReadsAreFresh(const Step& step, const Ghost& ghost) {
             "node {} served read {} of client {} at index {}, but an operation "
             "at index {} had completed before the read started",
             step.node, answer.sequence, answer.client, answer.index, *floor),
-        "stale_read"};
+        "stale_read"}
+        .About(answer.client, answer.sequence);
   }
   return std::nullopt;
 }

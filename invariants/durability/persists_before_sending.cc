@@ -33,7 +33,8 @@ std::optional<Violation> PersistsBeforeSending(const Step& step,
                       step.node, raft::Name(message.type), message.term,
                       message.to, what, durable.term, durable.vote,
                       durable.last_index),
-          fmt::format("{}.{}", key, raft::Name(message.type))};
+          fmt::format("{}.{}", key, raft::Name(message.type))}
+          .About(message);
     };
     if (durable.term < message.term)
       return fall("term", "that term is not durable");

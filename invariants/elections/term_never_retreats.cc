@@ -27,7 +27,8 @@ std::optional<Violation> TermNeverRetreats(const Step& step,
                        fmt::format("node {} responded to node {} in term {} "
                                    "after it had sent a response in term {}",
                                    step.node, message.to, message.term, least),
-                       "response_term_decreased"};
+                       "response_term_decreased"}
+          .About(message);
     }
     least = message.term;
   }

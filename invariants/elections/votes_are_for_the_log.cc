@@ -18,7 +18,8 @@ std::optional<Violation> VotesAreForTheLog(const Step& step,
                      fmt::format("node {} voted for node {} in term {} without "
                                  "naming the log that the vote is for",
                                  step.node, message.to, message.term),
-                     "log_not_named"};
+                     "log_not_named"}
+        .About(message);
   }
   if (!step.counts_vote || step.delivered->voted_log == step.last_before) {
     return std::nullopt;

@@ -54,7 +54,8 @@ std::optional<Violation> MessagesAreAddressed(const Step& step,
                      fmt::format("node {} sent a {} from {} to {}, but {}",
                                  step.node, raft::Name(message.type),
                                  message.from, message.to, wrong.text),
-                     fmt::format("{}.{}", wrong.key, raft::Name(message.type))};
+                     fmt::format("{}.{}", wrong.key, raft::Name(message.type))}
+        .About(message);
   }
   return std::nullopt;
 }

@@ -31,7 +31,8 @@ std::optional<Violation> AcknowledgesItsCommit(const Step& step,
                     message.reject ? "refused" : "acknowledged", message.index,
                     message.to, snapshot ? "a snapshot" : "an append"),
         fmt::format("{}.{}", message.reject ? "rejected" : "wrong_index",
-                    snapshot ? "snapshot" : "append")};
+                    snapshot ? "snapshot" : "append")}
+        .About(message);
   }
   return std::nullopt;
 }

@@ -90,7 +90,8 @@ std::optional<Violation> TransfersAreAskedFor(const Step& step,
         fmt::format("node {} sent node {} a {} of term {} {}, {}", step.node,
                     message.to, raft::Name(message.type), message.term, what,
                     wrong.text),
-        fmt::format("{}.{}", wrong.key, raft::Name(message.type))};
+        fmt::format("{}.{}", wrong.key, raft::Name(message.type))}
+        .About(message);
   }
   return std::nullopt;
 }

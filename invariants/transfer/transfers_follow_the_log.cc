@@ -42,7 +42,8 @@ std::optional<Violation> TransfersFollowTheLog(const Step& step,
                     "acknowledged only index {} of {}",
                     step.node, message.to, acknowledged,
                     step.before.last_index),
-        "too_early"};
+        "too_early"}
+        .About(message);
   }
   if (target == raft::kNone || told_target) return std::nullopt;
   const raft::Index last = step.after.last_index;

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "harness/action/backend/draw_setup.h"
+#include "harness/action/check_properties.h"
 #include "harness/world/printable.h"
 #include "invariants/node_invariants.h"
 #include "invariants/server_invariants.h"
@@ -44,8 +45,9 @@ raft::Result<void> CheckIgnored(std::string_view ignored) {
         fmt::format("--ignore: '{}' is not a signature; expected '{}: KEY'",
                     Printable(ignored), name));
   }
-  // Only the key of a panic is free text.
-  if (name == "no_panic" || !rest.contains(',')) return {};
+  // Only the key of a panic or a property is free text.
+  if (name == "no_panic" || name == kUserProperty || !rest.contains(','))
+    return {};
   return BadConfig(fmt::format(
       "--ignore: '{}' is not a signature; give each one its own --ignore",
       Printable(ignored)));
@@ -77,7 +79,8 @@ class ValueBackend final : public Backend {
     return kCoreCapabilities;
   }
   World Start(const Cluster& cluster) override {
-    World world(cluster.setup);
+    World world(logger, cluster.setup);
+    SetProperties(world, properties);
     world.filter = ViolationFilter(cluster.settings.ignore);
     return world;
   }

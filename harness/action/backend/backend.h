@@ -87,6 +87,10 @@ class Backend {
 
   // Returns a world whose nodes are started. Sets error() if that fails.
   virtual World Start(const Cluster& cluster) = 0;
+  // These apply to the worlds that start later. With Capability::kLibrary, the
+  // nodes write to `logger`, which outlives them.
+  std::vector<UserProperty> properties;
+  raft::Logger* logger = nullptr;
 
   // The first failure that is not a violation, or kStopped for an interruption.
   // From then on every action is a violation of kBackendError.

@@ -19,6 +19,33 @@ constexpr size_t kCallbackDepthMax = 2;
 
 }  // namespace
 
+std::string Calls::Describe(const Call& call) const {
+  if (call.operation != nullptr) {
+    return fmt::format(
+        "the {} “{}” of client {}", call.kind == Kind::kRead ? "read" : "write",
+        run_.operations.Describe(*call.operation), call.operation->client());
+  }
+  if (call.kind == Kind::kTransfer)
+    return fmt::format("the transfer to node {}", call.to);
+  return call.kind == Kind::kChange ? "the membership change"
+                                    : "the request for a snapshot";
+}
+
+std::vector<std::string> Calls::DescribeOpen() const {
+  std::vector<std::string> lines;
+  for (const Call* const call : open_) {
+    if (!call->ended) lines.push_back(Describe(*call) + " is open");
+  }
+  return lines;
+}
+
+template <typename Check>
+void Calls::Checking(const Call& call, const Check& check) {
+  if (invariants::Violation* const found = run_.events.During(check)) {
+    found->call = {.action = call.began_action, .text = Describe(call)};
+  }
+}
+
 void Calls::NoteRequest(const Action& action, const Operation& operation) {
   const std::string text = run_.operations.Describe(operation);
   if (action.verb != Verb::kRetry) {
@@ -114,6 +141,7 @@ void Calls::Begin(Call call) {
   call.committed_before = run_.oracle.log().size();
   call.written_before = run_.call_entries.written();
   call.began_tick = watcher_.now();
+  call.began_action = run_.world->record.actions;
   call.deadline_ticks = ticks;
   call.ticks_seen = 0;
   call.taken = false;
@@ -123,7 +151,7 @@ void Calls::Begin(Call call) {
   const raft::Done done = [this, &open](raft::Answer&& answer) {
     if (!connected_) return;
     ++depth_;
-    End(open, answer);
+    Checking(open, [&] { End(open, answer); });
     --depth_;
   };
   raft::Node& node = process_.node();
@@ -137,6 +165,9 @@ void Calls::Begin(Call call) {
     case Kind::kChange:
       run_.call_entries.Called(DataOf(open), /*counts_entries=*/true);
       node.Change(open.change, ticks, done);
+      break;
+    case Kind::kSnapshot:
+      node.TakeSnapshot(ticks, done);
       break;
     case Kind::kTransfer:
       node.Transfer(open.to, ticks, done);
@@ -173,7 +204,8 @@ void Calls::End(Call& call, const raft::Answer& answer) {
   } else if (call.kind == Kind::kChange) {
     ChangeApplied(call, answer);
   }
-  if (call.kind != Kind::kRead && run_.settings.older_leaders == 0) {
+  if (call.kind != Kind::kRead && call.kind != Kind::kSnapshot &&
+      run_.settings.older_leaders == 0) {
     run_.call_entries.Answered(node_, answer.place, call.written_before);
   }
 }
@@ -274,17 +306,22 @@ void Calls::LoopIsIdle(bool ticked) {
   for (Call* const call : open_) {
     if (std::exchange(call->taken, true) && ticked) ++call->ticks_seen;
     if (call->ticks_seen < call->deadline_ticks) continue;
-    run_.events.Violate(kCallsEndOnce, "deadline",
-                        "node {} has not ended a call at its deadline of {} "
-                        "ticks",
-                        node_, call->deadline_ticks);
+    Checking(*call, [&] {
+      run_.events.Violate(kCallsEndOnce, "deadline",
+                          "node {} has not ended a call at its deadline of {} "
+                          "ticks",
+                          node_, call->deadline_ticks);
+    });
   }
 }
 
 void Calls::ExpectAllEnded() {
-  if (std::ranges::all_of(open_, &Call::ended)) return;
-  run_.events.Violate(kCallsEndOnce, "stop",
-                      "node {} has stopped without ending all calls", node_);
+  const auto call = std::ranges::find(open_, false, &Call::ended);
+  if (call == open_.end()) return;
+  Checking(**call, [&] {
+    run_.events.Violate(kCallsEndOnce, "stop",
+                        "node {} has stopped without ending all calls", node_);
+  });
 }
 
 }  // namespace harness::node_sim

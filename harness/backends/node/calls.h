@@ -38,6 +38,9 @@ class Calls {
   void Send(const Action& action, const harness::Call& sent);
   void Change(raft::ConfChangeV2 change);
   void Transfer(raft::NodeId to);
+  void TakeSnapshot() { Begin({.kind = Kind::kSnapshot}); }
+  // A line for each open call.
+  std::vector<std::string> DescribeOpen() const;
 
   // The loop has no task left. `ticked`: it has run a task of the timer since
   // the last time.
@@ -48,7 +51,7 @@ class Calls {
   void Disconnect() { connected_ = false; }
 
  private:
-  enum class Kind : uint8_t { kCommand, kRead, kChange, kTransfer };
+  enum class Kind : uint8_t { kCommand, kRead, kChange, kTransfer, kSnapshot };
 
   // One invocation of the node.
   struct Call {
@@ -61,6 +64,7 @@ class Calls {
     size_t committed_before = 0;  // Entries in the oracle's log at the call.
     size_t written_before = 0;    // See CallEntries::Answered.
     uint64_t began_tick = 0;
+    uint64_t began_action = 0;
     uint64_t deadline_ticks = 0;
     uint64_t ticks_seen = 0;  // By the loop, after it took the call.
     bool taken = false;
@@ -72,6 +76,10 @@ class Calls {
   // The data of the call's entry; empty if it has none.
   static std::string DataOf(const Call& call);
   void Begin(Call call);
+  std::string Describe(const Call& call) const;
+  // Runs `check`, and names `call` in the violation that it reports.
+  template <typename Check>
+  void Checking(const Call& call, const Check& check);
   void Propose(const Call& call, uint64_t ticks, const raft::Done& done);
   void End(Call& call, const raft::Answer& answer);
   void Refused(const Call& call, const raft::Answer& answer);

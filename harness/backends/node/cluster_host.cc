@@ -86,6 +86,18 @@ void ClusterHost::AddStateTo(raft::Fingerprint& hash) const {
   }
 }
 
+uint64_t ClusterHost::AddRequest(std::string_view bytes) {
+  return live_->run.operations.AddRequest(bytes,
+                                          live_->cluster.settings.inputs);
+}
+
+std::string ClusterHost::ResponseTo(uint64_t command) const {
+  for (const Operation& one : live_->run.operations.all()) {
+    if (one.command == command && one.returned_at != 0) return one.response;
+  }
+  return {};
+}
+
 void ClusterHost::Rewind(World& world) {
   const auto fresh =
       std::make_shared<LiveCluster>(live_->run.workload, live_->cluster);
@@ -122,9 +134,9 @@ std::optional<invariants::Violation> ClusterHost::Finish(World& world) {
   Enter(world);
   RunState& run = live_->run;
   try {
-    if (run.workload.model.model != nullptr && !CheckHistory(run) &&
-        live_->undecided != nullptr) {
-      ++*live_->undecided;
+    if (run.workload.model.model != nullptr && !CheckHistory(run)) {
+      ++world.record.undecided;
+      if (live_->undecided != nullptr) ++*live_->undecided;
     }
   } catch (const std::exception& exception) {
     run.events.Panic(1, exception.what());

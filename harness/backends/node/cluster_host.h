@@ -27,7 +27,7 @@ struct LiveCluster {
   // The world may be gone when the nodes end.
   ~LiveCluster() { run.events.End(); }
 
-  const Cluster cluster;
+  Cluster cluster;
   RunState run;
   Host::All hosts;
   std::vector<Action> actions;    // All so far.
@@ -53,6 +53,14 @@ class ClusterHost final : public harness::Host {
   }
   std::vector<std::string> Inputs() const override {
     return live_->run.operations.Store();
+  }
+  uint64_t AddRequest(std::string_view bytes) override;
+  std::string ResponseTo(uint64_t command) const override;
+  raft::StateMachine* MachineOf(raft::NodeId id) const override {
+    return live_->hosts[id - 1]->machine();
+  }
+  std::vector<std::string> Pending(raft::NodeId id) const override {
+    return live_->hosts[id - 1]->Pending();
   }
   // REQUIRES: no other copy of the world has continued.
   void AddStateTo(raft::Fingerprint& hash) const override;

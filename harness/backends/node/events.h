@@ -87,6 +87,13 @@ class Events {
     }
     ended_ = violation_ || filter_->ended();
   }
+  // Runs `check`. Returns the violation that it has reported, or null.
+  template <typename Check>
+  invariants::Violation* During(const Check& check) {
+    const bool had_ended = ended_;
+    check();
+    return !had_ended && violation_ ? &*violation_ : nullptr;
+  }
   // Drops all later notes and violations.
   void End() { ended_ = true; }
 

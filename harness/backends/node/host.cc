@@ -99,6 +99,10 @@ bool Host::Act(const Action& action) {
       life_->failed_reads.CountInput();
       life_->calls.Transfer(action.peer);
       return true;
+    case Verb::kSnapshot:
+      life_->failed_reads.CountInput();
+      life_->calls.TakeSnapshot();
+      return true;
     case Verb::kReady:
       return Run(WorkerId::kLoop);
     case Verb::kSync:
@@ -140,6 +144,19 @@ bool Host::Act(const Action& action) {
       break;
   }
   return false;
+}
+
+std::vector<std::string> Host::Pending() const {
+  if (life_ == nullptr) return {};
+  std::vector<std::string> lines = life_->calls.DescribeOpen();
+  for (const WorkerId worker : kWorkers) {
+    const size_t tasks = life_->process->executor().queued(worker);
+    if (tasks == 0) continue;
+    lines.push_back(fmt::format("{} queued for the thread {}{}", tasks,
+                                NameOf(worker),
+                                CanRun(worker) ? "" : ", which is stalled"));
+  }
+  return lines;
 }
 
 bool Host::CanRun(WorkerId worker) const {

@@ -51,6 +51,11 @@ class Host {
   void Send(const Action& action, const Call& call);
   // A hash of which unreported snapshots of this node have arrived.
   uint64_t ArrivedShipments() const;
+  // See harness::Host.
+  raft::StateMachine* machine() const {
+    return life_ == nullptr ? nullptr : life_->machine.inner();
+  }
+  std::vector<std::string> Pending() const;
 
  private:
   // A process and its observers. Destroying it is a crash.

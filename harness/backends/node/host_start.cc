@@ -106,6 +106,7 @@ void Host::Start(uint64_t fault) {
   if (!run_.healed) timeout = DrawTimeout(run_.settings, seed);
   run_.member(id_).SetElectionTimeout(timeout);
   options.watcher = &life_->probe;
+  options.config.logger = run_.logger;
   Process& process = *life_->process;
   raft::Result<void> started = life_->machine.Open();
   if (started) {

@@ -9,6 +9,7 @@
 
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/draw_setup.h"
+#include "harness/action/check_properties.h"
 #include "harness/backends/node/cluster_host.h"
 #include "harness/backends/node/settings.h"
 #include "harness/world/setup.h"
@@ -63,7 +64,9 @@ class NodeBackend final : public Backend {
   NodeBackend(Info info, std::vector<Workload> workloads, uint64_t* undecided)
       : Backend(std::move(info)),
         workloads_(std::move(workloads)),
-        undecided_(undecided) {}
+        undecided_(undecided) {
+    properties = workloads_.front().properties;
+  }
 
   Capabilities capabilities(const SubjectSettings& settings) const override {
     return CapabilitiesOf(SettingsOf({Setup(), settings}));
@@ -143,7 +146,10 @@ class NodeBackend final : public Backend {
     if (const auto& invalid = error()) {
       live->run.events.Violate(kBackendError, "error", "{}", invalid->Text());
     }
-    return ClusterHost::Begin(live);
+    live->run.logger = logger;
+    World world = ClusterHost::Begin(live);
+    SetProperties(world, properties);
+    return world;
   }
 
  private:
@@ -168,6 +174,8 @@ raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
                         "place of `make`, and its "
                         "`model` needs both of its fields or neither");
     }
+    if (auto valid = Validate(workload.properties); !valid)
+      return std::unexpected(valid.error());
     names.values.push_back({.text = workload.name});
   }
   // Stored fuzz inputs choose only among the workloads in memory.

@@ -17,6 +17,10 @@ namespace {
 constexpr uint64_t kClientsPerSequence = 100;
 constexpr char kSeparator = ':';
 
+std::string RequestName(uint64_t number) {
+  return fmt::format("request {}", number);
+}
+
 }  // namespace
 
 uint64_t Operation::client() const { return command % kClientsPerSequence; }
@@ -37,7 +41,7 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
                              bool is_query) {
   const auto number = static_cast<uint32_t>(operations_.size());
   const auto [first, is_new] = firsts_.try_emplace(
-      command, First{number, (action.key << 8U) + action.option});
+      command, First{number, (action.key << 8U) + action.option, action.index});
   if (!is_new && !is_query && workload_.retries) {
     Operation& retried = operations_[first->second.number];
     ++retried.unrefused_calls;
@@ -54,6 +58,10 @@ Operation& Operations::Begin(const Action& action, uint64_t command,
   const uint64_t variant = first->second.variant;
   operation.name = fmt::format("{} {}.{}.{}", is_query ? "query" : "command",
                                client, sequence, variant);
+  if (const uint64_t request = first->second.request;
+      request != 0 && stored_.contains(RequestName(request))) {
+    operation.name = RequestName(request);
+  }
   if (const auto stored = stored_.find(operation.name);
       stored != stored_.end()) {
     operation.bytes = stored->second;
@@ -86,6 +94,14 @@ const std::string& Operations::ContextOf(const raft::ConfChangeV2& change) {
   bare.context = {};
   Draw draw(seed_ ^ hash, 1, contexts_.size() + 1);
   return contexts_[name] = workload_.change_context(bare, draw);
+}
+
+uint64_t Operations::AddRequest(std::string_view bytes,
+                                std::vector<std::string>& stored) {
+  uint64_t number = stored_.size() + 1;
+  while (!stored_.emplace(RequestName(number), bytes).second) ++number;
+  stored.push_back(RequestName(number) + kSeparator + std::string(bytes));
+  return number;
 }
 
 void Operations::Respond(Operation& operation, std::string_view response) {

@@ -41,6 +41,8 @@ class Operations {
   // Returns the operation of a client's request. A retried command is the same
   // operation only if the workload allows retries.
   Operation& Begin(const Action& action, uint64_t command, bool is_query);
+  // See Host::AddRequest. Also appends the request to `stored`.
+  uint64_t AddRequest(std::string_view bytes, std::vector<std::string>& stored);
   void Respond(Operation& operation, std::string_view response);
 
   // The bytes that go to the node. They begin with `sent_as`.
@@ -63,6 +65,7 @@ class Operations {
   struct First {
     uint32_t number = 0;
     uint64_t variant = 0;
+    uint64_t request = 0;  // From AddRequest.
   };
 
   const Workload& workload_;

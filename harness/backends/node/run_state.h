@@ -50,6 +50,7 @@ struct RunState {
   // The world whose action runs, and its host.
   World* world = nullptr;
   harness::Host* backend = nullptr;
+  raft::Logger* logger = nullptr;
   Events events;
   invariants::CommandLedger ledger;
   Operations operations;

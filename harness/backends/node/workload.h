@@ -8,7 +8,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "harness/world/properties.h"
 #include "harness/world/random.h"
 #include "invariants/linearizability/history.h"
 #include "invariants/linearizability/model.h"
@@ -107,6 +109,8 @@ struct Workload {
   // Returns the context of a membership change, or of an initial member.
   std::function<std::string(const raft::ConfChangeV2&, Draw&)> change_context =
       nullptr;
+  // Results of Always and Sometimes, which see all members at once.
+  std::vector<UserProperty> properties = {};
 };
 
 }  // namespace simulation

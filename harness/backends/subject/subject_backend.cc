@@ -2,6 +2,7 @@
 
 #include <cstddef>
 
+#include "harness/action/check_properties.h"
 #include "harness/backends/subject/doer.h"
 #include "harness/backends/subject/node_memo.h"
 #include "harness/backends/subject/process/child_subject.h"
@@ -75,6 +76,7 @@ World SubjectBackend::Start(const Cluster& wanted) {
     const bool was_used = used_;
     std::string failure;
     World world = SubjectDoer::Begin(shared_from_this(), cluster, failure);
+    SetProperties(world, properties);
     if (failure.empty()) return world;
     // An earlier run may have damaged the process, so it gets a second chance.
     Renew();

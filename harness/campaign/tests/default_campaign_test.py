@@ -3,7 +3,6 @@
 default_campaign_test.py RAFTPROOF RAFTPROOF_WITH_A_MUTANT_OF_THE_NODE
 """
 
-import contextlib
 import json
 import pathlib
 import subprocess
@@ -17,6 +16,7 @@ from harness.campaign.commands.canary_command import MUTANTS
 from harness.campaign.program import Program
 from harness.campaign.store import Store, story_of
 from harness.support.paths import ROOT
+from harness.support.stored_traces import problems
 
 PROGRAM, MUTANT = (pathlib.Path(path).absolute() for path in sys.argv[1:3])
 INVARIANT = MUTANTS["//harness:planted_node_raftproof"]
@@ -63,16 +63,12 @@ class DefaultCampaignTest(unittest.TestCase):
         done = self.command("trace", name, "--store", self.store, program=MUTANT)
         self.assertIn(f"{INVARIANT} violated at action", done.stdout + done.stderr)
 
-    def test_only_a_trace_of_the_core_can_be_too_long_to_promote(self):
-        for trace in promote.TRACES.glob("node_*.textproto"):
-            with contextlib.suppress(promote.Unfit):  # traces_test names a stale one.
-                promote.promote_trace(Program(PROGRAM), trace, trace.stem, self.store)
-        self.assertGreater(max(kept.read_text().count("\nactions")
-                               for kept in self.store.glob("*.textproto")), 60)
-        long = self.store / "long.textproto"
-        long.write_text("format: 1\n" + "actions { verb: TICK node: 1 }\n" * 61)
-        with self.assertRaisesRegex(promote.Unfit, "61 actions"):
-            promote.promote_trace(Program(PROGRAM), long, "kept", self.store)
+    def test_a_long_or_mostly_skipped_trace_is_promoted(self):
+        program, trace = Program(PROGRAM), self.store / "trace.textproto"
+        for verb in ("TICK", "RESTART"):
+            trace.write_text("format: 1\n" + f"actions {{ verb: {verb} node: 1 }}\n" * 610)
+            kept = promote.promote_trace(program, trace, verb, self.store)
+            self.assertEqual(list(problems(kept.read_text(), program.replay(kept))), [])
 
     def test_the_canary_of_the_node_passes_only_with_its_mutant(self):
         words = "canary", "--falls", INVARIANT

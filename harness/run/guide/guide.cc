@@ -29,6 +29,11 @@ std::shared_ptr<const RunRecipe> Guide::Select(uint64_t seed) {
     runs = std::max(runs, goal.uses);
   }
   if (runs < kWarmUpRuns) return {};
+  // Among all goals, the few of a user would seldom be selected.
+  if (!user_goals_.empty() && random.Below(2) == 0) {
+    reached.clear();
+    for (auto& [name, goal] : user_goals_) reached.push_back(&goal);
+  }
   Goal* rarest = reached[random.Below(reached.size())];
   for (uint64_t i = 1; i < kContenders; ++i) {
     Goal* other = reached[random.Below(reached.size())];
@@ -43,16 +48,22 @@ std::shared_ptr<const RunRecipe> Guide::Select(uint64_t seed) {
 void Guide::Add(const RunResult& result) {
   if (result.violation || result.cut_short) return;
   std::shared_ptr<const RunRecipe> recipe;
-  for (size_t i = 0; i < goals_.size(); ++i) {
-    const uint64_t score = 100 * result.scheduled_goals.Count(
-                                     static_cast<invariants::Milestone>(i));
-    if (score == 0) continue;
-    auto& [uses, entries] = goals_[i];
+  const auto add = [&](Goal& goal, uint64_t count) {
+    const uint64_t score = 100 * count;
+    auto& [uses, entries] = goal;
     ++uses;
-    if (!entries.empty() && score < entries.back().score) continue;
+    if (!entries.empty() && score < entries.back().score) return;
     if (recipe == nullptr) recipe = std::make_shared<RunRecipe>(result.recipe);
     if (entries.size() >= kRecipesPerGoal) entries.erase(entries.begin());
     entries.push_back({.recipe = recipe, .added_at = uses, .score = score});
+  };
+  for (size_t i = 0; i < goals_.size(); ++i) {
+    const uint64_t count =
+        result.scheduled_goals.Count(static_cast<invariants::Milestone>(i));
+    if (count != 0) add(goals_[i], count);
+  }
+  for (const auto& [name, count] : result.user_goals) {
+    if (count != 0) add(user_goals_[name], count);
   }
 }
 

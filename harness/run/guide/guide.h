@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -36,8 +37,11 @@ class Guide {
   };
   using Goals = std::array<Goal, invariants::kMilestones>;
 
+  using NamedGoals = std::map<std::string, Goal>;
+
   Guide() = default;
-  explicit Guide(Goals goals) : goals_(std::move(goals)) {}
+  explicit Guide(Goals goals, NamedGoals user_goals = {})
+      : goals_(std::move(goals)), user_goals_(std::move(user_goals)) {}
 
   // Returns the recipe that the run with this seed varies, or null for a fresh
   // draw. The seeds that sample coverage (discovery.h) are always fresh.
@@ -47,9 +51,11 @@ class Guide {
   void Add(const RunResult& result);
 
   const Goals& goals() const { return goals_; }
+  const NamedGoals& user_goals() const { return user_goals_; }
 
  private:
   Goals goals_;
+  NamedGoals user_goals_;  // Each has an entry.
 };
 
 // Reads the JSON file of `--guide`. A missing file is an empty guide. Errors

@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/action/check_properties.h"
 #include "harness/run/guide/guide.h"
 #include "harness/trace/files.h"
 
@@ -40,13 +41,17 @@ Guide ParseGuide(const std::string& text) {
   const nlohmann::json json = nlohmann::json::parse(text);
   if (!json.is_object()) throw std::runtime_error("expected a JSON object");
   Guide::Goals goals;
+  Guide::NamedGoals user_goals;
   for (const auto& item : json.items()) {
     const Guide::Goal goal = GoalOf(item.value());
+    if (item.key().starts_with(kUserGoalPrefix) && !goal.entries.empty()) {
+      user_goals[item.key()] = goal;
+    }
     for (size_t i = 0; i < goals.size(); ++i) {
       if (GoalName(i) == item.key()) goals[i] = goal;
     }
   }
-  return Guide(std::move(goals));
+  return Guide(std::move(goals), std::move(user_goals));
 }
 
 }  // namespace
@@ -66,10 +71,13 @@ raft::Result<Guide> ReadGuide(const std::string& path) {
 
 raft::Result<void> WriteGuide(const std::string& path, const Guide& guide) {
   nlohmann::json json = nlohmann::json::object();
+  Guide::NamedGoals all = guide.user_goals();
   for (size_t i = 0; i < guide.goals().size(); ++i) {
-    const Guide::Goal& goal = guide.goals()[i];
+    all[GoalName(i)] = guide.goals()[i];
+  }
+  for (const auto& [name, goal] : all) {
     if (goal.entries.empty()) continue;
-    nlohmann::json& stored = json[GoalName(i)];
+    nlohmann::json& stored = json[name];
     stored["uses"] = goal.uses;
     for (const Guide::Entry& entry : goal.entries) {
       stored["recipes"].push_back(

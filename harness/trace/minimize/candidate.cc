@@ -24,7 +24,8 @@ uint64_t MaskWithout(uint64_t mask, raft::NodeId node) {
 void RenumberWithout(raft::NodeId node, uint64_t nodes, Action& action) {
   if (action.node > node) --action.node;
   if (action.peer > node) --action.peer;
-  if (action.verb == Verb::kPartition || action.verb == Verb::kReconfigure) {
+  if (action.verb == Verb::kPartition || action.verb == Verb::kReconfigure ||
+      action.verb == Verb::kRun) {
     action.option = MaskWithout(action.option, node);
   }
   if (action.verb == Verb::kBatch || action.verb == Verb::kReconfigure) {
@@ -57,25 +58,6 @@ Trace WithCandidate(Trace trace, const Candidate& candidate) {
   trace.actions.clear();
   for (const Step& step : candidate.steps) trace.actions.push_back(step.action);
   return trace;
-}
-
-raft::NodeId ReceiverOf(const Action& action) {
-  switch (action.verb) {
-    case Verb::kDeliver:
-      return action.peer;
-    case Verb::kDrop:
-    case Verb::kDuplicate:
-    case Verb::kCut:
-    case Verb::kHeal:
-    case Verb::kIsolate:
-    case Verb::kPartition:
-    case Verb::kMend:
-    case Verb::kAbandon:
-    case Verb::kSettle:
-      return raft::kNone;
-    default:
-      return action.node;
-  }
 }
 
 Candidate WithoutRange(const Candidate& candidate, size_t begin, size_t end) {
@@ -136,6 +118,7 @@ Candidate WithTimeouts(const Candidate& candidate, raft::NodeId node) {
         (node == raft::kNone || action.node == node)) {
       if (step.silent) continue;
       action = {.verb = step.on_leader ? Verb::kBeat : Verb::kTimeout,
+                .until_idle = action.until_idle,
                 .node = action.node};
     }
     changed.steps.push_back(step);
@@ -240,8 +223,14 @@ std::vector<Action> PlainerActions(const Step& step, const Setup& setup) {
     }
     plainer.push_back({.verb = Verb::kTimeout, .node = action.node});
   }
+  for (Action& one : plainer) one.until_idle = action.until_idle;
   add(&Action::key, 0);
-  if (action.verb == Verb::kSettle) {
+  if (action.verb == Verb::kRun) {
+    if (action.key > 2) add(&Action::key, action.key / 2);
+    if (action.key > 1) add(&Action::key, action.key - 1);
+    for (raft::NodeId id = 1; id <= setup.total(); ++id)
+      add(&Action::option, action.option & ~MaskOfNode(id));
+  } else if (action.verb == Verb::kSettle) {
     for (const uint64_t option : PlainerSettlings(action.option)) {
       add(&Action::option, option);
     }

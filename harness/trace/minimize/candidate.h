@@ -18,6 +18,7 @@ struct Step {
   Action action;
   bool silent = false;  // It changed no status, and sent and wrote nothing.
   bool on_leader = false;
+  uint64_t ticks = 0;  // That passed on its node, or on each node of a kRun.
 };
 
 struct Candidate {
@@ -29,10 +30,6 @@ struct Candidate {
 Candidate CandidateOf(const Trace& trace);
 // `trace` with the candidate's cluster and actions. The rest is left as it was.
 Trace WithCandidate(Trace trace, const Candidate& candidate);
-
-// The node that receives input from the action. kNone if it concerns only links
-// or clients.
-raft::NodeId ReceiverOf(const Action& action);
 
 // Removes the steps [begin, end).
 Candidate WithoutRange(const Candidate& candidate, size_t begin, size_t end);

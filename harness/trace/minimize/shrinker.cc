@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/trace/minimize/coarsening.h"
 #include "harness/trace/trace.h"
 #include "raft/base/check.h"
 
@@ -19,6 +20,11 @@ constexpr size_t kAllPairsLengthMax = 150;
 // so many for each action.
 constexpr size_t kShortEnough = 40;
 constexpr uint64_t kEditsPerAction = 300;
+
+bool EndsWithSeveralNodes(const std::vector<Step>& steps) {
+  return !steps.empty() && steps.back().action.verb == Verb::kRun &&
+         ReceiverOf(steps.back().action) == raft::kNone;
+}
 
 }  // namespace
 
@@ -52,6 +58,10 @@ void Shrinker::Reduce() {
     changed |= CutChunks();
     changed |= SimplifyClients();
     changed |= SimplifyActions(PlainerActions);
+    if (replayer_.can(Capability::kInputQueue)) {
+      changed |= MergeWork();
+      changed = changed || MergeRuns();
+    }
     if (changed || !std::exchange(thorough_, true)) continue;
     if (!CutPairs() && !SimplifyActions(PlainerCrashes)) return;
   }
@@ -110,6 +120,10 @@ bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
       result.steps.size() > length_max_) {
     return false;
   }
+  // The reader must see the single input that leads to the violation.
+  if (!result.at_end && EndsWithSeveralNodes(result.steps) &&
+      !EndsWithSeveralNodes(best_.steps))
+    return false;
   Candidate accepted = {candidate.cluster, std::move(result.steps)};
   if (accepted.steps.size() < best_.steps.size()) trail_.push_back(best_);
   best_ = std::move(accepted);
@@ -266,6 +280,42 @@ bool Shrinker::CutPairs() {
     }
   }
   return false;
+}
+
+bool Shrinker::MergeWork() {
+  const size_t length = best_.steps.size();
+  for (size_t size = length; size > 0; size /= 2) {
+    for (size_t begin = 0; begin < best_.steps.size() && !budget_.stopped();
+         begin += size) {
+      const Candidate merged = WithIdleNodes(
+          best_, begin, std::min(begin + size, best_.steps.size()));
+      if (std::ranges::equal(merged.steps, best_.steps, {}, &Step::action,
+                             &Step::action))
+        continue;
+      length_max_ = best_.steps.size() - 1;
+      TryWith(merged, Renaming::kNearest);
+    }
+  }
+  return best_.steps.size() < length;
+}
+
+// A stretch that works begins and ends where the nodes are idle, so all short
+// lengths are tried, and fewer of the long ones.
+bool Shrinker::MergeRuns() {
+  const size_t length = best_.steps.size();
+  for (size_t begin = 0; begin < best_.steps.size() && !budget_.stopped();
+       ++begin) {
+    if (!IsRoutine(best_.steps[begin])) continue;
+    for (size_t size = best_.steps.size() - begin; size >= 2;
+         size -= 1 + (size / 6)) {
+      if (!IsRoutine(best_.steps[begin + size - 1])) continue;
+      if (std::ranges::any_of(
+              WithOneRun(best_, begin, begin + size),
+              [this](const Candidate& one) { return Try(one); }))
+        break;
+    }
+  }
+  return best_.steps.size() < length;
 }
 
 bool Shrinker::SimplifyCluster() {

@@ -42,6 +42,7 @@ class Shrinker {
   using Variants = std::vector<Action> (*)(const Step&, const Setup&);
 
   void ReduceActionsFirst();
+
   // Each returns true if best() changed.
   bool Try(const Candidate& candidate);
   bool TryWith(const Candidate& candidate, Renaming renaming);
@@ -55,6 +56,8 @@ class Shrinker {
   bool CutTicks();
   bool CutChunks();
   bool CutPairs();
+  bool MergeWork();
+  bool MergeRuns();
   bool SimplifyCluster();
   bool SimplifyClients();
   bool SimplifyActions(Variants variants);

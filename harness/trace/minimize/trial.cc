@@ -50,18 +50,26 @@ class Trial {
         world_.record.lost);
   }
 
+  uint64_t ClockOf(raft::NodeId node) const {
+    return world_.Knows(node) ? world_.counts().ticks[node - 1] : 0;
+  }
+
   void Apply(const Action& action) {
     const raft::NodeId node = ReceiverOf(action);
     // Only ticks are told apart by their effect.
     const bool ticks = action.verb == Verb::kTick;
     const auto before = Observable(ticks ? node : raft::kNone);
     const uint64_t no_ops = world_.record.no_ops;
+    const uint64_t clock = ClockOf(node);
     result_.violation = applier_.Apply(world_, action);
+
     if (world_.record.no_ops != no_ops) return;
     result_.steps.push_back(
         {.action = action,
          .silent = ticks && !result_.violation && before == Observable(node),
-         .on_leader = std::get<0>(before).role == raft::Role::kLeader});
+         .on_leader = std::get<0>(before).role == raft::Role::kLeader,
+         .ticks =
+             action.verb == Verb::kRun ? action.key : ClockOf(node) - clock});
   }
 
   // A connection delivers in order, so the messages in front of the wanted one

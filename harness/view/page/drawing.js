@@ -12,6 +12,7 @@ function addRow(step, chosen, found) {
   row.classList.toggle('chosen', step === chosen);
   row.classList.toggle('found', found.has(step));
   row.classList.toggle('idle', Boolean(here.noOp));
+  row.classList.toggle('cause', Boolean(here.mark));
   if (falls) row.classList.add(fall.stored ? 'stored' : 'bad');
   element(row, 'span', 'number', numberOf(step));
   const told = element(row, 'span', 'told');

@@ -26,6 +26,7 @@ function showHead(step) {
         fall.stored ? `${fall.invariant} (recorded, but not reproduced)` :
                       `${fall.invariant} violated`);
     element(box, 'span', '', fall.evidence);
+    if (fall.cause) element(box, 'div', '', fall.cause);
     for (const line of fall.stall || []) element(box, 'div', '', line);
   }
   if (frames.differsAt && parseInt(numberOf(step), 10) >= frames.differsAt) {

@@ -70,6 +70,7 @@ class CheckedMachine final : public raft::StateMachine {
   std::optional<raft::Index> DurableIndex() override;
   raft::Result<void> FlushState() override;
 
+  raft::StateMachine* inner() const { return instance_.machine.get(); }
   // The result of DurableIndex at Open.
   const std::optional<raft::Index>& opened_at() const { return opened_at_; }
   // True after an injected failure that must stop the node.

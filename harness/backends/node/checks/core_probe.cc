@@ -20,6 +20,17 @@ namespace {
 
 using raft::DriverInput;
 
+// One round of the loop handles many messages, so a view cannot tell which.
+invariants::Violation WithTrigger(invariants::Violation violation,
+                                  const invariants::Step& step) {
+  if (const auto& input = step.delivered;
+      input && violation.message.from == raft::kNone) {
+    violation.message = {input->from, step.node,    input->type,
+                         input->term, input->index, /*is_trigger=*/true};
+  }
+  return violation;
+}
+
 const invariants::Checker& NodeChecker() {
   static const std::vector<invariants::Invariant> rows = [] {
     std::vector<invariants::Invariant> all;
@@ -348,7 +359,8 @@ void CoreProbe::CheckCauses(NodeMember& member) {
   if (step_.delivered || step_.ticks != 0 || !made_.empty() ||
       step_.reads != nullptr || step_.after.transferee != raft::kNone) {
     for (const invariants::Invariant* row : invariants::CauseInvariants()) {
-      run_.events.Report(row->check(step_, world.ghost));
+      if (auto found = row->check(step_, world.ghost))
+        run_.events.Report(WithTrigger(*found, step_));
     }
   }
   if (step_.reads != nullptr) {
@@ -380,7 +392,8 @@ void CoreProbe::Close() {
   if (step_.before.up && step_.after.up) CheckCauses(member);
   step_.reads = nullptr;
   if (auto first = NodeChecker().Check(step_, world.ghost)) {
-    run_.events.Report(world.filter.PassStep(first, step_, world.ghost));
+    run_.events.Report(
+        world.filter.PassStep(WithTrigger(*first, step_), step_, world.ghost));
     if (world.filter.ended()) run_.events.End();
   }
   const uint64_t timer = member.memory().timer;

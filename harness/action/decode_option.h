@@ -1,0 +1,15 @@
+// Words for the `option` of an action, as comments in trace files.
+#pragma once
+
+#include <string>
+
+#include "harness/action/action.h"
+#include "harness/world/setup.h"
+
+namespace harness {
+
+// Empty if the option needs no explanation. `has_subject` is as in a trace.
+std::string DecodeOption(const Action& action, const Setup& setup,
+                         bool has_subject);
+
+}  // namespace harness

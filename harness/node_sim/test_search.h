@@ -1,0 +1,33 @@
+// The random search and the failure report of Simulate and of scenarios.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "harness/node_sim/simulation.h"
+#include "harness/run/run.h"
+
+namespace harness {
+
+// Sets the result's error, and prints it.
+SimulationResult WithError(SimulationResult result, const raft::Error& error);
+
+// The directory that SimulationOptions::out selects.
+std::string FailureDirectory(const std::string& out);
+// Writes `trace` to NAME.textproto there, and returns the path. kIo.
+raft::Result<std::string> StoreFailure(const Trace& trace,
+                                       const std::string& out,
+                                       const std::string& name);
+
+// Stores and prints a failure, and then minimizes and explains it. `shorten`,
+// if any, returns a better start for that. REQUIRES: `trace` has its backend.
+void ReportViolation(Trace trace, const invariants::Violation& violation,
+                     const SimulationOptions& options, SimulationResult& result,
+                     const std::function<Trace()>& shorten = nullptr);
+
+// Makes runs like `run` until the first violation, and reports it.
+void SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
+                  const SimulationOptions& options, SimulationResult& result);
+
+}  // namespace harness
