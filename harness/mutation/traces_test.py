@@ -34,7 +34,7 @@ class TracesTest(unittest.TestCase):
         for name in ("votes_for_any_log", "node_never_holds_its_term"):
             text = (TRACES / f"{name}.textproto").read_text()
             for changed, problem in (
-                    (re.sub(r"(?m)^  term: ", r"\g<0>90", text), "do not apply"),
+                    (re.sub(r" term: ", r"\g<0>90", text), "do not apply"),
                     (text + 'milestones { name: "disk full" count: 1 }\n', "disk full")):
                 copy.write_text(changed)
                 self.assertIn(problem, " ".join(problems_on_library(LIBRARY, copy)))
