@@ -30,6 +30,7 @@ dependencies:
   - bubblewrap
   - cmake
   - curl
+  - gdb
   - git
   - make
   - patch

@@ -229,6 +229,7 @@ TIERS = {"nightly": {
                        "libraries' bugs without the harness; needs micromamba"),
     "life": Part(timed("ci/campaign_life_test.py", "--for"), "kill and merge "
                  "campaigns while a bug is found, fixed and reintroduced", 10),
+    "debug": Part(once("ci/checks/debug_test.py"), "gdb shows lines and variables"),
     "afl": Part(afl, "AFL++ on one target; needs afl++", 1, packages="afl++"),
     "oss-fuzz": Part(once("ci/oss_fuzz_test.py"),
                      "build and run all fuzz targets as OSS-Fuzz does"),

@@ -105,6 +105,12 @@ class InstallTest(unittest.TestCase):
             self.assertIn("no violation", self.succeeds(
                 program, "run", "--runs", "3", "--out", self.scratch / "out"))
 
+    def test_scenarios(self):
+        program = self.with_pkg_config(
+            tool("clang++"), "scenario", "harness/scenario/tests/regressions_test.cc",
+            "-lgtest", "-lgtest_main")
+        self.assertIn("PASSED", self.succeeds(program))
+
     def test_a_state_machine_under_rapidcheck(self):
         source = self.scratch / "checked_bank.cc"
         source.write_text("".join(

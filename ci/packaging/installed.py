@@ -34,6 +34,7 @@ COMPONENTS = {
         "cluster", ("protobuf",), ("protobuf::libprotobuf",),
         finds=("Protobuf",), package="harness/node_sim"),
     "conformance": Component("simulator", (), (), package="harness/conformance"),
+    "scenario": Component("simulator", (), (), package="harness/scenario"),
     "rapidcheck": Component("simulator", (), ("rapidcheck",), flags=" -lrapidcheck",
                             package="harness/node_sim/rapidcheck"),
 }

@@ -48,15 +48,15 @@ class Raftproof:
 class MutantPrograms:
     """Each mutant is either in `programs`, or with the reason in `broken`.
 
-    Raises Failed if the unmodified program does not build.
+    `target` replaces raftproof. Raises Failed if the unmodified program does not build.
     """
 
-    def __init__(self, bugs: Iterable[PlantedBug]) -> None:
+    def __init__(self, bugs: Iterable[PlantedBug], target: str = "") -> None:
         self.programs: dict[str, Raftproof] = {}
         self.broken: dict[str, str] = {}
         by_label: dict[str, list[PlantedBug]] = {}
         for bug in bugs:
-            by_label.setdefault(label_for(bug), []).append(bug)
+            by_label.setdefault(target or label_for(bug), []).append(bug)
         for label, group in by_label.items():
             self._add(label, group)
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from harness.mutation.hunting import expected_under
 from harness.mutation.mutant_programs import MutantPrograms, NoReport, Raftproof
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.regression_scenarios import problems_by_test
 from harness.support import stored_traces
 from harness.support.paths import ROOT
 
@@ -55,7 +56,12 @@ def check_on_mutants(bugs: Sequence[PlantedBug]) -> int:
                 mutants.programs[bug.name], trace, expected_under(trace, bug)):
             print(f"failed: {trace.relative_to(ROOT)} on its mutant: {why}")
             failed += 1
+    scenarios = problems_by_test(bugs)
+    for test, why in scenarios.items():
+        if why:
+            print(f"failed: the scenario {test} on its mutant: {why}")
+            failed += 1
     if failed:
         print(HINT)
-    print(f"{len(pairs) - failed} passed, {failed} failed")
+    print(f"{len(pairs) + len(scenarios) - failed} passed, {failed} failed")
     return 1 if failed else 0

@@ -1,0 +1,41 @@
+// Requests: a scenario's writes and reads, on any backend.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "harness/scenario/step_runner.h"
+
+namespace harness::scenario {
+
+// Without a workload, the scenario's names stand for the keys k0, k1 and so on,
+// in the order of their first request. Searches then write to the same keys.
+class Requests {
+ public:
+  // `runner` outlives it.
+  Requests(StepRunner& runner, bool has_workload)
+      : runner_(runner), has_workload_(has_workload) {}
+
+  RequestId Start(raft::NodeId node, std::string_view text, bool is_read);
+  bool IsAnswered(RequestId id) const { return Find(id).answered_at != 0; }
+  std::string Await(RequestId id);
+
+  // These make MemberStatus::query take the scenario's names.
+  ClusterStatus WithKeyNames(ClusterStatus members) const;
+  Condition WithKeyNames(const Condition& condition) const;
+
+ private:
+  const HistoryEvent& Find(RequestId id) const;
+  uint64_t KeyOf(std::string_view name);
+  bool runs_service() const {
+    return !has_workload_ && runner_.world().can(Capability::kWorkload);
+  }
+
+  StepRunner& runner_;
+  const bool has_workload_;
+  std::map<std::string, uint64_t, std::less<>> keys_;
+};
+
+}  // namespace harness::scenario

@@ -1,0 +1,80 @@
+// Regression traces as scenarios. Each fails on the mutant that has its name.
+#include <gtest/gtest.h>
+
+#include "harness/scenario/test_cluster.h"
+
+namespace {
+
+using enum raft::MessageType;
+
+TEST(Regression, RestartForgetsTheVote) {
+  harness::TestCluster cluster;
+  // Nodes 1 and 3 campaign in the same term, and node 2 hears node 1 first.
+  cluster.Hold({.type = kApp});
+  const auto rival = cluster.Hold({.from = 3, .type = kVote});
+  cluster.Timeout(3);
+  cluster.Elect(1);
+  // Its vote must survive a restart.
+  cluster.Crash(2);
+  cluster.Restart(2);
+  cluster.Release(rival);
+  EXPECT_NE(cluster.Status(3).role, raft::Role::kLeader);
+}
+
+TEST(Regression, ReadsBeforeItsFirstCommit) {
+  harness::TestCluster cluster;
+  cluster.Elect(1);
+  // A write is acknowledged, but no follower learns that it is committed.
+  const auto acks = cluster.Hold({.to = 1, .type = kAppResp});
+  const auto write = cluster.StartWrite(1, "x");
+  cluster.Isolate(1);
+  cluster.Release(acks);
+  const auto value = cluster.Await(write);
+  // The next leader has a stale commit index until it commits in its own term.
+  const auto appends = cluster.Hold({.from = 2, .type = kApp});
+  cluster.Elect(2);
+  const auto read = cluster.StartRead(2, "x");
+  cluster.Release(appends);
+  EXPECT_EQ(cluster.Await(read), value);
+}
+
+TEST(Regression, JointCommitAsksTheNewHalfOnly) {
+  harness::TestCluster cluster;
+  cluster.Elect(1);
+  // Only the leader learns that the joint membership is committed.
+  const auto acks = cluster.Hold({.to = 1, .type = kAppResp});
+  cluster.StartReconfigure({1});
+  cluster.Isolate(1);
+  cluster.Release(acks);
+  // It is a majority of the new voters, but the old ones can still elect
+  // another.
+  cluster.StartWrite(1, "x");
+  cluster.Elect(2);
+}
+
+TEST(Regression, NodeTriesOnlyTwoSuccessors) {
+  harness::TestCluster cluster(
+      {.nodes = 4, .set = {"drive=node", "identity=off"}});
+  cluster.Elect(1);
+  // The followers apply a change that leaves node 4 as the only voter. The
+  // leader's disk hangs, so it still takes nodes 2 and 3 for successors.
+  cluster.Hold({.type = kApp});
+  cluster.StartReconfigure({4});
+  cluster.ExpectRecovery({.hung_disk = {1}});
+}
+
+TEST(Regression, NodeDoublesItsHoldInABurst) {
+  harness::TestCluster cluster({.set = {"drive=node", "check_quorum=all"}});
+  // Node 2 gets the longest log, and then reaches nobody.
+  cluster.Hold({.type = kApp});
+  cluster.Elect(2);
+  cluster.Hold({});
+  // Nodes 1 and 2 campaign in the same terms, and node 1 will be heard first.
+  while (cluster.Status(1).term < 12) cluster.Timeout(1);
+  while (cluster.Status(2).term < 12) cluster.Timeout(2);
+  cluster.Crash(1);
+  // The delayed requests arrive at once. Node 3 must not wait long for node 2.
+  cluster.ExpectRecovery({.down = {2}});
+}
+
+}  // namespace

@@ -1,0 +1,272 @@
+#include <gtest/gtest-spi.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/scenario/test_cluster.h"
+
+namespace harness {
+namespace {
+
+using enum raft::MessageType;
+
+// Returns the one failure that `steps` reports.
+testing::TestPartResult FailureOf(const std::function<void()>& steps) {
+  testing::TestPartResultArray failures;
+  {
+    const testing::ScopedFakeTestPartResultReporter reporter(&failures);
+    EXPECT_THROW(steps(), testing::AssertionException);
+  }
+  EXPECT_EQ(failures.size(), 1);
+  return failures.GetTestPartResult(0);
+}
+
+void ExpectFailure(const std::string& text,
+                   const std::function<void()>& steps) {
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, text, FailureOf(steps).message());
+}
+
+bool HasTwoLeaders(const ClusterStatus& members) {
+  return std::ranges::count(members, raft::Role::kLeader, &MemberStatus::role) >
+         1;
+}
+
+class Steps : public testing::TestWithParam<std::string> {
+ protected:
+  static ClusterOptions On(ClusterOptions options = {}) {
+    const bool is_subject = GetParam() == "subject";
+    // NOLINTNEXTLINE(concurrency-mt-unsafe)
+    if (const char* adapter = std::getenv("ADAPTER"); is_subject)
+      options.subject = adapter == nullptr ? "false" : adapter;
+    options.set.push_back("drive=" + (is_subject ? "sync" : GetParam()));
+    return options;
+  }
+};
+INSTANTIATE_TEST_SUITE_P(, Steps, testing::Values("async", "node", "subject"),
+                         [](const auto& info) { return info.param; });
+
+TEST_P(Steps, WritesSurviveChangesOfLeadersAndMembers) {
+  TestCluster cluster(On({.spares = 1}));
+  cluster.Elect(1);
+  const std::string value = cluster.Write(1, "x");
+  EXPECT_NE(cluster.Write(1, "y"), value);
+  cluster.Crash(1);
+  cluster.Elect(2);
+  cluster.Restart(1);
+  cluster.AddLearner(4);
+
+  cluster.AddVoter(4);
+  cluster.RunUntil("node 4 to catch up",
+                   [&](const auto& all) { return all[3].query("x") == value; });
+  cluster.Remove(3);
+  cluster.TransferTo(4);
+  EXPECT_EQ(cluster.Leader(), 4);
+  EXPECT_EQ(cluster.Read(4, "x"), value);
+  EXPECT_EQ(cluster.Status(4).membership.voters.size(), 3);
+  cluster.ExpectRecovery();
+}
+
+TEST_P(Steps, AHeldFsyncDelaysTheCommitAndIsLostInACrash) {
+  TestCluster cluster(On({.nodes = 2}));
+  cluster.Elect(1);
+  const HoldId fsync = cluster.Hold(2, NodeWork::kFsync);
+  const RequestId write = cluster.StartWrite(1, "x");
+  EXPECT_FALSE(cluster.IsAnswered(write));
+  cluster.Crash(2);
+  cluster.Release(fsync);
+  cluster.Restart(2);
+  EXPECT_LT(cluster.Status(2).last_index, cluster.Status(1).last_index);
+  EXPECT_NE(cluster.Await(write), "");
+}
+
+TEST_P(Steps, AHeldMessageCanBeDuplicatedAndDropped) {
+  TestCluster cluster(On({.nodes = 2}));
+  const HoldId votes = cluster.Hold({.type = kVote});
+  cluster.Timeout(1);
+  const raft::Term term = cluster.Status(1).term;
+  cluster.Duplicate(votes);
+  cluster.Drop(votes);
+  EXPECT_LT(cluster.Status(2).term, term);
+  cluster.Deliver(votes);
+  EXPECT_EQ(cluster.Status(2).leader, 1);
+  EXPECT_EQ(cluster.Status(2).term, term);
+}
+
+TEST_P(Steps, AStepThatCannotHappenFailsAtItsLineWithATrace) {
+  TestCluster cluster(On());
+  cluster.Elect(1);
+  cluster.Isolate(1);
+  const auto failure = FailureOf([&] { cluster.Write(1, "x"); });
+  EXPECT_EQ(failure.line_number(), __LINE__ - 1);
+  const std::string text = failure.message();
+  EXPECT_TRUE(text.contains("for the response to the write of client 1"))
+      << text;
+  EXPECT_TRUE(text.contains("link 1 to 2: cut")) << text;
+  const size_t path = text.find("\ntrace: ") + 8;
+  EXPECT_TRUE(
+      std::filesystem::exists(text.substr(path, text.find('\n', path) - path)));
+}
+
+TEST_P(Steps, SearchesAndStepsCheckAnAlwaysOverAllMembers) {
+  TestCluster cluster(On());
+  cluster.Elect(1);
+  cluster.Isolate(1);
+  cluster.Always("one leader", std::not_fn(HasTwoLeaders));
+  EXPECT_TRUE(cluster.Explore({.crashes = 1, .depth = 3}));
+  for (const SimulationResult& found :
+       {cluster.Fuzz(), cluster.Explore({.timeouts = 1, .deviations = 2})}) {
+    EXPECT_EQ(found.evidence, "“one leader” does not hold");
+    EXPECT_TRUE(std::filesystem::exists(found.trace_path));
+  }
+  ExpectFailure("user_property violated", [&] { cluster.Elect(2); });
+}
+
+TEST_P(Steps, SearchesReleaseHoldsAndCountASometimes) {
+  TestCluster cluster(On({.nodes = 2}));
+  cluster.Sometimes("applied",
+                    [](const auto& all) { return !all[0].query("x").empty(); });
+  cluster.Sometimes("never", [](const auto& all) { return all.empty(); });
+  cluster.Elect(1);
+  cluster.Hold({});
+  const RequestId write = cluster.StartWrite(1, "x");
+  for (const SimulationResult& found :
+       {cluster.Fuzz({.runs = 3}), cluster.Explore({.deviations = 1})}) {
+    EXPECT_TRUE(found);
+    EXPECT_GT(found.sometimes.at("applied"), 0);
+    EXPECT_EQ(found.not_reached.at(0), "sometimes: never");
+  }
+  EXPECT_FALSE(cluster.IsAnswered(write));
+}
+
+TEST(Scenario, ElectsAnyOfNineNodesDespiteLeases) {
+  for (const char* drive : {"drive=atomic", "drive=node"}) {
+    for (const char* more : {"pre_vote=none", "pre_vote=all", "max_skew=1"}) {
+      TestCluster cluster(
+          {.nodes = 9, .set = {drive, more, "check_quorum=all"}});
+      for (const raft::NodeId id : {9, 2, 5}) {
+        cluster.Elect(id);
+        for (int i = 0; i < 10; ++i) cluster.Write(id, "x");
+        EXPECT_EQ(cluster.Leader(), id);
+      }
+    }
+  }
+}
+
+TEST(Scenario, TimeAndJointChangesTakeEffect) {
+  TestCluster cluster;
+  cluster.TickNode(2, 20);
+  EXPECT_EQ(cluster.Status(1).leader, 2);
+  cluster.EnterJoint({1, 3});
+  cluster.LeaveJoint();
+  cluster.Crash(2);
+  cluster.Tick(60);
+  EXPECT_EQ(cluster.Status(cluster.Status(1).leader).membership.voters.size(),
+            2);
+}
+
+TEST(Scenario, AnUndecidedSearchIsNotTrue) {
+  TestCluster cluster;
+  cluster.Elect(1);
+  for (const ExploreBounds& bounds :
+       {ExploreBounds(), {.timeouts = 3, .states_max = 100}}) {
+    const SimulationResult result = cluster.Explore(bounds);
+    EXPECT_FALSE(result);
+    EXPECT_TRUE(result.error.starts_with("undecided")) << result.error;
+  }
+  EXPECT_FALSE(cluster.Explore({.crashes = 1, .set = {"nodes=5"}}));
+}
+
+TEST(Scenario, BadInputHasAClearError) {
+  ExpectFailure("nodes", [] { const TestCluster cluster({.nodes = 99}); });
+  ExpectFailure("whole servers",
+                [] { const TestCluster cluster({.set = {"drive=server"}}); });
+  ExpectFailure("there is no node 7", [] { TestCluster().Elect(7); });
+  ExpectFailure("cannot happen", [] { TestCluster().Restart(1); });
+  ExpectFailure("not active", [] { TestCluster().Release({}); });
+  ExpectFailure("another `drive`",
+                [] { TestCluster().Hold(1, NodeWork::kFsync); });
+  ExpectFailure("unknown verb", [] { TestCluster().Try("dance"); });
+  ExpectFailure("needs a condition",
+                [] { TestCluster().Always("x", nullptr); });
+}
+
+class Journal final : public raft::StateMachine {
+ public:
+  raft::Result<std::string> Apply(const raft::Entry& entry) override {
+    return text_ += entry.data.view();
+  }
+  raft::Result<std::string> Changed(
+      const raft::Entry& /*entry*/,
+      const raft::MembershipChange& /*change*/) override {
+    return "";
+  }
+  std::string Query(std::string_view /*query*/) override { return text_; }
+  Picture TakePicture() override {
+    return [text = text_]() -> raft::Result<std::string> { return text; };
+  }
+  raft::Result<void> Restore(const raft::Snapshot& snapshot) override {
+    text_ = snapshot.data.view();
+    return {};
+  }
+
+ private:
+  std::string text_;
+};
+
+Workload Journaling(std::vector<UserProperty> properties = {}) {
+  return {.make = [] { return std::make_unique<Journal>(); },
+          .command = [](Draw&) { return "."; },
+          .query = [](Draw&) { return "?"; },
+          .properties = std::move(properties)};
+}
+
+TEST(Workload, AScenariosOwnCommandsStayInItsTraces) {
+  const Workload workload =
+      Journaling({Always("b is last", [](const auto& all) {
+        return !all[0].query("").contains("b.");
+      })});
+  TestCluster cluster({.workload = workload});
+  cluster.Elect(1);
+  EXPECT_EQ(cluster.Write(1), ".");
+  EXPECT_EQ(cluster.Write(2, "\"\n\377b"), ".\"\n\377b");
+  EXPECT_EQ(cluster.Read(3), cluster.Status(1).machine->Query(""));
+  const SimulationResult found = cluster.Fuzz();
+  EXPECT_EQ(ReplayTrace(workload, found.trace_path).invariant, "user_property");
+  EXPECT_TRUE(ReplayTrace(Journaling(), found.trace_path));
+}
+
+TEST(Workload, SimulateReportsAFailureBeforeItMinimizes) {
+  testing::internal::CaptureStderr();
+  const SimulationResult found =
+      Simulate(Journaling({Always("one leader", std::not_fn(HasTwoLeaders))}));
+  const std::string text = testing::internal::GetCapturedStderr();
+  EXPECT_LT(text.find("does not hold\n  full trace: "),
+            text.find("Minimizing"));
+  std::string full = found.trace_path;
+  EXPECT_TRUE(std::filesystem::exists(full.erase(full.rfind(".min"), 4)));
+}
+
+// The same condition is counted with and without being a goal.
+TEST(Workload, TheGuidedSearchSteersTowardsASometimes) {
+  const auto count = [](bool is_goal) {
+    uint64_t held = 0;
+    const Condition two_nodes = [&](const auto& all) {
+      held += all.size() == 2 ? 1 : 0;
+      return all.size() == 2 && is_goal;
+    };
+    EXPECT_TRUE(Simulate(Journaling({Sometimes("two nodes", two_nodes)}),
+                         {.runs = 200, .steps = 50}));
+    return held;
+  };
+  EXPECT_GT(count(true), 2 * count(false));
+}
+
+}  // namespace
+}  // namespace harness
