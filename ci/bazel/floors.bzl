@@ -128,7 +128,7 @@ SEALED = {
 # source of the same name count as one file.
 MUTUAL = {
     "harness/backends/subject/subject_backend": ["doer", "node_memo"],
-    "harness/view/frames": ["deferred_work", "flights", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
+    "harness/view/frames": ["cause", "deferred_work", "flights", "folding", "shown_calls", "shown_entries", "shown_node", "stall", "subject_words"],
     "harness/view/words": ["subject_words"],
     "harness/world/replica": ["replica_effects"],
     "invariants/linearizability/model": ["model_tables"],

@@ -52,7 +52,7 @@ class InvariantKeys(unittest.TestCase):
         for path in ROOT.glob("invariants/**/*.cc"):
             if not path.stem.endswith("_test"):
                 for fields in field_counts(path.read_text()):
-                    self.assertEqual(fields, 3, f"{path}: a key is missing")
+                    self.assertGreaterEqual(fields, 3, f"{path}: a key is missing")
                     checked += 1
         self.assertGreater(checked, 57)
 

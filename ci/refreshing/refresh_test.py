@@ -37,6 +37,7 @@ esac""",
     "bazel-bin/harness/run/rewrite_golden": 'echo core >"$BUILD_WORKSPACE_DIRECTORY/corpus/golden.txt"',
     "bazel-bin/harness/node_sim/print_golden": "echo node",
     "bazel-bin/invariants/print_manual": "echo page",
+    "bazel-bin/harness/scenario/tests/scenarios_test": "",
 }
 
 
@@ -116,7 +117,7 @@ class RefreshTest(unittest.TestCase):
         self.assertIn(f"{MODEL}: 7 -> ", output)
 
     def test_a_stale_trace_is_found_again_on_its_mutant_or_named(self):
-        self.edit(TRACE, r"\n  term: ", r"\g<0>90")
+        self.edit(TRACE, " term: ", r"\g<0>90")
         self.edit(TRACE, r"\A", "# A comment.\n")
         self.edit(TRACE, "milestones {[^}]*}\n", "")
         self.write("corpus/traces/no_mutant.textproto", self.read(TRACE))

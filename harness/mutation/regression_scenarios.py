@@ -23,6 +23,8 @@ def problems_by_test(bugs: Sequence[PlantedBug]) -> dict[str, str]:
     tests = {test: bug for bug in bugs for test in FIGURE_8.get(bug.name, [])}
     tests |= {f"Regression.{name}": bug for bug in bugs
               if (name := bug.name.title().replace("_", "")) in listed}
+    if not tests:
+        return {}
     mutants, problems = MutantPrograms(tests.values(), LABEL), {}
     for test, bug in tests.items():
         problems[test] = mutants.broken.get(bug.name, "")

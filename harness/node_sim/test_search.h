@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "harness/node_sim/simulation.h"
+#include "harness/node_sim/simulation_options.h"
 #include "harness/run/run.h"
 
 namespace harness {

@@ -105,7 +105,7 @@ TEST(NodeExplanation, QueuedInputIsNotAnEffectOfTheNextTimeout) {
   run.DeliverOldest(1, 2);
   run.Do({.verb = Verb::kTimeout, .node = 2});
   const Frames frames = run.Show();
-  const std::string delivery = std::to_string(frames.steps.size() - 2);
+  const std::string delivery = std::to_string(frames.steps.back().number - 1);
   EXPECT_EQ(StoryOf(frames).back(),
             "Node 2 ticks. The loop of node 2 handles this and the input "
             "queued since step " +

@@ -63,18 +63,20 @@ TEST(Regression, NodeTriesOnlyTwoSuccessors) {
   cluster.ExpectRecovery({.hung_disk = {1}});
 }
 
-TEST(Regression, NodeDoublesItsHoldInABurst) {
-  harness::TestCluster cluster({.set = {"drive=node", "check_quorum=all"}});
-  // Node 2 gets the longest log, and then reaches nobody.
-  cluster.Hold({.type = kApp});
-  cluster.Elect(2);
-  cluster.Hold({});
-  // Nodes 1 and 2 campaign in the same terms, and node 1 will be heard first.
-  while (cluster.Status(1).term < 12) cluster.Timeout(1);
-  while (cluster.Status(2).term < 12) cluster.Timeout(2);
-  cluster.Crash(1);
-  // The delayed requests arrive at once. Node 3 must not wait long for node 2.
-  cluster.ExpectRecovery({.down = {2}});
+TEST(Regression, NodeJoinsASentRead) {
+  harness::TestCluster cluster({.set = {"drive=node"}});
+  cluster.Elect(1);
+  // The leader confirms a read of node 3, but its response is delayed.
+  const auto confirmation = cluster.Hold({.to = 3, .type = kReadIndexResp});
+  cluster.StartRead(3, "x");
+  // Meanwhile, a write completes without node 3.
+  const auto appends = cluster.Hold({.to = 3, .type = kApp});
+  const auto value = cluster.Write(1, "x");
+  // The old confirmation must not serve a read that begins after that write.
+  const auto read = cluster.StartRead(3, "x");
+  cluster.Release(confirmation);
+  cluster.Release(appends);
+  EXPECT_EQ(cluster.Await(read), value);
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ class ExplanationTest(SubjectCase):
             command = fake({**ASKS, **rules})
             trace = self.script(*actions, nodes=2)
             story = self.view(command, trace, "--story", "--reply-timeout=2s")
-            self.assertTrue(story.splitlines()[-2].endswith(ending), story)
+            self.assertTrue(f"{ending}\nViolation of" in story, story)
 
     def test_held_effects_belong_to_the_fsync_that_releases_them(self):
         vote = {**events(*DURABLE, REPLY), **status(vote=1)}

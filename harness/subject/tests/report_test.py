@@ -43,9 +43,9 @@ class ChangedSubjectTest(SubjectCase):
         self.assertEqual(code, 3)
         for part in (
             "2 actions, no violation",
-            "no_panic does not occur in these actions",
-            "after action 1 of 2. That is expected if the subject",
-            "search again with `run`",
+            "no_panic is gone",
+            "at action 1. That is expected if the code",
+            "The bug may remain with other actions or seeds",
         ):
             self.assertIn(part, text)
         self.assertEqual(self.replayed({}, "--ignore-fingerprints")[0], 0)

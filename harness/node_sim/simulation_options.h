@@ -1,0 +1,71 @@
+// The options and the result of Simulate and ReplayTrace (simulation.h).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace harness {
+
+struct SimulationOptions {
+  uint64_t seed = 1;  // Of the first run. Later runs take the following seeds.
+  uint64_t runs = 200;
+  uint64_t steps = 2000;  // Actions per run, before the liveness phase.
+  // `name=value`, as for `raftproof run --set`. Each run draws the others.
+  std::vector<std::string> set = {};
+  // A time limit for minimizing a failing run. 0: a fixed number of replays.
+  double minimize_seconds = 0;
+  // The CPU time after which one action counts as an endless loop. Absent: 10
+  // seconds, or more for long runs and under sanitizers.
+  std::optional<double> watchdog_seconds = std::nullopt;
+  // The directory for a failing trace. Empty: $TEST_UNDECLARED_OUTPUTS_DIR if
+  // that is set, and otherwise `out`.
+  std::string out = {};
+  // Most runs after the first few dozen vary the settings of an earlier run
+  // that reached a rare coverage goal.
+  bool guided = true;
+  // If set, every run varies this recipe. See SimulationResult::vary.
+  std::string vary = {};
+};
+
+struct ReplayOptions {
+  // Makes a stale trace an error. See SimulationResult::stale_actions.
+  bool fail_if_stale = false;
+};
+
+struct SimulationResult {
+  uint64_t runs = 0;
+  uint64_t actions = 0;
+  uint64_t undecided = 0;  // Histories that the model's check gave up on.
+  // Why the simulation could not run, such as an invalid option.
+  std::string error = {};
+
+  // The first violation. All are empty or 0 without one.
+  std::string invariant = {};
+  std::string evidence = {};
+  uint64_t seed = 0;
+  uint64_t trace_actions = 0;    // The length of the minimized trace.
+  std::string trace_path = {};   // Empty if the trace could not be written.
+  std::string explanation = {};  // Of each action of that trace.
+
+  // The coverage goals that applied to some run and that no run reached.
+  std::vector<std::string> not_reached = {};
+
+  // The recipe that the failing run varied, or empty. The options `seed` and
+  // `vary` with these values repeat that run.
+  std::string vary = {};
+
+  // Of a replay without a violation: how many actions did not apply, beyond
+  // those that the trace accepts. Such a trace may pass although its bug
+  // remains.
+  uint64_t stale_actions = 0;
+  // For each Sometimes, the number of actions after which it held.
+  std::map<std::string, uint64_t> sometimes = {};
+
+  // True if the simulation ran and found no violation.
+  explicit operator bool() const { return error.empty() && invariant.empty(); }
+};
+
+}  // namespace harness
