@@ -35,6 +35,13 @@ class SnapshotSource {
   virtual Result<std::string_view> Next() = 0;
 };
 
+// A hash of a state. Members compare values only within one scheme, so give a
+// new number to each new way of computing it.
+struct StateDigest {
+  uint64_t scheme = 0;
+  uint64_t value = 0;
+};
+
 // Equal entries in equal order must give equal states and equal answers, on
 // every machine. All is called from one thread, the node's apply thread, except
 // where it says otherwise; it may take its time, and may call the node, but for
@@ -113,6 +120,13 @@ class StateMachine {
   // Makes the state and its index survive a power cut. The node calls it before
   // it compacts the log, if there is a DurableIndex. An error stops the node.
   virtual Result<void> FlushState() { return {}; }
+
+  // Optional: members compare their digests, and report a difference. Called
+  // after every entry and snapshot, so keep a running value, such as the sum of
+  // the hashes of all records. It must not depend on how the state was reached.
+  virtual std::optional<StateDigest> CurrentStateDigest() {
+    return std::nullopt;
+  }
 };
 
 }  // namespace raft

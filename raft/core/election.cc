@@ -144,6 +144,10 @@ bool Raft::BreaksPromise(const Message& message) const {
 }
 
 void Raft::AnswerVote(const Message& message) {
+  if (!IsAboveFloor(message.log_term)) {
+    Emit(ResponseTo(message.type), message.from).reject = true;
+    return;
+  }
   LearnCommit(message);
   // A vote may be repeated, or given while nobody is known to lead. A pre-vote
   // for a future term binds nobody.

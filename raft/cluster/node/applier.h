@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/digest_history.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/types.h"
 
@@ -35,6 +36,7 @@ struct ApplySignals {
   std::atomic<Index> applied = 0;
   std::atomic<uint64_t> queries = 0;  // That have returned.
   std::atomic<bool> stopped = false;  // No further entry is to be applied.
+  DigestHistory digests;
 };
 
 // Single-threaded: it belongs to the apply thread.

@@ -224,6 +224,26 @@ void DiskLog::CheckSpace() {
   SetSpace(low);
 }
 
+// With the interval of the checks, a change is durable within a second.
+void DiskLog::SyncPosition() {
+  constexpr std::chrono::milliseconds kInterval{700};
+  const durable::DiskWriter& writer = appender_.writer();
+  const auto now = executor_.Now();
+  if (append_failure_ || writer.failure() || writer.log().failure() ||
+      now < next_position_sync_)
+    return;
+  next_position_sync_ = now + kInterval;
+  if (const Result<void> synced = appender_.SyncPosition(); !synced)
+    ReportFailure(synced.error());
+  lacks_position_ = writer.log().lacks_position();
+}
+
+std::string_view DiskLog::store_problem() const {
+  return lacks_position_ ? "the disk has no room for the file 'synced', so a "
+                           "loss of the log's end would go unnoticed"
+                         : "";
+}
+
 // The disk does not show the writes that the appender still holds.
 void DiskLog::SetSpace(bool low) {
   low_on_space_ = low;
@@ -295,6 +315,7 @@ void DiskLog::Turn(Index applied, bool outdated) {
     append_.Post([this] {
       space_check_posted_ = false;
       CheckSpace();
+      SyncPosition();
     });
   }
   if (!outdated) {

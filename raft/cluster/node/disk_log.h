@@ -74,6 +74,7 @@ class DiskLog : public LogStore {
   SnapshotStore* StreamSnapshots() override;
   bool low_on_space() const override { return low_on_space_; }
   LogRoom room() const override { return room_.room(); }
+  std::string_view store_problem() const override;
   bool keeps_identity() const override { return true; }
   std::optional<std::string> identity() const override { return identity_; }
   Result<void> SaveIdentity(std::string bytes) override;
@@ -106,6 +107,8 @@ class DiskLog : public LogStore {
   // In the append thread: refills the reserve and sets `low_on_space_`.
   void CheckSpace();
   void SetSpace(bool low);
+  // In the append thread.
+  void SyncPosition();
   // In the loop: forgets the entries that were kept before the snapshot.
   void DropKeptLog();
   void Record(durable::DiskRecord record, bool may_drop_kept_log);
@@ -127,6 +130,8 @@ class DiskLog : public LogStore {
   Worker* loop_ = nullptr;
   Written written_;
   std::atomic<bool> low_on_space_ = false;
+  std::atomic<bool> lacks_position_ = appender_.writer().log().lacks_position();
+  std::chrono::nanoseconds next_position_sync_{0};  // The append thread's.
   RoomMeter room_;
   uint64_t added_bytes_ = 0;  // The append thread's total of `room_`.
   std::atomic<bool> space_check_posted_ = false;

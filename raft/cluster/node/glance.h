@@ -37,6 +37,15 @@ struct Problems {
   bool snapshot_loop = false;  // A peer needs one snapshot after another.
   // As leader, it cannot replicate its entries, or lately could not.
   bool stalled_replication = false;
+  bool refilling = false;  // It was repaired, and has not caught up yet.
+};
+
+// Evidence that members have different data. The counts are since the start.
+struct Divergence {
+  std::vector<NodeId> peers =
+      {};  // Whose last digest differed from this node's.
+  uint64_t digests_compared = 0;
+  uint64_t impossible_messages = 0;
 };
 
 // What anybody may know of a node at any time; a little behind.
@@ -62,6 +71,7 @@ struct Glance {
   // On a leader: the peers whose disks are slow or full, or lately were.
   std::vector<NodeId> sick_peers = {};
   Problems problems = {};
+  Divergence divergence = {};
 };
 
 }  // namespace raft

@@ -19,7 +19,7 @@ std::string IdentityPath(std::string_view snapshot_directory);
 // If there is no log yet, it creates an empty file first, so that a crash
 // cannot make a new log look like one of release 0.3.0; `created` is then set.
 // kBadState if the file holds ids but the log is gone, or if a recovery
-// (recovery.h) is unfinished.
+// (recovery.h) is unfinished. An unfinished repair is finished.
 Result<std::optional<std::string>> OpenIdentityFile(
     durable::FileSystem& files, const durable::DiskOptions& options,
     bool& created);

@@ -70,6 +70,9 @@ class IdentityKeeper : public IdentityGate {
 
   // Replaces the lease promise that the identity file holds.
   void SetPromise(const LeasePromise& promise);
+  Term term_bound() const;
+  // Returns the identity file, which the caller must save.
+  std::string SetTermBound(Term bound);
   // True while this member is unused, and a member on its list reports a
   // restored or forced cluster. An election would start an empty cluster beside
   // the one that has the data.

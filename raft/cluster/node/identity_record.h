@@ -41,6 +41,8 @@ struct RefusedChanges {
                          const RefusedChanges&) = default;
 };
 
+enum class RepairPhase : uint8_t { kNone, kMovingFiles, kCreatingLog };
+
 // The contents of a member's identity file. PeerIdentity explains the ids.
 struct IdentityRecord {
   std::optional<uint64_t> cluster = {};  // None: the transport's own.
@@ -52,6 +54,9 @@ struct IdentityRecord {
   bool recovered = false;
   LeasePromise promise = {};  // The longest that a peer may still rely on.
   std::optional<RefusedChanges> state_on_disk = {};  // None: it is in memory.
+  Term term_bound = 0;  // No stored term is higher. 0: not known.
+  Term term_floor = 0;  // The bound at the last repair: see Config::term_floor.
+  RepairPhase repair = RepairPhase::kNone;
   friend bool operator==(const IdentityRecord&,
                          const IdentityRecord&) = default;
 };
@@ -63,6 +68,10 @@ Result<IdentityRecord> DecodeIdentityRecord(std::string_view bytes);
 // Returns the record for a copy of the log of `source`. It names the cluster
 // but no member, and gets a directory id at its first start.
 IdentityRecord IdentityOfCopy(const IdentityRecord& source);
+
+// The subdirectory of the snapshot directory with the files that the repair
+// with this floor has set aside.
+std::string SetAsideName(Term floor);
 
 // True if `data` has the prefix that is reserved for the library's entries.
 bool IsLibraryEntry(std::string_view data);

@@ -10,6 +10,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/worker.h"
@@ -77,6 +78,8 @@ class LogStore {
   virtual bool low_on_space() const { return false; }
   // A wrapper forwards this call.
   virtual LogRoom room() const { return {}; }
+  // A line for Glance::complaint, or empty. A wrapper forwards this call.
+  virtual std::string_view store_problem() const { return {}; }
 
   // True if the store keeps what SaveIdentity is given. A member without that
   // has no directory id, and its peers cannot tell when it was wiped. A state

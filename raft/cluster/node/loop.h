@@ -23,6 +23,7 @@
 #include "raft/cluster/node/loop/apply_pipeline.h"
 #include "raft/cluster/node/loop/campaign_timer.h"
 #include "raft/cluster/node/loop/disk_health.h"
+#include "raft/cluster/node/loop/divergence_watch.h"
 #include "raft/cluster/node/loop/forwarding.h"
 #include "raft/cluster/node/loop/leader_watch.h"
 #include "raft/cluster/node/loop/leadership_transfers.h"
@@ -30,6 +31,7 @@
 #include "raft/cluster/node/loop/read_queue.h"
 #include "raft/cluster/node/loop/replication_watch.h"
 #include "raft/cluster/node/loop/snapshot_schedule.h"
+#include "raft/cluster/node/loop/term_bound.h"
 #include "raft/cluster/node/loop/vote_filter.h"
 #include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
@@ -188,6 +190,8 @@ class Loop : private Effects {
   CampaignTimer campaign_timer_{driver_.node()};
   VoteFilter vote_filter_{driver_.node().core()};
   LeaderWatch leader_watch_{context_};
+  TermBound term_bound_{context_, identity_};
+  DivergenceWatch divergence_{context_, transport_, apply_.digests()};
   LeadershipTransfers transfers_{context_};
 
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.

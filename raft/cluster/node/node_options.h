@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -152,6 +153,11 @@ struct NodeOptions {
   // and with kNone when it loses the leader or stops. It must not wait. Another
   // node may already lead, so this does not replace Read.
   std::function<void(NodeId leader, Term term)> on_leader_change = nullptr;
+
+  // RepairMember (recovery.h) needs a stored bound on the member's term. A term
+  // above the bound raises it to that term plus this step. None: a directory
+  // without a bound gets none, and releases before 0.6.0 can still open it.
+  std::optional<Term> term_bound_step = 64;
 };
 
 }  // namespace raft

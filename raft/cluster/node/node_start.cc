@@ -10,7 +10,9 @@
 #include "raft/cluster/node/durable_state.h"
 #include "raft/cluster/node/identity_record.h"
 #include "raft/cluster/node/loop/lease_promise.h"
+#include "raft/cluster/node/loop/term_bound.h"
 #include "raft/cluster/node/node.h"
+#include "raft/durable/file_system/paths.h"
 
 namespace raft {
 namespace {
@@ -24,7 +26,8 @@ Result<Driver> MakeDriver(NodeOptions& options, const Storage& log) {
   options.config.applied = (*snapshot)->index;
   Result<RawNode> node = RawNode::Create(options.config, log);
   if (!node) return std::unexpected(std::move(node.error()));
-  if (!options.founders.empty() && log.LastIndex() == 0) {
+  if (!options.founders.empty() && log.LastIndex() == 0 &&
+      options.config.term_floor == 0) {
     const Result<void> founded = node->Bootstrap(options.founders);
     if (!founded) return std::unexpected(founded.error());
   }
@@ -65,6 +68,7 @@ Result<StartIdentity> LoadIdentity(NodeOptions& options, const LogStore& log) {
   const uint64_t earlier = TicksCovering(record->promise, options.tick);
   Config& config = options.config;
   config.earlier_promise = std::max(config.earlier_promise, earlier);
+  config.term_floor = std::max(config.term_floor, record->term_floor);
   const bool promises_more = own.ticks >= earlier && own != record->promise;
   if (promises_more) record->promise = own;
   if (own.ticks == 0 &&
@@ -74,6 +78,26 @@ Result<StartIdentity> LoadIdentity(NodeOptions& options, const LogStore& log) {
   }
   const bool must_save = promises_more || record->directory == directory;
   return StartIdentity{*std::move(record), must_save};
+}
+
+// A release without bounds may have raised the term. A full disk postpones only
+// the first bound.
+Result<void> SaveWithTermBound(const NodeOptions& options, Term term,
+                               StartIdentity& identity, LogStore& log) {
+  Term& bound = identity.record.term_bound;
+  const bool is_first = bound == 0;
+  if (is_first ? WantsTermBound(options, log) : term > bound) {
+    bound = TermBoundFor(term, options);
+  } else if (!identity.must_save) {
+    return {};
+  }
+  const Result<void> saved =
+      log.SaveIdentity(EncodeIdentityRecord(identity.record));
+  if (saved || identity.must_save || !is_first ||
+      !durable::IsOutOfSpace(saved.error()))
+    return saved;
+  bound = 0;
+  return {};
 }
 
 }  // namespace
@@ -102,11 +126,9 @@ Result<std::unique_ptr<Node>> Node::Start(NodeOptions options,
   if (options.watcher != nullptr) options.watcher->Began(view);
   Result<Driver> driver = MakeDriver(options, view);
   if (!driver) return std::unexpected(std::move(driver.error()));
-  if (identity->must_save) {
-    const Result<void> saved =
-        log->SaveIdentity(EncodeIdentityRecord(identity->record));
-    if (!saved) return std::unexpected(saved.error());
-  }
+  const Result<void> saved =
+      SaveWithTermBound(options, driver->node().core().term(), *identity, *log);
+  if (!saved) return std::unexpected(saved.error());
   std::unique_ptr<Node> node(new Node(
       std::move(options), std::move(log), transport, machine,
       std::move(*driver), std::move(identity->record), *std::move(durable)));

@@ -70,6 +70,25 @@ Result<LoadedState> ForceNewClusterFrom(durable::FileSystem& files,
                                         const NewCluster& cluster,
                                         StateMachine& machine);
 
+struct Repair {
+  std::string damage = {};  // Why the member could not start.
+  std::string set_aside =
+      {};  // The directory with its old files. Empty: no damage.
+};
+
+// Moves the log and the snapshots of a damaged member aside, and gives it an
+// empty log. The member then starts under its `id`, and a leader refills it.
+// Until then it helps to elect only a member that has an entry from after the
+// repair. A state on disk must be set aside too, or Node::Start refuses it.
+//
+// Call it on an operator's decision, not at every start: damage on all members
+// would empty them all. `random` is a fresh random number. kBadState, without a
+// change, if a repair would be unsafe or could not finish (docs/operations.md).
+// After a crash, DiskLog::Open finishes the repair.
+Result<Repair> RepairMember(durable::FileSystem& files,
+                            const durable::DiskOptions& disk, NodeId id,
+                            uint64_t random);
+
 // True if `disk` has a log that is not part of an unfinished restore.
 Result<bool> HasMemberLog(durable::FileSystem& files,
                           const durable::DiskOptions& disk);

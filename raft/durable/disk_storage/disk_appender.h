@@ -47,6 +47,7 @@ class DiskAppender {
   DiskAnswer Record(const DiskRecord& record);
   // Finish, and then DiskWriter::DropOlderSnapshots.
   DiskAnswer DropOlderSnapshots();
+  Result<void> SyncPosition() { return writer_.SyncPosition(); }
   // Finish, and stops in order.
   Result<void> Close();
   // Closes the files and writes nothing more.

@@ -78,6 +78,8 @@ class DiskStorage : public Storage {
   // if the log is damaged, another one's, or does not reach back to any
   // snapshot that can be read; then nothing is touched.
   static Result<OpenedDisk> Open(FileSystem& files, const DiskOptions& options);
+  // Returns the error with which Open would refuse the files. Changes nothing.
+  static Result<void> Verify(FileSystem& files, const DiskOptions& options);
   // A copy of `other` for `files`, a copy of the file system of `other`.
   DiskStorage(const DiskStorage& other, FileSystem& files);
   DiskStorage(DiskStorage&&) = default;

@@ -145,6 +145,50 @@ Result<void> Beginning::Tidy(const Contents& contents) {
   return {};
 }
 
+// Opens the log from its oldest snapshot on. After damage, each snapshot gets
+// an attempt without the segments before it. `if_accepted` can end an attempt
+// before it changes anything.
+Result<wal::OpenedLog> OpenNeededSegments(FileSystem& files,
+                                          const DiskOptions& options,
+                                          const Result<void>& if_accepted,
+                                          std::optional<Beginning>& beginning) {
+  const Result<SnapshotNames> names =
+      ListSnapshots(files, options.snapshot_directory);
+  if (!names) return std::unexpected(names.error());
+  const Result<wal::Directory> directory =
+      wal::ReadDirectory(files, options.log_directory);
+  if (!directory) return std::unexpected(directory.error());
+  wal::LogOptions log_options = options.log;
+  log_options.entry_bytes =
+      std::min(log_options.entry_bytes, options.cache_bytes);
+  const auto open = [&](Index oldest) {
+    beginning.emplace(files, options, *names);
+    return wal::Log::Open(files, options.log_directory, log_options, oldest,
+                          [&](const Contents& contents) {
+                            const Result<void> accepted =
+                                beginning->Accept(contents);
+                            return accepted ? if_accepted : accepted;
+                          });
+  };
+  Result<wal::OpenedLog> whole =
+      open(wal::OldestReached(directory->segments, names->snapshots));
+  if (whole || whole.error().code != ErrorCode::kBadBytes) return whole;
+  log_options.drops_obsolete_segments = true;
+  for (auto end = names->snapshots.rbegin(); end != names->snapshots.rend();
+       ++end) {
+    if (wal::FirstKept(directory->segments, end->index) == 0) continue;
+    Result<wal::OpenedLog> rest = open(end->index);
+    if (rest) {
+      rest->warnings.push_back(
+          fmt::format("{}; the snapshot at index {} makes that segment "
+                      "obsolete, so it was removed. Check this disk",
+                      whole.error().Text(), end->index));
+    }
+    if (rest || rest.error().code != ErrorCode::kBadBytes) return rest;
+  }
+  return whole;
+}
+
 DiskWriterOptions WriterOptionsOf(const DiskOptions& options) {
   return {.snapshot_directory = options.snapshot_directory,
           .snapshots_kept = options.snapshots_kept};
@@ -192,25 +236,24 @@ Result<DiskStorage> DiskStorage::Create(FileSystem& files,
   return DiskStorage(files, options, std::move(view), std::move(writer));
 }
 
+Result<void> DiskStorage::Verify(FileSystem& files,
+                                 const DiskOptions& options) {
+  std::optional<Beginning> beginning;
+  const Error error =
+      OpenNeededSegments(files, options, Fail(ErrorCode::kStopped), beginning)
+          .error();
+  if (error.code == ErrorCode::kStopped) return {};
+  return std::unexpected(error);
+}
+
 Result<OpenedDisk> DiskStorage::Open(FileSystem& files,
                                      const DiskOptions& options) {
   RAFT_CHECK(options.snapshots_kept > 0, "snapshots_kept must be positive");
-  Result<SnapshotNames> names =
-      ListSnapshots(files, options.snapshot_directory);
-  if (!names) return std::unexpected(names.error());
-  const Result<wal::Directory> directory =
-      wal::ReadDirectory(files, options.log_directory);
-  if (!directory) return std::unexpected(directory.error());
-  const Index oldest =
-      wal::OldestReached(directory->segments, names->snapshots);
-  Beginning beginning(files, options, std::move(*names));
-  wal::LogOptions log_options = options.log;
-  log_options.entry_bytes = std::min(log_options.entry_bytes,
-                                     options.cache_bytes);
-  Result<wal::OpenedLog> opened = wal::Log::Open(
-      files, options.log_directory, log_options, oldest,
-      [&](const Contents& contents) { return beginning.Accept(contents); });
+  std::optional<Beginning> chosen;
+  Result<wal::OpenedLog> opened =
+      OpenNeededSegments(files, options, {}, chosen);
   if (!opened) return std::unexpected(opened.error());
+  Beginning& beginning = *chosen;
   const Contents& contents = opened->contents;
   const Result<void> tidied = beginning.Tidy(contents);
   if (!tidied) {

@@ -94,6 +94,10 @@ Result<void> DiskWriter::Sync() {
   });
 }
 
+Result<void> DiskWriter::SyncPosition() {
+  return Guarded([&] { return log_.SyncPosition(); });
+}
+
 Result<void> DiskWriter::WriteAll(std::span<const DiskWrite> writes) {
   for (const DiskWrite& write : writes) {
     const Result<void> written = Write(write);

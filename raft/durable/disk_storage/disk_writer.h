@@ -49,6 +49,8 @@ class DiskWriter {
   Result<void> Write(const DiskWrite& write);
   // Makes all that was written durable.
   Result<void> Sync();
+  // As Log::SyncPosition.
+  Result<void> SyncPosition();
   // Writes all of them, and syncs once if one of them waits: then all are
   // durable.
   Result<void> WriteAll(std::span<const DiskWrite> writes);

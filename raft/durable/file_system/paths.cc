@@ -1,8 +1,10 @@
 #include "raft/durable/file_system/paths.h"
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <new>
+#include <system_error>
 #include <utility>
 
 #include "raft/base/check.h"
@@ -148,6 +150,13 @@ Result<void> ReplaceFile(FileSystem& files, std::string_view path,
       [&] { return files.SyncDirectory(ParentOf(path)); });
   if (!replaced) files.Discard(temporary);
   return replaced;
+}
+
+bool IsOutOfSpace(const Error& error) {
+  const auto is = [&](int code) {
+    return error.detail.ends_with(std::generic_category().message(code));
+  };
+  return (is(ENOSPC) || is(EDQUOT)) && !error.detail.starts_with("cannot sync");
 }
 
 }  // namespace raft::durable

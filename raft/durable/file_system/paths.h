@@ -57,4 +57,7 @@ Result<void> ReplaceFile(FileSystem& files, std::string_view path,
                          const Pieces& pieces,
                          uint64_t write_bytes = kUsualWriteBytes);
 
+// True if `error` reports a full disk or quota, and is not a failed sync.
+bool IsOutOfSpace(const Error& error);
+
 }  // namespace raft::durable

@@ -1,8 +1,5 @@
 #include "raft/durable/reserve/reserve_file_system.h"
 
-#include <cerrno>
-#include <system_error>
-
 namespace raft::durable {
 namespace {
 
@@ -10,13 +7,6 @@ namespace {
 constexpr uint64_t kExtraBytes = 64 << 10;
 
 }  // namespace
-
-bool IsOutOfSpace(const Error& error) {
-  const auto is = [&](int code) {
-    return error.detail.ends_with(std::generic_category().message(code));
-  };
-  return (is(ENOSPC) || is(EDQUOT)) && !error.detail.starts_with("cannot sync");
-}
 
 // Another program may take the released space first, so this loops. It ends
 // because each round shrinks the reserve.

@@ -14,12 +14,10 @@
 
 #include "raft/base/error.h"
 #include "raft/durable/file_system/file_system.h"
+#include "raft/durable/file_system/paths.h"
 #include "raft/durable/reserve/disk_reserve.h"
 
 namespace raft::durable {
-
-// True if `error` reports a full disk or quota, and is not a failed sync.
-bool IsOutOfSpace(const Error& error);
 
 // When a call fails for lack of space, frees reserved space and repeats the
 // call. A sync is never repeated, because a failed sync may have dropped data.

@@ -23,6 +23,9 @@ struct ContentsLimits {
   uint64_t entry_bytes = kUnlimited;
   // Of where they stand: see EntryPlaces.
   uint64_t place_bytes = kPlaceBytes;
+  // For ReadLog, as in LogOptions.
+  bool detects_lost_tail = true;
+  bool drops_obsolete_segments = false;
 };
 
 // Handed the records of a log in their order. An entry cuts what stands at and

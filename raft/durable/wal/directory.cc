@@ -9,6 +9,7 @@
 
 #include "raft/base/check.h"
 #include "raft/durable/file_system/paths.h"
+#include "raft/durable/wal/synced_file.h"
 #include "raft/durable/wal/tail_file.h"
 
 namespace raft::wal {
@@ -72,7 +73,7 @@ Result<Directory> ReadDirectory(durable::FileSystem& files,
       has_tail = true;
     } else if (IsLeftOver(name)) {
       directory.left_overs.push_back(name);
-    } else if (!IsBroken(name) && !IsIgnored(name)) {
+    } else if (!IsBroken(name) && !IsIgnored(name) && name != kSyncedFile) {
       directory.others.push_back(name);
     }
   }

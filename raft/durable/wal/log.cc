@@ -145,7 +145,21 @@ Result<void> Log::SyncAll() {
   if (!synced) return synced;
   state_.writer.Synced(end);
   state_.dirty = false;
-  return {};
+  return state_.synced.Write(*files_, SyncedPlace());
+}
+
+Place Log::SyncedPlace() const {
+  return {.number = state_.marked_with.value_or(0),
+          .sequence = state_.writer.sequence(),
+          .offset = state_.writer.synced_to()};
+}
+
+Result<void> Log::SyncPosition() {
+  return Guarded([&] {
+    return lacks_position()
+               ? state_.synced.Open(*files_, state_.directory, SyncedPlace())
+               : state_.synced.Sync(*files_);
+  });
 }
 
 Result<void> Log::Sync() {
@@ -249,6 +263,7 @@ Result<void> Log::Close() {
     return durable::InOrder([&] { return WriteOut(bytes); },
                             [&] { return SyncAll(); });
   });
+  if (closed) closed = SyncPosition();
   Abandon();
   return closed;
 }
@@ -256,6 +271,7 @@ Result<void> Log::Close() {
 void Log::Abandon() {
   for (const FileHandle file : state_.handles) files_->Close(file);
   state_.handles.clear();
+  state_.synced.Close(*files_);
   if (!state_.failure) {
     state_.failure = Error{ErrorCode::kStopped, "the log is closed"};
   }

@@ -19,6 +19,7 @@
 #include "raft/durable/wal/read_log.h"
 #include "raft/durable/wal/segment_name.h"
 #include "raft/durable/wal/segment_writer.h"
+#include "raft/durable/wal/synced_file.h"
 #include "raft/types.h"
 
 namespace raft::wal {
@@ -85,6 +86,13 @@ class Log {
   Result<void> AppendSnapshot(const SnapshotRecord& snapshot);
   // Makes all that was written durable.
   Result<void> Sync();
+  // Makes the file `synced` durable, or creates it if the disk had no room
+  // before. After a power cut, only the loss of earlier records is detected.
+  Result<void> SyncPosition();
+  // True while the disk has no room for that file.
+  bool lacks_position() const {
+    return state_.options.detects_lost_tail && !state_.synced.is_open();
+  }
   // Removes the segments that are of no use for the snapshot at `oldest` and
   // newer ones; it and its record must be durable.
   Result<void> Compact(Index oldest);
@@ -125,6 +133,7 @@ class Log {
     // Those that are kept, by sequence, and locked handles of the last ones.
     std::vector<SegmentName> segments;
     std::vector<durable::FileHandle> handles;
+    SyncedFile synced;
     bool dirty = false;
     std::optional<Error> failure;
     friend bool operator==(const State&, const State&) = default;
@@ -148,6 +157,7 @@ class Log {
   // Writes what the writer has appended to `bytes`, and empties it.
   Result<void> WriteOut(std::string& bytes);
   Result<void> SyncAll();
+  Place SyncedPlace() const;
   Result<void> Cut();
   void CloseOldestSegment();
   // Runs `change` unless there was a failure, and remembers one.

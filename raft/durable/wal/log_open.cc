@@ -215,7 +215,8 @@ Result<Log> Log::Create(FileSystem& files, std::string_view directory,
     }
     return AlreadyExists(directory);
   };
-  const Result<void> born = bear();
+  const Result<void> born =
+      durable::InOrder(bear, [&] { return log.SyncPosition(); });
   if (born) return log;
   log.Abandon();
   // Or a disk that is full gets a little fuller with each start.
@@ -239,9 +240,11 @@ Result<LogReading> Log::LockAndRead(Index oldest) {
   const Result<Directory> directory =
       ReadDirectory(*files_, state_.directory);
   if (!directory) return std::unexpected(directory.error());
-  const Result<SegmentRange> range =
+  Result<SegmentRange> range =
       ChooseSegments(*directory, oldest, state_.directory);
   if (!range) return std::unexpected(range.error());
+  if (state_.options.drops_obsolete_segments)
+    range->begin = FirstKept(directory->segments, oldest);
   RAFT_CHECK(
       range->begin < range->end && range->end == directory->segments.size(),
       "invalid range of {} segments: [{}, {})", directory->segments.size(),
@@ -260,10 +263,12 @@ Result<LogReading> Log::LockAndRead(Index oldest) {
     const Result<void> locked = files_->Lock(*file);
     if (!locked) return std::unexpected(locked.error());
   }
-  Result<LogReading> reading =
-      ReadLog(*files_, state_.directory, oldest,
-              {.entry_bytes = state_.options.entry_bytes,
-               .place_bytes = state_.options.place_bytes});
+  Result<LogReading> reading = ReadLog(
+      *files_, state_.directory, oldest,
+      {.entry_bytes = state_.options.entry_bytes,
+       .place_bytes = state_.options.place_bytes,
+       .detects_lost_tail = state_.options.detects_lost_tail,
+       .drops_obsolete_segments = state_.options.drops_obsolete_segments});
   if (reading && reading->directory.segments != directory->segments) {
     return Fail(
         ErrorCode::kIo,
@@ -367,6 +372,7 @@ Result<OpenedLog> Log::Open(FileSystem& files, std::string_view directory,
   if (!reading) recovered = std::unexpected(reading.error());
   if (recovered && accept) recovered = accept(reading->contents);
   if (recovered) recovered = log.Recover(*reading);
+  if (recovered) recovered = log.SyncPosition();
   if (!recovered) {
     log.Abandon();
     return std::unexpected(recovered.error());

@@ -35,6 +35,12 @@ struct LogOptions {
   uint64_t open_segments_max = 64;
   // Whether Open saves a copy of a torn tail before it cuts the tail off.
   bool copy_torn_tail = true;
+  // Whether the file `synced` is checked and written. Without it, a log that
+  // has lost its end opens as if it were torn.
+  bool detects_lost_tail = true;
+  // Whether Open removes, unread, the segments that its `oldest` snapshot does
+  // not need. DiskStorage sets it when one of them is damaged.
+  bool drops_obsolete_segments = false;
   friend bool operator==(const LogOptions&, const LogOptions&) = default;
 };
 

@@ -13,6 +13,7 @@
 #include "raft/durable/wal/damaged_entry.h"
 #include "raft/durable/wal/late_snapshot.h"
 #include "raft/durable/wal/segment_reader.h"
+#include "raft/durable/wal/synced_file.h"
 #include "raft/durable/wal/tail_file.h"
 #include "raft/durable/wal/torn_tail.h"
 
@@ -245,14 +246,34 @@ void LogReader::Miss(const std::string& what) {
                      .commit = CommitFrom(0)};
 }
 
+// Empty unless the log ends before a place that was synced.
+std::string LostTail(const std::optional<Place>& synced,
+                     const LogReading& reading) {
+  const uint64_t sequence = reading.directory.segments.back().sequence;
+  if (!synced || synced->number != reading.number.value_or(0) ||
+      std::pair(sequence, reading.end) >=
+          std::pair(synced->sequence, synced->offset))
+    return "";
+  return fmt::format(
+      "synced records are lost: the log ends at offset {} of segment {}, but "
+      "was synced up to offset {} of segment {}",
+      reading.end, sequence, synced->offset, synced->sequence);
+}
+
 // Sets `reading`, also to what was read before something was wrong.
 Result<void> ReadSegments(durable::FileSystem& files, std::string_view path,
                           Index oldest, const ContentsLimits& limits,
                           LogReading& reading) {
+  // A running member extends its log before it updates this file.
+  const Result<std::optional<Place>> synced =
+      limits.detects_lost_tail ? ReadSynced(files, path) : std::nullopt;
+  if (!synced) return std::unexpected(synced.error());
   Result<Directory> directory = ReadDirectory(files, path);
   if (!directory) return std::unexpected(directory.error());
   reading.directory = std::move(*directory);
   reading.range = FindSegments(reading.directory, oldest);
+  if (limits.drops_obsolete_segments)
+    reading.range.begin = FirstKept(reading.directory.segments, oldest);
   const SegmentRange& range = reading.range;
   const SegmentName& first = reading.directory.segments[range.begin];
   reading.contents = Contents(std::max<Index>(first.index, 1), limits);
@@ -275,7 +296,8 @@ Result<void> ReadSegments(durable::FileSystem& files, std::string_view path,
                 fmt::format("{} is damaged: {}", durable::Join(path, kTailFile),
                             reading.damage->why));
   }
-  const std::string wrong = reading.contents.Judge();
+  std::string wrong = LostTail(*synced, reading);
+  if (wrong.empty()) wrong = reading.contents.Judge();
   if (wrong.empty()) return {};
   reading.damage = {.file = FileName(reading.directory.segments.back()),
                     .offset = reading.end,

@@ -1,5 +1,6 @@
 #include "raft/cluster/http/peer/application_calls.h"
 
+#include "raft/cluster/http/peer/checksums.h"
 #include "raft/cluster/http/peer/identity.h"
 #include "raft/cluster/http/peer/peer_checks.h"
 
@@ -21,6 +22,7 @@ Request ApplicationRequest(const PeerOptions& options, NodeId peer,
   request.headers.Set("Content-Type", "application/octet-stream");
   request.headers.Set("X-Raft-To", IdText(peer));
   request.body = body;
+  if (options.checksums) AddChecksum(body, "", request.headers);
   return request;
 }
 
@@ -34,6 +36,9 @@ std::optional<Response> ApplicationCalls::Refuse(const Request& request) {
 }
 
 void ApplicationCalls::Handle(Request&& request, Answer answer) {
+  if (auto sound = VerifyChecksum(options_, request.headers, request.body);
+      !sound)
+    return answer.Send(NotNow(sound.error().Text()));
   if (handler_ == nullptr) {
     return answer.Send(NotNow("the called member takes no calls"));
   }

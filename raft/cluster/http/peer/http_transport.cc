@@ -1,5 +1,6 @@
 #include "raft/cluster/http/peer/http_transport.h"
 
+#include <atomic>
 #include <functional>
 #include <map>
 #include <mutex>
@@ -24,6 +25,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
         server_options_(std::move(server)),
         members_(options_.outbox) {
     server_options_.origin_policy.check_origin = true;
+    options_.on_checksum_mismatch = [this] { ++checksum_mismatches; };
   }
 
   Result<void> Start(Receiver& receiver) {
@@ -171,6 +173,8 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
                  });
   }
 
+  std::atomic<uint64_t> checksum_mismatches = 0;
+
   Loop& loop() { return loop_; }
   const Members& members() const { return members_; }
 
@@ -264,7 +268,7 @@ class HttpTransport::State : public std::enable_shared_from_this<State> {
     const auto peer = peers_.find(wish.from);
     // Just removed, or not met yet: it dials again.
     if (peer == peers_.end()) return;
-    peer->second->Attach(wish.kind, std::move(answer));
+    peer->second->Attach(wish.kind, std::move(answer), wish.checked);
   }
 
   Loop& loop_;
@@ -310,6 +314,10 @@ std::optional<uint64_t> HttpTransport::CarryIdentity(IdentityGate& gate) {
 TransportLimits HttpTransport::limits() const { return state_->limits(); }
 std::optional<uint64_t> HttpTransport::BulkBytesFrom(NodeId id) const {
   return state_->members().BulkBytesFrom(id);
+}
+
+uint64_t HttpTransport::checksum_mismatches() const {
+  return state_->checksum_mismatches;
 }
 
 uint16_t HttpTransport::port() const { return state_->port(); }

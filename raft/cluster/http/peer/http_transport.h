@@ -50,6 +50,8 @@ class HttpTransport : public PeerTransport {
 
   // Where it listens. REQUIRES: it has started.
   uint16_t port() const;
+  // How many damaged messages and streams it has refused.
+  uint64_t checksum_mismatches() const;
   // How it stands with each member but this one. Waits for the loop.
   std::vector<PeerStatus> Status();
 

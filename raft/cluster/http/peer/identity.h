@@ -44,6 +44,7 @@ Request StreamRequest(const Identity& own, NodeId peer, StreamKind kind);
 struct StreamWish {
   StreamKind kind = StreamKind::kMessages;
   NodeId from = kNone;  // Who wants to hear.
+  bool checked = false;  // In checked blocks.
 };
 std::optional<StreamWish> StreamWishOf(const Request& request);
 

@@ -76,10 +76,11 @@ void Peer::Wake() {
   snapshot_posts_.Wake();
 }
 
-void Peer::Attach(StreamKind kind, std::unique_ptr<OpenAnswer> answer) {
+void Peer::Attach(StreamKind kind, std::unique_ptr<OpenAnswer> answer,
+                  bool checked) {
   NoteActivity();
   (kind == StreamKind::kAppends ? appends_ : messages_)
-      .Attach(std::move(answer));
+      .Attach(std::move(answer), checked);
 }
 
 PeerStatus Peer::Status() const {

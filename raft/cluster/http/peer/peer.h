@@ -56,7 +56,8 @@ class Peer {
   // The peer has sent something other than a message.
   void NoteActivity() { silent_for_ = {}; }
   // The peer hears a stream of ours; the one of that kind before is closed.
-  void Attach(StreamKind kind, std::unique_ptr<OpenAnswer> answer);
+  void Attach(StreamKind kind, std::unique_ptr<OpenAnswer> answer,
+              bool checked = false);
   PeerStatus Status() const;
 
  private:

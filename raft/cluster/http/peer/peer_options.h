@@ -42,6 +42,10 @@ struct PeerOptions {
   Logger* logger = nullptr;  // Written to on the loop's thread. Null: none.
   // Set by HttpTransport::CarryIdentity. Its cluster id replaces that of `own`.
   IdentityGate* gate = nullptr;
+  // Whether messages carry checksums where the peer supports them.
+  bool checksums = true;
+  // Set by HttpTransport, which counts the calls.
+  std::function<void()> on_checksum_mismatch = [] {};
 };
 
 // All of it belongs to the loop's thread, and outlives the peers.

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/http/peer/checksums.h"
 #include "raft/cluster/http/peer/message_body.h"
 #include "raft/cluster/http/peer/peer_checks.h"
 #include "raft/wire/codec.h"
@@ -58,6 +59,12 @@ PeerIdentity SenderOrNobody(const PeerOptions& options,
   return SenderIdentity(options, request).value_or(PeerIdentity());
 }
 
+Result<Message> VerifiedMessage(const PeerOptions& options, Request& request) {
+  const auto sound = VerifyChecksum(options, request.headers, request.body);
+  if (!sound) return std::unexpected(sound.error());
+  return wire::TakeMessage(std::move(request.body));
+}
+
 // Go's dialer looks at the version before it looks at the status.
 void AddStreamHeaders(const PeerOptions& options, const Request& request,
                       Headers& headers) {
@@ -90,12 +97,12 @@ void PostedMessages::Handle(Request&& request, Answer answer) {
   const size_t bytes = request.body.size();
   const PeerIdentity sender = SenderOrNobody(options_, request);
   if (bytes < kLongBytes) {
-    return Take(sender, named, wire::TakeMessage(std::move(request.body)),
-                bytes, std::move(answer));
+    return Take(sender, named, VerifiedMessage(options_, request), bytes,
+                std::move(answer));
   }
-  decoding_.Post([this, sender, named, bytes, body = std::move(request.body),
+  decoding_.Post([this, sender, named, bytes, request = std::move(request),
                   answer = std::move(answer)]() mutable {
-    auto message = wire::TakeMessage(std::move(body));
+    auto message = VerifiedMessage(options_, request);
     loop_.Post([this, sender, named, bytes, message = std::move(message),
                 answer = std::move(answer)]() mutable {
       Take(sender, named, std::move(message), bytes, std::move(answer));
@@ -107,6 +114,7 @@ void PostedMessages::Take(const PeerIdentity& sender, const Named& named,
                           Result<Message> message, size_t bytes,
                           Answer answer) {
   Response response = Judge(sender, std::move(message), bytes);
+  if (response.status == 400) response.headers.Set("Connection", "close");
   if (named && response.status == 204) named_(named->first, named->second);
   AddOwnIdentity(options_, sender, response.headers);
   answer.Send(std::move(response));
@@ -141,10 +149,12 @@ std::optional<Response> WantedStreams::Refuse(const Request& request) {
 }
 
 void WantedStreams::Handle(Request&& request, Answer answer) {
-  const std::optional<StreamWish> wish = StreamWishOf(request);
+  std::optional<StreamWish> wish = StreamWishOf(request);
   RAFT_CHECK(wish.has_value(), "accepted the invalid stream path {}",
              request.target);
   Response head;
+  wish->checked = options_.checksums && HasCheckedBlocks(request.headers);
+  if (wish->checked) head.headers.Add(kBlocksHeader, "1");
   AddStreamHeaders(options_, request, head.headers);
   if (auto stream = answer.Begin(head)) attach_(*wish, std::move(stream));
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/http/peer/checksums.h"
 #include "raft/cluster/http/peer/message_body.h"
 #include "raft/cluster/http/peer/peer_checks.h"
 
@@ -41,6 +42,8 @@ void PostSender::Send(const Message& message) {
   sent_bytes_ += body.text.size() + body.more.size();
   Request request = IdentifiedPost(context_.options, peer_);
   request.body = body.text;
+  if (context_.options.checksums)
+    AddChecksum(body.text, body.more.view(), request.headers);
   client_->Call(std::move(request), std::move(body.more),
                 snapshot ? times.snapshot_answer : times.progress,
                 [this, snapshot](Result<Response> answer) {

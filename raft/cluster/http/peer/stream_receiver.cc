@@ -10,6 +10,7 @@
 #include "raft/cluster/http/append_stream.h"
 #include "raft/cluster/http/message_stream.h"
 #include "raft/cluster/http/net/socket.h"
+#include "raft/cluster/http/peer/checksums.h"
 #include "raft/cluster/http/peer/peer_checks.h"
 
 namespace raft::http {
@@ -29,10 +30,11 @@ StreamReceiver::StreamReceiver(PeerContext& context, NodeId peer,
 void StreamReceiver::Dial() {
   RAFT_CHECK(!hears_, "the {} stream from node {} is already connected",
              NameOf(kind_), IdText(peer_));
+  Request request = IdentifiedStream(context_.options, peer_, kind_);
+  if (context_.options.checksums) request.headers.Add(kBlocksHeader, "1");
   client_.Hear(
-      IdentifiedStream(context_.options, peer_, kind_),
-      [this](const Response& head) { return Look(head); }, Reader(),
-      [this](Result<Response> answer) { HasEnded(answer); });
+      std::move(request), [this](const Response& head) { return Look(head); },
+      Reader(), [this](Result<Response> answer) { HasEnded(answer); });
 }
 
 Result<void> StreamReceiver::Look(const Response& head) {
@@ -48,6 +50,8 @@ Result<void> StreamReceiver::Look(const Response& head) {
   if (!speaker || !IsStreamAnswer({.cluster = speaker->cluster}, head)) {
     return Fail(ErrorCode::kIo, "the peer is not a member of this cluster");
   }
+  blocks_.reset();
+  if (HasCheckedBlocks(head.headers)) blocks_.emplace();
   speaker_ = *speaker;
   hears_ = true;
   last_problem_.clear();
@@ -57,6 +61,20 @@ Result<void> StreamReceiver::Look(const Response& head) {
   return {};
 }
 
+template <typename Read>
+Result<void> StreamReceiver::Unwrap(std::string_view bytes, const Read& read) {
+  if (!blocks_) return read(bytes);
+  for (blocks_->Put(bytes);;) {
+    const Result<std::string_view> data = blocks_->Next();
+    if (!data) {
+      context_.options.on_checksum_mismatch();
+      return std::unexpected(data.error());
+    }
+    if (data->empty()) return {};
+    if (Result<void> taken = read(*data); !taken) return taken;
+  }
+}
+
 // A reader of a new stream: what the last one left undone is forgotten.
 Client::OnBytes StreamReceiver::Reader() {
   const uint64_t bytes_max = context_.options.frame_bytes_max;
@@ -64,10 +82,14 @@ Client::OnBytes StreamReceiver::Reader() {
     return [this, reader = std::move(reader)](std::string_view bytes) mutable {
       heard_bytes_ += bytes.size();
       Result<void> taken;
-      auto read = reader.Read(bytes, [&](Message&& message) {
-        if (taken) taken = Deliver(std::move(message));
+      auto read = Unwrap(bytes, [&](std::string_view data) {
+        return reader.Read(data, [&](Message&& message) {
+          if (taken) taken = Deliver(std::move(message));
+        });
       });
-      if (kind_ == StreamKind::kAppends && !reader.between_frames()) {
+      const bool in_block = blocks_ && !blocks_->between_blocks();
+      if (kind_ == StreamKind::kAppends &&
+          (in_block || !reader.between_frames())) {
         context_.on_bulk(peer_, bytes.size());
       }
       return read ? taken : read;

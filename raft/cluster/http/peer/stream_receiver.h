@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "raft/base/error.h"
+#include "raft/cluster/http/checked_blocks.h"
 #include "raft/cluster/http/net/address.h"
 #include "raft/cluster/http/net/loop.h"
 #include "raft/cluster/http/peer/identity.h"
@@ -32,6 +34,9 @@ class StreamReceiver {
   void Dial();
   Result<void> Look(const Response& head);
   Client::OnBytes Reader();
+  // Calls `read` with the bytes that are verified.
+  template <typename Read>
+  Result<void> Unwrap(std::string_view bytes, const Read& read);
   Result<void> Deliver(Message&& message);
   void HasEnded(const Result<Response>& answer);
 
@@ -41,6 +46,7 @@ class StreamReceiver {
   Client client_;
   Timer redial_;
   bool hears_ = false;
+  std::optional<CheckedBlockReader> blocks_;  // If the stream has them.
   PeerIdentity speaker_;      // As it was when the stream began.
   uint64_t heard_bytes_ = 0;  // On all streams.
   std::string rejection_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/http/checked_blocks.h"
 #include "raft/cluster/http/message_stream.h"
 
 namespace raft::http {
@@ -23,7 +24,8 @@ StreamSender::StreamSender(PeerContext& context, StreamKind kind,
       lost_(std::move(lost)),
       heartbeat_(context.loop) {}
 
-void StreamSender::Attach(std::unique_ptr<OpenAnswer> answer) {
+void StreamSender::Attach(std::unique_ptr<OpenAnswer> answer, bool checked) {
+  checked_ = checked;
   RAFT_CHECK(answer != nullptr, "attached a null {} stream", NameOf(kind_));
   const bool replaces = answer_ != nullptr;
   answer_ = std::move(answer);
@@ -69,6 +71,7 @@ void StreamSender::Write(std::string bytes) {
              NameOf(kind_),
              writing_ ? "has a write in progress" : "is not connected");
   writing_ = true;
+  if (checked_) bytes = InCheckedBlocks(bytes);
   sent_bytes_ += bytes.size();
   heartbeat_.Cancel();
   answer_->Write(std::move(bytes), [this, current = std::weak_ptr(answer_)](

@@ -27,7 +27,7 @@ class StreamSender {
                std::function<void()> lost);
 
   // From now on the peer hears `answer`; the stream it had is closed.
-  void Attach(std::unique_ptr<OpenAnswer> answer);
+  void Attach(std::unique_ptr<OpenAnswer> answer, bool checked = false);
   // Closes the stream, if there is one, and calls `lost`.
   void Detach();
   bool attached() const { return answer_ != nullptr; }
@@ -47,6 +47,7 @@ class StreamSender {
   std::shared_ptr<OpenAnswer> answer_;  // Null: nobody hears.
   AppendStreamWriter appends_;          // Of this answer.
   Timer heartbeat_;
+  bool checked_ = false;  // It is written in checked blocks.
   bool writing_ = false;
   uint64_t sent_bytes_ = 0;  // On all streams.
 };

@@ -34,17 +34,20 @@ std::string_view AdviceOnRecovery(const PeerIdentity& own,
   if (IsRecovered(own)) {
     return HasData(peer)
                ? "This member has the restored or forced data, so keep its "
-                 "directory. The peer has other data: stop it, and replace it"
+                 "directory. The peer has other data: stop it, keep its "
+                 "directory too, and replace it"
                : "This member has the restored or forced data, so keep its "
-                 "directory. The peer is empty: delete its directory, and "
+                 "directory. The peer is empty: move its directory aside, and "
                  "restore the same backup there or add it as a new member";
   }
   return HasData(own)
              ? "The peer has the restored or forced data, so keep its "
-               "directory. This member has other data: stop it, and replace it"
+               "directory. This member has other data: stop it, keep its "
+               "directory too, and replace it"
              : "The peer has the restored or forced data, so keep its "
-               "directory. This member is empty and starts no election: delete "
-               "its directory, and restore the same backup here or add it as a "
+               "directory. This member is empty and starts no election: move "
+               "its directory aside, and restore the same backup here or add "
+               "it as a "
                "new member";
 }
 
@@ -62,7 +65,8 @@ std::string ClusterMismatch(const PeerIdentity& own, const PeerIdentity& peer) {
   std::string cause;
   std::string_view advice =
       "Either a peer address is wrong, or a new member was started as an "
-      "initial member; such a member must join with an empty data directory";
+      "initial member; such a member must join from a new data directory. Keep "
+      "its old one, which may hold writes";
   if (!own.joining && !peer.joining && peer.cluster != own.cluster) {
     cause = fmt::format(
         "it belongs to another cluster (its cluster id is {:#x}, this member's "

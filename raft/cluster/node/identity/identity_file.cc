@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "raft/cluster/node/identity/set_aside.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 
@@ -72,6 +73,12 @@ Result<std::optional<std::string>> OpenIdentityFile(
   }
   Result<std::string> bytes = durable::ReadFile(files, path);
   if (!bytes) return std::unexpected(std::move(bytes.error()));
+  if (auto record = DecodeIdentityRecord(*bytes);
+      record && record->repair != RepairPhase::kNone) {
+    const Result<void> repaired = FinishRepair(files, options, *bytes, *record);
+    if (!repaired) return std::unexpected(repaired.error());
+    return EncodeIdentityRecord(*record);
+  }
   if (!*has_log && bytes->empty()) {
     // A killed process may have created the file without an fsync.
     const Result<void> synced = files.SyncDirectory(options.snapshot_directory);

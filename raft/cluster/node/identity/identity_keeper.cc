@@ -81,7 +81,7 @@ Result<void> IdentityKeeper::Enable(uint64_t cluster, bool is_explicit) {
 
 void IdentityKeeper::SetUnused(bool unused) {
   const std::lock_guard lock(mutex_);
-  unused_ = unused;
+  unused_ = unused && record_.term_floor == 0;
 }
 
 uint64_t IdentityKeeper::ClusterId() const {
@@ -334,8 +334,9 @@ void IdentityKeeper::StopLocked(const std::string& evidence) {
   record_.stop_reason = fmt::format(
       "member {0} has lost entries or votes and must not run: {1}. If its own "
       "data directory still exists, start it there. Otherwise remove member "
-      "{0}, add a member with a new id, and let it join with an empty data "
-      "directory",
+      "{0}, add a member with a new id, and let it join from a new directory. "
+      "Keep this one until the members are compared, because it may have the "
+      "only copy of some writes",
       self_, evidence);
   unsaved_ = true;
 }
@@ -359,6 +360,17 @@ std::optional<std::string> IdentityKeeper::TakeUnsaved() {
 void IdentityKeeper::SetPromise(const LeasePromise& promise) {
   const std::lock_guard lock(mutex_);
   unsaved_ |= std::exchange(record_.promise, promise) != promise;
+}
+
+Term IdentityKeeper::term_bound() const {
+  const std::lock_guard lock(mutex_);
+  return record_.term_bound;
+}
+
+std::string IdentityKeeper::SetTermBound(Term bound) {
+  const std::lock_guard lock(mutex_);
+  record_.term_bound = bound;
+  return EncodeIdentityRecord(record_);
 }
 
 bool IdentityKeeper::DefersToRecovery() const {

@@ -53,6 +53,11 @@ IdentityRecord ParseLines(std::string_view text) {
       words >> refused.since;
       for (Index index = 0; words >> index;) refused.indexes.insert(index);
     }
+    if (unsigned phase = 0; key == "terms-1" && words >> record.term_bound >>
+                                                    record.term_floor >>
+                                                    phase) {
+      record.repair = static_cast<RepairPhase>(phase % 3);
+    }
     if (key == "founders") words >> record.founders;
     if (key == "directory") words >> record.directory;
     if (key == "stopped") std::getline(words >> std::ws, record.stop_reason);
@@ -88,6 +93,11 @@ std::string EncodeIdentityRecord(const IdentityRecord& record) {
     }
     text += '\n';
   }
+  if (record.term_bound != 0) {
+    text +=
+        fmt::format("terms-1 {:x} {:x} {:x}\n", record.term_bound,
+                    record.term_floor, static_cast<unsigned>(record.repair));
+  }
   if (!record.stop_reason.empty()) {
     text += fmt::format("stopped {}\n", record.stop_reason);
   }
@@ -106,6 +116,10 @@ IdentityRecord IdentityOfCopy(const IdentityRecord& source) {
           .registry = {.history = source.registry.history},
           .recovered = source.recovered,
           .state_on_disk = source.state_on_disk};
+}
+
+std::string SetAsideName(Term floor) {
+  return fmt::format("damaged-{}", floor);
 }
 
 bool IsLibraryEntry(std::string_view data) {

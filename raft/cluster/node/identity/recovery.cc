@@ -234,6 +234,18 @@ Result<void> UsingReserve(FileSystem& files, const DiskOptions& disk,
   return files.Remove(reserve) ? save() : saved;
 }
 
+Result<void> RemoveSyncedFile(FileSystem& files, const std::string& log) {
+  const std::string path = durable::Join(log, wal::kSyncedFile);
+  const Result<PathKind> kind = files.Kind(path);
+  if (!kind) return std::unexpected(kind.error());
+  return InOrder(
+      [&] {
+        return *kind == PathKind::kNothing ? Result<void>()
+                                           : files.Remove(path);
+      },
+      [&] { return files.SyncDirectory(log); });
+}
+
 struct Survivor {
   DiskStorage storage;  // Open, and so locked.
   LoadedState state;
@@ -249,10 +261,28 @@ Result<Survivor> LoadSurvivor(FileSystem& files, DiskOptions disk,
   const auto no_data =
       Fail(ErrorCode::kBadState,
            fmt::format("{} has no data for a new cluster", disk.log_directory));
+  const auto identity = ReadIdentityRecord(files, disk.snapshot_directory);
+  if (!identity) return std::unexpected(identity.error());
+  const auto not_refilled =
+      Fail(ErrorCode::kBadState,
+           fmt::format(
+               "this member is not refilled since its repair. Its old files "
+               "are in {}, from which 'raftproof wal cut' makes a usable copy",
+               durable::Join(disk.snapshot_directory,
+                             SetAsideName(identity->term_floor))));
+  if (identity->repair != RepairPhase::kNone) return not_refilled;
   if (!*has_log) return no_data;
   disk.snapshot_chunk_bytes = durable::kUsualWriteBytes;
+  // Disks that ignore fsync may have left no member with a whole log.
+  disk.log.detects_lost_tail = false;
   auto opened = durable::StartDisk(files, WithLogNumber(disk, cluster.random));
   if (!opened) return std::unexpected(opened.error());
+  const Term last_term =
+      opened->storage.TermAt(opened->storage.LastIndex()).value_or(0);
+  if (identity->term_floor != 0 && last_term <= identity->term_floor) {
+    opened->storage.Abandon();
+    return not_refilled;
+  }
   Result<LoadedState> state =
       ReplayLog(files, opened->storage, disk.snapshot_directory,
                 cluster.members.front().id, machine);
@@ -323,6 +353,7 @@ Result<LoadedState> ForceNewCluster(FileSystem& files,
           return SaveNewIdentity(files, cluster, cluster.random,
                                  old->state_on_disk);
         },
+        [&] { return RemoveSyncedFile(files, cluster.disk.log_directory); },
         [&] { return RecordAndClose(log, head); });
   };
   // A disk without room for the snapshot stays unmarked.

@@ -32,6 +32,9 @@ void Applier::Advance(EntryId place, const ConfState& members) {
   members_ = members;
   if (signals_ == nullptr) return;
   signals_->applied.store(place.index, std::memory_order_relaxed);
+  if (place.index < state_index_) return;  // A state on disk is further on.
+  if (const auto digest = machine_->CurrentStateDigest())
+    signals_->digests.Add(place.index, *digest);
 }
 
 Result<std::vector<std::string>> Applier::Apply(const Batch& batch,

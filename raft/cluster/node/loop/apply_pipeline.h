@@ -56,6 +56,7 @@ class ApplyPipeline {
   bool restoring() const { return restoring_ > 0; }
   // True while the apply thread has a membership change.
   bool changing() const { return last_change_ > loop_.driver.applied(); }
+  const DigestHistory& digests() const { return signals_.digests; }
   ApplyQueue& queue() { return queue_; }
   // Only the apply thread uses it.
   Applier& applier() { return applier_; }

@@ -158,6 +158,7 @@ void Loop::Tick(uint64_t missed) {
   reads_.Tick();
   transfers_.Tick();
   snapshots_.Tick();
+  divergence_.Tick();
 }
 
 // Once the promises of earlier runs have expired, a restart need not keep them.
@@ -231,6 +232,7 @@ bool Loop::WouldPileUp(const Message& message) const {
 }
 
 bool Loop::TakeTransferMessage(const Message& message) {
+  if (divergence_.Take(message)) return true;
   if (const std::optional<SnapshotChunk> chunk = ChunkIn(message)) {
     receiver_.OnChunk(*chunk, message.context);
     return true;
@@ -251,12 +253,15 @@ void Loop::TakeHeartbeatResponse(Message& response) {
 }
 
 Result<void> Loop::Step(Message&& message) {
+  const NodeId from = message.from;
   campaign_timer_.CountDiscardedTicks();
   Result<void> stepped = driver_.node().Step(std::move(message));
   campaign_timer_.CountDiscardedTicks();
   if (!stepped && options_.watcher != nullptr) {
     options_.watcher->Rejected(stepped.error());
   }
+  if (!stepped && stepped.error().code == ErrorCode::kImpossible)
+    divergence_.OnImpossible(from, stepped.error());
   return stepped;
 }
 
@@ -335,13 +340,18 @@ void Loop::Publish() {
     AddProblem(glance.complaint, health_.Problem());
     const std::string stall = replication_.Problem();
     AddProblem(glance.complaint, stall);
+    AddProblem(glance.complaint, std::string(log_.store_problem()));
+    AddProblem(glance.complaint, term_bound_.Problem());
+    AddProblem(glance.complaint, divergence_.Problem());
+    glance.divergence = divergence_.status();
     glance.load = Load(0);
     glance.sick_peers = health_.SickPeers();
     const bool sick_disk = health_.HasSickDisk();
     glance.problems = {.sick_disk = sick_disk,
                        .stalled_apply = !sick_disk && health_.IsApplyStalled(),
                        .snapshot_loop = snapshots_.reports_loop(),
-                       .stalled_replication = !stall.empty()};
+                       .stalled_replication = !stall.empty(),
+                       .refilling = term_bound_.refilling()};
   }
   RAFT_CHECK(glance.applied <= glance.commit,
              "node {:x} applied index {} beyond commit index {}", core().id(),

@@ -140,6 +140,8 @@ void Loop::Read(std::string question, uint64_t ticks, Reply reply) {
 
 void Loop::ReadLocally(std::string question, uint64_t ticks, Reply reply) {
   if (ended_) return;
+  if (term_bound_.refilling())
+    return reply.Fail(Reason::kBusy, term_bound_.Problem());
   reads_.AddLocal({Open(ticks, std::move(reply)), std::move(question)});
 }
 
@@ -160,6 +162,8 @@ void Loop::Transfer(NodeId to, uint64_t ticks, Reply reply) {
 void Loop::Capture(std::shared_ptr<PictureAt> state, uint64_t ticks,
                    Reply reply) {
   if (ended_) return;
+  if (term_bound_.refilling())
+    return reply.Fail(Reason::kBusy, term_bound_.Problem());
   reads_.AddCapture(Open(ticks, std::move(reply)), std::move(state));
 }
 

@@ -14,6 +14,12 @@ Result<void> Loop::Write(const SnapshotPtr& snapshot,
                          const HardState* hard_state, bool waits) {
   RAFT_CHECK(begun_ && !ended_, "node {:x} wrote {} entries {}", core().id(),
              entries.size(), ended_ ? "after it stopped" : "before it started");
+  if (hard_state != nullptr) {
+    if (Result<void> covered = term_bound_.Cover(hard_state->term); !covered) {
+      write_failure_ = covered.error();
+      return covered;
+    }
+  }
   if (options_.watcher != nullptr) {
     options_.watcher->Wrote(snapshot, entries, hard_state);
   }

@@ -31,11 +31,13 @@ bool Loop::ShowsLostData(const Message& message) {
   }
   // Either side may be the foreign one, so this stop is not stored.
   Halt({ErrorCode::kBadState,
-        fmt::format("committed entry {} differs from that of leader {}. Either "
-                    "a leader of another cluster has this member's address, or "
-                    "this data directory belongs to another cluster; a new "
-                    "member must join with an empty one",
-                    message.index, message.from)});
+        fmt::format(
+            "committed entry {} differs from that of leader {}. Either "
+            "a leader of another cluster has this member's address, or "
+            "this data directory belongs to another cluster, or other members "
+            "have lost data. Keep this directory, because it may have the only "
+            "copy of some writes, and compare the logs with 'raftproof wal'",
+            message.index, message.from)});
   return true;
 }
 

@@ -40,6 +40,12 @@ class IndexedListMachine final : public ListMachine {
     return on_disk ? std::optional(index_) : std::nullopt;
   }
 
+  std::optional<StateDigest> CurrentStateDigest() override {
+    if (!digest_scheme) return std::nullopt;
+    return StateDigest{*digest_scheme, std::hash<std::string>()(Query(""))};
+  }
+
+  std::optional<uint64_t> digest_scheme;
   bool on_disk = false;
   int restores = 0;
 

@@ -72,7 +72,12 @@ CheckJson HashOf(KvClientOptions options, const CheckJson& member,
     const JsonResponse hash =
         GetJson(options, fmt::format("/-/hash?index={}", index));
     if (hash.error.empty() && hash.body.at("id") == id) {
+      const JsonResponse status = GetJson(options, "/-/status");
+      const CheckJson none = CheckJson::array();
       return {{"id", id},
+              {"differs_from", status.error.empty()
+                                   ? status.body.value("differs_from", none)
+                                   : none},
               {"keys", hash.body.at("keys").get<uint64_t>()},
               {"hash", hash.body.at("hash").get<std::string>()}};
     }
@@ -135,15 +140,17 @@ raft::Result<CheckJson> CompareOnce(const KvClientOptions& options) {
   CheckJson hashes = CheckJson::array();
   std::set<std::string> distinct;
   bool complete = !pending.empty();
+  bool reported = false;
   for (auto& one : pending) {
     hashes.push_back(one.get());
     complete = complete && hashes.back().contains("hash");
     if (hashes.back().contains("hash")) {
       distinct.insert(hashes.back().value("hash", ""));
+      reported = reported || !hashes.back().at("differs_from").empty();
     }
   }
   CheckJson others = OtherClusters(options, members.body);
-  const bool differs = distinct.size() > 1 || !others.empty();
+  const bool differs = reported || distinct.size() > 1 || !others.empty();
   const char* const equal_or_unknown = complete ? "equal" : "unknown";
   return CheckJson{{"result", differs ? "different" : equal_or_unknown},
                    {"index", members.index},
@@ -172,6 +179,9 @@ void PrintCheck(const CheckJson& report) {
     if (member.contains("hash")) {
       fmt::print("member {}: {} keys, hash {}\n", id,
                  member.value("keys", uint64_t{0}), member.value("hash", ""));
+      for (const uint64_t peer : member.at("differs_from"))
+        fmt::print("member {} reports that it differs from member {}\n", id,
+                   peer);
     } else {
       fmt::print("member {}: not checked: {}\n", id, member.value("error", ""));
     }

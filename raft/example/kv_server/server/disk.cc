@@ -14,6 +14,7 @@
 
 #include "raft/base/histogram.h"
 #include "raft/cluster/node/disk_log.h"
+#include "raft/cluster/node/recovery.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
@@ -45,12 +46,13 @@ class Timed : public Files {
   }
 
  private:
-  // Returns null for the identity and the reserve.
+  // Returns null for the identity, the reserve and `synced`.
   raft::Histogram* HistogramOf(std::string_view path) const {
     const std::string_view name = path.substr(path.rfind('/') + 1);
     if (name.contains(".snap")) return &counters_.snapshot_syncs;
     const bool is_log = !raft::durable::ParentOf(path).ends_with("snap") &&
-                        name != raft::durable::kReserveFile;
+                        name != raft::durable::kReserveFile &&
+                        name != raft::wal::kSyncedFile;
     return is_log ? &counters_.syncs : nullptr;
   }
 
@@ -132,7 +134,29 @@ raft::Result<std::unique_ptr<raft::LogStore>> OpenLog(
   }
   const auto files = ChooseFiles(flags, own, parent, counters);
   if (!files) return std::unexpected(files.error());
+  if (flags.repair) {
+    const auto repair = raft::RepairMember(*(*files)(), options, flags.id,
+                                           raft::ThreadExecutor().Random());
+    if (!repair)
+      return raft::Fail(repair.error().code,
+                        fmt::format("--repair: {}", repair.error().Text()));
+    if (repair->set_aside.empty()) {
+      Log(&logger, raft::LogLevel::kWarn,
+          "--repair has found no damage; remove the flag");
+    } else {
+      Log(&logger, raft::LogLevel::kWarn,
+          "{}. The old files are in {}. Keep them until 'kv check' passes, and "
+          "remove --repair",
+          repair->damage, repair->set_aside);
+    }
+  }
   auto log = raft::DiskLog::Open(options, *files, founders);
+  if (!log && log.error().code == raft::ErrorCode::kBadBytes &&
+      !flags.compatible) {
+    log.error().detail +=
+        ". Keep the files. If they are this member's, one start with --repair "
+        "refills it from the others";
+  }
   if (!log) return std::unexpected(std::move(log.error()));
   for (const std::string& warning : (*log)->warnings()) {
     Log(&logger, raft::LogLevel::kWarn, "{}", warning);

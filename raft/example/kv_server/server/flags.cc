@@ -128,6 +128,10 @@ void AddOperationFlags(CLI::App& app, Flags& flags) {
                "it has; writes that only other members have are lost")
       ->excludes("--compat")
       ->excludes(restore);
+  app.add_flag("--repair", flags.repair,
+               "if the log or the snapshots are damaged, set them aside and "
+               "get the data from the other members; for one start only")
+      ->excludes("--compat", "--force-new-cluster", "--restore");
   app.add_option("--snapshot-chunk-bytes", flags.snapshot_chunk_bytes,
                  "send and load larger snapshots in chunks of this size (1024 "
                  "to 67108864)")

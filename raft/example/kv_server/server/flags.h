@@ -46,6 +46,7 @@ struct Flags {
   uint64_t quota_bytes = kNoQuota;
   std::string restore;  // The backup to create a cluster from; empty: none.
   bool force_new_cluster = false;
+  bool repair = false;
   uint64_t snapshot_chunk_bytes = 4 << 20;
   bool raftexample_member_routes = true;         // POST /ID and DELETE /ID.
   std::optional<raft::http::Address> advertise;  // For clients.

@@ -85,6 +85,7 @@ InstanceOptions InstanceOptionsOf(const Flags& flags, raft::Logger& logger,
                        .node = flags.id,
                        .address = flags.cluster.at(flags.id)};
   options.peers.tls = peer_tls;
+  options.peers.checksums = !flags.compatible;
   options.peers.logger = &logger;
   options.peer_listener = PeerListener(flags, peer_tls);
   options.client_listener = ClientListener(flags, client_tls);

@@ -23,6 +23,7 @@ std::string MemberAt(const Report& report, raft::NodeId id) {
 // Empty if a quorum is connected. A member that listens is not lost, and
 // forcing a new cluster beside it would split the cluster.
 std::string QuorumAdvice(const Report& report) {
+  if (report.node.problems.refilling) return report.node.complaint;
   const raft::IdList voters = report.status.configuration.voters.All();
   std::vector<std::string> missing;
   std::vector<std::string> causes;

@@ -65,7 +65,9 @@ std::string StatusJson(const Report& report) {
                      {"members", MembersJson(report)},
                      {"version", raft::kVersion},
                      {"keys", report.keys},
-                     {"bytes", report.pair_bytes}};
+                     {"bytes", report.pair_bytes},
+                     {"refilling", report.node.problems.refilling},
+                     {"differs_from", report.node.divergence.peers}};
   // The complaint may quote a path that is not UTF-8.
   return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }

@@ -41,6 +41,7 @@ struct Report {
   uint64_t keys = 0;
   uint64_t pair_bytes = 0;
   uint64_t quota_bytes = 0;  // 0: none.
+  uint64_t checksum_mismatches = 0;
 };
 
 std::string StatusJson(const Report& report);

@@ -262,7 +262,8 @@ raft::Result<Report> Service::GetReport() const {
                 .peers = transport_.Status(),
                 .memory_bytes = options_.memory_bytes ? options_.memory_bytes()
                                                       : ResidentBytes(),
-                .node = glance};
+                .node = glance,
+                .checksum_mismatches = transport_.checksum_mismatches()};
   AddStorageTo(report);
   return report;
 }

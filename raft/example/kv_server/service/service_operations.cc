@@ -90,7 +90,9 @@ void Service::Backup(const Call& call, const AnswerPtr& answer) {
                     answer->Send(RetryLater(std::string(state.error().Text())));
                   });
   };
-  if (call.level == Call::Level::kStale) return capture();
+  // A member that is being refilled refuses at once, and says why.
+  if (call.level == Call::Level::kStale || node_.GetGlance().problems.refilling)
+    return capture();
   raft::Done done = [answer, capture](raft::Answer&& came) {
     if (came.outcome == raft::Outcome::kApplied) return capture();
     answer->Send(FailureOf(came));

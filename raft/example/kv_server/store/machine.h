@@ -66,6 +66,9 @@ class Machine : public raft::StateMachine {
   raft::Result<void> RestoreFrom(const raft::Snapshot& head,
                                  raft::SnapshotSource& data) override;
   bool RestoresInPieces() const override { return true; }
+  std::optional<raft::StateDigest> CurrentStateDigest() override {
+    return raft::StateDigest{.scheme = 1, .value = summary_.Newest().hash};
+  }
 
   // For a new cluster: the members are those of MachineOptions::addresses, and
   // no id counts as removed.

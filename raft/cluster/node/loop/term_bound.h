@@ -1,0 +1,52 @@
+// TermBound: keeps the stored bound above every term that the member stores,
+// and knows whether a repaired member is refilled. See RepairMember in
+// recovery.h.
+#pragma once
+
+#include <algorithm>
+#include <string>
+
+#include "raft/cluster/node/identity_keeper.h"
+#include "raft/cluster/node/loop/loop_context.h"
+
+namespace raft {
+
+// True if a member without a bound should get one.
+inline bool WantsTermBound(const NodeOptions& options, const LogStore& log) {
+  return options.term_bound_step && log.keeps_identity() &&
+         options.identity != IdentityMode::kOff;
+}
+
+// The bound for a member that has reached `term`.
+inline Term TermBoundFor(Term term, const NodeOptions& options) {
+  return std::max<Term>(
+      term + std::min(options.term_bound_step.value_or(0), kUnlimited - term),
+      1);
+}
+
+// Belongs to the node's loop.
+class TermBound {
+ public:
+  // The references outlive it.
+  TermBound(const LoopContext& loop, IdentityKeeper& identity)
+      : loop_(loop),
+        identity_(identity),
+        bound_(identity.term_bound()),
+        is_missing_(bound_ == 0 && identity.Status().directory != 0 &&
+                    WantsTermBound(loop.options, loop.log)) {}
+
+  // Precedes each write of a hard state.
+  Result<void> Cover(Term term);
+  // True until a repaired member has applied an entry from after its repair.
+  bool refilling() const;
+  // A line for Glance::complaint, or empty.
+  std::string Problem() const;
+
+ private:
+  const LoopContext& loop_;
+  IdentityKeeper& identity_;
+  Term bound_;
+  bool is_missing_;  // The disk had no room for it at the start.
+};
+
+}  // namespace raft
