@@ -172,6 +172,16 @@ Mechanisms NeedsOf(Milestone goal) {
       return kPeers | kNode;
     case kClockWrapped:
       return kLateClock;
+    case kRepaired:
+    case kRefilled:
+      return kCrashes | kRepair;
+    case kRepairRefused:
+      return kCrashes | kDamage;
+    case kObsoleteDamageSurvived:
+      return kCrashes | kDamage | kSnapshots;
+    case kDigestsCompared:
+      return kPeers | kDigests;
+    case kBitFlippedInTransit:
     case kStreamEnded:
     case kSnapshotPostFailed:
     case kSilenceNoticed:

@@ -76,6 +76,10 @@ inline constexpr Mechanisms kLateClock = kOne << 45;
 // Whole servers only.
 inline constexpr Mechanisms kConnectionFaults = kOne << 46;
 inline constexpr Mechanisms kSteadyLoad = kOne << 47;
+// The threaded node only.
+inline constexpr Mechanisms kDamage = kOne << 48;
+inline constexpr Mechanisms kRepair = kOne << 49;
+inline constexpr Mechanisms kDigests = kOne << 50;
 
 }  // namespace has
 

@@ -265,6 +265,21 @@ constexpr auto kRows = std::to_array<Row>({
     {"heartbeats passed a long value",
      "A value crossed a link for more than an election timeout, and the leader "
      "stayed."},
+    {"damaged member repaired",
+     "A threaded node set its damaged files aside, and started with an empty "
+     "log."},
+    {"repaired member refilled",
+     "A repaired node received an entry from after its repair."},
+    {"repair refused",
+     "The library detected damage, and refused a repair that would be unsafe "
+     "or could not finish."},
+    {"obsolete damage survived",
+     "A threaded node started without a repair after damage to its oldest "
+     "segment."},
+    {"digests compared",
+     "A threaded node compared its state with a peer's at the same index."},
+    {"bit flipped in transit",
+     "A server received a stream or a post with a flipped bit."},
 });
 static_assert(kRows.size() == kMilestones);
 

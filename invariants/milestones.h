@@ -123,8 +123,14 @@ enum class Milestone : uint8_t {
   kSnapshotUnderLoad,
   kStalledLeaderYielded,
   kHeartbeatsPassedBulk,
+  kRepaired,
+  kRefilled,
+  kRepairRefused,
+  kObsoleteDamageSurvived,
+  kDigestsCompared,
+  kBitFlippedInTransit,
 };
-inline constexpr size_t kMilestones = 107;
+inline constexpr size_t kMilestones = 113;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

@@ -23,6 +23,11 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "start again. A member knows the directory ids that its applied log has "
      "published, and refuses a peer with another one.",
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
+    {"repaired_members_abstain",
+     "A repaired member starts in a term above all that it had stored. It "
+     "supports no candidate, itself included, whose log ends in an earlier "
+     "term.",
+     nullptr, 0, Topic::kDurability, Level::kBlackBox},
     {"foreign_peers_are_refused",
      "A node accepts no message from a member of another cluster.", nullptr, 0,
      Topic::kMembership, Level::kBlackBox},
@@ -58,7 +63,7 @@ std::span<const Invariant> NodeInvariants() { return kNodeInvariants; }
 
 std::string_view WhyNotForNode(std::string_view name) {
   if (name != "state_machines_agree") return {};
-  return "A StateMachine has no hash of its state. replicas_match_reference "
+  return "A StateMachine need not have a digest. replicas_match_reference "
          "compares its results instead.";
 }
 

@@ -53,7 +53,11 @@ std::string DecodeNodeFault(uint64_t option) {
                   "a segment is unreadable",
                   "the next chunk is damaged",
                   "the read thread stalls for {1} ticks",
-                  "the next arrival is reported as lost"});
+                  "the next arrival is reported as lost",
+                  "kill, and a bit of a file flips",
+                  "kill, and a range of a file is zeroed",
+                  "kill, and a file is cut",
+                  "kill, and a file is lost"});
   const uint64_t parameter = FaultParameterOf(option);
   return fmt::format(fmt::runtime(format), parameter + 1,
                      kStallTicks.at(parameter));
@@ -75,7 +79,7 @@ std::string DecodeForServers(const Action& action) {
            "the next request is reset", "the next request goes silent",
            "a stream ends", "large frames hang", "a slow worker",
            "a misbehaving client", "shutdown", "the leader dies",
-           "a large value"});
+           "a large value", "a bit flips in transit"});
     default:
       return action.option == 0 ? "" : fmt::format("{} ms", action.option);
   }

@@ -110,7 +110,8 @@ class Host {
   }
 
   // Adapts a strategy's choice to the subject. On a connection, for example,
-  // only the oldest message can be delivered.
+  // only the oldest message can be delivered. A backend may also turn a crash
+  // into a fault of its own.
   virtual void Fit(const World& /*world*/, Action& /*action*/) const {}
   // Returns the entry as the viewer shows it, with a text as its data.
   virtual raft::Entry Shown(const raft::Entry& entry) const { return entry; }

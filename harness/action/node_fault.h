@@ -32,6 +32,12 @@ enum class NodeFault : uint8_t {
   kDamagedChunk = 18,  // The next to arrive. The parameter selects the bit.
   kSlowReads = 19,     // The parameter indexes kStallTicks.
   kFalseLoss = 20,  // The next snapshot or chunk that arrives is reported lost.
+  // These kill the process and damage a file, which the parameter selects. The
+  // next start is with a repair.
+  kFlippedBit = 21,
+  kZeroedRange = 22,
+  kCutFile = 23,
+  kMissingFile = 24,
 };
 // Faults come in groups of so many. Random walks and fuzz inputs select from
 // the first group, so a new fault does not change the meaning of a stored
@@ -51,7 +57,7 @@ constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
 constexpr std::optional<NodeFault> NodeFaultOf(uint64_t option) {
   const uint64_t number =
       (option / kGroupOptions * kNodeFaults) + (option % kNodeFaults);
-  if (number > static_cast<uint64_t>(NodeFault::kFalseLoss)) return {};
+  if (number > static_cast<uint64_t>(NodeFault::kMissingFile)) return {};
   return static_cast<NodeFault>(number);
 }
 

@@ -221,6 +221,8 @@ FAULTS = {
                     "take a backup, and restore it with a kill"),
     "wipe": Fault(operations.wipe, 1, 0,
                   "restart a member on an empty directory, then replace it"),
+    "damage": Fault(operations.damage, 1, 0,
+                    "damage a stopped member's log, then repair it", alone=True),
     "renew": Fault(operations.renew, 4, 0, "renew a member's TLS certificate"),
     "hang": Fault(sick.hung_disk, 1, 0, "hang the leader's fsyncs", alone=True),
     "full": Fault(sick.full_disk, 1, 0, "fill only the leader's disk",

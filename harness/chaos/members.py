@@ -119,8 +119,7 @@ class Members(Cluster):
             if member in self.ports and not self.runs(member):
                 self.start(member)
 
-    def start_process(self, member, seed=None, stderr=None):
-        flags = ()
+    def start_process(self, member, seed=None, stderr=None, flags=()):
         if member not in self.founders:
             flags += ("--join",)
         if self.record:

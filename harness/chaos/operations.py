@@ -1,5 +1,5 @@
-"""Faults (see faults.py) that an operator causes: backups, wiped members and
-renewed certificates."""
+"""Faults (see faults.py) that an operator causes: backups, wiped and repaired
+members, and renewed certificates."""
 
 import json
 import pathlib
@@ -111,6 +111,14 @@ def is_known_to_all(cluster: Members, member: int) -> bool:
     return True
 
 
+def can_lose_its_data(cluster: Members, member: int) -> bool:
+    return (
+        len(cluster.all()) >= WIPE_MEMBERS_MIN
+        and not cluster.is_replacing()
+        and is_known_to_all(cluster, member)
+    )
+
+
 def erase(cluster: Members, member: int) -> None:
     shutil.rmtree(cluster.files(member))
     shutil.rmtree(cluster.directory / f"kv-{member}.nameless", ignore_errors=True)
@@ -120,11 +128,7 @@ def wipe(cluster: Members, draw: random.Random) -> Done:
     """A member restarts on an empty directory, and must not rejoin. Then it is
     replaced."""
     member = draw.choice(cluster.all())
-    if (
-        len(cluster.all()) < WIPE_MEMBERS_MIN
-        or cluster.is_replacing()
-        or not is_known_to_all(cluster, member)
-    ):
+    if not can_lose_its_data(cluster, member):
         return None
     cluster.kill(member)
     erase(cluster, member)
@@ -141,6 +145,38 @@ def wipe(cluster: Members, draw: random.Random) -> Done:
     cluster.forget(member)
     cluster.replace(draw.random(), member)
     return f"wipe member {member}, which {outcome}, and replace it", None
+
+
+def damage_segment(segment: pathlib.Path, draw: random.Random) -> str:
+    data = bytearray(segment.read_bytes())
+    at = draw.randrange(len(data.rstrip(b"\0")))
+    kind = draw.choice(("cut", "zero", "flip a bit of", "remove"))
+    if kind == "flip a bit of":
+        data[at] ^= 1 << draw.randrange(8)
+    else:
+        data[at:] = bytes(len(data) - at if kind == "zero" else 0)
+    segment.write_bytes(data)
+    if kind == "remove":
+        segment.unlink()
+    return kind
+
+
+def damage(cluster: Members, draw: random.Random) -> Done:
+    """A member with a damaged log starts with --repair, and must be refilled."""
+    member = draw.choice(cluster.all())
+    if cluster.faulty or not can_lose_its_data(cluster, member):
+        return None
+    cluster.stop(member)
+    kind = damage_segment(max(cluster.files(member).glob("log/*.wal")), draw)
+    cluster.start(member, flags=("--repair",))
+
+    def is_refilled() -> bool:
+        if not cluster.runs(member):
+            raise AssertionError(f"a repair fails: {cluster.last_words(member)}")
+        return cluster.glance(member).get("refilling") is False
+
+    await_that(f"member {member} is refilled", is_refilled)
+    return f"{kind} the last segment of member {member}, and repair it", None
 
 
 def renew(cluster: Members, draw: random.Random) -> Done:

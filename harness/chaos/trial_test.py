@@ -68,6 +68,16 @@ class TrialTest(unittest.TestCase):
         with mock.patch.object(operations, "erase"):
             self.assertIn("follows leader", fell("wipe", *UNTIL_STRUCK))
 
+    def test_a_damaged_member_is_refilled(self):
+        self.assertEqual(fell("damage", "--for", "2s", "--pace", "4"), "")
+
+    def test_a_repair_that_fails_is_a_violation(self):
+        def lose_identity(segment, _):
+            segment.write_bytes(b"")
+            (segment.parents[1] / "snap/identity").unlink()
+        with mock.patch.object(operations, "damage_segment", lose_identity):
+            self.assertIn("cannot be repaired", fell("damage", *UNTIL_STRUCK))
+
     def test_writes_resume_beside_a_sick_member(self):
         for fault in ("hang", "full", "log"):
             self.assertEqual(fell(fault, "--for", "1s", "--pace", "4"), "", fault)

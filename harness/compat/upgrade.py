@@ -58,6 +58,9 @@ class Upgrade:
         exited = set(self.members) - set(self.cluster.running())
         require(not exited, f"members exited: {sorted(exited)}")
         self.writers.verify()
+        for member in self.on(self.new):
+            require(not self.cluster.status(member).get("differs_from"),
+                    f"member {member} reports a difference")
 
     def restart(self, member: int, server: pathlib.Path) -> None:
         require(self.cluster.stop(member) == 0, f"member {member} did not stop "
@@ -154,6 +157,15 @@ class Upgrade:
                   for member in self.members}
         require(len(set(hashes.values())) == 1, f"the hashes differ: {hashes}")
 
+    def expect_no_downgrade(self, member: int) -> None:
+        refusal = ""
+        try:
+            self.restart(member, self.old)
+        except AssertionError as error:
+            refusal = str(error)
+        require("identity" in refusal, f"the identity file was not refused: {refusal}")
+        self.cluster.launch(member, server=self.new)
+
     def crash_all(self) -> None:
         for member in self.members:
             self.cluster.kill(member)
@@ -222,6 +234,9 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.join(8, new, leader=1)
     upgrade.published_identities()
     yield "a new learner joins the upgraded cluster"
+    if upgrade.old_has_ids:
+        upgrade.expect_no_downgrade(1)
+        yield "the old release refuses a directory with a term bound"
 
 
 def raftexample(upgrade: Upgrade) -> Iterator[str]:

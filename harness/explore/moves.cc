@@ -115,7 +115,9 @@ class Lister {
     }
     if (part.can_compact) AddIf(Budget::kSnapshots, At(Verb::kCompact, id));
     if (part.can_fail) {
-      AddIf(Budget::kFailures, At(Verb::kFail, id));
+      Move move = At(Verb::kFail, id);
+      move.option = static_cast<uint16_t>(part.member->explored_failure());
+      AddIf(Budget::kFailures, move);
     }
     if (Left(Budget::kIsolations) && parts_.rests[state_.rest()].cut == 0) {
       AddIf(Budget::kIsolations, At(Verb::kIsolate, id));

@@ -145,9 +145,7 @@ std::optional<invariants::Violation> Runner::Step(World& world,
     return world.filter.Pass(
         ThrownBetween(world, thrown.what(), "the strategy"));
   }
-  if (world.can(Capability::kConnections)) {
-    HostOf(world).Fit(world, actions_.back());
-  }
+  if (world.host != nullptr) world.host->Fit(world, actions_.back());
   if (looks_) AddMeeting(world, actions_.back(), seen_);
   return applier_.Apply(world, actions_.back());
 }

@@ -82,6 +82,9 @@ raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
         (is_node && name.ends_with(".tmp"))) {
       continue;
     }
+    // A repair has set these files aside.
+    if (name.starts_with("damaged-") && has(raft::durable::kIdentityFile))
+      continue;
     const std::string inner = Join(path, name);
     const auto kind = files.Kind(inner);
     if (!kind) return std::unexpected(kind.error());

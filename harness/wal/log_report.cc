@@ -8,6 +8,8 @@
 
 #include "harness/wal/find_log.h"
 #include "harness/wal/record_text.h"
+#include "raft/cluster/node/identity_file.h"
+#include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_file.h"
@@ -106,6 +108,36 @@ void Conclude(const LogReading& reading, bool snapshots_known,
   }
 }
 
+// Adds what decides a member's start, besides its log.
+raft::Result<void> JudgeAsMember(FileSystem& files,
+                                 const std::string& snapshots,
+                                 LogReport& report) {
+  const std::string path = raft::IdentityPath(snapshots);
+  const raft::Result<std::string> bytes =
+      files.Kind(path) == raft::durable::PathKind::kNothing
+          ? ""
+          : raft::durable::ReadFile(files, path);
+  if (!bytes) return std::unexpected(bytes.error());
+  const raft::Result<raft::IdentityRecord> identity =
+      bytes->empty() ? raft::IdentityRecord()
+                     : raft::DecodeIdentityRecord(*bytes);
+  if (report.verdict == LogVerdict::kDamaged) {
+    report.obsolete =
+        identity &&
+        raft::durable::DiskStorage::Verify(
+            files, {.log_directory = report.directory,
+                    .snapshot_directory = snapshots,
+                    .cache_bytes = kEntryBytes,
+                    .snapshot_chunk_bytes = raft::durable::kUsualWriteBytes});
+  } else if (!identity) {
+    report.verdict = LogVerdict::kDamaged;
+    report.file = raft::durable::kIdentityFile;
+    report.offset = 0;
+    report.why = identity.error().Text();
+  }
+  return {};
+}
+
 // The segment that `tail` names, if none at all is left.
 std::optional<raft::wal::SegmentName> LostWithAll(FileSystem& files,
                                                   const std::string& log) {
@@ -144,6 +176,10 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
     report.snapshots = std::move(*found);
   }
   Conclude(*reading, !places->snapshots.empty(), report);
+  if (!places->snapshots.empty()) {
+    if (auto judged = JudgeAsMember(files, places->snapshots, report); !judged)
+      return std::unexpected(judged.error());
+  }
   const raft::wal::Directory& found = reading->directory;
   for (size_t i = 0; i < found.segments.size(); ++i) {
     const std::string file = FileName(found.segments[i]);
@@ -163,6 +199,10 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
 
 std::string SnapshotWarnings(const LogReport& report) {
   std::string text;
+  if (report.obsolete)
+    text =
+        "A snapshot makes the damaged segment obsolete, so the node can "
+        "start.\n";
   for (const SnapshotFile& snapshot : report.snapshots) {
     if (!snapshot.is_damaged) continue;
     const bool is_newest = &snapshot == &report.snapshots.front();

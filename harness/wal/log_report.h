@@ -47,6 +47,7 @@ struct LogReport {
   std::string why;
   // The damage hides entries that the log says are committed.
   bool below_commit = false;
+  bool obsolete = false;  // The node starts without the damaged segment.
 };
 
 // Reads the log in `directory`, or of the node whose directory it is (FindLog),

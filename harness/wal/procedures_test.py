@@ -118,6 +118,71 @@ class ProceduresTest(unittest.TestCase):
         self.assertEqual(set(re.findall(r"^###? (.*)", page, re.MULTILINE)),
                          FOLLOWED | OTHER_SECTIONS)
 
+    def start_with_ids(self):
+        cluster = self.start(3)
+        await_that("published ids", lambda: all(
+            len(json.loads(cluster.retry("GET", "/-/identity", members=[one])[2])["members"]) == 3
+            for one in (1, 2, 3)))
+        return cluster
+
+    def lose_tail(self, member, since):
+        segment = max(self.folder.glob(f"kv-{member}/log/*.wal"))
+        os.truncate(segment, segment.read_bytes().index(since))
+
+    def wal(self, *words, code=0):
+        done = subprocess.run((RAFTPROOF, "wal", *words), text=True, capture_output=True,
+                              check=False)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
+
+    def refused_start(self, member, *flags):
+        self.cluster.start(member, *flags)
+        self.assertEqual(self.cluster.processes[member].wait(60), 2)
+        return self.cluster.log(member).read_text().splitlines()[-1]
+
+    @follows("Repairing a member")
+    def test_repair(self):
+        cluster = self.start_with_ids()
+        cluster.kill(1)
+        self.write()
+        self.stop_all()
+        self.lose_tail(2, b"/key3")  # Now only member 3 has that write.
+        self.assertIn("synced records are lost", self.wal("verify", self.folder / "kv-2", code=1))
+        self.assertIn("--repair", self.refused_start(2))
+        cluster.start(1, "--repair")  # It does nothing to a healthy member.
+        cluster.start(2, "--repair")
+        self.complaint(2, "being refilled")
+        (aside,) = self.folder.glob("kv-?/snap/damaged-*")
+        self.assertEqual(cluster.ask(2, "PUT", "/early", b"x")[0], 503)
+        self.assertIn(aside.name.encode(), cluster.ask(2, "GET", "/-/backup")[2])
+        self.assertFalse(cluster.status(2)["leader"])
+        cluster.kill(2)
+        self.assertIn(str(aside), self.refused_start(2, FORCE))
+        self.wal("cut", aside, "--after", "4", "--to", self.folder / "copy")
+        cluster.start(2)
+        cluster.start(3)
+        self.assert_cluster(1, 2, 3)
+        self.kv("check")
+        cluster.kill(3)  # The repaired member counts again.
+        self.write()
+        self.stop_all()
+        self.wal("verify", self.folder / "kv-2")
+
+    def test_verify_reports_a_damaged_identity(self):
+        self.start(1).kill(1)
+        identity = self.folder / "kv-1/snap/identity"
+        identity.write_text(identity.read_text().replace("directory ", "directory 1"))
+        self.assertIn("damaged at identity", self.wal("verify", self.folder / "kv-1", code=1))
+
+    def test_force_accepts_a_lost_tail(self):
+        cluster = self.start(1)
+        cluster.retry("PUT", "/lost", b"x")
+        cluster.kill(1)
+        self.lose_tail(1, b"/lost")
+        self.assertIn("cannot be repaired", self.refused_start(1, "--repair"))
+        cluster.start(1, FORCE)
+        self.assert_cluster(1)
+
     @follows("Backups", "Restoring a backup", "Comparing members")
     def test_restore(self):
         cluster = self.start_unequal()

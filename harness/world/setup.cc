@@ -84,6 +84,8 @@ constexpr auto kFields = std::to_array<SetupField>({
     {"extended_checks", &Setup::extended_checks, 0, 1,
      "also check responses, addresses, heartbeats, reads, transfers, "
      "resources and forwarding"},
+    {"synced_file", &Setup::synced_file, 0, 1,
+     "with drive=disk, logs record how far they were synced"},
 });
 
 std::unexpected<raft::Error> Refuse(std::string why) {

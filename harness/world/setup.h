@@ -90,6 +90,8 @@ struct Setup {
   // phase also uses a follower and writes just before each transfer. They can
   // detect a bug earlier, so traces without them keep their own violation.
   uint64_t extended_checks = 0;
+  // 1: with the drive disk, LogOptions::detects_lost_tail.
+  uint64_t synced_file = 0;
 
   uint64_t members() const { return nodes + learners; }
   uint64_t total() const { return nodes + learners + spares; }

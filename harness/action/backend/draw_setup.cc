@@ -59,6 +59,7 @@ void DrawRareOptions(Setup& setup) {
   if (random.Below(8) == 0) setup.merge_acknowledgements = DrawMask(random);
   if (random.Below(16) == 0) setup.sessions_kept = 1 + random.Below(3);
   if (on_files && setup.threads == 0) setup.direct_storage = random.Below(2);
+  if (on_files) setup.synced_file = random.Below(4) != 0;
 }
 
 // Which fields somebody chose.

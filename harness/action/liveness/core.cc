@@ -252,6 +252,25 @@ bool HasSureQuorum(const World& world, const Outside& outside) {
   return agreed != nullptr && HasQuorum(*agreed, core);
 }
 
+bool NeedsARepairedMember(const World& world, const Outside& outside) {
+  uint64_t core = 0;
+  uint64_t repaired = 0;
+  Memberships used;
+  for (raft::NodeId id = 1; id <= world.setup().total(); ++id) {
+    const Member& member = world.member(id);
+    if (outside.IsCore(id)) core |= BitOf(id);
+    if (member.AwaitsRefill()) {
+      repaired |= BitOf(id);
+    } else if (!member.membership().voters.empty()) {
+      used.push_back(member.membership());
+    }
+  }
+  return repaired != 0 &&
+         (used.empty() || !std::ranges::all_of(used, [&](const auto& one) {
+            return HasQuorum(one, core & ~repaired);
+          }));
+}
+
 bool BeginsWithACrash(const Member& member) {
   return member.up() && member.disk_fails();
 }

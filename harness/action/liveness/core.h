@@ -74,4 +74,8 @@ bool BeginsWithACrash(const Member& member);
 bool Severs(const Outside& outside, raft::NodeId from, raft::NodeId to,
             bool was_cut);
 
+// True if the core needs a repaired member that is not refilled yet for a
+// quorum of a membership in use. No progress is owed then.
+bool NeedsARepairedMember(const World& world, const Outside& outside);
+
 }  // namespace harness

@@ -81,8 +81,10 @@ invariants::Reason Await(Rounds& rounds, uint64_t bound,
   while (!rounds.over()) {
     unmet = missing();
     if (unmet.key.empty() || rounds.passed() == last) break;
-    if (rounds.outside().guessed && rounds.passed() >= guess_ends &&
-        !HasSureQuorum(world, rounds.outside())) {
+    if (rounds.passed() >= guess_ends &&
+        ((rounds.outside().guessed &&
+          !HasSureQuorum(world, rounds.outside())) ||
+         NeedsARepairedMember(world, rounds.outside()))) {
       break;
     }
     rounds.Pass();
@@ -164,12 +166,18 @@ SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
   const Outside outside = ChooseOutside(world, option, doer);
   const bool quiet = option.settling == Settling::kQuiet;
   SettleResult result = RunPhase(world, outside, quiet, doer, watch);
-  const std::string& key = result.settled.key;
-  if (result.violation || key.empty() || key.starts_with(kStorm) ||
-      !outside.guessed || HasSureQuorum(world, outside)) {
-    return result;
+  const auto stalls = [&result] {
+    const std::string& key = result.settled.key;
+    return !result.violation && !key.empty() && !key.starts_with(kStorm);
+  };
+  if (stalls() && !NeedsARepairedMember(world, {}) &&
+      ((outside.guessed && !HasSureQuorum(world, outside)) ||
+       NeedsARepairedMember(world, outside))) {
+    result = RunPhase(world, {}, quiet, doer, watch);
   }
-  return RunPhase(world, {}, quiet, doer, watch);
+  if (stalls() && NeedsARepairedMember(world, {}))
+    result.settled.key = result.settled.missing = "";
+  return result;
 }
 
 }  // namespace harness

@@ -57,7 +57,8 @@ World ClusterHost::Begin(const std::shared_ptr<LiveCluster>& live) {
   const Setup& setup = live->cluster.setup;
   std::vector<std::shared_ptr<Member>> members;
   for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-    members.push_back(std::make_shared<NodeMember>(setup, id));
+    members.push_back(std::make_shared<NodeMember>(
+        setup, id, live->run.settings.damage != 0));
     live->hosts.push_back(
         std::make_unique<node_sim::Host>(live->run, live->hosts, id));
   }
@@ -142,6 +143,12 @@ std::optional<invariants::Violation> ClusterHost::Finish(World& world) {
     run.events.Panic(1, exception.what());
   }
   return violation_ = run.events.violation();
+}
+
+void ClusterHost::Fit(const World& world, Action& action) const {
+  const RunState& run = live_->run;
+  if (run.settings.damage != 0 && SurvivesDamage(run.settings, run.workload))
+    AddDamage(world, action);
 }
 
 raft::Entry ClusterHost::Shown(const raft::Entry& entry) const {

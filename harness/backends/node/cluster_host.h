@@ -46,6 +46,7 @@ class ClusterHost final : public harness::Host {
     return std::make_shared<ClusterHost>(*this);
   }
   std::optional<invariants::Violation> Finish(World& world) override;
+  void Fit(const World& world, Action& action) const override;
   raft::Entry Shown(const raft::Entry& entry) const override;
   invariants::Mechanisms mechanisms(const World& world) const override {
     return CommonMechanisms(world.setup(), world.capabilities) |

@@ -24,6 +24,7 @@
 #include "harness/backends/node/process.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/sim_executor.h"
+#include "harness/backends/node/storage_damage.h"
 #include "harness/backends/node/workload_files.h"
 #include "harness/world/disk/sim_file_system.h"
 #include "raft/types.h"
@@ -105,6 +106,7 @@ class Host {
   // host_faults.cc
   bool Inject(uint64_t option);
   bool TestOlderCopy(uint64_t parameter);
+  bool Damage(NodeFault fault, uint64_t parameter);
   Process* PeerProcess(uint64_t parameter) const;
   bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
   void CountRestart(raft::Index loaded, raft::Index newest);
@@ -121,6 +123,7 @@ class Host {
   NodeDisk disk_;
   WorkloadFiles files_{run_.workload, disk_};
   StoredState stored_{run_, id_, disk_, files_};
+  StorageDamage damage_{run_, id_, disk_};
   MachineFaults machine_faults_;
   ChunkGoals chunks_;
   std::optional<SimFileSystem> backup_;   // From the last start.

@@ -87,8 +87,22 @@ bool Host::Inject(uint64_t option) {
       return Stall(std::array{WorkerId::kRead}, parameter);
     case NodeFault::kFalseLoss:
       return set(life_->reports_false_loss, "arrival will be reported as lost");
+    case NodeFault::kFlippedBit:
+    case NodeFault::kZeroedRange:
+    case NodeFault::kCutFile:
+    case NodeFault::kMissingFile:
+      return Damage(*injected, parameter);
   }
   return false;
+}
+
+// After a power cut, the loss of the last second's records need not be
+// detected.
+bool Host::Damage(NodeFault fault, uint64_t parameter) {
+  if (!SurvivesDamage(run_.settings, run_.workload)) return false;
+  Crash(NodeDisk::kPowerCuts);
+  damage_.Inject(fault, parameter);
+  return true;
 }
 
 bool Host::TestOlderCopy(uint64_t parameter) {

@@ -109,6 +109,7 @@ void Host::Start(uint64_t fault) {
   options.config.logger = run_.logger;
   Process& process = *life_->process;
   raft::Result<void> started = life_->machine.Open();
+  if (started) started = damage_.Repair(process.executor(), seed);
   if (started) {
     started = process.Launch(std::move(options), DiskOptionsOf(run_.settings),
                              life_->machine, OwnLog());
@@ -125,7 +126,7 @@ void Host::Start(uint64_t fault) {
     Crash(std::nullopt);
     return;
   }
-  life_->probe.Started();
+  life_->probe.Started(/*repaired=*/damage_.Started());
   life_->machine.ListCommands();
   if (starts_ > 0) CountRestart(life_->probe.loaded(), newest_snapshot);
   // The copy would run with a DiskLog and without the state.

@@ -23,7 +23,7 @@ constexpr std::string_view kWorkloadOption = "workload";
 // The settings that only the core's backend has.
 constexpr auto kCoreOnly = std::to_array<uint64_t Setup::*>(
     {&Setup::threads, &Setup::v1_changes, &Setup::reuse_ids, &Setup::slow_reads,
-     &Setup::direct_storage, &Setup::sessions_kept,
+     &Setup::direct_storage, &Setup::sessions_kept, &Setup::synced_file,
      &Setup::disable_conf_change_validation});
 
 // The `key` of a client's action selects one of so many draws.
@@ -95,8 +95,8 @@ class NodeBackend final : public Backend {
       return raft::Fail(
           raft::ErrorCode::kBadConfig,
           "raft::Node runs only with drive=node, and without threads, "
-          "v1_changes, reuse_ids, slow_reads, direct_storage, sessions_kept "
-          "and "
+          "v1_changes, reuse_ids, slow_reads, direct_storage, sessions_kept, "
+          "synced_file and "
           "disable_conf_change_validation");
     }
     if (settings.black_box || !settings.without.empty() ||

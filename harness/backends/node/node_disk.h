@@ -119,6 +119,8 @@ class NodeDisk {
   std::vector<std::string> List(std::string_view directory);
   // Returns a copy of the files as they are visible.
   SimFileSystem Backup() const;
+  // REQUIRES: no file is open.
+  void Replace(SimFileSystem files) { files_ = std::move(files); }
 
  private:
   class View;

@@ -8,8 +8,9 @@
 
 namespace harness::node_sim {
 
-NodeMember::NodeMember(const Setup& setup, raft::NodeId id)
-    : DrivenMember(setup, id, Disk(setup, id, raft::MemoryStorage())) {
+NodeMember::NodeMember(const Setup& setup, raft::NodeId id, bool gets_damaged)
+    : DrivenMember(setup, id, Disk(setup, id, raft::MemoryStorage())),
+      gets_damaged_(gets_damaged) {
   shown_membership_ = std::make_shared<raft::ConfState>();
 }
 
@@ -47,6 +48,10 @@ uint64_t NodeMember::TicksToTimeout() const {
 
 uint64_t NodeMember::crash_options() const {
   return up() || unsynced_ ? NodeDisk::kPowerCuts : 1;
+}
+
+uint64_t NodeMember::explored_failure() const {
+  return gets_damaged_ ? FailOption(NodeFault::kCutFile, 0) : 0;
 }
 
 uint64_t NodeMember::fail_options() const { return up() ? kGroupOptions : 1; }

@@ -17,7 +17,7 @@ namespace harness::node_sim {
 class NodeMember final : public DrivenMember {
  public:
   // A node that is down.
-  NodeMember(const Setup& setup, raft::NodeId id);
+  NodeMember(const Setup& setup, raft::NodeId id, bool gets_damaged);
 
   // Reads `driver` from now on.
   void Follow(const raft::Driver& driver) { shown_driver_ = &driver; }
@@ -45,6 +45,8 @@ class NodeMember final : public DrivenMember {
   // The commands that its state machine has applied.
   std::vector<uint64_t>& list() { return list_; }
   std::span<const uint64_t> commands() const override { return list_; }
+  // The term before the one in which it started after its last repair, or 0.
+  raft::Term& forgotten() { return forgotten_; }
   // A hash of all its inputs so far.
   uint64_t& history() { return history_; }
   // Sets the actions that have an effect.
@@ -61,6 +63,10 @@ class NodeMember final : public DrivenMember {
   size_t unsynced() const override { return 0; }
   uint64_t crash_options() const override;
   uint64_t fail_options() const override;
+  uint64_t explored_failure() const override;
+  bool AwaitsRefill() const override {
+    return forgotten_ != 0 && Durable().last_term <= forgotten_;
+  }
   bool on_files() const override { return true; }
   size_t unsure() const override { return unsynced_ ? 1 : 0; }
   void AddTo(raft::Fingerprint& fingerprint) const override;
@@ -73,6 +79,8 @@ class NodeMember final : public DrivenMember {
   }
 
  private:
+  bool gets_damaged_;
+  raft::Term forgotten_ = 0;
   uint64_t history_ = 0;
   std::vector<uint64_t> list_;
   raft::Index untouched_ = raft::kUnlimited;

@@ -86,12 +86,24 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   if (settings.snapshot_bytes_max < raft::kSnapshotDataBytesMax) {
     mechanisms |= has::kSnapshotLimit;
   }
+  if (settings.digests != 0) mechanisms |= has::kDigests;
+  if (settings.damage != 0 && SurvivesDamage(settings, workload)) {
+    mechanisms |= has::kDamage;
+    if (has_ids && settings.term_bound_step != UINT64_MAX &&
+        settings.setup.nodes >= 3)
+      mechanisms |= has::kRepair;
+  }
   if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
   if (workload.open_log != nullptr) {
     mechanisms &=
         ~(has::kFiles | has::kReadThread | has::kChunks | has::kAdmission);
   }
   return mechanisms;
+}
+
+bool SurvivesDamage(const Settings& settings, const Workload& workload) {
+  return settings.detects_lost_tail != 0 && workload.open == nullptr &&
+         workload.open_log == nullptr;
 }
 
 uint64_t DrawTimeout(const Settings& settings, uint64_t seed) {
@@ -150,6 +162,8 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
   options.log_kept_max = settings.log_kept_max;
   options.yields_when_sick = settings.yields_when_sick != 0;
   options.result_bytes_max = settings.result_bytes_max;
+  options.term_bound_step = settings.term_bound_step;
+  if (settings.term_bound_step == UINT64_MAX) options.term_bound_step.reset();
   if (settings.admit != 0) options.admit = AdmitUnlessLow;
   return options;
 }
@@ -165,6 +179,7 @@ raft::durable::DiskOptions DiskOptionsOf(const Settings& settings) {
                             settings.segment_bytes < options.log.segment_bytes;
   options.log.segment_bytes = settings.segment_bytes;
   options.log.open_segments_max = settings.open_segments_max;
+  options.log.detects_lost_tail = settings.detects_lost_tail != 0;
   options.reserve_bytes = settings.reserve_bytes;
   options.snapshot_chunk_bytes = settings.snapshot_chunk_bytes;
   return options;

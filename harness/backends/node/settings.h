@@ -63,6 +63,10 @@ struct Settings {
   uint64_t log_kept_bytes = 0;
   uint64_t log_kept_bytes_max = 0;
   uint64_t open_segments_max = 0;
+  uint64_t detects_lost_tail = 0;
+  uint64_t term_bound_step = 0;  // UINT64_MAX: no bound.
+  uint64_t digests = 0;          // The number of schemes among the nodes.
+  uint64_t damage = 0;
 
   bool IsOlderLeader(raft::NodeId id) const {
     return (older_leaders >> (id - 1) & 1U) != 0;
@@ -91,6 +95,10 @@ Capabilities CapabilitiesOf(const Settings& settings);
 // Returns what the nodes have besides the mechanisms that their Setup selects.
 invariants::Mechanisms MechanismsOf(const Settings& settings,
                                     const Workload& workload);
+
+// False if damage to a node's files is outside the fault model, or if the
+// workload has files that a repair would have to set aside.
+bool SurvivesDamage(const Settings& settings, const Workload& workload);
 
 // The election timeout for one start of a node: up to 3 times the setup's.
 uint64_t DrawTimeout(const Settings& settings, uint64_t seed);

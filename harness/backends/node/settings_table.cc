@@ -64,6 +64,8 @@ void AddDefaults(std::vector<Row>& rows) {
       {"log_kept_bytes", node.log_kept_bytes},
       {"log_kept_bytes_max", node.log_kept_bytes_max},
       {"open_segments_max", disk.log.open_segments_max},
+      {"detects_lost_tail", disk.log.detects_lost_tail},
+      {"term_bound_step", node.term_bound_step.value_or(UINT64_MAX)},
   };
   for (const auto& [name, number] : defaults) {
     Row& row = *std::ranges::find(rows, name, &Row::name);
@@ -161,6 +163,13 @@ std::vector<Row> MakeRows() {
        {{400}},
        {1}},
       {"open_segments_max", &Settings::open_segments_max, {{2}}, {1}},
+      {"detects_lost_tail", &Settings::detects_lost_tail, {{0}, {1}}, {1, 15}},
+      {"term_bound_step",
+       &Settings::term_bound_step,
+       {{UINT64_MAX, "none"}, {0}, {1}, {2}},
+       {1, 5, 5, 5}},
+      {"digests", &Settings::digests, {{0}, {1}, {2}}, {6, 1, 1}},
+      {"damage", &Settings::damage, {{0}, {1}}, {3, 1}},
   };
   AddDefaults(rows);
   return rows;

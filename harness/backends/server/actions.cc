@@ -131,6 +131,11 @@ class ActionDrawer {
   }
 
   void Aim(uint64_t purpose) {
+    if (random_.Below(4) == 0) {
+      return Add(Fault::kFlipBit, {.index = random_.Below(OneOf({400, 3000})),
+                                   .nth = random_.Below(160),
+                                   .key = purpose % 4});
+    }
     const Fault fault =
         random_.Below(3) == 0 ? Fault::kSilenceNext : Fault::kResetNext;
     Add(fault, {.term = OneOf({0, 300, 600}),

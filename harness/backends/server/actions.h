@@ -27,12 +27,14 @@ enum class Fault : uint8_t {
   // Only in a load phase.
   kLeaderDies = 9,
   kLongValue = 10,
+  // Only in a fault phase.
+  kFlipBit = 11,
 };
 
 // Returns nothing unless `action` is a `fail` with a known option.
 inline std::optional<Fault> FaultOf(const Action& action) {
   if (action.verb != Verb::kFail ||
-      action.option > std::to_underlying(Fault::kLongValue))
+      action.option > std::to_underlying(Fault::kFlipBit))
     return std::nullopt;
   return static_cast<Fault>(action.option);
 }

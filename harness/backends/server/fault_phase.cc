@@ -43,6 +43,25 @@ void BreakAfter(Run& run, const Connection& connection, const Action& action,
   end.trap_at = end.received + std::min<uint64_t>(action.index, UINT32_MAX);
 }
 
+// Flips a bit in the body of a stream or a post. Headers have no checksum.
+void FlipAfter(Run& run, const Connection& connection, const Action& action) {
+  Endpoint& end =
+      connection.is_stream() ? *connection.dialler : *connection.dialler->far;
+  if (connection.is_stream() ? end.received == 0 : connection.body_bytes == 0)
+    return;
+  end.flip_at =
+      end.received +
+      (connection.is_stream()
+           ? action.index
+           : connection.head_bytes + (action.index % connection.body_bytes));
+  end.flip = [&run, at = end.machine, bit = action.nth % 8,
+              name = connection.Describe()](char& byte) {
+    byte = static_cast<char>(static_cast<uint8_t>(byte) ^ (1U << bit));
+    run.Note(Timeline::Kind::kFault, at, "A bit flips on {}.", name);
+    run.events.Reach(Milestone::kBitFlippedInTransit);
+  };
+}
+
 class FaultPhase final : public Interpreter {
  public:
   FaultPhase(Run& run, Servers& servers, Clients& clients)
@@ -68,6 +87,8 @@ class FaultPhase final : public Interpreter {
       run_.Wait(DurationOf(action.option));
     } else if (action.verb == Verb::kMend) {
       servers_.HealLinks();
+    } else if (fault == Fault::kFlipBit) {
+      return FlipBit(action);
     } else if (fault && *fault <= Fault::kEndStream) {
       return BreakConnection(*fault, action);
     } else {
@@ -230,6 +251,25 @@ class FaultPhase final : public Interpreter {
                 "After {} more bytes, {} will fail.", action.index,
                 chosen.Describe());
     BreakAfter(run_, chosen, action, silences);
+    return true;
+  }
+
+  bool FlipBit(const Action& action) {
+    if (action.key > std::to_underlying(Purpose::kOtherPost)) return false;
+    const auto purpose = static_cast<Purpose>(action.key);
+    const auto flip = [&run = run_, action](const Connection& one) {
+      FlipAfter(run, one, action);
+    };
+    if (purpose >= Purpose::kSnapshotPost) {
+      servers_.connections().BeforeNext(purpose, flip);
+    } else {
+      const std::vector<Connection> healthy =
+          servers_.connections().Healthy(purpose);
+      if (healthy.empty()) return false;
+      flip(healthy[action.nth / 8 % healthy.size()]);
+    }
+    run_.Note(Timeline::Kind::kAction, raft::kNone,
+              "A bit of one {} will flip.", NameOf(purpose));
     return true;
   }
 

@@ -23,6 +23,7 @@ constexpr auto kDependencies = std::to_array<Dependency>({
     {&Setup::spares, &Setup::learners},
     {&Setup::threads, &Setup::drive},
     {&Setup::direct_storage, &Setup::drive},
+    {&Setup::synced_file, &Setup::drive},
     {&Setup::election_tick, &Setup::lease_reads},
     {&Setup::heartbeat_tick, &Setup::lease_reads},
     {&Setup::max_skew, &Setup::lease_reads},

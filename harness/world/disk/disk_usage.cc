@@ -4,6 +4,7 @@
 
 #include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/segment_name.h"
+#include "raft/durable/wal/synced_file.h"
 
 namespace harness {
 
@@ -23,16 +24,18 @@ void MeasureDisk(const SimFileSystem& files,
   // The segments before one that starts at or below that index are obsolete.
   uint64_t segments = 0;
   uint64_t obsolete = 0;
+  uint64_t side_files = 0;
   uint64_t unnamed = 0;  // A new segment stays open if it cannot be renamed.
   for (const std::string_view name : files.NamesIn(kLogDirectory)) {
     unnamed += name == "0.tmp";
+    side_files += name == raft::wal::kSyncedFile;
     if (const auto segment = raft::wal::ParseSegmentName(name)) {
       if (segment->index <= needed_from) obsolete = segments;
       ++segments;
     }
   }
-  resources.push_back(
-      {"open_files", "open files", files.open_files(), segments + unnamed});
+  resources.push_back({"open_files", "open files", files.open_files(),
+                       segments + unnamed + side_files});
   // The simulated file system may ignore a Discard.
   resources.push_back({"temporary_files", "temporary snapshot files", temporary,
                        files.discards()});

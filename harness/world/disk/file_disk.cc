@@ -83,7 +83,8 @@ raft::durable::DiskOptions FileDisk::Options(bool marks) const {
               .marks = marks,
               .number = id_,
               .write_bytes = kWriteBytes,
-              .place_bytes = kPlaceBytes},
+              .place_bytes = kPlaceBytes,
+              .detects_lost_tail = synced_file_},
       // No volume is mounted here: an empty directory has lost its files.
       .create_in_empty_directory = false};
   if (threads_) options.cache_bytes = kCacheBytes;
@@ -95,7 +96,8 @@ FileDisk::FileDisk(raft::NodeId id, const Setup& setup)
       threads_(setup.threads != 0),
       slow_reads_(setup.slow_reads != 0),
       direct_(setup.direct_storage != 0 && !threads_),
-      measures_(setup.extended_checks != 0) {}
+      measures_(setup.extended_checks != 0),
+      synced_file_(setup.synced_file != 0) {}
 
 const raft::wal::Log& FileDisk::log() const {
   return whole_ ? whole_->log() : appender_->writer().log();
@@ -127,6 +129,7 @@ FileDisk::FileDisk(const FileDisk& other)
       slow_reads_(other.slow_reads_),
       direct_(other.direct_),
       measures_(other.measures_),
+      synced_file_(other.synced_file_),
       files_(other.files_),
       read_(other.read_),
       requested_(other.requested_),

@@ -133,6 +133,7 @@ class FileDisk {
   bool slow_reads_;
   bool direct_;
   bool measures_;
+  bool synced_file_;
   SimFileSystem files_;
   // Both are absent while it is not open.
   std::optional<raft::durable::DiskView> view_;

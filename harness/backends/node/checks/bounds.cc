@@ -13,6 +13,7 @@
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_file.h"
 #include "raft/durable/wal/segment_name.h"
+#include "raft/durable/wal/synced_file.h"
 
 namespace harness::node_sim {
 namespace {
@@ -121,10 +122,12 @@ void Bounds::CheckOpenFiles() {
   uint64_t segments = run_.settings.open_segments_max;
   uint64_t sent = chunks ? run_.settings.setup.total() - 1 : 0;
   uint64_t received = chunks ? 1 : 0;
+  uint64_t synced = run_.settings.detects_lost_tail;
   for (const auto& [handle, name] : disk_.open_files()) {
     if ((raft::wal::ParseSegmentName(name) && segments-- > 0) ||
         (raft::durable::ParseSnapshotFileName(name) && sent-- > 0) ||
-        (IsReceivedFile(name) && received-- > 0)) {
+        (IsReceivedFile(name) && received-- > 0) ||
+        (name == raft::wal::kSyncedFile && synced-- > 0)) {
       continue;
     }
     run_.events.Violate(kResourcesAreBounded, "open_files",

@@ -364,4 +364,16 @@ void CheckedMachine::ListCommands() {
       invariants::ListsNeverShrink(instance_.node, before, list.size()));
 }
 
+// The position stands in for a workload that has no digest. A second scheme
+// imitates a rolling upgrade.
+std::optional<raft::StateDigest> CheckedMachine::CurrentStateDigest() {
+  if (run_.settings.digests == 0 || run_.events.violated()) return std::nullopt;
+  const raft::StateDigest own =
+      instance_.machine->CurrentStateDigest().value_or(
+          raft::StateDigest{.value = position()});
+  const uint64_t release = instance_.node % run_.settings.digests;
+  return raft::StateDigest{.scheme = own.scheme + release,
+                           .value = own.value + release};
+}
+
 }  // namespace harness::node_sim

@@ -69,6 +69,7 @@ class CheckedMachine final : public raft::StateMachine {
   }
   std::optional<raft::Index> DurableIndex() override;
   raft::Result<void> FlushState() override;
+  std::optional<raft::StateDigest> CurrentStateDigest() override;
 
   raft::StateMachine* inner() const { return instance_.machine.get(); }
   // The result of DurableIndex at Open.

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "harness/backends/node/checks/repair_checks.h"
 #include "harness/world/replica_bytes.h"
 #include "invariants/all.h"
 #include "invariants/clients/reads_are_confirmed.h"
@@ -69,8 +70,12 @@ raft::MemoryStorage ContentsOf(const raft::Storage& log, raft::Index snapshot,
 
 }  // namespace
 
-void CoreProbe::Started() {
+void CoreProbe::Started(bool repaired) {
   NodeMember& member = run_.member(id_);
+  if (repaired) {
+    CheckRepairedStart(run_, id_, core().term());
+    member.mutable_disk().Load(ContentsOf(*log_, 0, run_));
+  }
   const raft::Index durable =
       std::min(member.Durable().last_index,
                std::exchange(member.untouched(), raft::kUnlimited));
@@ -303,6 +308,12 @@ void CoreProbe::Rested(const raft::Glance& glance,
                        const raft::ConfState& members) {
   Close();
   if (ticked_) CheckStallIsReported(glance);
+  for (const raft::NodeId peer : glance.divergence.peers) {
+    run_.events.Violate(kReplicasMatchReference, "digest",
+                        "the digests of nodes {} and {} differ, although they "
+                        "have applied the same entries",
+                        id_, peer);
+  }
   // A node that does not lead counts all missed ticks as one.
   if (std::exchange(ticked_, false)) run_.member(id_).missed_ticks() = 0;
   read_checks_.Rested(glance, members);
@@ -355,6 +366,7 @@ void CoreProbe::CheckCauses(NodeMember& member) {
   step_.atomic = true;
   World& world = *run_.world;
   goals_.Stepped(step_);
+  CheckAbstention(run_, step_);
   invariants::Note(step_, world.ghost, world.record.milestones);
   if (step_.delivered || step_.ticks != 0 || !made_.empty() ||
       step_.reads != nullptr || step_.after.transferee != raft::kNone) {

@@ -33,7 +33,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
         goals_(goals) {}
 
   // Node::Start has succeeded.
-  void Started();
+  void Started(bool repaired);
   // The node has acknowledged a write.
   void Acknowledged(const invariants::Answer& answer);
 

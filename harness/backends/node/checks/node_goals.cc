@@ -185,6 +185,9 @@ void NodeGoals::CountProblems(const raft::Glance& glance) {
     run_.events.Reach(Milestone::kSnapshotTooLarge);
   }
   problems_ = glance.problems;
+  const uint64_t compared = glance.divergence.digests_compared;
+  if (std::exchange(digests_compared_, compared) < compared)
+    run_.events.Reach(Milestone::kDigestsCompared);
 }
 
 void NodeGoals::Received(const Packet& packet, bool has_unfinished_snapshot) {

@@ -100,6 +100,7 @@ class NodeGoals {
   std::vector<uint32_t> ended_;           // In this round.
   raft::EntryId ids_entry_;               // The last one, until it is applied.
   const bool has_limits_ = !run_.healed;  // See WithRaisedLimits.
+  uint64_t digests_compared_ = 0;
   uint64_t failed_snapshots_ = 0;
   raft::Problems problems_;      // After the last round.
   bool began_transfer_ = false;  // In this round.

@@ -58,7 +58,9 @@ void ConnectionWatch::OnRequest(const EndpointPtr& end, std::string_view head,
   const auto known = std::ranges::find(connections_, end, &Connection::dialler);
   Connection& connection =
       known != connections_.end() ? *known : connections_.emplace_back();
-  connection = {end, PurposeOf(*end, head, body), run_.now(), end->received};
+  connection = {end,         PurposeOf(*end, head, body),
+                run_.now(),  end->received,
+                head.size(), body.size()};
   if (connection.is_stream())
     dialled_at_[{end->machine, end->far->machine}] = run_.now();
   const auto [fault, none] = aimed_.equal_range(connection.purpose);
@@ -67,8 +69,10 @@ void ConnectionWatch::OnRequest(const EndpointPtr& end, std::string_view head,
 
 void ConnectionWatch::Disarm() {
   aimed_.clear();
-  for (const Connection& one : connections_)
+  for (const Connection& one : connections_) {
     one.dialler->trap = one.dialler->far->trap = nullptr;
+    one.dialler->flip = one.dialler->far->flip = nullptr;
+  }
 }
 
 void ConnectionWatch::CheckSilence(const Connection& connection) {

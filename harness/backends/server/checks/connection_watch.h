@@ -32,6 +32,8 @@ struct Connection {
   Purpose purpose = Purpose::kClient;  // Of the last request.
   Micros requested_at = 0;
   uint64_t received_before = 0;  // By the dialler, before that request.
+  size_t head_bytes = 0;         // Of the last request.
+  size_t body_bytes = 0;         // Of its first part.
 
   bool is_stream() const { return purpose <= Purpose::kAppendStream; }
   // As in `the append stream that member 1 opened to member 2`.

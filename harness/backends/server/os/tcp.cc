@@ -165,6 +165,11 @@ void Tcp::Arrive(const EndpointPtr& sender, std::string_view bytes) {
   const bool trapped =
       end.trap != nullptr && end.received + bytes.size() > end.trap_at;
   if (trapped) bytes = bytes.substr(0, end.trap_at - end.received);
+  std::string flipped;
+  if (end.flip != nullptr && end.flip_at - end.received < bytes.size()) {
+    bytes = flipped = bytes;
+    std::exchange(end.flip, nullptr)(flipped[end.flip_at - end.received]);
+  }
   sender->in_flight -= bytes.size();
   end.received += bytes.size();
   end.unread.Put(bytes);

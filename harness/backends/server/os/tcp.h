@@ -58,6 +58,9 @@ struct Endpoint {
   // Runs once, in place of the byte that follows `trap_at` received ones.
   std::function<void()> trap;
   uint64_t trap_at = 0;
+  // Changes the byte that follows `flip_at` received ones.
+  std::function<void(char&)> flip;
+  uint64_t flip_at = 0;
 
   // These belong to the process's socket.
   std::function<void()> on_change;

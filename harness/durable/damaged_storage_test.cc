@@ -1,0 +1,153 @@
+// Damage to the files of a stopped member: its detection, and the repair.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "harness/durable/trial_disk.h"
+#include "raft/cluster/node/identity_file.h"
+#include "raft/cluster/node/recovery.h"
+#include "raft/durable/file_system/paths.h"
+
+namespace harness {
+namespace {
+
+using testing::HasSubstr;
+
+// Entries 1 to 3 of term 2, on member 1 of three.
+class DamagedStorage : public testing::Test {
+ protected:
+  void SetUp() override {
+    ASSERT_TRUE(disk_.Save(1, 3, 2, 20));
+    for (const raft::NodeId id : {1U, 2U, 3U})
+      record_.registry.directories[id] = {.id = id, .index = 1};
+  }
+  void LoseTail() {
+    disk_.Kill();
+    ASSERT_TRUE(raft::durable::ReplaceFile(
+        disk_.files(), raft::IdentityPath(snapshots_),
+        raft::EncodeIdentityRecord(record_)));
+    const std::string bytes = disk_.files().Bytes(disk_.Segments().back());
+    disk_.SetBytes(disk_.Segments().back(),
+                   bytes.substr(0, bytes.find_last_not_of('\0') - 9));
+    disk_.files().Crash(disk_.files().SeenChoices());
+  }
+  static raft::Result<void> Repair(TrialDisk& disk) {
+    const auto repair = raft::RepairMember(disk.files(), disk.options(), 1, 99);
+    if (!repair) return std::unexpected(repair.error());
+    return {};
+  }
+  void ExpectRefusal(const std::string& why) {
+    const SimFileSystem before = disk_.files();
+    const raft::Result<void> repair = Repair(disk_);
+    ASSERT_FALSE(repair);
+    EXPECT_THAT(repair.error().detail, HasSubstr(why));
+    EXPECT_TRUE(disk_.files() == before);
+  }
+
+  TrialDisk disk_;
+  const std::string snapshots_ = disk_.options().snapshot_directory;
+  raft::IdentityRecord record_ = {.directory = 1, .term_bound = 5};
+};
+
+TEST_F(DamagedStorage, EveryLossOfASyncedRecordIsRefused) {
+  for (const auto end : {&TrialDisk::Kill, &TrialDisk::Stop}) {
+    TrialDisk ended = disk_;
+    (ended.*end)();
+    const std::string path = ended.Segments().back();
+    const std::string bytes = ended.files().Bytes(path);
+    for (size_t at = 0; at <= bytes.find_last_not_of('\0'); ++at) {
+      for (const size_t zeros : {size_t{0}, bytes.size() - at}) {
+        TrialDisk damaged = ended;
+        damaged.SetBytes(path, bytes.substr(0, at) + std::string(zeros, '\0'));
+        const SimFileSystem before = damaged.files();
+        ASSERT_NE(damaged.Start(), "") << at;
+        ASSERT_TRUE(damaged.files() == before) << at;
+      }
+    }
+  }
+}
+
+TEST_F(DamagedStorage, ADamagedSyncedFileIsWrittenAgain) {
+  disk_.Kill();
+  disk_.SetBytes(disk_.options().log_directory + "/synced",
+                 std::string(100, 'f'));
+  ASSERT_EQ(disk_.Start(), "");
+  LoseTail();
+  EXPECT_THAT(disk_.Start(), HasSubstr("synced records are lost"));
+}
+
+TEST_F(DamagedStorage, AnObsoleteSegmentIsDropped) {
+  ASSERT_TRUE(disk_.Save(4, 80, 2) && disk_.Compact(5) && disk_.Compact(78));
+  disk_.Stop();
+  disk_.files().FlipBit(disk_.Segments().front(), 2000, 1);
+  ASSERT_EQ(disk_.Start(), "");
+  EXPECT_THAT(disk_.warnings(), testing::Contains(HasSubstr("obsolete")));
+  EXPECT_EQ(disk_.storage().LastIndex(), 80U);
+  EXPECT_TRUE(disk_.ShowsWhatWasWritten());
+  disk_.Kill();
+  EXPECT_EQ(disk_.Start(), "");
+}
+
+TEST_F(DamagedStorage, ARepairSurvivesACrashAtEachFileOperation) {
+  LoseTail();
+  const std::string path = disk_.Segments().back();
+  const std::string kept =
+      snapshots_ + "/damaged-5/log" + path.substr(path.rfind('/'));
+  size_t resumed = 0;
+  ForEachCrashOf(disk_, Repair, [&](TrialDisk& left, bool /*done*/) {
+    const auto record = raft::ReadIdentityRecord(left.files(), snapshots_);
+    resumed += record->repair != raft::RepairPhase::kNone ? 1U : 0U;
+    // Once the floor is stored, an ordinary start finishes the repair.
+    bool created = false;
+    ASSERT_TRUE(record->term_floor != 0 || Repair(left));
+    ASSERT_TRUE(raft::OpenIdentityFile(left.files(), left.options(), created));
+    ASSERT_EQ(left.Start(), "");
+    EXPECT_EQ(left.storage().LastIndex(), 0U);
+    EXPECT_EQ(left.storage().hard_state(), raft::HardState{.term = 6});
+    EXPECT_EQ(raft::ReadIdentityRecord(left.files(), snapshots_)->term_floor,
+              5U);
+    EXPECT_EQ(left.files().Bytes(kept), disk_.files().Bytes(path));
+  });
+  EXPECT_GT(resumed, 50U);
+}
+
+TEST_F(DamagedStorage, ASecondRepairKeepsTheFilesOfTheFirst) {
+  LoseTail();
+  ASSERT_TRUE(Repair(disk_));
+  disk_.SetBytes(disk_.Segments().back(), "");
+  ASSERT_TRUE(Repair(disk_));
+  EXPECT_THAT(*disk_.files().List(snapshots_),
+              testing::IsSupersetOf({"damaged-5", "damaged-6"}));
+}
+
+TEST_F(DamagedStorage, AStaleBoundRefusesARepair) {
+  record_.term_bound = 1;
+  LoseTail();
+  ExpectRefusal("older than its log");
+}
+
+TEST_F(DamagedStorage, TwoVotersRefuseARepair) {
+  record_.registry.directories.erase(3);
+  LoseTail();
+  ExpectRefusal("no quorum");
+}
+
+TEST_F(DamagedStorage, AMemberThatWasRolledBackIsNotRepaired) {
+  record_.stop_reason = "it has lost entries";
+  LoseTail();
+  ExpectRefusal(record_.stop_reason);
+}
+
+TEST_F(DamagedStorage, AnEmptyVolumeIsNotRepaired) {
+  LoseTail();
+  const std::string log = disk_.options().log_directory;
+  const auto names = disk_.files().List(log);
+  for (const std::string& name : *names)
+    disk_.files().Discard(raft::durable::Join(log, name));
+  ExpectRefusal("not be mounted");
+}
+
+}  // namespace
+
+}  // namespace harness
