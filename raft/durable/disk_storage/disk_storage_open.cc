@@ -163,12 +163,18 @@ Result<wal::OpenedLog> OpenNeededSegments(FileSystem& files,
       std::min(log_options.entry_bytes, options.cache_bytes);
   const auto open = [&](Index oldest) {
     beginning.emplace(files, options, *names);
+    const auto accept = [&](const Contents& contents) -> Result<void> {
+      if (auto accepted = beginning->Accept(contents); !accepted)
+        return accepted;
+      // An unrecorded or damaged snapshot makes no segment obsolete.
+      const SnapshotPtr& used = beginning->snapshot();
+      const bool is_usable = used != nullptr && used->index >= oldest;
+      if (log_options.drops_obsolete_segments && !is_usable)
+        return Fail(ErrorCode::kBadBytes);
+      return if_accepted;
+    };
     return wal::Log::Open(files, options.log_directory, log_options, oldest,
-                          [&](const Contents& contents) {
-                            const Result<void> accepted =
-                                beginning->Accept(contents);
-                            return accepted ? if_accepted : accepted;
-                          });
+                          accept);
   };
   Result<wal::OpenedLog> whole =
       open(wal::OldestReached(directory->segments, names->snapshots));
