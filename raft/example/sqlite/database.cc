@@ -62,6 +62,8 @@ Database::Database(const Location& location)
                                    vfs_ ? vfs_->zName : nullptr);
   connection_.reset(opened);
   Check(code);
+  // A backup or checkpoint tool may hold a lock for a while.
+  Check(sqlite3_busy_timeout(opened, /*ms=*/30'000));
   // Nothing may be written after a failure, and closing reports none.
   Check(
       sqlite3_db_config(opened, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr));
@@ -81,7 +83,7 @@ Database Database::OpenWriter(const Location& location) {
 
 Database Database::OpenReader(const Location& location) {
   Database database(location);
-  database.Begin();
+  database.Run("begin");
   database.Get("");  // The first read starts the transaction.
   return database;
 }
@@ -108,8 +110,10 @@ void Database::RewriteWal() {
   Check(wal->pMethods->xSync(wal, SQLITE_SYNC_NORMAL));
 }
 
+// SQLite does not wait for a lock when a transaction that has read begins to
+// write.
 void Database::Begin() {
-  if (sqlite3_get_autocommit(connection_.get()) != 0) Run("begin");
+  if (sqlite3_get_autocommit(connection_.get()) != 0) Run("begin immediate");
 }
 
 void Database::Commit() {

@@ -7,6 +7,7 @@ import sqlite3
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 
 
@@ -58,6 +59,17 @@ class SqliteNodeTest(unittest.TestCase):
             self.assertEqual((node.communicate()[0], node.returncode), ("", 0))
         with contextlib.closing(sqlite3.connect(f"{self.folder}/2/state.db")) as db:
             self.assertIn((key.encode(), -7), db.execute("select * from sums").fetchall())
+
+    def test_it_waits_for_the_lock_of_another_program(self):
+        del self.addresses[1:]
+        node = self.start(1)
+        self.until_applied(node, ["add a 1"] * 9)
+        for name in "log.db", "state.db":
+            with contextlib.closing(sqlite3.connect(f"{self.folder}/1/{name}")) as tool:
+                tool.execute("begin immediate")
+                print(f"add {name} 2", file=node.stdin, flush=True)
+                time.sleep(0.3)
+            self.assertEqual(node.stdout.readline(), "2\n")
 
     def test_bad_input_is_refused(self):
         node = self.start(1)
