@@ -33,7 +33,8 @@ class SetupTest(unittest.TestCase):
             (self.root / "bin" / name).symlink_to(shutil.which(name))
         setup = self.root / "ci/setup"
         setup.write_text(
-            setup.read_text().replace("/etc/os-release", f"{self.root}/os-release"))
+            re.sub("(?<!boost)/usr(/local)?/include", f"{self.root}/include",
+                   setup.read_text().replace("/etc/os-release", f"{self.root}/os-release")))
         self.log = self.root / "log"
         self.log.touch()
         self.fake("bazel", "echo bazel no_version")
@@ -76,7 +77,7 @@ class SetupTest(unittest.TestCase):
     def test_another_boost_stays_and_ours_is_unpacked_once(self):
         self.fake("apt-get", """echo "$@" >> "$LOG"
             case $* in download*) touch boost.deb ;; *boost*) exit 100 ;; esac""")
-        self.fake("dpkg-deb", "mkdir -p usr/include/boost")
+        self.fake("dpkg-deb", "mkdir -p usr/include/boost; touch usr/include/boost/url.hpp")
         self.setup("--build")
         self.setup()
         calls = self.log.read_text()
@@ -84,6 +85,22 @@ class SetupTest(unittest.TestCase):
         self.assertEqual(calls.count("install --"), calls.count("--no-remove"))
         self.assertTrue((self.root / "out/boost/usr/include/boost").is_dir())
         self.assertIn(f"CPLUS_INCLUDE_PATH={self.root}/out/boost/", self.options())
+
+    def test_newer_systems_get_their_own_boost(self):
+        for system in ("debian", "13"), ("ubuntu", "24.04"):
+            self.system(*system)
+            self.log.write_text("")
+            self.setup("--build")
+            self.assertRegex(self.log.read_text(), "--yes .* libboost-dev ")
+
+    def test_a_header_or_program_from_elsewhere_suffices(self):
+        (self.root / "include").mkdir()
+        (self.root / "include/xxhash.h").touch()
+        self.fake("clang", "echo 21.1.0")
+        self.fake("ld.lld", "echo LLD 14.0.6")
+        self.setup("--campaign")
+        self.assertNotRegex(self.log.read_text(), "xxhash|clang")
+        self.assertIn("lld-19", self.log.read_text())
 
     def test_any_other_conflict_is_an_error(self):
         self.fake("apt-get", "case $* in *--no-remove*) exit 100 ;; esac")
