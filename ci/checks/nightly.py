@@ -258,6 +258,8 @@ TIERS = {"nightly": {
         lambda _: each(*map(toolchain_test, ("build_rules", "embedder", "cmake"))),
         "the build rules, embedding with Bazel and CMake, and the examples on "
         "aarch64"),
+    "stores": Part(once(*toolchain_test("stores")),
+                   "a state machine on LevelDB and on RocksDB, and its mutants"),
     "conda": Part(once(*toolchain_test("conda")),
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
                   "modules and libc++; needs micromamba"),

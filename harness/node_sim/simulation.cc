@@ -7,8 +7,9 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/backends/node/image_tally.h"
 #include "harness/backends/node/node_backend.h"
-#include "harness/backends/node/workload_files.h"
+#include "harness/node_sim/folder_report.h"
 #include "harness/node_sim/test_search.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/run/run.h"
@@ -45,6 +46,7 @@ SimulationResult Simulate(const Workload& workload,
   if (!backend) return WithError(result, backend.error());
   RunSpec run;
   run.pinned = options.set;
+  (void)node_sim::TakeImageTally();  // That of earlier replays.
   SearchInTest(*backend, run, options, result);
   if (!result.trace_path.empty()) {
     fmt::print(stderr,
@@ -52,13 +54,7 @@ SimulationResult Simulate(const Workload& workload,
                "command `replay {0}` of the workload's program\n",
                result.trace_path);
   }
-  if (result && workload.real_folders) {
-    fmt::print(stderr, "Not checked in real folders: I/O errors, and {}.\n",
-               node_sim::CanCutPowerInRealFolders()
-                   ? "power cuts other than after FlushState"
-                   : "power cuts, which need Linux 6.5 and a $TMPDIR that is "
-                     "on neither tmpfs nor overlayfs");
-  }
+  ReportOnRealFolders(FailureDirectory(options.out));
   if (result.undecided != 0) {
     fmt::print(stderr, "raftproof: the model left {} histories undecided\n",
                result.undecided);

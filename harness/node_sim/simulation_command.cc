@@ -14,6 +14,7 @@
 #include "harness/flags/called.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
+#include "harness/node_sim/folder_report.h"
 #include "harness/node_sim/simulation.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
@@ -61,6 +62,11 @@ int BackendMain(const std::string& description, const std::string& tested,
   AddExplainCommand(app, exit_code, backends);
   try {
     app.parse(argc, argv);
+    if (const CLI::Option* const out =
+            app.get_subcommands().front()->get_option_no_throw("--out");
+        out != nullptr && !app.got_subcommand("minimize")) {
+      ReportOnRealFolders(out->as<std::string>());
+    }
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) return WithOutputChecked(app.exit(error));
     fmt::print(stderr, "{}: {}; see --help\n", Called(), error.what());

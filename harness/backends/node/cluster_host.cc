@@ -53,6 +53,16 @@ bool ClusterHost::On(raft::NodeId id, uint64_t input, const Work& work) {
   return true;
 }
 
+std::optional<invariants::Violation> LiveCluster::Verdict() {
+  if (!run.workload.real_folders) return run.events.violation();
+  const std::string error = TakeFolderError();
+  if (error.empty()) return run.events.violation();
+  run.events.End();
+  backend->Fail({raft::ErrorCode::kIo,
+                 "the simulator cannot use its temporary folder: " + error});
+  return invariants::Violation{std::string(kBackendError), error, "error"};
+}
+
 World ClusterHost::Begin(const std::shared_ptr<LiveCluster>& live) {
   const Setup& setup = live->cluster.setup;
   std::vector<std::shared_ptr<Member>> members;
@@ -72,7 +82,7 @@ World ClusterHost::Begin(const std::shared_ptr<LiveCluster>& live) {
   for (raft::NodeId id = 1; id <= setup.total(); ++id) {
     backend->On(id, id, [](node_sim::Host& host) { host.Start(0); });
   }
-  backend->violation_ = live->run.events.violation();
+  backend->violation_ = live->Verdict();
   return world;
 }
 
@@ -102,6 +112,7 @@ std::string ClusterHost::ResponseTo(uint64_t command) const {
 void ClusterHost::Rewind(World& world) {
   const auto fresh =
       std::make_shared<LiveCluster>(live_->run.workload, live_->cluster);
+  fresh->backend = live_->backend;
   fresh->filter = live_->filter;
   fresh->undecided = live_->undecided;
   World repeated = Begin(fresh);
@@ -126,7 +137,7 @@ bool ClusterHost::Do(World& world, const Action& action) {
   ++actions_;
   const bool took_effect = Interpret(world, action, *this);
   commands_ = live_->run.ledger.list().size();
-  violation_ = live_->run.events.violation();
+  violation_ = live_->Verdict();
   return took_effect;
 }
 

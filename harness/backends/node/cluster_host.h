@@ -27,6 +27,11 @@ struct LiveCluster {
   // The world may be gone when the nodes end.
   ~LiveCluster() { run.events.End(); }
 
+  // Returns the run's violation. A failure of the harness's own file operations
+  // replaces it by an error of the backend.
+  std::optional<invariants::Violation> Verdict();
+
+  Backend* backend = nullptr;
   Cluster cluster;
   RunState run;
   Host::All hosts;

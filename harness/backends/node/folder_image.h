@@ -1,20 +1,47 @@
 // Crashes of a real folder, as copies of its files.
 #pragma once
 
+#include <unistd.h>
+
 #include <cstdint>
 #include <filesystem>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace harness::node_sim {
+
+inline constexpr uint32_t kPageBytes = 4096;
+
+class OwnedFd {
+ public:
+  explicit OwnedFd(int fd) : fd_(fd) {}
+  ~OwnedFd() { close(fd_); }
+  OwnedFd(const OwnedFd&) = delete;
+  int get() const { return fd_; }
+
+ private:
+  const int fd_;
+};
 
 struct FileImage {
   bool is_directory = false;
   uint64_t size = 0;
   std::map<uint64_t, std::string> pages = {};  // By offset, without holes.
+  std::string link = {};                       // The target of a symbolic link.
+  uint64_t identity = 0;                       // It stays with a renamed file.
+  std::vector<uint64_t> unwritten =
+      {};  // The pages that never reached the disk.
 };
 // By path within the folder.
 using FolderImage = std::map<std::filesystem::path, FileImage>;
+
+// True if the page at this offset is dirty and has no data on the disk yet.
+bool WasNeverWritten(int file, uint64_t at);
+// Makes `image` what a power cut would leave: each unwritten page has its bytes
+// from `earlier`, or zeros. Other dirty pages survive, because nothing shows
+// which of their versions was synced.
+void LoseUnwrittenPages(FolderImage& image, const FolderImage& earlier);
 
 // All of these throw if a system call fails.
 
@@ -31,5 +58,8 @@ FolderImage ReadCleanImage(const std::filesystem::path& folder,
                            const FolderImage& synced);
 // True if cachestat(2) tells synced pages from others in this folder.
 bool ReportsDirtyPages(const std::filesystem::path& folder);
+
+// True if WasNeverWritten works in this folder.
+bool ReportsUnwrittenPages(const std::filesystem::path& folder);
 
 }  // namespace harness::node_sim

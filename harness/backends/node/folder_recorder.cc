@@ -1,21 +1,15 @@
 #include "harness/backends/node/folder_recorder.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <sys/inotify.h>
-#include <sys/sendfile.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <bit>
 #include <cerrno>
-#include <charconv>
-#include <climits>
 #include <csignal>
-#include <filesystem>
-#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -26,17 +20,6 @@ namespace {
 constexpr int kChangeSignal = SIGURG;
 
 thread_local std::atomic<FolderRecorder*> active_recorder = nullptr;
-
-class OwnedFd {
- public:
-  explicit OwnedFd(int fd) : fd_(fd) {}
-  ~OwnedFd() { close(fd_); }
-  OwnedFd(const OwnedFd&) = delete;
-  int get() const { return fd_; }
-
- private:
-  const int fd_;
-};
 
 // One per thread, because closing it takes milliseconds.
 int ThreadInotify() {
@@ -52,53 +35,27 @@ bool DropEvents() {
   return any;
 }
 
-bool IsSampled(uint64_t operation) {
-  return operation <= 32 || std::has_single_bit(operation);
+// The kernel numbers watches in ascending order.
+thread_local int newest_watch = 0;
+thread_local int removed_watches = 0;
+thread_local int watch_error = 0;
+
+void WatchDirectory(const char* path) {
+  const int watch = inotify_add_watch(
+      ThreadInotify(), path, IN_MODIFY | IN_CREATE | IN_DELETE | IN_MOVE);
+  if (watch < 0 && errno != ENOENT) watch_error = errno;
+  newest_watch = std::max(newest_watch, watch);
 }
 
-// The copy runs in a signal handler, so it makes only system calls.
-bool CopyFolderAt(int from, const char* from_name, int to, const char* to_name);
-
-bool CopyEntryAt(int from, int to, const char* name) {
-  struct stat status = {};
-  if (fstatat(from, name, &status, AT_SYMLINK_NOFOLLOW) != 0) return false;
-  if (S_ISDIR(status.st_mode)) return CopyFolderAt(from, name, to, name);
-  if (S_ISLNK(status.st_mode)) {
-    std::array<char, PATH_MAX + 1> target = {};
-    return readlinkat(from, name, target.data(), PATH_MAX) > 0 &&
-           symlinkat(target.data(), to, name) == 0;
-  }
-  if (!S_ISREG(status.st_mode)) return true;
-  const OwnedFd source(openat(from, name, O_RDONLY | O_CLOEXEC));
-  const OwnedFd copy(openat(to, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
-  ssize_t sent = 1;
-  while (sent > 0) sent = sendfile(copy.get(), source.get(), nullptr, 1U << 30);
-  return sent == 0;
-}
-
-bool CopyFolderAt(int from, const char* from_name, int to,
-                  const char* to_name) {
-  if (mkdirat(to, to_name, 0700) != 0) return false;
-  const OwnedFd source(openat(from, from_name, O_DIRECTORY | O_CLOEXEC));
-  const OwnedFd copy(openat(to, to_name, O_DIRECTORY | O_CLOEXEC));
-  // Each read takes as many entries as fit, and the seek keeps only the first.
-  dirent64 entry = {};
-  ssize_t size = 0;
-  while ((size = getdents64(source.get(), &entry, sizeof entry)) > 0) {
-    const std::string_view name = entry.d_name;
-    const bool is_link_up = name == "." || name == "..";
-    if (!is_link_up && !CopyEntryAt(source.get(), copy.get(), entry.d_name)) {
-      return false;
-    }
-    if (lseek(source.get(), entry.d_off, SEEK_SET) < 0) return false;
-  }
-  return size == 0;
+void StopWatching() {
+  while (removed_watches < newest_watch)
+    inotify_rm_watch(ThreadInotify(), ++removed_watches);
 }
 
 }  // namespace
 
-FolderRecorder::FolderRecorder(const std::string& folder, std::string copies)
-    : folder_(folder), copies_(std::move(copies)) {
+FolderRecorder::FolderRecorder(const std::string& folder)
+    : dump_(folder, {.on_directory = WatchDirectory}) {
   const int inotify = ThreadInotify();
   struct sigaction action = {};
   action.sa_handler = OnSignal;
@@ -111,62 +68,52 @@ FolderRecorder::FolderRecorder(const std::string& folder, std::string copies)
     throw std::system_error(errno, std::generic_category(),
                             "cannot set up inotify");
   }
-  Watch(folder);
-  for (const auto& entry :
-       std::filesystem::recursive_directory_iterator(folder)) {
-    if (entry.is_directory()) Watch(entry.path());
-  }
-  DropEvents();
+  // Each copy also watches the directories that are new.
+  if (dump_.Append() == FolderDump::Outcome::kFailed) error_ = errno;
+  // The signal for an event that is already queued would be lost.
   active_recorder = this;
+  DropEvents();
 }
 
-FolderRecorder::~FolderRecorder() { Stop(); }
-
-void FolderRecorder::Watch(const std::string& folder) {
-  watches_.push_back(
-      inotify_add_watch(ThreadInotify(), folder.c_str(),
-                        IN_MODIFY | IN_CREATE | IN_DELETE | IN_MOVE));
-  if (watches_.back() >= 0) return;
-  throw std::system_error(errno, std::generic_category(),
-                          "cannot watch " + folder);
+FolderRecorder::~FolderRecorder() {
+  FolderRecorder* self = this;
+  if (active_recorder.compare_exchange_strong(self, nullptr)) StopWatching();
 }
 
-void FolderRecorder::Stop() {
-  active_recorder = nullptr;
-  for (const int watch : std::exchange(watches_, {})) {
-    inotify_rm_watch(ThreadInotify(), watch);
-  }
+void FolderRecorder::CountOperation() {
+  constexpr size_t kDenseBytes = size_t{64} << 20U;
+  const bool is_dense =
+      ++operations_ <= kDenseCopies && dump_.size() < kDenseBytes;
+  if (!is_dense && !std::has_single_bit(operations_)) return;
+  Copy& copy = copies_[count_++];
+  copy.operation = operations_;
+  copy.begin = dump_.size();
+  const FolderDump::Outcome outcome = dump_.Append();
+  if (outcome == FolderDump::Outcome::kCopied) copy.end = dump_.size();
+  if (outcome == FolderDump::Outcome::kFailed) error_ = errno;
 }
 
 void FolderRecorder::OnSignal(int /*signal*/) {
   FolderRecorder* const self = active_recorder;
-  if (self == nullptr) return;
   const int interrupted_errno = errno;
-  if (DropEvents()) {
-    const uint64_t operation = self->operations_ + 1;
-    self->operations_ = operation;
-    std::array<char, 24> name = {};
-    std::to_chars(name.begin(), name.end(), operation);
-    const OwnedFd copies(open(self->copies_.c_str(), O_DIRECTORY | O_CLOEXEC));
-    if (IsSampled(operation) && !CopyFolderAt(AT_FDCWD, self->folder_.c_str(),
-                                              copies.get(), name.data())) {
-      self->error_ = errno;
-    }
-  }
+  if (self != nullptr && DropEvents()) self->CountOperation();
   errno = interrupted_errno;
 }
 
-std::vector<FolderCopy> FolderRecorder::Finish() {
-  Stop();
-  if (error_ != 0) {
+size_t FolderRecorder::Finish() {
+  active_recorder = nullptr;
+  StopWatching();
+  if (watch_error != 0) error_ = std::exchange(watch_error, 0);
+  if (error_ != 0)
     throw std::system_error(error_, std::generic_category(),
-                            "cannot copy " + folder_);
-  }
-  std::vector<FolderCopy> copies;
-  for (uint64_t i = 1; i <= operations_; ++i) {
-    if (IsSampled(i)) copies.push_back({i, copies_ + "/" + std::to_string(i)});
-  }
-  return copies;
+                            "cannot watch and copy a state's folder");
+  return count_;
+}
+
+std::optional<FolderImage> FolderRecorder::ImageOf(size_t copy) const {
+  const Copy& one = copies_.at(copy);
+  if (!one.end) return std::nullopt;
+  return dump_.Parse(one.begin, *one.end);
 }
 
 }  // namespace harness::node_sim

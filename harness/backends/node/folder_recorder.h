@@ -5,40 +5,49 @@
 // returns. It does not see writes through a memory mapping.
 #pragma once
 
+#include <array>
+#include <atomic>
 #include <cstdint>
+#include <optional>
 #include <string>
-#include <vector>
+
+#include "harness/backends/node/folder_dump.h"
 
 namespace harness::node_sim {
-
-struct FolderCopy {
-  uint64_t operation = 0;  // From 1.
-  std::string path;
-};
 
 // A thread has at most one at a time. Errors of the system are exceptions.
 class FolderRecorder {
  public:
-  // `copies` is an empty folder outside `folder`.
-  FolderRecorder(const std::string& folder, std::string copies);
+  explicit FolderRecorder(const std::string& folder);
   ~FolderRecorder();
   FolderRecorder(const FolderRecorder&) = delete;
   FolderRecorder& operator=(const FolderRecorder&) = delete;
 
-  // Stops recording. Of many operations, it has only a sample.
-  std::vector<FolderCopy> Finish();
+  // Stops recording, and returns the number of copies. Of many operations, it
+  // has only a sample.
+  size_t Finish();
+  // After which file operation a copy was made, from 1.
+  uint64_t OperationOf(size_t copy) const { return copies_.at(copy).operation; }
+  // Nothing if other threads kept changing the folder.
+  std::optional<FolderImage> ImageOf(size_t copy) const;
 
  private:
-  static void OnSignal(int signal);
-  void Watch(const std::string& folder);
-  void Stop();
+  struct Copy {
+    uint64_t operation = 0;
+    size_t begin = 0;
+    std::optional<size_t> end;
+  };
+  static constexpr size_t kDenseCopies = 256;
 
-  const std::string folder_;
-  const std::string copies_;
-  std::vector<int> watches_;
+  static void OnSignal(int signal);
+  void CountOperation();
+
   // The signal handler writes these.
-  volatile uint64_t operations_ = 0;
-  volatile int error_ = 0;
+  FolderDump dump_;
+  std::array<Copy, kDenseCopies + 64> copies_ = {};
+  std::atomic<size_t> count_ = 0;
+  uint64_t operations_ = 0;
+  int error_ = 0;
 };
 
 }  // namespace harness::node_sim

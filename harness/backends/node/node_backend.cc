@@ -142,6 +142,7 @@ class NodeBackend final : public Backend {
     }
     const auto live = std::make_shared<LiveCluster>(*workload, cluster);
     live->filter = ViolationFilter(Unchecked(cluster.settings));
+    live->backend = this;
     live->undecided = undecided_;
     if (const auto& invalid = error()) {
       live->run.events.Violate(kBackendError, "error", "{}", invalid->Text());

@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/backends/node/image_tally.h"
 #include "raft/base/check.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/file_system/posix_file_system.h"
@@ -13,8 +14,17 @@
 namespace harness::node_sim {
 namespace {
 
-constexpr auto kWholeTree = std::filesystem::copy_options::recursive |
-                            std::filesystem::copy_options::copy_symlinks;
+thread_local std::string folder_error;
+
+template <typename Work>
+auto OwnFileWork(const Work& work) {
+  try {
+    return work();
+  } catch (const std::system_error& error) {
+    if (folder_error.empty()) folder_error = error.what();
+    throw;
+  }
+}
 
 std::string NewTemporaryFolder() {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread changes the environment.
@@ -51,7 +61,6 @@ raft::Result<MachinePtr> OpenScratch(
 WorkloadFiles::~WorkloadFiles() {
   std::error_code ignored;
   if (!folder_.empty()) std::filesystem::remove_all(folder_, ignored);
-  if (!copies_.empty()) std::filesystem::remove_all(copies_, ignored);
 }
 
 NodeStorage WorkloadFiles::StorageOf(FileOwner owner) {
@@ -62,9 +71,9 @@ NodeStorage WorkloadFiles::StorageOf(FileOwner owner) {
     return {.make_files = [this, owner] { return disk_.Mount(owner); },
             .directory = directory};
   }
-  if (folder_.empty()) folder_ = NewTemporaryFolder();
+  if (folder_.empty()) folder_ = OwnFileWork(NewTemporaryFolder);
   directory = raft::durable::Join(folder_, directory);
-  std::filesystem::create_directory(directory);
+  OwnFileWork([&] { std::filesystem::create_directory(directory); });
   const auto make_files = [syncs = owner == FileOwner::kState && !is_scratch_] {
     return std::make_unique<raft::durable::PosixFileSystem>(syncs);
   };
@@ -75,63 +84,73 @@ raft::Result<MachinePtr> WorkloadFiles::OpenState() {
   const NodeStorage storage = StorageOf(FileOwner::kState);
   auto opened = TryToOpen(workload_.open, storage);
   if (!opened) return std::unexpected(opened.error());
-  if (workload_.real_folders && !is_scratch_) {
-    opened_ = ReadImage(storage.directory);
+  if (workload_.real_folders && !is_scratch_ && CanCutPowerInRealFolders()) {
+    opened_ = OwnFileWork([&] {
+      return TryToCopy(storage.directory, {.finds_unwritten = true});
+    });
   }
   return MachinePtr(*std::move(opened));
 }
 
 raft::Result<MachinePtr> WorkloadFiles::OpenCopy(SimFileSystem image) {
-  if (workload_.real_folders) {
-    return OpenFolder(StorageOf(FileOwner::kState).directory);
-  }
   return OpenScratch(
       std::make_shared<ScratchMachine>(workload_, std::move(image)));
 }
 
-std::vector<FolderCopy> WorkloadFiles::Record(
-    const std::function<void()>& write) {
-  if (!copies_.empty()) std::filesystem::remove_all(copies_);
-  copies_ = NewTemporaryFolder();
-  FolderRecorder recorder(StorageOf(FileOwner::kState).directory, copies_);
+size_t WorkloadFiles::Record(const std::function<void()>& write,
+                             std::optional<FolderRecorder>& recorder) {
+  FolderRecorder* const active = OwnFileWork([&] {
+    return &recorder.emplace(StorageOf(FileOwner::kState).directory);
+  });
   write();
-  return recorder.Finish();
+  return OwnFileWork([&] { return active->Finish(); });
 }
 
-raft::Result<MachinePtr> WorkloadFiles::OpenFolder(const std::string& path) {
+raft::Result<MachinePtr> WorkloadFiles::OpenImage(const FolderImage& image) {
   const auto copy =
       std::make_shared<ScratchMachine>(workload_, SimFileSystem());
-  std::filesystem::copy(
-      path, copy->files.StorageOf(FileOwner::kState).directory, kWholeTree);
+  OwnFileWork([&] {
+    WriteImage(copy->files.StorageOf(FileOwner::kState).directory, image);
+  });
   return OpenScratch(copy);
 }
 
-raft::Result<MachinePtr> WorkloadFiles::OpenSyncedPages() {
-  const auto copy =
-      std::make_shared<ScratchMachine>(workload_, SimFileSystem());
-  WriteImage(copy->files.StorageOf(FileOwner::kState).directory,
-             ReadCleanImage(StorageOf(FileOwner::kState).directory, opened_));
-  return OpenScratch(copy);
+std::optional<FolderImage> WorkloadFiles::ImageAfterKill() {
+  return OwnFileWork(
+      [&] { return TryToCopy(StorageOf(FileOwner::kState).directory); });
+}
+
+std::optional<FolderImage> WorkloadFiles::ImageAfterPowerCut() {
+  auto image = OwnFileWork([&] {
+    return TryToCopy(StorageOf(FileOwner::kState).directory,
+                     {.finds_unwritten = true});
+  });
+  if (!image || !opened_) return std::nullopt;
+  LoseUnwrittenPages(*image, *opened_);
+  return image;
 }
 
 void WorkloadFiles::Kill(const std::function<void()>& destroy) {
   if (folder_.empty()) return destroy();
-  const std::string kept = NewTemporaryFolder();
-  std::filesystem::copy(folder_, kept, kWholeTree);
+  const auto image = OwnFileWork([&] { return TryToCopy(folder_); });
+  CountImage(/*discarded=*/!image);
   destroy();
-  std::filesystem::remove_all(folder_);
-  std::filesystem::rename(kept, folder_);
+  OwnFileWork([&] {
+    if (image) WriteImage(folder_, *image);
+  });
 }
 
 bool CanCutPowerInRealFolders() {
-  static const bool can = [] {
+  static const bool can = OwnFileWork([] {
     const std::string folder = NewTemporaryFolder();
-    const bool reports = ReportsDirtyPages(folder);
+    const bool reports = ReportsUnwrittenPages(folder);
     std::filesystem::remove(folder);
     return reports;
-  }();
+  });
   return can;
 }
+
+std::string TakeFolderError() { return std::exchange(folder_error, {}); }
 
 MachinePtr NewMachine(const Workload& workload) {
   if (workload.make != nullptr) {

@@ -4,8 +4,8 @@
 #include <exception>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
-#include <vector>
 
 #include "harness/backends/node/folder_image.h"
 #include "harness/backends/node/folder_recorder.h"
@@ -21,7 +21,8 @@ namespace harness::node_sim {
 using MachinePtr = std::shared_ptr<raft::StateMachine>;
 
 // Directories on a simulated disk, or in a temporary folder that it removes.
-// Errors of the real file system are exceptions.
+// Errors of the real file system are exceptions, which TakeFolderError also
+// reports.
 class WorkloadFiles {
  public:
   // The references outlive it. A scratch folder never loses power.
@@ -33,20 +34,23 @@ class WorkloadFiles {
 
   NodeStorage StorageOf(FileOwner owner);
   raft::Result<MachinePtr> OpenState();
-  // Opens a state machine on `image`, or on a copy of the real folder.
+  // Opens a state machine on `image`.
   raft::Result<MachinePtr> OpenCopy(SimFileSystem image);
 
-  // The next three are for real folders.
-  // Calls `write`, and returns copies of the state's folder from inside the
-  // call. They last until the next recording.
-  std::vector<FolderCopy> Record(const std::function<void()>& write);
-  raft::Result<MachinePtr> OpenFolder(const std::string& path);
-  // Opens a copy of the state's folder in which each unsynced page is as it was
-  // after OpenState. REQUIRES: CanCutPowerInRealFolders().
-  raft::Result<MachinePtr> OpenSyncedPages();
+  // The next four are for real folders. An image is absent if the store's own
+  // threads kept changing the folder.
+  raft::Result<MachinePtr> OpenImage(const FolderImage& image);
+  // Calls `write`, and returns the number of copies that `recorder` has made
+  // inside the call.
+  size_t Record(const std::function<void()>& write,
+                std::optional<FolderRecorder>& recorder);
+  std::optional<FolderImage> ImageAfterKill();
+  // REQUIRES: CanCutPowerInRealFolders().
+  std::optional<FolderImage> ImageAfterPowerCut();
 
   // Calls `destroy` and undoes its changes to the real folder, because a killed
-  // process runs no destructors.
+  // process runs no destructors. If the folder cannot be copied, the kill
+  // becomes a shutdown.
   void Kill(const std::function<void()>& destroy);
 
  private:
@@ -54,11 +58,14 @@ class WorkloadFiles {
   NodeDisk& disk_;
   const bool is_scratch_;
   std::string folder_;  // Empty until a real folder is used.
-  std::string copies_;  // Empty until the first recording.
-  FolderImage opened_;
+
+  std::optional<FolderImage> opened_;
 };
 
 bool CanCutPowerInRealFolders();
+// Returns and forgets the first failure of this thread's own file operations,
+// or an empty text. The workload is not to blame for it.
+std::string TakeFolderError();
 
 // Returns a state machine in its initial state, which belongs to no node.
 MachinePtr NewMachine(const Workload& workload);

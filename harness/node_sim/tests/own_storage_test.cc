@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <span>
@@ -288,6 +290,26 @@ TEST(OwnStorage, FindsAMissingFsyncInRealFoldersOrReportsThatItCannot) {
   } else {
     EXPECT_THAT(printed, HasSubstr("power cuts, which need Linux 6.5"));
   }
+}
+
+TEST(OwnStorage, AFailingImageIsKept) {
+  const std::string out = testing::TempDir() + "/kept";
+  EXPECT_FALSE(Simulate(Sums(DiskBug::kIndexFirst, /*real_folders=*/true),
+                        {.minimize_seconds = 0.1, .out = out}));
+  EXPECT_TRUE(
+      std::filesystem::exists(out + "/index_apart_from_data.image/file"));
+}
+
+TEST(OwnStorage, AFailureOfTheHarnessIsNoViolation) {
+  // NOLINTBEGIN(concurrency-mt-unsafe)
+  const std::string before = testing::TempDir();
+  setenv("TEST_TMPDIR", (before + "/missing").c_str(), 1);
+  const SimulationResult result =
+      Simulate(Sums(DiskBug::kNone, /*real_folders=*/true));
+  setenv("TEST_TMPDIR", before.c_str(), 1);
+  // NOLINTEND(concurrency-mt-unsafe)
+  EXPECT_EQ(result.invariant, "");
+  EXPECT_THAT(result.error, HasSubstr("cannot use its temporary folder"));
 }
 
 TEST(OwnStorage, FindsACommandThatIsAppliedTwice) {

@@ -8,6 +8,7 @@
 #include <ranges>
 #include <utility>
 
+#include "harness/backends/node/image_tally.h"
 #include "raft/base/fingerprint.h"
 #include "raft/cluster/node/identity_file.h"
 
@@ -137,7 +138,7 @@ raft::Result<void> StoredState::Flush(Instance& instance) {
   if (!run_.workload.real_folders) {
     CheckPowerCut(disk_.Backup(), 0, "that follows FlushState");
   } else if (CanCutPowerInRealFolders()) {
-    CheckOpened(files_.OpenSyncedPages(),
+    CheckFolder(files_.ImageAfterPowerCut(),
                 {.text = "a power cut that follows FlushState"});
   }
   return {};
@@ -147,11 +148,12 @@ raft::Result<std::string> StoredState::Perform(const Instance::Call& perform,
                                                const std::string& name,
                                                size_t crashes) {
   raft::Result<std::string> result;
-  std::vector<FolderCopy> copies;
+  std::optional<FolderRecorder> recorder;
+  size_t copies = 0;
   disk_.ExposeState(/*records=*/crashes > 0);
   try {
     if (run_.workload.real_folders && crashes > 0) {
-      copies = files_.Record([&] { result = perform(); });
+      copies = files_.Record([&] { result = perform(); }, recorder);
     } else {
       result = perform();
     }
@@ -166,12 +168,14 @@ raft::Result<std::string> StoredState::Perform(const Instance::Call& perform,
   CheckImage(disk_.Backup(),
              {.text = "a kill that follows " + name, .is_clean = true});
   Random random(RandomForCall().Next());
-  for (size_t i = 0; i < crashes && !copies.empty() && !run_.events.violated();
-       ++i) {
-    const FolderCopy& copy = copies[random.Below(copies.size())];
-    CheckOpened(files_.OpenFolder(copy.path),
+  for (size_t i = 0; recorder && i < std::min(crashes, copies); ++i) {
+    // A call that first creates a store writes its data last.
+    const size_t among = i == 0 ? copies : std::min<size_t>(copies, 4 * i);
+    const size_t copy =
+        copies <= crashes ? i : copies - 1 - random.Below(among);
+    CheckFolder(recorder->ImageOf(copy),
                 {.text = fmt::format("a kill at file operation {} of {}",
-                                     copy.operation, name)});
+                                     recorder->OperationOf(copy), name)});
   }
   if (images.empty()) return result;
   images.push_back(disk_.Backup());
@@ -193,7 +197,19 @@ void StoredState::CheckPowerCut(SimFileSystem image, uint64_t choice,
 
 void StoredState::CheckImage(SimFileSystem image, const Crash& crash) {
   if (run_.events.violated()) return;
+  if (run_.workload.real_folders)
+    return CheckFolder(files_.ImageAfterKill(), crash);
   CheckOpened(files_.OpenCopy(std::move(image)), crash);
+}
+
+void StoredState::CheckFolder(const std::optional<FolderImage>& image,
+                              const Crash& crash) {
+  if (run_.events.violated()) return;
+  CountImage(/*discarded=*/!image);
+  if (!image) return;
+  CheckOpened(files_.OpenImage(*image), crash);
+  if (const auto& found = run_.events.violation())
+    KeepFailingImage(found->key, *image);
 }
 
 void StoredState::CheckOpened(const raft::Result<MachinePtr>& machine,

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -66,6 +67,7 @@ class StoredState {
   void CheckPowerCut(SimFileSystem image, uint64_t choice,
                      const std::string& when);
   void CheckImage(SimFileSystem image, const Crash& crash);
+  void CheckFolder(const std::optional<FolderImage>& image, const Crash& crash);
   void CheckOpened(const raft::Result<MachinePtr>& machine, const Crash& crash);
   void CheckData(raft::StateMachine& machine, raft::Index index,
                  const Crash& crash);

@@ -1,0 +1,30 @@
+#include "harness/backends/node/image_tally.h"
+
+#include <mutex>
+#include <utility>
+
+namespace harness::node_sim {
+namespace {
+
+std::mutex tally_mutex;
+ImageTally image_tally;
+
+}  // namespace
+
+void CountImage(bool discarded) {
+  const std::scoped_lock lock(tally_mutex);
+  ++image_tally.images;
+  if (discarded) ++image_tally.discarded;
+}
+
+void KeepFailingImage(const std::string& key, const FolderImage& image) {
+  const std::scoped_lock lock(tally_mutex);
+  image_tally.failing.try_emplace(key, image);
+}
+
+ImageTally TakeImageTally() {
+  const std::scoped_lock lock(tally_mutex);
+  return std::exchange(image_tally, {});
+}
+
+}  // namespace harness::node_sim
