@@ -604,6 +604,7 @@
 {"disk_storage_open-2", "the snapshots at {} and {} are out of order"},
 {"disk_storage_open-3", "{} starts after index {}, and no snapshot in {} that is readable and recorded covers the gap{}{}"},
 {"disk_storage_open-4", "ignored {}: not a snapshot file"},
+{"disk_storage_open-8", "{}; the snapshot at index {} makes that segment obsolete, so it was removed. Check this disk"},
 {"disk_storage_open-5", "snapshots_kept must be positive"},
 {"disk_storage_open-6", "{} has snapshots, but {} {}"},
 {"disk_storage_open-7", "has no log for them"},
@@ -644,6 +645,7 @@
 {"paths-2", ": the file does not fit in memory"},
 {"parser-2/2", "read {} bytes from an input of {}"},
 {"paths-3", "empty file name in {}"},
+{"paths-4", "cannot sync"},
 
 // raft/durable/file_system/posix_file_system.cc
 {"posix_file_system-1", "unknown open mode {}"},
@@ -761,6 +763,7 @@
 {"read_log-8", "{}; this is not a torn write: {}"},
 {"read_log-9", "torn record at offset {}, beyond the file size {}"},
 {"read_log-10", "segment {} is out of range: the log has {}"},
+{"read_log-12", "synced records are lost: the log ends at offset {} of segment {}, but was synced up to offset {} of segment {}"},
 {"read_log-11", "it names no segment"},
 {"snapshot_directory-4/2", "{} is damaged: {}"},
 
