@@ -29,6 +29,7 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kCommitClaimHeard, 20 * kMillion, {"timed", "episodes"}},
     {Milestone::kOlderWriteIgnored, 20 * kMillion},
     {Milestone::kVoteForAnotherLog, 0},
+    {Milestone::kObsoleteDamageSurvived, 0},  // 1 in 2 million actions.
     {Milestone::kDiskFull, 10 * kMillion, {"episodes"}},
     {Milestone::kChunksResumed,
      20 * kMillion,
@@ -68,11 +69,17 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
 
 // Only the strategy `episodes` aims at these, so no other must reach them.
 constexpr std::array kCatchUpGoals = {
-    Milestone::kChunksDamaged,          Milestone::kChunksLostReply,
-    Milestone::kChunksLostSender,       Milestone::kChunksMetNewerSnapshot,
-    Milestone::kChunksSurvivedPowerCut, Milestone::kSnapshotRemovedBeforeRead,
-    Milestone::kUnreadableFileRead,     Milestone::kIdsLearnedFromSnapshot,
+    Milestone::kChunksDamaged,
+    Milestone::kChunksLostReply,
+    Milestone::kChunksLostSender,
+    Milestone::kChunksMetNewerSnapshot,
+    Milestone::kChunksSurvivedPowerCut,
+    Milestone::kSnapshotRemovedBeforeRead,
+    Milestone::kUnreadableFileRead,
+    Milestone::kIdsLearnedFromSnapshot,
     Milestone::kArrivalReportedLost,
+    Milestone::kRepaired,
+    Milestone::kRefilled,
 };
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "harness/strategy/pct.h"
 #include "harness/strategy/phases.h"
 #include "harness/strategy/random_walk.h"
+#include "harness/strategy/repairs.h"
 #include "harness/strategy/slowed_down.h"
 #include "harness/strategy/stalls.h"
 #include "harness/strategy/timed.h"
@@ -118,6 +119,8 @@ std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
     const uint64_t draw = random.Below(10);
     if (draw < 3) return MakeScenario<Stalls>(setup, steps, random);
     if (draw < 6) return MakeScenario<CatchUps>(setup, steps, random);
+    return std::make_unique<Repairs>(
+        setup, random, MakeScenario<Episodes>(setup, steps, random));
   }
   return MakeScenario<Episodes>(setup, steps, random);
 }
