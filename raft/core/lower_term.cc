@@ -13,6 +13,13 @@ constexpr Term kLongAgo = 3;
 void Raft::StepLowerTerm(const Message& message) {
   RAFT_CHECK(message.term < term_, "term {} is not below {}", message.term,
              term_);
+  // A node that awaits its refill never campaigns, so a leader would not hear
+  // of its term otherwise.
+  if (message.type == MessageType::kHeartbeat &&
+      !IsAboveFloor(log_.LastEntryId().term)) {
+    Emit(MessageType::kAppResp, message.from);
+    return;
+  }
   const bool of_long_ago = term_ - message.term >= kLongAgo;
   const bool from_old_leader = message.type == MessageType::kHeartbeat ||
                                message.type == MessageType::kApp;
