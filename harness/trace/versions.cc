@@ -2,9 +2,9 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 12;
+const uint32_t kFingerprintVersion = 13;
 const uint32_t kOldestComparableVersion = 4;
-const uint32_t kOldestComparableNodeVersion = 11;
+const uint32_t kOldestComparableNodeVersion = 13;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
 const uint32_t kCountSemantics = 1;
