@@ -16,7 +16,10 @@ inline constexpr uint32_t kPageBytes = 4096;
 class OwnedFd {
  public:
   explicit OwnedFd(int fd) : fd_(fd) {}
-  ~OwnedFd() { close(fd_); }
+  // It keeps the errno of a failed open.
+  ~OwnedFd() {
+    if (fd_ >= 0) close(fd_);
+  }
   OwnedFd(const OwnedFd&) = delete;
   int get() const { return fd_; }
 
