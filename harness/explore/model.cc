@@ -63,6 +63,8 @@ constexpr auto kBounds = std::to_array<Bound>({
      "actions per schedule; 0 is unlimited"},
     {"propose_anywhere", Of<&Model::propose_anywhere>, 0, 1,
      "also send proposals to followers", kSwitchNames},
+    {"failure_option", Of<&Model::failure_option>, 0, 255,
+     "the fault that `failures` injects, as the option of the action fail"},
     {"change_voters", Of<&Model::change_voters>, 0, 255,
      "the voters after a membership change, like 2,3,4; none tries all "
      "single-node changes",

@@ -61,6 +61,7 @@ struct Model {
   uint64_t in_flight = 8;  // States with more messages are left out.
   uint64_t depth = 0;      // Longer schedules are left out; 0: none is.
   uint64_t propose_anywhere = 0;  // 1: also to those who do not lead.
+  uint64_t failure_option = 0;    // The `option` of each kFail.
   // What a membership change leads to: masks of voters and learners, and how
   // (harness/action/action.h, Transition). No voters: any single node may be
   // added or removed.

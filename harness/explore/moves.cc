@@ -116,7 +116,7 @@ class Lister {
     if (part.can_compact) AddIf(Budget::kSnapshots, At(Verb::kCompact, id));
     if (part.can_fail) {
       Move move = At(Verb::kFail, id);
-      move.option = static_cast<uint16_t>(part.member->explored_failure());
+      move.option = static_cast<uint16_t>(model_.failure_option);
       AddIf(Budget::kFailures, move);
     }
     if (Left(Budget::kIsolations) && parts_.rests[state_.rest()].cut == 0) {

@@ -1,11 +1,12 @@
 """Runs the model checker on the models in corpus/models/.
 
-    ci/explore                       small/ and large/
-    ci/explore --huge                small/, large/ and huge/
+    ci/explore                       small/, node/ and large/
+    ci/explore --huge                those and huge/
     ci/explore --bugs                bugs/
     ci/explore corpus/models/small/joint.model
 
 small/  Each model must have the number of states that its file specifies.
+node/   Models of the threaded node.
 large/  Explored up to the time and memory limits. After a complete search, the
         state count is written to the model's file.
 huge/   As small/, with over 100 million states and up to 8 GB.
@@ -143,7 +144,7 @@ def parse_options():
         prog="ci/explore", description=__doc__,
         formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("model", nargs="*", type=pathlib.Path,
-                        help="model files (default: all in small/ and large/)")
+                        help="model files (default: small/, node/, large/)")
     parser.add_argument("--bugs", action="store_true",
                         help="check the models in bugs/ on their mutants")
     parser.add_argument("--huge", action="store_true",
@@ -164,7 +165,7 @@ def parse_options():
 
 def main():
     options = parse_options()
-    folders = ("bugs",) if options.bugs else ("small", "large")
+    folders = ("bugs",) if options.bugs else ("small", "node", "large")
     if options.huge:
         folders += ("huge",)
     models = options.model or models_in(*folders)

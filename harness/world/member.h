@@ -77,8 +77,7 @@ class Member {
   // are those below these numbers. Both are at least 1.
   virtual uint64_t crash_options() const = 0;
   virtual uint64_t fail_options() const = 0;
-  // The `option` of the model checker's `fail`.
-  virtual uint64_t explored_failure() const { return 0; }
+
   // True from a repair until its log has an entry of a later term.
   virtual bool AwaitsRefill() const { return false; }
   // True if a write is about to fail, and the node with it.

@@ -67,8 +67,7 @@ World ClusterHost::Begin(const std::shared_ptr<LiveCluster>& live) {
   const Setup& setup = live->cluster.setup;
   std::vector<std::shared_ptr<Member>> members;
   for (raft::NodeId id = 1; id <= setup.total(); ++id) {
-    members.push_back(std::make_shared<NodeMember>(
-        setup, id, live->run.settings.damage != 0));
+    members.push_back(std::make_shared<NodeMember>(setup, id));
     live->hosts.push_back(
         std::make_unique<node_sim::Host>(live->run, live->hosts, id));
   }

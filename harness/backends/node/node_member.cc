@@ -8,9 +8,8 @@
 
 namespace harness::node_sim {
 
-NodeMember::NodeMember(const Setup& setup, raft::NodeId id, bool gets_damaged)
-    : DrivenMember(setup, id, Disk(setup, id, raft::MemoryStorage())),
-      gets_damaged_(gets_damaged) {
+NodeMember::NodeMember(const Setup& setup, raft::NodeId id)
+    : DrivenMember(setup, id, Disk(setup, id, raft::MemoryStorage())) {
   shown_membership_ = std::make_shared<raft::ConfState>();
 }
 
@@ -48,10 +47,6 @@ uint64_t NodeMember::TicksToTimeout() const {
 
 uint64_t NodeMember::crash_options() const {
   return up() || unsynced_ ? NodeDisk::kPowerCuts : 1;
-}
-
-uint64_t NodeMember::explored_failure() const {
-  return gets_damaged_ ? FailOption(NodeFault::kCutFile, 0) : 0;
 }
 
 uint64_t NodeMember::fail_options() const { return up() ? kGroupOptions : 1; }

@@ -17,7 +17,7 @@ namespace harness::node_sim {
 class NodeMember final : public DrivenMember {
  public:
   // A node that is down.
-  NodeMember(const Setup& setup, raft::NodeId id, bool gets_damaged);
+  NodeMember(const Setup& setup, raft::NodeId id);
 
   // Reads `driver` from now on.
   void Follow(const raft::Driver& driver) { shown_driver_ = &driver; }
@@ -63,7 +63,7 @@ class NodeMember final : public DrivenMember {
   size_t unsynced() const override { return 0; }
   uint64_t crash_options() const override;
   uint64_t fail_options() const override;
-  uint64_t explored_failure() const override;
+
   bool AwaitsRefill() const override {
     return forgotten_ != 0 && Durable().last_term <= forgotten_;
   }
@@ -79,7 +79,6 @@ class NodeMember final : public DrivenMember {
   }
 
  private:
-  bool gets_damaged_;
   raft::Term forgotten_ = 0;
   uint64_t history_ = 0;
   std::vector<uint64_t> list_;
