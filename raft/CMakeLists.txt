@@ -30,17 +30,26 @@ set(core_packages fmt)
 set(core_header xxhash.h)
 set(core_libraries fmt::fmt xxhash)
 set(core_pkg_config fmt libxxhash)
-set(core_defines "")
 set(durable_packages "")
 set(durable_header isa-l/crc.h)
 set(durable_libraries isal)
 set(durable_pkg_config libisal)
-set(durable_defines "")
 set(cluster_packages OpenSSL Threads)
 set(cluster_header boost/url.hpp)  # Of Boost 1.81, the oldest that works.
 set(cluster_libraries OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 set(cluster_pkg_config openssl)
-set(cluster_defines BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION)
+set(asio_check raft/cluster/http/net/asio_version_check.h)
+
+# A program must not mix two versions of Asio, so the parent's Boost goes first.
+set(parent_boost ${Boost_INCLUDE_DIRS})
+if(TARGET Boost::headers)
+  get_target_property(folders Boost::headers INTERFACE_INCLUDE_DIRECTORIES)
+  list(APPEND parent_boost ${folders})
+endif()
+foreach(prefix IN ITEMS ${Boost_ROOT} ${BOOST_ROOT})
+  list(APPEND parent_boost "${prefix}/include" "${prefix}")
+endforeach()
+find_path(RAFTPROOF_cluster_INCLUDE ${cluster_header} PATHS ${parent_boost} NO_DEFAULT_PATH)
 
 # Sets `links` to the libraries of a component, and appends to `missing`.
 function(_raftproof_find name)
@@ -97,11 +106,26 @@ foreach(name IN LISTS components)
   set(target raftproof-${name})
   add_library(${target} STATIC ${paths})
   add_library(Raftproof::${name} ALIAS ${target})
-  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE ON
+                        EXPORT_NAME ${name})
   target_compile_features(${target} PUBLIC cxx_std_23)
-  target_compile_definitions(${target} PUBLIC ${${name}_defines})
-  target_include_directories(${target} SYSTEM PUBLIC "${root}"
-                             "${RAFTPROOF_${name}_INCLUDE}")
+  target_include_directories(${target} SYSTEM PUBLIC "$<BUILD_INTERFACE:${root}>"
+                             "$<BUILD_INTERFACE:${RAFTPROOF_${name}_INCLUDE}>")
+  if(name STREQUAL cluster)
+    file(STRINGS "${RAFTPROOF_cluster_INCLUDE}/boost/version.hpp" line
+         REGEX "^#define BOOST_VERSION ")
+    string(REPLACE "#define BOOST_VERSION " RAFTPROOF_BOOST_VERSION= boost_define "${line}")
+    target_compile_definitions(${target} PRIVATE BOOST_ASIO_SEPARATE_COMPILATION
+                               INTERFACE ${boost_define})
+    target_compile_options(${target} INTERFACE
+                           "$<BUILD_INTERFACE:-include${root}/${asio_check}>")
+  endif()
+  # A parent's install(EXPORT) needs each dependency in an export set. Its
+  # package then finds ours, which _raftproof_install writes.
+  install(TARGETS ${target} EXPORT Raftproof-${name}
+          ARCHIVE DESTINATION lib COMPONENT raftproof-exports EXCLUDE_FROM_ALL)
+  install(EXPORT Raftproof-${name} NAMESPACE Raftproof:: DESTINATION lib/raftproof-exports
+          COMPONENT raftproof-exports EXCLUDE_FROM_ALL)
   target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <expected>
                             <functional> <map> <memory> <mutex> <fmt/format.h>)
   if(base)

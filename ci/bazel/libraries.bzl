@@ -19,13 +19,13 @@ def _library(header, package, targets, static = {}):
     """
     return struct(header = header, package = package, targets = targets, static = static)
 
-# Asio is compiled once, in raft/cluster/http/net/asio.cc.
-BOOST_DEFINES = ["BOOST_ASIO_NO_DEPRECATED", "BOOST_ASIO_SEPARATE_COMPILATION"]
+# Asio is compiled once, in raft/cluster/http/net/asio.cc. Only our own
+# toolchains define this, so that it does not reach an embedder's code.
+BOOST_DEFINES = ["BOOST_ASIO_SEPARATE_COMPILATION"]
 
 _LIBRARIES = {
     # boost/url.hpp came with 1.81, the oldest version that works.
     "boost": _library("boost/url.hpp", "libboost1.81-dev", {"boost": {
-        "defines": BOOST_DEFINES,
         "linkopts": ["-lssl", "-lcrypto", "-lpthread"],
     }}),
     "cli11": _library("CLI/CLI.hpp", "libcli11-dev", {"cli11": {}}),
@@ -140,10 +140,9 @@ def _system_library_impl(ctx):
     for name, target in library.targets.items():
         linkopts = target.get("linkopts", []) + further_options
         sources, options = _static_variant(ctx, compiler, library, linkopts)
-        rules.append("cc_library(name = %r, srcs = %s, defines = %r, linkopts = %s, deps = %r)" % (
+        rules.append("cc_library(name = %r, srcs = %s, linkopts = %s, deps = %r)" % (
             name,
             _select(sources, []),
-            target.get("defines", []),
             _select(options, linkopts),
             target.get("deps", []),
         ))

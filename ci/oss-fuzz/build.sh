@@ -23,7 +23,7 @@ read -ra flags <<<"${CXXFLAGS:-}"
 flags=("${flags[@]/-stdlib=libc++/}")
 mapfile -t flags < <(printf '%s\n' "${flags[@]}" | sed '/^$/d')
 flags+=(-std=c++23 -I. "-I$WORK/generated"
-  -DBOOST_ASIO_NO_DEPRECATED -DBOOST_ASIO_SEPARATE_COMPILATION)
+  -DBOOST_ASIO_SEPARATE_COMPILATION)
 
 knows_expected() {
   "$CXX" "${flags[@]}" "$@" -fsyntax-only -x c++ - 2>/dev/null \

@@ -65,6 +65,26 @@ class CMakeTest(unittest.TestCase):
         self.assertIn("Raftproof::cluster needs OpenSSL",
                       self.configure(".", "-DPART=cluster", succeeds=False))
 
+    def test_a_parent_gives_its_boost_and_exports_its_library(self):
+        write(self.work, {
+            "own/boost/url.hpp": "", "own/boost/version.hpp": "#define BOOST_VERSION 109900\n",
+            "mine.cc": "", "CMakeLists.txt": f"""
+            cmake_minimum_required(VERSION 3.25)
+            project(Mine CXX)
+            set(Boost_INCLUDE_DIRS "{self.work}/own")
+            add_subdirectory("{ROOT}/raft" raft)
+            add_library(mine mine.cc)
+            target_link_libraries(mine Raftproof::cluster)
+            install(TARGETS mine EXPORT Mine COMPONENT archives)
+            install(EXPORT Mine DESTINATION . COMPONENT package)"""})
+        self.configure(".", "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON")
+        commands = {pathlib.Path(row["file"]).name: row["command"] for row
+                    in json.loads((self.work / "out/compile_commands.json").read_text())}
+        self.assertIn(f"{self.work}/own", commands["asio.cc"])
+        self.assertNotIn("BOOST_ASIO", commands["mine.cc"])
+        call(self.work, "cmake", "--install", "out", "--component", "package", "--prefix", "to")
+        self.assertIn("Raftproof::cluster", (self.work / "to/Mine.cmake").read_text())
+
     def test_only_an_installed_component_needs_its_dependencies(self):
         self.assertIn("Raftproof::cluster needs OpenSSL",
                       self.configure(ROOT / "raft", NO_OPENSSL, succeeds=False))

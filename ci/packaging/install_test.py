@@ -95,6 +95,24 @@ class InstallTest(unittest.TestCase):
             "-lgtest", "-lgtest_main")
         self.assertIn("PASSED", self.succeeds(program))
 
+    def test_a_program_with_its_own_asio(self):
+        source = self.scratch / "own_asio.cc"
+        source.write_text((ROOT / "ci/packaging/own_asio.cc.example").read_text())
+        self.succeeds(self.with_pkg_config(tool("clang++"), "cluster", source,
+                                           "-fsanitize=address"))
+
+    def test_another_boost_is_refused_only_with_asio(self):
+        installed.write(self.scratch / "other/boost/version.hpp",
+                        '#define BOOST_VERSION 107400\n#define BOOST_LIB_VERSION "1_74"\n')
+        flags = self.succeeds("pkg-config", "--cflags", "raftproof-cluster",
+                              env=self.environment).split()
+        for compiler in tool("clang++"), tool("g++"):
+            command = (compiler, "-std=c++23", f"-I{self.scratch}/other", *flags,
+                       "-fsyntax-only", "-xc++", "-")
+            self.succeeds(*command, input="#include <boost/none.hpp>")
+            self.assertIn("Asio of Boost 1_74, but Raftproof", run(
+                *command, input="#include <boost/asio/execution_context.hpp>")[1])
+
     def test_a_state_machine_under_the_simulator(self):
         source = self.scratch / "bank.cc"
         source.write_text("".join(

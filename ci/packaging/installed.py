@@ -8,7 +8,12 @@ of its headers (ci/bazel/embed.bzl), and stands on the components before it.
 import pathlib
 import re
 import shutil
+import subprocess
 import typing
+
+from harness.support.toolchain import tool
+
+ASIO_CHECK = "include/raftproof/raft/cluster/http/net/asio_version_check.h"
 
 
 class Component(typing.NamedTuple):
@@ -16,7 +21,6 @@ class Component(typing.NamedTuple):
     packages: typing.Tuple[str, ...]  # What pkg-config calls what it needs.
     libraries: typing.Tuple[str, ...]  # The same for CMake.
     finds: typing.Tuple[str, ...] = ()  # What CMake is to look for first.
-    defines: typing.Tuple[str, ...] = ()  # What its headers want defined.
     package: str = "raft/embed"  # Of its Bazel target.
     flags: str = ""  # For the linker, of a library without a pkg-config file.
 
@@ -28,8 +32,7 @@ COMPONENTS = {
     "cluster": Component(
         "durable", ("openssl",),
         ("OpenSSL::SSL", "OpenSSL::Crypto", "Threads::Threads"),
-        finds=("OpenSSL", "Threads"),
-        defines=("BOOST_ASIO_NO_DEPRECATED", "BOOST_ASIO_SEPARATE_COMPILATION")),
+        finds=("OpenSSL", "Threads")),
     "simulator": Component(
         "cluster", ("protobuf",), ("protobuf::libprotobuf",),
         finds=("Protobuf",), package="harness/node_sim"),
@@ -49,6 +52,12 @@ def filled(root: pathlib.Path, template: str, **values: str) -> str:
 def version_of(root):
     text = (root / "raft/base/version.h").read_text()
     return re.search(r'kVersion = "([0-9.]+)"', text)[1]
+
+
+def boost_version():
+    return int(subprocess.run(
+        (tool("clang++"), "-E", "-P", "-xc++", "-"), check=True, text=True,
+        input="#include <boost/version.hpp>\nBOOST_VERSION", capture_output=True).stdout)
 
 
 def with_those_above(names):
@@ -77,7 +86,11 @@ def install_component(root, name, archive, headers, prefix, version):
     above = [component.above] if component.above else []
     requires = [f"raftproof-{one} = {version}" for one in above]
     flags = ["-I${prefix}/include/raftproof"]
-    flags += [f"-D{define}" for define in component.defines]
+    defines = options = ""
+    if name == "cluster":
+        defines = f"RAFTPROOF_BOOST_VERSION={boost_version()}"
+        options = "-include${_raftproof_prefix}/" + ASIO_CHECK
+        flags += [f"-D{defines}", "-include${prefix}/" + ASIO_CHECK]
     write(prefix / f"lib/pkgconfig/raftproof-{name}.pc", filled(
         root, "component.pc", name=name, version=version, flags=" ".join(flags),
         requires=", ".join([*requires, *component.packages]),
@@ -89,7 +102,7 @@ def install_component(root, name, archive, headers, prefix, version):
     write(prefix / f"lib/cmake/Raftproof/Raftproof-{name}.cmake",
           filled(
               root, "component.cmake", name=name, before="\n".join(before),
-              defines=";".join(component.defines),
+              defines=defines, options=options,
               libraries=";".join([*libraries, *component.libraries])))
 
 
