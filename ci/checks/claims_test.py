@@ -63,6 +63,11 @@ def bugs_by_origin():
     return counts
 
 
+def reported_bugs():
+    return sum("**Public report.**" in entry and "None found" not in " ".join(entry.split())
+               for entry in (ROOT / "docs/bugs-found.md").read_text().split("\n### "))
+
+
 class ManualTest(unittest.TestCase):
     def test_the_mutation_score_is_that_of_the_scoreboard(self):
         board = json.loads(subprocess.run(
@@ -129,6 +134,7 @@ class ReadmeTest(unittest.TestCase):
             written["Detected within 60 s"], "60 s", written["Scored"],
             written["Scored mutants that are run with special options"],
             written["Not scored: out of the simulator's reach"], *bugs.values(),
+            bugs.total(), reported_bugs(),
             sum(differences.values()), differences["Safety"], differences["Liveness"],
             table(benchmark("Library"))["A committed entry, one at a time"][0], "3 nodes",
             *((name, row[1]) for name, row

@@ -14,7 +14,7 @@ sys.path.insert(0, str(pathlib.Path("harness/view").resolve()))
 from browser import require_browser, start_browser  # noqa: E402
 
 # The README's example.
-RUN = ["run", "--set", "reuse_ids=1", "--until-violation"]
+TRACE = "corpus/subjects/libraft/two-leaders.textproto"
 PICTURE = "harness/view/page.png"
 BYTES_MAX = 220_000
 SIZE = {"width": 1280, "height": 750, "deviceScaleFactor": 1, "mobile": False}
@@ -29,12 +29,10 @@ def main():
     with tempfile.TemporaryDirectory() as scratch:
         os.environ["HOME"] = scratch
         page = pathlib.Path(scratch, "page.html")
-        subprocess.run([raftproof, *RUN], cwd=scratch, stdout=subprocess.DEVNULL)
-        found, = pathlib.Path(scratch).glob("out/*.min.textproto")
-        trace = found.relative_to(scratch)
         # The page names the program as it was called.
-        subprocess.run(["ci/raftproof", "view", trace, "--html", page],
-                       executable=raftproof, cwd=scratch, check=True,
+        subprocess.run(["ci/raftproof", "view", TRACE, "--html", page,
+                        "--subject", "ci/subject libraft"],
+                       executable=raftproof, cwd=root, check=True,
                        stdout=subprocess.DEVNULL)
         browser = start_browser(scratch)
         try:
