@@ -17,7 +17,7 @@ from browser import require_browser, start_browser  # noqa: E402
 TRACE = "corpus/subjects/libraft/two-leaders.textproto"
 PICTURE = "harness/view/page.png"
 BYTES_MAX = 220_000
-SIZE = {"width": 1280, "height": 750, "deviceScaleFactor": 1, "mobile": False}
+SIZE = {"width": 1280, "height": 570, "deviceScaleFactor": 1, "mobile": False}
 
 
 def main():
