@@ -16,6 +16,14 @@ using raft::durable::OpenedDisk;
 using raft::durable::PathKind;
 using Wrong = std::optional<std::string>;
 
+// A start survives damage in an obsolete segment, but no crash may cause it.
+Wrong SkippedDamage(const OpenedDisk& opened) {
+  for (const std::string& warning : opened.warnings) {
+    if (warning.contains("obsolete")) return warning;
+  }
+  return std::nullopt;
+}
+
 // Of the states that a crash inside a recovery leaves, one in so many is opened
 // with another one at each call.
 constexpr uint64_t kSecondRecoveryEvery = 100;
@@ -25,6 +33,7 @@ Wrong OpensTo(const raft::durable::DiskOptions& options, SimFileSystem files,
               const DiskModel& model) {
   const Result<OpenedDisk> opened = DiskStorage::Open(files, options);
   if (!opened) return "recovery failed: " + opened.error().detail;
+  if (Wrong damage = SkippedDamage(*opened)) return damage;
   return model.WhyNot(MemoryOf(opened->storage));
 }
 
@@ -115,6 +124,7 @@ Wrong DiskCrashes::CheckOpened(const DiskUnderTest& disk,
   SimFileSystem files = left;
   Result<OpenedDisk> opened = DiskStorage::Open(files, options_);
   if (!opened) return "recovery failed: " + opened.error().detail;
+  if (Wrong damage = SkippedDamage(*opened)) return damage;
   const raft::MemoryStorage memory = MemoryOf(opened->storage);
   const Wrong wrong = disk.model().WhyNot(memory);
   if (wrong) return wrong;

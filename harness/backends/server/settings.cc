@@ -56,6 +56,7 @@ const std::vector<OptionRow>& OptionRows() {
       {"reads_per_s", &S::reads_per_s, kLoad, {0, 20, 50, 400}},
       {"state_kb", &S::state_kb, kLoad, {0, 1000, 3000}, {30'000}},
       {"streamed", &S::streamed, kLoad, {1, 0}},
+      {"digests", &S::digests, kFaults, {1, 0}},
   };
   return rows;
 }

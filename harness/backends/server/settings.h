@@ -32,6 +32,7 @@ struct Settings {
   uint64_t requests_per_s = 0;
   uint64_t buffer_bytes = 0;
   uint64_t fragments = 0;
+  uint64_t digests = 0;
   uint64_t leases = 0;
   uint64_t log_kept = 0;
   uint64_t chunk_bytes = 0;

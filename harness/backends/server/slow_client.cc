@@ -16,7 +16,9 @@ void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
       "stops within the head of a request",
       "stops within the body of a request",
       "sends a byte of a request every second",
-      "sends requests and reads no response", "sends several requests at once"};
+      "sends requests and reads no response",
+      "sends several requests at once",
+      "closes within the body of a request"};
   run_.Note(Timeline::Kind::kFault, member, "A client of member {} {}.", member,
             kTexts[std::to_underlying(habit_)]);
   raft::http::Connect(loop, {false, Tcp::HostOf(member), kClientPort}, nullptr,
@@ -36,7 +38,7 @@ void SlowClient::Connect(raft::http::Loop& loop, NodeId member) {
 
 // If the server took the unfinished put, a read would return its bytes.
 std::string SlowClient::FirstBytes() const {
-  if (habit_ == Habit::kStopsInBody)
+  if (habit_ == Habit::kStopsInBody || habit_ == Habit::kClosesInBody)
     return "PUT /-/kv/0 HTTP/1.1\r\nContent-Length: 30000\r\n\r\n" +
            std::string(20'000, 'x');
   if (habit_ < Habit::kReadsNothing) return "GET /-/kv/0 HTTP/1.1\r\nX: ";
@@ -84,6 +86,7 @@ void SlowClient::CountResponses() {
 // A head may take 10 s. A body may pause for 5 s, and as long after a 503.
 void SlowClient::Look() {
   if (habit_ == Habit::kPipelines) return CountResponses();
+  if (habit_ == Habit::kClosesInBody) return socket_->Close();
   constexpr Micros kLimit = 10 * kSecond;
   const Endpoint& server = *socket_->endpoint().far;
   const Micros waited = run_.now() - connected_at_;

@@ -22,9 +22,10 @@ class SlowClient : public std::enable_shared_from_this<SlowClient> {
     kStopsInBody,
     kTrickles,
     kReadsNothing,
-    kPipelines
+    kPipelines,
+    kClosesInBody
   };
-  static constexpr uint64_t kHabits = 5;
+  static constexpr uint64_t kHabits = 6;
 
   SlowClient(Run& run, Habit habit) : run_(run), habit_(habit) {}
 

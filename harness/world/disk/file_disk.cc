@@ -328,6 +328,11 @@ std::optional<raft::MemoryStorage> FileDisk::Open(
   }
   RAFT_CHECK(opened.has_value(), "cannot open the storage: {}",
              opened.error().Text());
+  // A start survives such damage, but no crash may cause it.
+  for (const std::string& warning : opened->warnings) {
+    RAFT_CHECK(!warning.contains("obsolete"), "cannot open the storage: {}",
+               warning);
+  }
   DiskStorage& storage = opened->storage;
   const raft::SnapshotPtr first = *initial.Snapshot();
   if (is_new && first->index != 0) {

@@ -45,6 +45,10 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
     return inner_.Start(*this);
   }
   void Send(raft::Message&& message) override {
+    // Digests keep every link in use, which hides a message that is stuck.
+    if (message.type == MessageType::kCheckQuorum &&
+        checks_.run_.settings.digests == 0)
+      return;
     checks_.OnSend(id_, message);
     inner_.Send(std::move(message));
   }
