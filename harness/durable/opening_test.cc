@@ -86,6 +86,7 @@ TEST(Opening, ASnapshotThatWasNeverRecordedAsksForNoOldSegments) {
   const auto compact = [](TrialDisk& tried) { return tried.Compact(14); };
   ForEachCrashOf(disk, compact, [](TrialDisk& left, bool /*done*/) {
     EXPECT_EQ(left.Start(), "");
+    EXPECT_THAT(left.warnings(), Not(Contains(HasSubstr("obsolete"))));
   });
 }
 
