@@ -32,7 +32,7 @@ FORMAT = {"kDigits", "kEntryFieldsMax", "kFrameUnit", "kPadded",
           "kPaddingShift", "kRecordBytesLimit", "kRecordFieldsMax",
           "kSectorBytes", "kTypeTag", "kCrcTag", "kDataTag", "kNumberTag",
           "kCheckTag", "kMarkTag", "kHeaderBytesMax", "kSnapshotBytesMax",
-          "kMarkBytesMax"}
+          "kMarkBytesMax", "kSyncedFieldBytes", "kSyncedLineBytes"}
 # Texts limit nothing.
 CONSTANT = re.compile(r"\bconstexpr\b(?! std::string_view)[^;(]*?"
                       r"\b(k[A-Z]\w*)\s*[=;{]")

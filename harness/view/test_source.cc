@@ -1,7 +1,6 @@
 #include "harness/view/test_source.h"
 
 #include <fmt/format.h>
-#include <gtest/gtest.h>
 
 #include <cctype>
 #include <ranges>

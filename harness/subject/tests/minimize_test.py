@@ -44,8 +44,7 @@ class MinimizeTest(SubjectCase):
         # The silent ticks, and the one with an effect.
         self.assertEqual(verbs, ["TICK", "BEAT"])
         self.assertIn("nodes=1", report["setup"])
-        with open(report["trace"], encoding="utf-8") as minimized:
-            self.assertIn('name: "size" value: "1"', minimized.read())
+        self.assertIn('name: "size" value: "1"', (self.folder / report["trace"]).read_text())
 
     def test_a_slow_recovery_is_not_taken_for_a_liveness_violation(self):
         # The node leads from its 300th tick on, but never after a `compact`.
