@@ -308,6 +308,9 @@ TEST(LossesOfEtcd, APayloadOfZerosWithAChangedBitIsNoTearIfSomethingFollows) {
     const std::string path = each->Segments().back();
     std::string bytes = each->files().Bytes(path);
     bytes[1000] = 1;
+    EXPECT_NE(RefusalWith(*each, path, bytes), "");
+    // After a power cut, the file `synced` may lag.
+    each->options().log.detects_lost_tail = false;
     const std::string refusal = RefusalWith(*each, path, bytes);
     EXPECT_EQ(refusal.empty(), each == &disk) << refusal;
   }

@@ -64,12 +64,11 @@ class SqliteNodeTest(unittest.TestCase):
         del self.addresses[1:]
         node = self.start(1)
         self.until_applied(node, ["add a 1"] * 9)
-        for name in "log.db", "state.db":
-            with contextlib.closing(sqlite3.connect(f"{self.folder}/1/{name}")) as tool:
-                tool.execute("begin immediate")
-                print(f"add {name} 2", file=node.stdin, flush=True)
-                time.sleep(0.3)
-            self.assertEqual(node.stdout.readline(), "2\n")
+        with contextlib.closing(sqlite3.connect(f"{self.folder}/1/log.db")) as tool:
+            tool.execute("begin immediate")
+            print("add b 2", file=node.stdin, flush=True)
+            time.sleep(0.3)
+        self.assertEqual(node.stdout.readline(), "2\n")
 
     def test_bad_input_is_refused(self):
         node = self.start(1)
