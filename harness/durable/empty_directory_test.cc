@@ -69,7 +69,7 @@ TEST(EmptyDirectory, ACrashAtAnyCallLeavesTheWholeLogOrNone) {
     recreated += term == 2 ? 1 : 0;
     EXPECT_THAT(left.files().List("d/wal").value(),
                 ElementsAre("0000000000000000-0000000000000000.wal",
-                            "lost+found", "tail"));
+                            "lost+found", "synced", "tail"));
   });
   EXPECT_GT(completed, 0);
   EXPECT_GT(recreated, 0);

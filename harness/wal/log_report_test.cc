@@ -197,7 +197,7 @@ TEST_F(LogReportTest, NothingIsWritten) {
   Report();
   EXPECT_EQ(std::filesystem::last_write_time(Segment()), before);
   const auto names = files_.List(node_ + "/wal");
-  EXPECT_EQ(*names, (std::vector<std::string>{kFirst, "tail"}));
+  EXPECT_EQ(*names, (std::vector<std::string>{kFirst, "synced", "tail"}));
 }
 
 TEST_F(LogReportTest, WhatIsNotTheLogsIsNamed) {

@@ -54,7 +54,7 @@ TEST_F(DialingTest, AsksForBothStreamsAsTheFieldDoes) {
     EXPECT_EQ(headers,
               "X-Server-From: 1\nX-Server-Version: 3.4.23\n"
               "X-Min-Cluster-Version: 3.0.0\nX-Etcd-Cluster-ID: 1000\n"
-              "X-Raft-To: 2\n");
+              "X-Raft-To: 2\nX-Raftproof-Checked-Blocks: 1\n");
   }
 }
 

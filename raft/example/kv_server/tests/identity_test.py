@@ -125,7 +125,7 @@ class IdentityTest(unittest.TestCase):
             self.put(cluster, "/k", b"v")
             self.add(cluster, 4, cluster.add_ports(4))
             cluster.start(4)
-            self.assert_logs(cluster, 4, "must join with an empty data directory")
+            self.assert_logs(cluster, 4, "must join from a new data directory")
             self.assert_logs(cluster, 1, "peer 4 is refused")
             self.assert_not_ready(cluster, 4)
             self.wipe(cluster, 4)
