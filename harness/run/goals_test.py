@@ -63,6 +63,7 @@ SERVER_GOALS = {
     "caught up by snapshot under load",
     "leader that cannot replicate stepped down",
     "heartbeats passed a long value",
+    "bit flipped in transit",
 }
 CHANGE_GOALS = {"removed member campaigned"}
 FAULT_GOALS = {
@@ -72,6 +73,11 @@ FAULT_GOALS = {
     "stalled state machine reported",
     "transfer to a lagging member refused",
     "clock passed 32 bits",
+    "damaged member repaired",
+    "repaired member refilled",
+    "repair refused",
+    "obsolete damage survived",
+    "digests compared",
     "snapshot too large",
 }
 # All of the node's own mechanisms are busy.
@@ -170,12 +176,16 @@ class GoalsTest(unittest.TestCase):
         )
         self.assertLessEqual(CATCH_UP_GOALS | CHUNK_GOALS, reached(aimed))
         scripted = self.replay(VOTE_FOR_A_LOST_LOG)
+        damaged = self.report(
+            "--strategy=episodes --runs=40 drive=node nodes=3 identity=checked damage=1 "
+            "snapshot_every=3 segment_bytes=700"
+        )
         leases = self.report(
             "--strategy=random --runs=20 drive=node lease_reads=1 unequal_timeouts=1"
         )
         self.assertEqual(
             applicable(drawn),
-            set().union(*map(reached, (drawn, busy, aimed, scripted, leases))),
+            set().union(*map(reached, (drawn, busy, aimed, scripted, leases, damaged))),
         )
 
     def test_a_mechanism_that_is_off_has_no_goal_and_no_count(self):

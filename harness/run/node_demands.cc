@@ -29,7 +29,7 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kCommitClaimHeard, 20 * kMillion, {"timed", "episodes"}},
     {Milestone::kOlderWriteIgnored, 20 * kMillion},
     {Milestone::kVoteForAnotherLog, 0},
-    {Milestone::kObsoleteDamageSurvived, 0},  // 1 in 2 million actions.
+    {Milestone::kObsoleteDamageSurvived, 20 * kMillion},
     {Milestone::kDiskFull, 10 * kMillion, {"episodes"}},
     {Milestone::kChunksResumed,
      20 * kMillion,
@@ -80,6 +80,7 @@ constexpr std::array kCatchUpGoals = {
     Milestone::kArrivalReportedLost,
     Milestone::kRepaired,
     Milestone::kRefilled,
+    Milestone::kObsoleteDamageSurvived,
 };
 
 }  // namespace

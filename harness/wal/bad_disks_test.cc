@@ -102,10 +102,11 @@ TEST_F(BadDisksTest, ACopyThatFailsIsNoCopyAndTheLogStaysWhereverItDoes) {
 
 TEST_F(BadDisksTest, TheIdentityAndReservedSpaceAreNotReported) {
   const auto without = ReportOn(disk_.files(), Log(), Snapshots());
-  for (const char* const name : {"/identity", "/identity.tmp", "/reserve"}) {
+  for (const char* const name : {"/identity.tmp", "/reserve"}) {
     disk_.SetBytes(Snapshots() + name, "x");
   }
   disk_.SetBytes(Log() + "/reserve", "x");
+  disk_.SetBytes(Snapshots() + "/identity", "");
   ASSERT_TRUE(disk_.files().MakeDirectory(Log() + "/lost+found"));
   const auto with = ReportOn(disk_.files(), Log(), Snapshots());
   ASSERT_TRUE(without && with);

@@ -58,6 +58,12 @@ def invocations(line: str) -> Iterator[list[str]]:
             yield [word.rstrip(")") for word in words]
 
 
+def declares(build: str, target: str) -> bool:
+    """raft_simulation adds two targets to the one that it names."""
+    simulations = re.findall(r'raft_simulation\(\s*name = "(\w+)"', build)
+    return mentions(build, target) or re.sub("_(test|fuzz)$", "", target) in simulations
+
+
 def mentions(text: str, word: str) -> bool:
     return re.search(rf"(?<![\w-]){re.escape(word)}(?![\w-])", text) is not None
 
@@ -162,5 +168,5 @@ class Checker:
                         build.with_name(label[2]).is_file() or
                         label[2].endswith("_test") and
                         any(build.parent.rglob(label[2] + ".*")) or
-                        mentions(build.read_text(), label[2])):
+                        declares(build.read_text(), label[2])):
                     yield f"there is no target {word}"

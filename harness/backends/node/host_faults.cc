@@ -19,6 +19,7 @@ namespace harness::node_sim {
 
 using invariants::Milestone;
 
+// NOLINTNEXTLINE(readability-function-size): one case for each fault.
 bool Host::Inject(uint64_t option) {
   const std::optional<NodeFault> injected = NodeFaultOf(option);
   if (!injected) return false;

@@ -173,11 +173,12 @@ TEST_F(LogLimits, OpenFilesAreBoundedWhileRunningAndAtARestart) {
   ASSERT_TRUE(opened) << opened.error().detail;
   EXPECT_EQ(opened->log.segments().size(), 301);
   EXPECT_EQ(opened->contents.last_index(), 300);
-  EXPECT_LE(files.open_max, options.open_segments_max + 1);
+  // One of them is the file `synced`.
+  EXPECT_LE(files.open_max, options.open_segments_max + 2);
   ASSERT_TRUE(opened->log.Compact(100));
-  EXPECT_EQ(files.open, options.open_segments_max);
+  EXPECT_EQ(files.open, options.open_segments_max + 1);
   ASSERT_TRUE(opened->log.Compact(299));
-  EXPECT_EQ(files.open, 3);
+  EXPECT_EQ(files.open, 4);
   ASSERT_TRUE(opened->log.Append(OneEntry(301, 1), nullptr));
   ASSERT_TRUE(opened->log.Close());
   EXPECT_EQ(files.open, 0);

@@ -422,8 +422,10 @@ TEST_F(LogTest, ATornTailIsCutOffAndKeptBesideTheLog) {
   SaveAll(log, 1, 2);
   const std::string path = PathOf({0, 0});
   const size_t end = (BytesOf(path).find_last_not_of('\0') / 8 + 1) * 8;
+  const std::string synced = BytesOf(Join(directory_, kSyncedFile));
   Save(log, {EntryAt(3, 1, std::string(1500, 'x'))}, {1, 0, 2});
   log.Abandon();
+  SetBytes(Join(directory_, kSyncedFile), synced);  // The fsync did not finish.
   std::string bytes = BytesOf(path);
   const size_t last = bytes.find_last_not_of('\0') + 1;
   bytes.replace(1024, 512, 512, '\0');
