@@ -27,7 +27,7 @@ class DebugTest(unittest.TestCase):
         self.assertEqual(output.count("\nBreakpoint 1,"), 2, output)
         self.assertIn("3 actions, no violation", output)
         if "RAFTPROOF" not in os.environ:
-            self.assertRegex(output, r"ticks=\d+.* at .*replica.cc:\d+\n\d+\t  ")
+            self.assertRegex(output, r"count=\d+.* at .*replica.cc:\d+\n\d+\t  ")
             self.assertIn("$1 = 2\n", output)
 
 
