@@ -8,6 +8,7 @@
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/recovery.h"
 #include "raft/durable/file_system/paths.h"
+#include "raft/durable/snapshots/snapshot_file.h"
 
 namespace harness {
 namespace {
@@ -87,6 +88,34 @@ TEST_F(DamagedStorage, AnObsoleteSegmentIsDropped) {
   EXPECT_TRUE(disk_.ShowsWhatWasWritten());
   disk_.Kill();
   EXPECT_EQ(disk_.Start(), "");
+}
+
+// The older snapshot ends at each place around the start of the second segment.
+TEST_F(DamagedStorage, AStartAfterDamageCanBeRepeatedOrChangesNothing) {
+  ASSERT_TRUE(disk_.Save(4, 80, 2));
+  size_t started = 0;
+  size_t refused = 0;
+  for (raft::Index older = 1; older < 50; ++older) {
+    TrialDisk disk = disk_;
+    ASSERT_TRUE(disk.Compact(older) && disk.Compact(78));
+    disk.Stop();
+    disk.files().Discard(disk_.Segments().front());
+    disk.SetBytes(
+        raft::durable::Join(snapshots_, raft::durable::SnapshotFileName(
+                                            {.term = 2, .index = 78})),
+        "damaged");
+    const SimFileSystem before = disk.files();
+    if (disk.Start().empty()) {
+      ++started;
+      disk.Kill();
+      EXPECT_EQ(disk.Start(), "") << older;
+    } else {
+      ++refused;
+      EXPECT_TRUE(disk.files() == before) << older;
+    }
+  }
+  EXPECT_GT(started, 0U);
+  EXPECT_GT(refused, 0U);
 }
 
 TEST_F(DamagedStorage, ARepairSurvivesACrashAtEachFileOperation) {

@@ -53,7 +53,8 @@ class Beginning {
 
   // Accepts a log that is this node's and leads on from a snapshot that can be
   // read, or from the beginning.
-  Result<void> Accept(const Contents& contents);
+  Result<void> Accept(const Contents& contents,
+                      const wal::Directory& directory);
   // Makes the snapshots that are left durable, and removes what is of no use
   // now that the log is open.
   Result<void> Tidy(const Contents& contents);
@@ -85,7 +86,8 @@ Result<void> Beginning::AcceptMetadata(const Contents& contents) const {
                           options_.log_directory));
 }
 
-Result<void> Beginning::Accept(const Contents& contents) {
+Result<void> Beginning::Accept(const Contents& contents,
+                               const wal::Directory& directory) {
   const Result<void> mine = AcceptMetadata(contents);
   if (!mine) return mine;
   for (const EntryId& end : names_.snapshots) {
@@ -107,7 +109,12 @@ Result<void> Beginning::Accept(const Contents& contents) {
     }
     recorded_.insert(recorded_.begin(), end);
   }
-  if (snapshot_ != nullptr || contents.base().index == 0) return {};
+  // The next start lacks the newer snapshots that Tidy removes, and must find
+  // its segments without them.
+  const Index used = snapshot_ == nullptr ? 0 : snapshot_->index;
+  const bool reopens = wal::FindSegments(directory, used).missing.empty();
+  if (reopens && (snapshot_ != nullptr || contents.base().index == 0))
+    return {};
   return Fail(
       ErrorCode::kBadBytes,
       fmt::format("{} starts after index {}, and no snapshot in {} that is "
@@ -164,7 +171,7 @@ Result<wal::OpenedLog> OpenNeededSegments(FileSystem& files,
   const auto open = [&](Index oldest) {
     beginning.emplace(files, options, *names);
     const auto accept = [&](const Contents& contents) -> Result<void> {
-      if (auto accepted = beginning->Accept(contents); !accepted)
+      if (auto accepted = beginning->Accept(contents, *directory); !accepted)
         return accepted;
       // An unrecorded or damaged snapshot makes no segment obsolete.
       const SnapshotPtr& used = beginning->snapshot();
