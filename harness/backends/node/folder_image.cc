@@ -13,6 +13,8 @@
 #include <system_error>
 #include <utility>
 
+#include "harness/backends/node/folder_dump.h"
+
 namespace harness::node_sim {
 namespace {
 
@@ -37,19 +39,6 @@ class PagedFile {
   ~PagedFile() { close(fd_); }
   PagedFile(const PagedFile&) = delete;
 
-  FileImage Read() const {
-    FileImage image = {.size = fs::file_size(path_)};
-    for (off_t at = 0; (at = lseek(fd_, at, SEEK_DATA)) >= 0;
-         at += kPageBytes) {
-      at -= at % kPageBytes;
-      std::string page(kPageBytes, '\0');
-      Require(pread(fd_, page.data(), page.size(), at) >= 0);
-      if (page.find_first_not_of('\0') == std::string::npos) page = {};
-      image.pages[at] = std::move(page);
-    }
-    Require(errno == ENXIO);
-    return image;
-  }
   void Write(const FileImage& image) const {
     for (const auto& [at, page] : image.pages) {
       Require(pwrite(fd_, page.data(), page.size(), static_cast<off_t>(at)) ==
@@ -75,13 +64,13 @@ class PagedFile {
 }  // namespace
 
 FolderImage ReadImage(const fs::path& folder) {
-  FolderImage image;
-  for (const auto& entry : fs::recursive_directory_iterator(folder)) {
-    image[entry.path().lexically_relative(folder)] =
-        entry.is_directory() ? FileImage{.is_directory = true}
-                             : PagedFile(entry.path(), O_RDONLY).Read();
+  constexpr int kAttempts = 100;
+  for (int attempt = 0; attempt < kAttempts; ++attempt) {
+    if (auto image = TryToCopy(folder)) return *std::move(image);
   }
-  return image;
+  throw std::system_error(
+      EAGAIN, std::generic_category(),
+      "the harness cannot copy " + folder.string() + ", which keeps changing");
 }
 
 void WriteImage(const fs::path& folder, const FolderImage& image) {
@@ -100,7 +89,10 @@ void WriteImage(const fs::path& folder, const FolderImage& image) {
 FolderImage SyncImage(const fs::path& folder) {
   FolderImage image = ReadImage(folder);
   for (const auto& [path, file] : image) {
-    PagedFile(folder / path, O_RDONLY).Sync();
+    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
+    if (real.get() < 0 && errno == ENOENT) continue;  // A thread removed it.
+    if (real.get() < 0 || fdatasync(real.get()) != 0)
+      throw std::system_error(errno, std::generic_category(), path.string());
   }
   return image;
 }
@@ -108,10 +100,11 @@ FolderImage SyncImage(const fs::path& folder) {
 FolderImage ReadCleanImage(const fs::path& folder, const FolderImage& synced) {
   FolderImage image = ReadImage(folder);
   for (auto& [path, file] : image) {
-    const PagedFile real(folder / path, O_RDONLY);
+    // A file that was removed meanwhile has no dirty page.
+    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
     const auto old = synced.find(path);
     for (auto& [at, page] : file.pages) {
-      if (!real.IsDirty(at)) continue;
+      if (!IsDirtyPage(real.get(), at)) continue;
       const bool known = old != synced.end() && old->second.pages.contains(at);
       page = known ? old->second.pages.at(at) : "";
     }
