@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "raft/cluster/node/disk_log.h"
+#include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/memory_log.h"
 #include "raft/cluster/node/node.h"
 #include "raft/cluster/node/recovery.h"
@@ -334,6 +335,39 @@ TEST_F(StateOnDisk, ARecoveryTakesTheStateAndNotTheCheckpoint) {
   ASSERT_TRUE(ForceNewCluster(files, cluster, kept));
   ASSERT_EQ(Start(1), "");
   EXPECT_EQ(Query(1, "hash"), hash);
+}
+
+TEST_F(StateOnDisk, ARepairedMemberIsRefilledOnceItsStateIsSetAside) {
+  StartCompacted();
+  for (const NodeId id : {2U, 3U}) {
+    ASSERT_EQ(Start(id), "");
+    ASSERT_EQ(AddLearner(id), Outcome::kApplied);
+    Query(id, "size");
+  }
+  CountingFiles files(traffic);
+  const durable::DiskOptions disk = DiskOf(2);
+  while (ReadIdentityRecord(files, disk.snapshot_directory)
+             .value()
+             .registry.directories.size() < 3)
+    Query(2, "size");
+  Write(1);
+  const std::string hash = Query(2, "hash");
+  members.erase(2);
+  std::filesystem::path last;
+  for (const auto& file :
+       std::filesystem::directory_iterator(disk.log_directory)) {
+    if (file.path().extension() == ".wal") last = std::max(last, file.path());
+  }
+  std::filesystem::remove(last);
+  const auto repair = RepairMember(files, disk, 2, 7);
+  ASSERT_TRUE(repair) << repair.error().Text();
+  EXPECT_NE(Start(2), "");
+  std::filesystem::rename(PathOf("state", 2), PathOf("aside", 2));
+  ASSERT_EQ(Start(2), "");
+  while (node(2).GetGlance().problems.refilling) std::this_thread::yield();
+  EXPECT_EQ(Query(2, "hash"), hash);
+  ASSERT_EQ(Start(2), "");
+  EXPECT_EQ(Query(2, "hash"), hash);
 }
 
 TEST(RefusedChanges, AStartBeforeADroppedRefusalIsRefused) {
