@@ -263,6 +263,8 @@ TIERS = {"nightly": {
     "conda": Part(once(*toolchain_test("conda")),
                   "a campaign and the tests with conda-forge's toolchain, Bazel "
                   "modules and libc++; needs micromamba"),
+    "bazel9": Part(once(*toolchain_test("bazel9")),
+                   "Bazel 9 loads every target; needs micromamba"),
     "docs": Part(once("ci/run_module.sh", "ci.checks.manual.slow_commands"),
                  "the manual's commands that build or run for long, in a fresh "
                  "copy of the checkout", limit=LONG),

@@ -1,7 +1,7 @@
 """A Bazel module registry of stand-ins, to test MODULE.bazel without a network.
 
 It has a module for each dependency of ours and of Bazel itself. Most are empty.
-rules_cc and rules_shell forward to the rules built into Bazel 7.
+The caller provides rules_cc and the other rule sets.
 """
 
 import json
@@ -11,7 +11,7 @@ import shutil
 
 from ci.checks.toolchains.scratch import write
 
-DEPENDENCY = re.compile(r'bazel_dep\(name = "(\w+)", version = "([^"]+)"')
+DEPENDENCY = re.compile(r'bazel_dep\(name = "([\w-]+)", version = "([^"]+)"')
 FORWARDED = ("rules_cc", "rules_java", "rules_python", "rules_shell")
 
 # What the platforms module inside Bazel's installation needs.
@@ -24,7 +24,7 @@ LICENSE_FILES = {"rules/BUILD": "", "rules/license.bzl": "def license(**_):\n   
 
 def write_registry(registry: pathlib.Path, module_file: pathlib.Path,
                    install_base: pathlib.Path, external: pathlib.Path) -> None:
-    """`external` holds the rule sets of ci/bazel/rule_sets.bzl, as fetched."""
+    """`external` holds a folder for each name in FORWARDED."""
     built_in = (install_base / "embedded_tools/MODULE.bazel").read_text()
     modules = DEPENDENCY.findall(built_in + module_file.read_text())
     # Bazel's local_config_platform module asks for this version.

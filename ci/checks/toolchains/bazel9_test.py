@@ -1,0 +1,88 @@
+"""Loads the project with conda-forge's Bazel 9. It needs a conda client.
+
+Bazel 9 has no C++ rules of its own, and no package has a rules_cc for it. The
+stand-ins here only declare the rules' attributes, so nothing is compiled.
+"""
+
+import shutil
+
+from ci.checks.toolchains import registry, scratch
+from ci.checks.toolchains.scratch import call
+from ci.linting.tools import CONDA_TOOLS
+
+ATTRIBUTES = """
+_ATTRIBUTES = (
+    {name: attr.label_list(allow_files = True)
+     for name in ("srcs", "hdrs", "textual_hdrs", "deps", "data")} |
+    {name: attr.string_list()
+     for name in ("copts", "defines", "includes", "linkopts", "local_defines")} |
+    {name: attr.bool() for name in ("alwayslink", "linkshared", "linkstatic")} |
+    {name: attr.string() for name in ("include_prefix", "strip_include_prefix")} |
+    {"env": attr.string_dict()}
+)
+"""
+
+
+def rules(*names):
+    return ATTRIBUTES + "".join(
+        f"{name} = rule(lambda ctx: [], attrs = _ATTRIBUTES, "
+        f"test = {name.endswith('_test')}, executable = {name != 'cc_library'})\n"
+        for name in names)
+
+
+RULE_SETS = {
+    "rules_cc/cc/BUILD": "",
+    "rules_cc/cc/defs.bzl": rules("cc_binary", "cc_library", "cc_test"),
+    "rules_cc/cc/find_cc_toolchain.bzl": "find_cc_toolchain = None\n",
+    "rules_cc/cc/common/BUILD": "",
+    "rules_cc/cc/common/cc_info.bzl": "CcInfo = provider()\n",
+    "rules_java/BUILD": "",
+    "rules_python/BUILD": "",
+    "rules_shell/shell/BUILD": "",
+    "rules_shell/shell/sh_binary.bzl": rules("sh_binary"),
+    "rules_shell/shell/sh_test.bzl": rules("sh_test"),
+}
+
+
+class Bazel9Test(scratch.ScratchTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        call(cls.checkout, "ci/setup")
+        conda = next(filter(shutil.which, CONDA_TOOLS), CONDA_TOOLS[0])
+        prefix = cls.scratch / "conda"
+        call(cls.scratch, conda, "create", "--yes", "--prefix", prefix,
+             "--override-channels", "--channel", "conda-forge", "bazel=9.0.0")
+        (installed,) = prefix.glob("share/bazel/install/*/")
+        cls.bazel = ("env", f"JAVA_HOME={prefix}/lib/jvm", prefix / "bin/bazel")
+        scratch.write(cls.scratch / "rule_sets", RULE_SETS)
+        registry.write_registry(cls.scratch / "registry", cls.checkout / "MODULE.bazel",
+                                installed, cls.scratch / "rule_sets")
+
+    def load(self, folder, query, succeeds=True):
+        return call(folder, *self.bazel, "query", "--enable_bzlmod", "--noimplicit_deps",
+                    f"--registry=file://{self.scratch}/registry", "--lockfile_mode=off",
+                    "--repository_disable_download", query, succeeds=succeeds)
+
+    def test_every_target_loads_with_its_dependencies(self):
+        # deps() would also load the tools of Bazel, which need the real rule sets.
+        used = (f"labels({name}, //...)" for name in ("srcs", "hdrs", "deps", "data"))
+        labels = self.load(self.checkout, " + ".join(used)).split()
+        self.assertIn("//harness:raftproof", labels)
+        self.assertIn("@fmt//:fmt", labels)
+
+    def test_another_module_loads_the_library(self):
+        embedder = self.scratch / "embedder"
+        scratch.write_embedder(
+            embedder, {"MODULE.bazel": scratch.example("MODULE", PATH=self.checkout)})
+        self.assertIn("@raftproof//raft:raw_node.cc",
+                      self.load(embedder, "deps(//:three_nodes)"))
+
+    def test_a_rule_without_its_load_statement_fails(self):
+        scratch.write(self.checkout, {"old/BUILD": 'cc_library(name = "old")\n'})
+        self.addCleanup(shutil.rmtree, self.checkout / "old")
+        self.assertIn("cc_library", self.load(self.checkout, "//old", succeeds=False))
+
+
+if __name__ == "__main__":
+    scratch.main()
