@@ -19,6 +19,8 @@ import tempfile
 import time
 import unittest
 
+import yaml
+
 from ci.packaging import installed
 from ci.packaging.sandbox import TIMEOUT_SECONDS, Sandbox
 from ci.slurm.fake import FakeSlurm
@@ -220,6 +222,24 @@ class PackageTest(unittest.TestCase):
         folder = "out/campaign-tinyraft/report"
         row, = self.report(folder)["falls"]
         self.assertTrue((self.work / folder / row["page"]).is_file())
+
+    def test_the_sample_workflow_fails_each_night_until_the_bug_is_fixed(self):
+        workflow = yaml.safe_load((ROOT / "ci/packaging/campaign-workflow.yml").read_text())
+        steps = workflow["jobs"]["campaign"]["steps"]
+        install, campaign, report = (step["run"] for step in steps if "run" in step)
+        shutil.copytree(self.prefix / "share/raftproof/kits/python", self.work,
+                        dirs_exist_ok=True)
+        (self.work / "known.txt").touch()
+        (self.work / "runner").mkdir()
+        tarball = pathlib.Path(shutil.copy(self.tarball, self.work))
+        env = {**workflow["env"], "TARBALL": tarball.as_uri(), "PATH": os.environ["PATH"],
+               "RUNNER_TEMP": self.work / "runner", "GITHUB_PATH": self.work / "paths"}
+        self.expect(0, "bash", "-ec", install, env=env)
+        env["PATH"] = f"{(self.work / 'paths').read_text().strip()}:{env['PATH']}"
+        for limit in "--seed 1 --strategy random --until-violation", "--runs 1":
+            self.expect(1, "bash", "-ec", f"{campaign} --jobs 1 --no-minimize {limit}", env=env)
+        self.expect(0, "bash", "-ec", report, env=env)
+        self.assertTrue(self.report(steps[-1]["with"]["path"])["falls"])
 
     def test_the_c_and_go_kits_build_adapters(self):
         kits = self.prefix / "share/raftproof/kits"
