@@ -9,7 +9,7 @@
 #include "harness/world/random.h"
 #include "raft/cluster/node/recovery.h"
 #include "raft/durable/file_system/paths.h"
-#include "raft/durable/snapshots/snapshot_directory.h"
+#include "raft/durable/snapshots/snapshot_file.h"
 
 namespace harness::node_sim {
 
