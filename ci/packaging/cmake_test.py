@@ -54,6 +54,14 @@ class CMakeTest(unittest.TestCase):
         for name, text in ours.items():
             self.assertEqual(text, theirs[name], name)
 
+    def test_installed_headers_include_only_installed_headers(self):
+        for name in installed.COMPONENTS:
+            installed.install(ROOT, SOURCES.parent, self.work / name, [name])
+            headers = texts(self.work / name / "include/raftproof")
+            included = re.findall(r'^#include "(.*)"', "".join(headers.values()), re.M)
+            with self.subTest(name):
+                self.assertEqual(set(included) - set(headers), set())
+
     def test_only_a_linked_component_needs_its_dependencies(self):
         write(self.work, {"main.cc": "", "CMakeLists.txt": f"""
             cmake_minimum_required(VERSION 3.25)
