@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/backends/node/folder_dump.h"
 #include "harness/backends/node/folder_image.h"
 #include "harness/conformance/check.h"
 #include "harness/conformance/log_run.h"

@@ -176,4 +176,41 @@ std::optional<FolderImage> TryToCopy(const std::string& folder,
   return dump.Parse(0, dump.size());
 }
 
+FolderImage ReadImage(const std::filesystem::path& folder) {
+  constexpr int kAttempts = 100;
+  for (int attempt = 0; attempt < kAttempts; ++attempt) {
+    if (auto image = TryToCopy(folder)) return *std::move(image);
+  }
+  throw std::system_error(
+      EAGAIN, std::generic_category(),
+      "the harness cannot copy " + folder.string() + ", which keeps changing");
+}
+
+FolderImage SyncImage(const std::filesystem::path& folder) {
+  FolderImage image = ReadImage(folder);
+  for (const auto& [path, file] : image) {
+    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
+    if (real.get() < 0 && errno == ENOENT) continue;  // A thread removed it.
+    if (real.get() < 0 || fdatasync(real.get()) != 0)
+      throw std::system_error(errno, std::generic_category(), path.string());
+  }
+  return image;
+}
+
+FolderImage ReadCleanImage(const std::filesystem::path& folder,
+                           const FolderImage& synced) {
+  FolderImage image = ReadImage(folder);
+  for (auto& [path, file] : image) {
+    // A file that was removed meanwhile has no dirty page.
+    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
+    const auto old = synced.find(path);
+    for (auto& [at, page] : file.pages) {
+      if (!IsDirtyPage(real.get(), at)) continue;
+      const bool known = old != synced.end() && old->second.pages.contains(at);
+      page = known ? old->second.pages.at(at) : "";
+    }
+  }
+  return image;
+}
+
 }  // namespace harness::node_sim

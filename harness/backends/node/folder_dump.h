@@ -7,6 +7,7 @@
 #include <array>
 #include <climits>
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -67,5 +68,17 @@ class FolderDump {
 // Returns nothing if the folder kept changing. Throws if a system call fails.
 std::optional<FolderImage> TryToCopy(const std::string& folder,
                                      const FolderDump::Options& options = {});
+
+// These also throw if the folder keeps changing.
+
+// Returns what a killed process would leave.
+FolderImage ReadImage(const std::filesystem::path& folder);
+// Syncs all files, and returns them.
+FolderImage SyncImage(const std::filesystem::path& folder);
+// Returns what a power cut would leave: each page that the kernel reports as
+// dirty has its bytes from `synced`. Names and lengths survive.
+// REQUIRES: ReportsDirtyPages, and no page was synced and then written again.
+FolderImage ReadCleanImage(const std::filesystem::path& folder,
+                           const FolderImage& synced);
 
 }  // namespace harness::node_sim

@@ -13,21 +13,12 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/backends/node/folder_dump.h"
-
 namespace harness::node_sim {
 namespace {
 
 namespace fs = std::filesystem;
 
 constexpr int kCachestat = 451;  // Headers before Linux 6.5 lack this number.
-
-bool IsDirtyPage(int file, uint64_t at) {
-  const std::array<uint64_t, 2> range = {at, kPageBytes};
-  std::array<uint64_t, 5> counts = {};  // Cached pages, dirty pages, others.
-  return syscall(kCachestat, file, range.data(), counts.data(), 0) == 0 &&
-         counts[1] > 0;
-}
 
 class PagedFile {
  public:
@@ -63,14 +54,11 @@ class PagedFile {
 
 }  // namespace
 
-FolderImage ReadImage(const fs::path& folder) {
-  constexpr int kAttempts = 100;
-  for (int attempt = 0; attempt < kAttempts; ++attempt) {
-    if (auto image = TryToCopy(folder)) return *std::move(image);
-  }
-  throw std::system_error(
-      EAGAIN, std::generic_category(),
-      "the harness cannot copy " + folder.string() + ", which keeps changing");
+bool IsDirtyPage(int file, uint64_t at) {
+  const std::array<uint64_t, 2> range = {at, kPageBytes};
+  std::array<uint64_t, 5> counts = {};  // Cached pages, dirty pages, others.
+  return syscall(kCachestat, file, range.data(), counts.data(), 0) == 0 &&
+         counts[1] > 0;
 }
 
 void WriteImage(const fs::path& folder, const FolderImage& image) {
@@ -84,32 +72,6 @@ void WriteImage(const fs::path& folder, const FolderImage& image) {
       PagedFile(folder / path, O_WRONLY | O_CREAT).Write(file);
     }
   }
-}
-
-FolderImage SyncImage(const fs::path& folder) {
-  FolderImage image = ReadImage(folder);
-  for (const auto& [path, file] : image) {
-    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
-    if (real.get() < 0 && errno == ENOENT) continue;  // A thread removed it.
-    if (real.get() < 0 || fdatasync(real.get()) != 0)
-      throw std::system_error(errno, std::generic_category(), path.string());
-  }
-  return image;
-}
-
-FolderImage ReadCleanImage(const fs::path& folder, const FolderImage& synced) {
-  FolderImage image = ReadImage(folder);
-  for (auto& [path, file] : image) {
-    // A file that was removed meanwhile has no dirty page.
-    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
-    const auto old = synced.find(path);
-    for (auto& [at, page] : file.pages) {
-      if (!IsDirtyPage(real.get(), at)) continue;
-      const bool known = old != synced.end() && old->second.pages.contains(at);
-      page = known ? old->second.pages.at(at) : "";
-    }
-  }
-  return image;
 }
 
 bool ReportsDirtyPages(const fs::path& folder) {

@@ -39,6 +39,7 @@ struct FileImage {
 // By path within the folder.
 using FolderImage = std::map<std::filesystem::path, FileImage>;
 
+bool IsDirtyPage(int file, uint64_t at);
 // True if the page at this offset is dirty and has no data on the disk yet.
 bool WasNeverWritten(int file, uint64_t at);
 // Makes `image` what a power cut would leave: each unwritten page has its bytes
@@ -48,17 +49,8 @@ void LoseUnwrittenPages(FolderImage& image, const FolderImage& earlier);
 
 // All of these throw if a system call fails.
 
-// Returns what a killed process would leave.
-FolderImage ReadImage(const std::filesystem::path& folder);
 // Replaces the contents of `folder`.
 void WriteImage(const std::filesystem::path& folder, const FolderImage& image);
-// Syncs all files, and returns them.
-FolderImage SyncImage(const std::filesystem::path& folder);
-// Returns what a power cut would leave: each page that the kernel reports as
-// dirty has its bytes from `synced`. Names and lengths survive.
-// REQUIRES: ReportsDirtyPages, and no page was synced and then written again.
-FolderImage ReadCleanImage(const std::filesystem::path& folder,
-                           const FolderImage& synced);
 // True if cachestat(2) tells synced pages from others in this folder.
 bool ReportsDirtyPages(const std::filesystem::path& folder);
 
