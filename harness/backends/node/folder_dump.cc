@@ -18,6 +18,14 @@ namespace {
 
 using RecordHead = std::array<uint64_t, 3>;  // Its kind, number and length.
 
+// Holds -1 if another thread has removed the file.
+OwnedFd OpenUnlessRemoved(const std::filesystem::path& path) {
+  const int file = open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0 && errno != ENOENT)
+    throw std::system_error(errno, std::generic_category(), path.string());
+  return OwnedFd(file);
+}
+
 }  // namespace
 
 FolderDump::~FolderDump() {
@@ -189,9 +197,8 @@ FolderImage ReadImage(const std::filesystem::path& folder) {
 FolderImage SyncImage(const std::filesystem::path& folder) {
   FolderImage image = ReadImage(folder);
   for (const auto& [path, file] : image) {
-    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
-    if (real.get() < 0 && errno == ENOENT) continue;  // A thread removed it.
-    if (real.get() < 0 || fdatasync(real.get()) != 0)
+    const OwnedFd real = OpenUnlessRemoved(folder / path);
+    if (real.get() >= 0 && fdatasync(real.get()) != 0)
       throw std::system_error(errno, std::generic_category(), path.string());
   }
   return image;
@@ -201,8 +208,8 @@ FolderImage ReadCleanImage(const std::filesystem::path& folder,
                            const FolderImage& synced) {
   FolderImage image = ReadImage(folder);
   for (auto& [path, file] : image) {
-    // A file that was removed meanwhile has no dirty page.
-    const OwnedFd real(open((folder / path).c_str(), O_RDONLY | O_CLOEXEC));
+    const OwnedFd real = OpenUnlessRemoved(folder / path);
+    if (real.get() < 0) continue;
     const auto old = synced.find(path);
     for (auto& [at, page] : file.pages) {
       if (!IsDirtyPage(real.get(), at)) continue;
