@@ -8,6 +8,9 @@ With --no-options, each mutant meets the default campaign: its engines and
 their shares. Mutants of the transport and the server, and those with the line
 `# engine: server`, always meet the engine `server` instead.
 
+20 mutants or more share one optimized build, in which a switch selects each.
+That does not apply to --all, --full and libFuzzer's engines.
+
     ci/hunt votes_for_any_log --engines all
     ci/hunt --all      all mutants, 3 seeds, each mutant's 2 best engines on the
                        stored scoreboard; the searches share 35 minutes but get
@@ -57,6 +60,7 @@ from harness.mutation.hunt_tree import SERVERS, Built, Workshop, build, build_ea
 from harness.mutation.hunting import Hunt, say
 from harness.mutation.mutant_programs import label_for
 from harness.mutation.planted_bugs import planted_bugs
+from harness.mutation.shared_build import MUTANTS_MIN, SharedBuild
 from harness.support import children, units
 from harness.support.building import Failed
 from harness.support.paths import ROOT
@@ -249,8 +253,7 @@ def parse_options():
                            options.engines != MIXED):
         parser.error("--random works only with --seed, --actions, --for and "
                      "--json")
-    if options.relink and (options.all or options.full or
-                           {"all", *LIBFUZZER} & set(options.engines.split(","))):
+    if options.relink and may_fuzz(options):
         parser.error("--relink cannot build libFuzzer's engines")
     if options.seed is None:
         options.seed = int(time.time())
@@ -318,9 +321,20 @@ def hunt_at_random(options):
             sys.exit(f"ci/hunt: {error}")
 
 
-def make_relinker(folder, bugs):
+def may_fuzz(options) -> bool:
+    return options.all or options.full or bool(
+        {"all", *LIBFUZZER} & set(options.engines.split(",")))
+
+
+def make_relinker(folder, bugs, options):
+    """None if each mutant is to be built in a copy of the project."""
     labels = sorted({random_hunt.PROGRAM, *map(label_for, bugs)})
     try:
+        if len(bugs) >= MUTANTS_MIN and not may_fuzz(options):
+            return SharedBuild(bugs, "" if options.relink else "opt",
+                               pathlib.Path(folder))
+        if not options.relink:
+            return None
         return relink.Relinker(relink.build_and_plan(labels),
                                pathlib.Path(folder))
     except Failed as error:
@@ -349,7 +363,7 @@ def main():
     with Workshop(), tempfile.TemporaryDirectory() as folder:
         say("building the unmodified program (the first build takes minutes) "
             "...")
-        relinker = make_relinker(folder, bugs) if options.relink else None
+        relinker = make_relinker(folder, bugs, options)
         hunt.plain = (Built(relinker.program(random_hunt.PROGRAM)) if relinker
                       else build())
         if hunt.plain.complaint:

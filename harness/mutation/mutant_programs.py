@@ -1,4 +1,4 @@
-"""Builds raftproof for many mutants at once, from the checkout's default build."""
+"""Builds raftproof for many mutants at once, from a build of the checkout."""
 
 import dataclasses
 import hashlib
@@ -48,22 +48,24 @@ class Raftproof:
 class MutantPrograms:
     """Each mutant is either in `programs`, or with the reason in `broken`.
 
-    `target` replaces raftproof. Raises Failed if the unmodified program does not build.
+    `target` replaces raftproof, and `config` the default Bazel configuration.
+    Raises Failed if the unmodified program does not build.
     """
 
-    def __init__(self, bugs: Iterable[PlantedBug], target: str = "") -> None:
+    def __init__(self, bugs: Iterable[PlantedBug], target: str = "",
+                 config: str = "") -> None:
         self.programs: dict[str, Raftproof] = {}
         self.broken: dict[str, str] = {}
         by_label: dict[str, list[PlantedBug]] = {}
         for bug in bugs:
             by_label.setdefault(target or label_for(bug), []).append(bug)
         for label, group in by_label.items():
-            self._add(label, group)
+            self._add(label, group, config)
 
-    def _add(self, label: str, bugs: list[PlantedBug]) -> None:
-        self._label, folder = label, FOLDER / label.partition(":")[2]
+    def _add(self, label: str, bugs: list[PlantedBug], config: str) -> None:
+        self._label, folder = label, FOLDER / config / label.partition(":")[2]
         with tempfile.TemporaryDirectory() as scratch:
-            self._relinker = relink.Relinker(relink.build_and_plan([label]),
+            self._relinker = relink.Relinker(relink.build_and_plan([label], config),
                                              pathlib.Path(scratch))
             self._cache = folder / digest(self._relinker.program(label).read_bytes())
             if not self._cache.exists():

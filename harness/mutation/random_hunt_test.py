@@ -17,6 +17,7 @@ from unittest import mock
 
 from harness.mutation import random_hunt, relink, token_mutants
 from harness.mutation.planted_bugs import PlantedBug
+from harness.mutation.shared_build import SharedBuild
 from harness.mutation.token_mutants import Mutant
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
@@ -127,6 +128,8 @@ class SmallProject(unittest.TestCase):
                  for program, main in [("harness/raftproof", "main"),
                                        ("lib/a_test", "test")]]
         for name, value in [("relink.ROOT", self.root),
+                            ("mutant_programs.ROOT", self.root),
+                            ("mutant_programs.FOLDER", self.root / "mutants' cache"),
                             ("random_hunt.ROOT", self.root),
                             ("random_hunt.KEPT", self.root / "kept"),
                             ("engines.OUT", self.root / "out")]:
@@ -135,7 +138,7 @@ class SmallProject(unittest.TestCase):
                                         self.root / "work")
 
     def command(self, *words):
-        command = relink.Command([tool("clang"), *words], dict(os.environ))
+        command = relink.Command([tool("clang++"), *words], dict(os.environ))
         subprocess.run(command.words, cwd=self.root, check=True)
         return command
 
@@ -158,6 +161,24 @@ class SmallProject(unittest.TestCase):
         built = self.relinker.build(random_hunt.PROGRAM,
                                     PlantedBug("bug", patch, {}))
         self.assertEqual(built.program, self.relinker.program(random_hunt.PROGRAM))
+
+    def test_a_shared_build_runs_each_mutant_alone(self):
+        def bug(name, old, new, file="lib/a.cc"):
+            at, patch = LIBRARY.index(old), self.root / f"{name}.patch"
+            patch.write_text(Mutant(file, at, at + len(old), new).patch(LIBRARY))
+            return PlantedBug(name, patch, {})
+
+        bugs = [bug("fails", "n == 1", "false"), bug("passes", "n > 9", "n > 8"),
+                bug("broken", "n != 2", "m"), bug("elsewhere", "9", "8", "lib/other.cc")]
+        with mock.patch.object(relink, "build_and_plan", return_value=self.relinker.plan):
+            shared = SharedBuild(bugs, "opt", self.root / "work")
+        fails, passes, broken, elsewhere = (
+            shared.build(random_hunt.PROGRAM, one) for one in bugs)
+        self.assertEqual([subprocess.call([one.program, "run"], stdout=subprocess.DEVNULL)
+                          for one in (fails, passes, elsewhere)], [1, 0, 0])
+        self.assertEqual(broken.complaint, "broken.patch does not compile")
+        self.assertEqual(elsewhere.program, shared.program(random_hunt.PROGRAM))
+        self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 1)
 
     def test_each_mutant_gets_its_outcome(self):
         def change(old, new):

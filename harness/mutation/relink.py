@@ -69,11 +69,12 @@ def command_of(action: dict[str, Any]) -> Command:
          for pair in action.get("environmentVariables", [])})
 
 
-def build_and_plan(labels: Sequence[str]) -> Plan:
-    """Builds the targets in the default configuration."""
-    bazel("build", *labels)
+def build_and_plan(labels: Sequence[str], config: str = "") -> Plan:
+    """Builds the targets in the Bazel configuration `config`, or the default one."""
+    options = [f"--config={config}"] if config else []
+    bazel("build", *options, *labels)
     actions = json.loads(bazel(
-        "aquery", "--output=jsonproto", "--include_param_files",
+        "aquery", *options, "--output=jsonproto", "--include_param_files",
         "--noinclude_artifacts",
         f"mnemonic('CppCompile|CppLink', deps({' + '.join(labels)}))"))["actions"]
     commands = [command for command in map(command_of, actions)
@@ -122,6 +123,10 @@ class Relinker:
     def is_linked(self, source: str, label: str) -> bool:
         return (source in self.units and self.units[source][0].value_of("-o")
                 in self.link_command(label).words)
+
+    def is_affected_by(self, bug: PlantedBug) -> bool:
+        """False if the mutant changes only source files that are not compiled."""
+        return any(not file.endswith(".cc") or file in self.units for file in bug.files())
 
     def run(self, command: Command, changes: dict[str, list[str]]) -> None:
         words = [new for word in command.words
@@ -204,8 +209,7 @@ class Relinker:
     def build(self, label: str, bug: PlantedBug) -> Built:
         """The program with a mutant. It is valid until the next build."""
         began = time.monotonic()
-        if all(source.endswith(".cc") and source not in self.units
-               for source in bug.files()):
+        if not self.is_affected_by(bug):
             return Built(self.program(label))
         try:
             texts = bug.patched(ROOT)
