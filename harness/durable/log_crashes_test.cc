@@ -65,6 +65,18 @@ TEST(LogCrashes, PairsOfAllKindsWithSegmentsThatAreSoonFull) {
   }
 }
 
+// Opening the file `synced` syncs the directory, which would hide a missing
+// sync in the recovery.
+TEST(LogCrashes, PairsWithoutTheSyncedFile) {
+  raft::wal::LogOptions options = OptionsOf(700, true);
+  options.detects_lost_tail = false;
+  LogCrashes crashes(options, /*recovery_every=*/1);
+  const std::vector<LogStep> steps = {{kSave, 480}};
+  EXPECT_EQ(crashes.Explore(steps, 2), std::nullopt);
+  EXPECT_GT(crashes.counts().cuts, 0);
+  EXPECT_GT(crashes.counts().recoveries, 0);
+}
+
 TEST(LogCrashes, TriplesOfAllKinds) {
   LogCrashes crashes(OptionsOf(1024, true), 500);
   EXPECT_EQ(crashes.Explore(AllKinds(), 3), std::nullopt);

@@ -396,7 +396,11 @@ TEST_F(LogTest, AnyChangedBitOfWhatWasSavedBeforeAnOrderlyStopIsRefused) {
   const std::string whole = BytesOf(path);
   for (size_t bit = 0; bit < saved * 8; bit += 23) {
     Flip(path, bit);
-    EXPECT_NE(Refusal(), "") << bit;
+    // The marks must suffice, because the file `synced` may be missing.
+    for (const bool detects_lost_tail : {false, true}) {
+      options_.detects_lost_tail = detects_lost_tail;
+      EXPECT_NE(Refusal(), "") << bit;
+    }
     SetBytes(path, whole);
   }
   EXPECT_EQ(Refusal(), "");
