@@ -133,7 +133,7 @@ def with_fake(test):
 
 @with_fake
 def test_a_miss_says_its_runs_and_actions(fake):
-    row, said = fake.run(fake.finder(falls_at=0))
+    row, said = fake.run(fake.finder(falls_at=-1))
     assert (row["found"], row["actions"]) == (0, None), row
     assert (row["missed_runs"], row["missed_actions"]) == (4, 900), row
     assert fake.hunt.wrong == ["bad: not found"], fake.hunt.wrong
@@ -149,6 +149,13 @@ def test_an_unscored_mutant_is_searched_only_if_it_changes_the_program(fake):
     fake.run(fake.finder(falls_at=1))
     assert fake.hunt.wrong == [
         "bad: marked unreachable, but detected by log_matching"], fake.hunt.wrong
+
+
+@with_fake
+def test_a_scored_mutant_that_changes_nothing_is_an_error_and_no_miss(fake):
+    row, _ = fake.run(fake.finder(falls_at=0))
+    assert row is None, row
+    assert "leaves the program unchanged" in fake.hunt.wrong[0], fake.hunt.wrong
 
 
 @with_fake
@@ -184,7 +191,7 @@ def test_a_program_that_dies_is_a_find_of_its_own_kind(fake):
 
 @with_fake
 def test_a_program_that_dies_without_the_bug_too_is_wrong(fake):
-    fake.hunt.plain = fake.built("plain", DIES)
+    fake.hunt.plain = fake.built("plain", DIES + "# Differs from the mutant.\n")
     row, said = fake.run(DIES)
     assert row["found"] == 0, row
     assert "crashes without the mutant" in fake.hunt.wrong[0], fake.hunt.wrong
@@ -269,7 +276,7 @@ def test_no_options_starts_what_a_default_campaign_starts(fake):
         options = hunt.parse_options()
     hunt.choose_engines(options, [])
     fake.hunt.options.seconds, fake.hunt.options.actions = 500, 18000
-    row, _ = fake.run(fake.finder(falls_at=0), *options.engines)
+    row, _ = fake.run(fake.finder(falls_at=-1), *options.engines)
     assert (row["found"], row["missed_actions"]) == (0, 18000), row
     hunted = started()
     subprocess.run(

@@ -199,9 +199,9 @@ class Hunt:
         if built.complaint:
             self.unbuilt(bug, built.complaint)
             return
-        if bug.equivalent and filecmp.cmp(built.program, self.plain.program,
-                                          shallow=False):
-            say(f"{bug.name}: not searched, because it leaves the program unchanged")
+        if filecmp.cmp(built.program, self.plain.program, shallow=False):
+            report = say if bug.equivalent else self.note
+            report(f"{bug.name}: not searched, because it leaves the program unchanged")
             chosen = []
         trace = self.check_trace(built.program, bug)
         rows, shortest = {}, []

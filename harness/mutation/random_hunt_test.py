@@ -104,7 +104,7 @@ FILES = {
     "lib/BUILD.bazel": "",
     "lib/a.cc": LIBRARY,
     "lib/b.cc": "bool Simulated(int);\nint Other() { return Simulated(1); }\n",
-    "lib/part0_unit.cc": '#include "lib/a.cc"\n#include "lib/b.cc"\n',
+    "lib/part0_own_unit.cc": '#include "lib/a.cc"\n#include "lib/b.cc"\n',
     "main.cc": SIMULATOR,
     "test.cc": "bool Tested(int);\nint main() { return Tested(2); }\n",
 }
@@ -122,9 +122,9 @@ class SmallProject(unittest.TestCase):
             (self.root / name).write_text(text)
         compiles = [self.command("-O1", "-I.", "-MD", "-MF", f"{name}.d", "-c",
                                  f"{name}.cc", "-o", f"{name}.o")
-                    for name in ("lib/part0_unit", "main", "test")]
+                    for name in ("lib/part0_own_unit", "main", "test")]
         links = [self.command("-o", f"bazel-bin/{program}", f"{main}.o",
-                              "lib/part0_unit.o")
+                              "lib/part0_own_unit.o")
                  for program, main in [("harness/raftproof", "main"),
                                        ("lib/a_test", "test")]]
         for name, value in [("relink.ROOT", self.root),

@@ -26,7 +26,7 @@ from harness.support import children
 from harness.support.building import Failed
 from harness.support.paths import ROOT
 
-UNIT = re.compile(r"/part\d+_unit\w*\.cc$")
+UNIT = re.compile(r"/part\d+_\w+\.cc$")  # As ci/bazel/units.bzl names them.
 INCLUDED = re.compile(r'^#include "(.+\.cc)"$', re.MULTILINE)
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 
