@@ -3,6 +3,8 @@
 import dataclasses
 
 from harness.campaign.engines import table, targets
+from harness.campaign.engines.engine import Engine
+from harness.campaign.engines.models import EXPLORE
 from harness.campaign.engines.properties import RAPIDCHECK, why_not_rapidcheck
 from harness.campaign.engines.strategies import (
     GUIDED,
@@ -17,6 +19,7 @@ from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
 from harness.support.installation import HAS_CHECKOUT
 
 LONG_SECONDS = 600        # Campaigns that take all they can get.
+CLUSTER_TARGETS = ("schedule_", "node_")  # Prefixes of their names.
 
 
 def requested(rows, options):
@@ -47,6 +50,23 @@ def long_engines(rows, context):
     context = dataclasses.replace(context, binaries=built)
     return [rows[name].make(context) for name in table.with_use(rows, Use.LONG)
             if name in built or not rows[name].label]
+
+
+def reserve_for_slow_engines(engines: list[Engine]) -> None:
+    """Gives time to engines that cannot earn it, at the cost of `guided`.
+
+    The model checker reports no coverage. A fuzzer of whole clusters needs more
+    than a short slice to replay its corpus.
+    """
+    explorers = [engine for engine in engines if engine.name == EXPLORE]
+    fuzzers = [engine for engine in engines
+               if (engine.target or "").startswith(CLUSTER_TARGETS)]
+    for group, part in ((explorers, 0.03), (fuzzers, 0.07)):
+        for engine in group:
+            engine.reserved, engine.reserved_on_average = part / len(group), True
+    for engine in engines:
+        if engine.name == GUIDED and (explorers or fuzzers):
+            engine.reserved /= 2
 
 
 def advise(rows, engines, say):
@@ -89,13 +109,14 @@ def choose(store, program, options, run_options, say):
         if NODE in names and (reason := why_not_the_node(program, run_options)):
             raise Unknown(f"--engines {NODE}: {reason}")
         context.binaries = table.build(rows, names)
-        return [rows[name].make(context) for name in names]
+        engines = [rows[name].make(context) for name in names]
+        if options.seconds >= LONG_SECONDS:
+            reserve_for_slow_engines(engines)
+        return engines
     engines = default_engines(context, say)
     if is_long and not run_options:
-        for engine in engines:
-            if engine.name == GUIDED:  # It leaves time for the further engines.
-                engine.reserved /= 2
         engines += long_engines(rows, context)
+        reserve_for_slow_engines(engines)
     elif is_long:
         engines += [rows[name].make(context) for name in (SERVER, RAPIDCHECK)
                     if name in rows]

@@ -1,12 +1,21 @@
-"""The node's share of the time, and what a campaign reports as left out."""
+"""The engines' shares of the time, and what a campaign reports as left out."""
 
+import argparse
+import pathlib
 import random
+import tempfile
 import unittest
+from unittest import mock
 
 from harness.campaign import goals
 from harness.campaign.bandit import Shares
+from harness.campaign.campaign import Campaign, Plan
+from harness.campaign.engines import choose, table, targets
 from harness.campaign.engines.properties import RapidCheck
 from harness.campaign.engines.strategies import NodeStrategy
+from harness.campaign.program import Program
+from harness.campaign.store import Store
+from harness.campaign.tests import fake_raftproof
 
 
 def backend(reached=(), could=(), ignored=(), enough=100):
@@ -53,6 +62,44 @@ class SharesTest(unittest.TestCase):
                 name = shares.next(dict.fromkeys(names, seconds))
                 shares.add(name, seconds, name != "rapidcheck", 0, seconds)
             self.assertAlmostEqual(shares.spent["rapidcheck"] / total, 0.05, delta=0.02)
+
+
+class AllEnginesTest(unittest.TestCase):
+    SLOW = ("explore", "schedule_fuzz", "schedule_async_fuzz", "schedule_membership_fuzz",
+            "schedule_snapshot_fuzz", "node_fuzz")
+
+    def campaign(self, names, seconds):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        program = Program(fake_raftproof.write(folder / "raftproof"))
+        store, built = Store(folder / "store"), dict.fromkeys(targets.targets(), program.path)
+        options = argparse.Namespace(strategy=None, engines=names, seconds=seconds, flags=[])
+        with (mock.patch.multiple(table, can_guide=lambda _: True, build=lambda *_: built),
+              mock.patch.object(targets, "built_already", return_value=built)):
+            engines = choose.choose(store, program, options, [], self.fail)
+        campaign = Campaign(store, Plan(seconds), engines, program.build, None)
+        self.addCleanup(campaign.close)
+        return campaign
+
+    def longest_slices(self, campaign):
+        """Schedules it on 2 cores in virtual time. The slow engines find nothing."""
+        shares, longest = campaign.shares, dict.fromkeys(campaign.engines, 0)
+        campaign.elapsed = lambda: sum(shares.spent.values()) / 2
+        while campaign.left() > 1:
+            lengths = {name: campaign.slice_seconds(engine)
+                       for name, engine in campaign.engines.items()}
+            name = shares.next(lengths)
+            shares.add(name, lengths[name], name not in self.SLOW, 0)
+            longest[name] = max(longest[name], lengths[name])
+        return longest
+
+    def test_each_gets_a_turn_and_the_slow_ones_a_long_one(self):
+        named = ["strategies", "guided", "node", "server", "rapidcheck", "explore", "fuzz"]
+        for names, seconds in ((None, 600), (None, 1800), (named, 1800), (named, 18000)):
+            with self.subTest(names=names, seconds=seconds):
+                longest = self.longest_slices(self.campaign(names, seconds))
+                self.assertTrue(all(longest.values()), longest)
+                for name in self.SLOW:
+                    self.assertGreater(longest[name], min(seconds / 100, 50), name)
 
 
 class LeftOutTest(unittest.TestCase):
