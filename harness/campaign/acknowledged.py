@@ -2,6 +2,7 @@
 
 import argparse
 import pathlib
+import re
 from collections.abc import Collection
 from typing import Any
 
@@ -10,6 +11,8 @@ from harness.campaign.fixes import Status
 from harness.campaign.keys.signatures_030 import upgraded
 
 Records = dict[str, dict[str, Any]]
+# Longer signatures may contain #, so they cannot have a comment on their line.
+COMMENTED = re.compile(r"\s*([\w-]+(?:: \w+)?)\s+#")
 
 
 class Acknowledged:
@@ -22,6 +25,7 @@ class Acknowledged:
         except (OSError, UnicodeDecodeError) as error:
             raise argparse.ArgumentTypeError(f"cannot read {path}: {error}") from None
         self.lines = {upgraded(line.strip()) for line in lines}
+        self.lines |= {found[1] for found in map(COMMENTED.match, lines) if found}
 
     def failing(self, stored: Records, red: Records, seen: Collection[str],
                 statuses: dict[str, Status]) -> Records:

@@ -77,6 +77,9 @@ def conclude(store, program, campaign, options, judge, statuses, worsened):
             red = options.acknowledged.failing(store.falls(), red,
                                                campaign.fallen, statuses)
             before = {*before, *statuses, *campaign.fallen}
+            for name in red:
+                campaign.watch.say(f"not acknowledged: fix {name}, or add that "
+                                   f"name to {options.acknowledged.path}")
         red = red | worse
         if options.out:
             copy_out(store, red, options.out)

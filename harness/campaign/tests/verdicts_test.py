@@ -114,9 +114,11 @@ class VerdictsTest(unittest.TestCase):
         (row,) = self.report()["falls"]
         self.assertEqual((row["state"], row["red"]), ("known", True))
         self.campaign([0], *QUICK)
-        for code, line in (0, row["name"]), (0, row["signature"]), (1, f"# {row['name']}"):
+        for code, line in ((0, row["name"]), (0, row["signature"]), (1, f"# {row['name']}"),
+                           (0, f"{row['name']}  # Later.")):
             (self.work / "list").write_text(f"# Why.\r\n{line}\r\n")
-            self.campaign([code], *words)
+            printed = self.campaign([code], *words)
+            self.assertEqual(printed.count(f"not acknowledged: fix {row['name']}"), code)
             self.assertEqual(self.report()["verdict"], ("green", "red")[code])
         self.build("none")
         self.campaign([0], *words)
