@@ -108,8 +108,10 @@ class Program:
     def minimize(self, trace, out):
         # A trace of the node would take minutes, and leave no result in time.
         text = trace.read_text(errors="replace")
-        limit = (("--minimize-for", f"{MINIMIZE_SECONDS // 2}s")
-                 if is_of_the_node(text) or is_of_servers(text)
-                 or field(text, "isolation_ms") else ())
-        return self.ask("minimize", trace, "--out", out, *limit,
-                        seconds=MINIMIZE_SECONDS * (3 if limit else 1))
+        words = "minimize", trace, "--out", out
+        is_slow = is_of_the_node(text) or is_of_servers(text) or field(text, "isolation_ms")
+        if not is_slow and (report := self.ask(*words, seconds=MINIMIZE_SECONDS)):
+            return report
+        # A long liveness phase makes a trace of the core slow too.
+        return self.ask(*words, "--minimize-for", f"{MINIMIZE_SECONDS // 2}s",
+                        seconds=MINIMIZE_SECONDS * 3)

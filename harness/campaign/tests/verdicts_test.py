@@ -19,6 +19,7 @@ from unittest import mock
 
 from harness.campaign import bisect, falls, frequency
 from harness.campaign.commands import pr_command
+from harness.campaign.program import Program
 from harness.campaign.store import Store
 from harness.support.paths import ROOT
 
@@ -122,6 +123,15 @@ class VerdictsTest(unittest.TestCase):
             self.assertEqual(self.report()["verdict"], ("green", "red")[code])
         self.build("none")
         self.campaign([0], *words)
+
+    def test_a_minimization_that_takes_too_long_is_repeated_with_a_limit(self):
+        path, trace = self.build("none"), self.work / "trace"
+        path.write_text("""#!/bin/sh
+case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60 ;; esac
+""")
+        trace.write_text("format: 1\n")
+        with mock.patch("harness.campaign.program.MINIMIZE_SECONDS", 2):
+            self.assertEqual(Program(path).minimize(trace, "short"), {"actions": 7})
 
     def test_the_summary_explains_first_and_its_command_needs_no_store(self):
         self.build("early")
