@@ -106,9 +106,9 @@ class Program:
             return None
 
     def minimize(self, trace, out):
-        # A trace of the node would take minutes, and leave no result in time.
         text = trace.read_text(errors="replace")
         words = "minimize", trace, "--out", out
+        # A trace of the node would take minutes, and leave no result in time.
         is_slow = is_of_the_node(text) or is_of_servers(text) or field(text, "isolation_ms")
         if not is_slow and (report := self.ask(*words, seconds=MINIMIZE_SECONDS)):
             return report

@@ -110,15 +110,14 @@ def choose(store, program, options, run_options, say):
             raise Unknown(f"--engines {NODE}: {reason}")
         context.binaries = table.build(rows, names)
         engines = [rows[name].make(context) for name in names]
-        if options.seconds >= LONG_SECONDS:
-            reserve_for_slow_engines(engines)
-        return engines
-    engines = default_engines(context, say)
-    if is_long and not run_options:
-        engines += long_engines(rows, context)
+    else:
+        engines = default_engines(context, say)
+        if is_long and not run_options:
+            engines += long_engines(rows, context)
+        elif is_long:
+            engines += [rows[name].make(context) for name in (SERVER, RAPIDCHECK)
+                        if name in rows]
+        advise(rows, engines, say)
+    if options.seconds >= LONG_SECONDS:
         reserve_for_slow_engines(engines)
-    elif is_long:
-        engines += [rows[name].make(context) for name in (SERVER, RAPIDCHECK)
-                    if name in rows]
-    advise(rows, engines, say)
     return engines
