@@ -29,6 +29,7 @@ enum class Event : uint8_t {
   kKillSurvived,         // A node started from what a killed one had written.
   kTailCut,              // It cut off what a power cut had torn.
   kOlderSnapshotServed,  // The newest one was not recorded.
+  kReplicationResumed,   // A leader sent something because a read had ended.
 };
 
 // How a settle phase ended.

@@ -181,6 +181,8 @@ Mechanisms NeedsOf(Milestone goal) {
       return kCrashes | kDamage | kSnapshots;
     case kDigestsCompared:
       return kPeers | kDigests;
+    case kReplicationResumed:
+      return kPeers | kBackgroundReads;
     case kBitFlippedInTransit:
     case kStreamEnded:
     case kSnapshotPostFailed:

@@ -80,6 +80,8 @@ inline constexpr Mechanisms kSteadyLoad = kOne << 47;
 inline constexpr Mechanisms kDamage = kOne << 48;
 inline constexpr Mechanisms kRepair = kOne << 49;
 inline constexpr Mechanisms kDigests = kOne << 50;
+// The core's backend and the threaded node.
+inline constexpr Mechanisms kBackgroundReads = kOne << 51;
 
 }  // namespace has
 

@@ -280,6 +280,9 @@ constexpr auto kRows = std::to_array<Row>({
      "A threaded node compared its state with a peer's at the same index."},
     {"bit flipped in transit",
      "A server received a stream or a post with a flipped bit."},
+    {"replication resumed after a read",
+     "A leader sent entries or a snapshot as soon as a background read had "
+     "ended."},
 });
 static_assert(kRows.size() == kMilestones);
 

@@ -259,6 +259,7 @@ constexpr OfEvent kOfEvents[] = {
     {Event::kKillSurvived, Milestone::kKillSurvived},
     {Event::kTailCut, Milestone::kTailCut},
     {Event::kOlderSnapshotServed, Milestone::kOlderSnapshotServed},
+    {Event::kReplicationResumed, Milestone::kReplicationResumed},
 };
 
 }  // namespace

@@ -129,8 +129,9 @@ enum class Milestone : uint8_t {
   kObsoleteDamageSurvived,
   kDigestsCompared,
   kBitFlippedInTransit,
+  kReplicationResumed,
 };
-inline constexpr size_t kMilestones = 113;
+inline constexpr size_t kMilestones = 114;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

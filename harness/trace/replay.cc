@@ -114,6 +114,10 @@ size_t ComparableActions(const Trace& trace) {
       version > kFingerprintVersion) {
     return 0;
   }
+  if ((of_node || ReadsInBackground(trace.setup)) &&
+      version < kOldestComparableBackgroundReads) {
+    return 0;
+  }
   if (!trace.subject || version >= kOldestComparableHostLiveness) {
     return trace.actions.size();
   }

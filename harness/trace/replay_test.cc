@@ -111,6 +111,17 @@ TEST(Replay, WithoutFingerprintsNobodyHasCounted) {
   EXPECT_EQ(Said(trace), Lines{});
 }
 
+TEST(Replay, OnlyOlderTracesWithBackgroundReadsAreNotCompared) {
+  Trace trace = Silent();
+  trace.fingerprint_version = kOldestComparableBackgroundReads - 1;
+  EXPECT_EQ(ComparesFingerprints(trace),
+            trace.fingerprint_version >= kOldestComparableVersion);
+  trace.setup.slow_reads = 1;
+  EXPECT_FALSE(ComparesFingerprints(trace));
+  trace.fingerprint_version = kFingerprintVersion;
+  EXPECT_TRUE(ComparesFingerprints(trace));
+}
+
 TEST(Replay, WhereAFingerprintDiffersItIsAnotherRunAnyway) {
   Trace trace = Falling();
   trace.fingerprints[1] += 1;

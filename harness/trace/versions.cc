@@ -7,6 +7,7 @@ const uint32_t kOldestComparableVersion = 4;
 const uint32_t kOldestComparableNodeVersion = 13;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
+const uint32_t kOldestComparableBackgroundReads = 14;
 const uint32_t kCountSemantics = 1;
 
 }  // namespace harness

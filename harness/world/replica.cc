@@ -71,12 +71,26 @@ void Replica::End() {
   work_ = 0;
 }
 
+RAFT_INLINE bool Replica::TurnDisk(Output& output) {
+  const raft::Result<bool> has_read =
+      disk_.Turn(driver_->node().core().log().applied());
+  return has_read.has_value() && (!*has_read || ResumeReplication(output));
+}
+
+RAFT_COLD bool Replica::ResumeReplication(Output& output) {
+  const size_t messages = driver_->node().core().messages().size();
+  driver_->node().ResumeReplication();
+  if (driver_->node().core().messages().size() > messages) {
+    output.Note(invariants::Event::kReplicationResumed);
+  }
+  Settle(output);
+  return !HasFailed();
+}
+
 // A process whose disk fails ends, also in the middle of what it does.
 RAFT_INLINE void Replica::EndTurn(Output& output) {
   if (!driver_) return;
-  const bool halts = driver_->halted() || driver_->node().failure() != nullptr ||
-                     !disk_.Turn(driver_->node().core().log().applied());
-  if (!halts) {
+  if (!HasFailed() && TurnDisk(output)) {
     work_ = FindWork();
     return;
   }

@@ -111,6 +111,12 @@ class Replica final : public DrivenMember {
   void Note(const raft::Result<void>& stepped, Output& output);
   bool OldForms() const { return IsIn(setup_.v1_changes); }
   void EndTurn(Output& output);
+  bool HasFailed() const {
+    return driver_->halted() || driver_->node().failure() != nullptr;
+  }
+  // These return false if the process has to end.
+  bool TurnDisk(Output& output);
+  bool ResumeReplication(Output& output);
   void End();
   int FindWork() const;
 

@@ -232,6 +232,11 @@ raft::Result<void> Validate(const Setup& setup) {
   return {};
 }
 
+bool ReadsInBackground(const Setup& setup) {
+  const bool on_files = setup.drive == static_cast<uint64_t>(Drive::kDisk);
+  return setup.slow_reads != 0 || (on_files && setup.threads != 0);
+}
+
 bool InsideAtlas(const Setup& setup) {
   return OutsideFaultModel(setup).empty();
 }

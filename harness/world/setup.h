@@ -125,6 +125,9 @@ raft::Result<void> Validate(const Setup& setup);
 // The same for a subject's setup, which may have the I/O mode kNode.
 raft::Result<void> ValidateForSubject(Setup setup);
 
+// True if the storage of the core's backend can defer a read.
+bool ReadsInBackground(const Setup& setup);
+
 // True if Raft must survive all that can happen in this setup: whatever falls
 // is then a bug (see docs/limits.md).
 bool InsideAtlas(const Setup& setup);

@@ -2,6 +2,7 @@
 // they were read, gets no snapshot, and keeps nobody else waiting.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,7 +23,8 @@ class SlowStorage : public MemoryStorage {
   using MemoryStorage::MemoryStorage;
   Result<void> Entries(Index low, Index high, uint64_t max_bytes,
                        EntryList& entries) const override {
-    if (low < in_memory_from) return Absent();
+    if (low < in_memory_from || low > in_memory_to) return Absent();
+    high = std::min(high - 1, in_memory_to) + 1;
     return MemoryStorage::Entries(low, high, max_bytes, entries);
   }
   Result<raft::Term> TermAt(Index index) const override {
@@ -30,6 +32,7 @@ class SlowStorage : public MemoryStorage {
     return MemoryStorage::TermAt(index);
   }
   Index in_memory_from = 0;
+  Index in_memory_to = kUnlimited;
   bool terms_too = false;
 
  private:
@@ -66,6 +69,10 @@ class Leader {
   }
   void Tick() {
     node_->Tick();
+    Settle();
+  }
+  void ResumeReplication() {
+    node_->ResumeReplication();
     Settle();
   }
   // Messages to `to` since this was asked last, of this type.
@@ -122,6 +129,56 @@ TEST_P(AbsentEntries, ArriveOnceTheyWereRead) {
   ASSERT_EQ(appends.size(), 1u);
   EXPECT_EQ(appends[0].index, 2u);
   EXPECT_EQ(appends[0].entries.size(), 9u);
+}
+
+TEST_P(AbsentEntries, AreSentOnceWhenReplicationResumes) {
+  Leader leader;
+  leader.storage.terms_too = GetParam();
+  leader.storage.in_memory_from = 8;
+  ReportTwoEntries(leader);
+  leader.ResumeReplication();
+  EXPECT_TRUE(leader.sent.empty());
+
+  leader.storage.in_memory_from = 0;
+  leader.ResumeReplication();
+  leader.ResumeReplication();
+  ASSERT_EQ(leader.sent.size(), 1u);
+  EXPECT_EQ(leader.sent[0].to, 2u);
+  EXPECT_EQ(leader.sent[0].index, 2u);
+  EXPECT_EQ(leader.sent[0].entries.size(), 9u);
+}
+
+TEST(AbsentEntries, WaitForTheResponseToAnAppendInFlight) {
+  Leader leader;
+  const auto acknowledge = [&](Index index) {
+    Message response = MessageOf(MessageType::kAppResp, 2, 1, 2);
+    response.index = index;
+    leader.Step(response);
+  };
+  leader.storage.in_memory_to = 4;
+  ReportTwoEntries(leader);
+  acknowledge(4);
+  leader.storage.in_memory_to = 6;
+  leader.ResumeReplication();
+  ASSERT_EQ(leader.progress(2).next, 7u);
+
+  leader.storage.in_memory_to = 8;
+  leader.sent.clear();
+  leader.ResumeReplication();
+  EXPECT_TRUE(leader.sent.empty());
+  acknowledge(6);
+  EXPECT_EQ(leader.progress(2).next, 9u);
+}
+
+TEST(AbsentEntries, AreNotSentByAFormerLeader) {
+  Leader leader;
+  leader.storage.in_memory_from = 8;
+  ReportTwoEntries(leader);
+  leader.Step(MessageOf(MessageType::kHeartbeat, 3, 1, 3));
+  leader.storage.in_memory_from = 0;
+  leader.sent.clear();
+  leader.ResumeReplication();
+  EXPECT_TRUE(leader.sent.empty());
 }
 
 TEST_P(AbsentEntries, NeedNoSnapshot) {

@@ -22,7 +22,7 @@ struct InitialState {
 // kLogTemporarilyUnavailable for entries that its node has applied, and for the
 // terms of all but the last of these, and read them meanwhile: the node then
 // sends nothing to the peer that lacks them, and asks again when it next hears
-// from it.
+// from it, or at RawNode::ResumeReplication.
 //
 // Whatever cannot be read is kIo or kBadBytes, from every function that returns
 // a Result: the node ends there and then (RawNode::failure), and its driver

@@ -65,6 +65,7 @@ Mechanisms CoreMechanisms(const Setup& setup) {
                                 {has::kCauses, drive == Drive::kAtomic},
                                 {has::kUnsyncedWrites, drive != Drive::kAtomic},
                                 {has::kAsyncWrites, drive >= Drive::kAsync},
+                                {has::kBackgroundReads, ReadsInBackground(setup)},
                                 {has::kFiles, drive == Drive::kDisk},
                                 {has::kAbstractDisk, drive != Drive::kDisk}});
   // One action applies all batches.

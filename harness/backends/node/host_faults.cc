@@ -220,6 +220,7 @@ void Host::Inspect() {
                         life.machine.failed() ? "state machine" : "disk");
   }
   life.bounds.CheckIdle();
+  life.probe.CheckIdle();
   if (disk_.has_unreadable_file()) {
     life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
                                 life.bounds.snapshot());

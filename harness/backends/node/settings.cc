@@ -59,7 +59,7 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   namespace has = invariants::has;
   invariants::Mechanisms mechanisms =
       has::kCauses | has::kUnsyncedWrites | has::kAsyncWrites | has::kFiles |
-      has::kReadThread | has::kVoteFilter | has::kNode;
+      has::kReadThread | has::kBackgroundReads | has::kVoteFilter | has::kNode;
   const bool has_ids =
       settings.identity != static_cast<uint64_t>(raft::IdentityMode::kOff);
   if (has_ids) mechanisms |= has::kIds;
@@ -95,8 +95,8 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
   }
   if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
   if (workload.open_log != nullptr) {
-    mechanisms &=
-        ~(has::kFiles | has::kReadThread | has::kChunks | has::kAdmission);
+    mechanisms &= ~(has::kFiles | has::kReadThread | has::kBackgroundReads |
+                    has::kChunks | has::kAdmission);
   }
   return mechanisms;
 }

@@ -69,10 +69,14 @@ class Disk {
   // is one.
   raft::Result<void> Sync(Output& output);
   // To be called after each thing that the node has done, with what it has
-  // applied. After a failure the process is to end.
-  raft::Result<void> Turn(raft::Index applied) {
-    if (slow_) slow_->EndAction();
-    return files_ == nullptr ? raft::Result<void>() : files_->Turn(applied);
+  // applied. Returns true if a background read has ended. After a failure the
+  // process is to end.
+  raft::Result<bool> Turn(raft::Index applied) {
+    const bool has_snapshot = slow_ && slow_->EndAction();
+    if (files_ == nullptr) return has_snapshot;
+    raft::Result<bool> has_entries = files_->Turn(applied);
+    if (!has_entries) return has_entries;
+    return *has_entries || has_snapshot;
   }
   // Time passes on the node, which matters only with Setup::slow_reads.
   void Tick() {

@@ -185,15 +185,16 @@ Result<bool> FileDisk::Sync(Output& output) {
   return waits;
 }
 
-Result<void> FileDisk::Turn(raft::Index applied) {
-  if (!threads_) return {};
+Result<bool> FileDisk::Turn(raft::Index applied) {
+  if (!threads_) return false;
   view_->SetApplied(applied);
+  const bool has_read = !read_.empty();
   for (Read& read : std::exchange(read_, {})) {
     const Result<void> taken = view_->Take(read.wanted, std::move(read.entries));
     RAFT_CHECK(taken || faulted_ || !slow_reads_,
                "a read-back failed without a disk fault: {}",
                taken.error().Text());
-    if (!taken) return taken;
+    if (!taken) return std::unexpected(taken.error());
   }
   while (auto wanted = view_->TakeWanted()) {
     RAFT_CHECK(wanted->high <= applied + 1,
@@ -207,7 +208,7 @@ Result<void> FileDisk::Turn(raft::Index applied) {
     auto entries = raft::wal::ReadEntries(files_, *wanted);
     read_.push_back({std::move(*wanted), std::move(entries)});
   }
-  return {};
+  return has_read;
 }
 
 void FileDisk::Tick() {

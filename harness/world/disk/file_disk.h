@@ -53,9 +53,9 @@ class FileDisk {
   // for it.
   raft::Result<bool> Sync(Output& output);
   // The node has done something, and applied all up to `applied`: what it had
-  // asked for in vain comes now, or next time. After a failure the process is to
-  // end.
-  raft::Result<void> Turn(raft::Index applied);
+  // asked for in vain comes now, or next time. Returns true if any has come.
+  // After a failure the process is to end.
+  raft::Result<bool> Turn(raft::Index applied);
   // With Setup::slow_reads, entries are read back at the first tick after they
   // were asked for, and reach the node at the second.
   void Tick();

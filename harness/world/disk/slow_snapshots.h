@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "raft/base/error.h"
 #include "raft/base/fingerprint.h"
@@ -29,8 +30,12 @@ class SlowSnapshots final : public raft::Storage {
   // Panics if the node retries in a loop within one action.
   raft::Result<raft::SnapshotPtr> Snapshot() const override;
 
-  void Tick() { loaded_ = wanted_; }
-  void EndAction() { refusals_ = 0; }
+  void Tick() { arrived_ = std::exchange(loaded_, wanted_) != wanted_; }
+  // Returns true if a snapshot has become available in this action.
+  bool EndAction() {
+    refusals_ = 0;
+    return std::exchange(arrived_, false);
+  }
   void AddTo(raft::Fingerprint& fingerprint) const;
 
  private:
@@ -38,6 +43,7 @@ class SlowSnapshots final : public raft::Storage {
   mutable raft::Index wanted_ = 0;  // The snapshot that was last asked for.
   raft::Index loaded_ = 0;          // The snapshot that is available.
   mutable uint64_t refusals_ = 0;   // In this action.
+  bool arrived_ = false;            // In this action.
 };
 
 }  // namespace harness

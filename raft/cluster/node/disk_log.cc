@@ -201,7 +201,7 @@ void DiskLog::Answer(durable::DiskAnswer answer) {
              answer.end);
   loop_->Post([this, answer = std::move(answer)] {
     view_.Hear(answer);
-    written_(answer.durable);
+    if (answer.durable != 0U) written_(answer.durable);
   });
 }
 
@@ -296,10 +296,14 @@ void DiskLog::ReadSnapshot(EntryId end) {
   reader_.Post([this, end] {
     auto snapshot = LoadToSend(end);
     loop_->Post([this, end, snapshot = std::move(snapshot)] {
-      const Result<void> taken = view_.TakeSnapshot(end, snapshot);
-      if (!taken) written_(std::unexpected(taken.error()));
+      ReportRead(view_.TakeSnapshot(end, snapshot));
     });
   });
+}
+
+void DiskLog::ReportRead(const Result<void>& taken) {
+  if (!taken) return written_(std::unexpected(taken.error()));
+  written_(0);
 }
 
 void DiskLog::Turn(Index applied, bool outdated) {
@@ -326,8 +330,7 @@ void DiskLog::Turn(Index applied, bool outdated) {
       auto entries = wal::ReadEntries(*files_.reader, wanted);
       loop_->Post([this, wanted = std::move(wanted),
                    entries = std::move(entries)]() mutable {
-        const Result<void> taken = view_.Take(wanted, std::move(entries));
-        if (!taken) written_(std::unexpected(taken.error()));
+        ReportRead(view_.Take(wanted, std::move(entries)));
       });
     });
   }

@@ -98,6 +98,8 @@ class DiskLog : public LogStore {
   Result<void> OpenStore(std::unique_ptr<durable::FileSystem> files,
                          uint64_t chunk_bytes);
   void ReadSnapshot(EntryId end);
+  // In the loop: the view has taken the result of a background read.
+  void ReportRead(const Result<void>& taken);
   // In the reader thread.
   Result<SnapshotPtr> LoadToSend(EntryId end);
   // In the append thread: gives a received file its name.

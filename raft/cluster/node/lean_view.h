@@ -18,6 +18,7 @@ namespace raft {
 //   while (auto end = view.TakeWantedSnapshot()) {
 //     auto snapshot = durable::LoadSnapshot(files, directory, *end);
 //     view.TakeSnapshot(*end, snapshot);  // If that fails, stop the node.
+//     node.ResumeReplication();
 //   }
 //
 // Single-threaded, as DiskView.

@@ -34,7 +34,8 @@ struct LogRoom {
 class LogStore {
  public:
   // Hears how many more of the oldest writes that wait are durable, or why the
-  // node cannot go on.
+  // node cannot go on. A store calls it with 0 when view() has loaded what was
+  // temporarily unavailable, and the node then resumes replication.
   using Written = std::function<void(const Result<size_t>&)>;
 
   virtual ~LogStore() = default;

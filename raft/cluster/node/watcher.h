@@ -25,6 +25,7 @@ enum class DriverInput : uint8_t {
   kHear,
   kStartApplying,
   kFinishApplying,
+  kResumeReplication,
 };
 
 // Called from the node's loop, which waits for it; Began from Node::Start.

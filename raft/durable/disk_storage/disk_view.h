@@ -56,6 +56,7 @@ struct DiskViewOptions {
 //   while (auto wanted = view.TakeWanted()) {
 //     auto entries = wal::ReadEntries(files, *wanted);  // In any thread.
 //     view.Take(*wanted, std::move(entries));  // If that fails, stop the node.
+//     node.ResumeReplication();
 //   }
 //
 // (Each thread needs a FileSystem of its own.)

@@ -113,10 +113,17 @@ void CoreProbe::Acknowledged(const invariants::Answer& answer) {
   answered_.push_back(answer);
 }
 
+// A workload's own log need not report the end of a read.
+void CoreProbe::CheckIdle() const {
+  if (run_.workload.open_log != nullptr) return;
+  replication_.CheckIdle(run_.member(id_).View(), driver_->conf_state());
+}
+
 void CoreProbe::Open() {
   Clear();
   Begin(*run_.world, id_);
   is_open_ = true;
+  resumes_ = false;
   messages_ = core().messages().size();
   messages_after_append_ = core().messages_after_append().size();
   read_states_ = core().read_states().size();
@@ -143,6 +150,8 @@ void CoreProbe::Stepping(DriverInput input, const raft::Message* message) {
     BeginDurable();
   } else if (input == DriverInput::kFinishApplying) {
     BeginFinishing();
+  } else if (input == DriverInput::kResumeReplication) {
+    resumes_ = true;
   } else if (message != nullptr) {
     BeginCall(*message);
   }
@@ -217,6 +226,7 @@ void CoreProbe::HandedOut(const raft::Batch& batch) {
 void CoreProbe::Heard(const raft::Message& message) {
   read_checks_.Heard(message);
   goals_.Heard(message);
+  replication_.OnReceived(message);
   if (!Reopen()) return;
   BeginDelivery(*run_.world, message);
   if (message.type == raft::MessageType::kProp) {
@@ -237,6 +247,7 @@ void CoreProbe::Said(const raft::Message& message) {
     output_.sent.back().index = 0;
   read_checks_.Said(message);
   goals_.Said(message);
+  replication_.OnSent(message);
   run_.call_entries.Said(id_, message);
 }
 
@@ -338,6 +349,9 @@ void CoreProbe::CheckCauses(NodeMember& member) {
   };
   add(core().messages(), messages_);
   add(core().messages_after_append(), messages_after_append_);
+  if (resumes_ && !made_.empty()) {
+    run_.events.Reach(invariants::Milestone::kReplicationResumed);
+  }
   for (const raft::Message& message : made_) {
     if (message.type != raft::MessageType::kApp || !message.entries.empty())
       continue;

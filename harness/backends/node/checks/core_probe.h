@@ -10,6 +10,7 @@
 
 #include "harness/action/step_observer.h"
 #include "harness/backends/node/checks/checked_machine.h"
+#include "harness/backends/node/checks/idle_replication.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
 #include "harness/backends/node/run_state.h"
@@ -36,6 +37,8 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   void Started(bool repaired);
   // The node has acknowledged a write.
   void Acknowledged(const invariants::Answer& answer);
+  // No worker has a task.
+  void CheckIdle() const;
 
   const raft::Driver& driver() const { return *driver_; }
   // The index of the last snapshot from the disk or from a leader.
@@ -73,6 +76,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   const CheckedMachine& machine_;
   ReadChecks& read_checks_;
   NodeGoals& goals_;
+  IdleReplication replication_{run_.events, id_};
   const raft::Storage* log_ = nullptr;
   const raft::Driver* driver_ = nullptr;
   raft::Index loaded_ = 0;
@@ -87,6 +91,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
 
   // Of the step that is open. The sizes are those before it.
   bool is_open_ = false;
+  bool resumes_ = false;  // Its input is kResumeReplication.
   size_t messages_ = 0;
   size_t messages_after_append_ = 0;
   size_t read_states_ = 0;

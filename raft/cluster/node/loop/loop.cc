@@ -301,6 +301,10 @@ void Loop::Written(const Result<size_t>& writes) {
     Halt(writes.error());
     return;
   }
+  if (*writes == 0) {
+    DriverFor(DriverInput::kResumeReplication).node().ResumeReplication();
+    return;
+  }
   RAFT_CHECK(*writes <= driver_.unsynced() + apply_.own_writes(),
              "{} writes completed, but {} were pending", *writes,
              driver_.unsynced());

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <future>
 #include <iterator>
 #include <memory>
@@ -125,6 +126,39 @@ TEST(DiskLog, AnOrderlyStopShowsThatAllWasSynced) {
   EXPECT_FALSE(DiskLog::Open(options, MakeFiles).has_value());
 }
 
+// Lets the leader send one heartbeat, and then waits without ticks.
+bool HoldsAfterOneHeartbeat(TestCluster& cluster, NodeId leader,
+                            const std::function<bool()>& holds) {
+  cluster.node(leader).Tick();
+  const auto deadline =
+      std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  while (!holds() && std::chrono::steady_clock::now() < deadline) {
+    cluster.Until([] { return true; });
+  }
+  return holds();
+}
+
+TEST(DiskLog, AFollowerGetsManyPagesOfEntriesAfterOneHeartbeat) {
+  TestCluster cluster(
+      3, [](NodeOptions& options) { options.snapshot_every = 0; },
+      [](NodeId id) {
+        durable::DiskOptions options = OptionsFor("page-" + std::to_string(id));
+        options.page_bytes = 1;
+        return std::move(*DiskLog::Open(options, MakeFiles));
+      });
+  TestWrites writes(cluster);
+  writes.Complete();
+  const NodeId leader = cluster.Leader();
+  const NodeId slow = leader % 3 + 1;
+  cluster.network().Cut(slow);
+  for (int i = 0; i < 100; ++i) writes.Complete();
+  cluster.network().Cut(slow, false);
+  const Index last = cluster.node(leader).GetGlance().last;
+  EXPECT_TRUE(HoldsAfterOneHeartbeat(cluster, leader, [&] {
+    return cluster.node(slow).GetGlance().last >= last;
+  }));
+}
+
 TEST(DiskLog, WhoLagsGetsEntriesThatAreNoLongerInMemory) {
   TestCluster cluster(
       3, [](NodeOptions& options) { options.snapshot_every = 0; },
@@ -159,6 +193,9 @@ TEST(DiskLog, WhoLagsFurtherGetsASnapshotFromItsFile) {
   ASSERT_TRUE(cluster.Until(
       [&] { return cluster.node(leader).GetGlance().first > missed; }));
   cluster.network().Cut(slow, false);
+  EXPECT_TRUE(HoldsAfterOneHeartbeat(cluster, leader, [&] {
+    return cluster.node(slow).GetGlance().snapshot_counts.received > 0;
+  }));
   EXPECT_EQ(writes.Complaint(cluster.Converge()), "");
   EXPECT_GT(cluster.node(slow).GetGlance().snapshot, missed);
 }
