@@ -59,15 +59,16 @@ Mechanisms CommonMechanisms(const Setup& setup, Capabilities can) {
 
 Mechanisms CoreMechanisms(const Setup& setup) {
   const auto drive = static_cast<Drive>(setup.drive);
-  const Mechanisms all = CommonMechanisms(setup, kCoreCapabilities) |
-                         has::kSessions | has::kCampaignCall |
-                         Those({{has::kForgetCall, setup.lease_reads == 0},
-                                {has::kCauses, drive == Drive::kAtomic},
-                                {has::kUnsyncedWrites, drive != Drive::kAtomic},
-                                {has::kAsyncWrites, drive >= Drive::kAsync},
-                                {has::kBackgroundReads, ReadsInBackground(setup)},
-                                {has::kFiles, drive == Drive::kDisk},
-                                {has::kAbstractDisk, drive != Drive::kDisk}});
+  const Mechanisms all =
+      CommonMechanisms(setup, kCoreCapabilities) | has::kSessions |
+      has::kCampaignCall |
+      Those({{has::kForgetCall, setup.lease_reads == 0},
+             {has::kCauses, drive == Drive::kAtomic},
+             {has::kUnsyncedWrites, drive != Drive::kAtomic},
+             {has::kAsyncWrites, drive >= Drive::kAsync},
+             {has::kBackgroundReads, ReadsInBackground(setup)},
+             {has::kFiles, drive == Drive::kDisk},
+             {has::kAbstractDisk, drive != Drive::kDisk}});
   // One action applies all batches.
   return drive == Drive::kAtomic ? all & ~has::kApplyLimit : all;
 }
