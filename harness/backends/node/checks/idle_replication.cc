@@ -2,16 +2,9 @@
 
 #include <algorithm>
 
+#include "harness/backends/node/checks/has_member.h"
+
 namespace harness::node_sim {
-namespace {
-
-bool IsMember(const raft::ConfState& members, raft::NodeId id) {
-  return std::ranges::count(members.voters, id) != 0 ||
-         std::ranges::count(members.voters_outgoing, id) != 0 ||
-         std::ranges::count(members.learners, id) != 0;
-}
-
-}  // namespace
 
 void IdleReplication::OnSent(const raft::Message& message) {
   const bool is_snapshot = message.type == raft::MessageType::kSnap;
@@ -41,7 +34,7 @@ void IdleReplication::CheckIdle(const invariants::NodeView& view,
     const raft::Index needed = follower.acknowledged + 1;
     if (follower.term != view.term || follower.sent >= needed ||
         needed < view.first_index || needed > view.last_index ||
-        !IsMember(members, id)) {
+        !HasMember(members, id)) {
       continue;
     }
     events_.Violate("progress", "node.idle_replication",

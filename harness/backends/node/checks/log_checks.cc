@@ -2,19 +2,11 @@
 
 #include <algorithm>
 
+#include "harness/backends/node/checks/has_member.h"
 #include "invariants/milestones.h"
 #include "raft/transport/peer_identity.h"
 
 namespace harness::node_sim {
-namespace {
-
-bool HasMember(const raft::ConfState& members, raft::NodeId id) {
-  return std::ranges::count(members.voters, id) > 0 ||
-         std::ranges::count(members.voters_outgoing, id) > 0 ||
-         std::ranges::count(members.learners, id) > 0;
-}
-
-}  // namespace
 
 void LogChecks::HandedOut(const raft::Batch& batch) {
   for (const raft::Entry& entry : batch.entries) {
