@@ -114,7 +114,7 @@ size_t ComparableActions(const Trace& trace) {
       version > kFingerprintVersion) {
     return 0;
   }
-  if ((of_node || ReadsInBackground(trace.setup)) &&
+  if (ReadsInBackground(trace.setup) &&
       version < kOldestComparableBackgroundReads) {
     return 0;
   }

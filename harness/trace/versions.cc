@@ -4,7 +4,7 @@ namespace harness {
 
 const uint32_t kFingerprintVersion = 14;
 const uint32_t kOldestComparableVersion = 4;
-const uint32_t kOldestComparableNodeVersion = 13;
+const uint32_t kOldestComparableNodeVersion = 14;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
 const uint32_t kOldestComparableBackgroundReads = 14;

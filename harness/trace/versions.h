@@ -19,7 +19,7 @@ extern const uint32_t kOldestComparableVersion;
 extern const uint32_t kOldestComparableNodeVersion;
 extern const uint32_t kOldestComparableSubjectVersion;
 extern const uint32_t kOldestComparableHostLiveness;
-// The same for every cluster whose storage can defer a read.
+// The same for the core, if its storage can defer a read.
 extern const uint32_t kOldestComparableBackgroundReads;
 
 // Changes whenever the state count of a model may have changed.
