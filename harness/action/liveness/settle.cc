@@ -2,11 +2,13 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/liveness/backlog.h"
 #include "harness/action/liveness/core.h"
 #include "harness/action/liveness/demands.h"
 
@@ -71,16 +73,25 @@ void StopAndStart(const World& world, const Outside& outside, Rounds& rounds) {
   }
 }
 
-// Lets at most `bound` rounds pass, until nothing is missing.
+// Lets rounds pass until nothing is missing: at most `bound`, and half as many
+// again as long as a member is catching up.
 invariants::Reason Await(Rounds& rounds, uint64_t bound,
                          const std::function<invariants::Reason()>& missing) {
   const World& world = rounds.world();
-  const uint64_t last = rounds.passed() + bound;
+  uint64_t last = rounds.passed() + bound;
+  const uint64_t period = bound / 2;
+  std::optional<BacklogWatch> backlog;
   const uint64_t guess_ends = kGuessTimeouts * world.setup().election_tick;
   invariants::Reason unmet;
   while (!rounds.over()) {
     unmet = missing();
-    if (unmet.key.empty() || rounds.passed() == last) break;
+    if (unmet.key.empty()) break;
+    if (rounds.passed() == last) {
+      if (!backlog || !backlog->EndPeriod()) break;
+      last += period;
+    } else if (rounds.passed() + period == last) {
+      backlog.emplace(rounds);
+    }
     if (rounds.passed() >= guess_ends &&
         ((rounds.outside().guessed &&
           !HasSureQuorum(world, rounds.outside())) ||

@@ -82,6 +82,69 @@ TEST(Settle, SaysWhatIsMissingAtTheBound) {
   EXPECT_EQ(settled.bound, settled.rounds);
 }
 
+// Node 3 gets one append in so many rounds, and none beyond `index_max`.
+class Throttling : public Doer {
+ public:
+  explicit Throttling(uint64_t rounds, raft::Index index_max = raft::kUnlimited)
+      : rounds_(rounds), index_max_(index_max) {}
+
+  std::optional<invariants::Violation> Apply(World& world,
+                                             const Action& action) override {
+    Action done = action;
+    const raft::Index last = world.member(3).View().last_index;
+    if (done.verb == Verb::kTick && done.node == 1) ++passed_;
+    if (done.verb == Verb::kDeliver && done.peer == 3 &&
+        done.type == raft::MessageType::kApp && done.index == last &&
+        last > std::min(passed_ / rounds_, index_max_)) {
+      done.verb = Verb::kDrop;
+    }
+    return applier_.Apply(world, done);
+  }
+
+ private:
+  uint64_t rounds_;
+  raft::Index index_max_;
+  uint64_t passed_ = 0;
+  Applier applier_;
+};
+
+// Node 3 lacks 1,000 entries, and an append carries one.
+invariants::Settled SettleBacklog(uint64_t link_capacity, Throttling doer) {
+  harness::Setup setup;
+  setup.link_capacity = link_capacity;
+  setup.heartbeat_tick = 1;
+  setup.max_size_per_message = 0;
+  setup.max_inflight = 4;
+  World world(setup);
+  Do(world, {"isolate node=3", "timeout node=1"});
+  for (int i = 0; i < 1000; ++i) {
+    DeliverAll(world);
+    Do(world, {"propose node=1 client=1"});
+  }
+  return SettleOf(world, {}, doer).settled;
+}
+
+TEST(Settle, WaitsForAMemberThatCatchesUpAtTheDemandedRate) {
+  const auto settled = SettleBacklog(64, Throttling(2));
+  EXPECT_EQ(settled.missing, "");
+  EXPECT_GT(settled.rounds, 2 * settled.bound);
+}
+
+TEST(Settle, AcceptsASlowerCatchUpOnlyOnLinksThatOverflow) {
+  EXPECT_EQ(SettleBacklog(2, Throttling(5)).missing, "");
+  for (const auto& settled :
+       {SettleBacklog(64, Throttling(5)), SettleBacklog(2, Throttling(10))}) {
+    EXPECT_EQ(settled.key, "member_behind");
+    EXPECT_EQ(settled.rounds, settled.bound);
+  }
+}
+
+TEST(Settle, ReportsACatchUpThatStopsAfterTheBound) {
+  const auto settled = SettleBacklog(64, Throttling(2, /*index_max=*/900));
+  EXPECT_EQ(settled.key, "member_behind");
+  EXPECT_GT(settled.rounds, settled.bound);
+}
+
 TEST(Settle, BesideFrayedNodesItIsCommitsThatAreDemanded) {
   Losing losing;
   World world = Led(3);
