@@ -138,7 +138,8 @@ class Campaign {
 
   void AddExpected(const RunSpec& run, const RunResult& done) {
     if (!done.capabilities.Has(Capability::kInputQueue)) {
-      result_.expected.Add(done.setup, done.strategy, done.record.actions);
+      result_.expected.Add(done.setup, done.strategy, done.record.actions,
+                           run.pinned);
     } else if (run.pinned.size() <= 1) {  // One assignment selects the node.
       result_.expected.AddNode(done.setup, done.coverage.mechanisms,
                                done.strategy,

@@ -1,6 +1,8 @@
 #include "harness/action/backend/mechanisms.h"
 #include "harness/run/expected.h"
 
+#include <algorithm>
+
 namespace harness {
 namespace {
 
@@ -16,6 +18,22 @@ constexpr uint64_t kActionsOfARun = 300;
 bool Usual(const Setup& setup) {
   return setup.nodes <= 5 && setup.clients <= 4 && setup.keys <= 4 &&
          setup.election_tick <= 20 && setup.link_capacity >= 2;
+}
+
+bool IsOfEveryCluster(Milestone milestone) {
+  return milestone == Milestone::kLeaderElected ||
+         milestone == Milestone::kWriteAcknowledged ||
+         milestone == Milestone::kReadAnswered ||
+         milestone == Milestone::kCrashed;
+}
+
+// Allows knows the effect of these settings. The others prevent goals in
+// combination: a window of 1 small entry never fills its 199 bytes.
+bool HasKnownEffect(std::string_view assignment) {
+  constexpr auto kNames = std::to_array<std::string_view>(
+      {"drive", "nodes", "learners", "spares", "pre_vote", "check_quorum"});
+  const std::string_view name = assignment.substr(0, assignment.find('='));
+  return std::ranges::count(kNames, name) != 0;
 }
 
 }  // namespace
@@ -38,10 +56,7 @@ bool Allows(const Setup& setup, std::string_view strategy,
   const bool aimed = strategy == "episodes" || strategy == "novelty";
   // Alone, a node has nobody to disagree with.
   if (setup.nodes < 3 || !Usual(setup) || aimed) {
-    return milestone == Milestone::kLeaderElected ||
-           milestone == Milestone::kWriteAcknowledged ||
-           milestone == Milestone::kReadAnswered ||
-           milestone == Milestone::kCrashed;
+    return IsOfEveryCluster(milestone);
   }
   if (!invariants::Applies(milestone, CoreMechanisms(setup))) {
     return false;
@@ -78,10 +93,12 @@ bool Allows(const Setup& setup, std::string_view strategy,
 }
 
 void Expected::Add(const Setup& setup, std::string_view strategy,
-                   uint64_t actions) {
+                   uint64_t actions, std::span<const std::string> pinned) {
   if (actions < kActionsOfARun) return;
+  const bool is_drawn = std::ranges::all_of(pinned, HasKnownEffect);
   for (size_t i = 0; i < actions_.size(); ++i) {
-    if (Allows(setup, strategy, static_cast<Milestone>(i))) {
+    const auto goal = static_cast<Milestone>(i);
+    if ((is_drawn || IsOfEveryCluster(goal)) && Allows(setup, strategy, goal)) {
       actions_[i] += actions;
     }
   }

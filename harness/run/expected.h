@@ -5,6 +5,8 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -34,8 +36,10 @@ bool Allows(const Setup& setup, std::string_view strategy,
 // Counts, per milestone, the actions of runs that could have reached it.
 class Expected {
  public:
-  // Of one run. Short ones count for nothing.
-  void Add(const Setup& setup, std::string_view strategy, uint64_t actions);
+  // Of one run. Short ones count for nothing. `pinned` has the settings that
+  // were not drawn. With most of them, it counts only for the basic goals.
+  void Add(const Setup& setup, std::string_view strategy, uint64_t actions,
+           std::span<const std::string> pinned = {});
   // Of one run of the threaded node that has drawn all its options. `steps` are
   // the actions before the liveness phase.
   void AddNode(const Setup& setup, invariants::Mechanisms mechanisms,
