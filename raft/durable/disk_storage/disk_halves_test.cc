@@ -189,10 +189,12 @@ class DiskHalvesTest : public ::testing::Test {
     return write;
   }
   // Writes so many entries, of which none stays in memory.
-  void WriteWithoutMemory(int count) {
+  void WriteWithoutMemory(int count,
+                          uint64_t page_bytes = DiskOptions().page_bytes) {
     halves_.writer.Abandon();
     options_ = NewOptions();
     options_.cache_bytes = 0;
+    options_.page_bytes = page_bytes;
     halves_ = CreatedHalves(files_, files_, options_);
     for (int i = 0; i < count; ++i) {
       ASSERT_TRUE(halves_.writer.WriteAll(std::vector{NextWrite(false)}));
@@ -279,6 +281,21 @@ TEST_F(DiskHalvesTest, WhatWasAppliedIsReadByOthersWhileTheNodeGoesOn) {
   entries.clear();
   ASSERT_TRUE(view.Entries(11, 21, kUnlimited, entries));
   EXPECT_EQ(entries.size(), 10);
+}
+
+TEST_F(DiskHalvesTest, UnappliedEntriesDoNotEvictABackgroundRead) {
+  WriteWithoutMemory(100, /*page_bytes=*/1);
+  DiskView& view = halves_.view;
+  view.SetApplied(5);
+  EntryList entries;
+  EXPECT_FALSE(view.Entries(5, 101, kUnlimited, entries));
+  EXPECT_EQ(ReadWanted(view), 1);
+  // An append, its repetition, another follower's, and the first one again.
+  for (const Index low : {5, 5, 6, 5}) {
+    entries.clear();
+    ASSERT_TRUE(view.Entries(low, 101, kUnlimited, entries)) << low;
+    EXPECT_EQ(entries.size(), 101 - low);
+  }
 }
 
 // The node may lose its lead between the two, and with it what it had not

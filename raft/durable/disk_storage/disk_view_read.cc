@@ -49,8 +49,18 @@ void DiskView::KeepPage(EntryList entries) const {
   const uint64_t bytes = entries.front().data.size();
   const bool is_long =
       bytes - std::min(bytes, kPageExcessBytes) > options_.page_bytes;
-  while (pages_.size() >= (is_long ? kPagesMax / 2 : kPagesMax)) {
-    pages_.erase(pages_.begin());
+  const size_t most = is_long ? kPagesMax / 2 : kPagesMax;
+  // Unapplied entries can be read again at once, and one append may read any
+  // number of their pages. They must not evict all that was read in the
+  // background, or a follower could wait for the same page forever.
+  const auto is_unapplied = [this](const Page& page) {
+    return page->front().index > applied_;
+  };
+  while (pages_.size() >= most) {
+    const bool has_half = std::cmp_greater_equal(
+        std::ranges::count_if(pages_, is_unapplied), most / 2);
+    pages_.erase(has_half ? std::ranges::find_if(pages_, is_unapplied)
+                          : pages_.begin());
   }
   pages_.push_back(std::make_shared<const EntryList>(std::move(entries)));
 }
