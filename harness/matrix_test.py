@@ -93,9 +93,12 @@ def cell(engine):
         failure = engine(self)
         first = self.report([1], "replay", failure)
         self.assertEqual("subject" in first, self.backend is not BACKENDS["core"])
-        short = self.report([0], "minimize", failure, "--minimize-for=1s")
         # The model checker's trace may be minimal already.
-        self.assertLess(short["actions"], first["actions"] + (engine is Engines.model_checker))
+        bound = first["actions"] + (engine is Engines.model_checker)
+        short = self.report([0], "minimize", failure, "--minimize-for=1s")
+        if short["actions"] >= bound:  # A second may only suffice to unroll the liveness phase.
+            short = self.report([0], "minimize", failure, "--minimize-for=20s")
+        self.assertLess(short["actions"], bound)
         again = self.report([1], "replay", short["trace"])
         self.assertEqual(again["violation"]["signature"], first["violation"]["signature"])
         self.assertEqual(again["fingerprints_agreed"], short["actions"])

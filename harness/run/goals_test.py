@@ -157,6 +157,22 @@ class GoalsTest(unittest.TestCase):
         (self.folder / "trace").write_text("\n".join(lines))
         return json.loads(self.raftproof("replay", "trace", "--json"))
 
+    def test_fixed_limits_leave_only_the_basic_goals_required(self):
+        def required(words):
+            report = self.report(f"--runs=20 --strategy=random nodes=3 {words}")
+            return {goal for goal, row in report["could_reach"].items() if row["actions"] > 1}
+
+        self.assertGreater(len(required("drive=atomic")), 30)
+        self.assertEqual(
+            required("max_inflight=1 max_size_per_message=0 max_inflight_bytes=199"),
+            {"leader elected", "write acknowledged", "read answered", "node crashed"},
+        )
+
+    def test_episodes_reach_a_vote_for_a_lost_log(self):
+        for drive in ("async", "late", "disk", "node"):
+            report = self.report(f"--strategy=episodes --runs=200 --steps=900 drive={drive}")
+            self.assertIn("vote for another log ignored", reached(report), drive)
+
     def test_the_node_reaches_every_goal_that_applies_to_it(self):
         drawn = self.report("--runs=400 drive=node")
         self.assertEqual(

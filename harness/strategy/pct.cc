@@ -12,6 +12,8 @@ namespace {
 
 // One step in so many is not an agent's.
 constexpr uint64_t kOthersOneIn = 2;
+// A threaded node needs several steps for each message.
+constexpr uint64_t kNodeOthersOneIn = 12;
 
 }  // namespace
 
@@ -62,7 +64,9 @@ Action Pct::Act(const World& world, const Agent& agent) {
 
 Action Pct::Next(const World& world) {
   const uint64_t step = step_++;
-  if (random_.Below(kOthersOneIn) == 0) return others_.Next(world);
+  const uint64_t one_in =
+      world.can(Capability::kInputQueue) ? kNodeOthersOneIn : kOthersOneIn;
+  if (random_.Below(one_in) == 0) return others_.Next(world);
   const auto acts = std::find_if(
       agents_.begin(), agents_.end(),
       [&world](const Agent& agent) { return CanAct(world, agent); });

@@ -8,7 +8,9 @@
 #include "harness/strategy/catch_ups.h"
 #include "harness/strategy/eager.h"
 #include "harness/strategy/episodes.h"
+#include "harness/strategy/flow.h"
 #include "harness/strategy/novelty.h"
+#include "harness/strategy/opening.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/phases.h"
 #include "harness/strategy/random_walk.h"
@@ -25,6 +27,37 @@ namespace {
 // another fast, and there is more to act on.
 constexpr uint64_t kWalkHabitOneIn = 6;
 constexpr uint64_t kTurnsHabitOneIn = 2;
+
+bool IsOfTheNode(const Setup& setup) {
+  return setup.drive == static_cast<uint64_t>(Drive::kNode);
+}
+
+// A second generator, whose draws leave those of `random` as they are.
+Random Beside(const Random& random) { return Random(~random.state()); }
+
+std::unique_ptr<Strategy> Paced(const Setup& setup,
+                                std::unique_ptr<Strategy> strategy,
+                                const Random& random) {
+  if (!IsOfTheNode(setup)) return strategy;
+  return std::make_unique<WithFlow>(std::move(strategy), Beside(random));
+}
+
+// Most runs of the node begin with a leader, and the others with a cold start.
+std::unique_ptr<Strategy> WarmedUp(const Setup& setup, uint64_t steps,
+                                   std::unique_ptr<Strategy> strategy,
+                                   const Random& random) {
+  constexpr uint64_t kColdOneIn = 4;
+  Random own(Beside(random).Next());
+  if (!IsOfTheNode(setup) || own.Below(kColdOneIn) == 0) return strategy;
+  return std::make_unique<Opening>(Opening::Kind::kWarmUp, steps,
+                                   std::move(strategy), own);
+}
+
+template <auto Make>
+std::unique_ptr<Strategy> MakeWarm(const Setup& setup, uint64_t steps,
+                                   Random random) {
+  return WarmedUp(setup, steps, Make(setup, steps, random), random);
+}
 
 // Some parts of the cluster are slow in some runs.
 std::unique_ptr<Strategy> SlowDown(const Setup& setup,
@@ -61,7 +94,8 @@ std::unique_ptr<Strategy> DrawWalk(const Setup& setup, Random random) {
   const Weights weights = DrawWeights(setup, random);
   const Random of_slow(random.Next());
   const Random of_habits(random.Next());
-  auto walk = std::make_unique<RandomWalk>(weights, random);
+  auto walk =
+      Paced(setup, std::make_unique<RandomWalk>(weights, random), random);
   return SlowDown(
       setup, WithHabits(std::move(walk), kWalkHabitOneIn, of_habits), of_slow);
 }
@@ -73,7 +107,8 @@ std::unique_ptr<Strategy> MakeSwarm(const Setup& setup, uint64_t /*steps*/,
 
 std::unique_ptr<Strategy> MakePctWithDepth(const Setup& setup, uint64_t steps,
                                            uint64_t depth, Random random) {
-  return std::make_unique<Pct>(setup, steps, depth, random);
+  return WarmedUp(setup, steps,
+                  std::make_unique<Pct>(setup, steps, depth, random), random);
 }
 
 std::unique_ptr<Strategy> MakePct(const Setup& setup, uint64_t steps,
@@ -89,7 +124,8 @@ std::unique_ptr<Strategy> MakeTimed(const Setup& setup, uint64_t /*steps*/,
 std::unique_ptr<Strategy> DrawBytes(const Setup& setup, Random random) {
   const auto mix = static_cast<Mix>(random.Below(kMixes));
   const Random of_slow(random.Next());
-  return SlowDown(setup, std::make_unique<ByteWalk>(mix, random), of_slow);
+  auto walk = Paced(setup, std::make_unique<ByteWalk>(mix, random), random);
+  return SlowDown(setup, std::move(walk), of_slow);
 }
 
 std::unique_ptr<Strategy> MakeBytes(const Setup& setup, uint64_t /*steps*/,
@@ -113,9 +149,9 @@ std::unique_ptr<Strategy> MakeScenario(const Setup& setup, uint64_t /*steps*/,
   return std::make_unique<Kind>(setup, random);
 }
 
-std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
+std::unique_ptr<Strategy> DrawEpisodes(const Setup& setup, uint64_t steps,
                                        Random random) {
-  if (setup.drive == static_cast<uint64_t>(Drive::kNode)) {
+  if (IsOfTheNode(setup)) {
     const uint64_t draw = random.Below(10);
     if (draw < 3) return MakeScenario<Stalls>(setup, steps, random);
     if (draw < 6) return MakeScenario<CatchUps>(setup, steps, random);
@@ -125,13 +161,26 @@ std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
   return MakeScenario<Episodes>(setup, steps, random);
 }
 
+std::unique_ptr<Strategy> MakeEpisodes(const Setup& setup, uint64_t steps,
+                                       Random random) {
+  constexpr uint64_t kRepeatedCampaignOneIn = 4;
+  auto episodes = DrawEpisodes(setup, steps, random);
+  Random own = Beside(random);
+  if (setup.drive < static_cast<uint64_t>(Drive::kAsync) ||
+      own.Below(kRepeatedCampaignOneIn) != 0) {
+    return episodes;
+  }
+  return std::make_unique<Opening>(Opening::Kind::kRepeatedCampaign, steps,
+                                   std::move(episodes), own);
+}
+
 constexpr auto kStrategies = std::to_array<StrategyRow>({
-    {"random", "picks each action at random, with fixed weights", MakeRandom,
-     3},
+    {"random", "picks each action at random, with fixed weights",
+     MakeWarm<MakeRandom>, 3},
     {"swarm",
      "swarm testing; each run, or each phase of a run, picks its own weights, "
      "omits some kinds of action and slows down some nodes and links",
-     MakeSwarm, 4},
+     MakeWarm<MakeSwarm>, 4},
     {"pct",
      "probabilistic concurrency testing; links and nodes run by priority, and "
      "the priorities change at a few random points",
@@ -142,11 +191,11 @@ constexpr auto kStrategies = std::to_array<StrategyRow>({
     {"bytes",
      "decodes random bytes as the schedule fuzzers do; each phase slows down "
      "different nodes and links",
-     MakeBytes, 3},
+     MakeWarm<MakeBytes>, 3},
     {"turns",
      "small groups of nodes take turns to run in isolation, and one node of "
      "each group campaigns; some nodes are slow",
-     MakeTurns, 5},
+     MakeWarm<MakeTurns>, 5},
     // A share would change the run that each seed gives in this library.
     {"episodes",
      "sends a few requests, crashes or isolates a node at a change of its "

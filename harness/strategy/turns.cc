@@ -3,7 +3,9 @@
 #include <bit>
 #include <utility>
 
+#include "harness/action/host.h"
 #include "harness/action/work.h"
+#include "harness/strategy/first_from.h"
 #include "harness/strategy/large.h"
 
 namespace harness {
@@ -14,6 +16,7 @@ constexpr uint64_t kOthersOneIn = 8;
 // From hardly a vote to an election and some entries.
 constexpr uint64_t kShortest = 8;
 constexpr uint64_t kLengths = 5;  // Each twice as long as the one before.
+constexpr uint64_t kSteadyOneIn = 6;  // After the first command.
 // There are 2, 3 or 4 casts, and one turn in so many has a new one.
 constexpr uint64_t kFewestCasts = 2;
 constexpr uint64_t kMostCasts = 4;
@@ -111,6 +114,23 @@ void Turns::DrawAlongJoint(const World& world) {
   now_ = cast;
 }
 
+// Often no drawn group can commit, which would leave a node's state machine
+// idle. So some turns give the leader the whole cluster and a command.
+bool Turns::BeginSteadily(const World& world) {
+  if (!world.can(Capability::kInputQueue)) return false;
+  const auto leader =
+      FirstFrom(1, world, [](const Member& member) { return member.leads(); });
+  const bool is_idle = HostOf(world).commands().empty();
+  if (!leader || !(is_idle || random_.Below(kSteadyOneIn) == 0)) return false;
+  applies_ = (uint64_t{1} << world.setup().total()) - 1;
+  now_ = {.first = *leader, .group = applies_, .logs = applies_};
+  left_ = kShortest << (kLengths - 1);
+  opening_ = {{.verb = Verb::kPropose, .node = *leader, .client = 1},
+              {.verb = Verb::kAbandon, .client = 1},
+              {.verb = Verb::kMend}};
+  return true;
+}
+
 void Turns::Begin(const World& world) {
   const uint64_t total = world.setup().total();
   const uint64_t all = (uint64_t{1} << total) - 1;
@@ -197,7 +217,7 @@ bool Turns::Parts(const World& world) {
 
 Action Turns::Next(const World& world) {
   if (left_ != 0 && Parts(world) && random_.Below(4) != 0) left_ = 0;
-  if (left_ == 0) Begin(world);
+  if (left_ == 0 && !BeginSteadily(world)) Begin(world);
   --left_;
   if (!opening_.empty()) {
     const Action action = opening_.back();

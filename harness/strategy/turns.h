@@ -55,6 +55,7 @@ class Turns : public Strategy {
   void DrawAlongJoint(const World& world);
   bool Parts(const World& world);
   Cast DrawCast(uint64_t total);
+  bool BeginSteadily(const World& world);
   void Begin(const World& world);
   void FindWorkOf(const World& world, raft::NodeId node);
   void FindMessagesFor(const World& world, raft::NodeId to);
