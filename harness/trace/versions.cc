@@ -2,12 +2,12 @@
 
 namespace harness {
 
-const uint32_t kFingerprintVersion = 14;
+const uint32_t kFingerprintVersion = 15;
 const uint32_t kOldestComparableVersion = 4;
-const uint32_t kOldestComparableNodeVersion = 14;
+const uint32_t kOldestComparableNodeVersion = 15;
 const uint32_t kOldestComparableSubjectVersion = 4;
 const uint32_t kOldestComparableHostLiveness = 8;
-const uint32_t kOldestComparableBackgroundReads = 14;
+const uint32_t kOldestComparableBackgroundReads = 15;
 const uint32_t kCountSemantics = 2;
 
 }  // namespace harness
