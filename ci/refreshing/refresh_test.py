@@ -52,7 +52,7 @@ class RefreshTest(unittest.TestCase):
         cls.write("corpus/reference/library/a.txt", "log-level none\n----\nok\n")
         cls.write("ci/checks/message_table.py", 'TABLE = "invariants/keys/message_keys.inc"')
         for name in (RECORD, "docs/invariants.md", "corpus/compat/0.4.0/traces/none",
-                     "corpus/compat/0.5.0/traces/none"):
+                     "corpus/compat/0.5.0/traces/none", "corpus/compat/0.6.0/traces/none"):
             cls.write(name, "")
         cls.call("git", "init")
         cls.commit()

@@ -4,12 +4,14 @@ import pathlib
 import tempfile
 
 from ci.refreshing.changes import Changes
+from harness.campaign.build import SERVER_SIMULATION
 from harness.compat import replays
 from harness.compat.programs import Programs
 from harness.mutation.mutant_programs import LABEL
 from harness.support import building
 
-LABELS = (LABEL, "//corpus/compat/0.4.0/examples:broken_bank")
+LABELS = (LABEL, SERVER_SIMULATION, "//corpus/compat/0.4.0/examples:broken_bank",
+          "//corpus/compat/0.6.0/examples:throwing_counter")
 
 
 def replay_all(changes: Changes, *options: str) -> dict[str, replays.Replay]:

@@ -12,6 +12,7 @@ from harness.compat.cluster import (
     Cluster,
     require,
 )
+from raft.example.kv_server.processes import await_that
 
 MEMBERS = (2, 3, 4)  # Member 4 joined, and member 1 was removed.
 SNAPSHOT_EVERY = 40
@@ -160,3 +161,26 @@ def open_copy(server: pathlib.Path, fixture: pathlib.Path, copy: pathlib.Path,
     cluster = Cluster(server, copy, RAFTEXAMPLE if raftexample else ())
     cluster.add_ports(4)
     return cluster
+
+
+def write_unfinished_repair(server: pathlib.Path, fixture: pathlib.Path,
+                            scratch: pathlib.Path, folder: pathlib.Path) -> None:
+    """Writes member 4 of `fixture` with its log set aside, but not its snapshots."""
+    with open_copy(server, fixture, scratch, raftexample=False) as cluster:
+        member = scratch / "kv-4"
+        max(member.glob("log/*.wal")).write_bytes(b"damage" * 100)
+        bound, _, _ = stored_terms(member)
+        # A directory in the place of the first copy ends the repair there.
+        obstacle = member / f"snap/damaged-{bound}/snap" / min(member.glob("snap/*.snap")).name
+        obstacle.mkdir(parents=True)
+        cluster.start(4, "--join", "--repair")
+        await_that("the repair fails", lambda: not cluster.runs(4))
+    obstacle.rmdir()
+    require(stored_terms(member) == [bound + 1, bound, 1], "the repair is not moving files")
+    shutil.copytree(member, folder, ignore=shutil.ignore_patterns("reserve"))
+
+
+def stored_terms(member: pathlib.Path) -> list[int]:
+    """The term bound, the term floor and the repair's phase in its identity file."""
+    line = (member / "snap/identity").read_text().partition("\nterms-1 ")[2]
+    return [int(word, 16) for word in line.split()[:3]]

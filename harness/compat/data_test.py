@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import shutil
 import tempfile
 import unittest
 
@@ -120,6 +121,35 @@ class Release050Test(Release040Test):
         self.assertIn("\npromise ", identity.read_text())
         self.cluster.launch(2)
         await_that("the promise expires", lambda: "promise" not in identity.read_text())
+
+
+class Release060Test(Release040Test):
+    release = "0.6.0"
+
+    def test_the_stored_position_and_term_bound_expose_and_repair_a_cut_log(self):
+        member = self.scratch / "data/kv-2"
+        bound, _, _ = data_directories.stored_terms(member)
+        with max(member.glob("log/*.wal")).open("r+b") as segment:
+            segment.truncate(int((member / "log/synced").read_text().split()[2], 16) - 8)
+        with self.assertRaisesRegex(AssertionError, "member 2 exited"):
+            self.cluster.launch(2)
+        self.cluster.launch(2, "--repair")
+        self.assertEqual(data_directories.stored_terms(member)[1], bound)
+
+    def test_a_start_finishes_the_interrupted_repair(self):
+        member, stored = self.scratch / "data/kv-4", FIXTURES[self.release] / "repairing"
+        shutil.rmtree(member)
+        shutil.copytree(stored, member)
+        (member / "log").mkdir()  # Git stores no empty directory.
+        self.launch_all()
+        await_that("member 4 is refilled", lambda: not self.cluster.status(4)["refilling"])
+        self.expect_contents(4)
+        self.assertEqual(self.cluster.pairs(4), self.contents["pairs"])
+        for pattern in ("*.wal", "*.snap"):
+            before = {file.name: file.read_bytes() for file in stored.rglob(pattern)}
+            self.assertTrue(before)
+            self.assertEqual({file.name: file.read_bytes()
+                              for file in member.glob(f"snap/damaged-*/*/{pattern}")}, before)
 
 
 if __name__ == "__main__":

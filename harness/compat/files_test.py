@@ -8,12 +8,16 @@ import tempfile
 import unittest
 
 from harness.compat import campaign_store, replays, subjects
-from harness.compat.generate import CAMPAIGN_OPTIONS, GUIDED_OPTIONS
+from harness.compat.generate import (
+    CAMPAIGN_OPTIONS,
+    COUNTER_OPTIONS,
+    GUIDED_OPTIONS,
+)
 from harness.compat.programs import under_test
 from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
 
-V3, V4, V5 = FIXTURES["0.3.0"], FIXTURES["0.4.0"], FIXTURES["0.5.0"]
+V3, V4, V5, V6 = (FIXTURES[f"0.{minor}.0"] for minor in (3, 4, 5, 6))
 
 # Larger models are parsed and started, but not explored to the end.
 STATES_MAX = 80_000
@@ -84,8 +88,29 @@ class FilesTest(unittest.TestCase):
             self.assertLessEqual(goals.keys(), after[name].keys())
         self.assertFalse((store / "damaged").exists())
 
+    def test_a_state_machines_exception_stays_known_and_acknowledged(self):
+        store, fixture = self.scratch / "store", V6 / "counter_campaign"
+        campaign_store.unpack(fixture, store)
+        self.assertEqual(campaign_store.summary(self.programs, store),
+                         json.loads((fixture / "summary.json").read_text()))
+        for code, listed in ((0, fixture / "acknowledged_names.txt"),
+                             (0, fixture / "acknowledged_signatures.txt"), (1, "/dev/null")):
+            done = self.programs.expect(
+                code, "ci/campaign", "--program", self.programs.path("throwing_counter"),
+                "--store", store, "--seed", 2, "--jobs", 1, "--steps", 300, *COUNTER_OPTIONS,
+                "--acknowledged", listed, "--json", cwd=self.scratch)
+            self.assertTrue(json.loads(done.stdout)["fell"])
+            rows = campaign_store.report(self.programs, store)["falls"]
+            self.assertEqual({row["state"] for row in rows}, {"known"})
+
+    def test_the_public_label_beyond_has_its_trace(self):
+        trace = self.programs.path("second_change_does_not_show_the_first.textproto")
+        self.assertFalse(json.loads(self.raftproof(0, "replay", trace, "--json").stdout)
+                         ["inside_atlas"])
+
     def test_logs_are_intact(self):
-        for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data"):
+        for folder in (V3 / "data", V3 / "data_raftexample", V4 / "data", V5 / "data",
+                       V6 / "data"):
             done = self.raftproof(0, "wal", folder, "--json")
             logs = [json.loads(line) for line in done.stdout.splitlines()]
             self.assertEqual([(log["verdict"], log["unread"]) for log in logs],

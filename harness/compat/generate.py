@@ -5,7 +5,8 @@
 CHECKOUT is a git checkout of a release in releases.py. PROGRAMS is a folder with
 its kv_server, kv, raftproof and *_archive.headers, and from 0.4.0 on with bank and
 broken_bank of //harness/node_sim/example. Release 0.5.0 also needs the embedder of
-corpus/compat/0.5.0/examples. OUT must not exist.
+corpus/compat/0.5.0/examples, and 0.6.0 also raftproof_server and the
+throwing_counter of corpus/compat/0.6.0/examples. OUT must not exist.
 
 A release gets only the fixtures that the earlier ones lack.
 """
@@ -38,6 +39,7 @@ CAMPAIGN_OPTIONS = ("--engines", "swarm", "--runs", "100", "--set=reuse_ids=1",
                     "--set=nodes=3", "--set=drive=0", "--set=spares=0",
                     "--set=learners=0")
 GUIDED_OPTIONS = ("--engines", "guided,node", "--runs", "40", "--set=nodes=3")
+COUNTER_OPTIONS = ("--runs", "40", "--set=nodes=3")
 # The state counts of this commit's models are from an older semantics.
 OLDER_COMMIT = "5529d96"
 NOT_AN_EXAMPLE = re.compile(r"(kv|kv_server)/.*_(test|fuzz)\.cc$")
@@ -52,6 +54,14 @@ KITS_AND_BANK = (
 )
 # `raftproof run` stores only failing runs, and the release's node has none.
 NODE_TRACE = "harness/node_sim/learns_commit_while_winning.textproto"
+# Regression traces of release 0.6.0, by the name of their fixture.
+FAULT_TRACES = {
+    "node_coarse": "node_follows_a_removed_candidate",
+    "node_damage": "log_drops_segments_for_an_unrecorded_snapshot",
+    "node_faults": "retries_a_torn_write_on_a_full_disk",
+    "server_faults": "old_transfer_drops_its_successor",
+    "server_clients": "web_response_write_has_no_timeout",
+}
 # The key of a coverage goal, such as `.counters.leader elected number`. Which
 # goals a report lists is a result; `explain --json` has their names.
 GOAL_KEY = re.compile(r"key \S*(\.settled| (?!(object|array|string|boolean|number)$))")
@@ -92,9 +102,10 @@ def write_violation(programs: Programs, scratch: pathlib.Path,
 
 
 def write_campaign(programs: Programs, scratch: pathlib.Path,
-                   folder: pathlib.Path, *options: Word, code: int = 1) -> None:
+                   folder: pathlib.Path, *options: Word, code: int = 1,
+                   program: str = "raftproof") -> None:
     # The store records the command line, so the paths are relative.
-    programs.expect(code, "ci/campaign", "--program", "raftproof", "--store",
+    programs.expect(code, "ci/campaign", "--program", program, "--store",
                     folder.name, "--seed", 1, "--jobs", 1, "--steps", 300,
                     *options, cwd=scratch)
     store = scratch / folder.name
@@ -193,7 +204,24 @@ def write_0_5_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) ->
     write_campaign(programs, scratch, out / "guided_campaign", *GUIDED_OPTIONS, code=0)
 
 
-WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0, "0.5.0": write_0_5_0}
+def write_0_6_0(programs: Programs, scratch: pathlib.Path, out: pathlib.Path) -> None:
+    data_directories.write_unfinished_repair(programs.path("kv_server"), out / "data",
+                                             scratch / "repair", out / "repairing")
+    write_violation(programs, scratch, out / "traces/bank", "broken_bank", "--nodes", 3)
+    for name, source in FAULT_TRACES.items():
+        trace = programs.checkout / f"corpus/traces/{source}.textproto"
+        programs.expect(0, "raftproof", "replay", trace)
+        shutil.copy(trace, out / f"traces/{name}.textproto")
+    (scratch / "throwing_counter").symlink_to(programs.path("throwing_counter"))
+    folder = out / "counter_campaign"
+    write_campaign(programs, scratch, folder, *COUNTER_OPTIONS, program="throwing_counter")
+    rows = campaign_store.report(programs, scratch / folder.name)["falls"]
+    for key in ("name", "signature"):
+        (folder / f"acknowledged_{key}s.txt").write_text("".join(f"{row[key]}\n" for row in rows))
+
+
+WRITERS = {"0.3.0": write_0_3_0, "0.4.0": write_0_4_0, "0.5.0": write_0_5_0,
+           "0.6.0": write_0_6_0}
 
 
 def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
@@ -201,7 +229,7 @@ def generate(programs: Programs, scratch: pathlib.Path, out: pathlib.Path,
     out.mkdir(parents=True)
     (scratch / "raftproof").symlink_to(programs.path("raftproof"))
     data_directories.write(programs.path("kv_server"), out / "data", release)
-    if release != "0.5.0":  # It stores violations as 0.4.0 does.
+    if release in releases.up_to("0.4.0"):  # Later ones store violations as 0.4.0 does.
         write_campaign(programs, scratch, out / "campaign", *CAMPAIGN_OPTIONS)
     WRITERS[release](programs, scratch, out)
     write_interface(programs, scratch / "probes", out, release)

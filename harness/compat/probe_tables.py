@@ -211,4 +211,37 @@ ci/campaign --program raftproof --store guided --engines guided,node --runs 2 --
     kv_calls=(),
 )
 
-TABLES = {"0.3.0": RELEASE_0_3_0, "0.4.0": RELEASE_0_4_0, "0.5.0": RELEASE_0_5_0}
+RELEASE_0_6_0 = Table(
+    subcommands={
+        "raftproof": "rapidcheck",
+        "raftproof_server": "run,replay,minimize,view,explain",
+        "throwing_counter": "explore,rapidcheck",
+        "ci/debug": "",
+    },
+    plain_commands=("ci/refresh",),
+    calls=f"""
+raftproof rapidcheck --runs 2 --json
+raftproof rapidcheck {FIXED} --runs 1 --json
+raftproof run --set drive=server --set phase=faults --runs 1 --steps 100 --json
+raftproof run --isolate --ignore progress {SHORT} --json
+raftproof run --from 0.4.0/traces/node.textproto --runs 1 --steps 10 --json
+raftproof run {FIXED} --known 'election_safety: two_leaders' {SHORT} --json
+raftproof replay 0.6.0/traces/server_faults.textproto --json
+raftproof replay {CORE_TRACE} --log
+raftproof view {CORE_TRACE} --test
+raftproof explore --set drive=node --set timeouts=1 --states 9 --json
+raftproof wal verify 0.6.0/data --json
+raftproof_server explain --json
+broken_bank replay 0.6.0/traces/bank.min.textproto --json
+throwing_counter explain --json
+throwing_counter run --until-violation --no-minimize --json
+ci/campaign --program raftproof --store listed {SMALL} --runs 2 --acknowledged /dev/null --json
+ci/campaign --program raftproof --store listed --acknowledged missing.txt
+ci/nightly --only nightly,weekly --list
+""",
+    requests=(),
+    kv_calls=(),
+)
+
+TABLES = {"0.3.0": RELEASE_0_3_0, "0.4.0": RELEASE_0_4_0, "0.5.0": RELEASE_0_5_0,
+          "0.6.0": RELEASE_0_6_0}

@@ -5,12 +5,14 @@ import pathlib
 from harness.support.paths import ROOT
 
 # Oldest first.
-COMMITS = {"0.3.0": "1a9e680", "0.4.0": "b54f26a5", "0.5.0": "d7af7e53"}
+COMMITS = {"0.3.0": "1a9e680", "0.4.0": "b54f26a5", "0.5.0": "d7af7e53",
+           "0.6.0": "094eb435"}
 FIXTURES: dict[str, pathlib.Path] = {
     release: ROOT / "corpus/compat" / release for release in COMMITS}
-# What ci/install installs, lowest first. Release 0.3.0 has the first 3, and 0.4.0
-# the first 4.
-COMPONENTS = ("core", "durable", "cluster", "simulator", "conformance")
+# What ci/install installs, lowest first. Release 0.3.0 has the first 3, 0.4.0
+# the first 4, and 0.5.0 the first 5.
+COMPONENTS = ("core", "durable", "cluster", "simulator", "conformance", "scenario",
+              "rapidcheck")
 
 
 def up_to(release: str) -> list[str]:
@@ -22,3 +24,8 @@ def up_to(release: str) -> list[str]:
 def has_ids(release: str) -> bool:
     """Whether its servers have identities, backups and all conditions."""
     return "0.4.0" in up_to(release)
+
+
+def has_term_bounds(release: str) -> bool:
+    """Whether its servers store a term bound, and can be repaired."""
+    return "0.6.0" in up_to(release)

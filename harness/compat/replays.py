@@ -11,7 +11,7 @@ from harness.compat import campaign_store, subjects
 from harness.compat.programs import Programs
 from harness.compat.releases import FIXTURES
 from harness.support.paths import ROOT
-from harness.support.stored_traces import is_of_the_node
+from harness.support.stored_traces import is_of_servers, is_of_the_node
 
 RECORD = ROOT / "corpus/compat/replays.txt"
 HEAD = "# Written by ci/refresh: each released trace, its verdict, and how many fingerprints agree.\n"
@@ -32,10 +32,12 @@ class Replay:
 def replay(programs: Programs, folder: pathlib.Path, name: str, *options: str) -> Replay:
     """Raises AssertionError if the trace does not open."""
     text = (folder / name).read_text()
-    backend = "node" if is_of_the_node(text) else "subject" if "\nsubject {" in text else "core"
+    backend = ("node" if is_of_the_node(text) or is_of_servers(text) else
+               "subject" if "\nsubject {" in text else "core")
     if backend == "subject":
         options += ("--subject", subjects.command("stalling" if "campaign" in name else "tinyraft"))
-    program = "broken_bank" if "/bank." in name else "raftproof"
+    program = ("broken_bank" if "/bank." in name else
+               "throwing_counter" if "/counter_campaign/" in name else "raftproof")
     done = programs.run(program, "replay", name, "--json", *options, cwd=folder)
     if done.returncode not in (0, 1, 3):
         raise AssertionError(f"{name}: exit code {done.returncode}: {done.stderr}")

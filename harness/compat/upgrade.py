@@ -32,10 +32,10 @@ class Upgrade:
     """The steps of the scenarios. A failed step raises AssertionError."""
 
     def __init__(self, cluster: Cluster, writers: Writers, old: pathlib.Path,
-                 new: pathlib.Path, old_has_ids: bool) -> None:
+                 new: pathlib.Path, old_has_ids: bool, old_has_term_bounds: bool) -> None:
         self.cluster, self.writers = cluster, writers
         self.old, self.new = old, new
-        self.old_has_ids = old_has_ids
+        self.old_has_ids, self.old_has_term_bounds = old_has_ids, old_has_term_bounds
         self.members = list(INITIAL_MEMBERS)
         self.first_ids: dict[str, object] = (
             self.published_identity(1) if self.old_has_ids else {"cluster": "0x1000"})
@@ -234,7 +234,7 @@ def native(upgrade: Upgrade) -> Iterator[str]:
     upgrade.join(8, new, leader=1)
     upgrade.published_identities()
     yield "a new learner joins the upgraded cluster"
-    if upgrade.old_has_ids:
+    if upgrade.old_has_ids and not upgrade.old_has_term_bounds:
         upgrade.expect_no_downgrade(1)
         yield "the old release refuses a directory with a term bound"
 
@@ -291,7 +291,8 @@ def run(scenario: Callable[[Upgrade], Iterator[str]], flags: tuple[str, ...],
             for member in INITIAL_MEMBERS:
                 cluster.launch(member)
             upgrade = Upgrade(cluster, writers, old, new,
-                              releases.has_ids(release) and flags != RAFTEXAMPLE)
+                              releases.has_ids(release) and flags != RAFTEXAMPLE,
+                              releases.has_term_bounds(release))
             upgrade.await_status(1, "snapshot", 0)
             for step in scenario(upgrade):
                 upgrade.check()
