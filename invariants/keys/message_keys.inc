@@ -144,6 +144,11 @@
 {"wal_directory_fuzz-7", "the WAL opens although inspecting it failed: {}"},
 {"wal_directory_fuzz-8", "the WAL report ({}) disagrees with recovery: {}"},
 {"wal_directory_fuzz-9", "the recovered last index {} differs from the WAL report: {}"},
+{"wal_directory_fuzz-10", "an accepted file `synced` changed when it was written again"},
+{"wal_directory_fuzz-11", "a repair did not set {} aside"},
+{"wal_directory_fuzz-12", "a refused or needless repair changed files"},
+{"wal_directory_fuzz-13", "a repaired member cannot start"},
+{"wal_directory_fuzz-14", "a repaired member may vote again in one of its old terms"},
 
 // harness/world/clients.cc
 {"clients-1", "client {} already has an open call"},
@@ -309,6 +314,10 @@
 
 // raft/cluster/http/streams_fuzz.cc
 {"streams_fuzz-1", "the parse result depends on how the input is split into chunks"},
+{"streams_fuzz-4", "the checked blocks depend on how the input is split"},
+{"streams_fuzz-5", "the reader accepted blocks that no writer produces"},
+{"streams_fuzz-6", "valid checked blocks were refused"},
+{"streams_fuzz-7", "a damaged block was accepted"},
 {"streams_fuzz-2", "messages changed in a stream round trip"},
 {"streams_fuzz-3", "append messages changed in a stream round trip"},
 
@@ -862,6 +871,10 @@
 {"call_fuzz-3", "the expected value changed in a percent-encoding round trip"},
 {"call_fuzz-5", "the canonical spelling of a key names another key"},
 {"call_fuzz-4", "raftexample mode accepted a command other than a put"},
+{"call_fuzz-6", "the state machine changed in a snapshot round trip"},
+{"call_fuzz-7", "equal state machines have different digests"},
+{"call_fuzz-8", "a refused entry has the wrong error, or changed the state"},
+{"call_fuzz-9", "a restored state depends on how its snapshot is split"},
 
 // raft/log/log_fuzz.cc
 {"log_fuzz-1", "the commit index differs from the model's"},

@@ -9,6 +9,7 @@
 
 #include "raft/base/check.h"
 #include "raft/cluster/http/append_stream.h"
+#include "raft/cluster/http/checked_blocks.h"
 #include "raft/cluster/http/message_stream.h"
 
 namespace raft::http {
@@ -60,10 +61,54 @@ Message AppendOf(const Message& message) {
   return append;
 }
 
+struct Blocks {
+  std::vector<std::string> data;
+  bool whole = false;  // Without an error, and without an unfinished block.
+  friend bool operator==(const Blocks&, const Blocks&) = default;
+};
+
+Blocks ReadBlocks(std::string_view bytes, size_t piece) {
+  CheckedBlockReader reader;
+  Blocks blocks;
+  for (size_t at = 0; at < bytes.size(); at += piece) {
+    reader.Put(bytes.substr(at, piece));
+    Result<std::string_view> next = reader.Next();
+    for (; next && !next->empty(); next = reader.Next()) {
+      blocks.data.emplace_back(*next);
+    }
+    if (!next) return blocks;
+  }
+  blocks.whole = reader.between_blocks();
+  return blocks;
+}
+
+// Returns whether the reader has accepted all of `bytes`.
+bool CheckAsBlocks(std::string_view bytes, size_t piece) {
+  const Blocks blocks = ReadBlocks(bytes, piece);
+  RAFT_CHECK(blocks == ReadBlocks(bytes, bytes.size() + 1),
+             "the checked blocks depend on how the input is split");
+  std::string written;
+  for (const std::string& data : blocks.data) written += InCheckedBlocks(data);
+  RAFT_CHECK(bytes.starts_with(written) && blocks.whole == (written == bytes),
+             "the reader accepted blocks that no writer produces");
+  return blocks.whole;
+}
+
+// A fuzzer rarely guesses a checksum, so the bytes also serve as the data.
+void CheckBlocks(std::string_view bytes, size_t piece) {
+  CheckAsBlocks(bytes, piece);
+  std::string blocks = InCheckedBlocks(bytes);
+  RAFT_CHECK(CheckAsBlocks(blocks, piece), "valid checked blocks were refused");
+  if (blocks.empty()) return;
+  blocks[ChecksumOf(bytes) % blocks.size()] ^= static_cast<char>(piece);
+  RAFT_CHECK(!CheckAsBlocks(blocks, piece), "a damaged block was accepted");
+}
+
 void Run(std::string_view bytes) {
   if (bytes.empty()) return;
   const size_t piece = 1 + static_cast<uint8_t>(bytes[0]) % 32;
   bytes.remove_prefix(1);
+  CheckBlocks(bytes, piece);
 
   const MessageStreamReader messages(kFrameBytesMax);
   std::string written;

@@ -107,6 +107,9 @@ Result<void> CheckRepairable(durable::FileSystem& files,
         "its identity file has no term bound or no published id of this "
         "member, so replace the member");
   }
+  if (record.term_bound == kUnlimited)
+    return NoRepair(
+        "its term bound leaves no later term, so replace the member");
   if (auto usable = CheckLogDirectory(files, disk.log_directory); !usable)
     return usable;
   const Result<wal::Contents> log = ReadablePrefix(files, disk.log_directory);
