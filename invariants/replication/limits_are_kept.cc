@@ -4,6 +4,7 @@
 // within them too, as it is what it goes by.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <span>
 #include <string>
 
@@ -28,17 +29,20 @@ uint64_t EncodedBytes(const auto& entries) {
 // as the network saw it; empty if nothing is.
 Reason Overfull(const Step& step, const PeerView& peer) {
   const NodeMemory::Window* known = step.memory->WindowOf(peer.id);
-  if (known == nullptr) return {};
+  const auto carries_entries = [&peer](const raft::Message& message) {
+    return message.type == raft::MessageType::kApp && message.to == peer.id &&
+           !message.entries.empty();
+  };
+  if (known == nullptr || std::ranges::none_of(step.sent, carries_entries)) {
+    return {};
+  }
   const Limits& limits = step.limits;
   NodeMemory::Window window = *known;
   if (const auto index = AcknowledgedIn(step, peer.id)) {
     Acknowledge(*index, window);
   }
   for (const raft::Message& message : step.sent) {
-    if (message.type != raft::MessageType::kApp || message.to != peer.id ||
-        message.entries.empty()) {
-      continue;
-    }
+    if (!carries_entries(message)) continue;
     uint64_t bytes = 0;
     for (const NodeMemory::Sent& sent : window.sent) bytes += sent.bytes;
     if (window.sent.size() >= limits.max_inflight) {

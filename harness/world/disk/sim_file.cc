@@ -10,20 +10,19 @@ namespace harness {
 // As it is seen; zeros behind the end.
 std::string SimFile::Sector(uint64_t number) const {
   const uint64_t begin = number * kSectorBytes;
-  std::string sector;
-  if (begin < bytes_.size()) sector = bytes_.substr(begin, kSectorBytes);
-  sector.resize(kSectorBytes, '\0');
+  std::string sector(kSectorBytes, '\0');
+  if (begin < bytes_.size()) bytes_.copy(sector.data(), kSectorBytes, begin);
   return sector;
 }
 
 // Notes that sector `number` has been written, and was `before` until then.
-void SimFile::Note(uint64_t number, const std::string& before) {
-  const std::string now = Sector(number);
+void SimFile::Note(uint64_t number, std::string before) {
+  std::string now = Sector(number);
   const auto found = sectors_.find(number);
   if (found == sectors_.end() && now == before) return;
   Unsure<std::string>& sector = sectors_[number];
-  sector.Add(before);
-  sector.Add(now);
+  sector.Add(std::move(before));
+  sector.Add(std::move(now));
   sector.dirty = true;
 }
 
@@ -36,7 +35,9 @@ void SimFile::Changing(uint64_t begin, uint64_t end, const Change& change) {
   }
   const uint64_t size = bytes_.size();
   change();
-  for (size_t i = 0; i < before.size(); ++i) Note(first + i, before[i]);
+  for (size_t i = 0; i < before.size(); ++i) {
+    Note(first + i, std::move(before[i]));
+  }
   // A write up to the end writes the length, too: a file is as long as what
   // was written of it.
   if (size == bytes_.size() && end < size) return;

@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "raft/base/fingerprint.h"
@@ -24,8 +25,10 @@ struct Unsure {
   std::vector<T> ways;
   bool dirty = false;  // The next sync makes it what is seen.
 
-  void Add(const T& way) {
-    if (std::ranges::find(ways, way) == ways.end()) ways.push_back(way);
+  void Add(T way) {
+    if (std::ranges::find(ways, way) != ways.end()) return;
+    ways.reserve(4);
+    ways.push_back(std::move(way));
   }
   friend bool operator==(const Unsure&, const Unsure&) = default;
 };
@@ -67,7 +70,7 @@ class SimFile {
 
  private:
   std::string Sector(uint64_t number) const;
-  void Note(uint64_t number, const std::string& before);
+  void Note(uint64_t number, std::string before);
   // Calls `change` and notes what became of the sectors of [begin, end).
   template <typename Change>
   void Changing(uint64_t begin, uint64_t end, const Change& change);
