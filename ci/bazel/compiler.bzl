@@ -223,9 +223,12 @@ def _compiler_impl(ctx):
     _precompile(ctx, compiler, is_clang)
     ctx.template("tools/compiler.sh", ctx.attr._wrapper, {
         "%{compiler}": _quote(compiler),
+        "%{local_templates_at}": ctx.attr.local_templates_at,
         "%{nm}": _quote(find_tool(ctx, ["nm", "x86_64-conda-linux-gnu-nm"])),
         "%{objcopy}": _quote(find_tool(ctx, ["objcopy", "x86_64-conda-linux-gnu-objcopy"])),
     })
+    if ctx.attr.ignorelist:
+        ctx.template("tools/ignorelist.txt", ctx.attr.ignorelist)
     include_directories = _include_directories(ctx, compiler)
     ctx.file("tools/module.modulemap", _module_map(ctx, include_directories))
 
@@ -259,6 +262,11 @@ compiler = repository_rule(
         ),
         "checks_layering": attr.bool(),
         "flags": attr.string_list(doc = "options for compiling and linking"),
+        "ignorelist": attr.label(doc = "for sanitizers; becomes tools/ignorelist.txt"),
+        "local_templates_at": attr.string(
+            default = "-O0",
+            doc = "a pattern of the levels at which compiler.sh may make templates local",
+        ),
         "precompiled": attr.string_list_dict(
             doc = "for each key of _HEADERS, the options of each variant",
         ),

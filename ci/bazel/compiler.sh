@@ -53,6 +53,6 @@ make_templates_local() {
 }
 
 compile || exit
-if [[ $keeps_templates_local && $optimization == -O0 ]]; then
+if [[ $keeps_templates_local && $optimization == %{local_templates_at} ]]; then
   make_templates_local
 fi

@@ -45,6 +45,17 @@ def debian_repositories():
             precompiled = precompiled,
             programs = CLANG,
         )
+    compiler(
+        name = "clang_fuzz_cluster",
+        checks_formats = False,
+        ignorelist = Label("//ci/bazel:outside_the_library.txt"),
+        local_templates_at = "-O*",
+        precompiled = {"sources": [
+            "-O2 -fPIC -fno-stack-protector" + _FUZZER + _ASAN,
+            "-O2 -fPIC -fno-stack-protector -U_GLIBCXX_ASSERTIONS" + _ASAN,
+        ]},
+        programs = CLANG,
+    )
     compiler(name = "clang_libcxx", flags = ["-stdlib=libc++"], programs = CLANG)
 
     # Without precompiled headers, so a missing #include fails here.

@@ -88,11 +88,14 @@ def messages_in(path: str, source: str) -> Iterator[str]:
 
 
 def source_files(root: pathlib.Path) -> list[str]:
-    """The sources of the fuzz targets, and the headers in their folders."""
+    """The sources of the fuzz targets, and the headers in their folders. A file
+    that no fuzz target links any more keeps its keys."""
     listed = (root / "ci/oss-fuzz/sources.txt").read_text()
     paths = set(re.findall(r"\S+\.cc\b", listed))
     for folder in {pathlib.Path(path).parent for path in paths}:
         paths |= {f"{folder}/{h.name}" for h in root.glob(f"{folder}/*.h")}
+    if (root / TABLE).exists():
+        paths.update(re.findall(r"^// (\S+\.(?:cc|h))$", (root / TABLE).read_text(), re.MULTILINE))
     return sorted(p for p in paths if (root / p).exists() and "/test_" not in p)
 
 

@@ -29,14 +29,14 @@ LIBC = ("arpa/", "linux/", "netinet/", "sys/", "dirent.h", "fcntl.h", "poll.h",
         "pthread.h", "strings.h", "unistd.h", "dlfcn.h", "execinfo.h", "link.h")
 
 
-def build(folder, flags):
+def build(folder, flags, target="quorum_fuzz"):
     """Returns what the linker was told."""
     for name, text in (("c++", COMPILER), ("protoc", "#!/bin/sh\n")):
         (folder / name).write_text(text)
         (folder / name).chmod(0o755)
-    out = oss_fuzz.build(folder, flags, "-engine", ["quorum_fuzz"],
+    out = oss_fuzz.build(folder, flags, "-engine", [target],
                          CXX=str(folder / "c++"), PATH=f"{folder}:/usr/bin:/bin")
-    return (out / "quorum_fuzz").read_text()
+    return (out / target).read_text()
 
 
 def headers():
@@ -65,6 +65,18 @@ def test_nothing_stays_of_a_build_with_another_sanitizer(folder):
     build(folder, "-fsanitize=undefined")
     objects = [path.read_text() for path in folder.rglob("*.o")]
     assert objects and all("=undefined" in told for told in objects), objects
+
+
+def test_only_cluster_targets_take_no_coverage_from_the_harness(folder):
+    for target, expected in (("node_fuzz", {"harness", "invariants"}),
+                             ("model_fuzz", set())):
+        (folder / target).mkdir()
+        build(folder / target, "-fsanitize=address,fuzzer-no-link", target)
+        objects = folder / target / "work/objects"
+        assert {path.relative_to(objects).parts[1]
+                for path in objects.rglob("*.o")
+                if "-fno-sanitize=" in path.read_text()} == expected
+        assert (objects / "harness").exists() == (not expected)
 
 
 def main():

@@ -70,6 +70,17 @@ unit_of() {
   echo "$unit"
 }
 
+# The cluster targets have their own objects of the harness, without coverage.
+# Only libFuzzer also reads the coverage goals. The sanitizers stay as given:
+# MemorySanitizer, for one, needs every file.
+variant_of() {
+  local target=$1 source=$2
+  if [[ $target == @(schedule|node)_* && $source == @(harness|invariants)/* &&
+    ${flags[*]} == *fuzzer-no-link* ]]; then
+    echo uncovered/
+  fi
+}
+
 object_of() {
   echo "$WORK/objects/$1.o"
 }
@@ -77,17 +88,18 @@ object_of() {
 # Compiles one source: name of the object, then what the compiler is told. One
 # that is there may be of other sources, or of another sanitizer.
 compile() {
-  local object
+  local object own=()
   object=$(object_of "$1")
+  [[ $1 != uncovered/* ]] || own=(-fno-sanitize=fuzzer-no-link)
   shift
   mkdir -p "$(dirname "$object")"
-  "$CXX" "${flags[@]}" -c "$@" -o "$object"
+  "$CXX" "${flags[@]}" "${own[@]}" -c "$@" -o "$object"
 }
 
 link() {
   local target=$1 source objects=()
   while read -r source; do
-    objects+=("$(object_of "$source")")
+    objects+=("$(object_of "$(variant_of "$target" "$source")$source")")
   done < <(sources_of "$target")
   read -ra engine <<<"$LIB_FUZZING_ENGINE"
   # From an archive, the linker takes only the objects that the target uses.
@@ -125,10 +137,12 @@ all_sources() {
     echo "$target $(main_of "$target")"
   done | sort -u
   for target in "${targets[@]}"; do
-    sources_of "$target"
-  done | sort -u | while read -r source; do
-    echo "$source $(unit_of "$source")"
-  done
+    sources_of "$target" | while read -r source; do
+      echo "$source $(variant_of "$target" "$source")"
+    done
+  done | sort -u | while read -r source variant; do
+    echo "$variant$source $(unit_of "$source")"
+  done | sort # It waits for all units, some of which are written twice.
 }
 
 for target in "${targets[@]}"; do

@@ -25,7 +25,7 @@ TARGET = re.compile(r"^fuzz_target\(\n(.*?)^\)", re.M | re.S)
 UNIT = re.compile(r"^_unit_source\(\n(.*?)^\)", re.M | re.S)
 # These files need sources that Bazel generates. No fuzz target calls them, so
 # the linker leaves them out as long as they are in no unit.
-UNLINKED = ("harness/lin/report/history_page.cc", "harness/view/html.cc")
+UNLINKED = ("harness/lin/report/history_page.cc",)
 
 
 def mains():

@@ -28,19 +28,26 @@ bool StartsChildren(std::span<char* const> arguments) {
   });
 }
 
+raft::Result<void> TakeLimit(std::string_view argument, uint64_t& limit) {
+  const size_t equals = argument.find('=');
+  limit = ParseDigits(argument.substr(equals + 1)).value_or(0);
+  if (limit != 0) return {};
+  return raft::Fail(
+      raft::ErrorCode::kBadConfig,
+      fmt::format("{} must be a number above 0", argument.substr(0, equals)));
+}
+
 raft::Result<void> Take(std::string_view argument, FuzzFlags& flags) {
   constexpr std::string_view kSet = "--set=";
-  constexpr std::string_view kActions = "--actions=";
   if (argument == "--") return {};  // OSS-Fuzz runs `TARGET -- ARGS`.
   if (argument == "--no-shapes") {
     flags.shapes = false;
   } else if (argument == "--no-settle") {
     flags.settles = false;
-  } else if (argument.starts_with(kActions)) {
-    flags.actions = ParseDigits(argument.substr(kActions.size())).value_or(0);
-    if (flags.actions != 0) return {};
-    return raft::Fail(raft::ErrorCode::kBadConfig,
-                      "--actions must be a number above 0");
+  } else if (argument.starts_with("--actions=")) {
+    return TakeLimit(argument, flags.actions);
+  } else if (argument.starts_with("--replay-ms=")) {
+    return TakeLimit(argument, flags.replay_ms);
   } else if (argument == "--only-set") {
     flags.only_set = true;
   } else if (argument == "--report") {

@@ -7,6 +7,7 @@
 //   --no-shapes         code coverage only, without the coverage goals
 //   --no-sieve          has no effect
 //   --actions=N         stop after N actions of new inputs
+//   --replay-ms=N       skip the rest of the corpus after N milliseconds
 //   --report            at the end, or when something falls, one line:
 //                       runs, actions, distinct features, distinct
 //                       shapes of worlds, and the time
@@ -28,6 +29,7 @@ struct FuzzFlags {
   bool shapes = true;
   bool report = false;
   uint64_t actions = 0;  // 0: no limit.
+  uint64_t replay_ms = 0;  // 0: no limit.
 };
 
 // Takes its flags out of the arguments of the program and leaves the rest.

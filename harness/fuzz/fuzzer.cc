@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "harness/fuzz/failure_trace.h"
 #include "harness/fuzz/mutator.h"
 #include "harness/strategy/bytes.h"
 #include "harness/trace/replay.h"
@@ -22,15 +24,21 @@ namespace {
 // failing input fails again.
 constexpr uint64_t kAuditOneIn = 8;
 
+// The targets run with -use_counters=0, so each range of a goal's count has a
+// counter of its own. These are the ranges' lower ends.
+constexpr std::array<uint64_t, 4> kGoalCounts = {1, 2, 8, 32};
+
 // libFuzzer reads these like edge counters, and clears them in whole words.
 alignas(64) __attribute__((used, section("__libfuzzer_extra_counters"))) uint8_t
-    goal_counters[128];
-static_assert(invariants::kMilestones <= sizeof(goal_counters));
+    goal_counters[128][kGoalCounts.size()];
+static_assert(invariants::kMilestones <= std::size(goal_counters));
 
 void ReportGoals(const invariants::Milestones& goals) {
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
-    goal_counters[i] = static_cast<uint8_t>(std::min<uint64_t>(
-        goals.Count(static_cast<invariants::Milestone>(i)), UINT8_MAX));
+    const uint64_t count = goals.Count(static_cast<invariants::Milestone>(i));
+    for (size_t range = 0; range < kGoalCounts.size(); ++range) {
+      goal_counters[i][range] = count >= kGoalCounts[range] ? 1 : 0;
+    }
   }
 }
 
@@ -43,24 +51,12 @@ void ReportGoals(const invariants::Milestones& goals) {
   Exit(2);
 }
 
-// `raftproof` reads the core's inputs, but needs a trace of the node's.
-void KeepTrace(Trace trace, const std::string& path) {
-  Complete(trace);
-  const raft::Result<void> written = WriteTrace(path, trace);
-  fmt::print(stderr, "  {}\n",
-             written ? "the trace is in " + path
-                     : std::string(written.error().Text()));
-}
-
 }  // namespace
 
 ScheduleFuzzer::ScheduleFuzzer(std::string_view name,
                                std::unique_ptr<ScheduleSpace> space,
                                FuzzFlags flags)
-    : name_(name),
-      space_(std::move(space)),
-      flags_(std::move(flags)),
-      started_(std::chrono::steady_clock::now()) {}
+    : name_(name), space_(std::move(space)), flags_(std::move(flags)) {}
 
 ScheduleFuzzer& ScheduleFuzzer::Start(
     std::string_view name, int& argc, char** argv,
@@ -105,24 +101,27 @@ ActionWatcher ScheduleFuzzer::WatchFeatures() {
 }
 
 int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
+  if (flags_.replay_ms != 0 && !counts_.is_searching() &&
+      1000 * counts_.elapsed_seconds() >
+          static_cast<double>(flags_.replay_ms)) {
+    return -1;
+  }
   const std::optional<Schedule> schedule = Read(input);
   if (!schedule) return -1;
   const bool settles = schedule->liveness_seed || schedule->liveness_option;
   if (settles && !flags_.settles) return -1;
   applier_.audits = input.size() / kRecordSize % kAuditOneIn == 0;
-  const raft::Result<Played> played =
-      space_->Run(*schedule, applier_, WatchFeatures());
+  raft::Result<Played> played = [&] {
+    const TraceOnSanitizerError guard(*space_);
+    return space_->Run(*schedule, applier_, WatchFeatures());
+  }();
   if (!played) {
     fmt::print(stderr, "cannot simulate: {}\n", played.error().Text());
     std::abort();
   }
-  for (Counts* counts : {&all_, &searched_}) {
-    ++counts->runs;
-    counts->actions += played->record.actions;
-    if (!search_began_) break;
-  }
+  counts_.AddRun(played->record.actions);
   if (flags_.shapes) ReportGoals(played->record.milestones);
-  const Trace& trace = played->trace;
+  Trace& trace = played->trace;
   if (!trace.violation) return 0;
   PrintCounts();
   const bool needs_trace = space_->backend().can(Capability::kWorkload);
@@ -131,16 +130,19 @@ int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
              trace.violation->invariant, trace.actions.size(),
              trace.violation->evidence);
   if (needs_trace) {
-    KeepTrace(trace, trace.violation->invariant + "-fuzz.textproto");
+    const std::string invariant = trace.violation->invariant;
+    Complete(trace);
+    KeepFailureTrace(trace, invariant);
   }
   std::abort();
 }
 
 size_t ScheduleFuzzer::Mutate(std::span<uint8_t> buffer, size_t size,
                               uint64_t seed) {
-  if (!search_began_) search_began_ = std::clock();
+  counts_.OnMutation();
   // libFuzzer would take an exit during a run for a failure.
-  if (flags_.actions != 0 && searched_.actions >= flags_.actions) Exit(0);
+  if (flags_.actions != 0 && counts_.searched().actions >= flags_.actions)
+    Exit(0);
   Random random(seed);
   for (const auto& parent : {Read(buffer.first(size)), {}}) {
     Schedule child = harness::Mutate(parent, *space_, random);
@@ -155,21 +157,15 @@ size_t ScheduleFuzzer::Mutate(std::span<uint8_t> buffer, size_t size,
 }
 
 void ScheduleFuzzer::PrintCounts() const {
-  if (search_began_) {
-    fmt::print(
-        stderr, "searched {} schedules, {} actions, {:.3f} CPU s\n",
-        searched_.runs, searched_.actions,
-        static_cast<double>(std::clock() - *search_began_) / CLOCKS_PER_SEC);
-  }
+  counts_.Print();
   if (!flags_.report) return;
   const auto states = std::ranges::count(features_, Domain::kWorld, DomainOf);
-  const std::chrono::duration<double> time =
-      std::chrono::steady_clock::now() - started_;
   fmt::print(
       stderr,
       "{}: {} runs, {} actions, {} features, {} abstract states in {:.2f} s\n",
-      name_, all_.runs, all_.actions, std::ssize(features_) - states, states,
-      time.count());
+      name_, counts_.replayed().runs + counts_.searched().runs,
+      counts_.replayed().actions + counts_.searched().actions,
+      std::ssize(features_) - states, states, counts_.elapsed_seconds());
 }
 
 }  // namespace harness

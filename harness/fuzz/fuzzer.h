@@ -1,10 +1,8 @@
 // ScheduleFuzzer: the body of a libFuzzer target over a space of schedules.
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <ctime>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -13,6 +11,7 @@
 #include <unordered_set>
 
 #include "harness/action/apply.h"
+#include "harness/fuzz/counts.h"
 #include "harness/fuzz/fuzz_flags.h"
 #include "harness/fuzz/space.h"
 #include "harness/strategy/schedule/schedule.h"
@@ -20,6 +19,13 @@
 #include "harness/trace/trace.h"
 
 namespace harness {
+
+// The defaults of ASAN_OPTIONS in this library's cluster targets. A small
+// quarantine avoids cache misses. Longer stacks cost a tenth of the time, and
+// without any, leaks are not reported.
+inline constexpr const char* kClusterAsanOptions =
+    "detect_stack_use_after_return=0:malloc_context_size=2:"
+    "quarantine_size_mb=16";
 
 class ScheduleFuzzer {
  public:
@@ -43,11 +49,6 @@ class ScheduleFuzzer {
   size_t Mutate(std::span<uint8_t> buffer, size_t size, uint64_t seed);
 
  private:
-  struct Counts {
-    uint64_t runs = 0;
-    uint64_t actions = 0;
-  };
-
   std::optional<Schedule> Read(std::span<const uint8_t> input) const;
   ActionWatcher WatchFeatures();
   void PrintCounts() const;
@@ -56,11 +57,7 @@ class ScheduleFuzzer {
   std::unique_ptr<ScheduleSpace> space_;
   FuzzFlags flags_;
   Applier applier_;
-  std::chrono::steady_clock::time_point started_;
-  Counts all_;
-  // Since the first mutation, so without the runs of the corpus.
-  Counts searched_;
-  std::optional<std::clock_t> search_began_;
+  FuzzCounts counts_;
   std::unordered_set<Feature> features_;  // For --report.
 };
 

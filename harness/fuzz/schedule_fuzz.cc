@@ -19,6 +19,11 @@ harness::ScheduleFuzzer* fuzzer = nullptr;
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
+extern "C" const char* __asan_default_options() {
+  return harness::kClusterAsanOptions;
+}
+
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
   fuzzer = &harness::ScheduleFuzzer::Start(
       "schedule_fuzz", *argc, *argv, [](const harness::FuzzFlags& flags) {

@@ -5,15 +5,19 @@ docs/testing-your-state-machine.md is the guide.
 
 load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
 
+# The mutator of schedules makes no use of comparisons.
+_COVERAGE = ["-fsanitize=fuzzer-no-link", "-fno-sanitize-coverage=trace-cmp,stack-depth"]
+_NO_FAKE_STACKS = ["-fsanitize-address-use-after-return=never"]
+
 def _label(name):
     return Label("//harness/node_sim:" + name)
 
-def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidcheck = False, **kwargs):
+def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidcheck = False, sanitizers = [], **kwargs):
     """Declares three targets for the workload of harness::SimulatedWorkload.
 
     NAME is a program with the commands run, explore, replay, minimize and view.
-    NAME_test runs `runs` simulations. NAME_fuzz is a libFuzzer target: build it
-    with clang and --copt=-fsanitize=fuzzer-no-link.
+    NAME_test runs `runs` simulations. NAME_fuzz is a libFuzzer target, which
+    needs clang and takes its coverage from `srcs` and the coverage goals.
 
     Args:
       name: the name of the program.
@@ -22,12 +26,20 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
       runs: the number of runs of the test.
       size: the size of the test.
       rapidcheck: adds that command to the program, which then needs RapidCheck.
+      sanitizers: such as ["address", "undefined"]. They check `srcs` in all
+        three targets, but not the simulator.
       **kwargs: attributes of all targets, such as `visibility`.
     """
     tags = kwargs.pop("tags", [])
+    sanitize = ["-fsanitize=" + ",".join(sanitizers)] if sanitizers else []
+    if sanitizers:
+        # The C driver, with which Bazel links, lacks the runtime of the vptr check.
+        checks = ["-fno-sanitize=vptr", "-fno-sanitize-recover=all"]
+        kwargs["copts"] = kwargs.get("copts", []) + sanitize + checks
     cc_library(
         name = name + "_workload",
         srcs = srcs,
+        linkopts = sanitize,
         tags = tags,
         deps = deps + [_label("simulator")],
         **kwargs
@@ -50,12 +62,15 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
         **kwargs
     )
 
+    copts = kwargs.pop("copts", [])
+
     # Only clang has libFuzzer, so a wildcard does not build it.
     cc_binary(
         name = name + "_fuzz",
-        srcs = [_label("fuzz_main.cc")],
-        linkopts = ["-fsanitize=fuzzer"],
+        srcs = srcs + [_label("fuzz_main.cc")],
+        copts = copts + _COVERAGE + (_NO_FAKE_STACKS if "address" in sanitizers else []),
+        linkopts = ["-fsanitize=fuzzer"] + sanitize,
         tags = tags + ["manual"],
-        deps = workload,
+        deps = deps + [_label("simulator")],
         **kwargs
     )

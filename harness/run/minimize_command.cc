@@ -141,8 +141,9 @@ int KeepAndReport(const Options& options, const Trace& trace,
 int Run(Options& options) {
   const std::string out = OutOf(options);
   Watchdog watchdog;
-  auto trace = ReadWatchedTrace(options.path, watchdog, "the minimization",
-                                options.command, options.watchdog_seconds);
+  auto trace = ReadWatchedTrace(options.path, options.subject.node(), watchdog,
+                                "the minimization", options.command,
+                                options.watchdog_seconds);
   if (!trace) return Refuse(trace.error().Text());
   if (out.empty()) {
     return Refuse(options.path +

@@ -240,8 +240,9 @@ int Replay(Options& options) {
                    "--accept: " + options.path + " is not a file"});
   }
   Watchdog watchdog;
-  auto trace = ReadWatchedTrace(options.path, watchdog, "the replay",
-                                options.command, options.watchdog_seconds);
+  auto trace = ReadWatchedTrace(options.path, options.subject.node(), watchdog,
+                                "the replay", options.command,
+                                options.watchdog_seconds);
   if (!trace) return Refuse(trace.error());
   if (options.step > trace->actions.size()) {
     fmt::print(stderr, "raftproof replay: --step: {} has only {} actions\n",

@@ -53,7 +53,7 @@ raft::Result<std::shared_ptr<Backend>> OpenStart(BackendFlags& flags,
                                                  CampaignSpec& spec) {
   Watchdog watchdog;
   auto trace =
-      ReadWatchedTrace(path, watchdog, "the replay",
+      ReadWatchedTrace(path, flags.node(), watchdog, "the replay",
                        ShellWord(Called()) + " replay " + ShellWord(path),
                        spec.watchdog_seconds);
   if (!trace) return std::unexpected(trace.error());

@@ -200,6 +200,7 @@ void Watchdog::Report(std::string_view event, std::string_view detail) {
 }
 
 raft::Result<Trace> ReadWatchedTrace(const std::string& path,
+                                     const OpenBackend& node,
                                      Watchdog& watchdog,
                                      std::string_view activity,
                                      std::string_view command,
@@ -212,7 +213,7 @@ raft::Result<Trace> ReadWatchedTrace(const std::string& path,
   const auto bytes = ReadFile(path);
   if (!bytes) return std::unexpected(bytes.error());
   watch(bytes->size() / kActionBytesMin);
-  raft::Result<Trace> trace = ParseTraceOrBytes(*bytes, path);
+  raft::Result<Trace> trace = ParseTraceOrBytes(*bytes, path, node);
   if (trace) watch(trace->actions.size());
   return trace;
 }

@@ -71,6 +71,7 @@ class Watchdog {
 // return `watchdog` still watches `activity`, with `limit_seconds` or else the
 // default limit for a trace of this length.
 raft::Result<Trace> ReadWatchedTrace(const std::string& path,
+                                     const OpenBackend& node,
                                      Watchdog& watchdog,
                                      std::string_view activity,
                                      std::string_view command,

@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "harness/action/action.h"
+#include "harness/action/backend/backend.h"
 #include "harness/strategy/byte_setup.h"
 #include "harness/strategy/strategy.h"
 #include "harness/trace/trace.h"
@@ -52,9 +53,11 @@ inline constexpr size_t kScheduleMost = kHeaderSize + 600 * kRecordSize;
 // trace (its name may say so) but is none.
 raft::Result<Trace> ReadTraceOrBytes(const std::string& path);
 
-// The same of what was read from `path`.
+// The same of what was read from `path`. `node` opens the backend for inputs of
+// the threaded node, which are refused if it is null.
 raft::Result<Trace> ParseTraceOrBytes(const std::string& bytes,
-                                      const std::string& path);
+                                      const std::string& path,
+                                      const OpenBackend& node = nullptr);
 
 // Draws the bytes of records.
 class ByteWalk : public Strategy {

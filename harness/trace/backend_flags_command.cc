@@ -206,6 +206,11 @@ OpenBackend BackendFlags::occasional() const {
   return table_.by_drive.begin()->second;
 }
 
+OpenBackend BackendFlags::node() const {
+  const auto row = table_.by_drive.find(Drive::kNode);
+  return row == table_.by_drive.end() ? nullptr : row->second;
+}
+
 raft::Result<void> BackendFlags::CheckSelectable(const Trace& trace) const {
   if (!trace.subject) {
     if (!tests_user_code()) return {};

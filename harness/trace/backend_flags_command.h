@@ -44,6 +44,8 @@ class BackendFlags {
                      const std::atomic<bool>* interrupted = nullptr);
   // For BackendMix::occasional. May be null.
   OpenBackend occasional() const;
+  // The backend of drive=node, or null.
+  OpenBackend node() const;
 
   // Opens the trace's backend. Warns, and drops the fingerprints, if the
   // subject or the options differ from the recorded ones.

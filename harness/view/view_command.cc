@@ -59,7 +59,7 @@ std::string NameOf(const std::string& path) {
 raft::Result<Frames> FramesOfTrace(const std::string& text,
                                    const std::string& path, Options& options) {
   BackendFlags& flags = options.subject;
-  auto trace = ParseTraceOrBytes(text, path);
+  auto trace = ParseTraceOrBytes(text, path, flags.node());
   if (!trace) return std::unexpected(trace.error());
   if (auto attached = flags.Attach(*trace); !attached) {
     return std::unexpected(attached.error());

@@ -55,10 +55,9 @@ std::optional<uint64_t> LivenessOption(const Schedule& schedule,
 
 }  // namespace
 
-Trace Play(const Schedule& schedule, World& world, Applier& applier,
-           const ActionWatcher& watch) {
+void Play(const Schedule& schedule, World& world, Applier& applier,
+          Trace& trace, const ActionWatcher& watch) {
   world.wants_notes = false;
-  Trace trace;
   trace.setup = schedule.cluster.setup;
   trace.strategy = "bytes";
   trace.actions.reserve(schedule.Steps() + 1);
@@ -74,7 +73,7 @@ Trace Play(const Schedule& schedule, World& world, Applier& applier,
       const auto strategy = StrategyOf(segment, trace.setup);
       for (uint64_t step = 0; step < segment.steps && !world.filter.ended();
            ++step) {
-        if (!passes(strategy->Next(world))) return trace;
+        if (!passes(strategy->Next(world))) return;
       }
     }
     const std::optional<uint64_t> option = LivenessOption(schedule, world);
@@ -85,13 +84,13 @@ Trace Play(const Schedule& schedule, World& world, Applier& applier,
     trace.violation =
         world.filter.Pass(ThrownBetween(world, thrown.what(), "the schedule"));
   }
-  return trace;
 }
 
 Trace ActionsOf(const Schedule& schedule) {
   World world(schedule.cluster.setup);
   Applier applier;
-  Trace trace = Play(schedule, world, applier);
+  Trace trace;
+  Play(schedule, world, applier, trace);
   trace.violation.reset();
   return trace;
 }

@@ -63,10 +63,10 @@ raft::Result<Schedule> ParseSchedule(std::string_view text);
 // Called after each action that violates nothing.
 using ActionWatcher = std::function<void(const Action&, const World&)>;
 
-// Runs the schedule in a new `world` of its cluster, until a violation. The
-// trace has the setup, the actions and the violation, but no fingerprints.
-Trace Play(const Schedule& schedule, World& world, Applier& applier,
-           const ActionWatcher& watch = nullptr);
+// Runs the schedule in a new `world` of its cluster, until a violation. The new
+// `trace` gets the setup, each action before it is applied, and the violation.
+void Play(const Schedule& schedule, World& world, Applier& applier,
+          Trace& trace, const ActionWatcher& watch = nullptr);
 
 // The actions of a schedule of the core, as a trace without a result.
 Trace ActionsOf(const Schedule& schedule);

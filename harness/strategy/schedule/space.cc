@@ -42,16 +42,28 @@ bool ScheduleSpace::Contains(const ClusterSettings& settings) const {
 raft::Result<Played> ScheduleSpace::Run(const Schedule& schedule,
                                         Applier& applier,
                                         const ActionWatcher& watch) {
-  Cluster cluster = WithBase(schedule.cluster);
+  const Cluster cluster = WithBase(schedule.cluster);
+  trace_ = {};
+  SetCluster(trace_, cluster);
+  trace_.backend = backend_;
   World world = StartIsolated(*backend_, cluster, [&](World& own) {
-    (void)Play(schedule, own, applier);
+    Play(schedule, own, applier, trace_);
   });
-  Trace trace = Play(schedule, world, applier, watch);
+  world_ = &world;
+  Play(schedule, world, applier, trace_, watch);
+  Trace trace = trace_.violation ? UnfinishedTrace() : std::move(trace_);
+  world_ = nullptr;
   if (const auto& error = backend_->error()) return std::unexpected(*error);
-  if (trace.violation) cluster.settings.inputs = HostOf(world).Inputs();
-  SetCluster(trace, std::move(cluster));
-  trace.backend = backend_;
-  return Played{std::move(trace), std::move(world.record)};
+  return Played{std::move(trace), std::move(world.record),
+                world.crash != nullptr};
+}
+
+Trace ScheduleSpace::UnfinishedTrace() const {
+  Trace trace = trace_;
+  if (trace.subject && world_ != nullptr) {
+    trace.subject->inputs = HostOf(*world_).Inputs();
+  }
+  return trace;
 }
 
 }  // namespace harness

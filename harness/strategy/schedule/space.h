@@ -21,6 +21,7 @@ namespace harness {
 struct Played {
   Trace trace;  // Ready for Complete, if it has a violation.
   Record record;
+  bool crashed = false;  // Or hung, in the child process of an isolated run.
 };
 
 // Used by one thread. A fuzz target derives from it to narrow it, and to decode
@@ -50,6 +51,9 @@ class ScheduleSpace {
   // An error is the backend's.
   raft::Result<Played> Run(const Schedule& schedule, Applier& applier,
                            const ActionWatcher& watch);
+  // The actions so far, with the one that is being applied. REQUIRES: called
+  // during Run.
+  Trace UnfinishedTrace() const;
 
  private:
   Cluster WithBase(const ClusterSettings& settings) const;
@@ -57,6 +61,9 @@ class ScheduleSpace {
   std::shared_ptr<Backend> backend_;
   std::vector<std::string> pinned_;
   SubjectSettings base_;
+  // Of the run in progress.
+  Trace trace_;
+  const World* world_ = nullptr;
 };
 
 }  // namespace harness
