@@ -45,13 +45,29 @@ class Shares:
 
     def shares(self):
         """What part of the time each is to get; together 1."""
-        earned = self.earned()
-        raised = {name: part for name, part in self.reserved.items()
-                  if earned[name] < part}
-        scale = (1 - sum(raised.values())) / (
-            1 - sum(earned[name] for name in raised))
-        return {name: raised.get(name, share * scale)
-                for name, share in earned.items()}
+        earned, raised = self.earned(), {}
+        while True:  # Raising one share lowers the others, maybe too far.
+            scale = (1 - sum(raised.values())) / (
+                1 - sum(earned[name] for name in raised))
+            low = {name: part for name, part in self.reserved.items()
+                   if name not in raised and earned[name] * scale < part}
+            if not low:
+                return {name: raised.get(name, share * scale)
+                        for name, share in earned.items()}
+            raised |= low
+
+    def dues(self, seconds):
+        """Each engine's share of the remaining `seconds`, with what it is owed."""
+        return {name: self.owed[name] + share * seconds
+                for name, share in self.shares().items()}
+
+    def allowance(self, name, seconds):
+        """How much of the remaining `seconds` the engine can take without
+        cutting into the reserved parts of the others."""
+        total = sum(self.spent.values()) + seconds
+        return seconds - sum(max(part * total - self.spent[other], 0)
+                             for other, part in self.reserved.items()
+                             if other != name)
 
     def earned(self):
         """The shares without the reserved parts."""
@@ -72,15 +88,18 @@ class Shares:
         name = next((other for other, part in self.reserved.items()
                      if other in lengths and other not in self.on_average
                      and self.spent[other] < part * total), name)
-        for other, share in self.shares().items():
-            self.owed[other] += share * lengths[name]
-        self.owed[name] -= lengths[name]
-        self.spent[name] += lengths[name]
+        self.charge(name, lengths[name])
         return name
+
+    def charge(self, name, seconds):
+        for other, share in self.shares().items():
+            self.owed[other] += share * seconds
+        self.owed[name] -= seconds
+        self.spent[name] += seconds
 
     def add(self, name, seconds, grown, falls, planned=None):
         """What a slice has found, and how long it took instead of `planned`."""
-        self.spent[name] += seconds - (planned or seconds)
+        self.charge(name, seconds - (planned or seconds))
         rate = (grown + FALL * falls) / max(seconds, 0.1)
         self.pace = rate if self.pace is None else (
             PACE * rate + (1 - PACE) * self.pace)

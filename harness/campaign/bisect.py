@@ -88,7 +88,9 @@ def falls_at(tree, commit, record, path):
     label = targets.targets().get(targets.target_of(name))
     if not label:
         raise Unbuilt(f"the fuzz target {name} does not exist")
-    binary = tree.built(commit, label, targets.config_of(name))
+    # Commits before release 0.7.0 lack the cluster targets' own configurations.
+    binary = tree.built(commit, label,
+                        targets.config_of(name).replace("-cluster", ""))
     return Fuzzer(name, binary, None, None).signature_under(path) == record[
         "signature"]
 

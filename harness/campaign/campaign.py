@@ -156,9 +156,23 @@ class Campaign:
                     engine.at_a_time is None or
                     at_work.count(name) < engine.at_a_time)]
 
+    def slice_lengths(self):
+        """The seconds of each engine that may run next. No slice exceeds what
+        is due to its engine, or takes the reserved time of another."""
+        free = {name: self.engines[name] for name in self.free_engines()}
+        unclaimed = self.left() * self.plan.jobs - sum(
+            max(busy.budget.seconds - busy.seconds(), 0)
+            for busy in self.slices.values())
+        dues = self.shares.dues(unclaimed)
+        allowed = {name: self.shares.allowance(name, unclaimed) for name in free}
+        # Slices overrun, so the reserved parts may no longer fit exactly.
+        least = min(max(allowed.values(), default=0), 0)
+        return {name: min(self.slice_seconds(engine),
+                          max(min(allowed[name], dues[name]), engine.shortest_seconds))
+                for name, engine in free.items() if allowed[name] >= least}
+
     def start_slice(self, slot):
-        lengths = {name: self.slice_seconds(self.engines[name])
-                   for name in self.free_engines()}
+        lengths = self.slice_lengths()
         if not lengths:
             return
         engine = self.engines[self.shares.next(lengths)]
@@ -188,6 +202,7 @@ class Campaign:
             "slice", engine=ended.engine.name, seeds=[first, end],
             seconds=round(ended.seconds(), 2), runs=outcome.runs,
             actions=outcome.actions, new=new + outcome.new,
+            replays=outcome.replays, edges=outcome.edges,
             known=sightings.counts(self.known), looked=outcome.looked,
             seen=seen, first=saw_first, fell=names,
             milestones=outcome.milestones, could=outcome.could,

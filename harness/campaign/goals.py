@@ -54,6 +54,7 @@ class LeftOut:
         self.backends: Record = {}
         offered: dict[str, None] = {}
         used: set[str] = set()
+        started: set[str] = set()
         self.models: set[str] = set()
         for run in runs:
             self.models.update(run.get("incomplete_models", ()))
@@ -64,7 +65,9 @@ class LeftOut:
             used.update(name.partition("-")[0]
                         for name, row in run["engines"].items()
                         if row["runs"] or row["actions"] or row["died"])
-        self.engines = [name for name in offered if name not in used]
+            started.update(name.partition("-")[0] for name in run["engines"])
+        self.fuzzers = sorted(name for name in started - used if name.endswith("_fuzz"))
+        self.engines = [name for name in offered if name not in {*used, *self.fuzzers}]
         self.gaps = [
             Gap(name, goal, *could)
             for name, backend in sorted(self.backends.items())
@@ -86,6 +89,7 @@ class LeftOut:
                             for item in row[key]})
                for key in ("not_reached", "ignored")},
             "incomplete_models": sorted(self.models),
+            "incomplete_fuzz_targets": self.fuzzers,
             "left_out_by_backend": by_backend, "engines_not_run": self.engines}
 
 
@@ -103,6 +107,7 @@ def lists(facts: Record) -> list[tuple[str, list[str]]]:
         *((f"Ignored or not checked ({name})", row["ignored"])
           for name, row in backends),
         ("Incomplete models", facts["incomplete_models"]),
+        ("Incomplete fuzz targets (no new run)", facts["incomplete_fuzz_targets"]),
         ("Engines not run", engines)]
     return [(title, items) for title, items in titled if items]
 

@@ -12,7 +12,6 @@ import tempfile
 
 from harness.campaign import records
 from harness.campaign.store import UNSORTED, whole_files
-from harness.support.ran import call
 
 BATCH = 500          # Inputs that one process replays.
 SLOW_MS = 1000
@@ -54,10 +53,6 @@ class Inputs:
         path.mkdir(parents=True, exist_ok=True)
         return path
 
-    def run(self, *words, seconds):
-        return call(self.fuzzer.binary, *words, seconds=seconds,
-                    environment=self.fuzzer.environment)
-
     def agree(self, path):
         """Whether two replays of a schedule go through the same states."""
         if not self.fuzzer.target.startswith("schedule"):
@@ -74,7 +69,7 @@ class Inputs:
     def lives(self, paths):
         """Whether the target takes all of them, twice."""
         for _ in range(2):
-            ran = self.run(*paths, seconds=60 + 2 * len(paths))
+            ran = self.fuzzer.call(*paths, seconds=60 + 2 * len(paths))
             if ran.code:
                 return False
         rows = {}
@@ -117,9 +112,9 @@ class Inputs:
             whole.mkdir()
             for name in before:  # libFuzzer would read halves, too.
                 os.symlink(corpus / name, whole / name)
-            ran = self.run("-set_cover_merge=1",
-                           f"-merge_control_file={control}", chosen, whole,
-                           seconds=MERGE_SECONDS)
+            ran = self.fuzzer.call("-set_cover_merge=1", *self.fuzzer.flags,
+                                   f"-merge_control_file={control}", chosen,
+                                   whole, seconds=MERGE_SECONDS)
             kept = {records.digest(path.read_bytes())
                     for path in chosen.iterdir()}
             if not ran.code:

@@ -17,12 +17,15 @@ UNFINISHED = "unfinished"  # It runs still, or was killed.
 def add_engine(engines, line):
     row = engines.setdefault(line["engine"], {
         "slices": 0, "seconds": 0, "runs": 0, "actions": 0, "new": 0,
-        "falls": 0, "died": 0})
+        "falls": 0, "died": 0, "replays": 0, "edges": 0})
     row["slices"] += 1
     row["seconds"] = round(row["seconds"] + line["seconds"], 2)
     row["falls"] += len(line["fell"])
     for name in ("runs", "actions", "new", "died"):
         row[name] += line[name]
+    # Journals of release 0.6.0 and earlier lack these.
+    row["replays"] += line.get("replays", 0)
+    row["edges"] = max(row["edges"], line.get("edges", 0))
 
 
 def thinned(points, most=POINTS):

@@ -25,6 +25,9 @@ def work(run):
         yield (f"  {name:<26} {wording.count(row['runs'], 'run'):>16} "
                f"{short(row['actions']):>8} actions {rate:>7}/s "
                f"{row['new']:>6} new features")
+        if row["replays"] or row["edges"]:
+            yield (f"    after {wording.count(row['replays'], 'replay')}; "
+                   f"{wording.count(row['edges'], 'edge')} reached")
     if run["how"] == runs.INTERRUPTED:
         yield f"{colours.bad('INTERRUPTED')}: the campaign stopped early"
 

@@ -1,4 +1,4 @@
-"""Runs fuzz targets, each starting from its corpus.
+"""Runs fuzz targets, each starting from its corpus and the campaign store.
 
     ci/fuzz                                   all targets, 1 minute each
     ci/fuzz schedule_fuzz --fast --for 10m
@@ -6,43 +6,45 @@
     ci/fuzz --speed                           only measure runs per second
     ci/fuzz --check-coverage                  check coverage instrumentation
 
-Failing inputs are saved in out/fuzz/. The last line is `N passed, N failed`.
+New inputs are kept in the store, and failing ones in out/fuzz/. Each target ends
+with its edges before and after. The last line is `N passed, N failed`.
 Ctrl-C or SIGTERM stops fuzzing and prints the results so far.
 
 Exit codes: 0 no failure, 1 a target failed or did not build, 2 bad usage,
-130 interrupted.
+3 a target made no new run, 130 interrupted.
 """
 
 import argparse
+import collections
 import math
 import os
 import pathlib
-import shutil
-import signal
 import subprocess
 import sys
 import tempfile
-import time
 
 from harness.bench import profiles
+from harness.campaign import records, subject
+from harness.campaign.commands.options import add_store
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
-from harness.campaign.engines.fuzzers import INTERRUPTED, SEARCHED
+from harness.campaign.engines.libfuzzer_log import SEARCHED
+from harness.campaign.engines.targets import FAST, by_config
+from harness.campaign.recover import recover
 from harness.campaign.seeds import fresh_start
-from harness.campaign.signals import on_signals
 from harness.campaign.slices import Slice
+from harness.campaign.store import Refused, Store
+from harness.fuzz.session import Session, Verdict
 from harness.support import building, children, fuzz_coverage, units
 from harness.support.paths import ROOT
 
-SHOW_SECONDS = 10
-FAST = ("--config=fuzz-fast",)
-SANITIZED = ("--config=fuzz",)
-CONFIGS = ("fuzz", "fuzz-fast", "fuzz-hunt", "fuzz-profiling", "fuzz-profiled")
+PROFILED = "-profiled"
+# The endings of the Bazel configurations. The first has the sanitizers.
+VARIANTS = ("", FAST, "-hunt", "-profiling", PROFILED)
 CHECK_SECONDS = 60  # Ends a coverage check that makes no progress.
 # What a profile is made of: so many runs of each target, or so many seconds.
 PROFILE_RUNS = 20000
 PROFILE_SECONDS = 60
-LOOK_SECONDS = 0.05
 KEPT = ROOT / "out/fuzz"
 
 
@@ -77,10 +79,15 @@ def matching(names):
     return chosen
 
 
-def build(targets, config):
-    """Returns the binaries of those that were built with these flags."""
-    if not targets:
-        return {}
+def build(labels, variant, *flags):
+    """Returns the binaries of those that were built. `variant` is in VARIANTS."""
+    by_engine, built = {name_of(label) + variant: label for label in labels}, {}
+    for config, engines in by_config(by_engine).items():
+        built |= build_in([by_engine[name] for name in engines], (config, *flags))
+    return built
+
+
+def build_in(targets, config):
     print(f"building {len(targets)} targets ({config[0][2:]}); the first build "
           "takes minutes ...", flush=True)
     if bazel("build", *config, "--keep_going", *targets).returncode:
@@ -92,94 +99,69 @@ def build(targets, config):
             for target in targets}
 
 
-def start(name, binary, seeds, seconds, folder, flags, variables=None):
-    """Starts the target's engine on the inputs in `seeds`, if any. Returns the
-    slice."""
+def name_of(label):
+    return label.split(":")[1]
+
+
+def run_fuzzer(name, binary, seconds, *flags, from_corpus=False, **variables):
+    """Runs it without a store. Returns its exit code and its output."""
     engine = table.libfuzzer(name, table.Context(
         binaries={name: pathlib.Path(binary)}, fuzz_flags=flags))
-    engine.seeds = seeds
-    engine.environment = {**engine.environment, **(variables or {})}
+    if not from_corpus:
+        engine.seeds = None
+    engine.environment = {**engine.environment, **variables}
     first = fresh_start()
-    return Slice(engine, Budget(seconds, [first, first + 1]), folder)
-
-
-def run_fuzzer(name, binary, seeds, seconds, *flags):
-    """Returns the exit code of libFuzzer, and all that it said."""
     with tempfile.TemporaryDirectory() as folder:
-        ran = start(name, binary, seeds, seconds, pathlib.Path(folder, name),
-                    flags).wait()
+        ran = Slice(engine, Budget(seconds, [first, first + 1]),
+                    pathlib.Path(folder, name)).wait()
     return ran.code, ran.output + ran.errors
 
 
-def start_on_corpus(target, binary, seconds, folder, *flags, **variables):
-    """Starts the target on its stored corpus, with a folder below `folder`."""
-    name = target.split(":")[1]
+def profile_flag(targets):
+    """Fuzzes them for a moment and counts their branches. Returns the flag
+    that builds for what was counted."""
     KEPT.mkdir(parents=True, exist_ok=True)
-    return start(name, binary, ROOT / "corpus/fuzz" / name.removesuffix("_fuzz"),
-                 seconds, pathlib.Path(folder, name),
-                 [f"-artifact_prefix={KEPT}/{name}-", *flags], variables)
-
-
-def verdict(ended):
-    """Returns whether the target of a slice lived, and what it said at the end.
-    One that was interrupted lived until then."""
-    ran = ended.result()
-    said = ran.output + ran.errors
-    lines = [line for line in said.splitlines() if not line.startswith("stat::")]
-    for trace in ended.folder.glob("*.textproto"):
-        kept = shutil.copy(trace, KEPT / f"{ended.engine.name}-{trace.name}")
-        lines.append(f"the trace is kept as {kept}")
-    if ended.asked and ran.code == -signal.SIGTERM:
-        return True, "interrupted while it started"
-    if ran.code in (0, INTERRUPTED):
-        if fuzz_coverage.lacks_coverage(ran.code, said):
-            return False, fuzz_coverage.NO_COVERAGE
-        return True, lines[-1] if lines else ""
-    return False, "\n".join(lines[-60:])
-
-
-def profiled_for(targets):
-    """Fuzzes them for a moment and counts their branches. Returns the flags
-    that build for what was counted."""
-    counting = build(targets, ("--config=fuzz-profiling",))
-    with tempfile.TemporaryDirectory() as folder, \
-            tempfile.TemporaryDirectory() as work:
-        for target, binary in counting.items():
+    with tempfile.TemporaryDirectory() as folder:
+        for target, binary in build(targets, "-profiling").items():
             print(f"profiling {target} ...", flush=True)
-            running = start_on_corpus(
-                target, binary, PROFILE_SECONDS, work, "-seed=1",
-                f"-runs={PROFILE_RUNS}", **profiles.counting_into(folder))
-            running.wait()
-            lives, said = verdict(running)
-            if not lives:
-                sys.exit(f"ci/fuzz: {target} failed during profiling: {said}")
+            code, said = run_fuzzer(
+                name_of(target), binary, PROFILE_SECONDS, "-seed=1",
+                f"-runs={PROFILE_RUNS}",
+                f"-artifact_prefix={KEPT}/{name_of(target)}-", from_corpus=True,
+                **profiles.counting_into(folder))
+            if code:
+                sys.exit(f"ci/fuzz: {target} failed during profiling: "
+                         f"{said[-4000:]}")
         try:
-            flag = profiles.flag_for(pathlib.Path(folder))
+            return profiles.flag_for(pathlib.Path(folder))
         except building.Failed as failure:
             sys.exit(f"ci/fuzz: {failure}")
-    return "--config=fuzz-profiled", flag
+
+
+def build_variant(targets, variant):
+    flags = [profile_flag(targets)] if variant == PROFILED else []
+    return build(targets, variant, *flags)
 
 
 def coverage_grows(name, binary):
     """Returns whether coverage grows from an empty corpus, and the evidence."""
     return fuzz_coverage.check_growth(
-        lambda *flags: run_fuzzer(name, binary, None, CHECK_SECONDS, *flags))
+        lambda *flags: run_fuzzer(name, binary, CHECK_SECONDS, *flags))
 
 
-def check_coverage(targets, configs):
+def check_coverage(targets, variants):
     """Checks each target in each configuration. Returns the failure count."""
     passed = 0
-    for config in configs:
-        built = build(targets, profiled_for(targets)
-                      if config == "fuzz-profiled" else (f"--config={config}",))
+    for variant in variants:
+        built = build_variant(targets, variant)
         for target in targets:
             grows, evidence = (
                 coverage_grows(target.split(":")[1], built[target])
                 if target in built else (False, "build failed"))
             passed += grows
-            print(f"{'' if grows else 'failed: '}{target} ({config}): "
+            print(f"{'' if grows else 'failed: '}{target} (fuzz{variant}): "
                   f"{evidence}", flush=True)
-    failed = len(configs) * len(targets) - passed
+    failed = len(variants) * len(targets) - passed
     print(f"{passed} passed, {failed} failed")
     return failed
 
@@ -188,51 +170,55 @@ def measure_speed(seconds, profiled):
     """Prints how many schedules and actions one core runs in a second."""
     name = "schedule_fuzz"
     target = f"//harness/fuzz:{name}"
-    fast = profiled_for([target]) if profiled else FAST
-    for config, what, *flags in (
+    fast = build_variant([target], PROFILED if profiled else FAST)
+    for built, what, *flags in (
             (fast, "coverage only"),
             (fast, "coverage only, no liveness phase", "--no-settle"),
-            (SANITIZED, "with sanitizers")):
-        binary = build([target], config).get(target)
-        if not binary:
-            sys.exit(f"ci/fuzz: cannot build {target} with {config[0]}")
-        code, said = run_fuzzer(name, binary, None, seconds, *flags, "-seed=1")
+            (build([target], ""), "with sanitizers")):
+        if not built:
+            sys.exit(f"ci/fuzz: cannot build {target} ({what})")
+        code, said = run_fuzzer(name, built[target], seconds, *flags, "-seed=1")
         searched = SEARCHED.search(said)
         if code or not searched:
-            sys.exit(f"ci/fuzz: {target} failed with {config[0]}:\n"
-                     f"{said[-4000:]}")
+            sys.exit(f"ci/fuzz: {target} failed ({what}):\n{said[-4000:]}")
         runs, actions, took = map(float, searched.groups())
         print(f"{what}: {runs / took:.0f} runs/s, {actions / took:.0f} actions/s",
               flush=True)
 
 
-def fuzz_all(binaries, seconds, jobs):
-    """Fuzzes all. Returns those that lived, those that died, and whether it was
-    interrupted: then some are neither."""
-    lived, died, signals = [], [], []
-    waiting, running = list(binaries), {}
-    began = shown = time.monotonic()
-    with tempfile.TemporaryDirectory() as folder, on_signals(signals.append):
-        while running or (waiting and not signals):
-            while waiting and not signals and len(running) < jobs:
-                target = waiting.pop(0)
-                running[target] = start_on_corpus(target, binaries[target],
-                                                  seconds, folder)
-            time.sleep(LOOK_SECONDS)
-            for target, piece in list(running.items()):
-                if signals:
-                    piece.stop()
-                if not piece.over():
-                    continue
-                lives, said = verdict(running.pop(target))
-                (lived if lives else died).append(target)
-                print(f"{target}: passed: {said}" if lives else
-                      f"failed: {target} crashed: {said}", flush=True)
-            if sys.stderr.isatty() and time.monotonic() > shown + SHOW_SECONDS:
-                shown = time.monotonic()
-                print(f"  {shown - began:.0f} s, {len(waiting) + len(running)} "
-                      "targets remaining", file=sys.stderr)
-    return lived, died, bool(signals)
+def open_store(path):
+    """Also takes in the inputs of a ci/fuzz that was killed."""
+    try:
+        store = Store(path)
+        subject.claim(store, None)
+        with records.locked(store.path / "work/begins"):
+            recover(store)
+    except (Refused, OSError) as refused:
+        print(f"ci/fuzz: {refused}", file=sys.stderr)
+        sys.exit(2)
+    return store
+
+
+def fuzz_all(targets, variant, options):
+    """Returns the exit code."""
+    store = open_store(options.store)
+    built = build_variant(targets, variant)
+    seconds = options.seconds
+    if options.share:
+        seconds = math.ceil(options.share * options.jobs / max(len(built), 1))
+    print(f"{len(built)} targets, {seconds:g} s each, {options.jobs} at a time; "
+          f"new inputs go to {store.path} ...", flush=True)
+    session = Session(store, KEPT, seconds)
+    session.run(built, options.jobs)
+    for target in sorted(set(targets) - set(built)):
+        print(f"failed: {target} did not build")
+    counts = collections.Counter(session.verdicts.values())
+    failed = counts[Verdict.FAILED] + len(targets) - len(built)
+    if session.signals:
+        print(f"interrupted: {len(built) - counts.total()} targets were not run")
+    print(f"{counts[Verdict.PASSED]} passed, {failed} failed")
+    return (130 if session.signals else 1 if failed else
+            3 if counts[Verdict.INCOMPLETE] else 0)
 
 
 def main():
@@ -252,6 +238,7 @@ def main():
                         metavar="N",
                         help="targets to run in parallel (default: one per "
                              "core)")
+    add_store(parser)
     parser.add_argument("--fast", action="store_true",
                         help="build without sanitizers, for more runs per "
                              "second")
@@ -279,28 +266,11 @@ def main():
         measure_speed(options.seconds, options.profiled)
         return
     targets = matching(options.target)
+    variant = PROFILED if options.profiled else FAST if options.fast else ""
     if options.check_coverage:
-        chosen = ("fuzz-profiled" if options.profiled else
-                  "fuzz-fast" if options.fast else "fuzz")
         sys.exit(check_coverage(
-            targets, CONFIGS if options.all_configs else [chosen]) > 0)
-    config = (profiled_for(targets) if options.profiled else
-              FAST if options.fast else SANITIZED)
-    built = build(targets, config)
-    seconds = options.seconds
-    if options.share:
-        seconds = math.ceil(options.share * options.jobs / max(len(built), 1))
-    print(f"{len(built)} targets, {seconds:g} s each, "
-          f"{options.jobs} at a time ...", flush=True)
-    lived, died, interrupted = fuzz_all(built, seconds, options.jobs)
-    for target in sorted(set(targets) - set(built)):
-        print(f"failed: {target} did not build")
-    failed = len(died) + len(targets) - len(built)
-    if interrupted:
-        print(f"interrupted: {len(built) - len(lived) - len(died)} targets "
-              "were not run")
-    print(f"{len(lived)} passed, {failed} failed")
-    sys.exit(130 if interrupted else failed > 0)
+            targets, VARIANTS if options.all_configs else [variant]) > 0)
+    sys.exit(fuzz_all(targets, variant, options))
 
 
 if __name__ == "__main__":

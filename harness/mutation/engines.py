@@ -18,7 +18,7 @@ from harness.campaign import seeds
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table
 from harness.campaign.engines.engine import Budget as SliceBudget
-from harness.campaign.engines.fuzzers import SEARCHED
+from harness.campaign.engines.libfuzzer_log import SEARCHED
 from harness.campaign.engines.strategies import MIXED, NODE, SERVER, why_not_the_node
 from harness.campaign.program import Program
 from harness.campaign.slices import Slice

@@ -326,8 +326,8 @@ def test_only_a_mutant_of_a_header_is_built_in_units():
         return [one.args[0][0] for one in build_one.call_args_list]
 
     # The fuzzer's instrumentation is set per file, so it never has units.
-    assert configs("raft/a.h") == ["--config=hunt-units", "--config=fuzz-hunt"]
-    assert configs("raft/a.cc") == ["--config=hunt", "--config=fuzz-hunt"]
+    assert configs("raft/a.h") == ["--config=hunt-units", "--config=fuzz-cluster-hunt"]
+    assert configs("raft/a.cc") == ["--config=hunt", "--config=fuzz-cluster-hunt"]
 
 
 def test_who_waits_for_another_hunt_says_so():

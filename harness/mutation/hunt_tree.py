@@ -27,7 +27,7 @@ SAY_SECONDS = 30
 PROGRAM = ("--config=hunt", "harness", "raftproof")
 PROGRAM_IN_UNITS = ("--config=hunt-units", *PROGRAM[1:])
 SERVERS = ("--config=hunt", "harness", "raftproof_server")
-FUZZER = ("--config=fuzz-hunt", "harness/fuzz", "schedule_fuzz")
+FUZZER = ("--config=fuzz-cluster-hunt", "harness/fuzz", "schedule_fuzz")
 
 
 @dataclasses.dataclass

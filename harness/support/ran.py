@@ -65,7 +65,7 @@ def wait(process, seconds, told):
         return True
 
 
-def call(program, *arguments, seconds, watch=None, environment=None):
+def call(program, *arguments, seconds, watch=None, environment=None, cwd=None):
     """Runs it; ends it, politely, when the time is over. Calls `watch` now and
     then with the last line that it said. `environment` is what it has besides
     ours. Returns a Ran."""
@@ -73,7 +73,7 @@ def call(program, *arguments, seconds, watch=None, environment=None):
     with tempfile.TemporaryFile() as output, tempfile.TemporaryFile() as errors:
         begin = time.monotonic()
         process = subprocess.Popen(command, stdin=subprocess.DEVNULL,
-                                   stdout=output, stderr=errors,
+                                   stdout=output, stderr=errors, cwd=cwd,
                                    env=dict(os.environ, **environment or {}))
         try:
             # The file is the program's, too: looking must not move its place.

@@ -20,7 +20,7 @@ from harness.support.installation import HAS_CHECKOUT, needs_checkout
 DESCRIPTION = """Minimizes the fuzz corpus and deletes old campaign records.
 Each new input is replayed twice: failing and nondeterministic inputs move to
 quarantine/, and the others join the corpus. The corpus is then reduced to a set
-with the same coverage. A fuzzer reads its whole corpus at every start, so inputs
+with the same coverage. A slice replays only a part of a slow corpus, so inputs
 are also dropped until the corpus fits --budget. Slow and very large inputs are
 listed."""
 EXIT_CODES = "Exit codes: 0 success, 2 bad usage or a failed build."

@@ -19,7 +19,6 @@ from harness.campaign.engines.table import FUZZ, STRATEGIES, Unknown, Use
 from harness.support.installation import HAS_CHECKOUT
 
 LONG_SECONDS = 600        # Campaigns that take all they can get.
-CLUSTER_TARGETS = ("schedule_", "node_")  # Prefixes of their names.
 
 
 def requested(rows, options):
@@ -55,12 +54,12 @@ def long_engines(rows, context):
 def reserve_for_slow_engines(engines: list[Engine]) -> None:
     """Gives time to engines that cannot earn it, at the cost of `guided`.
 
-    The model checker reports no coverage. A fuzzer of whole clusters needs more
-    than a short slice to replay its corpus.
+    The model checker reports no coverage. A fuzzer of whole clusters soon reaches
+    all common edges, and still finds memory errors after that.
     """
     explorers = [engine for engine in engines if engine.name == EXPLORE]
     fuzzers = [engine for engine in engines
-               if (engine.target or "").startswith(CLUSTER_TARGETS)]
+               if targets.runs_clusters(engine.target or "")]
     for group, part in ((explorers, 0.03), (fuzzers, 0.07)):
         for engine in group:
             engine.reserved, engine.reserved_on_average = part / len(group), True

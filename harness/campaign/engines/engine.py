@@ -62,6 +62,8 @@ def fell_in(program, path):
 class Outcome:
     runs: int = 0
     actions: int = 0
+    replays: int = 0    # Of a fuzzer's corpus. They are not in `runs`.
+    edges: int = 0      # That a fuzzer reached.
     end: int = None     # The seed after the last that was run.
     committed: int = 0  # Entries.
     undecided: int = 0  # Histories.

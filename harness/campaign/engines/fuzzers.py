@@ -7,12 +7,15 @@ falls under a schedule is known as any other fall of a schedule.
 
 import configparser
 import math
+import os
 import re
+import tempfile
 
-from harness.campaign import records
 from harness.campaign.engines.engine import (Engine, Fell, Outcome, fell_in,
                                              last_words)
-from harness.campaign.engines.targets import target_of
+from harness.campaign.engines.libfuzzer_log import figures_of
+from harness.campaign.engines.stored_corpus import StoredCorpus
+from harness.campaign.engines.targets import runs_clusters, target_of
 from harness.campaign.keys import messages
 from harness.campaign.program import build_of
 from harness.support import fuzz_coverage
@@ -27,13 +30,9 @@ TIMEOUT_SECONDS = 30  # For one input.
 MEMORY_MB = 2048
 INTERRUPTED = 72      # The exit code of libFuzzer that was asked to end.
 SHORTEN_SECONDS = 20
+CLUSTER_SLICE_SECONDS_MIN = 5
 LIMITS = ("-timeout=", "-rss_limit_mb=", "-malloc_limit_mb=")
 
-SIZES = re.compile(r"\b(INITED|DONE|NEW|REDUCE|pulse)\s+cov: \d+ ft: (\d+)")
-UNITS = re.compile(r"^stat::number_of_executed_units: *(\d+)", re.M)
-# What a schedule fuzzer has run beyond its corpus.
-SEARCHED = re.compile(r"^searched (?P<runs>\d+) schedules, (?P<actions>\d+) actions, "
-                      r"(?P<seconds>[\d.]+) CPU s$", re.M)
 FRAME = re.compile(r"^\s*#\d+ 0x[0-9a-f]+ in (.+?) (\S+?):\d+", re.M)
 KINDS = (  # The first that fits says how it died.
     (re.compile(r"ERROR: AddressSanitizer: ([\w-]+)"), None),
@@ -110,19 +109,17 @@ class Fuzzer(Engine):
             flag for flag in self.flags if flag.startswith(LIMITS))]
         self.build = build_of(binary)
         self.seeds = ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")
+        self.stored = store and StoredCorpus(store.path, self.target,
+                                             runs_clusters(self.target))
+        if runs_clusters(self.target):
+            self.shortest_seconds = CLUSTER_SLICE_SECONDS_MIN
+            # Its own defaults record only short stacks of allocations.
+            self.environment = {**ENVIRONMENT, "ASAN_OPTIONS": ""}
 
-    def folders(self):
-        """Where inputs are; new ones are written into the first."""
-        known = [self.store.path / folder / self.target
-                 for folder in ("incubating", "corpus")]
-        return [str(path) for path in (*known, self.seeds) if path.is_dir()]
-
-    def corpus(self, folder):
+    def corpus(self, budget, folder):
         """The arguments that name its inputs."""
-        if self.store:
-            new = folder / f"new-{self.target}"
-            new.mkdir()
-            return [str(new), *self.folders()]
+        if self.stored:
+            return self.stored.arguments(budget, folder, self.seeds)
         if not self.seeds:
             return []
         # libFuzzer would write every new input into a folder, which takes
@@ -136,28 +133,20 @@ class Fuzzer(Engine):
                 f"-max_total_time={math.ceil(budget.seconds)}",
                 f"-timeout={TIMEOUT_SECONDS}", f"-rss_limit_mb={MEMORY_MB}",
                 "-print_final_stats=1", f"-artifact_prefix={folder}/fell-"
-                f"{self.target}-", *self.flags, *self.corpus(folder)]
+                f"{self.target}-", *self.flags, *self.corpus(budget, folder)]
 
     def outcome(self, budget, folder, code):
         errors = (folder / "errors").read_text(errors="replace")
-        sizes = [int(size) for _, size in SIZES.findall(errors)]
-        units = UNITS.search(errors)
-        first, last = (sizes[0], sizes[-1]) if sizes else (0, 0)
+        figures = figures_of(errors)
+        new = self.keep_inputs(budget, folder, figures)
         outcome = Outcome(
-            runs=int(units[1]) if units else 0, end=budget.seeds[0] + 1,
-            new=last - first, grown=(last - first) / max(last, 1))
-        if searched := SEARCHED.search(errors):
-            outcome.actions = int(searched["actions"])
-        new = folder / f"new-{self.target}"
-        # libFuzzer writes them beside what falls, and goes on.
-        for path in folder.glob(f"fell-{self.target}-slow-unit-*"):
-            path.rename(new / path.name)
-        self.keep_new(new)
+            runs=figures.runs, actions=figures.actions, replays=figures.replays,
+            edges=figures.edges, end=budget.seeds[0] + 1, new=new,
+            grown=new / max(figures.features, 1))
         fallen = sorted(folder.glob(f"fell-{self.target}-*"))
-        for path in fallen:
-            self.store.quarantine(self.target, path.read_bytes())
         if fallen:
-            outcome.falls = [self.fell(path, errors) for path in fallen]
+            outcome.falls = [self.fell(path, self.full_report(path, errors))
+                             for path in fallen]
         elif code not in (0, INTERRUPTED):
             outcome.died = f"exit code {code}\n{last_words(folder)}"
             outcome.falls = [Fell(f"{self.name}: ended with {code}", "died",
@@ -170,15 +159,29 @@ class Fuzzer(Engine):
                                   replays=False)]
         return outcome
 
-    def keep_new(self, folder):
-        for path in folder.iterdir():
-            data = path.read_bytes()
-            records.write_whole(
-                self.store.path / "incubating" / self.target /
-                records.digest(data), data, synced=False)
+    def keep_inputs(self, budget, folder, figures):
+        """Stores the new inputs, and quarantines a stored one that failed.
+        Returns the number of new features."""
+        # libFuzzer writes them beside what falls, and goes on.
+        for path in folder.glob(f"fell-{self.target}-slow-unit-*"):
+            path.rename(self.stored.new_inputs(folder) / path.name)
+        new = self.stored.keep_new(budget, folder, figures)
+        for path in folder.glob(f"fell-{self.target}-*"):
+            self.store.quarantine(self.target, path.read_bytes())
+        return new
+
+    def full_report(self, path, errors):
+        """The report of a failure, with longer stacks of allocations."""
+        if runs_clusters(self.target) and "Sanitizer" in errors:
+            if (ran := self.replay(path)).code:
+                return ran.errors
+        return errors
 
     def fell(self, path, errors):
-        if self.target.startswith("schedule"):
+        # `raftproof` takes every input without segments for one of the core.
+        if self.target.startswith("schedule") or (
+                runs_clusters(self.target) and
+                path.read_bytes().startswith(b"raftproof-schedule")):
             if fell := fell_in(self.program, path):
                 return fell
         return Fell(signature_of(self.target, errors), "input", True, 0,
@@ -187,15 +190,20 @@ class Fuzzer(Engine):
     def shortened(self, path, signature, out):
         """The bytes of a shorter input that falls in the same way, or its own.
         `out` is a file that may be written."""
-        call(self.binary, "-minimize_crash=1", f"-exact_artifact_path={out}",
-             f"-max_total_time={SHORTEN_SECONDS}", *self.limits, path,
-             seconds=2 * SHORTEN_SECONDS, environment=ENVIRONMENT)
+        self.call("-minimize_crash=1", f"-exact_artifact_path={out}",
+                  f"-max_total_time={SHORTEN_SECONDS}", *self.limits, path,
+                  seconds=2 * SHORTEN_SECONDS)
         same = out.exists() and self.signature_under(out) == signature
         return (out if same else path).read_bytes()
 
+    def call(self, *words, seconds):
+        """Paths must be absolute: a target that fails writes into its directory."""
+        with tempfile.TemporaryDirectory() as folder:
+            return call(os.path.abspath(self.binary), *words, seconds=seconds,
+                        cwd=folder, environment=ENVIRONMENT)
+
     def replay(self, path):
-        return call(self.binary, *self.limits, path,
-                    seconds=2 * TIMEOUT_SECONDS, environment=ENVIRONMENT)
+        return self.call(*self.limits, path, seconds=2 * TIMEOUT_SECONDS)
 
     def falls_with(self, path):
         ran = self.replay(path)

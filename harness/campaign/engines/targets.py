@@ -8,7 +8,7 @@ from harness.support.paths import ROOT
 # Not the links to what Bazel builds, which changes meanwhile.
 HOUSES = ("raft", "harness", "invariants")
 FAST = "-fast"  # Ends the name of a target without sanitizers.
-CONFIGS = {"": "--config=fuzz", FAST: "--config=fuzz-fast"}
+CLUSTER_TARGETS = ("schedule_", "node_")  # Prefixes of their names.
 TARGET = re.compile(r'^fuzz_target\(\s*name = "(\w+)"', re.M)
 
 
@@ -36,8 +36,21 @@ def targets():
     return found
 
 
+def runs_clusters(target):
+    return target.startswith(CLUSTER_TARGETS)
+
+
 def config_of(engine):
-    return CONFIGS[FAST if engine.endswith(FAST) else ""]
+    """The Bazel option for TARGET or TARGET-VARIANT, such as node_fuzz-fast."""
+    target, dash, variant = engine.partition("-")
+    return f"--config=fuzz{'-cluster' * runs_clusters(target)}{dash}{variant}"
+
+
+def by_config(engines):
+    groups = {}
+    for engine in engines:
+        groups.setdefault(config_of(engine), []).append(engine)
+    return groups
 
 
 def newest_source():
@@ -51,20 +64,19 @@ def built_already(labels):
     """The programs of those targets that are as the sources are, by the names
     of engines."""
     changed, found = newest_source(), {}
-    for ending, config in CONFIGS.items():
-        for name, path in zip(labels, build.programs(config,
-                                                     *labels.values())):
+    for config, names in by_config(name + ending for ending in ("", FAST)
+                                   for name in labels).items():
+        for name, path in zip(names, build.programs(
+                config, *(labels[target_of(name)] for name in names))):
             if path.exists() and path.stat().st_mtime > changed:
-                found[name + ending] = path
+                found[name] = path
     return found
 
 
 def build_them(names, labels):
     """Builds the engines of these names. Returns their programs by name."""
     found = {}
-    for ending, config in CONFIGS.items():
-        wanted = [name for name in names if name.endswith(FAST) == bool(ending)]
-        chosen = [labels[name.removesuffix(FAST)] for name in wanted]
-        if chosen:
-            found.update(zip(wanted, build.built(config, *chosen)))
+    for config, wanted in by_config(names).items():
+        found.update(zip(wanted, build.built(
+            config, *(labels[target_of(name)] for name in wanted))))
     return found

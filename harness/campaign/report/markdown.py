@@ -80,9 +80,11 @@ def lines(view):
         yield from violations(view["falls"])
         yield ""
     yield from table(
-        ("Engine", "Seconds", "Runs", "Actions", "New coverage features"),
+        ("Engine", "Seconds", "Runs", "Actions", "New coverage features",
+         "Corpus replays", "Edges"),
         ((name, round(row["seconds"]), f"{row['runs']:,}",
-          f"{row['actions']:,}", f"{row['new']:,}")
+          f"{row['actions']:,}", f"{row['new']:,}",
+          *(f"{row[key]:,}" if row[key] else "" for key in ("replays", "edges")))
          for name, row in view["engines"].items()))
     for line in view["same_seeds"]:
         yield f"\nWarning: {cell(line)}"

@@ -82,7 +82,10 @@ def engines_of(night):
     total = {}
     for run in night:
         for name, row in run["engines"].items():
-            goals.add_counts(total.setdefault(name, {}), row)
+            sums = total.setdefault(name, {"replays": 0, "edges": 0})
+            edges = max(sums["edges"], row.get("edges", 0))
+            goals.add_counts(sums, row)
+            sums["edges"] = edges
     return total
 
 

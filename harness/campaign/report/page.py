@@ -58,10 +58,11 @@ def engines(rows):
            "more of the time.</p>")
     yield from table(
         "Engines", ("Engine", "Time#", "Runs#", "Actions#", "Actions/s#",
-                    "New features#", "Violations#"),
+                    "New features#", "Corpus replays#", "Edges#", "Violations#"),
         ((name, duration(row["seconds"]), row["runs"], short(row["actions"]),
           short(row["actions"] / max(row["seconds"], 1)), row["new"],
-          row["falls"]) for name, row in sorted(
+          row["replays"] or "", row["edges"] or "", row["falls"])
+         for name, row in sorted(
               rows.items(), key=lambda item: -item[1]["new"])))
 
 

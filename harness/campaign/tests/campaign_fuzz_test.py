@@ -8,7 +8,7 @@ import pathlib
 import tempfile
 from unittest import mock
 
-from harness.campaign import begin, falls, finish, records
+from harness.campaign import begin, falls, finish, records, summary
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.commands import prune_command
 from harness.campaign.engines import choose, fuzzers, targets
@@ -18,6 +18,8 @@ from harness.campaign.inputs import Inputs
 from harness.campaign.merge import merge
 from harness.campaign.program import Program
 from harness.campaign.progress import Progress
+from harness.campaign.report.markdown import markdown
+from harness.campaign.report.overview import overview
 from harness.campaign.store import Store, story_of
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
 
@@ -175,6 +177,39 @@ def test_a_fuzzer_without_coverage_is_a_dead_engine(folder, store, program):
         "engine wire_fuzz failed: libFuzzer reports no edge coverage"), failure
 
 
+@with_store
+def test_reports_count_replays_apart_and_show_edges(folder, store, program):
+    _, run = fuzz(folder, store, program, bad=False)
+    assert "    after 9 replays; 5 edges reached" in summary.work(run)
+    assert "| 90 | 0 | 2 | 9 | 5 |" in markdown(overview(store))
+    assert overview(store)["incomplete_fuzz_targets"] == []
+
+
+@with_store
+def test_a_target_without_a_new_run_is_incomplete(folder, store, program):
+    binary = fake_fuzzer.write(folder / "target")
+    binary.write_text(binary.read_text().replace("#9 INITED", "#99 INITED"))
+    campaign = Campaign(
+        store, Plan(90), [fuzzers.Fuzzer("wire_fuzz", binary, store, program)],
+        program.build, mock.Mock(slice=lambda running, *_: running.stop("done")))
+    campaign.run()
+    assert list(summary.left_out(campaign.close())) == [
+        "Incomplete fuzz targets (no new run):", "  wire_fuzz"]
+    assert overview(store)["incomplete_fuzz_targets"] == ["wire_fuzz"]
+
+
+@with_store
+def test_slices_replay_different_samples_of_a_large_store(folder, store, program):
+    for i in range(1000):
+        records.write_whole(store.path / f"corpus/wire_fuzz/{i}", "x", synced=False)
+    fuzzer, samples = fuzzers.Fuzzer("wire_fuzz", program.path, store, program), []
+    for seed in (1, 2):
+        (folder / str(seed)).mkdir()
+        samples.append(set(os.listdir(
+            fuzzer.command(Budget(2, [seed, seed + 1]), folder / str(seed))[-2])))
+    assert samples[0] != samples[1] and list(map(len, samples)) == [150, 150]
+
+
 def test_stacks_name_our_functions_only():
     assert fuzzers.signature_of("wire_fuzz", STACK) == (
         "wire_fuzz: index # out of bounds for type 'int [#]' < "
@@ -205,7 +240,11 @@ def test_all_builds_of_a_target_share_its_inputs(folder, store, program):
     (store.path / "corpus/http_fuzz").mkdir()
     plain, fast = (fuzzers.Fuzzer(name, binary, store, program)
                    for name in ("http_fuzz", "http_fuzz-fast"))
-    assert len(fast.folders()) == 2 and fast.folders() == plain.folders()
+    (store.path / "corpus/http_fuzz/input").write_text("x")
+    for fuzzer in (plain, fast):
+        (folder / fuzzer.name).mkdir()
+        sample = fuzzer.command(Budget(1, [1, 2]), folder / fuzzer.name)[-2]
+        assert os.listdir(sample) == ["input"]
     assert fast.flags == plain.flags != []
 
 
@@ -248,7 +287,8 @@ def test_falls_are_replayed_by_turns_and_the_others_are_named(
 
 def test_targets_get_their_dictionary_and_their_options():
     assert fuzzers.flags_of("schedule_async_fuzz") == [
-        "-entropic=0", "-reduce_inputs=0", "-max_len=4824"]
+        "-use_counters=0", "-mutate_depth=1", "-entropic=0", "-reduce_inputs=0",
+        "-max_len=4824"] == fuzzers.flags_of("node_fuzz")
     words, = fuzzers.flags_of("http_fuzz")
     assert words.startswith("-dict=") and words.endswith("/http.dict"), words
     assert fuzzers.flags_of("wire_fuzz") == []

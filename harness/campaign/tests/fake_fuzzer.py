@@ -63,7 +63,7 @@ if "report_slow_units" in flags:
 if {bad}:
     die(b"DIE")
 print("#99 DONE cov: 5 ft: %d corp: 1/1b" % (12 + known),
-      "stat::number_of_executed_units: 90", sep="\\n", file=sys.stderr)
+      "stat::number_of_executed_units: 99", sep="\\n", file=sys.stderr)
 '''
 
 

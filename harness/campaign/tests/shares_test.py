@@ -11,6 +11,7 @@ from harness.campaign import goals
 from harness.campaign.bandit import Shares
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table, targets
+from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.properties import RapidCheck
 from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program
@@ -52,6 +53,11 @@ class SharesTest(unittest.TestCase):
             self.assertLess(spent["node"], 0.45 * sum(spent.values()))
             self.assertTrue(all(spent.values()))
 
+    def test_raising_one_share_takes_no_other_below_its_reserved_part(self):
+        shares = Shares("abcd", reserved={"a": 0.6, "b": 0.2}).shares()
+        for name, expected in zip("abcd", (0.6, 0.2, 0.1, 0.1)):
+            self.assertAlmostEqual(shares[name], expected)
+
     def test_rapidcheck_has_a_twentieth_of_10_minutes_on_2_cores(self):
         for others in (9, 40):
             names = [*(f"engine{i}" for i in range(others)), "node", "rapidcheck"]
@@ -68,7 +74,7 @@ class AllEnginesTest(unittest.TestCase):
     SLOW = ("explore", "schedule_fuzz", "schedule_async_fuzz", "schedule_membership_fuzz",
             "schedule_snapshot_fuzz", "node_fuzz")
 
-    def campaign(self, names, seconds):
+    def campaign(self, names, seconds, jobs):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         program = Program(fake_raftproof.write(folder / "raftproof"))
         store, built = Store(folder / "store"), dict.fromkeys(targets.targets(), program.path)
@@ -76,30 +82,42 @@ class AllEnginesTest(unittest.TestCase):
         with (mock.patch.multiple(table, can_guide=lambda _: True, build=lambda *_: built),
               mock.patch.object(targets, "built_already", return_value=built)):
             engines = choose.choose(store, program, options, [], self.fail)
-        campaign = Campaign(store, Plan(seconds), engines, program.build, None)
+        campaign = Campaign(store, Plan(seconds, jobs), engines, program.build, None)
         self.addCleanup(campaign.close)
         return campaign
 
-    def longest_slices(self, campaign):
-        """Schedules it on 2 cores in virtual time. The slow engines find nothing."""
-        shares, longest = campaign.shares, dict.fromkeys(campaign.engines, 0)
-        campaign.elapsed = lambda: sum(shares.spent.values()) / 2
-        while campaign.left() > 1:
-            lengths = {name: campaign.slice_seconds(engine)
-                       for name, engine in campaign.engines.items()}
-            name = shares.next(lengths)
-            shares.add(name, lengths[name], name not in self.SLOW, 0)
-            longest[name] = max(longest[name], lengths[name])
-        return longest
+    def schedule(self, campaign, draw):
+        """Runs it in virtual time. Returns the seconds of each engine."""
+        shares, now = campaign.shares, 0
+        campaign.elapsed = lambda: now
+        while campaign.slices or campaign.left() > 0.2:
+            if len(campaign.slices) < campaign.plan.jobs and campaign.left() > 0.2:
+                lengths = campaign.slice_lengths()
+                name = shares.next(lengths)
+                # libFuzzer counts whole seconds.
+                took = min(lengths[name] + draw.uniform(0, 2 if "_fuzz" in name else 0.2),
+                           campaign.left())
+                campaign.slices[now + took, draw.random()] = argparse.Namespace(
+                    engine=campaign.engines[name], budget=Budget(lengths[name], []),
+                    seconds=lambda began=now: campaign.elapsed() - began)
+                continue
+            now, _ = first = min(campaign.slices)
+            ended = campaign.slices.pop(first)
+            grown = draw.random() * (0.01 if ended.engine.reserved else 1)
+            shares.add(ended.engine.name, ended.seconds(), grown, 0, ended.budget.seconds)
+        return shares.spent
 
-    def test_each_gets_a_turn_and_the_slow_ones_a_long_one(self):
+    def test_each_gets_a_turn_and_its_reserved_part(self):
         named = ["strategies", "guided", "node", "server", "rapidcheck", "explore", "fuzz"]
-        for names, seconds in ((None, 600), (None, 1800), (named, 1800), (named, 18000)):
-            with self.subTest(names=names, seconds=seconds):
-                longest = self.longest_slices(self.campaign(names, seconds))
-                self.assertTrue(all(longest.values()), longest)
-                for name in self.SLOW:
-                    self.assertGreater(longest[name], min(seconds / 100, 50), name)
+        for names, seconds, jobs in ((None, 600, 2), (None, 1800, 1), (named, 1200, 2),
+                                     (named, 1200, 16), (named, 18000, 2)):
+            with self.subTest(seconds=seconds, jobs=jobs):
+                campaign = self.campaign(names, seconds, jobs)
+                spent = self.schedule(campaign, random.Random(seconds))
+                self.assertTrue(all(spent.values()), spent)
+                self.assertLessEqual(set(self.SLOW), set(campaign.shares.reserved))
+                for name, part in campaign.shares.reserved.items():
+                    self.assertGreater(spent[name], 0.9 * part * seconds * jobs, name)
 
 
 class LeftOutTest(unittest.TestCase):

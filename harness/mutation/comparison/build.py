@@ -43,7 +43,7 @@ def current(mutants: dict[str, switches.Switch], engines: Sequence[str]) -> Prog
     binaries: dict[str, pathlib.Path] = {}
     if LIBFUZZER.keys() & engines:
         rows = table.fuzz_rows()
-        binaries |= {name: built(targets.CONFIGS[targets.FAST], rows[name].label)
+        binaries |= {name: built(targets.config_of(name + targets.FAST), rows[name].label)
                      for name in FUZZERS}
     return Programs(Program(built("--config=opt", "//harness:raftproof")), binaries)
 

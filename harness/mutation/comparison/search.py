@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from harness.campaign.campaign import Campaign, Plan
 from harness.campaign.engines import choose, table
 from harness.campaign.engines.engine import Budget, Engine, Outcome, last_words
-from harness.campaign.engines.fuzzers import SEARCHED, UNITS
+from harness.campaign.engines.libfuzzer_log import SEARCHED, UNITS
 from harness.campaign.engines.models import EXPLORE, Explorer
 from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program

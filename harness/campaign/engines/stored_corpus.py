@@ -1,0 +1,75 @@
+"""A fuzz target's inputs in the store: which a slice replays, and which it adds."""
+
+import array
+import pathlib
+import random
+
+from harness.campaign import records
+from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.libfuzzer_log import Figures
+
+REPLAY_SHARE = 0.15  # Of a slice's time.
+FIRST_INPUTS_PER_SECOND = 500  # Until a slice has measured the target.
+SAMPLE_MIN = 50
+# Stored inputs are the rare ones, and take longer than the average run.
+STORED_INPUT_COST = 2
+
+
+def features_in(path: pathlib.Path) -> set[int]:
+    """Reads a file of libFuzzer's -features_dir. A kill may have cut or lost it."""
+    data = path.read_bytes() if path.exists() else b""
+    return set(array.array("I", data[:len(data) // 4 * 4]))
+
+
+class StoredCorpus:
+    """Serves one build of the target, because features are numbered by build."""
+
+    def __init__(self, store: pathlib.Path, target: str, limits_itself: bool) -> None:
+        """`limits_itself`: the target ends its replays in time with --replay-ms."""
+        self.store, self.target, self.limits_itself = store, target, limits_itself
+        self.inputs_per_second: float = FIRST_INPUTS_PER_SECOND
+        self.stored_features: set[int] = set()  # As far as slices have shown them.
+        self.offered: dict[pathlib.Path, int] = {}  # All inputs, by a slice's folder.
+
+    def new_inputs(self, folder: pathlib.Path) -> pathlib.Path:
+        return folder / f"new-{self.target}"
+
+    def arguments(self, budget: Budget, folder: pathlib.Path,
+                  seeds: pathlib.Path) -> list[str]:
+        """Prepares a slice's folder. The slice gets `seeds`, and a random sample."""
+        new, sample, features = self.new_inputs(folder), folder / "sample", folder / "features"
+        for made in (new, sample, features):
+            made.mkdir()
+        stored = list({path.name: path for part in ("incubating", "corpus")
+                       for path in records.files_in(self.store / part / self.target)}.values())
+        self.offered[folder] = len(stored) + len(records.files_in(seeds))
+        seconds = REPLAY_SHARE * budget.seconds
+        count = min(max(int(seconds * self.inputs_per_second), SAMPLE_MIN), len(stored))
+        for path in random.Random(budget.small_seed()).sample(stored, count):
+            (sample / path.name).symlink_to(path)
+        # By default libFuzzer would always begin with the same, shortest inputs.
+        limit = ["-prefer_small=0", f"--replay-ms={max(round(1000 * seconds), 1)}"]
+        return [*(limit if self.limits_itself else ()), "-reload=0",
+                f"-features_dir={features}", str(new), str(sample), str(seeds)]
+
+    def keep_new(self, budget: Budget, folder: pathlib.Path, figures: Figures) -> int:
+        """Stores a slice's inputs. Returns the number of new features.
+
+        A slice that replayed only a part rediscovers features of the rest. An
+        input is dropped if earlier slices have shown all that it added.
+        """
+        is_partial = figures.replays < self.offered.pop(folder)
+        known = self.stored_features if is_partial else set()
+        rediscovered = 0
+        for path in self.new_inputs(folder).iterdir():
+            added = features_in(folder / "features" / path.name)
+            rediscovered += len(added & known)
+            if not added or added - known:
+                data = path.read_bytes()
+                records.write_whole(self.store / "incubating" / self.target /
+                                    records.digest(data), data, synced=False)
+        self.stored_features.update(*map(features_in, (folder / "features").iterdir()))
+        if not self.limits_itself:
+            self.inputs_per_second = ((figures.replays + figures.runs) /
+                                      (budget.seconds + 1) / STORED_INPUT_COST)
+        return max(figures.features - figures.features_before - rediscovered, 0)
