@@ -127,7 +127,8 @@ def stress(length):
 def fuzz_edges(_: float) -> tuple[int, int]:
     """The other configurations instrument the same files as --fast."""
     check = ("ci/fuzz", "--check-coverage")
-    return each(check, (*check, "--fast"), (*check, "--all-configs", "log_fuzz"))
+    return each(check, (*check, "--fast"),
+                (*check, "--all-configs", "log_fuzz", "schedule_fuzz"))
 
 
 def huge_limits(_):
@@ -203,6 +204,9 @@ TIERS = {"nightly": {
         timed("ci/run_module.sh", "ci.checks.subject_campaigns", "--for"),
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
         "micromamba", 20, output="out/subject-campaigns"),
+    "properties": Part(
+        timed("ci/run_module.sh", "ci.checks.properties", "--for"),
+        "every RapidCheck property of the tests, with fresh seeds", 30),
     "asan": Part(lambda _: test("asan", "//..."), "all tests under "
                  "AddressSanitizer and UndefinedBehaviorSanitizer", limit=LONG),
     "tsan": Part(lambda _: test("tsan", *THREADED), "the threaded tests that "
@@ -225,6 +229,8 @@ TIERS = {"nightly": {
     "fuzz-edges": Part(
         fuzz_edges, "edge coverage grows for every fuzz target with and without "
         "sanitizers, and for one in every fuzz configuration", limit=LONG),
+    "fuzz-memory": Part(once("ci/run_module.sh", "ci.checks.fuzz_sanitizers"),
+                        "schedule_fuzz finds memory errors injected into the library"),
     "other-bugs": Part(subject_bugs, "hashicorp/raft's stored traces, and other "
                        "libraries' bugs without the harness; needs micromamba"),
     "life": Part(timed("ci/campaign_life_test.py", "--for"), "kill and merge "

@@ -87,11 +87,10 @@ RC_GTEST_PROP(Command, DecodesNothingThatEncodeDoesNotMake, ()) {
   if (command) RC_ASSERT(Encode(*command) == bytes);
 }
 
-TEST(Command, DecodesNothingThatEncodeDoesNotMakeFromAnyBytes) {
-  rc::check([](const std::string& bytes) {
-    const auto command = Decode(bytes);
-    if (command) RC_ASSERT(Encode(*command) == bytes);
-  });
+RC_GTEST_PROP(Command, DecodesNothingThatEncodeDoesNotMakeFromAnyBytes,
+              (const std::string& bytes)) {
+  const auto command = Decode(bytes);
+  if (command) RC_ASSERT(Encode(*command) == bytes);
 }
 
 TEST(Command, IsSixBytesAndItsTextsWhenItIsSmall) {
