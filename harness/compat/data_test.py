@@ -140,7 +140,7 @@ class Release060Test(Release040Test):
         member, stored = self.scratch / "data/kv-4", FIXTURES[self.release] / "repairing"
         shutil.rmtree(member)
         shutil.copytree(stored, member)
-        (member / "log").mkdir()  # Git stores no empty directory.
+        (member / "log").mkdir(exist_ok=True)  # Git stores no empty directory.
         self.launch_all()
         await_that("member 4 is refilled", lambda: not self.cluster.status(4)["refilling"])
         self.expect_contents(4)

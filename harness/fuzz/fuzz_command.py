@@ -6,8 +6,8 @@
     ci/fuzz --speed                           only measure runs per second
     ci/fuzz --check-coverage                  check coverage instrumentation
 
-New inputs are kept in the store, and failing ones in out/fuzz/. Each target ends
-with its edges before and after. The last line is `N passed, N failed`.
+New inputs are kept in the store, and failing ones in out/fuzz/. Each target
+ends with its edges before and after. The last line is `N passed, N failed`.
 Ctrl-C or SIGTERM stops fuzzing and prints the results so far.
 
 Exit codes: 0 no failure, 1 a target failed or did not build, 2 bad usage,
@@ -224,7 +224,7 @@ def fuzz_all(targets, variant, options):
 def main():
     parser = argparse.ArgumentParser(
         prog="ci/fuzz", description=__doc__,
-        formatter_class=argparse.RawTextHelpFormatter)
+        formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("target", nargs="*",
                         help="fuzz targets, like wire_fuzz (default: all)")
     time = parser.add_mutually_exclusive_group()

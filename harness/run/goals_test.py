@@ -214,7 +214,9 @@ class GoalsTest(unittest.TestCase):
             ("no_proposal_forwarding=all", {"proposal forwarded"}),
             ("workload=eviction", {"repeated command applied once"}),
             ("pre_vote=none", {"pre-vote granted", "pre-vote refused"}),
-            ("check_quorum=none", {"leader stepped down by check-quorum"}),
+            # The goal also counts some leaders that step down after their removal.
+            ("check_quorum=none step_down_on_removal=none",
+             {"leader stepped down by check-quorum"}),
         ):
             with self.subTest(off):
                 words = f"{BUSY_NODE} {off}".replace("--runs=8", "--runs=3")

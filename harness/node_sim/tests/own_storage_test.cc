@@ -331,11 +331,13 @@ TEST(OwnStorage, FindsAHalfFinishedRestore) {
 }
 
 TEST(OwnStorage, FindsALogWithoutFsync) {
-  const std::string violated =
-      Simulate(WithOwnLog(DiskBug::kLogWithoutSync)).invariant;
-  EXPECT_TRUE(violated == "persists_before_sending" ||
-              violated == "term_never_retreats")
-      << violated;
+  const SimulationResult result =
+      Simulate(WithOwnLog(DiskBug::kLogWithoutSync));
+  // The node itself notices a log that ends before its state on disk.
+  EXPECT_TRUE(result.invariant == "persists_before_sending" ||
+              result.invariant == "term_never_retreats" ||
+              result.evidence.contains("the log was lost"))
+      << result.evidence;
 }
 
 TEST(OwnStorage, ATraceKeepsTheContextsOfItsChanges) {
