@@ -31,9 +31,9 @@ class ProgramTest(unittest.TestCase):
         return json.loads(self.call(code, program, "run", "--json", *options))
 
     def test_a_violation_is_replayed_minimized_and_shown(self):
-        # Unrolling a liveness phase may use up the time, and lengthens the trace.
-        found, = self.report(1, BROKEN_BANK, "--until-violation", "--no-settle",
-                             "--steps=500", "--no-minimize")["violations"]
+        # One node fails before the liveness phase, whose unrolling lengthens a trace.
+        found, = self.report(1, BROKEN_BANK, "--until-violation", "--strategy=random",
+                             "--nodes=1", "--no-minimize")["violations"]
         self.assertEqual(found["signature"],
                          "replicas_match_reference: retry_applied_twice")
         self.assertIn("took effect twice",

@@ -46,7 +46,7 @@ class SanitizerTest(unittest.TestCase):
                 file, = self.folder.glob(pattern)
                 signature = self.signature(0, "minimize", file, "--out=short", "--minimize-for=1s")
                 self.assertEqual(self.signature(1, "replay", "short"), signature)
-                self.assertEqual(self.call(RAFTPROOF, "replay", file).returncode, 2)
+                self.assertEqual(self.call(RAFTPROOF, "replay", "short").returncode, 2)
                 self.fault = ""
                 self.assertEqual(
                     self.call(PROGRAM, "replay", "--ignore-fingerprints", "short").returncode, 0)
