@@ -174,6 +174,11 @@ RC_GTEST_PROP(SegmentReaderProperty, AnyChangedBitIsSeen,
   const Reading whole = Read(segment.bytes);
   const Reading reading = Read(damaged);
   RC_ASSERT(whole.why.empty() && whole.ends.size() == 5U);
+  // Exempt: etcd's checksum omits the record's type, and a state of term 1 is
+  // also a valid entry. Only a mark shows that change.
+  for (const uint64_t state : {whole.ends[1], whole.ends[3]}) {
+    RC_PRE(marks || bit != (state + 9) * 8);
+  }
   RC_ASSERT(!reading.why.empty());
   RC_ASSERT(reading.ends.size() < 5U);
   // What the first record says is seen by the one after it at the latest.
