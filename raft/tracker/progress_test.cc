@@ -274,6 +274,8 @@ void Happen(Progress& progress) {
         RC_ASSERT(progress.next <= before.next);
         RC_ASSERT(rejected > before.match || before.next == before.match + 1);
         RC_ASSERT(progress.sent_commit < progress.next);
+        // As the leader does, which forgets the appends in flight.
+        if (progress.state == kReplicate) progress.BecomeProbe();
       } else {
         RC_ASSERT(progress == before);
       }
