@@ -62,5 +62,4 @@ def keep(store, program, runs):
                         stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         found = [path.read_bytes() for path in inputs.iterdir()]
     for data in found:
-        records.write_whole(store.path / "incubating" / TARGET /
-                            records.digest(data), data, synced=False)
+        store.add_input(TARGET, data)

@@ -37,11 +37,7 @@ def keep_files(store, work):
             for pattern, folder in LEFT:
                 if found := pattern.fullmatch(str(path.relative_to(slot))):
                     target, = found.groups() or (SCHEDULES,)
-                    data = path.read_bytes()
-                    # Of inputs there may be thousands.
-                    records.write_whole(
-                        store.path / folder / target / records.digest(data),
-                        data, synced=folder == UNSORTED)
+                    store.add_input(target, path.read_bytes(), folder)
 
 
 def recover(store, other=None):

@@ -15,7 +15,7 @@
     incubating/TARGET/      inputs that were not replayed yet
     quarantine/TARGET/      inputs that did not replay as they should
     unsorted/TARGET/        what shows a fall of which nobody knows yet: a kill
-                            left it, or `prune`
+                            left it, `prune` or ci/fuzz
     damaged/                what could not be read, set aside
     work/                   of this machine alone: campaigns that run or were
                             killed, what they left to the next one, and locks
@@ -248,13 +248,18 @@ class Store:
         told = story.read_text(errors="replace") if story.exists() else None
         self.add_exhibit(name, data, path.suffix, told, era_of(path))
 
+    def add_input(self, target: str, data: bytes, folder: str = "incubating") -> None:
+        """`folder` is one of INPUTS. New inputs come in thousands, without fsync."""
+        records.write_whole(self.path / folder / target / records.digest(data), data,
+                            synced=folder != "incubating")
+
     def quarantine(self, target, data):
         """Takes an input that falls from those that slices begin with, if it is
         among them: each would end there."""
         name = pathlib.Path(target, records.digest(data))
         for folder in ("corpus", "incubating"):
             if (self.path / folder / name).exists():
-                records.write_whole(self.path / "quarantine" / name, data)
+                self.add_input(target, data, "quarantine")
                 (self.path / folder / name).unlink(missing_ok=True)
 
     def remove_work(self, folder):

@@ -15,12 +15,14 @@ void FuzzCounts::AddRun(uint64_t actions) {
 void FuzzCounts::OnMutation() {
   const double now = elapsed_seconds();
   if (now < next_print_seconds_) return;
-  next_print_seconds_ = 1 + (1.02 * now);
+  // The first new run is reported at once.
+  if (searched_.runs > 0) next_print_seconds_ = 1 + (1.02 * now);
   if (!is_searching()) {
     search_began_ = std::clock();
     fmt::print(stderr, "replayed {} inputs\n", replayed_.runs);
     return;
   }
+  if (searched_.runs == 0) return;
   fmt::print(stderr, "so far ");
   Print();
 }

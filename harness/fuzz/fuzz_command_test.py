@@ -81,6 +81,14 @@ class FuzzCommandTest(unittest.TestCase):
         self.assertEqual((self.folder / "kept/node_fuzz-a.textproto").read_text(),
                          "actions\n")
 
+    def test_a_failing_input_fails_later_runs_until_it_passes(self):
+        self.assertEqual(self.fuzz("echo x >fell-wire_fuzz-crash; exit 77", "wire_fuzz")[0], 1)
+        unlucky = f"case $* in */unsorted/*) echo broken >&2; exit 77;; esac; {PASSES}"
+        code, output = self.fuzz(unlucky, "wire_fuzz")
+        self.assertEqual(code, 1)
+        self.assertIn("wire_fuzz still crashes: broken", output)
+        self.assertEqual(self.fuzz(PASSES, "wire_fuzz")[0], 0)
+
     def test_an_interrupt_ends_the_target_and_starts_no_other(self):
         code, output = self.fuzz(INTERRUPTS, "--jobs=1", "wire_fuzz", "log_fuzz")
         self.assertEqual(code, 130)

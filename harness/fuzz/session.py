@@ -10,6 +10,7 @@ import signal
 import sys
 import time
 
+from harness.campaign import records
 from harness.campaign.engines import table
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.fuzzers import INTERRUPTED
@@ -18,7 +19,7 @@ from harness.campaign.progress import tell
 from harness.campaign.seeds import fresh_start
 from harness.campaign.signals import on_signals
 from harness.campaign.slices import Slice
-from harness.campaign.store import Store
+from harness.campaign.store import UNSORTED, Store
 from harness.campaign.wording import count
 from harness.support import fuzz_coverage
 from harness.support.formatting import duration
@@ -37,6 +38,11 @@ class Verdict(enum.Enum):
 def in_words(figures: Figures) -> str:
     return (f"{count(figures.runs, 'new run')} after {count(figures.replays, 'replay')}; "
             f"edges: {figures.edges_before:,} before, {figures.edges:,} after")
+
+
+def last_lines(report: str) -> str:
+    lines = [line for line in report.splitlines() if not line.startswith(("stat::", "#"))]
+    return "\n".join(lines[-REPORT_LINES:])
 
 
 class Session:
@@ -71,6 +77,13 @@ class Session:
     def start(self, label: str, binary: pathlib.Path) -> None:
         name, seed = label.split(":")[1], fresh_start()
         engine = table.libfuzzer(name, table.Context(store=self.store, binaries={name: binary}))
+        # A campaign turns these inputs into violations. Until then they fail here.
+        for path in records.files_in(self.store.path / UNSORTED / name):
+            if (ran := engine.replay(path)).code:
+                self.verdicts[label] = Verdict.FAILED
+                tell(sys.stdout, f"failed: {label} still crashes: {last_lines(ran.errors)}\n"
+                     f"the input is {path}")
+                return
         self.running[label] = Slice(engine, Budget(self.seconds, [seed, seed + 1]),
                                     self.work / f"slot-{name}")
 
@@ -109,11 +122,11 @@ class Session:
             report = piece.engine.full_report(path, report)
             kept = shutil.copy(path, self.kept / path.name.removeprefix("fell-"))
             notes.append(f"the input is kept as {kept}")
+            self.store.add_input(piece.engine.target, path.read_bytes(), UNSORTED)
         for path in piece.folder.glob("*.textproto"):
             trace = shutil.copy(path, self.kept / f"{piece.engine.name}-{path.name}")
             notes.append(f"the trace is kept as {trace}")
             if path.name.startswith("sanitizer-"):
                 notes.append("minimize it: bazel run --config=fuzz-cluster //harness:raftproof "
                              f"-- minimize {shlex.quote(str(trace))}")
-        lines = [line for line in report.splitlines() if not line.startswith(("stat::", "#"))]
-        return "\n".join([*lines[-REPORT_LINES:], *notes])
+        return "\n".join([last_lines(report), *notes])

@@ -87,10 +87,7 @@ class Afl(Engine):
     def keep_new(self, folder):
         for path in folder.glob("id*"):
             if ",orig:" not in path.name:
-                data = path.read_bytes()
-                records.write_whole(
-                    self.store.path / "incubating" / self.target /
-                    records.digest(data), data, synced=False)
+                self.store.add_input(self.target, path.read_bytes())
 
     def signature_under(self, path):
         """What falls under an input now; None if nothing does."""

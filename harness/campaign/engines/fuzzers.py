@@ -109,7 +109,7 @@ class Fuzzer(Engine):
             flag for flag in self.flags if flag.startswith(LIMITS))]
         self.build = build_of(binary)
         self.seeds = ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")
-        self.stored = store and StoredCorpus(store.path, self.target,
+        self.stored = store and StoredCorpus(store, self.target,
                                              runs_clusters(self.target))
         if runs_clusters(self.target):
             self.shortest_seconds = CLUSTER_SLICE_SECONDS_MIN

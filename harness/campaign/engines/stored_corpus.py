@@ -7,6 +7,7 @@ import random
 from harness.campaign import records
 from harness.campaign.engines.engine import Budget
 from harness.campaign.engines.libfuzzer_log import Figures
+from harness.campaign.store import Store
 
 REPLAY_SHARE = 0.15  # Of a slice's time.
 FIRST_INPUTS_PER_SECOND = 500  # Until a slice has measured the target.
@@ -24,7 +25,7 @@ def features_in(path: pathlib.Path) -> set[int]:
 class StoredCorpus:
     """Serves one build of the target, because features are numbered by build."""
 
-    def __init__(self, store: pathlib.Path, target: str, limits_itself: bool) -> None:
+    def __init__(self, store: Store, target: str, limits_itself: bool) -> None:
         """`limits_itself`: the target ends its replays in time with --replay-ms."""
         self.store, self.target, self.limits_itself = store, target, limits_itself
         self.inputs_per_second: float = FIRST_INPUTS_PER_SECOND
@@ -40,8 +41,9 @@ class StoredCorpus:
         new, sample, features = self.new_inputs(folder), folder / "sample", folder / "features"
         for made in (new, sample, features):
             made.mkdir()
-        stored = list({path.name: path for part in ("incubating", "corpus")
-                       for path in records.files_in(self.store / part / self.target)}.values())
+        stored = list({
+            path.name: path for part in ("incubating", "corpus")
+            for path in records.files_in(self.store.path / part / self.target)}.values())
         self.offered[folder] = len(stored) + len(records.files_in(seeds))
         seconds = REPLAY_SHARE * budget.seconds
         count = min(max(int(seconds * self.inputs_per_second), SAMPLE_MIN), len(stored))
@@ -65,9 +67,7 @@ class StoredCorpus:
             added = features_in(folder / "features" / path.name)
             rediscovered += len(added & known)
             if not added or added - known:
-                data = path.read_bytes()
-                records.write_whole(self.store / "incubating" / self.target /
-                                    records.digest(data), data, synced=False)
+                self.store.add_input(self.target, path.read_bytes())
         self.stored_features.update(*map(features_in, (folder / "features").iterdir()))
         if not self.limits_itself:
             self.inputs_per_second = ((figures.replays + figures.runs) /
