@@ -2,31 +2,28 @@
 
 #include <algorithm>
 #include <iterator>
-#include <set>
 
 namespace invariants {
 namespace {
 
-using Ids = std::set<raft::NodeId>;
+using Ids = raft::IdList;  // Sorted, without repetitions.
 
-Ids SetOf(const raft::IdList& ids) { return {ids.begin(), ids.end()}; }
-
-raft::IdList ListOf(const Ids& ids) {
-  raft::IdList list;
-  for (const raft::NodeId id : ids) list.push_back(id);
-  return list;
+void Insert(Ids& ids, raft::NodeId id) {
+  const auto* const place = std::ranges::lower_bound(ids, id);
+  if (place == ids.end() || *place != id) ids.insert(place, id);
 }
 
-Ids Union(const Ids& a, const Ids& b) {
-  Ids both = a;
-  both.insert(b.begin(), b.end());
+Ids Union(Ids both, const raft::IdList& more) {
+  for (const raft::NodeId id : more) Insert(both, id);
   return both;
 }
+
+Ids SetOf(const raft::IdList& ids) { return Union({}, ids); }
 
 Ids Without(const Ids& a, const Ids& b) {
   Ids rest;
   std::set_difference(a.begin(), a.end(), b.begin(), b.end(),
-                      std::inserter(rest, rest.end()));
+                      std::back_inserter(rest));
   return rest;
 }
 
@@ -45,16 +42,16 @@ std::optional<Wanted> WantedBy(const raft::ConfState& members,
     if (raft::IsLocalTarget(id)) return std::nullopt;
     switch (type) {
       case raft::ConfChangeType::kAddNode:
-        wanted.voters.insert(id);
-        wanted.learners.erase(id);
+        Insert(wanted.voters, id);
+        wanted.learners = Without(wanted.learners, {id});
         break;
       case raft::ConfChangeType::kAddLearnerNode:
-        wanted.voters.erase(id);
-        wanted.learners.insert(id);
+        wanted.voters = Without(wanted.voters, {id});
+        Insert(wanted.learners, id);
         break;
       case raft::ConfChangeType::kRemoveNode:
-        wanted.voters.erase(id);
-        wanted.learners.erase(id);
+        wanted.voters = Without(wanted.voters, {id});
+        wanted.learners = Without(wanted.learners, {id});
         break;
       case raft::ConfChangeType::kUpdateNode:
         break;
@@ -69,8 +66,7 @@ std::optional<raft::ConfState> Left(const raft::ConfState& members) {
   if (members.voters_outgoing.empty()) return std::nullopt;
   raft::ConfState left;
   left.voters = members.voters;
-  left.learners = ListOf(
-      Union(SetOf(members.learners), SetOf(members.learners_next)));
+  left.learners = Union(SetOf(members.learners), SetOf(members.learners_next));
   return left;
 }
 
@@ -86,20 +82,19 @@ std::optional<raft::ConfState> MembershipAfter(
   if (!wanted || wanted->voters.empty()) return std::nullopt;
   const Ids before = SetOf(members.voters);
   raft::ConfState after;
-  after.voters = ListOf(wanted->voters);
+  after.voters = wanted->voters;
   if (automatic && change.changes.size() == 1) {
     const size_t differ = Without(before, wanted->voters).size() +
                           Without(wanted->voters, before).size();
     if (differ > 1) return std::nullopt;
-    after.learners = ListOf(wanted->learners);
+    after.learners = wanted->learners;
     return after;
   }
   if (before.empty()) return std::nullopt;
   // Who still votes in the outgoing half cannot be a learner yet.
-  after.voters_outgoing = ListOf(before);
-  after.learners = ListOf(Without(wanted->learners, before));
-  after.learners_next =
-      ListOf(Without(wanted->learners, SetOf(after.learners)));
+  after.voters_outgoing = before;
+  after.learners = Without(wanted->learners, before);
+  after.learners_next = Without(wanted->learners, SetOf(after.learners));
   after.auto_leave =
       change.transition != raft::ConfChangeTransition::kJointExplicit;
   return after;

@@ -188,7 +188,9 @@ std::optional<std::vector<BatchPart>> PartsOf(const World& world,
     if (change) changes.push_back({.client = 0, .change = std::move(*change)});
   });
   if (!sensible) return std::nullopt;
+  if (changes.empty()) return calls;
   std::vector<BatchPart> parts;
+  parts.reserve(calls.size() + changes.size());
   for (size_t i = 0; i < std::max(calls.size(), changes.size()); ++i) {
     if (i < calls.size()) parts.push_back(std::move(calls[i]));
     if (i < changes.size()) parts.push_back(std::move(changes[i]));

@@ -1,5 +1,6 @@
 #include "harness/world/replica_bytes.h"
 
+#include <array>
 #include <memory>
 #include <string>
 #include <utility>
@@ -31,10 +32,12 @@ uint64_t DecodeNumber(std::string_view bytes) {
 }
 
 raft::Payload EncodeCall(const CallId& call) {
-  std::string bytes;
-  AppendNumber(bytes, call.client);
-  AppendNumber(bytes, call.sequence);
-  return raft::Payload(bytes);
+  std::array<char, 16> bytes;
+  for (size_t i = 0; i < 8; ++i) {
+    bytes[i] = static_cast<char>(call.client >> (8 * i));
+    bytes[8 + i] = static_cast<char>(call.sequence >> (8 * i));
+  }
+  return raft::Payload(std::string_view(bytes.data(), bytes.size()));
 }
 
 CallId DecodeCall(const raft::Payload& context) {

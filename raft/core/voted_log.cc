@@ -1,25 +1,28 @@
 #include "raft/core/voted_log.h"
 
-#include <string>
+#include <array>
 #include <string_view>
-
-#include "raft/core/read_only.h"
 
 namespace raft {
 
 Payload EncodeVotedLog(const EntryId& last) {
-  std::string bytes(EncodePosition(last.term).view());
-  bytes += EncodePosition(last.index).view();
-  return Payload(bytes);
+  std::array<char, 16> bytes;
+  for (size_t i = 0; i < 8; ++i) {
+    bytes[i] = static_cast<char>(last.term >> (8 * i));
+    bytes[8 + i] = static_cast<char>(last.index >> (8 * i));
+  }
+  return Payload(std::string_view(bytes.data(), bytes.size()));
 }
 
 std::optional<EntryId> DecodeVotedLog(const Payload& context) {
   const std::string_view bytes = context.view();
-  if (bytes.size() < 8) return std::nullopt;
-  const auto term = DecodePosition(Payload(bytes.substr(0, 8)));
-  const auto index = DecodePosition(Payload(bytes.substr(8)));
-  if (!term || !index) return std::nullopt;
-  return EntryId{.term = *term, .index = *index};
+  if (bytes.size() != 16) return std::nullopt;
+  EntryId last = {};
+  for (size_t i = 8; i-- > 0;) {
+    last.term = last.term << 8 | static_cast<unsigned char>(bytes[i]);
+    last.index = last.index << 8 | static_cast<unsigned char>(bytes[8 + i]);
+  }
+  return last;
 }
 
 }  // namespace raft

@@ -4,39 +4,40 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/base/inline_vector.h"
 
 namespace harness {
 
 // As it is seen; zeros behind the end.
-std::string SimFile::Sector(uint64_t number) const {
+SimFile::SectorData SimFile::Sector(uint64_t number) const {
   const uint64_t begin = number * kSectorBytes;
-  std::string sector(kSectorBytes, '\0');
+  SectorData sector;
   if (begin < bytes_.size()) bytes_.copy(sector.data(), kSectorBytes, begin);
   return sector;
 }
 
 // Notes that sector `number` has been written, and was `before` until then.
-void SimFile::Note(uint64_t number, std::string before) {
-  std::string now = Sector(number);
+void SimFile::Note(uint64_t number, const SectorData& before) {
+  const SectorData now = Sector(number);
   const auto found = sectors_.find(number);
   if (found == sectors_.end() && now == before) return;
-  Unsure<std::string>& sector = sectors_[number];
-  sector.Add(std::move(before));
-  sector.Add(std::move(now));
+  Unsure<SectorData>& sector = sectors_[number];
+  sector.Add(before);
+  sector.Add(now);
   sector.dirty = true;
 }
 
 template <typename Change>
 void SimFile::Changing(uint64_t begin, uint64_t end, const Change& change) {
   const uint64_t first = begin / kSectorBytes;
-  std::vector<std::string> before;
+  raft::InlineVector<SectorData, 2> before;
   for (uint64_t i = first; i * kSectorBytes < end; ++i) {
     before.push_back(Sector(i));
   }
   const uint64_t size = bytes_.size();
   change();
   for (size_t i = 0; i < before.size(); ++i) {
-    Note(first + i, std::move(before[i]));
+    Note(first + i, before[i]);
   }
   // A write up to the end writes the length, too: a file is as long as what
   // was written of it.
@@ -106,7 +107,9 @@ void SimFile::FlipBit(uint64_t offset, int bit) {
   flip(bytes_[offset]);
   const auto found = sectors_.find(offset / kSectorBytes);
   if (found == sectors_.end()) return;
-  for (std::string& way : found->second.ways) flip(way[offset % kSectorBytes]);
+  for (SectorData& way : found->second.ways) {
+    flip(way.data()[offset % kSectorBytes]);
+  }
 }
 
 void SimFile::AppendChoices(std::vector<uint32_t>& choices) const {
@@ -142,7 +145,7 @@ void SimFile::Crash(std::span<const uint32_t>& choices) {
     if (begin + kSectorBytes > bytes_.size()) {
       bytes_.resize(begin + kSectorBytes, '\0');
     }
-    bytes_.replace(begin, kSectorBytes, sector.ways[next()]);
+    bytes_.replace(begin, kSectorBytes, sector.ways[next()].view());
   }
   bytes_.resize(size, '\0');
   size_ = {};
@@ -157,7 +160,7 @@ void SimFile::AddTo(raft::Fingerprint& fingerprint) const {
   for (const auto& [number, sector] : sectors_) {
     fingerprint.Add(number << 1 | (sector.dirty ? 1 : 0));
     fingerprint.Add(sector.ways.size());
-    for (const std::string& way : sector.ways) fingerprint.AddBytes(way);
+    for (const SectorData& way : sector.ways) fingerprint.AddBytes(way.view());
   }
 }
 

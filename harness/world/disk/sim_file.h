@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <span>
@@ -25,10 +26,10 @@ struct Unsure {
   std::vector<T> ways;
   bool dirty = false;  // The next sync makes it what is seen.
 
-  void Add(T way) {
+  void Add(const T& way) {
     if (std::ranges::find(ways, way) != ways.end()) return;
-    ways.reserve(4);
-    ways.push_back(std::move(way));
+    ways.reserve(2);
+    ways.push_back(way);
   }
   friend bool operator==(const Unsure&, const Unsure&) = default;
 };
@@ -69,8 +70,21 @@ class SimFile {
   friend bool operator==(const SimFile&, const SimFile&) = default;
 
  private:
-  std::string Sector(uint64_t number) const;
-  void Note(uint64_t number, std::string before);
+  struct SectorData {
+    std::array<uint64_t, kSectorBytes / 8> words = {};
+
+    char* data() { return reinterpret_cast<char*>(words.data()); }
+    std::string_view view() const {
+      return {reinterpret_cast<const char*>(words.data()), kSectorBytes};
+    }
+    // Without memcmp, whose arguments libFuzzer would record.
+    bool operator==(const SectorData& other) const {
+      return std::ranges::mismatch(words, other.words).in1 == words.end();
+    }
+  };
+
+  SectorData Sector(uint64_t number) const;
+  void Note(uint64_t number, const SectorData& before);
   // Calls `change` and notes what became of the sectors of [begin, end).
   template <typename Change>
   void Changing(uint64_t begin, uint64_t end, const Change& change);
@@ -79,7 +93,7 @@ class SimFile {
   Unsure<uint64_t> size_;  // Without ways: sure, as seen.
   // Those that are not sure, by their numbers; also behind the end, as long as
   // the disk may have a longer file.
-  std::map<uint64_t, Unsure<std::string>> sectors_;
+  std::map<uint64_t, Unsure<SectorData>> sectors_;
 };
 
 }  // namespace harness

@@ -27,6 +27,18 @@ TEST(SegmentName, NothingElseIsOne) {
   }
 }
 
+TEST(SegmentName, HasOnlyOneSpelling) {
+  const std::string valid = "0123456789abcdef-fedcba9876543210.wal";
+  for (size_t at = 0; at < valid.size(); ++at) {
+    for (int byte = 0; byte < 256; ++byte) {
+      std::string text = valid;
+      text[at] = static_cast<char>(byte);
+      const auto name = ParseSegmentName(text);
+      EXPECT_TRUE(name ? FileName(*name) == text : text != valid) << text;
+    }
+  }
+}
+
 RC_GTEST_PROP(SegmentName, IsReadAsItWasWritten,
               (uint64_t sequence, uint64_t index)) {
   const SegmentName name{sequence, index};

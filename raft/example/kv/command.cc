@@ -6,8 +6,10 @@ namespace kv {
 
 std::string Encode(const Command& command) {
   std::string bytes;
-  bytes.reserve(32 + command.key.size() + command.value.size() +
-                command.expected.size());
+  const size_t strings =
+      command.key.size() + command.value.size() + command.expected.size();
+  // A short command needs no allocation.
+  if (6 + strings > bytes.capacity()) bytes.reserve(46 + strings);
   bytes += static_cast<char>(command.kind);
   AppendNumber(bytes, command.client);
   AppendNumber(bytes, command.sequence);
