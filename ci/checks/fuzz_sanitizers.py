@@ -1,7 +1,7 @@
 """Checks that the default build of schedule_fuzz finds memory errors in the library.
 
-It injects a use after free into each kind of function, and a leak. The last line
-is `N passed, N failed`.
+It injects a use after free into each kind of function, a leak and a misaligned
+write. The last line is `N passed, N failed`.
 """
 
 import pathlib
@@ -23,13 +23,14 @@ FUNCTIONS = {
 }
 MUTANT = """
   if (const char* const error = std::getenv("MUTANT_%s")) {
-    volatile int* volatile block = new int(1);
-    if (*error != 'L') delete block;
+    volatile int* volatile block = new int[2]();
+    if (*error == 'I') *(int*)((char*)block + 1) = 0;
+    if (*error != 'L') delete[] block;
     if (*block == 7) block = nullptr;
   }
 """
 CASES = [*((name, "heap-use-after-free") for name in FUNCTIONS.values()),
-         ("AnswerVote", "LeakSanitizer")]
+         ("AnswerVote", "LeakSanitizer"), ("AnswerVote", "ILL on unknown address")]
 
 
 def mutated(file: str, function: str) -> str:

@@ -122,7 +122,10 @@ int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
   counts_.AddRun(played->record.actions);
   if (flags_.shapes) ReportGoals(played->record.milestones);
   Trace& trace = played->trace;
-  if (!trace.violation) return 0;
+  if (!trace.violation) {
+    space_->Recycle(std::move(trace));
+    return 0;
+  }
   PrintCounts();
   const bool needs_trace = space_->backend().can(Capability::kWorkload);
   fmt::print(stderr, "{}{} violated at action {}: {}\n",

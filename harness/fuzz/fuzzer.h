@@ -22,10 +22,12 @@ namespace harness {
 
 // The defaults of ASAN_OPTIONS in this library's cluster targets. A small
 // quarantine avoids cache misses. Longer stacks cost a tenth of the time, and
-// without any, leaks are not reported.
+// without any, leaks are not reported. The code has no frame pointers, and
+// some of its checks trap (.bazelrc).
 inline constexpr const char* kClusterAsanOptions =
     "detect_stack_use_after_return=0:malloc_context_size=2:"
-    "quarantine_size_mb=16";
+    "fast_unwind_on_malloc=0:quarantine_size_mb=8:"
+    "allocator_release_to_os_interval_ms=-1:handle_sigill=1";
 
 class ScheduleFuzzer {
  public:

@@ -44,6 +44,8 @@ raft::Result<Played> ScheduleSpace::Run(const Schedule& schedule,
                                         const ActionWatcher& watch) {
   const Cluster cluster = WithBase(schedule.cluster);
   trace_ = {};
+  trace_.actions = std::exchange(spare_actions_, {});
+  trace_.actions.clear();
   SetCluster(trace_, cluster);
   trace_.backend = backend_;
   World world = StartIsolated(*backend_, cluster, [&](World& own) {

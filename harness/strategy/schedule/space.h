@@ -51,6 +51,8 @@ class ScheduleSpace {
   // An error is the backend's.
   raft::Result<Played> Run(const Schedule& schedule, Applier& applier,
                            const ActionWatcher& watch);
+  // Lets the next run use the memory of a finished one.
+  void Recycle(Trace trace) { spare_actions_ = std::move(trace.actions); }
   // The actions so far, with the one that is being applied. REQUIRES: called
   // during Run.
   Trace UnfinishedTrace() const;
@@ -61,6 +63,7 @@ class ScheduleSpace {
   std::shared_ptr<Backend> backend_;
   std::vector<std::string> pinned_;
   SubjectSettings base_;
+  std::vector<Action> spare_actions_;
   // Of the run in progress.
   Trace trace_;
   const World* world_ = nullptr;
