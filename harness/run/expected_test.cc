@@ -59,7 +59,7 @@ TEST(Expected, EveryMilestoneIsMissedInSomeSetup) {
   for (const harness::Setup& setup : {limited, leases, late, disk}) {
     expected.Add(setup, "swarm", 1'000'000'000);
   }
-  for (int run = 0; run < 10000; ++run) {
+  for (int run = 0; run < 20000; ++run) {
     expected.AddNode({}, ~invariants::Mechanisms{0}, "novelty", 2000);
     expected.AddNode({}, ~invariants::Mechanisms{0}, "pct", 2000);
     expected.AddNode({}, ~invariants::Mechanisms{0}, "episodes", 2000);

@@ -31,9 +31,8 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kVoteForAnotherLog, 0},
     {Milestone::kObsoleteDamageSurvived, 20 * kMillion},
     {Milestone::kDiskFull, 10 * kMillion, {"episodes"}},
-    {Milestone::kChunksResumed,
-     20 * kMillion,
-     {"random", "swarm", "pct", "timed", "bytes", "turns"}},
+    {Milestone::kTransferAborted, 20 * kMillion},
+    {Milestone::kChunksResumed, 20 * kMillion},
     {Milestone::kChunksMetRestart, 20 * kMillion, {"swarm", "pct", "timed"}},
     {Milestone::kChunksMetNewLeader, 20 * kMillion, {"swarm", "pct", "bytes"}},
     {Milestone::kProposalForwardedAgain, 10 * kMillion, {"bytes"}},
@@ -59,7 +58,7 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kSnapshotsOverlapped, 20 * kMillion, {"swarm"}},
     {Milestone::kSnapshotLoopReported,
      30 * kMillion,
-     {"swarm", "pct", "bytes"}},
+     {"swarm", "pct", "bytes", "novelty"}},
     {Milestone::kSnapshotTooLarge, 10 * kMillion, {"swarm"}},
     {Milestone::kStalledMachineReported, 30 * kMillion, {"timed", "novelty"}},
     {Milestone::kTransferRefused,
@@ -70,6 +69,7 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
 // Only the strategy `episodes` aims at these, so no other must reach them.
 constexpr std::array kCatchUpGoals = {
     Milestone::kChunksDamaged,
+    Milestone::kChunksResumed,
     Milestone::kChunksLostReply,
     Milestone::kChunksLostSender,
     Milestone::kChunksMetNewerSnapshot,
