@@ -44,9 +44,11 @@ compile() {
 
 # The linker keeps the first copy of each template and inline function. Making
 # an unoptimized file's copies local keeps them out of the optimized code. Data
-# stays shared, so static variables and type information remain unique.
+# stays shared, so static variables and type information remain unique. nm also
+# marks thread-local data and weak C functions with W; those stay shared too.
 make_templates_local() {
-  "$nm" --portability "$output" | sed -n 's/ W .*//p' >"$output.weak" &&
+  "$nm" --format=sysv "$output" |
+    LC_ALL=C sed -n '/^_Z.*| *W *| *FUNC|/s/ *|.*//p' >"$output.weak" &&
     echo main.none >>"$output.weak" && # objcopy refuses an empty list.
     "$objcopy" --remove-section=.group --localize-symbols="$output.weak" "$output" &&
     rm "$output.weak"
