@@ -211,9 +211,9 @@ TIERS = {"nightly": {
                  "AddressSanitizer and UndefinedBehaviorSanitizer", limit=LONG),
     "tsan": Part(lambda _: test("tsan", *THREADED), "the threaded tests that "
                  "`stress` omits, under ThreadSanitizer"),
-    "strict": Part(lambda _: test("strict", "//..."),
-                   "the mutant tests, the layering check, and all other tests "
-                   "with each file compiled alone", limit=LONG),
+    "strict": Part(lambda _: test("strict", "//...", "//ci:embedder_tests"),
+                   "the layering check, and all tests with each file compiled "
+                   "alone", limit=LONG),
 }, "campaigns": {
     "campaign": Part(timed("ci/campaign", "--for"),
                      "simulated clusters (ci/campaign)", 60, output="out/campaign"),

@@ -1,5 +1,6 @@
 // Every engine finds a planted bug: one that finds nothing at all would look
-// like a library without bugs. The bug is linked in (planted_library).
+// like a library without bugs.
+// `ci/hunt --tests` selects the mutant.
 #include <gtest/gtest.h>
 
 #include <cstdlib>

@@ -1,6 +1,6 @@
 // Exploration finds a planted bug, by the invariant and with the number of
-// actions that the model says; no schedule with fewer is a violation. The bug
-// is linked in (planted_library).
+// actions that the model says; no schedule with fewer is a violation.
+// `ci/hunt --tests` selects the mutant.
 #include "harness/explore/explore.h"
 
 #include <fmt/format.h>

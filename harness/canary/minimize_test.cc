@@ -1,5 +1,6 @@
 // What falls under a planted bug becomes a short trace, from a long one that is
-// kept because it did not once. The bug is linked in (planted_library).
+// kept because it did not once.
+// `ci/hunt --tests` selects the mutant.
 #include "harness/trace/minimize.h"
 
 #include <gtest/gtest.h>

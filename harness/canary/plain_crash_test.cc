@@ -1,6 +1,6 @@
 // Of what a crash may lose, a minimized trace keeps the first few things where
-// that will do, not some here and there. The bug is linked in
-// (planted_library).
+// that will do, not some here and there.
+// `ci/hunt --tests` selects the mutant.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -19,6 +19,7 @@ That does not apply to --all, --full and libFuzzer's engines.
     ci/hunt --full --new --seeds 5 --actions 20M --store
                        add the mutants that the scoreboard lacks
     ci/hunt --traces   no search: each regression trace must fail on its mutant
+    ci/hunt --tests    no search: the canaries, and the tests that patches name
     ci/hunt --random 100 --seed 7 raft/log
                        100 random one-token mutants of the files in raft/log
 
@@ -53,8 +54,8 @@ import tempfile
 import time
 
 from harness.campaign.build import SERVER_SIMULATION
-from harness.mutation import (engines, random_hunt, regression_traces, relink,
-                              scoreboard)
+from harness.mutation import (engines, mutant_tests, random_hunt,
+                              regression_traces, relink, scoreboard)
 from harness.mutation.engines import CAMPAIGN, LIBFUZZER, MIXED, SERVER
 from harness.mutation.hunt_tree import SERVERS, Built, Workshop, build, build_each
 from harness.mutation.hunting import Hunt, say
@@ -211,6 +212,8 @@ def parse_options():
                              "one\nin a copy")
     parser.add_argument("--traces", action="store_true",
                         help="only replay the regression traces on their mutants")
+    parser.add_argument("--tests", action="store_true",
+                        help="only run the mutants' tests and canaries")
     parser.add_argument("--engines", default=MIXED, metavar="A,B",
                         help="comma-separated engines, or `all` (default: "
                              "mixed)")
@@ -242,10 +245,11 @@ def parse_options():
     parser.add_argument("--keep", action="store_true",
                         help="save minimized traces as regression tests")
     options = parser.parse_intermixed_args()
-    if options.traces and any(value != parser.get_default(key)
-                              for key, value in vars(options).items()
-                              if key not in ("name", "traces")):
-        parser.error("--traces takes only the names of mutants")
+    for mode in ("traces", "tests"):
+        if getattr(options, mode) and any(value != parser.get_default(key)
+                                          for key, value in vars(options).items()
+                                          if key not in ("name", mode)):
+            parser.error(f"--{mode} takes only the names of mutants")
     if options.random is None and options.seed is not None:
         parser.error("--seed needs --random")
     if options.random and (options.all or options.full or options.new or
@@ -346,10 +350,11 @@ def main():
     if options.random:
         sys.exit(hunt_at_random(options))
     bugs = chosen_bugs(options.name, options.new)
-    if options.traces:
+    if options.traces or options.tests:
         subprocess.run([ROOT / "ci/setup", "--build"], check=True)
         try:
-            sys.exit(regression_traces.check_on_mutants(bugs))
+            sys.exit(mutant_tests.check(bugs) if options.tests else
+                     regression_traces.check_on_mutants(bugs))
         except Failed as error:
             sys.exit(f"ci/hunt: {error}")
     if options.no_options:

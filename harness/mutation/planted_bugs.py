@@ -7,8 +7,9 @@
     # engine: `server` if only the server simulation finds it
     # equivalent: why nobody can tell the difference; only if nobody can
     # unreachable: why the simulator cannot trigger it, although it is a bug
-    # test: who can, though no run can or runs need long for it. The label of
-        a `falling_test` of the bug (ci/bazel/planted.bzl)
+    # test: the label of a C++ test or fuzz target that fails on the mutant
+    # filter: the test's cases to run, as for --gtest_filter
+    # reports: a part of the test's output on the mutant
     # chaos: what `ci/chaos --bugs` says of it, or a piece of that; all of it is
         in chaos.json, with the time that it took. ` | ` separates alternatives
     # faults: the only ones that it is hunted with there; `-disk`: all but that
@@ -25,7 +26,8 @@ import tempfile
 from harness.support.building import Failed
 
 NEEDED = ("effect", "source", "invariant")
-OPTIONAL = ("run", "engine", "equivalent", "unreachable", "test", "chaos", "faults")
+OPTIONAL = ("run", "engine", "equivalent", "unreachable", "test", "filter", "reports",
+            "chaos", "faults")
 # raftproof itself has none of this code.
 SERVER_CODE = ("raft/cluster/http/", "raft/example/kv_server/server/",
                "raft/example/kv_server/service/")
@@ -53,13 +55,13 @@ class PlantedBug:
 
     def untested(self, root):
         """Yields what is wrong with the test that it names, if it does."""
+        keys = self.header.keys() & {"test", "filter", "reports"}
+        if keys and not keys >= {"test", "reports"}:
+            yield f"{self.patch.name}: a test needs `# test:` and `# reports:`"
         if not (label := self.header.get("test")):
             return
         package, _, name = label.removeprefix("//").partition(":")
-        build = root / package / "BUILD.bazel"
-        text = build.read_text() if build.exists() else ""
-        if (name != f"{self.name}_falls_test" or
-                not re.search(rf'\bbug = "{self.name}"', text)):
+        if not any((root / package).rglob(f"{name}.cc")):
             yield f"{self.patch.name}: unknown test {label}"
 
     def explains(self, failure: str) -> bool:

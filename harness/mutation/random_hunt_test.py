@@ -15,7 +15,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from harness.mutation import random_hunt, relink, token_mutants
+from harness.mutation import mutant_tests, random_hunt, relink, token_mutants
 from harness.mutation.planted_bugs import PlantedBug
 from harness.mutation.shared_build import SharedBuild
 from harness.mutation.token_mutants import Mutant
@@ -106,7 +106,9 @@ FILES = {
     "lib/b.cc": "bool Simulated(int);\nint Other() { return Simulated(1); }\n",
     "lib/part0_own_unit.cc": '#include "lib/a.cc"\n#include "lib/b.cc"\n',
     "main.cc": SIMULATOR,
-    "test.cc": "bool Tested(int);\nint main() { return Tested(2); }\n",
+    "test.cc": "#include <cstdio>\nbool Tested(int);\n"
+               'int main() { puts("tested"); return Tested(2); }\n',
+    "lib/a_test.cc": "",
 }
 TEST = "//lib:a_test"
 
@@ -130,6 +132,7 @@ class SmallProject(unittest.TestCase):
         for name, value in [("relink.ROOT", self.root),
                             ("mutant_programs.ROOT", self.root),
                             ("mutant_programs.FOLDER", self.root / "mutants' cache"),
+                            ("mutant_tests.ROOT", self.root),
                             ("random_hunt.ROOT", self.root),
                             ("random_hunt.KEPT", self.root / "kept"),
                             ("engines.OUT", self.root / "out")]:
@@ -179,6 +182,22 @@ class SmallProject(unittest.TestCase):
         self.assertEqual(broken.complaint, "broken.patch does not compile")
         self.assertEqual(elsewhere.program, shared.program(random_hunt.PROGRAM))
         self.assertEqual(len(list(self.root.glob("mutants*/opt/raftproof/*/*"))), 1)
+
+    def test_a_named_test_must_fail_on_its_own_mutant_with_its_text(self):
+        def bug(name, old, new, reports):
+            at, patch = LIBRARY.index(old), self.root / f"{name}.patch"
+            patch.write_text(Mutant("lib/a.cc", at, at + len(old), new).patch(LIBRARY))
+            return PlantedBug(name, patch, {"test": TEST, "reports": reports})
+
+        with (mock.patch.object(relink, "build_and_plan", return_value=self.relinker.plan),
+              contextlib.redirect_stdout(io.StringIO()) as printed):
+            code = mutant_tests.check([bug("caught", "!=", "==", "tested"),
+                                       bug("survives", "> 9", "> 8", "tested"),
+                                       bug("differs", "!=", "<=", "other")])
+        self.assertEqual(code, 1)
+        for part in ("on survives: it passes", "on differs: it does not report 'other'",
+                     "1 passed, 2 failed"):
+            self.assertIn(part, printed.getvalue())
 
     def test_each_mutant_gets_its_outcome(self):
         def change(old, new):

@@ -184,7 +184,11 @@ class Relinker:
         return program
 
     def rebuild(self, label: str, texts: dict[str, str], below: str = "") -> pathlib.Path:
-        """Links a program with `texts` in place of their files, headers too.
+        """Links a program with `texts` in place of their files, headers too."""
+        return self.link_with(label, self.recompile(texts, below))
+
+    def recompile(self, texts: dict[str, str], below: str = "") -> dict[str, list[str]]:
+        """Returns the changes for link_with.
 
         It compiles each unit again that has such a file, or that includes one
         from a source whose path starts with `below`.
@@ -204,7 +208,7 @@ class Relinker:
             return [str(tree / output)]
 
         with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-            return self.link_with(label, dict(zip(units, pool.map(compile_unit, units))))
+            return dict(zip(units, pool.map(compile_unit, units)))
 
     def build(self, label: str, bug: PlantedBug) -> Built:
         """The program with a mutant. It is valid until the next build."""
