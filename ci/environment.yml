@@ -40,3 +40,4 @@ dependencies:
   - selenium
   - shellcheck
   - util-linux
+  - zip

@@ -19,6 +19,8 @@ import subprocess
 import sys
 import termios
 
+from harness.support.case_filter import selected
+
 RAFTPROOF = sys.argv[1]
 PLANTED = sys.argv[2]
 FILES = sys.argv[3:]
@@ -584,6 +586,7 @@ def main():
              takes_traces_from_pipes,
              two_processes_give_the_same_fingerprints_at_every_step,
              writes_into_what_is_no_file)
+    tests = selected(tests)
     for test in tests:
         test()
     print(f"{len(tests)} passed, 0 failed")

@@ -6,6 +6,7 @@ import re
 import tempfile
 
 from harness.support import oss_fuzz
+from harness.support.case_filter import cases_in
 from harness.support.oss_fuzz import ROOT
 
 COMPILER = """#!/bin/sh
@@ -80,8 +81,7 @@ def test_only_cluster_targets_take_no_coverage_from_the_harness(folder):
 
 
 def main():
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         with tempfile.TemporaryDirectory() as folder:
             test(pathlib.Path(folder))

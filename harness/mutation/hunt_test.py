@@ -16,6 +16,7 @@ from harness.mutation.engines import Budget
 from harness.mutation.hunt_tree import Built
 from harness.mutation.planted_bugs import PlantedBug
 from harness.support import ran
+from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
 from harness.support.ran import call, ended
 
@@ -349,8 +350,7 @@ def test_who_waits_for_another_hunt_says_so():
 
 
 def main():
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         test()
     print(f"{len(tests)} tests passed")

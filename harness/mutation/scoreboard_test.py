@@ -7,6 +7,7 @@ import types
 
 from harness.mutation import scoreboard
 from harness.mutation.scoreboard import DIED, Find, Miss
+from harness.support.case_filter import cases_in
 
 
 def find(seconds, invariant="log_matching"):
@@ -107,8 +108,7 @@ def test_the_best_engines_find_most_often_then_fastest():
 
 
 def main():
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         test()
     print(f"{len(tests)} tests passed")

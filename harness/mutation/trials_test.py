@@ -9,6 +9,7 @@ import tempfile
 from harness.mutation import trials_report
 from harness.mutation.trials import (MISS, a12, interval, mann_whitney, median,
                                      median_together, survival)
+from harness.support.case_filter import cases_in
 
 
 def test_medians_take_misses_for_the_worst():
@@ -84,8 +85,7 @@ def test_the_report_names_who_is_surely_better():
 
 
 def main():
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         test()
     print(f"{len(tests)} tests passed")

@@ -9,6 +9,7 @@ import threading
 import time
 
 from harness.support import children
+from harness.support.case_filter import selected
 from harness.support.paths import ROOT
 
 SLEEPS = [sys.executable, "-c", "import time; time.sleep(600)"]
@@ -70,6 +71,7 @@ def main():
     tests = (runs_as_subprocess_does, sigterm_is_an_interrupt,
              an_interrupted_tool_says_so_in_a_line,
              ends_what_other_threads_run)
+    tests = selected(tests)
     for test in tests:  # The last one ends all for good.
         test()
     print(f"{len(tests)} passed, 0 failed")

@@ -22,6 +22,7 @@ from harness.campaign.report.markdown import markdown
 from harness.campaign.report.overview import overview
 from harness.campaign.store import Store, story_of
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.support.case_filter import cases_in
 
 STACK = """wire.cc:7:9: runtime error: index 12 out of bounds for type 'int [3]'
     #0 0x55 in raft::wire::Decode(std::string_view) /x/raft/wire/codec.cc:7:9
@@ -434,8 +435,7 @@ def test_a_model_that_fills_the_memory_is_incomplete(folder, store, program):
 
 
 def main():
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         test()
     print(f"{len(tests)} claims hold")

@@ -16,6 +16,7 @@ from harness.campaign.engines import choose, engine, targets
 from harness.campaign.report import overview
 from harness.campaign.store import Store
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.support.case_filter import cases_in
 from harness.support.toolchain import tool
 
 SOURCE = """int Used(int x) {
@@ -183,8 +184,7 @@ def test_a_campaign_under_nohup_does_not_hear_a_hangup(_):
 
 
 def main():
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         with tempfile.TemporaryDirectory() as folder:
             test(pathlib.Path(folder))

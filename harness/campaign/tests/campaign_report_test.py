@@ -17,6 +17,7 @@ from harness.campaign.report import (estimate, junit, markdown, overview, page,
                                      sarif, tree, unseen)
 from harness.campaign.store import Store, story_of
 from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
 
 CAMPAIGN = ROOT / "ci/campaign"
@@ -410,8 +411,7 @@ def test_an_input_is_replayed_made_short_and_promoted_when_it_is_mended(folder):
 
 def main():
     os.environ.pop("GITHUB_STEP_SUMMARY", None)
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         test()
     print(f"{len(tests)} claims hold")

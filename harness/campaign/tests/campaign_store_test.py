@@ -14,6 +14,7 @@ from harness.campaign.commands import merge_command, prune_command
 from harness.campaign.engines.engine import Budget
 from harness.campaign.merge import doubled, merge
 from harness.campaign.store import KEPT, Refused, Store, story_of
+from harness.support.case_filter import cases_in
 
 OLD = {"sum": "old", "commit": "c1"}
 MENDED = {"sum": "mended", "commit": "c2"}
@@ -326,8 +327,7 @@ def test_a_merge_that_cannot_write_is_refused(folder):
 
 def main():
     os.fsync = lambda _: None  # It takes a minute, and no power fails here.
-    tests = [test for name, test in globals().items()
-             if name.startswith("test_")]
+    tests = cases_in(globals())
     for test in tests:
         test()
     print(f"{len(tests)} claims hold")

@@ -18,6 +18,7 @@ from harness.campaign.merge import doubled
 from harness.campaign.store import Store, story_of
 from harness.campaign.tests import fake_raftproof
 from harness.campaign.tests.campaign_life_test import Life
+from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
 
 CAMPAIGN = ROOT / "ci/campaign"
@@ -373,8 +374,7 @@ def main():
             fake_raftproof.write(FOLDER / f"slow-{command}", hangs=command,
                                  bug="log_matching", every=2)
         signal.signal(signal.SIGHUP, signal.SIG_DFL)  # Even under nohup.
-        tests = [test for name, test in globals().items()
-                 if name.startswith("test_")]
+        tests = cases_in(globals())
         # They wait most of the time.
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             list(pool.map(lambda test: test(), tests))
