@@ -3,6 +3,7 @@
 import dataclasses
 import pathlib
 import subprocess
+import sys
 from collections.abc import Iterable
 
 from ci.packaging import installed
@@ -46,6 +47,7 @@ def set_up(job: str) -> None:
 
 def bazel_build(config: str, labels: Iterable[str]) -> pathlib.Path:
     """Returns bazel-bin."""
+    print(f"building with {config}; the first build takes minutes ...", file=sys.stderr)
     if subprocess.run(("bazel", "build", config, *labels), cwd=ROOT,
                       check=False).returncode:
         raise PackagingError("the build failed")

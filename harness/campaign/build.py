@@ -4,6 +4,7 @@ import functools
 import os
 import pathlib
 import subprocess
+import sys
 
 from harness.campaign.store import Refused
 from harness.support.installation import (
@@ -28,13 +29,17 @@ def built(config, *targets):
            else "--build")
     if subprocess.run((ROOT / "ci/setup", job)).returncode:
         raise Refused("ci/setup could not install the build dependencies")
+    paths = programs(config, *targets)
+    if not all(path.exists() for path in paths):
+        print(f"building with {config}; the first build takes minutes ...",
+              file=sys.stderr, flush=True)
     # How far it is, and what is wrong, but not what it is about to do.
     quiet = ("--ui_event_filters=-info", "--show_result=0",
              "--noshow_loading_progress")
     if subprocess.run(("bazel", "build", config, *quiet, *targets),
                       cwd=ROOT).returncode:
         raise Refused(f"the build of {' '.join(targets)} failed")
-    return programs(config, *targets)
+    return paths
 
 
 def programs(config, *targets):
