@@ -14,21 +14,17 @@
 #include "harness/backends/node/node_backend.h"
 #include "harness/backends/node/service_workload.h"
 #include "harness/backends/subject/subject_backend.h"
-#include "harness/bugs/bugs_command.h"
 #include "harness/explore/explore_command.h"
 #include "harness/flags/called.h"
 #include "harness/flags/checked_output.h"
 #include "harness/flags/help.h"
 #include "harness/flags/nearest.h"
 #include "harness/launcher/launcher.h"
-#include "harness/lin/lin_command.h"
 #include "harness/property/rapidcheck_command.h"
+#include "harness/raftproof_tools.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
-#include "harness/script/script_command.h"
-#include "harness/subject/check/check_command.h"
 #include "harness/view/view_command.h"
-#include "harness/wal/wal_command.h"
 #include "raft/base/version.h"
 
 namespace {
@@ -89,6 +85,27 @@ int PrintPythonHelp(std::string_view name) {
   return harness::LaunchPythonCommand(name, kArguments);
 }
 
+// Adds the command `only`, or all if that is empty.
+void AddCommands(CLI::App& app, int& exit_code,
+                 const harness::BackendTable& backends, std::string_view only) {
+  const auto wants = [only](std::string_view name) {
+    return only.empty() || only == name;
+  };
+  if (wants("run")) harness::AddRunCommand(app, exit_code, backends);
+  if (wants("explore")) {
+    harness::AddExploreCommand(app, exit_code, backends,
+                               harness::TraceOfRandomRun);
+  }
+  if (wants("rapidcheck")) {
+    harness::AddRapidCheckCommand(app, exit_code, backends);
+  }
+  if (wants("replay")) harness::AddReplayCommand(app, exit_code, backends);
+  if (wants("minimize")) harness::AddMinimizeCommand(app, exit_code, backends);
+  if (wants("view")) harness::AddViewCommand(app, exit_code, backends);
+  harness::AddToolCommands(app, exit_code, wants);
+  if (wants("explain")) harness::AddExplainCommand(app, exit_code, backends);
+}
+
 int Run(int argc, char** argv) {
   if (argc > 1 && harness::IsPythonCommand(argv[1])) {
     return harness::LaunchPythonCommand(argv[1],
@@ -116,19 +133,9 @@ int Run(int argc, char** argv) {
                    {harness::Drive::kServer, open_server}},
       .adapter = harness::subject::OpenAdapter};
   int exit_code = 0;
-  harness::AddRunCommand(app, exit_code, backends);
-  harness::AddExploreCommand(app, exit_code, backends,
-                             harness::TraceOfRandomRun);
-  harness::AddRapidCheckCommand(app, exit_code, backends);
-  harness::AddReplayCommand(app, exit_code, backends);
-  harness::AddMinimizeCommand(app, exit_code, backends);
-  harness::AddViewCommand(app, exit_code, backends);
-  harness::AddCheckSubjectCommand(app, exit_code);
-  harness::AddLinCommand(app, exit_code);
-  harness::AddScriptCommand(app, exit_code);
-  harness::AddBugsCommand(app, exit_code);
-  harness::AddWalCommand(app, exit_code);
-  harness::AddExplainCommand(app, exit_code, backends);
+  // Declaring all options takes longer than a short command runs.
+  if (argc > 1) AddCommands(app, exit_code, backends, argv[1]);
+  if (Commands(app).empty()) AddCommands(app, exit_code, backends, "");
   for (const harness::PythonCommand& command : harness::kPythonCommands) {
     app.add_subcommand(std::string(command.name),
                        std::string(command.description))

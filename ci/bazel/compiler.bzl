@@ -64,6 +64,10 @@ void RaftproofPrecompiledJson(std::string& text, std::vector<std::string>& list)
   json.push_back(Json::object());
   json.push_back(Json::array());
   text = json.dump();
+  json = Json::parse(text, nullptr, false);
+  json = Json::parse(std::string_view(text));
+  text = json.at("a").template get<std::string>();
+  json[0] = json.at(text).template get<uint64_t>();
 }
 inline void RaftproofPrecompiled(std::string& text) {
   std::vector<std::string> list = {text};
@@ -78,6 +82,30 @@ inline void RaftproofPrecompiled(std::string& text) {
   RaftproofPrecompiledJson<nlohmann::json>(text, list);
   RaftproofPrecompiledJson<nlohmann::ordered_json>(text, list);
 }
+#ifdef CLI11_VERSION
+inline void RaftproofPrecompiled(CLI::App& app, std::string& text, uint64_t& number,
+                                 std::vector<std::string>& list, bool& flag) {
+  app.add_option(text, text, text);
+  app.add_option(text, number, text);
+  app.add_option(text, list, text);
+  app.add_flag(text, flag, text);
+}
+#endif
+#ifdef RC_GTEST_PROP
+inline void RaftproofPrecompiled(void (*property)(), const std::string& text) {
+  rc::detail::checkGTest(+property);
+  const auto number = *rc::gen::inRange<uint64_t>(0, *rc::gen::arbitrary<uint64_t>());
+  RC_ASSERT(number == text.size());
+  EXPECT_EQ(text, *rc::gen::arbitrary<std::string>());
+  EXPECT_EQ(*rc::gen::inRange(0, 1), 0);
+  EXPECT_EQ(*rc::gen::arbitrary<bool>(), true);
+  EXPECT_EQ(number, 1U);
+  EXPECT_EQ(number, text.size());
+  EXPECT_EQ(std::vector<uint64_t>(), *rc::gen::arbitrary<std::vector<uint64_t>>());
+  EXPECT_EQ(std::vector<std::string>(), std::vector<std::string>());
+  EXPECT_THAT(text, testing::HasSubstr(text));
+}
+#endif
 """
 
 # A precompiled header fits only the same macros, so all files get Boost's.
@@ -223,6 +251,7 @@ def _compiler_impl(ctx):
     _precompile(ctx, compiler, is_clang)
     ctx.template("tools/compiler.sh", ctx.attr._wrapper, {
         "%{compiler}": _quote(compiler),
+        "%{favors_build_time}": "1" if ctx.attr.favors_build_time else "",
         "%{local_templates_at}": ctx.attr.local_templates_at,
         "%{nm}": _quote(find_tool(ctx, ["nm", "x86_64-conda-linux-gnu-nm"])),
         "%{objcopy}": _quote(find_tool(ctx, ["objcopy", "x86_64-conda-linux-gnu-objcopy"])),
@@ -261,6 +290,7 @@ compiler = repository_rule(
             doc = "whether fmt checks format strings while compiling",
         ),
         "checks_layering": attr.bool(),
+        "favors_build_time": attr.bool(doc = "whether the cold files of .bazelrc get -O0"),
         "flags": attr.string_list(doc = "options for compiling and linking"),
         "ignorelist": attr.label(doc = "for sanitizers; becomes tools/ignorelist.txt"),
         "local_templates_at": attr.string(

@@ -3,14 +3,20 @@
 set -uo pipefail
 
 compiler=%{compiler}
+favors_build_time=%{favors_build_time}
 nm=%{nm}
 objcopy=%{objcopy}
 
+# Huge pages save the compiler and the linker a fifteenth of their time.
+export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432
+
 headers=
+is_cold=
 keeps_templates_local=
 only_preprocesses=
 optimization=
 output=
+requires_headers=
 uses_cli11=
 words=()
 for word in "$@"; do
@@ -21,11 +27,17 @@ for word in "$@"; do
     -E) only_preprocesses=1 ;;
     -O*) optimization=$word ;;
     # Markers from .bazelrc. A precompiled header fits only the same macros.
+    -DRAFTPROOF_COLD) is_cold=1 && continue ;;
+    -DRAFTPROOF_REQUIRE_PCH) requires_headers=1 && continue ;;
     -DRAFTPROOF_KEEP_TEMPLATES_LOCAL) keeps_templates_local=1 && continue ;;
     -DRAFTPROOF_USES_CLI11) uses_cli11=1 && continue ;;
   esac
   words+=("$word")
 done
+if [[ $is_cold && $favors_build_time ]]; then
+  optimization=-O0 keeps_templates_local=1
+  words+=(-O0)
+fi
 [[ $uses_cli11 && $optimization == -O0 ]] && headers=commands
 
 compile() {
@@ -33,11 +45,11 @@ compile() {
   if [[ -e $header && ! $only_preprocesses ]]; then
     messages=$("$compiler" -include "$header" "${words[@]}" 2>&1)
     status=$?
-    if ((status == 0)) || [[ ! $messages =~ precompiled\ (header|file)|(PCH|AST)\ file ]]; then
+    if ((status == 0)) ||
+      [[ $requires_headers || ! $messages =~ precompiled\ (header|file)|(PCH|AST)\ file ]]; then
       [[ -z $messages ]] || printf '%s\n' "$messages" >&2
       return "$status"
     fi
-    echo "note: compiling without precompiled headers; none fits these options" >&2
   fi
   "$compiler" "${words[@]}"
 }

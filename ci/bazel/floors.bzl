@@ -103,7 +103,9 @@ ROOMS = {
     "harness/wal": _WORLD + ["harness/durable", "raft/cluster/node"],
     "harness/interop": _STORED + _DURABLE + ["harness/flags"],
     "harness/raftproof_server": _ACTION + ["harness/backends/server", "harness/node_sim"],
-    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/subject", "harness/view", "harness/bugs", "harness/launcher", "harness/lin", "harness/wal"],
+    "harness/raftproof_tools": _TESTED + ["harness/subject", "harness/bugs", "harness/lin", "harness/wal"],
+    "harness/raftproof_no_tools": ["harness/raftproof_tools"],
+    "harness/raftproof": _TESTED + ["harness/backends/node", "harness/backends/subject", "harness/node_sim", "harness/view", "harness/launcher", "harness/raftproof_tools"],
 }
 
 BACKEND_USERS = ["harness/raftproof", "harness/raftproof_server", "harness/backends/server", "harness/node_sim", "harness/conformance", "harness/scenario", "harness/subject"]
@@ -155,7 +157,9 @@ _FILE_ROOMS = {
     "raft/example/durable_nodes": "raft/example",
     "raft/example/one_node": "raft/example",
     "harness/raftproof": "harness",
+    "harness/raftproof_no_tools": "harness",
     "harness/raftproof_server": "harness",
+    "harness/raftproof_tools": "harness",
 }
 
 def seen_from_above(room):

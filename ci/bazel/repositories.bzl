@@ -42,6 +42,7 @@ def debian_repositories():
             name = name,
             checks_formats = name != "clang_opt",
             checks_layering = name == "clang_strict",
+            favors_build_time = name == "clang",
             precompiled = precompiled,
             programs = CLANG,
         )

@@ -108,7 +108,8 @@ class Host:
         subprocess.run((tool("clang++"), "-fprofile-instr-generate",
                         "-fcoverage-mapping", "raft/counted.cc", "-o",
                         "bin/counted"), cwd=self.folder, check=True)
-        for label in ["//harness:raftproof", *targets.targets().values()]:
+        for label in ["//harness:raftproof", "//harness:campaign_raftproof",
+                      *targets.targets().values()]:
             name = label[2:].replace(":", "/")
             for folder in ("built", "covered"):
                 (self.folder / folder / name).parent.mkdir(parents=True,
@@ -126,6 +127,11 @@ class Host:
             ("git", "-C", ROOT, "ls-files", "-zco", "--exclude-standard"),
             stdout=subprocess.PIPE, check=True).stdout.decode().split("\0")
         for name in filter(None, files):
+            # Every job clones it, and none compiles or replays anything.
+            if name.endswith((".cc", ".h")) and not name.startswith(
+                    ("invariants/", "raft/raw_node")) or name.startswith(
+                        ("corpus/compat/", "corpus/traces/", "corpus/histories/")):
+                continue
             if (ROOT / name).is_file():
                 to = self.origin / name
                 to.parent.mkdir(parents=True, exist_ok=True)

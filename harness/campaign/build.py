@@ -13,6 +13,8 @@ from harness.support.paths import ROOT
 
 RAFTPROOF = "//harness:raftproof"
 SERVER_SIMULATION = "//harness:raftproof_server"
+# It lacks the subcommands that no campaign calls, and so builds sooner.
+FOR_CAMPAIGNS = "//harness:campaign_raftproof"
 
 
 def require_checkout(what):
@@ -52,15 +54,16 @@ def programs(config, *targets):
 
 
 def built_program():
-    return executable() or built("--config=opt", RAFTPROOF)[0]
+    return executable() or built("--config=opt", FOR_CAMPAIGNS)[0]
 
 
 @functools.cache
 def server_simulation(program: pathlib.Path) -> pathlib.Path:
     """The program that `program` starts for drive=server, which may be missing.
     That of the checkout's own build is brought up to date. Raises Refused."""
-    own = [path.resolve() for path in ROOT.glob("bazel-out/*-opt-opt/bin/harness/raftproof")]
+    own = [path.resolve() for name in ("raftproof", "campaign_raftproof")
+           for path in ROOT.glob(f"bazel-out/*-opt-opt/bin/harness/{name}")]
     # A test would wait for the Bazel that runs it.
     if HAS_CHECKOUT and program in own and "TEST_TMPDIR" not in os.environ:
-        built("--config=opt", SERVER_SIMULATION)
+        built("--config=opt", f"//harness:{program.name}_server")
     return program.with_name(program.name + "_server")

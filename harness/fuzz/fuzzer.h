@@ -12,6 +12,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/fuzz/counts.h"
+#include "harness/fuzz/entry_points.h"
 #include "harness/fuzz/fuzz_flags.h"
 #include "harness/fuzz/space.h"
 #include "harness/strategy/schedule/schedule.h"
@@ -19,15 +20,6 @@
 #include "harness/trace/trace.h"
 
 namespace harness {
-
-// The defaults of ASAN_OPTIONS in this library's cluster targets. A small
-// quarantine avoids cache misses. Longer stacks cost a tenth of the time, and
-// without any, leaks are not reported. The code has no frame pointers, and
-// some of its checks trap (.bazelrc).
-inline constexpr const char* kClusterAsanOptions =
-    "detect_stack_use_after_return=0:malloc_context_size=2:"
-    "fast_unwind_on_malloc=0:quarantine_size_mb=8:"
-    "allocator_release_to_os_interval_ms=-1:handle_sigill=1";
 
 class ScheduleFuzzer {
  public:

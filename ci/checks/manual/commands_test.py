@@ -86,8 +86,9 @@ class RunTest(unittest.TestCase):
         for name, program in PROGRAMS.items():
             (built / FOLDERS[name]).mkdir(parents=True, exist_ok=True)
             shutil.copy(program, built / FOLDERS[name])
-        shutil.copy(PROGRAMS["raftproof"].with_name("raftproof_server"),
-                    built / "harness")
+        for name in ("raftproof_server", "campaign_raftproof"):
+            shutil.copy(PROGRAMS["raftproof"].with_name(name), built / "harness")
+        (built / "harness/campaign_raftproof_server").symlink_to("raftproof_server")
         write_program(built / "bazel", BAZEL)
         path = [built, *(built / folder for folder in FOLDERS.values()),
                 os.environ["PATH"]]

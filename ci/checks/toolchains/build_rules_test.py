@@ -67,8 +67,7 @@ class BuildRulesTest(scratch.ScratchTest):
         self.assertEqual([os.stat(path).st_mtime_ns for path in outputs], written)
 
     def test_strict_rejects_a_header_of_an_indirect_dependency(self):
-        output = self.bazel("build", "--config=strict", "//sample:proper")
-        self.assertNotIn("without precompiled headers", output)
+        self.bazel("build", "--config=strict", "--copt=-DRAFTPROOF_REQUIRE_PCH", "//sample:proper")
         output = self.bazel("build", "--config=strict", "//sample:skips",
                             succeeds=False)
         self.assertIn("does not depend on a module exporting 'sample/low.h'", output)

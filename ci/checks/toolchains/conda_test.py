@@ -38,7 +38,7 @@ class CondaTest(scratch.ScratchTest):
 
     def test_campaign(self):
         call(self.checkout, "ci/campaign", "--for", "10s")
-        libraries = call(self.checkout, "ldd", "bazel-bin/harness/raftproof")
+        libraries = call(self.checkout, "ldd", "bazel-bin/harness/campaign_raftproof")
         self.assertIn(f"{self.tools.parent}/", libraries)
 
     def test_all_tests(self):
