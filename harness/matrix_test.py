@@ -40,6 +40,7 @@ BACKENDS = {
     "subject": Backend("raftproof", None, "timeouts=2 crashes=1 in_flight=4 election_tick=3",
                        subject=("--subject", TINY)),
 }
+FOUND = {}
 LIBRARY = Backend("raftproof")
 FIRST = ("--until-violation", "--no-minimize")
 # A lease that outlasts the next election, outside the fault model.
@@ -66,18 +67,29 @@ class Case(unittest.TestCase):
     def search(self, codes, *words):
         return self.report(codes, *words, *sets(self.backend.select))
 
+    def found_by(self, *words):
+        """The report of a search that finds a violation. The tests share the search."""
+        if (self.backend, words) not in FOUND:
+            FOUND[self.backend, words] = self.search([1], *words), {
+                path: path.read_bytes() for path in self.folder.glob("out/*")}
+        report, files = FOUND[self.backend, words]
+        (self.folder / "out").mkdir(exist_ok=True)
+        for path, data in files.items():
+            (self.folder / "out" / path.name).write_bytes(data)
+        return report
+
 
 class Engines:
     """Each engine returns the file of a failure."""
 
     def strategies(self):
-        return self.search([1], "run", *FIRST)["violations"][0]["trace"]
+        return self.found_by("run", *FIRST)["violations"][0]["trace"]
 
     def guided(self):
         return self.search([1], "run", "--guided", "--seed=100", *FIRST)["violations"][0]["trace"]
 
     def rapidcheck(self):
-        return self.search([1], "rapidcheck")["violation"]["trace"]
+        return self.found_by("rapidcheck")["violation"]["trace"]
 
     def libfuzzer(self):
         self.call([77], "-seed=1", "-runs=1000", "-detect_leaks=0", "--no-settle",
@@ -85,7 +97,7 @@ class Engines:
         return [*self.folder.glob("*-fuzz.textproto"), *self.folder.glob("crash-*")][0]
 
     def model_checker(self):
-        return self.search([1], "explore", *sets(self.backend.bounds))["trace"]
+        return self.found_by("explore", *sets(self.backend.bounds))["trace"]
 
 
 def cell(engine):
@@ -117,7 +129,7 @@ class OnEveryBackend(Engines):
             self.assertIn(why, self.call([2], "run", "--from", trace, "--step", wrong).stderr)
 
     def test_an_invariant_or_a_signature_can_be_ignored(self):
-        known, = self.search([1], "run", *FIRST)["violations"]
+        known, = self.found_by("run", *FIRST)["violations"]
         for field in ("invariant", "signature"):
             ignore = "--ignore", known[field]
             found = self.search([0, 1], "run", "--seed", known["seed"], "--runs=1", *FIRST, *ignore)
@@ -129,10 +141,10 @@ class OnEveryBackend(Engines):
 
     def test_the_other_engines_ignore_it_too(self):
         for words in (("explore", *sets(self.backend.bounds)), ("rapidcheck",)):
-            found = self.search([1], *words)
+            found = self.found_by(*words)
             known = found["violation"]["signature"]
             limit = (("--runs=1", "--seed", found["violation"]["seed"]) if "runs" in found
-                     else ("--states", 2 * found["states"]))
+                     else ("--states", found["states"] * 5 // 4))
             again = self.search([0, 1, 3], *words, *limit, "--ignore", known)
             self.assertEqual(again["ignored"], [known])
             self.assertNotEqual((again.get("violation") or {}).get("signature"), known)

@@ -29,6 +29,9 @@ def python_test(name, data = [], env = {}, imports = [], reads = [], **kwargs):
         "cpp", "pages" and "rest".
       **kwargs: further attributes of sh_test.
     """
+    if native.package_name().startswith("harness"):
+        # Otherwise each campaign has git compare the whole checkout.
+        env = dict(env, RAFTPROOF_PINNED_COMMIT = "0000000")
     sh_test(
         name = name,
         data = data + ["//ci/bazel/python:" + part for part in ["startup"] + reads],

@@ -43,6 +43,8 @@ THREADED = ("//raft/base:payload_test", "//raft/durable/wal:log_test",
             "//harness/explore:explore_test", "//harness/explore:memo_test",
             "//harness/explore:part_table_test",
             "//harness/explore:state_set_test", "//harness/lin:in_order_test")
+STATISTICS = ("//harness/backends/server:failover_test", "//harness/campaign:guided_test",
+              "//invariants/linearizability:shrink_test")
 # Of the tests in raft/cluster/node; by day they have far fewer.
 ROUNDS = 3000
 STOPS = 10000
@@ -207,6 +209,8 @@ TIERS = {"nightly": {
     "properties": Part(
         timed("ci/run_module.sh", "ci.checks.properties", "--for"),
         "every RapidCheck property of the tests, with fresh seeds", 30),
+    "statistics": Part(lambda _: test("statistics", *STATISTICS),
+                       "the tests' statistics over many seeds"),
     "asan": Part(lambda _: test("asan", "//..."), "all tests under "
                  "AddressSanitizer and UndefinedBehaviorSanitizer", limit=LONG),
     "tsan": Part(lambda _: test("tsan", *THREADED), "the threaded tests that "

@@ -38,7 +38,7 @@ class SelectionTest(unittest.TestCase):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         for folder in ("ci", "harness"):
             shutil.copytree(ROOT / folder, self.root / folder,
-                            ignore=shutil.ignore_patterns("__pycache__"))
+                            ignore=shutil.ignore_patterns("__pycache__", "*.cc", "*.h", "*.inc", "*.md"))
         for name, text in (("bazel", BAZEL), ("ci/setup", "#!/bin/sh\n")):
             (self.root / name).write_text(text)
             (self.root / name).chmod(0o755)

@@ -1,5 +1,6 @@
 """The program `raftproof`, as campaigns ask it, and which build of it it is."""
 
+import functools
 import json
 import os
 import pathlib
@@ -10,6 +11,7 @@ from harness.campaign import called, records
 from harness.campaign.build import server_simulation
 from harness.support.installation import HAS_CHECKOUT, installed_commit
 from harness.support.paths import ROOT
+from harness.support.ran import Ran, call
 from harness.support.stored_traces import field, is_of_servers, is_of_the_node, stripped
 
 CALLED = called.RAFTPROOF
@@ -56,6 +58,11 @@ class Program:
     def version(self):
         return self.run("--version", text=True,
                         stdout=subprocess.PIPE).stdout.strip()
+
+    @functools.cached_property
+    def explained(self) -> Ran:
+        """The result of `explain --json`, without a subject."""
+        return call(self.path, "explain", "--json", seconds=10)
 
     def build_for(self, *words):
         """The build that runs with these arguments. A change of the transport

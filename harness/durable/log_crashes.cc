@@ -7,6 +7,7 @@
 
 #include "harness/world/disk/sim_file_system.h"
 #include "raft/base/check.h"
+#include "raft/base/fingerprint.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/wal/frame.h"
 #include "raft/durable/wal/record.h"
@@ -129,6 +130,11 @@ Wrong LogCrashes::CheckOpened(const LogUnderTest& log,
     ++counts_.reused;
     if (HasHole(left, opened->log)) ++counts_.holes;
   }
+  // Many faults leave the same files, and the rest depends only on those.
+  raft::Fingerprint fingerprint;
+  left.AddTo(fingerprint);
+  fingerprint.Add(log.oldest());
+  if (!continued_.insert(fingerprint.Get()).second) return std::nullopt;
   wrong = CheckStays(log, files, plain);
   return wrong ? wrong : CheckAppends(log, files, opened->log, plain);
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 #include "harness/durable/crash_states.h"
@@ -113,6 +114,7 @@ class LogCrashes {
   Seen seen_;
   Seen seen_cut_short_;
   uint64_t recovered_ = 0;  // States that a crash inside a recovery has left.
+  std::unordered_set<uint64_t> continued_;  // States that CheckAppends has had.
 };
 
 }  // namespace harness

@@ -4,11 +4,13 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
 #include "harness/durable/crash_states.h"
 #include "harness/world/disk/sim_file_system.h"
+#include "raft/base/fingerprint.h"
 #include "raft/durable/wal/log.h"
 #include "raft/types.h"
 
@@ -48,9 +50,11 @@ std::vector<raft::Entry> EntriesOf(const std::vector<std::string>& commands) {
 }
 
 // The first entry is durable, and the write of the others is cut at each byte.
+// Most cuts leave some of the same states; `checked` has their fingerprints.
 testing::AssertionResult SurvivesEveryCut(
     const raft::wal::LogOptions& options, bool repeats,
-    const std::vector<raft::Entry>& entries) {
+    const std::vector<raft::Entry>& entries,
+    std::unordered_set<uint64_t>& checked) {
   CuttingFileSystem before;
   before.repeats = repeats;
   Log log = Log::Create(before, "log", options, {}).value();
@@ -64,6 +68,9 @@ testing::AssertionResult SurvivesEveryCut(
     if (files.cut != 0) return testing::AssertionResult(cut > 50);
     std::string wrong;
     ForEachCrashState(files, [&](SimFileSystem& crashed) {
+      raft::Fingerprint fingerprint;
+      crashed.AddTo(fingerprint);
+      if (!checked.insert(fingerprint.Get()).second) return true;
       const auto opened = Log::Open(crashed, "log", options, 0);
       if (!opened) {
         wrong = opened.error().Text();
@@ -92,12 +99,14 @@ raft::wal::LogOptions Options(bool preallocate) {
 // The sizes move the end of a sector through every field of the records.
 TEST(ShortWrites, TheLogOpensInEveryCrashState) {
   for (const bool preallocate : {false, true}) {
-    for (const bool repeats : {false, true}) {
-      for (size_t first = 200; first < 400; first += 8) {
-        for (const size_t second : {20, 23, 26, 590}) {
+    for (size_t first = 200; first < 400; first += 8) {
+      for (const size_t second : {20, 23, 26, 590}) {
+        std::unordered_set<uint64_t> checked;
+        for (const bool repeats : {false, true}) {
           ASSERT_TRUE(SurvivesEveryCut(
               Options(preallocate), repeats,
-              EntriesOf({std::string(first, 'a'), std::string(second, 'b')})))
+              EntriesOf({std::string(first, 'a'), std::string(second, 'b')}),
+              checked))
               << preallocate << repeats << " " << first << " " << second;
         }
       }

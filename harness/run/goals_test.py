@@ -219,7 +219,7 @@ class GoalsTest(unittest.TestCase):
              {"leader stepped down by check-quorum"}),
         ):
             with self.subTest(off):
-                words = f"{BUSY_NODE} {off}".replace("--runs=8", "--runs=3")
+                words = f"{BUSY_NODE} {off}".replace("--runs=24", "--runs=3")
                 self.assertEqual(goals & applicable(self.report(words)), set())
 
     def test_starting_a_node_is_no_membership_change(self):

@@ -9,6 +9,9 @@ from typing import Any
 
 Case = Callable[..., Any]
 
+# Whether to run enough seeds for a statistic (--config=statistics).
+STATISTICS = "RAFTPROOF_STATISTICS" in os.environ
+
 
 def is_selected(name: str) -> bool:
     """A pattern may match all of `Class.method`, or either part."""

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -22,6 +23,9 @@
 
 namespace lin {
 namespace {
+
+// With --config=statistics, the tests run enough seeds to check their rates.
+const bool kStatistics = std::getenv("RAFTPROOF_STATISTICS") != nullptr;
 
 uint32_t MaskOf(const Finding& finding) {
   uint32_t mask = 0;
@@ -333,7 +337,7 @@ TEST(Shrink, FewOfManyCountsAreNamed) {
   Budget budget;
   budget.steps = 500'000;
   std::vector<size_t> sizes;
-  for (uint64_t seed = 0; seed < 200; ++seed) {
+  for (uint64_t seed = 0; seed < (kStatistics ? 200 : 30); ++seed) {
     const Draw draw = DrawFrom(seed);
     const SampleShape shape{.operations = 150,
                             .clients = 5,
@@ -350,7 +354,8 @@ TEST(Shrink, FewOfManyCountsAreNamed) {
     sizes.push_back(part.finding.conflict.size());
   }
   std::sort(sizes.begin(), sizes.end());
-  ASSERT_GT(sizes.size(), 20u);
+  ASSERT_GT(sizes.size(), kStatistics ? 20u : 0u);
+  if (!kStatistics) return;
   EXPECT_LE(sizes[sizes.size() / 2], 6u);
 }
 
@@ -404,6 +409,7 @@ int CountKnown(const char* model_name, uint64_t operations) {
 }
 
 TEST(Shrink, ItIsMostlyKnownThatNoneCanBeLeftOut) {
+  if (!kStatistics) GTEST_SKIP() << "it needs --config=statistics";
   EXPECT_GE(CountKnown("list", 200), 7);
   EXPECT_GE(CountKnown("queue", 200), 7);
   EXPECT_GE(CountKnown("etcd", 150), 7);

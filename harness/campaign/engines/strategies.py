@@ -26,7 +26,7 @@ SERVER_DRIVES = ("server", "6")
 
 def strategies_of(program):
     """Their names, as `raftproof explain` has them. Raises Refused."""
-    ran = call(program.path, "explain", "--json", seconds=10)
+    ran = program.explained
     if ran.code == BAD_USAGE:  # A --program of release 0.3.0 lacks the flag.
         text = call(program.path, "explain", seconds=10).output
         names = re.findall(r"^(\w+) \(strategy\)$", text, re.M)
@@ -44,8 +44,7 @@ def strategies_of(program):
 
 def can_guide(program):
     """False for a --program of release 0.4.0 or earlier."""
-    return "guided search" in call(program.path, "explain", "--json",
-                                   seconds=10).output
+    return "guided search" in program.explained.output
 
 
 def refusal_of(program, options):

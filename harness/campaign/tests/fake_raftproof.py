@@ -10,7 +10,12 @@ import pathlib
 import sys
 import textwrap
 
-PROGRAM = '''#!{python} -S
+# A campaign makes 20 calls with --inputs, so the shell answers those.
+PROGRAM = '''#!/bin/sh
+""":"
+[ "$1 $4 $6" != "run --seed --inputs" ] || {{ echo "$5" >>"$7/input"; exit; }}
+exec "{python}" -S "$0" "$@"
+"""
 import hashlib, json, os, signal, sys, time
 BUG, EVERY, DIES, STAYS = {bug!r}, {every}, {dies}, {stays}
 words = sys.argv[2:]
@@ -51,8 +56,6 @@ def run():
     runs, fell, seeds, looked = 0, [], {{}}, 0
     if "--guide" in words:
         open(option("--guide"), "w").write("{{}}")
-    if "--inputs" in words:
-        open("%s/input" % option("--inputs"), "a").write("%d\\n" % first)
     while runs < most and not stop and time.monotonic() < end:
         seed = first + runs
         runs += 1

@@ -19,6 +19,7 @@ import unittest
 
 from harness.campaign import falls, guides
 from harness.campaign.store import Store
+from harness.support.case_filter import STATISTICS
 from harness.support.paths import ROOT
 
 PROGRAM, ADAPTER = (pathlib.Path(path).absolute() for path in sys.argv[1:3])
@@ -56,6 +57,7 @@ class RunTest(Case):
                                       "--steps", "1000")["milestones"])
         return counts
 
+    @unittest.skipUnless(STATISTICS, "it needs --config=statistics")
     def test_the_rarest_goals_are_reached_more_often(self):
         for backend in ("jitter=on", "drive=node"):
             fresh = self.goals("--set", backend)

@@ -4,11 +4,11 @@ import json
 import pathlib
 import re
 import tempfile
-import types
 import unittest
 
 from harness.campaign import falls, wording
 from harness.campaign.engines.strategies import strategies_of
+from harness.campaign.program import Program
 from harness.campaign.report import junit, markdown, overview, page, sarif
 from harness.campaign.report.scope import scope
 from harness.campaign.store import Refused, Store
@@ -98,7 +98,7 @@ class WordingTest(unittest.TestCase):
             path = self.folder / "raftproof"
             path.write_text(f"#!/bin/sh\n{script}\n")
             path.chmod(0o755)
-            return strategies_of(types.SimpleNamespace(path=path))
+            return strategies_of(Program(path))
 
         listed = json.dumps({"strategies": [{"name": "pct"}]})
         self.assertEqual(strategies(f"echo '{listed}'"), ["pct"])

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <memory>
 #include <string>
 #include <utility>
@@ -16,6 +17,9 @@
 namespace harness::server_sim {
 namespace {
 
+// With --config=statistics, the tests run enough seeds to check their rates.
+const bool checks_statistics = std::getenv("RAFTPROOF_STATISTICS") != nullptr;
+
 TEST(Failover, TakesLittleMoreThanAnElectionTimeout) {
   const std::shared_ptr<Backend> backend = OpenServerBackend();
   const std::vector<std::string> pinned = {
@@ -23,7 +27,8 @@ TEST(Failover, TakesLittleMoreThanAnElectionTimeout) {
       "write_percent=5", "link_kb_per_s=250", "writes_per_s=40",
       "rtt_ms=10",       "fsync_ms=5"};
   std::vector<uint64_t> percents;
-  for (uint64_t seed = 1; seed <= 60; ++seed) {
+  const uint64_t seeds = checks_statistics ? 60 : 4;
+  for (uint64_t seed = 1; seed <= seeds; ++seed) {
     Random random(seed);
     World world = backend->Start(backend->Draw({}, pinned, random).value());
     world.wants_notes = false;
@@ -39,7 +44,8 @@ TEST(Failover, TakesLittleMoreThanAnElectionTimeout) {
         percents.push_back(value);
     }
   }
-  ASSERT_EQ(percents.size(), 300U);
+  ASSERT_EQ(percents.size(), 5 * seeds);
+  if (!checks_statistics) return;
   std::ranges::sort(percents);
   fmt::print("median {}%, 99th percentile {}%\n", percents[150], percents[297]);
   EXPECT_LE(percents[150], 160U);
