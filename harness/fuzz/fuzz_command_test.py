@@ -8,6 +8,7 @@ import tempfile
 import unittest
 from unittest import mock
 
+from harness.campaign.store import Store
 from harness.fuzz import fuzz_command, session
 from harness.support.paths import ROOT
 
@@ -54,6 +55,13 @@ class FuzzCommandTest(unittest.TestCase):
             self.assertIn(f"passed: 6 new runs after 3 replays; edges: {before} before, 7 after",
                           self.fuzz(PASSES, "wire_fuzz")[1])
         self.assertEqual(len(list(self.folder.glob("store/incubating/wire_fuzz/*"))), 2)
+
+    def test_a_slow_target_replays_few_inputs_from_the_start(self):
+        store = Store(self.folder / "store")
+        for number in range(500):
+            store.add_input("conflict_fuzz", str(number).encode())
+        slow = f"[ -d sample ] || exec sleep 1; {PASSES}"
+        self.assertIn("edges: 24 before", self.fuzz(slow, "conflict_fuzz", "--for=5s")[1])
 
     def test_the_inputs_of_a_command_that_died_are_recovered(self):
         with (mock.patch.object(session.Session, "finish", side_effect=MemoryError),

@@ -30,6 +30,7 @@ TIMEOUT_SECONDS = 30  # For one input.
 MEMORY_MB = 2048
 INTERRUPTED = 72      # The exit code of libFuzzer that was asked to end.
 SHORTEN_SECONDS = 20
+TIMING_SECONDS = 10
 CLUSTER_SLICE_SECONDS_MIN = 5
 LIMITS = ("-timeout=", "-rss_limit_mb=", "-malloc_limit_mb=")
 
@@ -109,8 +110,9 @@ class Fuzzer(Engine):
             flag for flag in self.flags if flag.startswith(LIMITS))]
         self.build = build_of(binary)
         self.seeds = ROOT / "corpus/fuzz" / self.target.removesuffix("_fuzz")
-        self.stored = store and StoredCorpus(store, self.target,
-                                             runs_clusters(self.target))
+        self.stored = store and StoredCorpus(
+            store, self.target, runs_clusters(self.target),
+            lambda paths: self.call(*self.limits, *paths, seconds=TIMING_SECONDS).seconds)
         if runs_clusters(self.target):
             self.shortest_seconds = CLUSTER_SLICE_SECONDS_MIN
             # Its own defaults record only short stacks of allocations.

@@ -3,6 +3,7 @@
 import array
 import pathlib
 import random
+from collections.abc import Callable
 
 from harness.campaign import records
 from harness.campaign.engines.engine import Budget
@@ -10,8 +11,8 @@ from harness.campaign.engines.libfuzzer_log import Figures
 from harness.campaign.store import Store
 
 REPLAY_SHARE = 0.15  # Of a slice's time.
-FIRST_INPUTS_PER_SECOND = 500  # Until a slice has measured the target.
-SAMPLE_MIN = 50
+CLUSTER_INPUTS_PER_SECOND = 500  # More than those targets can replay.
+SAMPLE_MIN = 20
 # Stored inputs are the rare ones, and take longer than the average run.
 STORED_INPUT_COST = 2
 
@@ -25,10 +26,13 @@ def features_in(path: pathlib.Path) -> set[int]:
 class StoredCorpus:
     """Serves one build of the target, because features are numbered by build."""
 
-    def __init__(self, store: Store, target: str, limits_itself: bool) -> None:
-        """`limits_itself`: the target ends its replays in time with --replay-ms."""
+    def __init__(self, store: Store, target: str, limits_itself: bool,
+                 seconds_of: Callable[[list[pathlib.Path]], float]) -> None:
+        """`limits_itself`: the target ends its replays in time with --replay-ms.
+        Otherwise `seconds_of` times a few replays before the first slice."""
         self.store, self.target, self.limits_itself = store, target, limits_itself
-        self.inputs_per_second: float = FIRST_INPUTS_PER_SECOND
+        self.seconds_of = seconds_of
+        self.inputs_per_second: float = CLUSTER_INPUTS_PER_SECOND if limits_itself else 0
         self.stored_features: set[int] = set()  # As far as slices have shown them.
         self.offered: dict[pathlib.Path, int] = {}  # All inputs, by a slice's folder.
 
@@ -45,9 +49,11 @@ class StoredCorpus:
             path.name: path for part in ("incubating", "corpus")
             for path in records.files_in(self.store.path / part / self.target)}.values())
         self.offered[folder] = len(stored) + len(records.files_in(seeds))
-        seconds = REPLAY_SHARE * budget.seconds
+        seconds, draw = REPLAY_SHARE * budget.seconds, random.Random(budget.small_seed())
+        if not self.inputs_per_second and len(stored) > SAMPLE_MIN:
+            self.inputs_per_second = SAMPLE_MIN / self.seconds_of(draw.sample(stored, SAMPLE_MIN))
         count = min(max(int(seconds * self.inputs_per_second), SAMPLE_MIN), len(stored))
-        for path in random.Random(budget.small_seed()).sample(stored, count):
+        for path in draw.sample(stored, count):
             (sample / path.name).symlink_to(path)
         # By default libFuzzer would always begin with the same, shortest inputs.
         limit = ["-prefer_small=0", f"--replay-ms={max(round(1000 * seconds), 1)}"]

@@ -204,6 +204,7 @@ def test_slices_replay_different_samples_of_a_large_store(folder, store, program
     for i in range(1000):
         records.write_whole(store.path / f"corpus/wire_fuzz/{i}", "x", synced=False)
     fuzzer, samples = fuzzers.Fuzzer("wire_fuzz", program.path, store, program), []
+    fuzzer.stored.seconds_of = lambda paths: len(paths) / 500
     for seed in (1, 2):
         (folder / str(seed)).mkdir()
         samples.append(set(os.listdir(
