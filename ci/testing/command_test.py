@@ -90,7 +90,8 @@ class CommandTest(unittest.TestCase):
             write(self.root, {file: "edited"})
             self.run_tests()
             self.assertEqual(self.ran, expected, file)
-        write(self.root, {"one/module.py": "WORKS = False"})
+        # Within a second, Python notices an edit only by the size of the file.
+        write(self.root, {"one/module.py": "WORKS = False\n"})
         self.run_tests(SECOND, code=3)
 
     def test_reading_an_undeclared_file_fails(self):
