@@ -144,7 +144,7 @@ class OnEveryBackend(Engines):
             found = self.found_by(*words)
             known = found["violation"]["signature"]
             limit = (("--runs=1", "--seed", found["violation"]["seed"]) if "runs" in found
-                     else ("--states", found["states"] * 5 // 4))
+                     else ("--states", 2 * found["states"]))
             again = self.search([0, 1, 3], *words, *limit, "--ignore", known)
             self.assertEqual(again["ignored"], [known])
             self.assertNotEqual((again.get("violation") or {}).get("signature"), known)
