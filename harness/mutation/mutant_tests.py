@@ -79,12 +79,14 @@ def build(labels: Sequence[str], bugs: Sequence[PlantedBug],
         switched[bug.name] = switch
     relinker = relink.Relinker(relink.build_and_plan(labels), folder)
     objects = relinker.recompile(switches.rewritten(switched, ROOT))
+    distinct = {relinker.program(label): label for label in labels}
+    linked = {plain: relinker.link_with(label, objects) for plain, label in distinct.items()}
     programs = {}
     for label in labels:
         # A shared test program selects its cases by the path of its link.
         link = programs[label] = folder / "links" / label.removeprefix("//").replace(":", "/")
         link.parent.mkdir(parents=True, exist_ok=True)
-        link.symlink_to(relinker.link_with(label, objects))
+        link.symlink_to(linked[relinker.program(label)])
     return programs
 
 

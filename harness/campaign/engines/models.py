@@ -44,8 +44,7 @@ class Explorer(Engine):
         self.store, self.program = store, program
         self.models = []
         self.model = None  # Of the running slice. None: slices draw starts.
-        if store is None or self.options or '"subject":' in call(
-                program.path, "explain", "--json", seconds=10).output:
+        if store is None or self.options or '"subject":' in program.explained.output:
             return
         self.models = models if models is not None else sorted(
             (ROOT / "corpus/models/large").glob("*.model"))
