@@ -290,7 +290,7 @@ compiler = repository_rule(
             doc = "whether fmt checks format strings while compiling",
         ),
         "checks_layering": attr.bool(),
-        "favors_build_time": attr.bool(doc = "whether the cold files of .bazelrc get -O0"),
+        "favors_build_time": attr.bool(doc = "whether only the hot files of .bazelrc get all of -O1"),
         "flags": attr.string_list(doc = "options for compiling and linking"),
         "ignorelist": attr.label(doc = "for sanitizers; becomes tools/ignorelist.txt"),
         "local_templates_at": attr.string(

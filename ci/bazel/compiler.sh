@@ -7,11 +7,13 @@ favors_build_time=%{favors_build_time}
 nm=%{nm}
 objcopy=%{objcopy}
 
-# Huge pages save the compiler and the linker a fifteenth of their time.
+# Huge pages and longer free lists speed up the compiler and the linker.
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432
+GLIBC_TUNABLES+=:glibc.malloc.tcache_count=4096
 
 headers=
 is_cold=
+is_hot=
 keeps_templates_local=
 only_preprocesses=
 optimization=
@@ -28,6 +30,7 @@ for word in "$@"; do
     -O*) optimization=$word ;;
     # Markers from .bazelrc. A precompiled header fits only the same macros.
     -DRAFTPROOF_COLD) is_cold=1 && continue ;;
+    -DRAFTPROOF_HOT) is_hot=1 && continue ;;
     -DRAFTPROOF_REQUIRE_PCH) requires_headers=1 && continue ;;
     -DRAFTPROOF_KEEP_TEMPLATES_LOCAL) keeps_templates_local=1 && continue ;;
     -DRAFTPROOF_USES_CLI11) uses_cli11=1 && continue ;;
@@ -37,6 +40,8 @@ done
 if [[ $is_cold && $favors_build_time ]]; then
   optimization=-O0 keeps_templates_local=1
   words+=(-O0)
+elif [[ ! $is_hot && $favors_build_time && $headers && $optimization == -O1 ]]; then
+  words+=(-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=50)
 fi
 [[ $uses_cli11 && $optimization == -O0 ]] && headers=commands
 
