@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "harness/world/disk/file_disk.h"
+
 namespace harness {
 
 Disk::Disk(const Setup& setup, raft::NodeId id,
@@ -21,6 +23,24 @@ Disk::Disk(const Disk& other)
   if (other.files_) files_ = std::make_unique<FileDisk>(*other.files_);
   if (other.slow_) slow_.emplace(*other.slow_, storage());
 }
+
+Disk::~Disk() = default;
+
+const raft::Storage& Disk::FileStorage() const { return files_->storage(); }
+
+raft::Result<bool> Disk::TurnFiles(raft::Index applied) {
+  return files_->Turn(applied);
+}
+
+void Disk::TickFiles() { files_->Tick(); }
+
+bool Disk::FilesAreFailing() const { return files_->failing(); }
+
+uint64_t Disk::failures() const {
+  return files_ == nullptr ? ends() : FileDisk::kFailures;
+}
+
+size_t Disk::unsure() const { return files_ == nullptr ? 0 : files_->unsure(); }
 
 void Disk::WrapStorage() {
   if (slow_reads_) slow_.emplace(storage());

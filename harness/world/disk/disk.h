@@ -8,7 +8,6 @@
 #include <optional>
 #include <span>
 
-#include "harness/world/disk/file_disk.h"
 #include "harness/world/disk/sim_disk.h"
 #include "harness/world/disk/slow_snapshots.h"
 #include "harness/world/output.h"
@@ -20,6 +19,8 @@
 
 namespace harness {
 
+class FileDisk;  // Its header is slow to compile, and few files need it.
+
 // A value, and one concept for both. What counts as durable is always what the
 // abstract disk says: with the drive `disk`, what the library's storage was
 // asked to sync, whatever it made of that.
@@ -29,10 +30,11 @@ class Disk {
   Disk(const Setup& setup, raft::NodeId id, const raft::MemoryStorage& initial);
   Disk(const Disk& other);
   Disk& operator=(const Disk&) = delete;
+  ~Disk();
 
   // What the node reads. It stays where it is until Open.
   const raft::Storage& storage() const {
-    return files_ == nullptr ? abstract_.storage() : files_->storage();
+    return files_ == nullptr ? abstract_.storage() : FileStorage();
   }
   // The same, with the delays of Setup::slow_reads.
   const raft::Storage& node_storage() const {
@@ -54,11 +56,9 @@ class Disk {
   // Which numbers Crash tells apart: [0, ends()).
   uint64_t ends() const;
   // The same of FailLater, or of Crash where there is no such thing.
-  uint64_t failures() const {
-    return files_ == nullptr ? ends() : FileDisk::kFailures;
-  }
+  uint64_t failures() const;
   // With the drive `disk`, how many things a crash may lose (see FileDisk).
-  size_t unsure() const { return files_ == nullptr ? 0 : files_->unsure(); }
+  size_t unsure() const;
 
   // See raft::Effects::Write.
   raft::Result<void> Write(const raft::SnapshotPtr& snapshot,
@@ -74,7 +74,7 @@ class Disk {
   raft::Result<bool> Turn(raft::Index applied) {
     const bool has_snapshot = slow_ && slow_->EndAction();
     if (files_ == nullptr) return has_snapshot;
-    raft::Result<bool> has_entries = files_->Turn(applied);
+    raft::Result<bool> has_entries = TurnFiles(applied);
     if (!has_entries) return has_entries;
     return *has_entries || has_snapshot;
   }
@@ -82,7 +82,7 @@ class Disk {
   void Tick() {
     if (!slow_) return;
     slow_->Tick();
-    if (files_ != nullptr) files_->Tick();
+    if (files_ != nullptr) TickFiles();
   }
   // Makes a snapshot and forgets the log before it but for `keep` entries, if
   // that can be done.
@@ -119,7 +119,7 @@ class Disk {
   bool Fill(uint64_t bytes);
   bool CanFill() const { return on_files() && !failing(); }
   bool failing() const {
-    return fails_next_ || (files_ != nullptr && files_->failing());
+    return fails_next_ || (files_ != nullptr && FilesAreFailing());
   }
 
   void AddTo(raft::Fingerprint& fingerprint) const;
@@ -130,6 +130,11 @@ class Disk {
 
  private:
   void WrapStorage();
+  // REQUIRES: on_files().
+  const raft::Storage& FileStorage() const;
+  raft::Result<bool> TurnFiles(raft::Index applied);
+  void TickFiles();
+  bool FilesAreFailing() const;
 
   bool atomic_;
   bool slow_reads_;
