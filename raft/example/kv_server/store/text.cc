@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <nlohmann/json.hpp>
 
@@ -62,6 +63,8 @@ std::optional<std::string> PercentDecode(std::string_view text) {
 }
 
 bool IsUtf8(std::string_view text) {
+  const auto is_ascii = [](unsigned char byte) { return byte < 0x80; };
+  if (std::ranges::all_of(text, is_ascii)) return true;
   try {
     (void)nlohmann::json(text).dump();
     return true;
