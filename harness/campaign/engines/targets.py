@@ -1,5 +1,6 @@
 """The fuzz targets of the project, and which of them are built."""
 
+import functools
 import re
 
 from harness.campaign import build, falls
@@ -25,6 +26,7 @@ def replayer_of(record):
     return name if name == target_of(name) else target_of(name) + FAST
 
 
+@functools.cache
 def targets():
     """Their labels, by name."""
     found = {}
