@@ -107,9 +107,10 @@ def cell(engine):
         self.assertEqual("subject" in first, self.backend is not BACKENDS["core"])
         # The model checker's trace may be minimal already.
         bound = first["actions"] + (engine is Engines.model_checker)
-        short = self.report([0], "minimize", failure, "--minimize-for=1s")
-        if short["actions"] >= bound:  # A second may only suffice to unroll the liveness phase.
-            short = self.report([0], "minimize", failure, "--minimize-for=20s")
+        for seconds in (1, 5, 20):  # A second may only suffice to unroll the liveness phase.
+            short = self.report([0], "minimize", failure, f"--minimize-for={seconds}")
+            if short["actions"] < bound:
+                break
         self.assertLess(short["actions"], bound)
         again = self.report([1], "replay", short["trace"])
         self.assertEqual(again["violation"]["signature"], first["violation"]["signature"])
@@ -143,6 +144,11 @@ class OnEveryBackend(Engines):
         for words in (("explore", *sets(self.backend.bounds)), ("rapidcheck",)):
             found = self.found_by(*words)
             known = found["violation"]["signature"]
+            if self.backend.subject and "states" in found:  # It repeats the second half.
+                words = ("explore", "--from", found["trace"], "--step", found["actions"] // 2,
+                         *sets("timeouts=1 crashes=1"))
+                found = self.search([1], *words)
+                self.assertEqual(found["violation"]["signature"], known)
             limit = (("--runs=1", "--seed", found["violation"]["seed"]) if "runs" in found
                      else ("--states", 2 * found["states"]))
             again = self.search([0, 1, 3], *words, *limit, "--ignore", known)

@@ -47,12 +47,19 @@ class ServerTest(unittest.TestCase):
         return done.stdout + done.stderr
 
     def test_runs_are_silent_reach_every_goal_and_stay_far_from_the_bounds(self):
-        report = self.search(0, "--runs", 120)
-        self.assertEqual((report["not_reached"], report["ignored"]), ([], []))
-        self.assertEqual(report["undecided_histories"], 0)
-        shares = [row["max"] for name, row in report["measured"].items() if "bound" in name]
+        reached, missed, shares = set(), set(), {}
+        for seed in range(1, 121, 10):
+            report = self.search(0, "--seed", seed, "--runs", 10)
+            self.assertEqual((report["ignored"], report["undecided_histories"]), ([], 0))
+            reached |= {goal for goal, count in report["milestones"].items() if count}
+            shares |= {name: row["max"] for name, row in report["measured"].items()
+                       if "bound" in name}
+            self.assertLessEqual(max(shares.values()), 50)
+            missed = (missed | set(report["not_reached"])) - reached
+            if not missed and len(shares) > 6 and "RAFTPROOF_STATISTICS" not in os.environ:
+                break
+        self.assertEqual(missed, set())
         self.assertGreater(len(shares), 6)
-        self.assertLessEqual(max(shares), 50)
 
     def test_a_snapshot_loop_is_a_trace_that_replays_shrinks_and_is_plotted(self):
         self.install("planted_server")

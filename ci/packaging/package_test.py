@@ -52,6 +52,11 @@ def contents(folder):
         for path in folder.rglob("*")}
 
 
+def change_times(folder):
+    """Any write, chmod or replacement of a file changes the result."""
+    return {path: path.stat().st_ctime_ns for path in folder.rglob("*")}
+
+
 def output_of(*command, **options):
     return subprocess.run(command, check=True, text=True,
                           stdout=subprocess.PIPE, **options).stdout
@@ -71,6 +76,7 @@ class PackageTest(unittest.TestCase):
         output_of("tar", "-xpf", cls.tarball, "-C", cls.scratch)
         cls.prefix = (cls.scratch / NAME).rename(cls.scratch / "my tools")
         cls.unpacked = contents(cls.prefix)
+        cls.change_times = change_times(cls.prefix)
         cls.sandbox = Sandbox(cls.scratch)
         (cls.sandbox.path / "raftproof").symlink_to(
             cls.prefix / "bin/raftproof")
@@ -80,7 +86,7 @@ class PackageTest(unittest.TestCase):
         self.work.mkdir()
 
     def tearDown(self):
-        self.assertEqual(contents(self.prefix), self.unpacked,
+        self.assertEqual(change_times(self.prefix), self.change_times,
                          "a command wrote into the prefix")
 
     def expect(self, code, *words, env=None):

@@ -43,8 +43,13 @@ class PackagerTest(package_test.PackageTest):
         folder = tempfile.TemporaryDirectory(dir=os.environ.get("TEST_TMPDIR"))
         cls.addClassCleanup(folder.cleanup)
         cls.packages = pathlib.Path(folder.name)
+        # Symbols are a third of an unoptimized program, and slow to compress.
+        stripped = {name: cls.packages / name for name in PRODUCTS.programs}
+        for name, path in stripped.items():
+            subprocess.run(("strip", "-o", path, PRODUCTS.programs[name]), check=True)
+        cls.products = build.Products(stripped, PRODUCTS.archives)
         umask = os.umask(0o077)  # It must not reach the packages.
-        package.write_packages(PRODUCTS, cls.packages, level=0)
+        package.write_packages(cls.products, cls.packages, level=0)
         os.umask(0o022)
         cls.addClassCleanup(os.umask, umask)
         super().setUpClass()
@@ -54,7 +59,7 @@ class PackagerTest(package_test.PackageTest):
         share.mkdir(parents=True)
         for name in "COMMIT", "of_an_earlier_version.py":
             (share / name).touch()
-        code, output = run_main(install, PRODUCTS, "--prefix", self.work)
+        code, output = run_main(install, self.products, "--prefix", self.work)
         self.assertEqual(code, 0, output)
         self.assertEqual(package_test.contents(self.work), self.unpacked)
 

@@ -163,6 +163,7 @@ Wrong LogCrashes::Open(const LogUnderTest& log, const SimFileSystem& left) {
 }
 
 Wrong LogCrashes::Crash(const LogUnderTest& log) {
+  agreeing_.clear();
   Wrong wrong;
   const auto open = [&](const SimFileSystem& left) {
     wrong = Open(log, left);

@@ -115,6 +115,8 @@ class LogCrashes {
   Seen seen_cut_short_;
   uint64_t recovered_ = 0;  // States that a crash inside a recovery has left.
   std::unordered_set<uint64_t> continued_;  // States that CheckAppends has had.
+  // States after a recovery that agree with the model of the current crash.
+  std::unordered_set<uint64_t> agreeing_;
 };
 
 }  // namespace harness

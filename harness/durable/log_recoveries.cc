@@ -5,6 +5,7 @@
 
 #include "harness/durable/log_crashes.h"
 #include "harness/world/disk/sim_file_system.h"
+#include "raft/base/fingerprint.h"
 
 namespace harness {
 namespace {
@@ -50,7 +51,11 @@ Wrong LogCrashes::CheckRecovered(const LogUnderTest& log,
   Wrong wrong;
   const auto check = [&](SimFileSystem left) {
     if (log.NeverWas(left)) return true;
-    wrong = log.WhyNot(left, log.model());
+    raft::Fingerprint fingerprint;
+    left.AddTo(fingerprint);
+    if (agreeing_.insert(fingerprint.Get()).second) {
+      wrong = log.WhyNot(left, log.model());
+    }
     if (!wrong && !again && ++recovered_ % kSecondRecoveryEvery == 0) {
       ++counts_.recoveries_twice;
       wrong = CheckRecovery(log, left, /*again=*/true);

@@ -3,6 +3,11 @@
 import shutil
 import sys
 
+# With these, each page gets a new process, and Chromium loads pages of its own.
+SLOW_FEATURES = (
+    "BackForwardCache,InitialWebUI,PreloadTopChromeWebUI,ProactivelySwapBrowsingInstance,"
+    "RenderDocument,SpareRendererForSitePerProcess,WebUIOmniboxAimPopup,WebUIOmniboxPopup")
+
 
 def require_browser():
     for program in ("chromium", "chromedriver"):
@@ -23,6 +28,8 @@ def start_browser(scratch):
     options.binary_location = shutil.which("chromium")
     for argument in ("--headless", "--no-sandbox", "--disable-gpu",
                      "--disable-dev-shm-usage", "--window-size=1400,900",
+                     f"--disable-features={SLOW_FEATURES}", "--disable-extensions",
+                     "--disable-site-isolation-trials",
                      f"--user-data-dir={scratch}/profile"):
         options.add_argument(argument)
     options.set_capability("goog:loggingPrefs",

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <vector>
 
 #include "harness/action/action.h"
@@ -30,11 +31,8 @@ class Dice {
 
 // Mostly work and deliveries, so that something comes of the faults. Actions
 // of one verb share its weight.
-uint64_t WeightOf(const Action& action, const std::vector<Action>& enabled) {
-  const auto alike = std::count_if(
-      enabled.begin(), enabled.end(),
-      [&](const Action& other) { return other.verb == action.verb; });
-  const uint64_t share = 10000 / static_cast<uint64_t>(alike);
+uint64_t WeightOf(const Action& action, const std::map<Verb, uint64_t>& counts) {
+  const uint64_t share = 10000 / counts.at(action.verb);
   switch (action.verb) {
     case Verb::kDeliver:
     case Verb::kReady:
@@ -110,12 +108,14 @@ Trace SampleTrace(size_t actions) {
     if (trace.actions.size() + kLast >= actions) {
       std::erase_if(enabled, std::not_fn(MayBeLast));
     }
+    std::map<Verb, uint64_t> counts;
+    for (const Action& action : enabled) ++counts[action.verb];
     uint64_t weight = 0;
-    for (const Action& action : enabled) weight += WeightOf(action, enabled);
+    for (const Action& action : enabled) weight += WeightOf(action, counts);
     uint64_t drawn = dice.Below(weight);
     size_t chosen = 0;
-    while (drawn >= WeightOf(enabled[chosen], enabled)) {
-      drawn -= WeightOf(enabled[chosen++], enabled);
+    while (drawn >= WeightOf(enabled[chosen], counts)) {
+      drawn -= WeightOf(enabled[chosen++], counts);
     }
     const Action& action = enabled[chosen];
     RAFT_CHECK(!applier.Apply(world, action).has_value(),

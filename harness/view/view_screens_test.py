@@ -50,7 +50,7 @@ class ScreensTest(page_case.PageCase):
         yield self.long, ("#40", "#700", "")
         yield self.settle, ("#12", "")
 
-    def test_nothing_is_cut_off_or_hidden(self):
+    def test_nothing_is_cut_off_hidden_struck_through_or_unlabelled(self):
         for size in (PHONE, TABLET, LAPTOP):
             for page, fragments in self.pages():
                 for fragment in fragments:
@@ -59,6 +59,9 @@ class ScreensTest(page_case.PageCase):
                         self.assertEqual(self.check("tooWide()"), [])
                         self.assertEqual(self.check("hidden()"), [])
                         self.assertEqual(self.check("clippedTexts()"), [])
+                        self.assertEqual(self.check("struckLabels()"), [])
+                        if size != TABLET:
+                            self.assertEqual(self.terms_without_a_label(), [])
 
     def test_fingers_find_what_they_press(self):
         for size in (PHONE, TABLET):
@@ -91,14 +94,6 @@ class ScreensTest(page_case.PageCase):
                         self.assertEqual(found["wrong"], [])
             self.assertEqual(self.check(f"faintColours({CONTRAST})"), [], theme)
 
-    def test_labels_are_not_struck_through(self):
-        for size in (PHONE, TABLET, LAPTOP):
-            for page, fragments in self.pages():
-                for fragment in fragments:
-                    with self.subTest(size=size, page=page.name, at=fragment):
-                        self.show(page, size, fragment)
-                        self.assertEqual(self.check("struckLabels()"), [])
-
     def test_kinds_and_terms_are_told_without_colours(self):
         self.show(self.short, LAPTOP, "#15")
         patterns = self.ask(
@@ -109,34 +104,29 @@ class ScreensTest(page_case.PageCase):
                 line => line.getAttribute('stroke-dasharray'))""")
         self.assertEqual(len(set(drawn)), len(drawn))
         self.assertGreater(len(drawn), 1)
-        # Each term that a lane shows stands beside it.
-        for size in (PHONE, LAPTOP):
-            for page, fragments in self.pages():
-                for fragment in fragments:
-                    self.show(page, size, fragment)
-                    self.chosen_is_drawn()
-                    missing = self.ask("""
-                        const first = stepAt(scroll.scrollTop - 1) +
-                            (scroll.scrollTop > 0);
-                        const end = stepAt(scroll.scrollTop + layout.height - ROW * 1.5);
-                        const labels =
-                            [...document.querySelectorAll('.label text')];
-                        const missing = [];
-                        for (let id = 1; id <= frames.nodes; ++id) {
-                          const near = labels.filter(label =>
-                              Math.abs(label.getAttribute('x') - laneX(id)) <
-                              layout.lane).map(label => label.textContent);
-                          for (let step = first; step <= end; ++step) {
-                            const {up, term} = nodeAt(step, id);
-                            if (!up || !term || near.some(text =>
-                                    text.split(' ').includes(`T${term}`))) {
-                              continue;
-                            }
-                            missing.push([step, id, term]);
-                          }
-                        }
-                        return missing;""")
-                    self.assertEqual(missing, [], (size, page.name, fragment))
+
+    def terms_without_a_label(self):
+        return self.ask("""
+            const first = stepAt(scroll.scrollTop - 1) +
+                (scroll.scrollTop > 0);
+            const end = stepAt(scroll.scrollTop + layout.height - ROW * 1.5);
+            const labels =
+                [...document.querySelectorAll('.label text')];
+            const missing = [];
+            for (let id = 1; id <= frames.nodes; ++id) {
+              const near = labels.filter(label =>
+                  Math.abs(label.getAttribute('x') - laneX(id)) <
+                  layout.lane).map(label => label.textContent);
+              for (let step = first; step <= end; ++step) {
+                const {up, term} = nodeAt(step, id);
+                if (!up || !term || near.some(text =>
+                        text.split(' ').includes(`T${term}`))) {
+                  continue;
+                }
+                missing.push([step, id, term]);
+              }
+            }
+            return missing;""")
 
     def touch(self, start, end):
         points = [{"x": start[0] + (end[0] - start[0]) * i / 4,
