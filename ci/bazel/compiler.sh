@@ -63,8 +63,9 @@ compile() {
 # an unoptimized file's copies local keeps them out of the optimized code. Data
 # stays shared, so static variables and type information remain unique. nm also
 # marks thread-local data and weak C functions with W; those stay shared too.
+# Without a target, nm would first load every linker plugin.
 make_templates_local() {
-  "$nm" --format=sysv "$output" |
+  "$nm" --target=elf64-little --format=sysv "$output" |
     LC_ALL=C sed -n '/^_Z.*| *W *| *FUNC|/s/ *|.*//p' >"$output.weak" &&
     echo main.none >>"$output.weak" && # objcopy refuses an empty list.
     "$objcopy" --remove-section=.group --localize-symbols="$output.weak" "$output" &&
