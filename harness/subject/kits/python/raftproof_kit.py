@@ -7,7 +7,6 @@ Import this module first. The import reserves standard input and output for the
 protocol: anything else that the process prints goes to standard error.
 """
 
-import inspect
 import json
 import os
 import re
@@ -227,6 +226,8 @@ class Node:
         except TypeError:
             raise _bad_entry(next(entry for entry in entries
                                   if not isinstance(entry, Iterable))) from None
+        if log == self.__log and first == self.__first:
+            return {**status, "first": first, "from": first + len(log), "log": ()}
         same = 0
         if first >= self.__first:
             same = _common_prefix(self.__log[first - self.__first:], log)
@@ -273,6 +274,7 @@ def _check_handlers(node_class: type[Node], can: Sequence[str],
 def _create(node_class: type[Node], node: int, begin: Json) -> Node:
     if node_class.__init__ is Node.__init__:
         return node_class(node, begin)
+    import inspect  # It takes a third of the start.
     error = _UsageError(f"{node_class.__name__} must not replace __init__; "
                         "initialize the node in on_start")
     try:
@@ -315,11 +317,12 @@ def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
 
 def _reply_to_requests(node_class: type[Node], hello: Json) -> None:
     global _current
-    encode = json.JSONEncoder(separators=(",", ":")).encode
+    encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+    decode = json.JSONDecoder().raw_decode
     begin: Json = {}
     nodes: dict[int, Node] = {}
     for line in _requests:
-        request = json.loads(line)
+        request = decode(line.lstrip())[0]
         verb = request["do"]
         reply: Json = {}
         if verb in _FIELDS:
