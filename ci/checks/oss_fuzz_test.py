@@ -128,11 +128,11 @@ def passes(out: pathlib.Path, name: str, sanitizer: str) -> bool:
     return True
 
 
-def check_all(sanitizer, targets):
+def check_all(sanitizer, targets, flags):
     """Returns how many passed and failed."""
     with tempfile.TemporaryDirectory() as folder:
         try:
-            out = oss_fuzz.build_for(sanitizer, pathlib.Path(folder), targets)
+            out = oss_fuzz.build_for(sanitizer, pathlib.Path(folder), targets, flags)
         except oss_fuzz.Unbuilt as unbuilt:
             print(f"{sanitizer}: build failed:\n{unbuilt}")
             return 0, 1
@@ -150,9 +150,10 @@ def main():
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--sanitizers", default=",".join(oss_fuzz.SANITIZERS),
                         help="comma-separated (default: %(default)s)")
+    parser.add_argument("--flags", default="", help="further compiler flags")
     parser.add_argument("target", nargs="*", help="fuzz targets (default: all)")
     options = parser.parse_args()
-    results = [check_all(sanitizer, options.target)
+    results = [check_all(sanitizer, options.target, options.flags)
                for sanitizer in options.sanitizers.split(",")]
     passed, failed = map(sum, zip(*results))
     print(f"{passed} passed, {failed} failed")

@@ -13,7 +13,7 @@ import tempfile
 import unittest
 from unittest import mock
 
-from ci.packaging import build, elf, install, package, package_test
+from ci.packaging import build, elf, install, installed, package, package_test
 from harness.support.paths import ROOT
 from harness.support.toolchain import tool
 
@@ -47,7 +47,14 @@ class PackagerTest(package_test.PackageTest):
         stripped = {name: cls.packages / name for name in PRODUCTS.programs}
         for name, path in stripped.items():
             subprocess.run(("strip", "-o", path, PRODUCTS.programs[name]), check=True)
-        cls.products = build.Products(stripped, PRODUCTS.archives)
+        # The packager only copies the archives, so their first 100 kB suffice.
+        for name, component in installed.COMPONENTS.items():
+            built, short = (root / component.package
+                            for root in (PRODUCTS.archives.parents[1], cls.packages))
+            short.mkdir(parents=True, exist_ok=True)
+            for file in f"lib{name}_archive.a", f"{name}_archive.headers":
+                (short / file).write_bytes((built / file).read_bytes()[:100_000])
+        cls.products = build.Products(stripped, cls.packages / "raft/embed")
         umask = os.umask(0o077)  # It must not reach the packages.
         package.write_packages(cls.products, cls.packages, level=0)
         os.umask(0o022)

@@ -16,7 +16,7 @@ from harness.campaign.program import commit
 from harness.campaign.slices import Slice
 from harness.campaign.slurm.task import limits_left
 from harness.campaign.store import Store, story_of
-from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.campaign.tests import fake_fuzzer, fake_raftproof, forked
 
 SHORT = ("--strategy", "calm", "--runs", "50")
 ENDLESS = ("--strategy", "calm", "--for", "1h")
@@ -245,4 +245,5 @@ class SlurmTest(Fixture):
 
 
 if __name__ == "__main__":
+    forked.install()
     unittest.main()

@@ -1,5 +1,6 @@
 """The command line of campaigns: selects a mode and runs it."""
 
+import gc
 import importlib
 import sys
 
@@ -57,8 +58,12 @@ def main():
             print(f"{called.CAMPAIGN}: unknown mode '{mode}'; choose from "
                   f"{', '.join(MODES)}", file=sys.stderr)
             return 2
-    return importlib.import_module(
-        f"harness.campaign.{MODES[mode]}").main(words, DESCRIPTION)
+    # Modules live until the end, so the garbage collector need not scan them.
+    gc.disable()
+    module = importlib.import_module(f"harness.campaign.{MODES[mode]}")
+    gc.freeze()
+    gc.enable()
+    return module.main(words, DESCRIPTION)
 
 
 if __name__ == "__main__":

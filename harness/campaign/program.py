@@ -19,6 +19,7 @@ REPLAY_SECONDS = 60
 MINIMIZE_SECONDS = 30
 # Slurm jobs set this variable: the checkout may change while they are queued.
 PINNED_COMMIT = "RAFTPROOF_PINNED_COMMIT"
+SUMS = {}
 
 
 def commit():
@@ -33,9 +34,18 @@ def commit():
     return done.stdout.strip()
 
 
+def sum_of(path):
+    """The digest of a file. That of a large, unchanged one is computed once."""
+    status = path.stat()
+    version = path, status.st_ino, status.st_size, status.st_ctime_ns
+    if version not in SUMS or status.st_size < 2**20:
+        SUMS[version] = records.digest(path.read_bytes())
+    return SUMS[version]
+
+
 def build_of(path):
     """What tells a program from one that was built of other sources."""
-    return {"sum": records.digest(path.read_bytes()), "commit": commit()}
+    return {"sum": sum_of(path), "commit": commit()}
 
 
 def needs_servers(word):

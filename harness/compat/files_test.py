@@ -7,6 +7,7 @@ import shutil
 import tempfile
 import unittest
 
+from harness.campaign.tests import forked
 from harness.compat import campaign_store, replays, subjects
 from harness.compat.generate import (
     CAMPAIGN_OPTIONS,
@@ -213,4 +214,5 @@ class FilesTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    forked.install()
     unittest.main()

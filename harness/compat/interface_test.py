@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
+from harness.campaign.tests import forked
 from harness.compat import facts, namespace, probes
 from harness.compat.programs import under_test
 from harness.compat.releases import COMPONENTS, FIXTURES
@@ -64,5 +65,6 @@ class ComparisonTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    forked.install()
     namespace.enter()
     unittest.main()

@@ -170,8 +170,10 @@ class GoalsTest(unittest.TestCase):
 
     def test_episodes_reach_a_vote_for_a_lost_log(self):
         for drive in ("async", "late", "disk", "node"):
-            report = self.report(f"--strategy=episodes --runs=200 --steps=900 drive={drive}")
-            self.assertIn("vote for another log ignored", reached(report), drive)
+            words = f"--strategy=episodes --runs=20 --steps=900 drive={drive}"
+            reports = (self.report(f"{words} --seed={seed}") for seed in range(1, 201, 20))
+            self.assertTrue(
+                any("vote for another log ignored" in reached(one) for one in reports), drive)
 
     def test_the_node_reaches_every_goal_that_applies_to_it(self):
         drawn = self.report("--runs=400 drive=node")

@@ -49,9 +49,9 @@ def build(folder, flags, engine, targets, **more):
     return out
 
 
-def build_for(sanitizer, folder, targets):
+def build_for(sanitizer, folder, targets, more_flags=""):
     """The same with libFuzzer and one of SANITIZERS."""
     # What stands on libc++ there stands on libstdc++ here: see build.sh.
-    flags = f"{FLAGS} {SANITIZERS[sanitizer]} -stdlib=libc++"
+    flags = f"{FLAGS} {SANITIZERS[sanitizer]} -stdlib=libc++ {more_flags}"
     return build(folder, flags, "-fsanitize=fuzzer", targets,
                  SANITIZER=sanitizer, FUZZING_ENGINE="libfuzzer")

@@ -16,7 +16,7 @@ from harness.campaign.program import Program
 from harness.campaign.report import (estimate, junit, markdown, overview, page,
                                      sarif, tree, unseen)
 from harness.campaign.store import Store, story_of
-from harness.campaign.tests import fake_fuzzer, fake_raftproof
+from harness.campaign.tests import fake_fuzzer, fake_raftproof, forked
 from harness.support.case_filter import cases_in
 from harness.support.paths import ROOT
 
@@ -418,4 +418,5 @@ def main():
 
 
 if __name__ == "__main__":
+    forked.install()
     main()

@@ -19,6 +19,7 @@ import unittest
 
 from harness.campaign import falls, guides
 from harness.campaign.store import Store
+from harness.campaign.tests import forked
 from harness.support.case_filter import STATISTICS
 from harness.support.paths import ROOT
 
@@ -175,4 +176,5 @@ class CampaignTest(Case):
 
 
 if __name__ == "__main__":
+    forked.install()
     unittest.main(argv=sys.argv[:1])

@@ -21,6 +21,7 @@ from ci.checks import subject_traces
 from harness.campaign import falls, firsts, records, subject, subject_name
 from harness.campaign.commands import opening
 from harness.campaign.store import Store
+from harness.campaign.tests import forked
 from harness.support.paths import ROOT
 
 COMMAND = "echo >>started; exec python3 -B kit/tinyraft_adapter.py"
@@ -432,5 +433,6 @@ class VersionTest(CampaignCase):
 
 
 if __name__ == "__main__":
+    forked.install()
     PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
     unittest.main()

@@ -21,6 +21,7 @@ from harness.campaign import bisect, falls, frequency
 from harness.campaign.commands import pr_command
 from harness.campaign.program import Program
 from harness.campaign.store import Store
+from harness.campaign.tests import forked
 from harness.support.paths import ROOT
 
 COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
@@ -195,5 +196,6 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
 
 
 if __name__ == "__main__":
+    forked.install()
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     unittest.main()
