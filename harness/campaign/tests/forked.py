@@ -14,6 +14,7 @@ import runpy
 import subprocess
 import sys
 import traceback
+from typing import Any
 
 from harness.campaign import program
 from harness.campaign.engines import targets
@@ -22,7 +23,7 @@ from harness.support.paths import ROOT
 MODULES = ("batch_mode", "slurm.command", "commands.merge_command", "commands.trace_command")
 
 
-def run_campaign(words, environment):
+def run_campaign(words: list[str], environment: dict[str, str]) -> None:
     """Runs in the child, in place of exec. Popen waits until its pipe is closed."""
     code = 1
     try:
@@ -34,7 +35,7 @@ def run_campaign(words, environment):
         sys.argv = words
         runpy.run_module("harness.campaign", run_name="__main__")
     except SystemExit as stop:
-        code = stop.code or 0
+        code = int(stop.code or 0)
     except BaseException:
         traceback.print_exc()
     finally:
@@ -44,8 +45,8 @@ def run_campaign(words, environment):
             os._exit(code)
 
 
-class Popen(subprocess.Popen):
-    def __init__(self, args, **options):
+class Popen(subprocess.Popen[Any]):
+    def __init__(self, args: Any, **options: Any) -> None:
         words = [str(word) for word in args] if isinstance(args, list | tuple) else [""]
         if words[0] == str(ROOT / "ci/campaign") and "preexec_fn" not in options:
             for before, word in zip(words, words[1:], strict=False):
@@ -57,8 +58,8 @@ class Popen(subprocess.Popen):
         super().__init__(args, **options)
 
 
-def install():
+def install() -> None:
     for name in MODULES:
         importlib.import_module(f"harness.campaign.{name}")
     targets.targets()
-    subprocess.Popen = Popen
+    subprocess.Popen = Popen  # type: ignore
