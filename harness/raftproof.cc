@@ -85,11 +85,11 @@ int PrintPythonHelp(std::string_view name) {
   return harness::LaunchPythonCommand(name, kArguments);
 }
 
-// Adds the command `only`, or all if that is empty.
+// Adds the command `only`, or all if that is empty. `explain` describes all.
 void AddCommands(CLI::App& app, int& exit_code,
                  const harness::BackendTable& backends, std::string_view only) {
   const auto wants = [only](std::string_view name) {
-    return only.empty() || only == name;
+    return only.empty() || only == name || only == "explain";
   };
   if (wants("run")) harness::AddRunCommand(app, exit_code, backends);
   if (wants("explore")) {

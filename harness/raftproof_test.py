@@ -194,6 +194,8 @@ def explains_what_it_reports():
 
 def explains_to_programs():
     entries = json.loads(raftproof("explain", "--json")[1])
+    program = entries.pop("program")
+    assert "guided" in program["engines"] and "--from-runs" in program["options"]["explore"]
     assert "swarm" in [row["name"] for row in entries["strategies"]]
     text = raftproof("explain")[1]
     headings = re.findall(r"^\S", text, re.M)

@@ -9,7 +9,8 @@ namespace {
 
 constexpr auto kSubjectInvariants = std::to_array<Invariant>({
     {"no_hang",
-     "A subject replies to every request within the reply timeout, and a node "
+     "An isolated action ends within the watchdog's limit. A subject replies "
+     "to every request within the reply timeout, and a node "
      "without input eventually stops writing.",
      nullptr, 0, Topic::kGeneral, Level::kBlackBox},
     {"answers_are_true",

@@ -4,8 +4,8 @@
 
 #include "harness/action/check_properties.h"
 #include "harness/action/coarse.h"
+#include "harness/action/crash/heartbeat.h"
 #include "harness/action/host.h"
-#include "harness/action/interpreter.h"
 #include "harness/action/liveness/lasting.h"
 #include "harness/action/liveness/settle.h"
 #include "harness/action/look_at.h"
@@ -78,7 +78,7 @@ Applier::ApplyWithProperties(World& world, const Action& action) {
 
 std::optional<invariants::Violation> Applier::ApplyPlain(World& world,
                                                          const Action& action) {
-  NoteProgress();
+  const InTestedCode marker(!world.can(Capability::kChildProcess));
   const bool settles = action.verb == Verb::kSettle;
   if (world.filter.ended() && !HostOf(world).stopped()) [[unlikely]] {
     ++world.record.actions;
@@ -121,7 +121,8 @@ std::optional<invariants::Violation> Applier::ApplySettle(
   const uint64_t no_ops = world.record.no_ops;
   SettleResult result =
       Settle(world, *option, *this,
-             {.each = watch_settle, .interrupted = interrupted});
+             {.each = watch_settle,
+              .interrupted = world.crash ? nullptr : interrupted});
   world.record.no_ops = no_ops;  // This action is none, whatever is in it.
   if (result.violation || result.interrupted) return result.violation;
   if (IsOver(world)) return std::nullopt;
@@ -136,6 +137,7 @@ std::optional<invariants::Violation> Applier::ApplySettle(
 }
 
 std::optional<invariants::Violation> FinishRun(World& world) {
+  const InTestedCode marker(!world.can(Capability::kChildProcess));
   if (world.crash && world.crash->StopsAt(CrashPoint::kEnd)) {
     return world.filter.Pass(world.crash->violation);
   }

@@ -6,6 +6,7 @@
 #include <exception>
 #include <memory>
 
+#include "harness/action/crash/heartbeat.h"
 #include "harness/action/host.h"
 #include "harness/world/printable.h"
 #include "raft/cluster/state_machine.h"
@@ -86,6 +87,7 @@ ClusterStatus StatusOf(const World& world) {
 }
 
 std::optional<invariants::Violation> CheckProperties(World& world) {
+  const InTestedCode marker;
   const ClusterStatus members = StatusOf(world);
   world.record.held.resize(world.properties->size());
   for (size_t i = 0; i < world.properties->size(); ++i) {
@@ -105,6 +107,14 @@ std::optional<invariants::Violation> CheckProperties(World& world) {
       return world.host ? TouchHost(world).Judge(violation) : violation;
   }
   return std::nullopt;
+}
+
+bool HasPropertyOf(const std::vector<UserProperty>& properties,
+                   std::string_view evidence) {
+  return std::ranges::any_of(properties, [&](const UserProperty& property) {
+    const std::string quoted = fmt::format("“{}” ", property.name);
+    return evidence.starts_with(property.always ? quoted : quoted + "throws");
+  });
 }
 
 std::map<std::string, uint64_t> UserGoals(const World& world) {

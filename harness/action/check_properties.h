@@ -27,6 +27,9 @@ void SetProperties(World& world, const std::vector<UserProperty>& properties);
 ClusterStatus StatusOf(const World& world);
 // REQUIRES: the world has properties.
 std::optional<invariants::Violation> CheckProperties(World& world);
+// True if one of `properties` can report a violation with this evidence.
+bool HasPropertyOf(const std::vector<UserProperty>& properties,
+                   std::string_view evidence);
 // For the goal of each Sometimes, the actions after which it held.
 std::map<std::string, uint64_t> UserGoals(const World& world);
 

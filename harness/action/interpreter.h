@@ -2,7 +2,6 @@
 // happens on a node to a backend.
 #pragma once
 
-#include <atomic>
 #include <concepts>
 #include <cstdint>
 #include <optional>
@@ -15,14 +14,6 @@
 #include "raft/types.h"
 
 namespace harness {
-
-// Set at the start of each action. Only this thread's watchdog clears it, from
-// a signal handler (harness/run/watchdog.h). It never influences a run.
-inline constinit thread_local std::atomic<bool> made_progress = false;
-
-inline void NoteProgress() {
-  made_progress.store(true, std::memory_order_relaxed);
-}
 
 // A concept instead of a base class, because the core's calls must be inlined.
 // A function that returns bool returns false for a no-op.

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from typing import Any
 
 from harness.campaign import falls
+from harness.campaign.coarse_keys import ANY_EXCEPTION
 from harness.campaign.fixes import Status
 from harness.campaign.keys.signatures_030 import upgraded
 
@@ -34,5 +35,15 @@ class Acknowledged:
         remaining = {name: record for name, record in stored.items() if name in seen or (
             statuses.get(name) not in (None, Status.PASSES, Status.UNAVAILABLE)
             and falls.state(record) != falls.FIXED)}
-        return {name: record for name, record in (red | remaining).items() if not self.lines & {
-            name, record["signature"].strip(), *falls.former_names(record)}}
+        return {name: record for name, record in (red | remaining).items()
+                if not self.lines & set(aliases(record, stored))}
+
+
+def aliases(record: dict[str, Any], stored: Records) -> list[str]:
+    """The lines that acknowledge a violation."""
+    signatures = [record["signature"], *record.get("former", ())]
+    # Without the old store, nothing shows which exceptions an old line meant.
+    if record["signature"].startswith(ANY_EXCEPTION) and not any(
+            ANY_EXCEPTION in (one["signature"], *one.get("former", ())) for one in stored.values()):
+        signatures.append(ANY_EXCEPTION)
+    return [*map(str.strip, signatures), *map(falls.name_of, signatures)]

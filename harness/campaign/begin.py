@@ -5,7 +5,7 @@ sees them."""
 import os
 import time
 
-from harness.campaign import falls, liveness_keys, occurrences, records
+from harness.campaign import coarse_keys, falls, occurrences, records
 from harness.campaign.engines.engine import fell_in
 from harness.campaign.fixes import Status, status_of
 from harness.campaign.recover import recover
@@ -25,6 +25,8 @@ def identify(store, program, engines, say):
         if folder.name == SCHEDULES:
             for path in files:
                 if fell := fell_in(program, path):
+                    if program.tests_user_code:
+                        fell.signature = occurrences.numbered(fell.signature, store.falls())
                     keep(store, fell, "a killed campaign", program.build_for(path))
                 path.unlink()
         elif asked:
@@ -49,8 +51,6 @@ def identify_input(store, program, engines, path):
 
 
 def keep(store, fell, engine, build):
-    if store.subject():
-        fell.signature = occurrences.numbered(fell.signature, store.falls())
     name = falls.name_of(fell.signature)
     ending = ".textproto" if fell.exhibit.parent.name == SCHEDULES else ""
     exhibit = store.add_exhibit(name, fell.exhibit.read_bytes(), ending)
@@ -75,7 +75,7 @@ def look_at_known(store, program, engines, say):
             falls.last_replay(row[1]), -falls.last(row[1]))):
         status = statuses[name] = (Status.LATE if time.monotonic() > end else
                                    status_of(store, program, engines, name, record))
-        if status in (Status.MASKED, Status.BROKEN, Status.INAPPLICABLE):
+        if status in (Status.MASKED, Status.UNCHECKED, Status.BROKEN, Status.INAPPLICABLE):
             say(f"{name}: {status.value}")
         if status not in (Status.FAILS, Status.PASSES):
             continue
@@ -103,8 +103,7 @@ def begin(store, program, engines, say):
     with records.locked(store.path / "work/begins"):
         for campaign in recover(store):
             say(f"recovered the results of killed campaign {campaign}")
-        if store.subject():
-            liveness_keys.refine_liveness(store, program, say)
+        coarse_keys.refine(store, program, say)
         identify(store, program, engines, say)
     return look_at_known(store, program,
                          {engine.name: engine for engine in engines}, say)

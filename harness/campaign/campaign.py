@@ -5,6 +5,7 @@ it did is there before anything else happens. So a kill at any moment costs what
 the slices at work had not written yet, and no more.
 """
 
+import collections
 import dataclasses
 import errno
 import fcntl
@@ -14,8 +15,8 @@ import secrets
 import shutil
 import time
 
-from harness.campaign import (crashes, falls, firsts, records, runs, seeds,
-                              sightings)
+from harness.campaign import (coarse_keys, crashes, falls, firsts, occurrences,
+                              records, runs, seeds, sightings, verdict)
 from harness.campaign.bandit import Shares
 from harness.campaign.engines.engine import Budget
 from harness.campaign.signals import on_signals
@@ -39,6 +40,7 @@ class Plan:
     mode: str = "batch"
     options: tuple = ()  # As they were written, for the record.
     offered: tuple = ()  # All engines that could have run, for the record.
+    settings: tuple = ()  # Of --set, which the fuzz targets do not take.
 
 
 class Campaign:
@@ -63,7 +65,7 @@ class Campaign:
                   start=plan.start, shard=list(plan.shard), mode=plan.mode,
                   machine=platform.node(), cores=os.cpu_count(),
                   jobs=plan.jobs, build=build, options=list(plan.options),
-                  offered=list(plan.offered))
+                  offered=list(plan.offered), ci_run=verdict.ci_run())
         self.known = self.known_before = store.seen()
         self.shares = Shares(self.engines, [
             engine.name for engine in engines if engine.floor_only], {
@@ -78,6 +80,7 @@ class Campaign:
         self.next_seed = {}  # Of each slot: the next one, and its block's end.
         self.slices = {}     # By their slots.
         self.done = {"runs": 0, "actions": 0}
+        self.actions_on = collections.Counter()  # By backend.
         self.fallen = {}     # What fell here, by name: how often.
         self.stopped = None  # By which signal, or why.
         self.failed = {}     # Engines that died, and a store that was full.
@@ -187,8 +190,8 @@ class Campaign:
         outcome = ended.outcome()
         if outcome.died and self.store.is_full():
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
-        if outcome.died and ended.engine.can_isolate:
-            outcome = self.isolate(ended) or outcome
+        if outcome.died and outcome.falls and ended.engine.can_isolate:
+            outcome = self.isolate(ended, outcome.falls[0].command) or outcome
         first, claimed_end = ended.budget.seeds
         end = claimed_end if outcome.end is None else outcome.end
         self.next_seed[slot] = max(end, first), self.next_seed[slot][1]
@@ -197,7 +200,11 @@ class Campaign:
         self.known = sightings.join(self.known, seen)
         grown = outcome.grown + new / max(len(self.known), 1)
         self.store.add_settings(outcome.settings)
-        names, news = self.keep_falls(ended.engine, outcome.falls)
+        names, news = self.keep_falls(ended.engine, outcome.falls, outcome.actions)
+        self.actions_on[ended.engine.backend] += outcome.actions
+        if ended.engine.target:
+            outcome.ineffective = dict.fromkeys(self.plan.settings,
+                                                "a fuzz target draws its own settings")
         line = self.note(
             "slice", engine=ended.engine.name, seeds=[first, end],
             seconds=round(ended.seconds(), 2), runs=outcome.runs,
@@ -208,7 +215,9 @@ class Campaign:
             milestones=outcome.milestones, could=outcome.could,
             backend=ended.engine.backend, ignored=list(outcome.ignored),
             committed=outcome.committed, undecided=outcome.undecided,
-            incomplete=list(outcome.incomplete),
+            incomplete=list(outcome.incomplete), idle=outcome.idle,
+            ineffective=outcome.ineffective,
+            cut_short=bool(ended.finishing and not outcome.died and self.is_over()),
             died=int(bool(outcome.died)))
         runs.add_engine(self.rows, line)
         self.shares.add(ended.engine.name, ended.seconds(), grown, news,
@@ -217,24 +226,27 @@ class Campaign:
             self.done[what] += getattr(outcome, what)
         if outcome.died:
             self.failed.setdefault(
-                names[0] if names else "subject",
+                names[0] if names else ended.engine.name,
                 f"engine {ended.engine.name} failed: {outcome.died}")
         self.watch.slice(self, ended, outcome)
         shutil.rmtree(ended.folder, ignore_errors=True)
 
-    def isolate(self, ended):
+    def isolate(self, ended, command):
         """After a crash that repeats, all engines isolate their runs."""
         outcome = crashes.repeat_isolated(ended.engine.program, ended.budget,
-                                          ended.folder)
+                                          ended.folder, command)
         for engine in self.engines.values():
             if outcome and engine.can_isolate and "--isolate" not in engine.options:
                 engine.options = [*engine.options, "--isolate"]
         return outcome
 
-    def keep_falls(self, engine, fallen):
+    def keep_falls(self, engine, fallen, actions=0):
         """Returns their names, and how many of them are new here."""
         names, news = [], 0
         for fell in fallen:
+            if fell.kind == "schedule" and engine.program and engine.program.tests_user_code:
+                coarse_keys.adopt(self.store, fell.signature, fell.evidence)
+                fell.signature = occurrences.numbered(fell.signature, self.store.falls())
             record = falls.fall(fell.signature, kind=fell.kind,
                                 inside_atlas=fell.inside_atlas,
                                 black_box=fell.black_box)
@@ -246,6 +258,9 @@ class Campaign:
             record["sightings"][self.name] = falls.sighting(
                 self.now(), engine.name, fell.seed, build, fell.command,
                 fell.evidence, times)
+            # The other cores have searched for about as long.
+            record["sightings"][self.name]["took"] = (
+                self.actions_on[engine.backend] + self.plan.jobs * (fell.took or actions))
             if not fell.replays:
                 record = falls.replayed(record, build, self.now(), False)
             if fell.exhibit:
@@ -276,8 +291,10 @@ class Campaign:
         over = self.is_over()
         for slot in range(self.plan.jobs):
             if slot in self.slices:
-                if over:
+                if self.stopped:
                     self.slices[slot].stop()
+                elif over:
+                    self.slices[slot].finish()
                 if not self.slices[slot].over():
                     continue
                 self.end_slice(slot)

@@ -12,20 +12,26 @@ from harness.support import crash_report
 REPEAT_SECONDS = 300
 
 
-def repeat_isolated(program: Any, budget: Budget, folder: pathlib.Path) -> Outcome | None:
+def repeat_isolated(program: Any, budget: Budget, folder: pathlib.Path,
+                    command: str) -> Outcome | None:
     """Repeats the fatal run. Returns the slice's violations, or None unless that
-    run has one."""
+    run has one. `command` repeats the slice."""
     crash = crash_report.parse(last_words(folder))
+    unfinished = sorted(folder.glob("unfinished-*.textproto"))
     if not crash or not crash.can_isolate:
-        return None
+        # The model checker cannot isolate its search, but has left a trace.
+        if not unfinished or not (left := fell_in(program, unfinished[0])):
+            return None
+        left.command = command
+        return Outcome(falls=[left])
     quickly = "--no-minimize" if crash.arguments[0] == "run" else "--for=1s"
     program.ask(*crash.arguments, "--isolate", quickly, "--out", folder / "isolated",
                 seconds=REPEAT_SECONDS)
     fatal, earlier = ([found for path in sorted(where.glob("*.textproto"))
-                       if (found := fell_in(program, path))]
+                       if path not in unfinished and (found := fell_in(program, path))]
                       for where in (folder / "isolated", folder))
     if not fatal:
         return None
     fatal[0].command = shlex.join([called.RAFTPROOF, *crash.arguments, "--isolate"])
     return Outcome(runs=crash.seed + 1 - budget.seeds[0], end=crash.seed + 1,
-                   falls=[*earlier, *fatal])
+                   falls=[*earlier, *fatal], idle=True)  # Its record is lost.

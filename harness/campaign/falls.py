@@ -4,7 +4,8 @@
                  the key of its evidence, for other targets their name, how
                  they died, and where
     sightings    by campaign: how often, when first and last, by which engine
-                 and seed, and with which build
+                 and seed, and with which build; `took` has the actions until
+                 the first find
     replays      by build: when its traces last fell, and were last silent
     told         by campaign: when its report named the fall
     black_box    only if the violation of a subject is visible to its users
@@ -40,7 +41,9 @@ def sighting(time, engine, seed, build, command, evidence, times=1):
 
 
 def join_sightings(a, b):
-    return {"first": min(a["first"], b["first"]),
+    took = [row["took"] for row in (a, b) if "took" in row]
+    return {**({"took": min(took)} if took else {}),
+            "first": min(a["first"], b["first"]),
             "last": max(a["last"], b["last"]),
             "times": max(a["times"], b["times"]),
             "sample": min(a["sample"], b["sample"])}

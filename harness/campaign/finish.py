@@ -5,7 +5,7 @@ import functools
 import pathlib
 import tempfile
 
-from harness.campaign import falls, goals
+from harness.campaign import falls, runs, verdict
 from harness.campaign.hexdump import hexdump
 from harness.campaign.store import era_of, story_of
 from harness.campaign.wording import count
@@ -45,7 +45,7 @@ def shorten(store, tool, name, record):
             return
         report = tool.minimize(shown, short)
         if report and report.get("story") and short.exists():
-            story = pathlib.Path(report["story"]).read_text()
+            story = pathlib.Path(report["story"]).read_text(errors="replace")
             keep(short.read_bytes(), ".textproto", story)
         elif not has_story(store, name):  # Or every campaign tries it again.
             keep(shown.read_bytes(), shown.suffix, UNTOLD)
@@ -66,8 +66,9 @@ def shorten_each(store, program, engines, red, say):
         shorten(store, tool, name, record)
 
 
-def exit_code(red, run, failed):
+def exit_code(red, run, doubts):
     if red:
         return RED
-    return UNFIT if failed or goals.LeftOut([run]).required() else GOOD
-
+    # An interrupt keeps its exit code, however early it comes.
+    excused = {verdict.NO_ACTION} if run["how"] == runs.INTERRUPTED else set()
+    return UNFIT if set(doubts) - excused else GOOD

@@ -13,6 +13,11 @@ Record = dict[str, Any]
 UNKNOWN = "simulator"
 
 
+def goal_order(name: str) -> tuple[bool, str]:
+    """The user's own goals come first."""
+    return not name.startswith("sometimes: "), name
+
+
 def add_counts(total: Record, more: Record) -> None:
     for name, count in more.items():
         total[name] = total.get(name, 0) + count
@@ -56,7 +61,11 @@ class LeftOut:
         used: set[str] = set()
         started: set[str] = set()
         self.models: set[str] = set()
+        self.cut_short: set[str] = set()
+        self.unused: Record = {}  # By engine, the settings that it cannot use.
         for run in runs:
+            self.cut_short.update(run.get("cut_short", ()))
+            self.unused.update(run.get("ineffective", {}))
             self.models.update(run.get("incomplete_models", ()))
             for name, more in run.get("backends", {UNKNOWN: run}).items():
                 add(self.backends, name, more)
@@ -71,11 +80,16 @@ class LeftOut:
         self.gaps = [
             Gap(name, goal, *could)
             for name, backend in sorted(self.backends.items())
-            for goal, could in sorted(backend["could"].items())
+            for goal, could in sorted(backend["could"].items(), key=lambda row: goal_order(row[0]))
             if not backend["milestones"].get(goal)]
 
     def required(self) -> list[Gap]:
         return [gap for gap in self.gaps if gap.is_required]
+
+    def ineffective(self) -> dict[str, str]:
+        """The settings that no engine could use, each with a reason."""
+        return {setting: reason for one in self.unused.values() for setting, reason in one.items()
+                if all(setting in other for other in self.unused.values())}
 
     def facts(self) -> Record:
         """The keys of the JSON summary and of report.json."""
@@ -86,10 +100,13 @@ class LeftOut:
             for name, backend in sorted(self.backends.items())}
         return {
             **{key: sorted({item for row in by_backend.values()
-                            for item in row[key]})
+                            for item in row[key]}, key=goal_order)
                for key in ("not_reached", "ignored")},
             "incomplete_models": sorted(self.models),
             "incomplete_fuzz_targets": self.fuzzers,
+            "engines_cut_short": sorted(self.cut_short),
+            "unused_settings": sorted(f"{setting} ({engine})" for engine, one in self.unused.items()
+                                      for setting in one),
             "left_out_by_backend": by_backend, "engines_not_run": self.engines}
 
 
@@ -108,6 +125,8 @@ def lists(facts: Record) -> list[tuple[str, list[str]]]:
           for name, row in backends),
         ("Incomplete models", facts["incomplete_models"]),
         ("Incomplete fuzz targets (no new run)", facts["incomplete_fuzz_targets"]),
+        ("Settings that an engine cannot use", facts["unused_settings"]),
+        ("Still searching when the campaign ended", facts["engines_cut_short"]),
         ("Engines not run", engines)]
     return [(title, items) for title, items in titled if items]
 

@@ -1,10 +1,9 @@
-"""Keeps a new bug of a subject apart from a fixed one with the same signature.
+"""Keeps a new bug in a user's code apart from a fixed one with the same signature.
 
-A subject's violation is a regression only if one of its stored traces fails
+Such a violation is a regression only if one of its stored traces fails
 again. If they all pass and the search finds the signature anyway, the cause may
 be another bug. That violation gets a record of its own, with a number after
-the signature, as in `progress: no_leader.no_candidate (2)`. The keys of
-subjects have no digits, so the number cannot be a part of one.
+the signature, as in `progress: no_leader.no_candidate (2)`.
 """
 
 import re

@@ -1,11 +1,15 @@
 """The program `raftproof`, as campaigns ask it, and which build of it it is."""
 
+import contextlib
 import functools
 import json
 import os
 import pathlib
+import re
+import signal
 import subprocess
 import tempfile
+from typing import Any
 
 from harness.campaign import called, records
 from harness.campaign.build import server_simulation
@@ -55,24 +59,64 @@ def needs_servers(word):
     return str(word).endswith(("drive=server", "drive=6"))
 
 
+def last_json(output: bytes) -> Any:
+    """A command's report. Up to release 0.6.0, a state machine's own output may
+    precede it on the same line. Raises ValueError."""
+    line = output.decode(errors="replace").rstrip().rpartition("\n")[2]
+    for start in re.finditer("{", line):
+        with contextlib.suppress(ValueError):
+            return json.loads(line[start.start():])
+    raise ValueError("no JSON report")
+
+
 class Program:
     """Raises OSError if there is none."""
 
     def __init__(self, path):
         self.path = pathlib.Path(path).resolve()
+        self.called = CALLED
+        self.helps = {}
         self.build = build_of(self.path)
         # Its reports say what it was built from.
         os.environ["RAFTPROOF_COMMIT"] = self.build["commit"]
         self.build["version"] = self.version()
 
     def version(self):
-        return self.run("--version", text=True,
+        return self.run("--version", text=True, errors="replace",
                         stdout=subprocess.PIPE).stdout.strip()
 
     @functools.cached_property
     def explained(self) -> Ran:
         """The result of `explain --json`, without a subject."""
         return call(self.path, "explain", "--json", seconds=10)
+
+    @functools.cached_property
+    def facts(self) -> dict[str, Any]:
+        try:
+            return last_json(self.explained.output.encode())
+        except ValueError:
+            return {}
+
+    @property
+    def has_state_machine(self) -> bool:
+        return "subject" in self.facts
+
+    @property
+    def tests_user_code(self) -> bool:
+        return self.has_state_machine or "subject" in self.build
+
+    @property
+    def stop_signal(self) -> signal.Signals:
+        """Ends a search after its current action, if the program has such a signal."""
+        return signal.Signals[self.facts.get("program", {}).get("stop_signal", "SIGTERM")]
+
+    def takes(self, command: str, option: str) -> bool:
+        if "program" in self.facts:
+            return option in self.facts["program"]["options"].get(command, ())
+        # Release 0.6.0 and earlier name their options only in their help.
+        if command not in self.helps:
+            self.helps[command] = call(self.path, command, "--help", seconds=10).output
+        return option in re.findall(r"--[\w-]+", self.helps[command])
 
     def build_for(self, *words):
         """The build that runs with these arguments. A change of the transport
@@ -85,7 +129,7 @@ class Program:
         """Under the name that its advice shall have."""
         if any(map(needs_servers, words)):
             server_simulation(self.path)
-        return subprocess.run((CALLED, *map(str, words)), executable=self.path,
+        return subprocess.run((self.called, *map(str, words)), executable=self.path,
                               **options)
 
     def ask(self, *words, seconds):
@@ -95,8 +139,8 @@ class Program:
             done = self.run(
                 *words, "--json", timeout=seconds, stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
-            return json.loads(done.stdout.splitlines()[-1])
-        except (subprocess.TimeoutExpired, IndexError, ValueError):
+            return last_json(done.stdout)
+        except (subprocess.TimeoutExpired, ValueError):
             return None
 
     def replay(self, trace):
@@ -109,7 +153,8 @@ class Program:
         with tempfile.TemporaryDirectory() as folder:
             actions = pathlib.Path(folder, "actions.textproto")
             actions.write_text(stripped(pathlib.Path(trace).read_text()))
-            return self.ask("replay", actions, seconds=REPLAY_SECONDS)
+            again = self.ask("replay", actions, seconds=REPLAY_SECONDS)
+        return again and dict(again, lacks_check=report.get("lacks_check"))
 
     def fingerprints(self, trace):
         """All states of a replay, as text; None if it refused or took too

@@ -87,7 +87,7 @@ class Progress:
     def fell(self, name, record, state):
         self.say(f"{wording.STATES[state]}: {wording.title(record)}")
         if self.store:
-            self.say(f"  {called.CAMPAIGN} trace {name}{self.store.option()}")
+            self.say(f"  {called.CAMPAIGN} trace {name}{self.store.option(record)}")
 
     def show(self, campaign):
         self.shown = time.monotonic()

@@ -40,7 +40,8 @@ def fold(journal):
     run = {key: value for key, value in begin.items() if key != "is"}
     run.update(how=UNFINISHED, ended=begin["began"], slices=0, looked=0,
                engines={}, milestones={}, could={}, fell=[], committed=0,
-               undecided=0, backends={})
+               undecided=0, backends={}, searched=False, ineffective={},
+               cut_short=[], missed={})
     claimed, taken, curve, actions, known = {}, [], [], 0, []
     for line in lines:
         if line["is"] != "end":  # Until then it makes things short, and builds.
@@ -61,6 +62,11 @@ def fold(journal):
             if backend := line.get("backend", goals.UNKNOWN):
                 goals.add(run["backends"], backend, line)
             run["fell"] = sorted({*run["fell"], *line["fell"]})
+            if (line["runs"] or line["actions"]) and not line.get("idle"):
+                run["searched"] = True
+                run["ineffective"][line["engine"]] = line.get("ineffective", {})
+            if line.get("cut_short"):
+                run["cut_short"] = sorted({*run["cut_short"], line["engine"]})
             if line.get("incomplete"):
                 run["incomplete_models"] = line["incomplete"]
             actions += line["actions"]
@@ -68,6 +74,8 @@ def fold(journal):
                 known, line["known"], fillvalue=0)]
             curve.append([round(line["time"] - begin["began"], 1), actions,
                           len(run["milestones"]), *known])
+        elif line["is"] == "missed":  # See fix_search.py.
+            run["missed"][line["violation"]] = line["actions"]
         elif line["is"] == "end":
             run["how"] = line["how"]
             for names in "excused", "failing", "damaged":

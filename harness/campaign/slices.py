@@ -10,8 +10,11 @@ import time
 from harness.campaign.engines.engine import Outcome
 from harness.support import ran
 
-LATE_SECONDS = 30    # After its time a slice is asked to end,
-POLITE_SECONDS = 10  # and is killed if it does not.
+LATE_SECONDS = 30    # After its time a slice is asked to end.
+# It is blocked if its current action outlasts every default limit of a hang:
+# 46 s in libFuzzer, and 60 s under a sanitizer. Then it is interrupted,
+BLOCKED_SECONDS = 75
+POLITE_SECONDS = 10  # and is killed if it does not end.
 PR_SET_PDEATHSIG = 1
 LIBC = ctypes.CDLL(None)
 
@@ -28,7 +31,9 @@ class Slice:
         folder.mkdir(parents=True)
         self.began = time.monotonic()
         self.asked = None  # When it was asked to end.
-        self.killed = False
+        self.finishing = None  # Once it is to finish its action: the last look at it.
+        self.waited = 0
+        self.killed = self.blocked = False
         self.command = engine.command(budget, folder)
         with open(folder / "said", "wb") as said, \
                 open(folder / "errors", "wb") as errors:
@@ -44,6 +49,19 @@ class Slice:
     def seconds(self):
         return time.monotonic() - self.began
 
+    def finish(self):
+        """Ends it after its current action. Unlike `stop`, this hides no hang."""
+        if self.finishing or self.asked or self.process.poll() is not None:
+            return
+        if self.engine.stop_signal != signal.SIGTERM:
+            self.finishing = time.monotonic()
+            self.process.send_signal(self.engine.stop_signal)
+        # An isolated run of an older release takes SIGTERM even in a deadlock.
+        elif "--isolate" in self.command:
+            self.finishing = time.monotonic()
+        else:
+            self.stop()
+
     def stop(self):
         # Also if it has ended: Slurm sends SIGTERM to every process of a job.
         if self.asked is None:
@@ -55,6 +73,13 @@ class Slice:
         if self.process.poll() is not None:
             return True
         if self.seconds() > self.budget.seconds + LATE_SECONDS:
+            self.finish()
+        if self.finishing and not self.asked:
+            # A suspended campaign has not waited.
+            before, self.finishing = self.finishing, time.monotonic()
+            self.waited += min(self.finishing - before, 1)
+        if self.waited > BLOCKED_SECONDS:
+            self.blocked = True
             self.stop()
         if self.asked and time.monotonic() - self.asked > POLITE_SECONDS:
             self.process.kill()
@@ -81,8 +106,14 @@ class Slice:
         return ran.Ran(list(self.command), said, errors,
                        self.process.returncode, self.seconds(), self.killed)
 
+    def ended_before_listening(self):
+        """Whether our signal came before it had installed its handler."""
+        ours = (self.asked and signal.SIGTERM, self.finishing and self.engine.stop_signal)
+        return -self.process.returncode in ours
+
     def outcome(self):
-        if self.asked and self.process.returncode == -signal.SIGTERM:
-            return Outcome()  # It was asked before it had begun to listen.
-        return self.engine.outcome(self.budget, self.folder,
-                                   self.process.returncode)
+        outcome = Outcome() if self.ended_before_listening() else self.engine.outcome(
+            self.budget, self.folder, self.process.returncode)
+        if self.blocked:
+            outcome.died = f"blocked: no action finished in {BLOCKED_SECONDS} s"
+        return outcome

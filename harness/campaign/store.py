@@ -90,7 +90,8 @@ class Store:
 
     def __init__(self, path, say=print, read=False):
         self.path, self.say = pathlib.Path(path).resolve(), say
-        self.subject_command = None  # From the command line.
+        # From the command line, for the commands that are printed.
+        self.subject_command = self.reply_timeout = self.program = None
         self.damaged = set()  # The names of the files that were set aside.
         if read and not (self.path / "format").exists():
             raise Refused(f"{self.path}: not a campaign store")
@@ -104,9 +105,12 @@ class Store:
                             f"raftproof-campaigns {FORMAT}\n")
         migration.migrate(self.path, self.read)
 
-    def option(self):
+    def option(self, violation=None):
         """What commands need to be told to find it."""
         subject = f" {self.subject_option()}" if self.subject() else ""
+        # For the input of a fuzz target, --program would name that target.
+        if self.program and not (violation and violation["kind"] == "input"):
+            subject += f" --program {shlex.quote(self.program)}"
         return subject + ("" if self.path == USUAL
                           else f" --store {shlex.quote(str(self.path))}")
 
@@ -116,7 +120,8 @@ class Store:
     def subject_option(self):
         if self.subject_command is None:
             return SUBJECT_PLACEHOLDER
-        return shlex.join(("--subject", self.subject_command))
+        timeout = ("--reply-timeout", self.reply_timeout) if self.reply_timeout else ()
+        return shlex.join(("--subject", self.subject_command, *timeout))
 
     def is_full(self):
         """Whether a program may have ended because it could not write."""

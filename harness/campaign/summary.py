@@ -71,10 +71,10 @@ def fall(store, name, record, campaign):
            f"{wording.title(record)}")
     for path in store.exhibits(name)[:1]:
         yield f"    file: {path}"
-    yield f"    replay: {called.CAMPAIGN} trace {name}{store.option()}"
+    yield f"    replay: {called.CAMPAIGN} trace {name}{store.option(record)}"
 
 
-def verdict(store, run, red, failed):
+def verdict(store, run, red, failed, doubts):
     """Yields what decides the exit code, the gravest last."""
     for gap in goals.LeftOut([run]).required():
         yield (f"{colours.bad('COVERAGE GOAL NOT REACHED')}: {gap.goal} "
@@ -84,8 +84,11 @@ def verdict(store, run, red, failed):
     known = len(set(run["fell"]) - set(red))
     again = (f"; {wording.count(known, 'known violation')} seen again"
              if known else "")
+    if doubts:
+        yield f"{colours.bad('Inconclusive')}: {'; '.join(doubts)}{'' if red else again}"
     if not red:
-        yield colours.good("No new violations") + again
+        if not doubts:
+            yield colours.good("No new violations") + again
         return
     outside = sum(not record["inside_atlas"] for record in red.values())
     states = [falls.state(record, [run["campaign"]]) for record in red.values()]
@@ -96,7 +99,7 @@ def verdict(store, run, red, failed):
         yield wording.OUTSIDE_EXPLAINED
 
 
-def words(store, run, red, failed, counters):
+def words(store, run, red, failed, doubts, counters):
     """Yields the lines."""
     command = ["campaign", run["mode"], *run["options"]]
     yield f"{run['build']['version']}: {shlex.join(command)}"
@@ -107,7 +110,7 @@ def words(store, run, red, failed, counters):
     yield ""
     if gaps := list(left_out(run)):
         yield from (*gaps, "")
-    yield from verdict(store, run, red, failed)
+    yield from verdict(store, run, red, failed, doubts)
     number, count = run["shard"]
     shard = f", shard {number} of {count}" if count > 1 else ""
     yield (f"\ncampaign {run['campaign']}, --seed {run['start']}{shard}\n"

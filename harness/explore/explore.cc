@@ -21,9 +21,12 @@
 #include "harness/explore/limits.h"
 #include "harness/explore/node_states.h"
 #include "harness/explore/restore.h"
+#include "harness/explore/scope.h"
 #include "harness/explore/shares.h"
 #include "harness/explore/start/start.h"
 #include "harness/explore/trail.h"
+#include "harness/explore/worlds.h"
+#include "harness/trace/watchdog.h"
 
 namespace harness {
 namespace {
@@ -62,6 +65,7 @@ class Explorer {
 
   // Begins with the first state, or where a checkpoint was left.
   raft::Result<void> Begin() {
+    const RunInProgress running = Attempts(0);
     const ExploreOptions& options = search_.options;
     if (!options.resume.empty()) {
       if (auto resumed = Resume(); !resumed) return resumed;
@@ -80,7 +84,6 @@ class Explorer {
 
   raft::Result<Exploration> Run() {
     if (const auto& start = search_.model.start) {
-      result_.ignored = Unreported(ClusterOf(start->trace).settings);
       return RunOn(*start->trace.backend, start->memo.get());
     }
     RunInOrder();
@@ -88,7 +91,28 @@ class Explorer {
   }
 
  private:
+  RunInProgress Attempts(size_t worker) {
+    return RunInProgress([this, worker] {
+      return UnfinishedTrailOf(search_, expanders_[worker]->stepper());
+    });
+  }
+
+  RunCoverage Coverage() const {
+    World world = FirstWorld(search_.model);
+    Record& record = world.record = {};
+    record.actions = result_.counts.transitions;
+    record.milestones = result_.milestones;
+    for (const auto& expander : expanders_) {
+      const std::vector<uint64_t>& held = expander->stepper().held();
+      record.undecided += expander->stepper().undecided();
+      record.held.resize(std::max(record.held.size(), held.size()));
+      for (size_t i = 0; i < held.size(); ++i) record.held[i] += held[i];
+    }
+    return CoverageOf(world);
+  }
+
   void RunInOrder() {
+    const RunInProgress running = Attempts(0);
     if (search_.model.deviations != 0) {
       RunByDeviations();
     } else if (search_.options.order == Order::kDepth) {
@@ -107,7 +131,6 @@ class Explorer {
     const std::optional<raft::Error>& error = backend.error();
     if (error) search_.fall.reset();
     Exploration found = Finish();
-    if (memo != nullptr) found.milestones = WithoutPathGoals(found.milestones);
     if (!error) return found;
     if (error->code != raft::ErrorCode::kStopped) return std::unexpected(*error);
     found.end = Exploration::End::kUndecided;
@@ -152,7 +175,11 @@ class Explorer {
     shares_ = Shares(blocks_.size(), workers);
     for (size_t i = 1; i < workers; ++i) {
       try {
-        threads.emplace_back([&, i] { found[i] = Work(i, distance); });
+        threads.emplace_back([&, i, parent = Watchdog::Current()] {
+          const Watchdog watchdog(parent);
+          const RunInProgress running = Attempts(i);
+          found[i] = Work(i, distance);
+        });
       } catch (const std::system_error&) {
         End("a limit of memory or threads prevents that many --jobs");
       }
@@ -353,6 +380,10 @@ class Explorer {
     result_.milestones = MilestonesReached();
     result_.milestones.Add(invariants::Milestone::kSettled,
                            result_.counts.settled);
+    if (MemoOf(search_.model) != nullptr) {
+      result_.milestones = WithoutPathGoals(result_.milestones);
+    }
+    result_.coverage = {Coverage()};
     result_.levels = levels_;
     if (search_.options.lists_node_states) {
       result_.node_states = ListNodeStates(search_.parts);
@@ -390,9 +421,7 @@ class Explorer {
   Exploration result_;
 };
 
-}  // namespace
-
-raft::Result<Exploration> Explore(
+raft::Result<Exploration> ExploreOnce(
     const Model& model, const ExploreOptions& options,
     const std::function<void(const ExploreCounts&)>& watch) {
   if (const auto valid = Validate(model, options); !valid) {
@@ -403,6 +432,37 @@ raft::Result<Exploration> Explore(
     return std::unexpected(std::move(begun.error()));
   }
   return explorer.Run();
+}
+
+}  // namespace
+
+raft::Result<Exploration> Explore(
+    const Model& model, const ExploreOptions& options,
+    const std::function<void(const ExploreCounts&)>& watch) {
+  raft::Result<Exploration> capped = ExploreOnce(model, options, watch);
+  if (!capped) return capped;
+  const std::optional<Model> lifted = WithLiftedCaps(model, options, *capped);
+  // A checkpoint holds one search.
+  if (!lifted || !options.checkpoint.empty()) return capped;
+  ExploreOptions rest = options;
+  if (rest.transitions != 0) {
+    rest.transitions -=
+        std::min(capped->counts.transitions, rest.transitions - 1);
+  }
+  if (rest.time.count() != 0) {
+    using std::chrono::milliseconds;
+    const milliseconds spent(
+        static_cast<int64_t>(capped->counts.seconds * 1e3));
+    rest.time = std::max(rest.time - spent, milliseconds(1));
+  }
+  raft::Result<Exploration> whole = ExploreOnce(*lifted, rest, watch);
+  if (!whole) return whole;
+  whole->terms_lifted = options.lifts_terms;
+  const bool interrupted = options.interrupted && *options.interrupted;
+  if (whole->end != Exploration::End::kUndecided || interrupted) return whole;
+  if (model.start) model.start->trace.backend->ClearError();
+  capped->why_capped = whole->reason;
+  return capped;
 }
 
 }  // namespace harness

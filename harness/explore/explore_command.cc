@@ -5,8 +5,6 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <atomic>
-#include <csignal>
 #include <cstdio>
 #include <iterator>
 #include <limits>
@@ -17,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/crash/interrupts.h"
 #include "harness/explore/explore.h"
 #include "harness/explore/model.h"
 #include "harness/explore/model_flags_command.h"
@@ -25,18 +24,19 @@
 #include "harness/explore/start/start.h"
 #include "harness/explore/state_count.h"
 #include "harness/flags/called.h"
+#include "harness/flags/given.h"
 #include "harness/flags/help_item.h"
+#include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/flags/wrap.h"
 #include "harness/trace/files.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/record_json_command.h"
 #include "harness/world/named_values.h"
 
 namespace harness {
 namespace {
-
-std::atomic<bool> interrupted = false;
 
 struct Options : ModelFlags {
   ExploreOptions explore;
@@ -68,11 +68,26 @@ void ShowCheckpoint(const Options& options, const Exploration& found,
   }
 }
 
-std::vector<std::string> Restrictions(const Options& options,
-                                      const Model& model,
-                                      const Exploration& found) {
+SearchRecord RecordOf(const Options& options, const Model& model,
+                      const Exploration& found, bool count_matches) {
   const bool from_runs = options.from_runs.seeds != 0;
-  std::vector<std::string> lines = RestrictionsOfBounds(model, found);
+  const Trace& like = model.start ? model.start->trace : options.from_runs.like;
+  const SubjectSettings settings = ClusterOf(like).settings;
+  const std::shared_ptr<Backend> backend = BackendOf(like);
+  SearchRecord record =
+      from_runs
+          ? BeginRecord(*backend, settings, options.from_runs.pinned)
+          : BeginRecord(*backend, Cluster{model.setup, settings}, options.set);
+  RecordExploration(
+      model, {options.set, count_matches || (from_runs && DrawsBounds(model))},
+      found, record);
+  if (!from_runs && model.failure_option == 0 &&
+      backend->can(Capability::kWorkload) &&
+      std::ranges::count(options.set, "damage=1") != 0) {
+    record.ineffective.emplace("damage=1",
+                               "here it needs failures and failure_option");
+  }
+  std::vector<std::string>& lines = record.restrictions;
   if (from_runs && DrawsBounds(model))
     lines.emplace_back("each search had small random bounds");
   if (!from_runs &&
@@ -81,12 +96,10 @@ std::vector<std::string> Restrictions(const Options& options,
         "writes were atomic (drive=atomic): no crash between a send and its "
         "fsync");
   }
-  const Trace& like = model.start ? model.start->trace : options.from_runs.like;
-  const SubjectSettings settings = ClusterOf(like).settings;
   std::ranges::copy(
-      RestrictionsOfBackend(settings, BackendOf(like)->capabilities(settings)),
+      RestrictionsOfBackend(settings, backend->capabilities(settings)),
       std::back_inserter(lines));
-  return lines;
+  return record;
 }
 
 // What is stored, and the trace; then the exit code.
@@ -109,32 +122,32 @@ int Finish(const Options& options, const CountedModel& counted,
   const bool complete = found.end == Exploration::End::kAll;
   const CountComparison comparison =
       complete ? CompareCount(counted, found) : CountComparison();
-  const bool fails = comparison.fails || !missed.empty();
-  if (complete && !fails && !comparison.matches &&
-      (drawn == nullptr || !DrawsBounds(model))) {
-    found.reason = WhyVacuous(model, found);
-    if (!found.reason.empty()) found.end = Exploration::End::kUndecided;
+  SearchRecord record = RecordOf(options, model, found, comparison.matches);
+  record.unmet = missed;
+  if (comparison.fails) record.unmet.push_back(comparison.message);
+  const SearchVerdict verdict = Judge(record);
+  if (verdict.kind == SearchVerdict::Kind::kInconclusive) {
+    found.end = Exploration::End::kUndecided;
+    found.reason = verdict.reason;
   }
-  const std::vector<std::string> restrictions =
-      Restrictions(options, model, found);
   if (options.json) {
     nlohmann::json report = explore_report::JsonOf(model, found, path, missed);
-    report["restrictions"] = restrictions;
+    AddRecord(record, report);
     if (drawn != nullptr) report["from_runs"] = explore_report::JsonOf(*drawn);
-    fmt::print("{}\n", report.dump(-1, ' ', false,
-                                   nlohmann::json::error_handler_t::replace));
+    PrintJson(report);
   } else {
-    explore_report::ShowReport(model, found, restrictions);
+    explore_report::ShowReport(model, found);
     if (drawn != nullptr) explore_report::ShowStarts(*drawn);
+    fmt::print("{}{}", MeasurementsText(record.coverage),
+               OmissionsText(verdict, TerminalWidth()));
     if (found.trace) {
-      fmt::print("counterexample: {} actions, {}\nreplay it: {} replay {}\n",
+      fmt::print("\ncounterexample: {} actions, {}\nreplay it: {}\n",
                  found.trace->actions.size(),
                  model.deviations != 0 || options.order == "depth" || drawn
                      ? "not necessarily the shortest"
-                 : options.from
-                     ? "the shortest from the starting state"
-                     : "the shortest within the bounds",
-                 Called(), path + options.subject.AsArguments());
+                 : options.from ? "the shortest from the starting state"
+                                : "the shortest within the bounds",
+                 options.subject.CommandFor("replay", path));
     }
     const std::string note =
         FaultModelNote(explore_report::SetupForFaultModel(model, found));
@@ -146,8 +159,6 @@ int Finish(const Options& options, const CountedModel& counted,
     return Refuse(
         "the bounds allow no action; raise one, as in --set timeouts=1");
   }
-  if (found.end == Exploration::End::kFell) return 1;
-  if (found.end == Exploration::End::kUndecided) return 3;
   if (!comparison.message.empty()) {
     fmt::print(stderr, "raftproof explore: {}\n", comparison.message);
   }
@@ -155,7 +166,7 @@ int Finish(const Options& options, const CountedModel& counted,
     fmt::print(stderr, "raftproof explore: the goal '{}' was not reached\n",
                goal);
   }
-  return fails ? 1 : 0;
+  return verdict.exit_code;
 }
 
 int SearchAndReport(Options& options, const CountedModel& model) {
@@ -186,9 +197,19 @@ int SearchAndReport(Options& options, const CountedModel& model) {
   return Finish(options, model, *found);
 }
 
-int Run(Options& options) {
-  const auto model = ModelToSearch(options, &interrupted);
+int Run(Options& options, const std::string& command) {
+  WatchdogOptions watching = options.subject.WatchdogOptionsFor(options.folder);
+  watching.advice.clear();
+  watching.limits_only_actions = true;
+  Watchdog watchdog(watching);
+  watchdog.Watch(
+      "the search", command,
+      options.subject.watchdog_seconds().value_or(DefaultWatchdogSeconds(0)));
+  const auto model = ModelToSearch(options, &abort_requested);
   if (!model) return Refuse(std::string(model.error().Text()));
+  if (options.model.empty() && model->searched.deviations != 0) {
+    LiftDefaultCaps(options.set, options.explore);
+  }
   options.explore.time = Milliseconds(options.seconds);
   options.explore.lists_node_states = options.node_states.has_value();
   options.explore.remembers = !options.without_memo;
@@ -206,9 +227,8 @@ int Run(Options& options) {
   if (const auto made = MakeOutFolder(options.folder); !made) {
     return Refuse(std::string(made.error().Text()));
   }
-  options.explore.interrupted = &interrupted;
-  std::signal(SIGINT, [](int) { interrupted = true; });
-  std::signal(SIGTERM, [](int) { interrupted = true; });
+  options.explore.interrupted = &stop_requested;
+  CatchStopSignals();
   // An exception would count as a panic of the code under test.
   std::set_new_handler([] {
     std::fputs(
@@ -270,7 +290,8 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
       "Exit codes: 0 no violation, 1 a violation, a missed goal of goals= or "
       "a state count that differs "
       "from states=, 2 bad usage or input, 3 stopped by a limit, "
-      "interrupted, or the bounds prevent an election or a requested call. A "
+      "interrupted, or the bounds prevent an election or a requested call or "
+      "fault. A "
       "differing count is only a warning if the file's "
       "semantics= is missing or from another version. The file's count is "
       "not compared if --set changes the states that are searched.");
@@ -313,6 +334,7 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
                       "same model, order and library");
   AddStartOptions(*explore, *options);
   options->subject.AddTo(*explore, backends);
+  options->subject.AddWatchdogTo(*explore);
   explore->get_option("--isolate")
       ->needs("--from-runs")
       ->description("as run --isolate, for the random runs of --from-runs");
@@ -325,7 +347,10 @@ void AddExploreCommand(CLI::App& app, int& exit_code,
       ->capture_default_str();
   explore->add_flag("--json", options->json,
                     "print the report as one JSON object");
-  explore->callback([options, &exit_code] { exit_code = Run(*options); });
+  explore->callback([options, explore, &exit_code] {
+    exit_code = Run(*options, fmt::format("{} explore {}", ShellWord(Called()),
+                                          GivenOptions(*explore)));
+  });
 }
 
 }  // namespace harness

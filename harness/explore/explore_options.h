@@ -10,6 +10,7 @@
 
 #include "harness/explore/model.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/coverage_tally.h"
 #include "invariants/milestones.h"
 #include "invariants/view.h"
 
@@ -40,6 +41,10 @@ struct ExploreOptions {
   // Such a file to go on from; empty: from the first state.
   std::string resume = {};
   const std::atomic<bool>* interrupted = nullptr;
+  // These caps are only defaults. If one cuts a search that `deviations` bounds
+  // anyway, the search is repeated without it.
+  bool lifts_in_flight = false;
+  bool lifts_terms = false;
 };
 
 // kBadConfig if the model is not valid, or does not go with the options.
@@ -89,7 +94,9 @@ struct Exploration {
   // Breadth-first: how many states there are at each depth.
   std::vector<uint64_t> levels;
   std::string node_states;  // If requested: see node_states.h.
-  std::vector<std::string> ignored;  // Invariants and signatures.
+  std::vector<RunCoverage> coverage;  // Of each search.
+  bool terms_lifted = false;
+  std::string why_capped;         // The limit that kept a default cap in place.
   uint64_t checkpoints = 0;       // How many were written.
   std::string checkpoint_failed;  // Why the last one was not; empty: it was.
 };

@@ -10,7 +10,6 @@
 #include "harness/explore/start/start.h"
 #include "harness/explore/state_set.h"
 #include "harness/flags/terminal.h"
-#include "harness/world/printable.h"
 
 namespace harness::explore_report {
 namespace {
@@ -82,8 +81,7 @@ bool SuggestStateHash(const Model& model, double seconds) {
   return true;
 }
 
-void ShowReport(const Model& model, const Exploration& found,
-                const std::vector<std::string>& restrictions) {
+void ShowReport(const Model& model, const Exploration& found) {
   const ExploreCounts& c = found.counts;
   const auto states = static_cast<double>(c.states);
   fmt::print("{}\n", Verdict(found));
@@ -126,16 +124,9 @@ void ShowReport(const Model& model, const Exploration& found,
     fmt::print("{:<34} passed from {} states (one in {} sampled)\n", "liveness",
                c.settled, model.settle);
   }
-  for (const std::string& name : found.ignored) {
-    fmt::print("{:<34} {}\n", "ignored", Printable(name));
-  }
-  std::string_view title = "restrictions";
-  for (const std::string& line : restrictions) {
-    fmt::print("{:<34} {}\n", std::exchange(title, ""), line);
-  }
   fmt::print("{:<34} {}\n", "terms with a new leader", found.elections);
   fmt::print("{:<34} {}\n", "most commits in a schedule", found.commits);
-  title = "coverage goals reached";
+  std::string_view title = "coverage goals reached";
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<invariants::Milestone>(i);
     if (found.milestones.Count(milestone) == 0) continue;
@@ -178,7 +169,6 @@ nlohmann::json JsonOf(const Model& model, const Exploration& found,
       {"elections", found.elections},
       {"commits", found.commits},
       {"missed_goals", missed_goals},
-      {"ignored", found.ignored},
       {"levels", found.levels}};
   if (found.trace) {
     report["violation"] = {{"invariant", found.trace->violation->invariant},

@@ -13,8 +13,7 @@ namespace harness::explore_report {
 
 // `shown_at` is the time of the last line, in seconds.
 void ShowProgress(const ExploreCounts& counts, double& shown_at);
-void ShowReport(const Model& model, const Exploration& found,
-                const std::vector<std::string>& restrictions);
+void ShowReport(const Model& model, const Exploration& found);
 // Returns true if it printed the advice, which is for slow searches.
 bool SuggestStateHash(const Model& model, double seconds);
 void ShowStarts(const DrawnSearches& drawn);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <string_view>
 
 #include "harness/explore/start/start.h"
@@ -36,16 +37,38 @@ std::string BoundsToRaise(const Model& model, const Exploration& found) {
   return model.setup.total() == 1 ? "nodes" : "retries";
 }
 
-}  // namespace
+bool Assigns(std::span<const std::string> set, std::string_view name) {
+  return std::ranges::any_of(set, [&](std::string_view one) {
+    return one.substr(0, one.find('=')) == name;
+  });
+}
 
-std::string WhyVacuous(const Model& model, const Exploration& found) {
+uint64_t NewTerms(const Model& model) {
+  return model.terms + 1 - (model.start ? model.start->highest_term : 1);
+}
+
+bool TermsMayCut(const Model& model) {
+  return model.Limit(Budget::kTimeouts) > NewTerms(model);
+}
+
+std::string WhyVacuous(const Model& model, const ExploreRequest& request,
+                       const Exploration& found) {
   using enum Budget;
   std::string why = found.counts.leader_terms == 0 ? "no node ever led" : "";
   for (const Budget budget : {kProposals, kReads, kChanges, kTransfers}) {
     if (why.empty() && IsUnused(budget, model, found))
       why = NeverHappened(budget, model);
   }
-  return why.empty() ? why : why + "; raise " + BoundsToRaise(model, found);
+  if (!why.empty()) return why + "; raise " + BoundsToRaise(model, found);
+  if (model.deviations == 0 && !found.depth_bound) return {};
+  for (const Budget budget :
+       {kCrashes, kDrops, kDuplicates, kIsolations, kReports, kFailures}) {
+    if (IsUnused(budget, model, found) &&
+        Assigns(request.set, Bounds()[static_cast<size_t>(budget)].name))
+      return NeverHappened(budget, model) + "; raise " +
+             BoundsToRaise(model, found);
+  }
+  return {};
 }
 
 std::vector<std::string> RestrictionsOfBounds(const Model& model,
@@ -61,10 +84,14 @@ std::vector<std::string> RestrictionsOfBounds(const Model& model,
     lines.push_back(fmt::format("only schedules with fewer deviations than {}",
                                 model.deviations));
   }
-  const uint64_t terms =
-      model.terms + 1 - (model.start ? model.start->highest_term : 1);
-  if (model.Limit(Budget::kTimeouts) > terms) {
-    lines.push_back(fmt::format("elections ended at terms={}", terms));
+  if (TermsMayCut(model) &&
+      (!found.terms_lifted || !found.why_capped.empty())) {
+    lines.push_back(
+        fmt::format("elections ended at terms={}", NewTerms(model)));
+  }
+  if (!found.why_capped.empty()) {
+    lines.push_back("the default caps stayed, because without them " +
+                    found.why_capped);
   }
   if (model.propose_anywhere == 0 &&
       model.Limit(Budget::kProposals) + model.Limit(Budget::kReads) != 0) {
@@ -77,6 +104,39 @@ std::vector<std::string> RestrictionsOfBounds(const Model& model,
   }
   if (model.settle == 0) lines.emplace_back("liveness was not checked");
   return lines;
+}
+
+}  // namespace
+
+void LiftDefaultCaps(std::span<const std::string> set,
+                     ExploreOptions& options) {
+  if (Assigns(set, "states")) return;  // The count is one of the capped search.
+  options.lifts_in_flight = !Assigns(set, "in_flight");
+  options.lifts_terms = !Assigns(set, "terms");
+}
+
+std::optional<Model> WithLiftedCaps(Model model, const ExploreOptions& options,
+                                    const Exploration& found) {
+  constexpr uint64_t kNoCap = 1000;
+  const bool was_cut = (options.lifts_in_flight && found.counts.beyond != 0) ||
+                       (options.lifts_terms && TermsMayCut(model));
+  if (!was_cut || model.deviations == 0 || found.end != Exploration::End::kAll)
+    return std::nullopt;
+  if (options.lifts_in_flight) model.in_flight += kNoCap;
+  if (options.lifts_terms) model.terms += kNoCap;
+  return model;
+}
+
+void RecordExploration(const Model& model, const ExploreRequest& request,
+                       const Exploration& found, SearchRecord& record) {
+  record.requested = request.set;
+  for (const RunCoverage& one : found.coverage) record.coverage.Add(one);
+  record.violations = found.trace ? 1 : 0;
+  record.restrictions = RestrictionsOfBounds(model, found);
+  record.stopped = found.reason;
+  if (found.end != Exploration::End::kAll || request.trusts_bounds) return;
+  if (const std::string why = WhyVacuous(model, request, found); !why.empty())
+    record.doubts.push_back(why);
 }
 
 std::vector<std::string> RestrictionsOfBackend(const SubjectSettings& settings,

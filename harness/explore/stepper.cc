@@ -158,6 +158,17 @@ void Stepper::Load(const State& state) {
   world_.record.history.clear();
 }
 
+std::optional<invariants::Violation> Stepper::Try(World& world,
+                                                  const Attempt& attempt) {
+  attempt_ = attempt;
+  if (replayed_) replayed_->NoteAction(attempt.action);
+  world.record.held.swap(held_);
+  auto violation = applier_.Apply(world, attempt.action);
+  world.record.held.swap(held_);
+  attempt_.state = nullptr;
+  return violation;
+}
+
 // Runs Apply in a world of the parts that it reads. Nothing: something fell.
 std::optional<Effect> Stepper::Make(const State& state, const Move& move,
                                     raft::NodeId node) {
@@ -170,7 +181,7 @@ std::optional<Effect> Stepper::Make(const State& state, const Move& move,
                "the empty network has no capacity for one message");
   }
   const uint64_t no_ops = world_.record.no_ops;
-  violation_ = applier_.Apply(world_, ActionOf(parts_, move));
+  violation_ = Try(world_, {&state, &move, ActionOf(parts_, move)});
   if (violation_) return std::nullopt;
   if (world_.record.no_ops != no_ops) return Effect();
   try {
@@ -313,7 +324,7 @@ Stepper::Stepped Stepper::StepWorld(const State& state, const Move& move,
   ++applied_;
   if (replayed_) return StepByReplay(state, move, next);
   World world = WorldOf(state);
-  violation_ = applier_.Apply(world, NamedIn(world, parts_, move));
+  violation_ = Try(world, {&state, &move, NamedIn(world, parts_, move)});
   world_.record.milestones += world.record.milestones;
   if (violation_) return {.outcome = Outcome::kFell};
   if (world.record.no_ops != 0) return {.outcome = Outcome::kNothing};
@@ -335,11 +346,12 @@ Stepper::Stepped Stepper::StepByReplay(const State& state, const Move& move,
   }
   const Action action = NamedIn(*world, parts_, move);
   const uint64_t no_ops = world->record.no_ops;
-  violation_ = applier_.Apply(*world, action);
+  violation_ = Try(*world, {&state, &move, action});
   if (world->record.no_ops != no_ops) return {.outcome = Outcome::kNothing};
   // A workload's model judges each history that a client has extended.
   if (!violation_ && world->clients != parts_.rests[state.rest()].clients) {
     violation_ = FinishRun(*world);
+    undecided_ += std::exchange(world->record.undecided, 0);
   }
   world_.record.milestones += world->record.milestones;
   if (violation_ || world->network.in_flight() > model_.in_flight) {
@@ -356,11 +368,12 @@ std::optional<invariants::Violation> Stepper::Settle(const State& state) {
   constexpr Action kPhase = {.verb = Verb::kSettle};
   if (!replayed_) {
     World world = WorldOf(state);
-    return applier_.Apply(world, kPhase);
+    return Try(world, {&state, nullptr, kPhase});
   }
   World* const world = replayed_->Enter(state);
   replayed_->Discard();
-  return world == nullptr ? BackendFailed() : applier_.Apply(*world, kPhase);
+  if (world == nullptr) return BackendFailed();
+  return Try(*world, {&state, nullptr, kPhase});
 }
 
 World Stepper::WorldOf(const State& state) const {

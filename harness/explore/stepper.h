@@ -94,8 +94,22 @@ class Stepper {
   const invariants::Milestones& milestones() const {
     return world_.record.milestones;
   }
+  // For each of the user's properties, the actions after which it held.
+  const std::vector<uint64_t>& held() const { return held_; }
+
+  // What Apply is running on. No state: nothing. No move: a liveness phase.
+  struct Attempt {
+    const State* state = nullptr;
+    const Move* move = nullptr;
+    Action action = {};
+  };
+  const Attempt& attempt() const { return attempt_; }
+  const std::optional<ReplayedStates>& replayed() const { return replayed_; }
+  uint64_t undecided() const { return undecided_; }  // Histories.
 
  private:
+  std::optional<invariants::Violation> Try(World& world,
+                                           const Attempt& attempt);
   Stepped StepNetwork(const State& state, const Move& move, State& next);
   Stepped StepWorld(const State& state, const Move& move, State& next);
   Stepped StepByReplay(const State& state, const Move& move, State& next);
@@ -129,6 +143,9 @@ class Stepper {
   std::vector<MadePart> made_;  // That are not in a recipe yet.
   std::optional<invariants::Violation> violation_;
   uint64_t applied_ = 0;
+  std::vector<uint64_t> held_;
+  uint64_t undecided_ = 0;
+  Attempt attempt_;
 };
 
 }  // namespace harness

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "harness/action/crash/isolation.h"
 #include "harness/explore/keys.h"
 #include "harness/explore/moves.h"
 #include "harness/explore/start/start.h"
@@ -98,6 +99,44 @@ Trace ReplayedTrailOf(Search& search, const Search::Fall& fall) {
 }
 
 }  // namespace
+
+Trace UnfinishedTrailOf(Search& search, const Stepper& running) {
+  const auto& start = search.model.start;
+  Trace trace = start ? start->trace : Trace();
+  trace.setup = search.model.setup;
+  trace.strategy = "explore";
+  if (const auto& states = running.replayed()) {
+    for (const Action& one : states->live()) trace.actions.push_back(one);
+    return trace;
+  }
+  const Stepper::Attempt& attempt = running.attempt();
+  if (attempt.state == nullptr) return trace;
+  Stepper stepper(search.model, search.parts);
+  State state = stepper.First();
+  std::vector<Move> way;
+  Follow(search, stepper,
+         search.seen.PathTo(Keys(search.parts).Of(*attempt.state)), state, way);
+  World world = FirstWorld(search.model);
+  Applier applier;
+  for (const Move& move : way) {
+    trace.actions.push_back(NamedIn(world, search.parts, move));
+    (void)applier.Apply(world, trace.actions.back());
+  }
+  trace.actions.push_back(attempt.move != nullptr
+                              ? NamedIn(world, search.parts, *attempt.move)
+                              : attempt.action);
+  if (state == *attempt.state || attempt.move == nullptr) return trace;
+  // Symmetry has renamed the nodes, so child processes find the fatal move.
+  std::vector<Move> moves;
+  MovesOf(search.model, search.parts, state, moves);
+  trace.isolation_ms = ReplayedHangMilliseconds(DefaultHangMilliseconds());
+  for (const Move& move : moves) {
+    if (move.verb != attempt.move->verb) continue;
+    trace.actions.back() = NamedIn(world, search.parts, move);
+    if (InitialWorld(trace).crash != nullptr) break;
+  }
+  return trace;
+}
 
 Trace TrailOf(Search& search, const Search::Fall& fall) {
   if (Can(search.model, Capability::kForksByReplay)) {

@@ -16,4 +16,8 @@ namespace harness {
 // error.
 Trace TrailOf(Search& search, const Search::Fall& fall);
 
+// The actions up to an attempt that does not return, and then its own. Without
+// an attempt, those of the start.
+Trace UnfinishedTrailOf(Search& search, const Stepper& running);
+
 }  // namespace harness

@@ -7,11 +7,12 @@
 #include <utility>
 
 #include "harness/action/crash/isolation.h"
+#include "harness/trace/run_in_progress.h"
 
 namespace harness {
 namespace {
 
-thread_local const ScheduleSpace* watched_space = nullptr;
+thread_local bool is_fuzzing = false;
 
 }  // namespace
 
@@ -23,20 +24,18 @@ void KeepFailureTrace(const Trace& trace, std::string_view cause) {
                      : std::string(written.error().Text()));
 }
 
-TraceOnSanitizerError::TraceOnSanitizerError(const ScheduleSpace& space) {
-  watched_space = &space;
-}
+TraceOnSanitizerError::TraceOnSanitizerError() { is_fuzzing = true; }
 
-TraceOnSanitizerError::~TraceOnSanitizerError() { watched_space = nullptr; }
+TraceOnSanitizerError::~TraceOnSanitizerError() { is_fuzzing = false; }
 
 // Every sanitizer calls this to print the last line of its report. libFuzzer
 // occupies the only death callback.
 // NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming)
 extern "C" void __sanitizer_report_error_summary(const char* summary) {
   fmt::print(stderr, "{}\n", summary);
-  const ScheduleSpace* const space = std::exchange(watched_space, nullptr);
-  if (space == nullptr) return;
-  Trace trace = space->UnfinishedTrace();
+  const RunInProgress* const running = RunInProgress::Innermost();
+  if (!std::exchange(is_fuzzing, false) || running == nullptr) return;
+  Trace trace = running->trace();
   trace.isolation_ms = DefaultHangMilliseconds();
   KeepFailureTrace(trace, "sanitizer");
   fmt::print(stderr, "  replay it with a program that has this sanitizer\n");

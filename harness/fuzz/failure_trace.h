@@ -3,7 +3,6 @@
 
 #include <string_view>
 
-#include "harness/strategy/schedule/space.h"
 #include "harness/trace/trace.h"
 
 namespace harness {
@@ -12,10 +11,10 @@ namespace harness {
 void KeepFailureTrace(const Trace& trace, std::string_view cause);
 
 // While it lives, a sanitizer's error in this thread leaves the trace of the
-// space's unfinished run.
+// run in progress.
 class TraceOnSanitizerError {
  public:
-  explicit TraceOnSanitizerError(const ScheduleSpace& space);
+  TraceOnSanitizerError();
   TraceOnSanitizerError(const TraceOnSanitizerError&) = delete;
   TraceOnSanitizerError& operator=(const TraceOnSanitizerError&) = delete;
   ~TraceOnSanitizerError();

@@ -112,7 +112,7 @@ int ScheduleFuzzer::Test(std::span<const uint8_t> input) {
   if (settles && !flags_.settles) return -1;
   applier_.audits = input.size() / kRecordSize % kAuditOneIn == 0;
   raft::Result<Played> played = [&] {
-    const TraceOnSanitizerError guard(*space_);
+    const TraceOnSanitizerError guard;
     return space_->Run(*schedule, applier_, WatchFeatures());
   }();
   if (!played) {

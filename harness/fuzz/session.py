@@ -6,7 +6,6 @@ import pathlib
 import secrets
 import shlex
 import shutil
-import signal
 import sys
 import time
 
@@ -106,8 +105,9 @@ class Session:
         ran = piece.result()
         figures = figures_of(ran.errors)
         piece.engine.keep_inputs(piece.budget, piece.folder, figures)
-        stopped = piece.asked and ran.code == -signal.SIGTERM
-        if ran.code not in (0, INTERRUPTED) and not stopped:
+        if piece.blocked:
+            return Verdict.FAILED, f"failed: {label} is blocked in an input"
+        if ran.code not in (0, INTERRUPTED) and not piece.ended_before_listening():
             return Verdict.FAILED, f"failed: {label} crashed: {self.keep_failure(piece)}"
         if fuzz_coverage.lacks_coverage(ran.code, ran.errors):
             return Verdict.FAILED, f"failed: {label}: {fuzz_coverage.NO_COVERAGE}"

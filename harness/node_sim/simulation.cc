@@ -13,11 +13,11 @@
 #include "harness/node_sim/test_search.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/run/run.h"
-#include "harness/run/watchdog.h"
 #include "harness/trace/minimize/budget.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/watchdog.h"
 #include "harness/view/frames.h"
 #include "harness/view/story.h"
 #include "raft/base/error.h"
@@ -47,7 +47,7 @@ SimulationResult Simulate(const Workload& workload,
   RunSpec run;
   run.pinned = options.set;
   (void)node_sim::TakeImageTally();  // That of earlier replays.
-  SearchInTest(*backend, run, options, result);
+  Conclude(SearchInTest(*backend, run, options, result), result);
   if (!result.trace_path.empty()) {
     fmt::print(stderr,
                "  replay it: harness::ReplayTrace(workload, \"{0}\"), or the "
@@ -55,10 +55,6 @@ SimulationResult Simulate(const Workload& workload,
                result.trace_path);
   }
   ReportOnRealFolders(FailureDirectory(options.out));
-  if (result.undecided != 0) {
-    fmt::print(stderr, "raftproof: the model left {} histories undecided\n",
-               result.undecided);
-  }
   return result;
 }
 
@@ -82,12 +78,26 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
                      {raft::ErrorCode::kBadConfig,
                       fmt::format("{} is not a run of {}", path, name)});
   }
-  Watchdog watchdog;
+  Watchdog watchdog({.advice = ""});
   watchdog.Watch("the replay", "harness::ReplayTrace with " + path,
                  DefaultWatchdogSeconds(trace->actions.size()));
   // A corrected state machine may lead to other fingerprints.
   trace->backend = *backend;
-  const Regression regression = TestRegression(*trace, 0, [] { return false; });
+  const auto replay = [&] {
+    return TestRegression(*trace, 0, [] { return false; });
+  };
+  Regression regression = replay();
+  // An earlier test may have started a thread that the state machine needs.
+  if (const auto& error = (*backend)->error();
+      error && trace->isolation_ms != 0) {
+    fmt::print(stderr, "raftproof: {}\n  replaying without isolation\n",
+               error->Text());
+    (*backend)->ClearError();
+    trace->isolation_ms = 0;
+    regression = replay();
+  }
+  SearchRecord record = RecordOf(*trace, regression, !options.fail_if_stale);
+  record.coverage.Add({.undecided = result.undecided});
   trace->violation.reset();
   if (regression.result.violation) {
     Complete(*trace);
@@ -105,8 +115,9 @@ SimulationResult ReplayTrace(const Workload& workload, const std::string& path,
     if (options.fail_if_stale) result.error = text;
   }
   const auto& violation = trace->violation;
+  if (violation) result.invariant = violation->invariant;
+  Conclude(record, result);
   if (!violation) return result;
-  result.invariant = violation->invariant;
   result.evidence = violation->evidence;
   result.seed = trace->seed;
   result.trace_actions = trace->actions.size();

@@ -18,6 +18,7 @@
 #include "harness/node_sim/simulation.h"
 #include "harness/run/commands.h"
 #include "harness/run/random_run.h"
+#include "harness/trace/verdict/record_json_command.h"
 #include "harness/view/view_command.h"
 #include "raft/base/version.h"
 
@@ -29,9 +30,14 @@ int SimulationMain(const Workload& workload, int argc, char** argv) {
 
 int SimulationMainWith(AddCommand further, const Workload& workload, int argc,
                        char** argv) {
-  const BackendTable nodes = {
-      .by_drive = {{Drive::kNode,
-                    [&] { return node_sim::OpenNodeBackend({workload}); }}}};
+  const auto fork_server =
+      std::make_shared<Backend::ForkServerSlot::element_type>();
+  const auto open = [&] {
+    auto backend = node_sim::OpenNodeBackend({workload});
+    if (backend) (*backend)->fork_server = fork_server;
+    return backend;
+  };
+  const BackendTable nodes = {.by_drive = {{Drive::kNode, open}}};
   const auto searches = [&](CLI::App& app, int& exit_code) {
     AddExploreCommand(app, exit_code, nodes, TraceOfRandomRun);
     if (further != nullptr) further(app, exit_code, nodes);
@@ -60,6 +66,11 @@ int BackendMain(const std::string& description, const std::string& tested,
   AddMinimizeCommand(app, exit_code, backends);
   AddViewCommand(app, exit_code, backends);
   AddExplainCommand(app, exit_code, backends);
+  app.parse_complete_callback([&] {
+    const CLI::Option* const json =
+        app.get_subcommands().front()->get_option_no_throw("--json");
+    if (json != nullptr && json->count() != 0) ReserveOutputForJson();
+  });
   try {
     app.parse(argc, argv);
     if (const CLI::Option* const out =

@@ -17,7 +17,7 @@ struct SimulationOptions {
   std::vector<std::string> set = {};
   // A time limit for minimizing a failing run. 0: a fixed number of replays.
   double minimize_seconds = 0;
-  // The CPU time after which one action counts as an endless loop. Absent: 10
+  // The CPU time or sleep after which one action counts as a hang. Absent: 10
   // seconds, or more for long runs and under sanitizers.
   std::optional<double> watchdog_seconds = std::nullopt;
   // The directory for a failing trace. Empty: $TEST_UNDECLARED_OUTPUTS_DIR if
@@ -28,6 +28,10 @@ struct SimulationOptions {
   bool guided = true;
   // If set, every run varies this recipe. See SimulationResult::vary.
   std::string vary = {};
+  // Tries each run in a child process first, so that a crash or a hang is an
+  // ordinary violation. The state machine must not need a thread that already
+  // runs when Simulate is called.
+  bool isolate = false;
 };
 
 struct ReplayOptions {
@@ -39,7 +43,8 @@ struct SimulationResult {
   uint64_t runs = 0;
   uint64_t actions = 0;
   uint64_t undecided = 0;  // Histories that the model's check gave up on.
-  // Why the simulation could not run, such as an invalid option.
+  // Why the simulation could not run, such as an invalid option, or why it
+  // is inconclusive.
   std::string error = {};
 
   // The first violation. All are empty or 0 without one.
@@ -64,8 +69,12 @@ struct SimulationResult {
   // For each Sometimes, the number of actions after which it held.
   std::map<std::string, uint64_t> sometimes = {};
 
-  // True if the simulation ran and found no violation.
-  explicit operator bool() const { return error.empty() && invariant.empty(); }
+  // True if the requested search took place and found no violation.
+  bool passed = false;
+
+  explicit operator bool() const {
+    return passed && error.empty() && invariant.empty();
+  }
 };
 
 }  // namespace harness

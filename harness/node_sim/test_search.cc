@@ -7,11 +7,11 @@
 #include <stdexcept>
 
 #include "harness/action/check_properties.h"
+#include "harness/action/crash/isolation.h"
 #include "harness/flags/terminal.h"
-#include "harness/run/coverage_tally.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/minimized.h"
-#include "harness/run/watchdog.h"
+#include "harness/trace/watchdog.h"
 
 namespace harness {
 namespace {
@@ -62,6 +62,22 @@ SimulationResult WithError(SimulationResult result, const raft::Error& error) {
   result.error = error.Text();
   fmt::print(stderr, "raftproof: cannot simulate: {}\n", result.error);
   return result;
+}
+
+void Conclude(const SearchRecord& record, SimulationResult& result) {
+  const SearchVerdict verdict = Judge(record);
+  result.passed = verdict.kind == SearchVerdict::Kind::kPassed;
+  result.not_reached = verdict.not_reached;
+  for (const auto& [goal, count] : record.coverage.user_goals()) {
+    result.sometimes[goal.substr(kUserGoalPrefix.size())] = count;
+  }
+  if (result.passed) {
+    fmt::print(stderr, "{}{}", MeasurementsText(record.coverage),
+               OmissionsText(verdict, TerminalWidth()));
+  } else if (result.error.empty() && result.invariant.empty()) {
+    result.error = "undecided: " + verdict.reason;
+    fmt::print(stderr, "raftproof: {}\n", result.error);
+  }
 }
 
 std::string FailureDirectory(const std::string& out) {
@@ -125,18 +141,29 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
   fmt::print(stderr, "  minimized trace: {}\n", kept->trace);
 }
 
-void SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
-                  const SimulationOptions& options, SimulationResult& result) {
+SearchRecord SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
+                          const SimulationOptions& options,
+                          SimulationResult& result) {
+  SearchRecord record = BeginRecord(
+      *backend, run.from ? ClusterOf(*run.from).settings : run.settings,
+      run.pinned);
   const auto fail = [&](const raft::Error& error) {
     result = WithError(result, error);
+    return record;
   };
   if (options.runs == 0 || options.steps == 0) {
     return fail(
         {raft::ErrorCode::kBadConfig, "`runs` and `steps` must be at least 1"});
   }
   Runner runner([&] { return backend; });
-  Watchdog watchdog;
-  CoverageTally coverage;
+  Watchdog watchdog(
+      {.folder = FailureDirectory(options.out),
+       .limit_option = "watchdog_seconds",
+       .advice = run.from || options.isolate
+                     ? ""
+                     : "add .isolate = true to get a stack and a short trace"});
+  if (options.isolate)
+    run.settings.isolation_ms = HangMilliseconds(options.watchdog_seconds);
   run.steps = options.steps;
 
   Guide guide;
@@ -156,11 +183,14 @@ void SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
     if (!done) return fail(done.error());
     result.actions += done->record.actions;
     result.undecided += done->record.undecided;
-    coverage.Add(*done);
+    record.coverage.Add(done->coverage);
+    if (record.nondeterminism.empty())
+      record.nondeterminism = done->repetition.nondeterminism;
     guide.Add(*done);
     const auto& violation = done->violation;
     if (!violation) continue;
     ++result.runs;
+    ++record.violations;
     result.seed = run.seed;
     if (run.parent) result.vary = ToText(*run.parent);
     fmt::print(stderr, "A run failed; run it again: {}\n", HowToRepeat(run));
@@ -171,11 +201,8 @@ void SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
     });
     break;
   }
-  result.not_reached = coverage.NotReached();
-  for (const auto& [goal, count] : coverage.user_goals()) {
-    result.sometimes[goal.substr(kUserGoalPrefix.size())] = count;
-  }
-  if (result) fmt::print(stderr, "{}", TextOf(coverage, TerminalWidth()));
+  record.stopped.clear();
+  return record;
 }
 
 }  // namespace harness

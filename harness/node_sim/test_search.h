@@ -7,11 +7,15 @@
 
 #include "harness/node_sim/simulation_options.h"
 #include "harness/run/run.h"
+#include "harness/trace/verdict/search_record.h"
 
 namespace harness {
 
 // Sets the result's error, and prints it.
 SimulationResult WithError(SimulationResult result, const raft::Error& error);
+
+// Gives the result the record's verdict, and prints the omissions of a pass.
+void Conclude(const SearchRecord& record, SimulationResult& result);
 
 // The directory that SimulationOptions::out selects.
 std::string FailureDirectory(const std::string& out);
@@ -26,8 +30,10 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
                      const SimulationOptions& options, SimulationResult& result,
                      const std::function<Trace()>& shorten = nullptr);
 
-// Makes runs like `run` until the first violation, and reports it.
-void SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
-                  const SimulationOptions& options, SimulationResult& result);
+// Makes runs like `run` until the first violation, and reports it. The
+// caller concludes.
+SearchRecord SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
+                          const SimulationOptions& options,
+                          SimulationResult& result);
 
 }  // namespace harness

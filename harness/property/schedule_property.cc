@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/action/apply.h"
+#include "harness/action/crash/interrupts.h"
 #include "harness/trace/replay.h"
 #include "harness/world/random.h"
 #include "harness/world/setup.h"
@@ -83,7 +84,9 @@ rc::Gen<Schedule> AnySchedule(const ScheduleSpace& space) {
 class Case {
  public:
   Case(ScheduleSpace& space, const std::function<bool()>& has_time)
-      : space_(space), has_time_(has_time) {}
+      : space_(space), has_time_(has_time) {
+    applier_.interrupted = &stop_requested;
+  }
 
   bool Holds(const Schedule& schedule) {
     if (!result_ || runs_++ > kShrinkRunsMax) return true;
@@ -91,16 +94,24 @@ class Case {
     // Each further hang would take the whole reply timeout.
     if (last && (!has_time_() || last->violation.invariant == "no_hang"))
       return true;
-    raft::Result<Played> played = space_.Run(schedule, applier_, nullptr);
+    raft::Result<Played> played = space_.Run(
+        schedule, applier_, nullptr, runs_ == 1 ? &result_->coverage : nullptr);
     if (!played) {
       // A subject may be unable to run a variant of the failing cluster.
       space_.backend().ClearError();
       if (!last) result_ = std::unexpected(played.error());
       return true;
     }
-    if (runs_ == 1) result_->actions = played->record.actions;
     const auto violation = played->trace.violation;
-    if (!violation) return true;
+    if (runs_ == 1) {
+      result_->coverage.skipped_liveness =
+          !violation && !stop_requested &&
+          played->record.milestones.Count(invariants::Milestone::kSettled) == 0;
+    }
+    if (!violation) {
+      passed_ = std::move(played->trace);
+      return true;
+    }
     if (last && SignatureOf(last->violation) != SignatureOf(*violation)) {
       return true;
     }
@@ -110,18 +121,21 @@ class Case {
   }
 
   raft::Result<CaseResult>& result() { return result_; }
+  std::optional<Trace>& passed() { return passed_; }
 
  private:
   ScheduleSpace& space_;
   const std::function<bool()>& has_time_;
   Applier applier_;
   uint64_t runs_ = 0;
+  std::optional<Trace> passed_;
   raft::Result<CaseResult> result_;
 };
 
 }  // namespace
 
 raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed,
+                                   bool checks_determinism,
                                    const std::function<bool()>& has_time) {
   Case one(space, has_time);
   rc::detail::TestParams params;
@@ -136,6 +150,10 @@ raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed,
   if (!result) return result;
   if (auto& found = result->counterexample) {
     Repeat(found->trace, SignatureOf(found->violation));
+  } else if (auto& passed = one.passed(); passed && checks_determinism &&
+                                          !stop_requested &&
+                                          !space.backend().hung()) {
+    result->nondeterminism = Repeat(*passed, "").nondeterminism;
   } else if (!verdict.is<rc::detail::SuccessResult>()) {
     std::ostringstream why;  // RapidCheck has caught an exception.
     rc::detail::printResultMessage(verdict, why);

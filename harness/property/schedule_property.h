@@ -21,13 +21,15 @@ struct Counterexample {
 };
 
 struct CaseResult {
-  uint64_t actions = 0;  // Without those of shrinking.
+  RunCoverage coverage;  // Without the runs of shrinking.
   std::optional<Counterexample> counterexample;
+  std::string nondeterminism;
 };
 
 // Checks the one case that RapidCheck generates from `seed`. Shrinking ends
 // when `has_time` returns false. An error is the space's.
 raft::Result<CaseResult> CheckCase(ScheduleSpace& space, uint64_t seed,
+                                   bool checks_determinism,
                                    const std::function<bool()>& has_time);
 
 }  // namespace harness

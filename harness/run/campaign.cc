@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "harness/run/run.h"
-#include "harness/run/watchdog.h"
 #include "harness/strategy/bytes.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/watchdog.h"
 
 namespace harness {
 namespace {
@@ -30,13 +30,14 @@ class Campaign {
         started_(Clock::now()),
         next_seed_(spec.first.seed) {
     result_.guide = spec.guide;
+    result_.record = spec.request;
   }
 
   void Work() {
     Runner usual(spec_.backends.usual);
     Runner occasional(spec_.backends.occasional);
     std::optional<Watchdog> watchdog;
-    if (spec_.watched) watchdog.emplace();
+    if (spec_.watched) watchdog.emplace(spec_.watchdog);
     while (const auto seed = NextSeed()) {
       RunSpec run = spec_.first;
       run.seed = *seed;
@@ -72,6 +73,15 @@ class Campaign {
     if (error_) return std::unexpected(*error_);
     result_.seconds = Since(started_);
     result_.missing = result_.expected.Missing(result_.milestones);
+    SearchRecord& record = result_.record;
+    record.violations = result_.violations;
+    record.nondeterminism = result_.nondeterminism;
+    for (const invariants::Milestone goal : result_.missing) {
+      record.unmet.emplace_back(invariants::Name(goal));
+    }
+    record.stopped = result_.stopped_by_hangs ? kStoppedByHangs
+                     : result_.interrupted    ? "the search was interrupted"
+                                              : "";
     return std::move(result_);
   }
 
@@ -122,7 +132,7 @@ class Campaign {
     const auto reasons = OutsideFaultModel(done.setup);
     if (!reasons.empty()) ++result_.runs_outside_fault_model;
     result_.outside_fault_model.insert(reasons.begin(), reasons.end());
-    result_.coverage.Add(done);
+    result_.record.coverage.Add(done.coverage);
     AddHangsAndNondeterminism(run, done);
     // The rates behind the required goals are those of fresh draws.
     if (spec_.requires_goals && !run.parent) AddExpected(run, done);

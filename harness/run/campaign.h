@@ -14,11 +14,12 @@
 #include <vector>
 
 #include "harness/action/backend/table.h"
-#include "harness/run/coverage_tally.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/run.h"
+#include "harness/trace/verdict/search_record.h"
+#include "harness/trace/watchdog.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -39,6 +40,8 @@ struct CampaignSpec {
   // If true, each thread has a Watchdog, which installs signal handlers.
   bool watched = false;
   std::optional<double> watchdog_seconds;  // Empty: the default limit.
+  WatchdogOptions watchdog;
+  SearchRecord request;  // See BeginRecord.
   BackendMix backends;
   // False for another Raft or state machine, whose rates nobody has measured.
   bool requires_goals = true;
@@ -47,6 +50,7 @@ struct CampaignSpec {
 
 // A campaign stops after this many runs in a row in which its subject hung.
 inline constexpr uint64_t kHangsInARowMax = 3;
+inline constexpr std::string_view kStoppedByHangs = "three runs in a row hung";
 
 struct Fallen {
   uint64_t seed = 0;
@@ -82,7 +86,7 @@ struct CampaignResult {
   uint64_t committed = 0;  // The highest commit index of each run, added up.
   invariants::Milestones milestones;
   Expected expected;    // What should have been reached.
-  CoverageTally coverage;
+  SearchRecord record;
   Discovery discovery;  // Empty if no run looks.
   double seconds = 0;
   std::vector<Fallen> fallen;  // The first of each signature, by time.

@@ -11,7 +11,6 @@
 #include "harness/flags/plural.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/wrap.h"
-#include "harness/run/coverage_tally.h"
 #include "harness/run/discovery.h"
 #include "harness/run/expected.h"
 #include "harness/run/sights.h"
@@ -75,8 +74,6 @@ constexpr std::string_view kWhatActionsAre =
     "An action is one simulated event, such as a message delivery, a clock "
     "tick, a client request or a crash.";
 
-constexpr std::string_view kStoppedByHangs = "three runs in a row hung";
-
 std::string_view LevelOf(const Fallen& fallen) {
   return invariants::Name(
       invariants::ReportedLevel(fallen.violation.invariant));
@@ -136,17 +133,11 @@ std::string Summary(const CampaignReport& report) {
   const auto count = [&report](Milestone milestone) {
     return report.result.milestones.Count(milestone);
   };
-  std::string text = fmt::format(
+  return fmt::format(
       "{} elections, {} entries committed, {} writes, {} reads, {} crashes\n",
       count(Milestone::kLeaderElected), report.result.committed,
       count(Milestone::kWriteAcknowledged), count(Milestone::kReadAnswered),
       count(Milestone::kCrashed));
-  if (report.result.undecided != 0) {
-    text += fmt::format(
-        "{} linearizability checks were undecided within their budget\n",
-        report.result.undecided);
-  }
-  return text;
 }
 
 // The message is that of the first run with this violation.
@@ -213,7 +204,7 @@ std::string Verdict(const CampaignReport& report) {
                         report.result.nondeterminism);
   }
   if (report.result.violations != 0) return text + Fell(report);
-  return text + Good("no violation") + "\n";
+  return text + VerdictLine(Judge(report.result.record));
 }
 
 nlohmann::json JsonOf(const Fallen& fallen, const std::string& folder) {
@@ -282,7 +273,7 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
   for (size_t i = 0; i < invariants::kMilestones; ++i) {
     const auto milestone = static_cast<Milestone>(i);
     const std::string name(invariants::Name(milestone));
-    uint64_t actions = result.coverage.ActionsOf(milestone);
+    uint64_t actions = result.record.coverage.ActionsOf(milestone);
     if (actions != 0 && report.spec.requires_goals) {
       actions = std::max<uint64_t>(result.expected.ActionsOf(milestone), 1);
     }
@@ -290,7 +281,7 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
     json["could_reach"][name] = {{"actions", actions},
                                  {"enough", ActionsFor(milestone)}};
   }
-  for (const auto& [name, count] : result.coverage.user_goals()) {
+  for (const auto& [name, count] : result.record.coverage.user_goals()) {
     json["milestones"][name] = count;
     json["could_reach"][name] = {{"actions", result.actions}, {"enough", 0}};
   }
@@ -298,16 +289,13 @@ void AddGoals(const CampaignReport& report, nlohmann::json& json) {
   for (const Milestone milestone : result.missing) {
     json["never_reached"].push_back(std::string(invariants::Name(milestone)));
   }
-  json["not_reached"] = result.coverage.NotReached();
-  json["ignored"] = result.coverage.ignored();
-  for (const auto& row : result.coverage.Distributions()) {
+  for (const auto& row : result.record.coverage.Distributions()) {
     json["measured"][row.name] = {{"count", row.count},
                                   {"sum", row.sum},
                                   {"median", row.median},
                                   {"p99", row.p99},
                                   {"max", row.max}};
   }
-  json["without"] = report.spec.first.settings.without;
 }
 
 void AddSubject(const SubjectStats& subject, const CampaignResult& result,
@@ -326,6 +314,11 @@ void AddSubject(const SubjectStats& subject, const CampaignResult& result,
 }
 
 }  // namespace
+
+std::string VerdictLine(const SearchVerdict& verdict) {
+  if (verdict.reason.empty()) return Good("no violation") + "\n";
+  return Bad("inconclusive") + ": no violation, but " + verdict.reason + "\n";
+}
 
 std::string TranscriptPathOf(const std::string& folder, const Fallen& fallen) {
   return fmt::format("{}/{}-{}.transcript.txt", folder,
@@ -346,14 +339,12 @@ std::string TextOf(const CampaignReport& report) {
   if (report.spec.first.strategy == "pct") {
     text += TextOf(GuaranteeOf(report), report.result.runs);
   }
-  text += TextOf(report.result.coverage, TerminalWidth());
-  if (const auto& off = report.spec.first.settings.without; !off.empty()) {
-    text += fmt::format("\nSwitched off: {}\n", fmt::join(off, ", "));
-  }
+  text += MeasurementsText(report.result.record.coverage) +
+          OmissionsText(Judge(report.result.record), TerminalWidth());
   return text + "\n" + Verdict(report) + FaultModelParagraph(report.result);
 }
 
-std::string JsonOf(const CampaignReport& report) {
+nlohmann::json JsonOf(const CampaignReport& report) {
   const CampaignResult& result = report.result;
   nlohmann::json json;
   json["version"] = raft::kVersion;
@@ -386,7 +377,7 @@ std::string JsonOf(const CampaignReport& report) {
   if (report.spec.first.looks) json["discovery"] = JsonOf(result.discovery);
   if (report.subject) AddSubject(*report.subject, result, json);
   json["undecided_histories"] = result.undecided;
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return json;
 }
 
 }  // namespace harness

@@ -1,6 +1,7 @@
 // What a campaign says at its end, to people and to programs.
 #pragma once
 
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,9 +47,12 @@ std::string PathOf(const std::string& folder, const Fallen& fallen);
 // Where the transcript of a violation that is not reproducible is stored.
 std::string TranscriptPathOf(const std::string& folder, const Fallen& fallen);
 
+// The last line of a search without a violation.
+std::string VerdictLine(const SearchVerdict& verdict);
+
 std::string TextOf(const CampaignReport& report);
 
-// One object, in a line.
-std::string JsonOf(const CampaignReport& report);
+// Without the keys of AddRecord.
+nlohmann::json JsonOf(const CampaignReport& report);
 
 }  // namespace harness

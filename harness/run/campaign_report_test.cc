@@ -16,6 +16,8 @@ struct Campaign {
     result.runs = 3;
     result.actions = 6000;
     result.seconds = 2;
+    result.record.coverage.Add({.applied = 6000});
+    result.record.stopped.clear();
     result.by_strategy["swarm"] = {.runs = 2, .actions = 4000, .seconds = 1};
     result.by_strategy["pct"] = {.runs = 1, .actions = 2000, .seconds = 1};
     result.milestones.Add(Milestone::kLeaderElected, 5);
@@ -93,14 +95,14 @@ TEST(CampaignReport, ReportsRunsOutsideTheFaultModelWithoutAViolation) {
   EXPECT_TRUE(text.ends_with(
       "no violation\n\n2 of 3 runs were outside the fault model. A reason.\n"))
       << text;
-  const auto json = nlohmann::json::parse(JsonOf(campaign.Report()));
+  const auto json = JsonOf(campaign.Report());
   EXPECT_EQ(json["runs_outside_fault_model"], 2);
   EXPECT_EQ(json["outside_fault_model"][0], "A reason.");
 }
 
 TEST(CampaignReport, SaysTheSameToPrograms) {
   Campaign campaign;
-  const auto json = nlohmann::json::parse(JsonOf(campaign.Report()));
+  const auto json = JsonOf(campaign.Report());
   EXPECT_EQ(json["commit"], "abc");
   EXPECT_EQ(json["options"], "--runs 3");
   EXPECT_EQ(json["first_seed"], 7);
@@ -119,7 +121,7 @@ TEST(CampaignReport, SaysWhereTracesAreAndWhatRunsHaveSeen) {
                                     .signature = "",
                                     .violation = {"progress", "x"},
                                     .trace = {}});
-  const auto json = nlohmann::json::parse(JsonOf(campaign.Report()));
+  const auto json = JsonOf(campaign.Report());
   EXPECT_EQ(json["violations"][0]["trace"], "out/progress-8.textproto");
   EXPECT_EQ(json["violations"][0]["replays"], false);
   EXPECT_EQ(json["discovery"]["runs"], 1);

@@ -16,6 +16,7 @@
 #include "harness/run/commands.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/backend_flags_command.h"
+#include "harness/trace/verdict/record_json_command.h"
 #include "harness/world/named_values.h"
 #include "harness/world/setup.h"
 #include "invariants/all.h"
@@ -172,7 +173,7 @@ void PrintTerms(const std::vector<Term>& terms, bool json,
       report[key].push_back(std::move(entry));
     }
   }
-  fmt::print("{}\n", report.dump());
+  PrintJson(report);
 }
 
 // False if nothing has this name.
@@ -187,10 +188,35 @@ bool Explained(const std::vector<Term>& terms, std::string_view name,
   return found;
 }
 
-int Explain(const std::vector<std::string>& words, bool json) {
+// What a campaign may use of this program (harness/campaign/program.py).
+nlohmann::json ProgramFacts(const CLI::App& program,
+                            const BackendTable& backends) {
+  nlohmann::json facts = {{"stop_signal", "SIGUSR1"}};
+  if (backends.by_drive.contains(Drive::kNode))
+    facts["engines"] = {"strategies", "guided", "node"};
+  if (backends.by_drive.contains(Drive::kServer))
+    facts["engines"].push_back("server");
+  for (const CLI::App* command : program.get_subcommands({})) {
+    const std::string& name = command->get_name();
+    if (name == "explore" || name == "rapidcheck") {
+      facts["engines"].push_back(name);
+    }
+    auto& options = facts["options"][name] = nlohmann::json::array();
+    for (const CLI::Option* option : command->get_options()) {
+      if (option->get_group().empty()) continue;  // It is hidden.
+      for (const std::string& long_name : option->get_lnames()) {
+        options.push_back("--" + long_name);
+      }
+    }
+  }
+  return facts;
+}
+
+int Explain(const std::vector<std::string>& words, bool json,
+            const nlohmann::json& program) {
   const std::vector<Term> terms = Terms();
   if (words.empty()) {
-    PrintTerms(terms, json);
+    PrintTerms(terms, json, {{"program", program}});
     return 0;
   }
   std::vector<std::string_view> names;
@@ -217,7 +243,8 @@ int Explain(const std::vector<std::string>& words, bool json) {
 
 // Prints the backend's capabilities, and the invariants and settings that apply
 // to it.
-int ExplainSubject(BackendFlags& flags, bool json) {
+int ExplainSubject(BackendFlags& flags, bool json,
+                   const nlohmann::json& program) {
   const auto fail = [](const raft::Error& error) {
     fmt::print(stderr, "raftproof explain: {}\n", error.Text());
     return 2;
@@ -238,6 +265,7 @@ int ExplainSubject(BackendFlags& flags, bool json) {
   }
   const std::string_view network = info.network;
   nlohmann::json report = {{"subject", info.name},
+                           {"program", program},
                            {"can", can},
                            {"network", network},
                            {"options", nlohmann::json::object()}};
@@ -291,10 +319,11 @@ void AddExplainCommand(CLI::App& app, int& exit_code,
   explain->add_flag("--json", *json, "print the entries as one JSON object");
   auto flags = std::make_shared<BackendFlags>();
   flags->AddTo(*explain, backends)->excludes("name");
-  explain->callback([words, json, flags, &exit_code] {
+  explain->callback([words, json, flags, backends, &app, &exit_code] {
+    const nlohmann::json program = ProgramFacts(app, backends);
     exit_code = flags->tests_user_code() && words->empty()
-                    ? ExplainSubject(*flags, *json)
-                    : Explain(*words, *json);
+                    ? ExplainSubject(*flags, *json, program)
+                    : Explain(*words, *json, program);
   });
 }
 

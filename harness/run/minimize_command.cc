@@ -1,5 +1,3 @@
-#include "harness/run/commands.h"
-
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
@@ -20,12 +18,14 @@
 #include "harness/flags/given.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
+#include "harness/run/commands.h"
 #include "harness/run/minimized.h"
 #include "harness/run/subject_search.h"
-#include "harness/run/watchdog.h"
+#include "harness/run/watched_trace.h"
 #include "harness/trace/backend_flags_command.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/record_json_command.h"
 
 namespace harness {
 namespace minimize_command {
@@ -49,7 +49,6 @@ struct Options {
   bool json = false;
   bool certify = false;
   double seconds = 60;  // For certifying.
-  std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
   BackendFlags subject;
   double minimize_seconds = 0;
@@ -119,8 +118,7 @@ int KeepAndReport(const Options& options, const Trace& trace,
     report["outside_fault_model"] = OutsideFaultModel(minimized.setup);
     if (options.certify) report["certified"] = certified;
     report["minimal"] = end == MinimizationEnd::kComplete;
-    fmt::print("{}\n", report.dump(-1, ' ', false,
-                                   nlohmann::json::error_handler_t::replace));
+    PrintJson(report);
     return cut_short ? 3 : 0;
   }
   fmt::print("minimized from {} to {} actions{}: {}\n  {}\n",
@@ -132,8 +130,8 @@ int KeepAndReport(const Options& options, const Trace& trace,
     fmt::print(
         "\n"
         "explanation: {}\n"
-        "view it: {} view {}{} --html trace.html\n",
-        kept->story, Called(), kept->trace, options.subject.AsArguments());
+        "view it: {} --html trace.html\n",
+        kept->story, options.subject.CommandFor("view", kept->trace));
   }
   return cut_short ? 3 : 0;
 }
@@ -143,7 +141,7 @@ int Run(Options& options) {
   Watchdog watchdog;
   auto trace = ReadWatchedTrace(options.path, options.subject.node(), watchdog,
                                 "the minimization", options.command,
-                                options.watchdog_seconds);
+                                options.subject.watchdog_seconds());
   if (!trace) return Refuse(trace.error().Text());
   if (out.empty()) {
     return Refuse(options.path +
@@ -210,7 +208,7 @@ void AddMinimizeCommand(CLI::App& app, int& exit_code,
       ->transform(Time());
   minimize->add_flag("--json", options->json,
                      "print the result as one JSON object");
-  AddWatchdogOption(*minimize, options->watchdog_seconds);
+  options->subject.AddWatchdogTo(*minimize);
   CLI::Option* subject = options->subject.AddForTrace(*minimize, backends);
   subject->excludes("--certify");
   AddMinimizeTime(*minimize, options->minimize_seconds);

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "harness/action/crash/isolation.h"
+#include "harness/action/crash/interrupts.h"
 #include "harness/run/run.h"
 #include "harness/trace/replay.h"
 
@@ -21,20 +21,12 @@ raft::Result<Trace> TraceOfRandomRun(const Trace& like,
   spec.settings.options.clear();
   Trace trace;
   trace.backend = BackendOf(like);
-  Random random(seed);
-  const raft::Result<Cluster> cluster =
-      DrawCluster(*trace.backend, spec, random);
-  if (!cluster) return std::unexpected(cluster.error());
-  SetCluster(trace, *cluster);
-  World world = StartIsolated(*trace.backend, *cluster, [&](World& own) {
-    (void)Runner().RunIn(own, spec, random, nullptr);
-  });
-  // Only a named strategy can be refused.
-  RunResult result = Runner().RunIn(world, spec, random, nullptr).value();
-  trace.strategy = result.strategy;
-  trace.seed = seed;
-  trace.actions = std::move(result.actions);
-  if (result.violation) Confirm(trace, *result.violation);
+  auto result = Runner().RunOn(*trace.backend, spec, &stop_requested, trace);
+  if (!result) return std::unexpected(result.error());
+  if (result->cut_short)
+    return raft::Fail(raft::ErrorCode::kStopped, "the search was interrupted");
+  trace.actions = std::move(result->actions);
+  if (const auto& violation = result->violation) Confirm(trace, *violation);
   if (const auto& error = trace.backend->error())
     return std::unexpected(*error);
   return trace;

@@ -11,7 +11,6 @@
 #include <system_error>
 #include <vector>
 
-#include "harness/action/check_properties.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
 #include "harness/flags/shell_word.h"
@@ -20,11 +19,12 @@
 #include "harness/run/commands.h"
 #include "harness/run/inspection.h"
 #include "harness/run/subject_search.h"
-#include "harness/run/watchdog.h"
+#include "harness/run/watched_trace.h"
 #include "harness/trace/backend_flags_command.h"
 #include "harness/trace/regression.h"
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/record_json_command.h"
 #include "harness/world/printable.h"
 #include "invariants/subject_invariants.h"
 
@@ -44,7 +44,6 @@ struct Options : InspectionOptions {
   bool accept = false;
   uint64_t other_seeds = 100;
   bool json = false;
-  std::optional<double> watchdog_seconds;
   std::string command;  // The command line, for a crash report.
   BackendFlags subject;
 };
@@ -60,7 +59,7 @@ void ShowChange(const Options& options, Trace trace,
                 const ReplayResult& result) {
   if (!trace.violation || (result.violation && result.differs_at == 0)) return;
   const std::string recorded = Printable(trace.violation->invariant);
-  if (recorded == kUserProperty && trace.backend->properties.empty()) {
+  if (LacksRecordedCheck(trace)) {
     fmt::print(
         "\nThis program does not have the violated property, and did not check "
         "it.\n");
@@ -108,6 +107,7 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
   report["strategy"] = trace.strategy;
   report["seed"] = trace.seed;
   report["actions_in_trace"] = trace.actions.size();
+  report["lacks_check"] = LacksRecordedCheck(trace);
   report["masked"] = result.masked;
   report["no_ops"] = result.no_ops;
   report["fingerprints_compared"] = ComparesFingerprints(trace);
@@ -132,8 +132,7 @@ void ShowJson(const Trace& trace, const ReplayResult& result,
     report["milestones"][std::string(invariants::Name(milestone))] =
         result.milestones.Count(milestone);
   }
-  fmt::print("{}\n", report.dump(-1, ' ', false,
-                                 nlohmann::json::error_handler_t::replace));
+  PrintJson(report);
 }
 
 void ShowText(const Trace& trace, const ReplayResult& result,
@@ -203,23 +202,31 @@ int RunRegression(const Options& options, const Trace& trace) {
   Regression regression =
       TestRegression(trace, options.other_seeds, [&] { return !error; });
   if (error) return Refuse(*error);
-  const bool accepts = options.accept && !regression.result.violation;
+  const bool accepts = options.accept && !regression.result.violation &&
+                       regression.verdict != Verdict::kUnchecked;
   if (accepts) {
     const auto written = AcceptNoOps(options.path, regression.result.no_ops);
     if (!written) return Refuse(written.error());
     regression.accepted_no_ops = regression.result.no_ops;
     regression.verdict = Verdict::kPassed;
   }
+  const SearchRecord record = RecordOf(trace, regression);
+  const SearchVerdict verdict = Judge(record);
   if (options.json) {
-    ShowJson(trace, regression.result, {},
-             {{"regression",
-               {{"verdict", NameOf(regression.verdict)},
-                {"seeds", regression.seeds},
-                {"jitter_seed", regression.jitter_seed},
-                {"accepted_no_ops", regression.accepted_no_ops},
-                {"inapplicable", regression.inapplicable}}}});
+    nlohmann::json report;
+    report["regression"] = {{"verdict", NameOf(regression.verdict)},
+                            {"seeds", regression.seeds},
+                            {"jitter_seed", regression.jitter_seed},
+                            {"accepted_no_ops", regression.accepted_no_ops},
+                            {"inapplicable", regression.inapplicable}};
+    AddRecord(record, report);
+    ShowJson(trace, regression.result, {}, report);
   } else {
-    fmt::print("{}", Describe(trace, regression));
+    fmt::print("{}{}", Describe(trace, regression),
+               OmissionsText(verdict, TerminalWidth()));
+    if (!regression.result.violation && verdict.exit_code != 0 &&
+        regression.verdict != Verdict::kInapplicable)
+      fmt::print("{}", VerdictLine(verdict));
     if (accepts) fmt::print("updated {}\n", options.path);
     if (options.accept && !accepts) fmt::print("the trace is not accepted\n");
     if (regression.verdict == Verdict::kInapplicable) {
@@ -228,8 +235,7 @@ int RunRegression(const Options& options, const Trace& trace) {
           "use --accept.\n");
     }
   }
-  if (regression.verdict == Verdict::kPassed) return kSilent;
-  return regression.verdict == Verdict::kReproduced ? kFalls : kOtherwise;
+  return verdict.exit_code;
 }
 
 int Replay(Options& options) {
@@ -242,7 +248,7 @@ int Replay(Options& options) {
   Watchdog watchdog;
   auto trace = ReadWatchedTrace(options.path, options.subject.node(), watchdog,
                                 "the replay", options.command,
-                                options.watchdog_seconds);
+                                options.subject.watchdog_seconds());
   if (!trace) return Refuse(trace.error());
   if (options.step > trace->actions.size()) {
     fmt::print(stderr, "raftproof replay: --step: {} has only {} actions\n",
@@ -342,7 +348,7 @@ void AddReplayCommand(CLI::App& app, int& exit_code,
                    "under a debugger, stop before the action with this number")
       ->check(CLI::Range(uint64_t{1}, uint64_t{1000000000}));
   AddRegressionOptions(*replay, *options);
-  AddWatchdogOption(*replay, options->watchdog_seconds);
+  options->subject.AddWatchdogTo(*replay);
   options->subject.AddForTrace(*replay, backends);
   replay->callback([options, replay, &exit_code] {
     options->command =

@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <exception>
-#include <iterator>
 #include <utility>
 
 #include "harness/action/backend/draw_setup.h"
-#include "harness/action/check_properties.h"
 #include "harness/action/crash/isolation.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
@@ -14,8 +12,8 @@
 #include "harness/strategy/strategies.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
+#include "harness/trace/run_in_progress.h"
 #include "harness/world/random.h"
-#include "invariants/subject_invariants.h"
 
 namespace harness {
 namespace {
@@ -101,28 +99,51 @@ bool IsCounted(Feature feature) {
          (domain != Domain::kNode || feature % 64 == 0);
 }
 
-RunCoverage CoverageOf(const World& world, const SubjectSettings& settings) {
-  RunCoverage coverage = {HostOf(world).mechanisms(world),
-                          Unreported(settings)};
-  for (const auto table :
-       {invariants::All(), invariants::SubjectInvariants()}) {
-    for (const invariants::Invariant& invariant : table) {
-      if (invariant.level == invariants::Level::kProtocol &&
-          world.filter.Ignores(invariant.name)) {
-        coverage.ignored.emplace_back(invariant.name);
-      }
-    }
+invariants::Milestones GoalsAfter(const Record& prefix, const Record& record) {
+  invariants::Milestones goals;
+  for (size_t i = 0; i < invariants::kMilestones; ++i) {
+    const auto goal = static_cast<invariants::Milestone>(i);
+    goals.Add(goal,
+              record.milestones.Count(goal) - prefix.milestones.Count(goal));
   }
-  std::ranges::move(HostOf(world).unchecked(),
-                    std::back_inserter(coverage.ignored));
-  coverage.measurements = HostOf(world).measurements();
-  // Reads then go through the log, as commands.
-  if (!world.can(Capability::kRead)) {
-    coverage.ignored.emplace_back("reads_are_fresh");
-  }
-  // The liveness phase demands nothing of a cluster that loses disks.
-  if (world.setup().reuse_ids != 0) coverage.ignored.emplace_back("progress");
-  return coverage;
+  return goals;
+}
+
+// Only the search counts, not the prefix that it started from.
+void SubtractPrefix(const Record& prefix, Record& record) {
+  record.actions -= prefix.actions;
+  record.no_ops -= prefix.no_ops;
+  record.highest_commit -= prefix.highest_commit;
+  record.milestones = GoalsAfter(prefix, record);
+  for (size_t i = 0; i < prefix.held.size(); ++i)
+    record.held[i] -= prefix.held[i];
+}
+
+// RunIn reads only these parts of the spec.
+IsolatedRun RunInChild(const RunSpec& spec, Random random) {
+  const auto fields = [](auto& of) {
+    return std::tie(of.seed, of.steps, of.strategy, of.depth, of.settles,
+                    of.looks, of.audits, of.guided);
+  };
+  using Fields = decltype(fields);
+  const auto run = [](World& world, std::string_view packed,
+                      const std::string& recipe,
+                      const std::vector<Action>& prefix, uint64_t state) {
+    RunSpec copy;
+    auto own = Fields()(copy);
+    UnpackArgument(own, packed);
+    if (!recipe.empty())
+      copy.parent = std::make_shared<RunRecipe>(ParseRecipe(recipe).value());
+    const auto from = std::make_shared<Trace>();
+    from->actions = prefix;
+    copy.from = from;
+    (void)Runner().RunIn(world, copy, Random(state), nullptr);
+  };
+  std::string packed;
+  PackArgument(fields(spec), packed);
+  return IsolatedRun(run, packed, spec.parent ? ToText(*spec.parent) : "",
+                     spec.from ? spec.from->actions : std::vector<Action>(),
+                     random.state());
 }
 
 }  // namespace
@@ -159,10 +180,7 @@ raft::Result<RunResult> Runner::Run(const RunSpec& spec,
   return unfinished;
 }
 
-// A child process is also checked for determinism in runs without a violation.
 bool Runner::IsToRepeat(const RunResult& result) {
-  constexpr uint64_t kFirstRunsRepeated = 2;
-  constexpr uint64_t kRepeatOneIn = 50;
   ++runs_;
   if (result.violation) {
     const auto [shortest, is_new] =
@@ -173,9 +191,8 @@ bool Runner::IsToRepeat(const RunResult& result) {
       return true;
     }
   }
-  return (runs_ <= kFirstRunsRepeated || runs_ % kRepeatOneIn == 0) &&
-         !result.cut_short && !result.hung &&
-         backend_->can(Capability::kChildProcess);
+  return !result.cut_short && !result.hung &&
+         ChecksDeterminism(*backend_, runs_);
 }
 
 raft::Result<RunResult> Runner::RunOnce(const RunSpec& spec,
@@ -185,26 +202,9 @@ raft::Result<RunResult> Runner::RunOnce(const RunSpec& spec,
     if (!opened) return std::unexpected(opened.error());
     backend_ = *std::move(opened);
   }
-  Random random(spec.seed);
-  raft::Result<Cluster> cluster = DrawCluster(*backend_, spec, random);
-  if (!cluster) return std::unexpected(cluster.error());
-  if (cluster->settings.isolation_ms != 0) backend_->StopWhen(interrupted);
-  World world = StartIsolated(*backend_, *cluster, [&](World& own) {
-    (void)RunIn(own, spec, random, nullptr);
-  });
-  raft::Result<RunResult> result = RunIn(world, spec, random, interrupted);
-  if (!result) return result;
-  if (const auto& error = backend_->error()) return std::unexpected(*error);
-  result->hung = backend_->hung();
-  result->coverage = CoverageOf(world, cluster->settings);
-  result->recipe.cluster.options = cluster->settings.options;
-  if (!IsToRepeat(*result)) return result;
-  cluster->settings.inputs = HostOf(world).Inputs();
-  world.host.reset();  // Its nodes end before the next ones start.
   Trace trace;
-  SetCluster(trace, *std::move(cluster));
-  trace.strategy = result->strategy;
-  trace.seed = spec.seed;
+  raft::Result<RunResult> result = RunOn(*backend_, spec, interrupted, trace);
+  if (!result || !IsToRepeat(*result)) return result;
   trace.actions = actions_;
   trace.backend = backend_;
   const auto& violation = result->violation;
@@ -212,6 +212,36 @@ raft::Result<RunResult> Runner::RunOnce(const RunSpec& spec,
   if (const auto& error = backend_->error()) return std::unexpected(*error);
   trace.backend = nullptr;  // Other threads may use the trace.
   if (violation) result->trace = std::move(trace);
+  return result;
+}
+
+raft::Result<RunResult> Runner::RunOn(Backend& backend, const RunSpec& spec,
+                                      const std::atomic<bool>* interrupted,
+                                      Trace& trace) {
+  Random random(spec.seed);
+  raft::Result<Cluster> cluster = DrawCluster(backend, spec, random);
+  if (!cluster) return std::unexpected(cluster.error());
+  SetCluster(trace, *cluster);
+  trace.seed = spec.seed;
+  actions_.clear();
+  const RunInProgress running([&] {
+    Trace so_far = trace;
+    so_far.actions = actions_;
+    return so_far;
+  });
+  if (cluster->settings.isolation_ms != 0) backend.StopWhen(interrupted);
+  World world = StartIsolated(backend, *cluster,
+                              [&] { return RunInChild(spec, random); });
+  raft::Result<RunResult> result =
+      RunIn(world, spec, random, world.crash ? nullptr : interrupted);
+  if (!result) return result;
+  if (const auto& error = backend.error()) return std::unexpected(*error);
+  result->hung = backend.hung();
+  result->recipe.cluster.options = std::move(cluster->settings.options);
+  trace.strategy = result->strategy;
+  if (trace.subject && result->violation) {
+    trace.subject->inputs = HostOf(world).Inputs();
+  }
   return result;
 }
 
@@ -241,6 +271,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
     actions_.push_back(spec.from->actions[actions_.size()]);
     result.violation = applier_.Apply(world, actions_.back());
   }
+  const Record prefix = spec.from ? world.record : Record();
   if (result.violation) steps = 0;
   for (uint64_t step = 0; step < steps; ++step) {
     if (interrupted != nullptr &&
@@ -262,7 +293,7 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
   std::erase_if(seen_, [](Feature feature) { return !IsCounted(feature); });
   SortUnique(seen_);
   result.features = seen_;
-  result.scheduled_goals = world.record.milestones;
+  result.scheduled_goals = GoalsAfter(prefix, world.record);
   const bool whole = !result.violation && !result.cut_short;
   if (whole && spec.settles) {
     actions_.push_back(
@@ -273,7 +304,11 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
                        interrupted->load(std::memory_order_relaxed);
   }
   if (whole && !result.violation) result.violation = CheckEndOfRun(world);
-  result.user_goals = UserGoals(world);
+  if (spec.from) SubtractPrefix(prefix, world.record);
+  result.coverage = CoverageOf(world);
+  result.coverage.skipped_liveness =
+      !result.violation && !result.cut_short &&
+      world.record.milestones.Count(invariants::Milestone::kSettled) == 0;
   result.record = std::move(world.record);
   if (result.violation || spec.keeps_actions) result.actions = actions_;
   return result;

@@ -14,25 +14,17 @@
 #include "harness/action/apply.h"
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/cluster.h"
-#include "harness/action/timeline.h"
 #include "harness/run/guide/recipe.h"
 #include "harness/strategy/shape.h"
 #include "harness/strategy/strategy.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/coverage_tally.h"
 #include "harness/world/random.h"
 #include "harness/world/setup.h"
 #include "harness/world/world.h"
-#include "invariants/goal_needs.h"
 #include "invariants/view.h"
 
 namespace harness {
-
-struct RunCoverage {
-  invariants::Mechanisms mechanisms = 0;
-  // The values of --ignore, and the invariants that were switched off.
-  std::vector<std::string> ignored = {};
-  std::vector<Measurement> measurements = {};
-};
 
 // Everything that a run depends on.
 struct RunSpec {
@@ -66,10 +58,9 @@ struct RunResult {
   Capabilities capabilities;
   std::string_view strategy;
   RunRecipe recipe;
-  Record record;
+  Record record;  // Its counts leave out the actions of `from`.
   invariants::Milestones scheduled_goals;  // Before the liveness phase.
   RunCoverage coverage;
-  std::map<std::string, uint64_t> user_goals;  // See UserGoals.
   std::optional<invariants::Violation> violation;
   // Up to the violation; without one only if they are kept.
   std::vector<Action> actions;
@@ -102,6 +93,12 @@ class Runner {
   raft::Result<RunResult> RunIn(World& world, const RunSpec& spec,
                                 Random random,
                                 const std::atomic<bool>* interrupted);
+  // The same in a new world, which is isolated if the cluster's settings ask
+  // for it. `trace` gets the cluster with its inputs, the strategy and the
+  // seed.
+  raft::Result<RunResult> RunOn(Backend& backend, const RunSpec& spec,
+                                const std::atomic<bool>* interrupted,
+                                Trace& trace);
 
  private:
   raft::Result<RunResult> RunOnce(const RunSpec& spec,
@@ -120,6 +117,12 @@ class Runner {
   std::vector<Feature> seen_;  // With doubles, now and then without.
   std::vector<Action> actions_;
 };
+
+// True if the run with this number, from 1 on, is repeated even without a
+// violation, to check that a child process is deterministic.
+inline bool ChecksDeterminism(const Backend& backend, uint64_t run) {
+  return (run <= 2 || run % 50 == 0) && backend.can(Capability::kChildProcess);
+}
 
 // Returns the cluster of the run. kBadConfig.
 raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,

@@ -1,13 +1,9 @@
-#include "harness/run/commands.h"
-
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <csignal>
 #include <cstdio>
 #include <memory>
 #include <optional>
@@ -15,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/action/crash/interrupts.h"
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
@@ -24,15 +21,17 @@
 #include "harness/flags/units.h"
 #include "harness/run/campaign.h"
 #include "harness/run/campaign_report.h"
+#include "harness/run/commands.h"
 #include "harness/run/guide/guide_command.h"
 #include "harness/run/minimized.h"
 #include "harness/run/run.h"
 #include "harness/run/subject_search.h"
-#include "harness/run/watchdog.h"
 #include "harness/strategy/pct.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/backend_flags_command.h"
 #include "harness/trace/files.h"
+#include "harness/trace/verdict/record_json_command.h"
+#include "harness/trace/watchdog.h"
 #include "harness/world/named_values.h"
 #include "invariants/subject_invariants.h"
 #include "raft/base/error.h"
@@ -40,8 +39,6 @@
 namespace harness {
 namespace run_command {
 namespace {
-
-std::atomic<bool> interrupted = false;
 
 struct Options {
   CampaignSpec spec;
@@ -112,8 +109,8 @@ void ShowFallen(const Options& options, const Fallen& fallen) {
                fallen.seed);
     return;
   }
-  fmt::print(stderr, "  replay it: {} replay {}{}\n", Called(), path,
-             options.subject.AsArguments());
+  fmt::print(stderr, "  replay it: {}\n",
+             options.subject.CommandFor("replay", path));
 }
 
 raft::Result<Shortened> MinimizeAndKeep(const Options& options,
@@ -126,7 +123,7 @@ raft::Result<Shortened> MinimizeAndKeep(const Options& options,
   fmt::print(stderr, "minimizing {} ({} actions) ...\n",
              PathOf(options.folder, fallen), trace.actions.size());
   const auto minimized =
-      MinimizeAloud(trace, options.minimize_seconds, interrupted);
+      MinimizeAloud(trace, options.minimize_seconds, stop_requested);
   if (!minimized) return std::unexpected(minimized.error());
   auto kept =
       Keep(minimized->trace, MinimizedPath(PathOf(options.folder, fallen)),
@@ -143,7 +140,7 @@ std::vector<Shortened> MinimizeEach(const Options& options,
   std::vector<Shortened> all;
   Watchdog watchdog;
   for (const Fallen& fallen : result.fallen) {
-    if (interrupted) break;
+    if (stop_requested) break;
     if (!fallen.trace.violation) {
       all.emplace_back();  // Nothing falls under it, so nothing is left out.
       continue;
@@ -212,12 +209,15 @@ int Report(const Options& options, const CampaignResult& result,
                               .commit = Commit(),
                               .counters = options.counters,
                               .subject = subject};
-  fmt::print("{}", options.json ? JsonOf(report) + "\n" : TextOf(report));
-  const bool saved = options.guide.Save(result.guide);
-  // A campaign that did not test what it should is as bad as one that fell.
-  if (result.violations != 0 || !result.missing.empty()) return 1;
-  if (!result.nondeterminism.empty() || !saved) return 2;
-  return result.interrupted || result.stopped_by_hangs ? 3 : 0;
+  if (options.json) {
+    nlohmann::json json = JsonOf(report);
+    AddRecord(result.record, json);
+    PrintJson(json);
+  } else {
+    fmt::print("{}", TextOf(report));
+  }
+  const int code = Judge(result.record).exit_code;
+  return options.guide.Save(result.guide) || code == 1 ? code : 2;
 }
 
 raft::Result<CampaignResult> RunAloud(Options& options) {
@@ -243,11 +243,6 @@ int Search(Options& options) {
   }
   if (auto made = MakeOutFolder(options.folder); !made)
     return fail(made.error());
-  if (uint32_t& limit = spec.first.settings.isolation_ms;
-      limit != 0 && spec.watchdog_seconds) {
-    limit = static_cast<uint32_t>(
-        std::clamp(*spec.watchdog_seconds * 1000, 1.0, 1e9));
-  }
   if (!options.has_steps) spec.first.steps = DefaultSteps(**backend);
   const std::string name = (*backend)->info().name;
   const bool has_levels = !(*backend)->can(Capability::kValues);
@@ -275,14 +270,14 @@ int Run(Options& options) {
   if (options.nodes != 0) {
     spec.first.pinned.push_back(fmt::format("nodes={}", options.nodes));
   }
+  spec.watchdog_seconds = options.subject.watchdog_seconds();
+  spec.watchdog = options.subject.WatchdogOptionsFor(options.folder);
   spec.time = Milliseconds(options.seconds);
   if (spec.time.count() == 0 && spec.runs == 0 && spec.actions == 0) {
     spec.runs = 1000;
   }
-  spec.interrupted = &interrupted;
-  std::signal(SIGINT, [](int) { interrupted = true; });
-  std::signal(SIGTERM, [](int) { interrupted = true; });
-  std::signal(SIGHUP, [](int) { interrupted = true; });
+  spec.interrupted = &stop_requested;
+  CatchStopSignals();
   return Search(options);
 }
 
@@ -329,7 +324,8 @@ void AddRunCommand(CLI::App& app, int& exit_code,
       "run", "simulate clusters under random faults and check the invariants");
   run->footer(
       "Exit codes: 0 no violation, 1 a violation or an expected coverage goal "
-      "that was never reached, 2 bad usage or input, 3 interrupted.");
+      "that was never reached, 2 bad usage or input, 3 interrupted or "
+      "inconclusive.");
   run->add_option("--seed", spec.first.seed, "seed of the first run")
       ->capture_default_str()
       ->check(NotNegative());
@@ -384,7 +380,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
       "--discovery", spec.first.looks,
       "record the coverage features of one run in 16 in the JSON report");
   options->guide.AddTo(*run);
-  AddWatchdogOption(*run, spec.watchdog_seconds);
+  options->subject.AddWatchdogTo(*run);
   subject->excludes("--inputs");
   run->add_option(
          "--from", options->start.from,

@@ -6,11 +6,12 @@
 #include <mutex>
 #include <utility>
 
+#include "harness/action/crash/interrupts.h"
 #include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/run/subject_search.h"
-#include "harness/run/watchdog.h"
+#include "harness/run/watched_trace.h"
 #include "harness/trace/files.h"
 #include "harness/trace/prefix.h"
 #include "harness/world/setup.h"
@@ -57,7 +58,7 @@ raft::Result<std::shared_ptr<Backend>> OpenStart(BackendFlags& flags,
                        ShellWord(Called()) + " replay " + ShellWord(path),
                        spec.watchdog_seconds);
   if (!trace) return std::unexpected(trace.error());
-  if (auto attached = flags.Attach(*trace, spec.interrupted); !attached) {
+  if (auto attached = flags.Attach(*trace, &abort_requested); !attached) {
     return std::unexpected(attached.error());
   }
   raft::Result<TracePrefix> prefix = PrefixOf(*trace, step);
@@ -93,11 +94,11 @@ raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
   flags.ApplyTo(run.settings);
   OpenBackend open =
       flags.Select(run.parent ? run.parent->cluster.setup : Setup(), run.pinned,
-                   spec.interrupted);
+                   &abort_requested);
   const auto backend =
       start.from ? OpenStart(flags, *start.from, start.step, spec) : open();
   if (!backend) return std::unexpected(backend.error());
-  if (run.from) open = flags.Select(run.from->setup, {}, spec.interrupted);
+  if (run.from) open = flags.Select(run.from->setup, {}, &abort_requested);
   spec.backends.usual = Reusing(*backend, std::move(open));
   if (run.pinned.empty() && run.strategy.empty() && !run.guided &&
       !run.parent && !run.from) {
@@ -107,6 +108,7 @@ raft::Result<const Backend*> PrepareBackends(BackendFlags& flags,
   spec.watched = !(*backend)->can(Capability::kChildProcess);
   // The rates of the goals are those of whole runs of this library.
   spec.requires_goals = !flags.tests_user_code() && !run.from;
+  spec.request = BeginRecord(**backend, run.settings, run.pinned);
   return backend->get();
 }
 

@@ -56,8 +56,10 @@ struct LastingFaults {
 struct FuzzOptions {
   uint64_t seed = 1;
   uint64_t runs = 200;
-  uint64_t steps = 300;   // Random actions per run, before the liveness phase.
-  std::string vary = {};  // As in SimulationOptions.
+  uint64_t steps = 300;  // Random actions per run, before the liveness phase.
+  // These two are as in SimulationOptions.
+  std::string vary = {};
+  std::optional<double> watchdog_seconds = std::nullopt;
 };
 
 // The bounds of docs/model-checking.md, counted from the scenario's state.
@@ -71,6 +73,8 @@ struct ExploreBounds {
   uint64_t depth = 0;
   std::vector<std::string> set = {};  // Other bounds, as `name=value`.
   uint64_t states_max = 200'000;  // A larger search is undecided. 0: no limit.
+  // As in SimulationOptions.
+  std::optional<double> watchdog_seconds = std::nullopt;
 };
 
 // A violation, or a step that cannot happen.

@@ -3,17 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <utility>
 #include <vector>
 
-#include "harness/action/check_properties.h"
 #include "harness/explore/explore.h"
 #include "harness/explore/scope.h"
 #include "harness/explore/start/start.h"
 #include "harness/node_sim/test_search.h"
 #include "harness/scenario/open_cluster.h"
+#include "harness/trace/watchdog.h"
 
 namespace harness::scenario {
 namespace {
@@ -27,7 +26,7 @@ raft::Result<void> Reopen(const ClusterOptions& cluster, Trace& trace) {
   return {};
 }
 
-raft::Result<Model> ModelOf(const ExploreBounds& bounds, const Trace& start) {
+std::vector<std::string> AssignmentsOf(const ExploreBounds& bounds) {
   std::vector<std::string> set;
   for (const auto& [name, value] : {std::pair("timeouts", bounds.timeouts),
                                     {"beats", bounds.beats},
@@ -39,6 +38,11 @@ raft::Result<Model> ModelOf(const ExploreBounds& bounds, const Trace& start) {
     set.push_back(fmt::format("{}={}", name, value));
   }
   set.insert(set.end(), bounds.set.begin(), bounds.set.end());
+  return set;
+}
+
+raft::Result<Model> ModelOf(const std::vector<std::string>& set,
+                            const Trace& start) {
   Model model = DefaultModel();
   for (const std::string& one : set) {
     if (std::ranges::count(Bounds(), one.substr(0, one.find('=')),
@@ -53,27 +57,6 @@ raft::Result<Model> ModelOf(const ExploreBounds& bounds, const Trace& start) {
   return StartFrom(model, start, start.actions.size());
 }
 
-// The model checker keeps no record of a run, so the conditions count
-// themselves.
-void CountSometimes(Backend& backend, std::map<std::string, uint64_t>& counts) {
-  for (UserProperty& property : backend.properties) {
-    if (property.always) continue;
-    property.holds = [holds = property.holds, &count = counts[property.name]](
-                         const ClusterStatus& members) {
-      const bool held = holds(members);
-      count += held ? 1 : 0;
-      return held;
-    };
-  }
-}
-
-std::string WhyUndecided(const Model& model, const Exploration& found) {
-  if (found.end == Exploration::End::kUndecided)
-    return found.reason + "; lower a bound, set `depth`, or raise `states_max`";
-  if (found.counts.transitions == 0) return "the bounds allow no action";
-  return WhyVacuous(model, found);
-}
-
 }  // namespace
 
 SimulationResult FuzzFrom(Trace start, const ClusterOptions& cluster,
@@ -84,17 +67,20 @@ SimulationResult FuzzFrom(Trace start, const ClusterOptions& cluster,
     return WithError(result, opened.error());
   RunSpec run;
   run.from = std::make_shared<Trace>(start);
-  SearchInTest(start.backend, run,
-               {.seed = options.seed,
-                .runs = options.runs,
-                .steps = options.steps,
-                .out = directory,
-                .vary = options.vary},
-               result);
-  if (!result || result.undecided == 0) return result;
-  return WithError(
-      result, {raft::ErrorCode::kBadConfig,
-               "undecided: a history was too hard to check; lower `steps`"});
+  SearchRecord record =
+      SearchInTest(start.backend, run,
+                   {.seed = options.seed,
+                    .runs = options.runs,
+                    .steps = options.steps,
+                    .watchdog_seconds = options.watchdog_seconds,
+                    .out = directory,
+                    .vary = options.vary},
+                   result);
+  if (result.undecided != 0)
+    record.doubts.emplace_back(
+        "a history was too hard to check; lower `steps`");
+  Conclude(record, result);
+  return result;
 }
 
 SimulationResult ExploreFrom(Trace start, const ClusterOptions& cluster,
@@ -103,31 +89,36 @@ SimulationResult ExploreFrom(Trace start, const ClusterOptions& cluster,
   SimulationResult result;
   if (auto opened = Reopen(cluster, start); !opened)
     return WithError(result, opened.error());
-  CountSometimes(*start.backend, result.sometimes);
-  const raft::Result<Model> model = ModelOf(bounds, start);
+  Watchdog watchdog({.folder = FailureDirectory(directory),
+                     .limit_option = "watchdog_seconds",
+                     .advice = "",
+                     .limits_only_actions = true});
+  watchdog.Watch("the search", "Explore with the same bounds",
+                 bounds.watchdog_seconds.value_or(DefaultWatchdogSeconds(0)));
+  const std::vector<std::string> set = AssignmentsOf(bounds);
+  const raft::Result<Model> model = ModelOf(set, start);
   if (!model) return WithError(result, model.error());
-  const raft::Result<Exploration> found =
-      Explore(*model, {.states = bounds.states_max});
+  ExploreOptions options = {.states = bounds.states_max};
+  LiftDefaultCaps(set, options);
+  const raft::Result<Exploration> found = Explore(*model, options);
   if (!found) return WithError(result, found.error());
   result.actions = found->counts.transitions;
+  SearchRecord record = BeginRecord(*start.backend, ClusterOf(start), {});
+  if (result.actions == 0)
+    record.doubts.emplace_back("the bounds allow no action");
+  RecordExploration(*model, {set}, *found, record);
+  if (!record.stopped.empty()) {
+    record.stopped += fmt::format(
+        " after {} states; lower a bound, set `depth`, or raise `states_max`",
+        found->counts.states);
+  }
   if (const Trace trace = found->trace.value_or(Trace()); trace.violation) {
     ReportViolation(trace, *trace.violation, {.out = directory}, result);
-    return result;
   }
-  if (const std::string why = WhyUndecided(*model, *found); !why.empty()) {
-    return WithError(result, {raft::ErrorCode::kBadConfig,
-                              fmt::format("undecided after {} states: {}",
-                                          found->counts.states, why)});
-  }
-  fmt::print(stderr, "No violation in all {} states within the bounds.\n",
-             found->counts.states);
-  for (const std::string& line : RestrictionsOfBounds(*model, *found))
-    fmt::print(stderr, "  {}\n", line);
-  for (const auto& [name, count] : result.sometimes) {
-    const std::string goal = std::string(kUserGoalPrefix) + name;
-    fmt::print(stderr, "  {}: {}\n", goal,
-               count == 0 ? "not reached" : "reached");
-    if (count == 0) result.not_reached.push_back(goal);
+  Conclude(record, result);
+  if (result) {
+    fmt::print(stderr, "\nNo violation in all {} states within the bounds.\n",
+               found->counts.states);
   }
   return result;
 }

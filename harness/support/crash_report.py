@@ -1,6 +1,6 @@
 """Parses the report that `raftproof run` prints when a run crashes or hangs.
 
-harness/run/watchdog.h defines the format.
+harness/trace/watchdog.h defines the format.
 """
 
 import dataclasses
@@ -9,7 +9,7 @@ import shlex
 
 REPORT = re.compile(
     r"^raftproof: the .*\n  reproduce it: .* ((?:run|rapidcheck) --seed (\d+) .*)$"
-    r"(\n  add --isolate .*)?",
+    r"(\n  add --isolate .*)?(?:\n  replay it: .*)?",
     re.MULTILINE,
 )
 

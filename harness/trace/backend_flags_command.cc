@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "harness/action/crash/isolation.h"
+#include "harness/flags/called.h"
 #include "harness/flags/shell_word.h"
 #include "harness/flags/units.h"
 #include "harness/world/printable.h"
@@ -133,8 +134,8 @@ CLI::Option* BackendFlags::AddTo(CLI::App& command, BackendTable table,
       ->needs(subject_);
   command
       .add_flag("--isolate", isolates_,
-                "try each run in a child process first, so that a crash or an "
-                "endless loop is a violation; half as fast")
+                "try each run in a child process first, so that a crash or a "
+                "hang is a violation; half as fast")
       ->excludes(subject_);
   if (table_.adapter == nullptr) HideSubjectOptions(command, subject_);
   return subject_;
@@ -151,8 +152,35 @@ CLI::Option* BackendFlags::AddForTrace(CLI::App& command, BackendTable table) {
   return subject;
 }
 
+void BackendFlags::AddWatchdogTo(CLI::App& command) {
+  command
+      .add_option("--watchdog", watchdog_seconds_,
+                  "report a hang after this much CPU time or sleep without a "
+                  "finished action, like 30s or 5m; default 10s, more for "
+                  "millions of actions and under sanitizers")
+      ->transform(Time());
+}
+
+WatchdogOptions BackendFlags::WatchdogOptionsFor(
+    const std::string& folder) const {
+  return {.folder = folder, .replay_command = [this](const std::string& path) {
+            return CommandFor("replay", path);
+          }};
+}
+
+std::string BackendFlags::CommandFor(std::string_view subcommand,
+                                     const std::string& path) const {
+  return fmt::format("{} {} {}{}", ShellWord(Called()), subcommand,
+                     ShellWord(path), AsArguments());
+}
+
 std::string BackendFlags::AsArguments() const {
-  return given() ? " --subject " + ShellWord(child_.command) : "";
+  if (!given()) return "";
+  const double timeout = child_.reply_timeout_seconds;
+  return " --subject " + ShellWord(child_.command) +
+         (timeout == ChildOptions().reply_timeout_seconds
+              ? ""
+              : fmt::format(" --reply-timeout {}", timeout));
 }
 
 void BackendFlags::ApplyTo(SubjectSettings& settings) const {
@@ -163,7 +191,7 @@ void BackendFlags::ApplyTo(SubjectSettings& settings) const {
   AddMissing(settings_.known, settings.known);
   AddMissing(settings_.with, settings.with);
   if (isolates_ && settings.isolation_ms == 0)
-    settings.isolation_ms = DefaultHangMilliseconds();
+    settings.isolation_ms = HangMilliseconds(watchdog_seconds_);
   if (!level_.empty()) settings.black_box = level_ == "black-box";
 }
 

@@ -5,12 +5,14 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "harness/action/backend/table.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/watchdog.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -23,7 +25,15 @@ class BackendFlags {
                      const std::string& names = "--subject");
   // As AddTo, for a command that reads a trace: also adds --set.
   CLI::Option* AddForTrace(CLI::App& command, BackendTable table);
+  // Adds --watchdog, which is also the limit of --isolate.
+  void AddWatchdogTo(CLI::App& command);
 
+  std::optional<double> watchdog_seconds() const { return watchdog_seconds_; }
+  // For a search that writes its traces to `folder`.
+  WatchdogOptions WatchdogOptionsFor(const std::string& folder) const;
+  // The shell command that calls `subcommand` on a trace.
+  std::string CommandFor(std::string_view subcommand,
+                         const std::string& path) const;
   bool given() const { return subject_ != nullptr && subject_->count() != 0; }
   // True if the command tests a user's Raft or state machine.
   bool tests_user_code() const { return given() || table_.standard == nullptr; }
@@ -64,6 +74,7 @@ class BackendFlags {
   std::vector<std::string> ignored_;  // As given, before they are split.
   std::string level_;
   bool isolates_ = false;
+  std::optional<double> watchdog_seconds_;
   std::vector<std::string> assignments_;
 };
 

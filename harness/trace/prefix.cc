@@ -7,6 +7,7 @@
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
 #include "harness/trace/replay.h"
+#include "harness/trace/run_in_progress.h"
 
 namespace harness {
 namespace {
@@ -29,6 +30,7 @@ raft::Result<TracePrefix> PrefixOf(const Trace& trace,
                       fmt::format("--step {}: the trace has {} actions", count,
                                   trace.actions.size()));
   }
+  const RunInProgress running([&] { return trace; });
   TracePrefix prefix = {.trace = {}, .world = InitialWorld(trace)};
   World& world = prefix.world;
   SetCluster(prefix.trace, ClusterOf(trace));

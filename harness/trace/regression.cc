@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/check_properties.h"
 #include "harness/trace/files.h"
 
 namespace harness {
@@ -16,7 +17,8 @@ namespace {
 using Verdict = Regression::Verdict;
 
 // Keeps the replay if its violation matters more than the earlier ones.
-void Judge(const Trace& trace, ReplayResult result, Regression& regression) {
+void AddReplay(const Trace& trace, ReplayResult result,
+               Regression& regression) {
   ++regression.seeds;
   if (!result.violation) return;
   const bool same = !trace.violation ||
@@ -53,14 +55,16 @@ Regression TestRegression(Trace trace, uint64_t other_seeds,
   regression.jitter_seed = recorded;
   regression.accepted_no_ops = trace.accepted_no_ops.value_or(trace.no_ops);
   regression.result = ReplayAndList(trace, regression.inapplicable);
-  Judge(trace, regression.result, regression);
+  AddReplay(trace, regression.result, regression);
   for (uint64_t seed = 1;
        regression.seeds <= other_seeds && !IsDecided(regression) && proceed();
        ++seed) {
     if (seed == recorded) continue;
     trace.setup.jitter_seed = seed;
-    Judge(trace, Replay(trace), regression);
+    AddReplay(trace, Replay(trace), regression);
   }
+  if (regression.verdict == Verdict::kPassed && LacksRecordedCheck(trace))
+    regression.verdict = Verdict::kUnchecked;
   if (regression.verdict == Verdict::kPassed &&
       regression.result.no_ops > regression.accepted_no_ops) {
     regression.verdict = Verdict::kInapplicable;
@@ -68,9 +72,54 @@ Regression TestRegression(Trace trace, uint64_t other_seeds,
   return regression;
 }
 
+bool LacksRecordedCheck(const Trace& trace) {
+  if (!trace.violation) return false;
+  const std::shared_ptr<Backend> backend = BackendOf(trace);
+  return trace.violation->invariant == kUserProperty
+             ? !HasPropertyOf(backend->properties, trace.violation->evidence)
+             : backend->Lacks(trace.violation->invariant);
+}
+
+SearchRecord RecordOf(const Trace& trace, const Regression& regression,
+                      bool tolerates_stale) {
+  const std::shared_ptr<Backend> backend = BackendOf(trace);
+  const Cluster cluster = ClusterOf(trace);
+  SearchRecord record = BeginRecord(*backend, cluster, {});
+  record.is_replay = true;
+  record.stopped.clear();
+  const std::string recorded =
+      trace.violation ? trace.violation->invariant : "";
+  if (regression.result.masked) {
+    (trace.violation ? record.doubts : record.restrictions)
+        .emplace_back("an ignored violation ended the checks early");
+  }
+  if (std::ranges::count(backend->Unchecked(cluster.settings), recorded) != 0)
+    record.ineffective[recorded] = "that invariant is switched off";
+  switch (regression.verdict) {
+    case Verdict::kPassed:
+      break;
+    case Verdict::kReproduced:
+      record.violations = 1;
+      break;
+    case Verdict::kOtherViolation:
+      record.doubts.emplace_back("another violation ends the replay first");
+      break;
+    case Verdict::kInapplicable:
+      (tolerates_stale ? record.restrictions : record.doubts)
+          .emplace_back("some actions of the trace do not apply");
+      break;
+    case Verdict::kUnchecked:
+      record.ineffective[recorded] =
+          "this program does not have the property or check that the trace "
+          "violates";
+      break;
+  }
+  return record;
+}
+
 std::string_view NameOf(Verdict verdict) {
   constexpr auto kNames = std::to_array<std::string_view>(
-      {"passed", "reproduced", "other_violation", "inapplicable"});
+      {"passed", "reproduced", "other_violation", "inapplicable", "unchecked"});
   return kNames[static_cast<size_t>(verdict)];
 }
 

@@ -13,6 +13,7 @@
 
 #include "harness/trace/replay.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/search_record.h"
 #include "raft/base/error.h"
 
 namespace harness {
@@ -23,6 +24,7 @@ struct Regression {
     kReproduced,      // The recorded invariant, or any if none is recorded.
     kOtherViolation,  // Of another invariant.
     kInapplicable,    // More actions than `accepted_no_ops` did not apply.
+    kUnchecked,       // See LacksRecordedCheck.
   };
   Verdict verdict = Verdict::kPassed;
   // The replay that decided, and its jitter_seed. Without a violation, that is
@@ -40,7 +42,14 @@ struct Regression {
 Regression TestRegression(Trace trace, uint64_t other_seeds,
                           const std::function<bool()>& proceed);
 
-// `passed`, `reproduced`, `other_violation` or `inapplicable`.
+// The record of that test. Inapplicable actions make it inconclusive, or with
+// `tolerates_stale` are an omission.
+SearchRecord RecordOf(const Trace& trace, const Regression& regression,
+                      bool tolerates_stale = false);
+// True if the backend does not have the check that the trace has violated.
+bool LacksRecordedCheck(const Trace& trace);
+
+// `passed`, `reproduced`, `other_violation`, `inapplicable` or `unchecked`.
 std::string_view NameOf(Regression::Verdict verdict);
 // Lines that give the reason for the verdict.
 std::string Describe(const Trace& trace, const Regression& regression);

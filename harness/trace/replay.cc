@@ -94,14 +94,16 @@ uint64_t BeginningOfCall(const invariants::Violation& violation,
 }
 
 World InitialWorld(const Trace& trace) {
-  return StartIsolated(*BackendOf(trace), ClusterOf(trace), [&](World& world) {
+  const auto replay = [](World& world, const std::vector<Action>& actions) {
     Applier applier;
     applier.audits = true;
-    for (const Action& action : trace.actions) {
+    for (const Action& action : actions) {
       if (applier.Apply(world, action)) return;
     }
     (void)CheckEndOfRun(world);
-  });
+  };
+  return StartIsolated(*BackendOf(trace), ClusterOf(trace),
+                       [&] { return IsolatedRun(replay, trace.actions); });
 }
 
 size_t ComparableActions(const Trace& trace) {
@@ -211,10 +213,10 @@ void Complete(Trace& trace) {
 Backend::Repetition Repeat(Trace& trace, std::string_view signature) {
   const std::shared_ptr<Backend> backend = BackendOf(trace);
   trace.violation.reset();
-  // Replays of an endless loop need not wait as long as its discovery.
+  // A stop must not lose the violation.
+  if (!signature.empty()) backend->reason_to_stop = nullptr;
   if (signature.starts_with("no_hang: ")) {
-    trace.isolation_ms =
-        std::min(trace.isolation_ms, DefaultHangMilliseconds() / 10);
+    trace.isolation_ms = ReplayedHangMilliseconds(trace.isolation_ms);
   }
   return backend->Repeat([&] {
     Trace repeated = trace;

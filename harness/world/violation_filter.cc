@@ -65,7 +65,11 @@ ViolationFilter::Found ViolationFilter::Pass(Found found) {
   if (following_) return PassFollowing(*std::move(found));
   const std::string& name = found->invariant;
   if (!Ignores(name)) {
-    if (!MayCause(name) && !Ignores(name + ": " + found->key)) return found;
+    // Up to release 0.6.0, all exceptions had this one signature.
+    const bool has_old_key = found->key.starts_with("exception in ") &&
+                             Ignores(name + ": exception");
+    if (!MayCause(name) && !has_old_key && !Ignores(name + ": " + found->key))
+      return found;
     SkipKnown(name, name + ": " + found->key);
   }
   ended_ |= name == "no_panic" || name == "no_hang";

@@ -45,6 +45,7 @@ struct Record {
 // Where a run crashes (harness/action/crash/isolation.h). A position is the
 // number of finished actions, or kEnd for the checks at the end of the run.
 struct CrashPoint {
+  static constexpr uint64_t kStart = UINT64_MAX - 2;  // In Backend::Start.
   static constexpr uint64_t kEnd = UINT64_MAX - 1;
   static constexpr uint64_t kNowhere = UINT64_MAX;
 

@@ -100,9 +100,6 @@
 // harness/run/golden.cc
 {"golden-1", "unknown strategy '{}'"},
 
-// harness/run/watchdog.cc
-{"watchdog-1", "a thread has two watchdogs"},
-
 // harness/strategy/byte_settling.cc
 {"byte_settling-1", "too many nodes to encode: {}"},
 
@@ -133,6 +130,9 @@
 {"trace_fuzz-3", "the written trace does not parse"},
 {"trace_fuzz-4", "the trace changed in a round trip"},
 {"trace_fuzz-5", "the text changed in a round trip"},
+
+// harness/trace/watchdog.cc
+{"watchdog-1", "a thread has two watchdogs"},
 
 // harness/wal/wal_directory_fuzz.cc
 {"wal_directory_fuzz-1", "{} cannot be written"},

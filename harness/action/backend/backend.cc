@@ -45,8 +45,9 @@ raft::Result<void> CheckIgnored(std::string_view ignored) {
         fmt::format("--ignore: '{}' is not a signature; expected '{}: KEY'",
                     Printable(ignored), name));
   }
-  // Only the key of a panic or a property is free text.
-  if (name == "no_panic" || name == kUserProperty || !rest.contains(','))
+  // Only the key of a panic, an exception or a property is free text.
+  if (name == "no_panic" || name == "no_machine_failure" ||
+      name == kUserProperty || !rest.contains(','))
     return {};
   return BadConfig(fmt::format(
       "--ignore: '{}' is not a signature; give each one its own --ignore",
@@ -83,6 +84,29 @@ class ValueBackend final : public Backend {
     SetProperties(world, properties);
     world.filter = ViolationFilter(cluster.settings.ignore);
     return world;
+  }
+  World WithoutStart(const Cluster& cluster) override {
+    std::vector<std::shared_ptr<Member>> members;
+    for (raft::NodeId id = 1; id <= cluster.setup.total(); ++id) {
+      members.push_back(std::make_shared<Replica>(cluster.setup, id,
+                                                  std::string("not started")));
+    }
+    World world(cluster.setup, std::move(members));
+    world.filter = ViolationFilter(cluster.settings.ignore);
+    return world;
+  }
+  NoEffect IneffectiveSettings(const Cluster& cluster) const override {
+    const Setup& setup = cluster.setup;
+    const auto drive = static_cast<Drive>(setup.drive);
+    NoEffect found;
+    if (setup.threads != 0 && drive < Drive::kAsync)
+      found["threads"] = "it needs drive=async, late or disk";
+    if (setup.synced_file != 0 && drive != Drive::kDisk)
+      found["synced_file"] = "it needs drive=disk";
+    if (setup.direct_storage != 0 &&
+        (drive != Drive::kDisk || setup.threads != 0))
+      found["direct_storage"] = "it needs drive=disk and threads=0";
+    return found;
   }
 
  private:

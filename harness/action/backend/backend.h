@@ -10,6 +10,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -47,6 +48,11 @@ class ReplyMemo {
   virtual Counts counts() const = 0;
 };
 
+class ForkServer;
+
+// Settings and checks, each with the reason why it has no effect.
+using NoEffect = std::map<std::string, std::string>;
+
 // Used by one thread. It outlives its worlds.
 class Backend {
  public:
@@ -74,6 +80,12 @@ class Backend {
       const SubjectSettings& settings) const {
     return settings.ignore;
   }
+  // The faults and modes that `cluster` switches on in vain, by name.
+  virtual NoEffect IneffectiveSettings(const Cluster& /*cluster*/) const {
+    return {};
+  }
+  // True if the user's code does not supply what the invariant needs.
+  virtual bool Lacks(std::string_view /*invariant*/) const { return false; }
   // Applies `name=value` to an option or a setting. kBadConfig.
   raft::Result<void> Set(std::string_view assignment, Cluster& cluster) const;
   // Checks the cluster, and brings its options into the order of Info, with the
@@ -87,6 +99,13 @@ class Backend {
 
   // Returns a world whose nodes are started. Sets error() if that fails.
   virtual World Start(const Cluster& cluster) = 0;
+  // The same without running any code under test, for a run whose start
+  // crashes.
+  virtual World WithoutStart(const Cluster& cluster) { return Start(cluster); }
+  // The first isolated run fills it. Equal backends of a program share it, so
+  // that the server is older than all threads of the code under test.
+  using ForkServerSlot = std::shared_ptr<std::shared_ptr<ForkServer>>;
+  ForkServerSlot fork_server = std::make_shared<ForkServerSlot::element_type>();
   // These apply to the worlds that start later. With Capability::kLibrary, the
   // nodes write to `logger`, which outlives them.
   std::vector<UserProperty> properties;

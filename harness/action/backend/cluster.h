@@ -38,7 +38,8 @@ struct SubjectSettings {
   bool black_box = false;            // Protocol invariants are not checked.
   // Opaque inputs that the threaded node's workload drew for this run.
   std::vector<std::string> inputs;
-  // Above 0, runs are isolated (isolation.h), with this CPU time for an action.
+  // Above 0, runs are isolated (isolation.h), with this time limit for an
+  // action.
   uint32_t isolation_ms = 0;
   friend bool operator==(const SubjectSettings&,
                          const SubjectSettings&) = default;

@@ -156,12 +156,12 @@ invariants::Violation CrashViolation(const std::string& cause,
           "crash: " + what + Listed(frames, 3, false)};
 }
 
-invariants::Violation HangViolation(std::span<void* const> stack) {
+invariants::Violation HangViolation(const std::string& kind,
+                                    std::span<void* const> stack) {
   const StackFrames frames = TestedFrames(stack);
   return {"no_hang",
           "an action does not end" + Listed(frames, kShownFrames, true),
-          frames.empty() ? "endless loop"
-                         : "endless loop in " + frames.back().function};
+          frames.empty() ? kind : kind + " in " + frames.back().function};
 }
 
 }  // namespace harness

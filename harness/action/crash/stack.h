@@ -20,6 +20,7 @@ invariants::Violation CrashViolation(const std::string& cause,
 
 // The innermost functions of a loop vary, so the key has the one through which
 // the harness entered the tested code.
-invariants::Violation HangViolation(std::span<void* const> stack);
+invariants::Violation HangViolation(const std::string& kind,
+                                    std::span<void* const> stack);
 
 }  // namespace harness

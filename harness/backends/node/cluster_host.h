@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/action/backend/backend.h"
+#include "harness/action/crash/heartbeat.h"
 #include "harness/action/host.h"
 #include "harness/backends/node/host.h"
 #include "harness/backends/node/run_state.h"
@@ -25,12 +26,16 @@ struct LiveCluster {
   LiveCluster(const Workload& workload, const Cluster& wanted)
       : cluster(wanted), run(workload, wanted) {}
   // The world may be gone when the nodes end.
-  ~LiveCluster() { run.events.End(); }
+  ~LiveCluster() {
+    run.events.End();
+    stopping.emplace();
+  }
 
   // Returns the run's violation. A failure of the harness's own file operations
   // replaces it by an error of the backend.
   std::optional<invariants::Violation> Verdict();
 
+  std::optional<InTestedCode> stopping;  // First, so that it ends last.
   Backend* backend = nullptr;
   Cluster cluster;
   RunState run;

@@ -135,12 +135,8 @@ class NodeBackend final : public Backend {
   World Start(const Cluster& wanted) override {
     Cluster cluster = wanted;
     if (auto valid = Normalize(cluster); !valid) Fail(valid.error());
-    const Workload* workload = &workloads_.front();
-    for (const auto& [option, name] : cluster.settings.options) {
-      if (option != kWorkloadOption || error()) continue;
-      workload = &*std::ranges::find(workloads_, name, &Workload::name);
-    }
-    const auto live = std::make_shared<LiveCluster>(*workload, cluster);
+    const auto live =
+        std::make_shared<LiveCluster>(WorkloadOf(cluster), cluster);
     live->filter = ViolationFilter(Unchecked(cluster.settings));
     live->backend = this;
     live->undecided = undecided_;
@@ -153,7 +149,40 @@ class NodeBackend final : public Backend {
     return world;
   }
 
+  World WithoutStart(const Cluster& cluster) override {
+    static const Workload none;
+    const auto live = std::make_shared<LiveCluster>(none, cluster);
+    live->filter = ViolationFilter(Unchecked(cluster.settings));
+    live->run.events.End();
+    return ClusterHost::Begin(live);
+  }
+
+  NoEffect IneffectiveSettings(const Cluster& cluster) const override {
+    const Settings settings = SettingsOf(cluster);
+    if (settings.damage == 0 || SurvivesDamage(settings, WorkloadOf(cluster)))
+      return {};
+    return {{"damage",
+             "it needs detects_lost_tail=1, the library's log and a state in "
+             "memory"}};
+  }
+
+  bool Lacks(std::string_view invariant) const override {
+    return std::ranges::all_of(workloads_, [&](const Workload& one) {
+      return (invariant == kWorkloadCheck && one.check == nullptr) ||
+             (invariant == "linearizability" && one.model.model == nullptr);
+    });
+  }
+
  private:
+  const Workload& WorkloadOf(const Cluster& cluster) const {
+    for (const auto& [option, name] : cluster.settings.options) {
+      if (option != kWorkloadOption) continue;
+      const auto found = std::ranges::find(workloads_, name, &Workload::name);
+      if (found != workloads_.end()) return *found;
+    }
+    return workloads_.front();
+  }
+
   const std::vector<Workload> workloads_;
   uint64_t* const undecided_;
 };

@@ -2,9 +2,12 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
+#include "harness/world/printable.h"
+#include "invariants/keys/message_key.h"
 #include "raft/base/check.h"
 #include "raft/base/fingerprint.h"
 #include "raft/base/payload.h"
@@ -130,7 +133,7 @@ std::string Operations::Describe(const Operation& operation) const {
   const auto& describe =
       operation.is_query ? workload_.describe_query : workload_.describe;
   return describe == nullptr ? Excerpt(operation.bytes)
-                             : describe(operation.bytes);
+                             : Printable(describe(operation.bytes), SIZE_MAX);
 }
 
 std::vector<std::string> Operations::Store() const {
@@ -143,6 +146,32 @@ std::vector<std::string> Operations::Store() const {
     draws.push_back(fmt::format("{}{}{}", name, kSeparator, context));
   }
   return draws;
+}
+
+std::string KeyOfException(std::string_view method, std::string_view message) {
+  constexpr size_t kBytesMax = 80;
+  std::string masked;
+  for (size_t i = 0; i < message.size(); ++i) {
+    const char c = message[i];
+    size_t last = std::string_view::npos;  // Of a part that varies.
+    if (c == '"' || (c == '\'' && (i == 0 || message[i - 1] == ' '))) {
+      last = message.find(c, i + 1);
+    } else if (c == '/' || message.substr(i).starts_with("0x")) {
+      last = std::min(message.find_first_of(" :,)", i), message.size()) - 1;
+    } else if (c < ' ' || c > '~') {
+      last = i;
+    }
+    if (last == std::string_view::npos) {
+      masked += c;
+    } else {
+      i = last;
+      if (!masked.ends_with('#')) masked += '#';
+    }
+  }
+  const std::string key =
+      fmt::format("exception in {}: {}", method,
+                  invariants::WithoutNumbers(masked).substr(0, kBytesMax));
+  return key.substr(0, key.find_last_not_of(": ") + 1);
 }
 
 std::string Excerpt(std::string_view bytes) {

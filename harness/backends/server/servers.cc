@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/action/crash/heartbeat.h"
 #include "harness/action/interpreter.h"
 
 namespace harness::server_sim {

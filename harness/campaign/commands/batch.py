@@ -4,8 +4,8 @@ import json
 import shutil
 import sys
 
-from harness.campaign import (finish, firsts, fixes, goals, subject, summary,
-                              wording)
+from harness.campaign import (finish, firsts, fix_search, goals, subject,
+                              summary, verdict)
 from harness.campaign.begin import begin
 from harness.campaign.build import built_program
 from harness.campaign.campaign import Campaign, Plan
@@ -45,7 +45,8 @@ def plan_of(options, words, mode, rows):
                 shard=options.shard, runs=options.runs,
                 actions=options.actions, mode=mode,
                 until_violation=options.until_violation,
-                options=without_command(words), offered=table.distinct(rows))
+                options=without_command(words), offered=table.distinct(rows),
+                settings=fix_search.settings_of(options.rest).set)
 
 
 def copy_out(store, red, folder):
@@ -63,7 +64,7 @@ def conclude(store, program, campaign, options, judge, statuses, worsened):
     try:
         if not campaign.stopped:  # By a signal, or a full disk.
             with cut_short(campaign.stop):
-                fixes.confirm(store, program, campaign, statuses)
+                fix_search.confirm(store, program, campaign, statuses)
                 before = red = finish.reds(store, campaign.name)
                 first += firsts.postponed(store)
                 if not store.subject():  # The fuzzers test only our library.
@@ -88,15 +89,16 @@ def conclude(store, program, campaign, options, judge, statuses, worsened):
     if campaign.stopped:
         firsts.postpone(store, first, campaign.name)
     run = campaign.close(told=red, excused=set(before) - set(red))
-    if store.damaged:
-        campaign.failed["damage"] = f"Inconclusive: {wording.damage(store.damaged)}"
+    doubts = list(verdict.doubts([run], store.damaged))
+    if "store" in campaign.failed:
+        doubts.insert(0, "the store cannot be written")
     if options.json:
-        lines = [json.dumps({**run, **goals.LeftOut([run]).facts()})]
+        lines = [json.dumps({**run, **goals.LeftOut([run]).facts(), "doubts": doubts})]
     else:
-        lines = summary.words(store, run, red, campaign.failed,
+        lines = summary.words(store, run, red, campaign.failed, doubts,
                               options.counters)
     tell(sys.stdout, *lines)
-    return finish.exit_code(red, run, campaign.failed)
+    return finish.exit_code(red, run, doubts)
 
 
 def split(words):

@@ -1,6 +1,7 @@
 """Opens the store and the subject that a command line names."""
 
 import argparse
+import os
 from collections.abc import Callable
 
 from harness.campaign import subject_name
@@ -28,14 +29,18 @@ def open_store(options: argparse.Namespace, say: Callable[[str], None],
                read: bool = False) -> tuple[Store, SubjectProgram | None]:
     """Starts the subject of the command line, if any, and opens the store.
     Raises Refused or OSError."""
+    path = options.program and os.path.join(".", options.program)
     if options.subject is None:
         for name in "reply_timeout", "minimize_for":
             if getattr(options, name, None):
                 raise Refused(f"--{name.replace('_', '-')} needs --subject")
-        return Store(options.store, say, read), None
+        store = Store(options.store, say, read)
+        store.program = path
+        return store, None
     program = SubjectProgram(options.program or built_program(), options)
     store = (open_default_store(program, say, read) if options.store is USUAL
              else Store(options.store, say, read))
     claim(store, program.implementation, program.is_exact, program.guessed)
-    store.subject_command = program.command
+    store.subject_command, store.reply_timeout = program.command, options.reply_timeout
+    store.program = path
     return store, program

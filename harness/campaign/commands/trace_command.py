@@ -57,6 +57,7 @@ def show(store, program, name, trace):
     """Replays it, and writes a page about it."""
     print(f"Replaying {trace}")
     sys.stdout.flush()
+    program.called = store.program or program.called
     program.run("replay", trace)
     page = store.path / "report" / f"{name}.html"
     page.parent.mkdir(exist_ok=True)

@@ -2,15 +2,18 @@
 
 To add one: a class with `name`, `command` and `outcome` as here, and its row
 in table.py. Its process writes what falls into its folder at once, where
-recover.py knows it, ends in a second when it gets SIGTERM, and says then what it
-did.
+recover.py knows it, ends in a second when it gets SIGTERM or its `stop_signal`,
+and says then what it did.
 """
 
 import dataclasses
 import pathlib
+import signal
+from typing import Any
 
 from harness.campaign import called, seeds
 from harness.campaign.keys.signatures_030 import upgraded
+from harness.campaign.program import last_json
 
 
 @dataclasses.dataclass
@@ -40,6 +43,7 @@ class Fell:
     exhibit: pathlib.Path = None  # A trace, or an input of a target.
     black_box: bool = False  # Of a subject: its users would notice.
     story: str = None        # If minimization cannot explain it.
+    took: int = 0            # Actions of its slice until then. 0: all of them.
 
     def __post_init__(self):
         # --program may name a build of 0.3.0.
@@ -80,6 +84,19 @@ class Outcome:
     grown: float = 0
     falls: list = dataclasses.field(default_factory=list)
     died: str = ""      # How the engine itself ended, if not in good order.
+    idle: bool = False  # None of its actions had an effect.
+    # The requested settings that it cannot use, each with the reason.
+    ineffective: dict = dataclasses.field(default_factory=dict)
+
+    def add_record(self, report):
+        """Adds the record of a search (harness/trace/verdict/search_record.h).
+        Older releases lack some of its keys."""
+        record = report.get("search", {})
+        self.idle = record.get("applied_actions") == 0
+        self.ineffective = record.get("ineffective", {})
+        self.ignored = [*report.get("ignored", ()),
+                        *(f"--without {name}" for name in report.get("without", ()))]
+        return self
 
 
 class Engine:
@@ -96,6 +113,12 @@ class Engine:
     at_a_time = None    # Slices of it, at most; None: any number.
     can_isolate = False  # It has `program`, and `options` that take --isolate.
     starts_slowly = False  # It needs few and long slices.
+    program: Any = None  # The Program that it runs, or that replays its finds.
+
+    @property
+    def stop_signal(self):
+        """Lets its process finish the current action, so that it notices a hang."""
+        return self.program.stop_signal if self.program else signal.SIGTERM
 
     def is_done(self):
         """Whether there is nothing left for it to do."""
@@ -114,6 +137,11 @@ class Engine:
         """What its process has done, of which `folder` has the output in `said`
         and `errors`."""
         raise NotImplementedError
+
+
+def report_in(folder):
+    """The JSON report of a slice. Raises ValueError."""
+    return last_json((folder / "said").read_bytes())
 
 
 def last_words(folder, lines=12):

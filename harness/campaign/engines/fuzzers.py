@@ -9,6 +9,7 @@ import configparser
 import math
 import os
 import re
+import signal
 import tempfile
 
 from harness.campaign.engines.engine import (Engine, Fell, Outcome, fell_in,
@@ -101,6 +102,7 @@ class Fuzzer(Engine):
     """`flags` are libFuzzer's, whoever wrote them. Without a store it keeps no
     inputs, and without `seeds` it starts from an empty corpus."""
     environment = ENVIRONMENT
+    stop_signal = signal.SIGUSR1
 
     def __init__(self, name, binary, store, program, flags=()):
         self.name, self.binary, self.store = name, binary, store

@@ -3,8 +3,6 @@ slice going on where the last one stopped. Then it searches from states of rando
 runs, which each slice draws from its own seeds."""
 
 import contextlib
-import functools
-import json
 import pathlib
 import shlex
 import time
@@ -17,12 +15,12 @@ from harness.campaign.engines.engine import (
     Fell,
     Outcome,
     last_words,
+    report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
 from harness.campaign.engines.strategies import died
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
-from harness.support.ran import call
 
 EXPLORE = "explore"
 MEMORY = "2G"
@@ -40,11 +38,11 @@ class Explorer(Engine):
     floor_only = True
 
     def __init__(self, store, program, models=None, run_options=()):
-        self.options = shared_options(run_options)
+        self.options = shared_options(program, run_options)
         self.store, self.program = store, program
         self.models = []
         self.model = None  # Of the running slice. None: slices draw starts.
-        if store is None or self.options or '"subject":' in program.explained.output:
+        if store is None or self.options or program.has_state_machine:
             return
         self.models = models if models is not None else sorted(
             (ROOT / "corpus/models/large").glob("*.model"))
@@ -82,11 +80,10 @@ class Explorer(Engine):
         """Two slices of a stored model would go on from the same place."""
         return 1 if self.model or self.unfinished() else None
 
-    @functools.cached_property
+    @property
     def can_draw(self) -> bool:
         """A --program of release 0.4.0 lacks --from-runs and --transitions."""
-        return "--from-runs" in call(self.program.path, "explore", "--help",
-                                     seconds=10).output
+        return self.program.takes("explore", "--from-runs")
 
     def is_done(self):
         return not self.can_draw and not self.unfinished()
@@ -123,8 +120,8 @@ class Explorer(Engine):
 
     def outcome(self, budget, folder, code):
         try:
-            report = json.loads((folder / "said").read_text().splitlines()[-1])
-        except (IndexError, ValueError):
+            report = report_in(folder)
+        except ValueError:
             return self.death(budget, folder, code)
         first = budget.seeds[0]
         if self.model:
@@ -135,7 +132,7 @@ class Explorer(Engine):
                 end=first + drawn["seeds"], runs=drawn["seeds"],
                 actions=report["transitions"] + drawn["run_actions"])
         outcome.incomplete = self.incomplete()
-        outcome.ignored = report.get("ignored", ())
+        outcome.add_record(report)
         if report["verdict"] == "fell":
             seed = 0 if self.model else outcome.end - 1
             outcome.falls = [self.fell(report, folder, seed)]

@@ -1,6 +1,5 @@
 """RapidCheck as an engine: one generated schedule for each seed."""
 
-import json
 import pathlib
 import shlex
 from collections.abc import Sequence
@@ -14,17 +13,17 @@ from harness.campaign.engines.engine import (
     Outcome,
     fell_in,
     last_words,
+    report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
 from harness.campaign.engines.strategies import died
 from harness.campaign.program import Program
-from harness.support.ran import call
 
 RAPIDCHECK = "rapidcheck"
 
 
 def why_not_rapidcheck(program: Program) -> str | None:
-    if "--runs" in call(program.path, RAPIDCHECK, "--help", seconds=10).output:
+    if program.takes(RAPIDCHECK, "--runs"):
         return None
     return (f"{program.path} lacks that command, which needs release 0.6.0 and, for a "
             "state machine, the component rapidcheck")
@@ -39,7 +38,7 @@ class RapidCheck(Engine):
     reserved_on_average = True
 
     def __init__(self, program: Any, run_options: Sequence[str]) -> None:
-        self.program, self.options = program, shared_options(run_options)
+        self.program, self.options = program, shared_options(program, run_options)
 
     def words(self, first: int, end: int) -> list[str]:
         return [RAPIDCHECK, "--seed", str(first), "--runs", str(end - first),
@@ -56,14 +55,15 @@ class RapidCheck(Engine):
     def outcome(self, budget: Budget, folder: pathlib.Path, code: int) -> Outcome:
         first, end = budget.seeds
         try:
-            report = json.loads((folder / "said").read_text())
+            report = report_in(folder)
         except ValueError:
             signature, words = died(code, last_words(folder))
             return Outcome(end=end, died=words, falls=[
                 Fell(signature, "died", True, first, self.again(first, end),
                      words, replays=False)])
         outcome = Outcome(runs=report["runs"], actions=report["actions"],
-                          end=first + report["runs"], ignored=report["ignored"])
+                          end=first + report["runs"])
+        outcome.add_record(report)
         if row := report["violation"]:
             trace = pathlib.Path(row["trace"])
             replayed = fell_in(self.program, trace)

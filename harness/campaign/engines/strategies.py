@@ -1,6 +1,6 @@
 """The strategies of `raftproof run` as engines."""
 
-import json
+import functools
 import re
 import shlex
 import signal
@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 
 from harness.campaign import called, guides, sightings
-from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words
+from harness.campaign.engines.engine import Engine, Fell, Outcome, last_words, report_in
 from harness.campaign.store import Refused
 from harness.support import crash_report
 from harness.support.ran import call
@@ -32,9 +32,8 @@ def strategies_of(program):
         names = re.findall(r"^(\w+) \(strategy\)$", text, re.M)
     else:
         try:
-            names = [row["name"]
-                     for row in json.loads(ran.output)["strategies"]]
-        except (KeyError, TypeError, ValueError):
+            names = [row["name"] for row in program.facts["strategies"]]
+        except (KeyError, TypeError):
             names = []
     if not names:
         raise Refused(f"{program.path}: `explain` lists no strategies; is this "
@@ -44,7 +43,7 @@ def strategies_of(program):
 
 def can_guide(program):
     """False for a --program of release 0.4.0 or earlier."""
-    return "guided search" in program.explained.output
+    return program.takes("run", "--guided")
 
 
 def refusal_of(program, options):
@@ -98,11 +97,15 @@ class Strategy(Engine):
     def __init__(self, name, program, options=(), guide=None):
         self.name, self.program, self.guide = name, program, guide
         self.options = list(options)
-        self.backend = NODE if drive_of(options) in NODE_DRIVES else CORE
         if name not in (MIXED, GUIDED):
             self.options = ["--strategy", name, *self.options]
         if guide:
             self.options = ["--guided", *self.options]
+
+    @functools.cached_property
+    def backend(self):
+        is_node = drive_of(self.options) in NODE_DRIVES or self.program.has_state_machine
+        return NODE if is_node else CORE
 
     def command(self, budget, folder):
         first, end = budget.seeds
@@ -120,8 +123,8 @@ class Strategy(Engine):
     def outcome(self, budget, folder, code):
         first = budget.seeds[0]
         try:
-            report = json.loads((folder / "said").read_text().splitlines()[-1])
-        except (IndexError, ValueError):
+            report = report_in(folder)
+        except ValueError:
             signature, words = died(code, last_words(folder))
             crash = crash_report.parse(words)
             seed = crash.seed if crash else first
@@ -142,12 +145,10 @@ class Strategy(Engine):
                         in report["milestones"].items() if count},
             could={name: [row["actions"], row["enough"]] for name, row
                    in report["could_reach"].items() if row["actions"]},
-            # Release 0.4.0 lacks these two.
-            ignored=[*report.get("ignored", ()), *(
-                f"--without {name}" for name in report.get("without", ()))],
             looked=found["runs"], seen=self.seen(found["seeds"]),
             settings=found["settings"],
-            falls=[self.fell(row, folder) for row in report["violations"]])
+            falls=[self.fell(row, folder) for row in report["violations"]],
+        ).add_record(report)
 
     def seen(self, seeds):
         options = shlex.join(self.options)
@@ -159,7 +160,7 @@ class Strategy(Engine):
         return Fell(row["signature"], "schedule", row["inside_atlas"],
                     row["seed"], self.again(row["seed"], row.get("vary")),
                     row["evidence"], row["times"], row["replays"],
-                    trace if trace.exists() else None)
+                    trace if trace.exists() else None, took=row.get("actions", 0))
 
 
 class GuidedStrategy(Strategy):

@@ -89,6 +89,7 @@ class SubjectEngine(Engine):
 
     def __init__(self, name: str, search: Search, options: list[str]) -> None:
         self.name, self.search, self.options = name, search, options
+        self.program = search.program
         self.slices: dict[pathlib.Path, Engine] = {}
         self.row = table.command_rows().get(name)
         self.backend = "" if self.row else "subject"
@@ -139,20 +140,18 @@ class SubjectEngine(Engine):
         for violation in outcome.falls:
             self.search.met_fatal |= invariant_of(violation.signature) in FATAL
             violation.evidence = printable(violation.evidence)
-            violation.signature = occurrences.numbered(
-                violation.signature, self.search.store.falls())
         found, outcome.falls = outcome.falls, self.search.without_repeats(outcome.falls)
+        report = json.loads(lines[-1])
+        if report.get("nondeterminism"):
+            self.search.is_broken = True
+            outcome.died = printable(report["nondeterminism"])
         if self.row:
             return outcome
-        report = json.loads(lines[-1])
         # No coverage goal is required of a subject.
         outcome.could = {goal: [actions, 0]
                          for goal, (actions, _) in outcome.could.items()}
         for violation, row in zip(found, report["violations"]):
             add_details(violation, row, folder)
-        if report["nondeterminism"]:
-            self.search.is_broken = True
-            outcome.died = printable(report["nondeterminism"])
         return outcome
 
 

@@ -1,6 +1,7 @@
 """All that a report says, in whatever form, as one table."""
 
 import datetime
+import shlex
 
 from harness.campaign import (called, falls, goals, guides, runs, sightings,
                               wording)
@@ -9,6 +10,7 @@ from harness.campaign.report import estimate
 from harness.campaign.report.tree import tree_of
 from harness.campaign.report.unseen import unseen
 from harness.campaign.store import SUBJECT_PLACEHOLDER, story_of
+from harness.campaign.verdict import doubts
 from harness.support.installation import with_local_commands
 
 ORDER = (falls.NEW, falls.RETURNED, falls.FLAKY, falls.KNOWN, falls.FIXED)
@@ -39,6 +41,14 @@ def last_night(all_runs):
               run["build"]["commit"] == last["build"]["commit"]))]
 
 
+def command_of(store, stored):
+    """A stored command, with the program and the subject of the command line."""
+    command = with_local_commands(stored).replace(SUBJECT_PLACEHOLDER, store.subject_option())
+    if store.program and command.startswith(f"{called.RAFTPROOF} "):
+        return shlex.quote(store.program) + command.removeprefix(called.RAFTPROOF)
+    return command
+
+
 def row_of_fall(store, name, record, night):
     campaigns = [run["campaign"] for run in night]
     sample = falls.sample(record)
@@ -56,9 +66,8 @@ def row_of_fall(store, name, record, night):
         "seed": sample["seed"], "commit": sample["commit"],
         "version": sample["version"],
         "black_box": falls.is_black_box(record),
-        "command": with_local_commands(sample["command"]).replace(
-            SUBJECT_PLACEHOLDER, store.subject_option()),
-        "see": f"{called.CAMPAIGN} trace {name}{store.option()}",
+        "command": command_of(store, sample["command"]),
+        "see": f"{called.CAMPAIGN} trace {name}{store.option(record)}",
         "evidence": sample["evidence"][:EVIDENCE],
         "exhibit": str(shown[0].relative_to(store.path)) if shown else None,
         "file": None, "page": None,  # Beside the report: see pages.py.
@@ -137,21 +146,14 @@ def reservations(night, rows):
         yield f"only {heard} of {shards} shards are in the store"
 
 
-def verdict(night, red, never, died, damaged):
+def verdict(night, red, damaged):
     """One word, and a sentence."""
     if red:
         return "red", wording.failures(
             [row["state"] for row in red],
             sum(not row["inside_atlas"] for row in red))
-    if damaged:
-        return "unfit", wording.damage(damaged)
-    if not night:
-        return "unfit", "the store has no campaign"
-    if died:
-        return "unfit", f"an engine failed: {', '.join(died)}"
-    if never:
-        return "unfit", (f"{wording.count(len(never), 'required coverage goal')}"
-                         f" not reached: {', '.join(never)}")
+    if doubt := next(doubts(night, damaged), None):
+        return "unfit", doubt
     return "green", "no new violations"
 
 
@@ -173,15 +175,13 @@ def overview(store):
     engines, milestones = engines_of(night), reached(night)
     left_out = goals.LeftOut(night)
     never = sorted({gap.goal for gap in left_out.required()})
-    died = [name for name, row in engines.items() if row["died"]]
     seen, coverage = store.seen(), store.coverage()
     measured, settings = store.measured(), store.settings()
     store.read_all(guides.FOLDER)  # Only to notice a damaged one.
     damaged = store.damaged.union(
         store.damaged_since(night[0]["began"] if night else 0),
         *(run.get("damaged", ()) for run in night))
-    word, sentence = verdict(night, [row for row in rows if row["red"]], never,
-                             died, damaged)
+    word, sentence = verdict(night, [row for row in rows if row["red"]], damaged)
     sentence = "; ".join((sentence, *reservations(night, rows)))
     looked = sum(run["looked"] for run in all_runs.values())
     is_counted = estimate.among(all_runs.values())

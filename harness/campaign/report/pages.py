@@ -1,7 +1,6 @@
 """What shows a new fall to people who have the report, but not the store: its
 trace or input beside it, and of a trace a page."""
 
-import os
 import shlex
 import shutil
 import subprocess
@@ -14,7 +13,7 @@ from harness.campaign.store import Refused
 from harness.support.installation import HAS_CHECKOUT
 
 
-def replay_command(store, row, folder, program):
+def replay_command(store, row, folder):
     """For the directory that holds the report's folder. None if there is none."""
     file = shlex.quote(f"{folder.resolve().name}/{row['file']}")
     if row["kind"] != "schedule":
@@ -22,12 +21,8 @@ def replay_command(store, row, folder, program):
         label = HAS_CHECKOUT and targets.targets().get(targets.target_of(engine))
         return (f'bazel run {targets.config_of(engine)} {label} -- "$PWD"/{file}'
                 if label else None)
-    if store.subject():
-        return f"{called.RAFTPROOF} replay {file} {store.subject_option()}"
-    # A state machine has a program of its own. Slurm's copy is temporary.
-    if program and not program.resolve().is_relative_to(store.path):
-        return f"{shlex.quote(os.path.join('.', program))} replay {file}"
-    return f"{called.RAFTPROOF} replay {file}"
+    subject = f" {store.subject_option()}" if store.subject() else ""
+    return f"{shlex.quote(store.program or called.RAFTPROOF)} replay {file}{subject}"
 
 
 def add_pages(store, rows, folder, program, say):
@@ -39,7 +34,7 @@ def add_pages(store, rows, folder, program, say):
         path = store.path / row["exhibit"]
         row["file"] = f"{row['name']}{path.suffix or '.input'}"
         shutil.copyfile(path, folder / row["file"])
-        row["replay"] = replay_command(store, row, folder, program)
+        row["replay"] = replay_command(store, row, folder)
     schedules = [row for row in shown if row["kind"] == "schedule"]
     if not schedules:
         return
@@ -52,6 +47,7 @@ def add_pages(store, rows, folder, program, say):
     except (Refused, OSError) as refused:
         say(f"cannot write the trace pages: {refused}")
         return
+    raftproof.called = store.program or raftproof.called
     for row in schedules:
         page = folder / f"{row['name']}.html"
         raftproof.run("view", folder / row["file"], "--html", page,

@@ -99,7 +99,8 @@ if sys.argv[1] == "--version":
 if sys.argv[1] == "explain":
     assert words == ["--json"], words
     print(json.dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
-                          terms=["guided search"] * {guides},
+                          program=dict(options=dict(run=["--guided"] * {guides},
+                                                    rapidcheck=["--runs"])),
                           invariants=[dict(name="soft")])))
     sys.exit(0)
 if sys.argv[1] == "view":
@@ -112,8 +113,7 @@ def explore():
     return dict(verdict="all", reason="", states=9, transitions=20)
 
 if sys.argv[1] == "rapidcheck":
-    print("--runs" if "--help" in words else
-          json.dumps(dict(run(), violation=None, ignored=[])))
+    print(json.dumps(dict(run(), violation=None, ignored=[])))
     sys.exit(0)
 if "--fingerprints" in words:
     wavers = b"WAVERS" in open(words[0], "rb").read()

@@ -18,7 +18,14 @@ from unittest import mock
 from xml.etree import ElementTree
 
 from ci.checks import subject_traces
-from harness.campaign import falls, firsts, records, subject, subject_name
+from harness.campaign import (
+    falls,
+    firsts,
+    fix_search,
+    records,
+    subject,
+    subject_name,
+)
 from harness.campaign.commands import opening
 from harness.campaign.store import Store
 from harness.campaign.tests import forked
@@ -91,7 +98,10 @@ class SubjectTest(CampaignCase):
 
         self.edit(RAFT, *FIX)
         self.edit(ADAPTER, "tinyraft 1.0", "tinyraft 1.1")
-        output = self.campaign(0, *SUBJECT, *SEARCH, "--runs", "30")
+        self.assertIn("cannot confirm a fix", self.campaign(0, *SUBJECT, *SEARCH, "--runs", "25"))
+        # After a quicker find, these two campaigns together are long enough.
+        with mock.patch.object(fix_search, "actions_to_find", return_value=3000):
+            output = self.campaign(0, *SUBJECT, *SEARCH, "--runs", "5")
         self.assertIn("does not reproduce", output)
         self.assertNotIn("COVERAGE GOAL", output)
         self.assertEqual(self.report()["falls"][0]["state"], "fixed")

@@ -14,15 +14,19 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from unittest import mock
 
-from harness.campaign import bisect, falls, frequency
+from harness.campaign import bisect, falls, frequency, goals, slices
 from harness.campaign.commands import pr_command
+from harness.campaign.engines.engine import Budget
+from harness.campaign.engines.strategies import NodeStrategy
 from harness.campaign.program import Program
 from harness.campaign.store import Store
 from harness.campaign.tests import forked
 from harness.support.paths import ROOT
+from harness.support.stored_traces import stripped
 
 COUNTER = pathlib.Path(sys.argv.pop(1)).resolve()
 SEARCH = "--engines=node", "--jobs=1", "--seed=1", "--runs=8", "--for=9m"
@@ -79,6 +83,87 @@ class VerdictsTest(unittest.TestCase):
         self.campaign([1], *QUICK, "--until-violation", "--watchdog=0.5")
         self.assertEqual(self.state("^no_hang: endless loop in Counter::Apply$"), "new")
 
+    def test_an_acknowledged_exception_hides_no_other(self):
+        self.build("early")
+        self.campaign([1], *QUICK)
+        (self.work / "list").write_text(self.report()["falls"][0]["name"])
+        self.campaign([0], *QUICK, "--acknowledged=list")
+        self.build("rejects")
+        self.campaign([1], *QUICK, "--acknowledged=list")
+        self.assertEqual(self.state("exception in Restore: bad count #$"), "new")
+
+    def test_the_signature_of_release_060_still_names_all_exceptions(self):
+        self.build("rejects")
+        (self.work / "list").write_text("no_machine_failure: exception")
+        self.assertIn("seen again", self.campaign([0], *QUICK, "--acknowledged=list"))
+
+    def test_an_exception_of_release_060_stays_known_without_a_trace(self):
+        record = falls.fall("no_machine_failure: exception", kind="schedule", inside_atlas=True)
+        record["sightings"]["a"] = falls.sighting(
+            1, "node", 1, {"sum": "", "commit": ""}, "", "Apply throws on node 3")
+        Store(self.store).add_fall(dict(record, told={"a": 1}))
+        for faults, code in ("rejects", 1), ("early", 0):
+            self.build(faults)
+            self.campaign([code], *QUICK)
+
+    def test_a_signature_whose_stored_traces_pass_is_new(self):
+        self.build("late")
+        self.campaign([1], *QUICK)
+        for path in self.store.glob("falls/*/*.textproto"):
+            name, text = path.parent.name, path.read_text()
+            path.unlink()
+        empty = re.sub(r"(?m)^action.*\n", "", stripped(text))
+        Store(self.store).add_exhibit(name, empty.encode(), ".textproto")
+        self.build("late,")
+        self.assertIn("1 new violation", self.campaign([1], *QUICK))
+        self.assertEqual(self.state(r" \(2\)$"), "new")
+
+    def test_a_campaign_on_a_state_machine_is_guided(self):
+        self.build("none")
+        self.campaign([0], *QUICK)
+        self.assertTrue(list(self.store.glob("guides/*.json")))
+
+    def test_a_setting_that_no_engine_can_use_gives_no_pass(self):
+        self.build("none")
+        printed = self.campaign([3], *QUICK, "--set=damage=1", "--set=detects_lost_tail=0")
+        self.assertNotIn("No new violations", printed)
+        self.assertIn("damage=1 cannot take effect", self.report()["sentence"])
+
+    def test_a_deadlock_at_the_end_of_a_campaign_is_found(self):
+        self.build("deadlock")
+        self.campaign([1], *QUICK, "--isolate", "--for=3s", "--watchdog=3")
+        self.assertEqual(self.state("^no_hang: blocked in Counter::Apply$"), "new")
+
+    def test_a_slice_that_stays_blocked_gives_no_pass(self):
+        self.build("deadlock")
+        engine = NodeStrategy(Program(self.work / "counter"), ["--isolate", "--watchdog=1h"])
+        piece = slices.Slice(engine, Budget(60, [1, 9]), self.work / "slice")
+        with mock.patch.object(slices, "BLOCKED_SECONDS", 0.2):
+            while not piece.over():
+                if (piece.folder / "blocked").exists():
+                    piece.finish()
+                time.sleep(0.02)
+        self.assertIn("blocked", piece.outcome().died)
+
+    def test_a_campaign_without_an_action_gives_no_pass(self):
+        self.build("start")
+        self.assertIn("no engine applied an action",
+                      self.campaign([3], *QUICK, "--isolate", "--ignore=no_panic"))
+
+    def test_a_setting_that_only_some_engines_can_use_is_an_omission(self):
+        left_out = goals.LeftOut([{"backends": {}, "engines": {}, "ineffective": {
+            "node": {}, "node_fuzz": {"nodes=5": "why"}}}])
+        self.assertEqual(left_out.ineffective(), {})
+        self.assertEqual(left_out.facts()["unused_settings"], ["nodes=5 (node_fuzz)"])
+
+    def test_a_ci_run_does_not_report_the_pass_of_another(self):
+        self.build("none")
+        with mock.patch.dict(os.environ, GITHUB_RUN_ID="1"):
+            self.campaign([0], *QUICK)
+            self.assertEqual(self.report()["verdict"], "green")
+        with mock.patch.dict(os.environ, GITHUB_RUN_ID="2"):
+            self.assertEqual(self.report()["verdict"], "unfit")
+
     def test_an_earlier_violation_confirms_no_fix(self):
         self.build("late")
         self.campaign([1], *QUICK)
@@ -99,6 +184,9 @@ class VerdictsTest(unittest.TestCase):
         store.add_exhibit(name, stale.encode(), ".textproto")
         shutil.copytree(self.store, self.work / "stale")
         for faults, more, state in (("late,", (), "known"), ("none", (), "fixed"),
+                                    ("none", ("--steps=50", "--runs=99"), "known"),
+                                    ("none", ("--set=link_capacity=77",), "known"),
+                                    ("none", ("--runs=1",), "known"),
                                     ("late,", ("--ignore", name.partition("-")[0]), "known")):
             shutil.rmtree(self.store)
             shutil.copytree(self.work / "stale", self.store)

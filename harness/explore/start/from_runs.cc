@@ -96,6 +96,9 @@ void AddSearch(Exploration one, DrawnSearches& all) {
   all.total.commits = std::max(all.total.commits, one.commits);
   all.total.milestones += one.milestones;
   all.total.depth_bound |= one.depth_bound;
+  all.total.coverage.push_back(std::move(one.coverage.front()));
+  all.total.terms_lifted |= one.terms_lifted;
+  if (!one.why_capped.empty()) all.total.why_capped = one.why_capped;
   all.total.trace = std::move(one.trace);
   if (one.end == Exploration::End::kAll) ++all.complete;
   if (!one.reason.empty()) all.total.reason = one.reason;
@@ -155,7 +158,6 @@ raft::Result<DrawnSearches> ExploreFromRuns(
   using std::chrono::milliseconds;
   DrawnSearches all;
   Exploration& total = all.total;
-  total.ignored = Unreported(ClusterOf(from.like).settings);
   Limits limits(options);
   while (all.seeds < from.seeds && !total.trace) {
     const uint64_t used = total.counts.transitions + all.run_actions;

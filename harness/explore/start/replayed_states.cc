@@ -35,9 +35,10 @@ World* ReplayedStates::Enter(const State& state) {
   if (at_ == state.rest()) return &world_;
   world_ = InitialWorld(prefix);
   world_.wants_notes = false;
+  live_ = PathTo(state);
   for (const Action& action : prefix.actions) applier_.Apply(world_, action);
   world_.record.milestones = {};
-  for (const Action& action : PathTo(state)) applier_.Apply(world_, action);
+  for (const Action& action : live_) applier_.Apply(world_, action);
   if (world_.GetFingerprint() !=
       parts_.rests[state.rest()].origin->fingerprint) {
     prefix.backend->Fail(

@@ -36,6 +36,9 @@ class ReplayedStates {
 
   // The actions from the start to `state`.
   std::vector<Action> PathTo(const State& state) const;
+  // The actions of the current world, after those of the start.
+  const std::vector<Action>& live() const { return live_; }
+  void NoteAction(const Action& action) { live_.push_back(action); }
 
  private:
   State Intern(const World& world, State state, Origin origin);
@@ -45,6 +48,7 @@ class ReplayedStates {
   const Model& model_;
   Parts& parts_;
   Applier applier_;
+  std::vector<Action> live_;
   World world_{Setup(), {}};
   PartId at_ = PartTable<RestPart>::kNone;  // The rest of its state.
 };

@@ -62,7 +62,7 @@ void Guide::Add(const RunResult& result) {
         result.scheduled_goals.Count(static_cast<invariants::Milestone>(i));
     if (count != 0) add(goals_[i], count);
   }
-  for (const auto& [name, count] : result.user_goals) {
+  for (const auto& [name, count] : result.coverage.user_goals) {
     if (count != 0) add(user_goals_[name], count);
   }
 }

@@ -239,7 +239,8 @@ TEST(Workload, AScenariosOwnCommandsStayInItsTraces) {
   EXPECT_EQ(cluster.Read(3), cluster.Status(1).machine->Query(""));
   const SimulationResult found = cluster.Fuzz();
   EXPECT_EQ(ReplayTrace(workload, found.trace_path).invariant, "user_property");
-  EXPECT_TRUE(ReplayTrace(Journaling(), found.trace_path));
+  EXPECT_TRUE(ReplayTrace(Journaling(), found.trace_path)
+                  .error.contains("does not have the property"));
 }
 
 TEST(Workload, SimulateReportsAFailureBeforeItMinimizes) {

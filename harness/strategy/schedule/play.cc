@@ -73,6 +73,9 @@ void Play(const Schedule& schedule, World& world, Applier& applier,
       const auto strategy = StrategyOf(segment, trace.setup);
       for (uint64_t step = 0; step < segment.steps && !world.filter.ended();
            ++step) {
+        if (applier.interrupted != nullptr && *applier.interrupted &&
+            !world.crash)
+          return;
         if (!passes(strategy->Next(world))) return;
       }
     }

@@ -3,8 +3,38 @@
 #include "harness/action/crash/isolation.h"
 #include "harness/action/host.h"
 #include "harness/strategy/strategies.h"
+#include "harness/trace/run_in_progress.h"
 
 namespace harness {
+namespace {
+
+// A schedule's text cannot hold every input, and a strategy is a pointer.
+IsolatedRun PlayInChild(const Schedule& schedule, bool audits) {
+  std::vector<
+      std::tuple<std::string, uint64_t, uint64_t, uint64_t, std::string>>
+      rows;
+  rows.reserve(schedule.segments.size());
+  for (const auto& [strategy, weights, seed, steps, records] :
+       schedule.segments) {
+    rows.emplace_back(strategy != nullptr ? strategy->name : "", weights, seed,
+                      steps, records);
+  }
+  const auto play = [](World& world, const auto& segments, auto liveness_option,
+                       auto liveness_seed, bool with_audits) {
+    Schedule copy = {{world.setup(), {}}, {}, liveness_option, liveness_seed};
+    for (const auto& [name, weights, seed, steps, records] : segments)
+      copy.segments.push_back(
+          {FindStrategy(name), weights, seed, steps, records});
+    Applier applier;
+    applier.audits = with_audits;
+    Trace trace;
+    Play(copy, world, applier, trace);
+  };
+  return IsolatedRun(play, rows, schedule.liveness_option,
+                     schedule.liveness_seed, audits);
+}
+
+}  // namespace
 
 Cluster ScheduleSpace::WithBase(const ClusterSettings& settings) const {
   Cluster cluster = {settings.setup, base_};
@@ -41,31 +71,37 @@ bool ScheduleSpace::Contains(const ClusterSettings& settings) const {
 
 raft::Result<Played> ScheduleSpace::Run(const Schedule& schedule,
                                         Applier& applier,
-                                        const ActionWatcher& watch) {
+                                        const ActionWatcher& watch,
+                                        RunCoverage* coverage) {
   const Cluster cluster = WithBase(schedule.cluster);
   trace_ = {};
   trace_.actions = std::exchange(spare_actions_, {});
   trace_.actions.clear();
   SetCluster(trace_, cluster);
   trace_.backend = backend_;
-  World world = StartIsolated(*backend_, cluster, [&](World& own) {
-    Play(schedule, own, applier, trace_);
+  const World* started = nullptr;
+  const RunInProgress running([&] {
+    Trace so_far = trace_;
+    if (so_far.subject && started != nullptr)
+      so_far.subject->inputs = HostOf(*started).Inputs();
+    return so_far;
   });
-  world_ = &world;
-  Play(schedule, world, applier, trace_, watch);
-  Trace trace = trace_.violation ? UnfinishedTrace() : std::move(trace_);
-  world_ = nullptr;
-  if (const auto& error = backend_->error()) return std::unexpected(*error);
-  return Played{std::move(trace), std::move(world.record),
-                world.crash != nullptr};
-}
-
-Trace ScheduleSpace::UnfinishedTrace() const {
-  Trace trace = trace_;
-  if (trace.subject && world_ != nullptr) {
-    trace.subject->inputs = HostOf(*world_).Inputs();
+  Played played;
+  {
+    World world = StartIsolated(*backend_, cluster, [&] {
+      return PlayInChild(schedule, applier.audits);
+    });
+    started = &world;
+    Play(schedule, world, applier, trace_, watch);
+    if (trace_.violation) trace_ = running.trace();
+    started = nullptr;
+    if (coverage != nullptr) *coverage = CoverageOf(world);
+    played.record = std::move(world.record);
+    played.crashed = world.crash != nullptr;
   }
-  return trace;
+  if (const auto& error = backend_->error()) return std::unexpected(*error);
+  played.trace = std::move(trace_);
+  return played;
 }
 
 }  // namespace harness

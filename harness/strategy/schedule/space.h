@@ -13,6 +13,7 @@
 #include "harness/strategy/schedule/cluster_settings.h"
 #include "harness/strategy/schedule/schedule.h"
 #include "harness/trace/trace.h"
+#include "harness/trace/verdict/coverage_tally.h"
 #include "harness/world/random.h"
 #include "raft/base/error.h"
 
@@ -50,12 +51,10 @@ class ScheduleSpace {
   }
   // An error is the backend's.
   raft::Result<Played> Run(const Schedule& schedule, Applier& applier,
-                           const ActionWatcher& watch);
+                           const ActionWatcher& watch,
+                           RunCoverage* coverage = nullptr);
   // Lets the next run use the memory of a finished one.
   void Recycle(Trace trace) { spare_actions_ = std::move(trace.actions); }
-  // The actions so far, with the one that is being applied. REQUIRES: called
-  // during Run.
-  Trace UnfinishedTrace() const;
 
  private:
   Cluster WithBase(const ClusterSettings& settings) const;
@@ -66,7 +65,6 @@ class ScheduleSpace {
   std::vector<Action> spare_actions_;
   // Of the run in progress.
   Trace trace_;
-  const World* world_ = nullptr;
 };
 
 }  // namespace harness

@@ -10,16 +10,20 @@ namespace harness::minimize {
 
 TrialResult Replayer::Replay(const Candidate& candidate,
                              const TrialOptions& options) const {
-  const auto run = [&](World& world) {
-    world.liveness_rounds = liveness_rounds;
+  const auto run = [](World world, uint64_t rounds,
+                      const std::vector<Step>& steps, const TrialOptions& how) {
+    world.liveness_rounds = rounds;
     world.wants_notes = false;
-    return RunTrial(std::move(world), candidate.steps, options);
+    return RunTrial(std::move(world), steps, how);
   };
   // Each candidate that hangs uses up the limit. The result gets the full one.
   Cluster cluster = candidate.cluster;
   cluster.settings.isolation_ms = (cluster.settings.isolation_ms + 4) / 5;
-  World world = StartIsolated(backend_, cluster, run);
-  TrialResult result = run(world);
+  World world = StartIsolated(backend_, cluster, [&] {
+    return IsolatedRun(run, liveness_rounds, candidate.steps, options);
+  });
+  TrialResult result =
+      run(std::move(world), liveness_rounds, candidate.steps, options);
   const std::optional<raft::Error>& error = backend_.error();
   if (!error) return result;
   // A subject may be unable to run a variant, such as a single node.

@@ -26,6 +26,7 @@ std::unexpected<raft::Error> InjectedError() {
 template <typename Call>
 auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
   std::string text = "an exception of an unknown type";
+  std::string message;
   try {
     return call();
   } catch (const StateDiskFailure& failure) {
@@ -33,14 +34,15 @@ auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
     disk_error_ = failure.error;
     return decltype(call())();
   } catch (const std::exception& exception) {
-    text = Excerpt(exception.what());
+    message = exception.what();
+    text = Excerpt(message);
   } catch (...) {  // NOLINT(bugprone-empty-catch): reported below.
   }
   if (run_.workload.open != nullptr && stored_.disk_failed()) {
     failed_ |= executor_.current() == WorkerId::kApply;
     throw std::runtime_error(std::string(kInjected));
   }
-  run_.events.Violate(kNoMachineFailure, "exception",
+  run_.events.Violate(kNoMachineFailure, KeyOfException(method, message),
                       "{} throws on node {}, which stops the node: {}", method,
                       instance_.node, text);
   return decltype(call())();

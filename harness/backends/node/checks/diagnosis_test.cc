@@ -358,7 +358,16 @@ TEST(Diagnosis, AnExceptionOfTheCheckIsNotOneOfApply) {
   replicas.workload().check = [](raft::StateMachine&) -> bool {
     throw std::range_error("odd");
   };
-  EXPECT_TRUE(replicas.Commit(1, "a").Finds("exception", "the check throws"));
+  EXPECT_TRUE(replicas.Commit(1, "a").Finds("exception in check: odd",
+                                            "the check throws"));
+}
+
+TEST(Diagnosis, TheKeyOfAnExceptionHasNothingThatVaries) {
+  EXPECT_EQ(
+      KeyOfException("Apply",
+                     "can't read \"ab\" or 'c' at 0xfe in /tmp/x: 12 \xff\n"),
+      "exception in Apply: can't read # or # at # in #: # #");
+  EXPECT_EQ(KeyOfException("Query", ""), "exception in Query");
 }
 
 TEST(Diagnosis, AnotherOutcomeOfAChangeBlamesTheMachineOnlyIfAcceptsDiffers) {

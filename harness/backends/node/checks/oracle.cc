@@ -320,7 +320,8 @@ void Oracle::RunCheck(Instance& instance, std::string_view after) {
   try {
     if (events_.violated() || workload_.check(*instance.machine)) return;
   } catch (const std::exception& exception) {
-    events_.Violate(kNoMachineFailure, "exception",
+    events_.Violate(kNoMachineFailure,
+                    KeyOfException("check", exception.what()),
                     "the check throws on node {} after {}: {}", instance.node,
                     after, Excerpt(exception.what()));
     return;

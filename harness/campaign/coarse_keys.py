@@ -1,4 +1,4 @@
-"""Gives a subject's liveness violations of release 0.4.0 their current keys."""
+"""Replays the violations that earlier releases stored under a coarser key, to learn today's."""
 
 import pathlib
 import re
@@ -7,10 +7,12 @@ from collections.abc import Callable
 
 from harness.campaign import falls
 from harness.campaign.keys.signatures_030 import upgraded
-from harness.campaign.migration import Record, moved
+from harness.campaign.migration import Record, migrate_one, moved
+from harness.campaign.program import Program
 from harness.campaign.store import Store
-from harness.campaign.subject import SubjectProgram
 
+# Up to release 0.6.0, all exceptions of a state machine had this signature.
+ANY_EXCEPTION = "no_machine_failure: exception"
 # In release 0.4.0, the key of a subject's liveness violation had no details.
 SYMPTOM_ONLY = re.compile(r"progress: \w+")
 # These stand for several symptoms (harness/backends/subject/stall.cc).
@@ -28,6 +30,8 @@ def split_off(record: Record, violation: Record) -> Record:
     sample = list(row["sample"])
     sample[6] = violation["evidence"]
     name = f"{campaign}/{falls.name_of(record['signature'])}"
+    if record["signature"] == ANY_EXCEPTION:
+        record = dict(record, former={ANY_EXCEPTION: {}})
     return dict(
         record,
         signature=violation["signature"],
@@ -37,14 +41,13 @@ def split_off(record: Record, violation: Record) -> Record:
 
 
 def refine_one(
-    store: Store, program: SubjectProgram, name: str, record: Record
+    store: Store, program: Program, name: str, record: Record, prefixes: tuple[str, ...]
 ) -> list[str]:
     """Returns the new names. As in migrate_one, the old record goes last."""
     shown: dict[pathlib.Path, Record] = {}
     for path in (traces := store.exhibits(name)):
         violation = (program.replay(path) or {}).get("violation") or {}
         signature = violation.get("signature", "")
-        prefixes = (upgraded(record["signature"] + "."), *OF_SEVERAL_SYMPTOMS)
         if signature.startswith(prefixes):
             shown[path] = violation
     if not shown:
@@ -65,14 +68,27 @@ def refine_one(
     return [falls.name_of(signature) for signature in causes]
 
 
-def refine_liveness(
-    store: Store, program: SubjectProgram, say: Callable[[str], None]
-) -> None:
-    """Replays the liveness violations of a subject that release 0.4.0 stored,
-    to learn their keys. One that does not reproduce keeps its key until it
-    does."""
+def refine(store: Store, program: Program, say: Callable[[str], None]) -> None:
+    """A violation that does not reproduce keeps its key until it does."""
     for name, record in store.falls().items():
-        if SYMPTOM_ONLY.fullmatch(record["signature"]) and (
-            names := refine_one(store, program, name, record)
-        ):
+        signature = record["signature"]
+        prefixes: tuple[str, ...] = ()
+        if signature == ANY_EXCEPTION:
+            prefixes = (f"{ANY_EXCEPTION} in ",)
+        elif store.subject() and SYMPTOM_ONLY.fullmatch(signature):
+            prefixes = (upgraded(signature + "."), *OF_SEVERAL_SYMPTOMS)
+        if prefixes and (names := refine_one(store, program, name, record, prefixes)):
             say(f"{name} is now {' and '.join(names)}")
+
+
+def adopt(store: Store, signature: str, evidence: str) -> None:
+    """Gives a new signature to the old exception of the same method, if no replay could."""
+    path = store.path / f"falls/{falls.name_of(ANY_EXCEPTION)}.json"
+    if not signature.startswith(f"{ANY_EXCEPTION} in "):
+        return
+    with store.locked():
+        old = store.read(path)
+        method = "".join(evidence.partition(" throws ")[:2])
+        if (old and falls.state(old) != falls.FIXED
+                and falls.sample(old)["evidence"].startswith(method)):
+            migrate_one(path, moved(old, signature), store.read)

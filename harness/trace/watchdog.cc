@@ -1,20 +1,21 @@
-#include "harness/run/watchdog.h"
+#include "harness/trace/watchdog.h"
 
 #include <fmt/format.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <mutex>
 #include <system_error>
+#include <utility>
 
 #include "harness/action/crash/isolation.h"
-#include "harness/action/interpreter.h"
-#include "harness/strategy/bytes.h"
 #include "harness/trace/files.h"
 #include "raft/base/check.h"
 
@@ -27,7 +28,7 @@ namespace {
 
 constexpr int kTimerSignal = SIGVTALRM;
 constexpr int64_t kPeriodsPerSecond = 10;
-constexpr size_t kSignalStackBytes = size_t{128} << 10;
+constexpr size_t kSignalStackBytes = size_t{256} << 10;
 
 struct FatalSignal {
   int number = 0;
@@ -42,6 +43,11 @@ constexpr std::array<FatalSignal, 5> kFatalSignals = {{{SIGSEGV, "SIGSEGV"},
 // This thread's watchdog while its fields are safe to read in a handler.
 constinit thread_local std::atomic<Watchdog*> armed = nullptr;
 constinit thread_local bool has_watchdog = false;
+// It reports for the threads of the code under test, which have none.
+constinit std::atomic<Watchdog*> last_armed = nullptr;
+// The first failure's thread and signal.
+constinit std::atomic<pid_t> reporter = 0;
+constinit std::atomic<int> reported_signal = 0;
 
 bool HasSanitizer() { return __sanitizer_set_death_callback != nullptr; }
 
@@ -78,17 +84,49 @@ double DefaultWatchdogSeconds(uint64_t actions) {
   return base * static_cast<double>(1 + millions);
 }
 
-Watchdog::Watchdog() {
+Watchdog::Watchdog(WatchdogOptions options) : options_(std::move(options)) {
+  Install();
+  try {
+    heartbeat = &monitor_.emplace(kTimerSignal).beat();
+  } catch (const std::system_error& error) {
+    fmt::print(stderr, "raftproof: deadlocks will not be detected: {}\n",
+               error.what());
+  }
+}
+
+Watchdog::Watchdog(const Watchdog* parent) {
+  if (parent == nullptr) return;
+  Install();
+  options_ = parent->options_;
+  report_prefix_ = parent->report_prefix_;
+  report_suffix_ = parent->report_suffix_;
+  limit_seconds_ = parent->limit_seconds_;
+  Arm();
+}
+
+const Watchdog* Watchdog::Current() { return armed; }
+
+void Watchdog::Install() {
   RAFT_CHECK(!has_watchdog, "a thread has two watchdogs");
   has_watchdog = true;
   static std::once_flag installed;
   std::call_once(installed, InstallHandlers);
+  // exit destroys this before the static objects, which the trace needs.
+  struct ExitGuard {
+    ~ExitGuard() {
+      if (armed != nullptr) OnExit();
+    }
+  };
+  thread_local const ExitGuard guard;
+  process_ = getpid();
+  heartbeat = &beat_;
   InstallSignalStack();
   StartTimer();
 }
 
 Watchdog::~Watchdog() {
-  armed = nullptr;
+  Disarm();
+  heartbeat = nullptr;
   has_watchdog = false;
   if (timer_) timer_delete(*timer_);
   if (signal_stack_.empty()) return;
@@ -99,19 +137,35 @@ Watchdog::~Watchdog() {
 
 void Watchdog::Watch(std::string_view activity, std::string_view command,
                      std::optional<double> limit_seconds) {
-  armed = nullptr;
-  std::atomic_signal_fence(std::memory_order_seq_cst);
+  Disarm();
   // The leading newline ends a progress line on a terminal.
   report_prefix_ = fmt::format("\nraftproof: {} ", activity);
   report_suffix_ = fmt::format("\n  reproduce it: {}\n", command);
-  if (!command.contains(" --isolate") && !command.contains(" --subject")) {
-    report_suffix_ += "  add --isolate to get a stack and a trace\n";
+  if (!options_.advice.empty() && !command.contains(" --isolate") &&
+      !command.contains(" --subject")) {
+    report_suffix_ += "  " + options_.advice + "\n";
   }
-  limit_text_ = fmt::format("{:g} s of CPU time (--watchdog sets the limit)",
-                            limit_seconds.value_or(0));
   limit_seconds_ = limit_seconds;
+  Arm();
+}
+
+void Watchdog::Arm() {
+  const double seconds = limit_seconds_.value_or(0);
+  const auto text = [&](std::string_view what) {
+    return fmt::format("{:g} s of {} ({} sets the limit)", seconds, what,
+                       options_.limit_option);
+  };
+  limit_text_ = text("CPU time");
+  sleep_text_ = text("sleep");
+  if (monitor_) monitor_->SetLimit(seconds);
   NoteProgress();
-  armed = this;
+  last_armed = armed = this;
+}
+
+void Watchdog::Disarm() {
+  armed = nullptr;
+  Watchdog* self = this;
+  last_armed.compare_exchange_strong(self, nullptr);
 }
 
 void Watchdog::InstallHandlers() {
@@ -122,13 +176,15 @@ void Watchdog::InstallHandlers() {
 
   struct sigaction fatal = {};
   fatal.sa_handler = OnFatalSignal;
-  fatal.sa_flags = SA_ONSTACK;
+  fatal.sa_flags = SA_ONSTACK | SA_NODEFER;
   for (const FatalSignal& signal : kFatalSignals) {
     // A sanitizer keeps its handlers: it prints its report and calls back.
     if (HasSanitizer() && HasHandler(signal.number)) continue;
     sigaction(signal.number, &fatal, nullptr);
   }
   if (HasSanitizer()) __sanitizer_set_death_callback(OnSanitizerDeath);
+  std::atexit(OnExit);
+  std::at_quick_exit(OnExit);
 }
 
 // The handler of a stack overflow needs a stack of its own.
@@ -168,54 +224,79 @@ void Watchdog::StartTimer() {
 
 void Watchdog::OnFatalSignal(int signal) {
   for (const FatalSignal& fatal : kFatalSignals) {
-    if (fatal.number == signal) Report("crashed with ", fatal.name);
+    if (fatal.number == signal) Report("crashed with ", fatal.name, signal);
   }
   DieWith(signal);
 }
 
-void Watchdog::OnSanitizerDeath() { Report("was stopped by ", "a sanitizer"); }
+void Watchdog::OnSanitizerDeath() {
+  Report("was stopped by ", "a sanitizer", SIGABRT);
+}
+
+void Watchdog::OnExit() {
+  if (Report("was ended by ", "a call of exit", SIGABRT)) _exit(1);
+}
 
 void Watchdog::OnTimer(int /*signal*/) {
   Watchdog* const self = armed;
   if (self == nullptr || !self->limit_seconds_) return;
-  if (made_progress.exchange(false)) {
+  constexpr std::string_view kHangs = "hangs: no action finished in ";
+  if (*heartbeat == Heartbeat::kBlocked) {
+    Report(kHangs, self->sleep_text_, SIGXCPU);
+    DieWith(SIGXCPU);
+  }
+  if (made_progress.exchange(false) || (self->options_.limits_only_actions &&
+                                        *heartbeat == Heartbeat::kOutside)) {
     self->stalled_periods_ = 0;
     return;
   }
   const auto periods = static_cast<double>(++self->stalled_periods_);
   if (periods < *self->limit_seconds_ * kPeriodsPerSecond) return;
-  Report("hangs: no action finished in ", self->limit_text_);
+  Report(kHangs, self->limit_text_, SIGXCPU);
   DieWith(SIGXCPU);
 }
 
-// One system call, so that the reports of two threads do not interleave.
-void Watchdog::Report(std::string_view event, std::string_view detail) {
-  const Watchdog* const self = armed.exchange(nullptr);
-  if (self == nullptr) return;
+bool Watchdog::Report(std::string_view event, std::string_view detail,
+                      int signal) {
+  const Watchdog* const self = armed != nullptr ? armed : last_armed;
+  if (self == nullptr || self->process_ != getpid()) return false;
+  if (pid_t first = 0; !reporter.compare_exchange_strong(first, gettid())) {
+    while (first != gettid()) pause();
+    DieWith(reported_signal);
+  }
+  reported_signal = signal;
   const std::array pieces = {Piece(self->report_prefix_), Piece(event),
                              Piece(detail), Piece(self->report_suffix_)};
   while (writev(STDERR_FILENO, pieces.data(), pieces.size()) < 0 &&
          errno == EINTR) {
   }
+  // The trace needs the heap, which may be corrupt or locked.
+  constexpr unsigned kTraceSecondsMax = 10;
+  std::signal(SIGALRM, [](int) { DieWith(reported_signal); });
+  alarm(kTraceSecondsMax);
+  self->KeepTrace(signal == SIGXCPU);
+  return true;
 }
 
-raft::Result<Trace> ReadWatchedTrace(const std::string& path,
-                                     const OpenBackend& node,
-                                     Watchdog& watchdog,
-                                     std::string_view activity,
-                                     std::string_view command,
-                                     std::optional<double> limit_seconds) {
-  constexpr uint64_t kActionBytesMin = 16;  // In a trace file.
-  const auto watch = [&](uint64_t actions) {
-    watchdog.Watch(activity, command,
-                   limit_seconds.value_or(DefaultWatchdogSeconds(actions)));
-  };
-  const auto bytes = ReadFile(path);
-  if (!bytes) return std::unexpected(bytes.error());
-  watch(bytes->size() / kActionBytesMin);
-  raft::Result<Trace> trace = ParseTraceOrBytes(*bytes, path, node);
-  if (trace) watch(trace->actions.size());
-  return trace;
+void Watchdog::KeepTrace(bool hangs) const {
+  if (options_.folder.empty() || running_ == nullptr) return;
+  Trace trace = running_->trace();
+  trace.fingerprints.clear();
+  trace.violation.reset();
+  trace.isolation_ms = HangMilliseconds(limit_seconds_);
+  if (hangs) trace.isolation_ms = ReplayedHangMilliseconds(trace.isolation_ms);
+  const std::string path =
+      fmt::format("{}/unfinished-{}.textproto", options_.folder, trace.seed);
+  raft::Result<void> written = MakeOutFolder(options_.folder);
+  if (written) written = WriteTrace(path, trace);
+  if (!written) {
+    fmt::print(stderr, "  cannot write the trace: {}\n",
+               written.error().Text());
+  } else if (options_.replay_command) {
+    fmt::print(stderr, "  replay it: {}\n", options_.replay_command(path));
+  } else {
+    fmt::print(stderr, "  full trace: {}\n", path);
+  }
 }
 
 }  // namespace harness

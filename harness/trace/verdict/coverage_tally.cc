@@ -1,61 +1,72 @@
-#include "harness/run/coverage_tally.h"
+#include "harness/trace/verdict/coverage_tally.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <numeric>
 #include <string_view>
 
-#include "harness/world/printable.h"
+#include "harness/action/check_properties.h"
+#include "harness/action/host.h"
 #include "invariants/goal_needs.h"
+#include "invariants/subject_invariants.h"
 
 namespace harness {
-namespace {
 
 using invariants::Milestone;
 
-// Breaks lines only between items, so that a search finds each of them.
-template <typename Items>
-std::string ListParagraph(std::string_view title, const Items& items,
-                          size_t width) {
-  if (items.empty()) return "";
-  std::string text = fmt::format("\n{}:", title);
-  size_t column = width;
-  size_t left = items.size();
-  for (const std::string& item : items) {
-    const std::string shown =
-        Printable(item, SIZE_MAX) + (--left == 0 ? "\n" : ",");
-    if (column + 1 + shown.size() > width) {
-      text += "\n ";
-      column = 1;
+RunCoverage CoverageOf(const World& world) {
+  const Record& record = world.record;
+  RunCoverage coverage = {.mechanisms = HostOf(world).mechanisms(world),
+                          .actions = record.actions,
+                          .applied = record.actions - record.no_ops,
+                          .undecided = record.undecided,
+                          .reached = record.milestones,
+                          .user_goals = UserGoals(world)};
+  // An action that ends in a crash has tested nothing.
+  if ((world.filter.ended() || world.crash) && coverage.applied != 0)
+    --coverage.applied;
+  for (const auto table :
+       {invariants::All(), invariants::SubjectInvariants()}) {
+    for (const invariants::Invariant& invariant : table) {
+      if (invariant.level == invariants::Level::kProtocol &&
+          world.filter.Ignores(invariant.name)) {
+        coverage.ignored.emplace_back(invariant.name);
+      }
     }
-    text += " " + shown;
-    column += 1 + shown.size();
   }
-  return text;
+  std::ranges::move(HostOf(world).unchecked(),
+                    std::back_inserter(coverage.ignored));
+  coverage.measurements = HostOf(world).measurements();
+  // Reads then go through the log, as commands.
+  if (!world.can(Capability::kRead)) {
+    coverage.ignored.emplace_back("reads_are_fresh");
+  }
+  // The liveness phase demands nothing of a cluster that loses disks.
+  if (world.setup().reuse_ids != 0) coverage.ignored.emplace_back("progress");
+  return coverage;
 }
 
-}  // namespace
-
-void CoverageTally::Add(const RunResult& run) {
-  const invariants::Milestones& reached = run.record.milestones;
+void CoverageTally::Add(const RunCoverage& run) {
+  applied_ += run.applied;
+  undecided_ += run.undecided;
+  const invariants::Milestones& reached = run.reached;
   reached_ += reached;
   for (const auto& [name, count] : run.user_goals) user_goals_[name] += count;
-  for (const auto& [name, value] : run.coverage.measurements) {
+  for (const auto& [name, value] : run.measurements) {
     measured_[name].push_back(value);
   }
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto goal = static_cast<Milestone>(i);
     // A subject may have mechanisms that its hello cannot declare.
-    if (invariants::Applies(goal, run.coverage.mechanisms) ||
-        reached.Count(goal) != 0) {
-      actions_[i] += run.record.actions;
+    if (invariants::Applies(goal, run.mechanisms) || reached.Count(goal) != 0) {
+      actions_[i] += run.actions;
     }
   }
-  ignored_.insert(run.coverage.ignored.begin(), run.coverage.ignored.end());
+  ignored_.insert(run.ignored.begin(), run.ignored.end());
   // An ignored violation, such as a panic, may end its run early.
-  if (!run.violation && !run.cut_short && !ignored_.contains("progress") &&
-      reached.Count(Milestone::kSettled) == 0) {
+  if (run.skipped_liveness && !ignored_.contains("progress")) {
     ignored_.emplace("progress (in some runs)");
   }
 }
@@ -93,8 +104,7 @@ size_t CoverageTally::Applicable() const {
          static_cast<size_t>(std::ranges::count(actions_, 0));
 }
 
-std::string TextOf(const CoverageTally& tally, size_t width) {
-  const std::vector<std::string> names = tally.NotReached();
+std::string MeasurementsText(const CoverageTally& tally) {
   constexpr std::string_view kRow = "{:<44}{:>7}{:>9}{:>9}{:>9}\n";
   std::string table;
   for (const auto& row : tally.Distributions()) {
@@ -109,11 +119,7 @@ std::string TextOf(const CoverageTally& tally, size_t width) {
     table += fmt::format("{}{}: true after {} actions\n",
                          table.empty() ? "\n" : "", name, count);
   }
-  return table +
-         ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
-                                   names.size(), tally.Applicable()),
-                       names, width) +
-         ListParagraph("Ignored or not checked", tally.ignored(), width);
+  return table;
 }
 
 }  // namespace harness

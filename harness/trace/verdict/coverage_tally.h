@@ -10,15 +10,35 @@
 #include <string>
 #include <vector>
 
-#include "harness/run/run.h"
+#include "harness/action/timeline.h"
+#include "harness/world/world.h"
+#include "invariants/goal_needs.h"
 #include "invariants/milestones.h"
 
 namespace harness {
 
+// Of one run or exploration, without the prefix that it started from.
+struct RunCoverage {
+  invariants::Mechanisms mechanisms = 0;
+  std::vector<std::string> ignored = {};  // The checks that were switched off.
+  std::vector<Measurement> measurements = {};
+  uint64_t actions = 0;
+  uint64_t applied = 0;    // The actions that had an effect.
+  uint64_t undecided = 0;  // Histories.
+  invariants::Milestones reached = {};
+  std::map<std::string, uint64_t> user_goals = {};  // See UserGoals.
+  bool skipped_liveness = false;  // Although it ended by itself.
+};
+
+// Sets all but `skipped_liveness`, with the counts of the world's record.
+RunCoverage CoverageOf(const World& world);
+
 class CoverageTally {
  public:
-  void Add(const RunResult& run);
+  void Add(const RunCoverage& run);
 
+  uint64_t applied() const { return applied_; }
+  uint64_t undecided() const { return undecided_; }
   // The actions of the runs to which `goal` applied.
   uint64_t ActionsOf(invariants::Milestone goal) const {
     return actions_[static_cast<size_t>(goal)];
@@ -27,7 +47,7 @@ class CoverageTally {
   std::vector<std::string> NotReached() const;
   // The number of goals that applied to some run.
   size_t Applicable() const;
-  // The sums of RunResult::user_goals.
+  // The sums of RunCoverage::user_goals.
   const std::map<std::string, uint64_t>& user_goals() const {
     return user_goals_;
   }
@@ -46,6 +66,8 @@ class CoverageTally {
   std::vector<Distribution> Distributions() const;
 
  private:
+  uint64_t applied_ = 0;
+  uint64_t undecided_ = 0;
   std::array<uint64_t, invariants::kMilestones> actions_ = {};
   invariants::Milestones reached_;
   std::map<std::string, uint64_t> user_goals_;
@@ -53,8 +75,7 @@ class CoverageTally {
   std::map<std::string, std::vector<uint64_t>> measured_;
 };
 
-// Returns the measurements, the goals that were not reached, and the ignored
-// checks, a paragraph each. Empty if there are none.
-std::string TextOf(const CoverageTally& tally, size_t width);
+// The measurements, and the counts of the user's goals. May be empty.
+std::string MeasurementsText(const CoverageTally& tally);
 
 }  // namespace harness

@@ -1,14 +1,16 @@
 // The accounting of CPU time. harness/crash_test.py tests whole commands.
-#include "harness/run/watchdog.h"
+#include "harness/trace/watchdog.h"
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
+#include <chrono>
 #include <csignal>
 #include <cstdlib>
 #include <ctime>
 #include <thread>
 
-#include "harness/action/interpreter.h"
+#include "harness/action/crash/heartbeat.h"
 
 namespace harness {
 namespace {
@@ -54,10 +56,44 @@ TEST(WatchdogDeathTest, AllowsALongRunThatMakesProgress) {
               testing::ExitedWithCode(0), "");
 }
 
-TEST(WatchdogDeathTest, CountsNeitherWaitingNorOtherThreads) {
-  EXPECT_EXIT(
-      Watched([](Watchdog&) { std::thread(Spin, kBeyondLimit, false).join(); }),
-      testing::ExitedWithCode(0), "");
+TEST(WatchdogDeathTest, AllowsWaitingForAThreadThatWorks) {
+  EXPECT_EXIT(Watched([](Watchdog&) {
+                const InTestedCode marker;
+                std::thread(Spin, kBeyondLimit, false).join();
+              }),
+              testing::ExitedWithCode(0), "");
+}
+
+void Sleep(double seconds) {
+  std::this_thread::sleep_for(std::chrono::duration<double>(seconds));
+}
+
+TEST(WatchdogDeathTest, ReportsOneLongSleepAndEndlessPolling) {
+  for (const int sleeps : {1, 10'000}) {
+    EXPECT_EXIT(Watched([&](Watchdog&) {
+                  const InTestedCode marker;
+                  for (int i = 0; i < sleeps; ++i) Sleep(60.0 / sleeps);
+                }),
+                testing::KilledBySignal(SIGXCPU), "hangs: .* 0.2 s of sleep");
+  }
+}
+
+TEST(WatchdogDeathTest, AllowsManyShortSleepsAndThoseOfTheHarness) {
+  EXPECT_EXIT(Watched([](Watchdog&) {
+                for (int i = 0; i < 12; ++i) {
+                  const InTestedCode marker;
+                  Sleep(kLimit / 4);
+                }
+                Sleep(kBeyondLimit);
+              }),
+              testing::ExitedWithCode(0), "");
+}
+
+TEST(WatchdogDeathTest, ReportsACrashAndAnExitOfAnotherThread) {
+  EXPECT_EXIT(Watched([](Watchdog&) { std::thread(std::abort).join(); }),
+              testing::KilledBySignal(SIGABRT), "first command");
+  EXPECT_EXIT(Watched([](Watchdog&) { std::thread(std::exit, 0).join(); }),
+              testing::ExitedWithCode(1), "a call of exit");
 }
 
 TEST(WatchdogDeathTest, ProgressOfAnotherThreadDoesNotHideAStall) {

@@ -1,0 +1,48 @@
+// ChildReport: how far an isolated child has come, and how it has died.
+#pragma once
+
+#include <sys/types.h>
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+
+#include "harness/action/crash/stack.h"
+#include "harness/world/world.h"
+#include "invariants/view.h"
+
+namespace harness {
+
+// The CPU time, or the sleep, after which an action counts as a hang.
+uint32_t DefaultHangMilliseconds();
+
+// In shared memory.
+struct ChildReport {
+  // Written by the supervisors:
+  uint32_t hang_milliseconds = 0;
+  std::atomic<bool> blocked = false;  // It slept for that long.
+  int status = 0;                     // Of waitpid.
+
+  // Written by the child:
+  std::atomic<pid_t> pid = 0;
+  pid_t proc_number = 0;
+  std::atomic<uint64_t> position = CrashPoint::kStart;
+  bool finished = false;
+  int cause = 0;  // A signal, or below 0 for a sanitizer.
+  std::array<void*, kStackFramesMax> frames = {};
+  size_t depth = 0;
+  void* outermost = nullptr;  // The last frame of every complete stack.
+  // Of the timer's samples at one position:
+  uint64_t sampled_position = 0;
+  uint64_t samples = 0;
+  size_t common = 0;  // The outermost frames that they all have.
+};
+
+// The child calls this first. It installs signal handlers and a CPU timer.
+void ReportDeathIn(ChildReport& report);
+
+// REQUIRES: the child has ended without finishing.
+invariants::Violation ViolationOf(const ChildReport& report);
+
+}  // namespace harness

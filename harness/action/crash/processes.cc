@@ -1,0 +1,85 @@
+#include "harness/action/crash/processes.h"
+
+#include <fmt/format.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+#include <vector>
+
+namespace harness {
+namespace {
+
+std::vector<std::filesystem::path> ThreadFolders(pid_t proc_number) {
+  std::vector<std::filesystem::path> folders;
+  std::error_code error;  // The process may end meanwhile.
+  for (std::filesystem::directory_iterator one(
+           fmt::format("/proc/{}/task", proc_number), error);
+       one != std::filesystem::directory_iterator(); one.increment(error)) {
+    folders.push_back(one->path());
+  }
+  return folders;
+}
+
+// No exception may reach the frames that the child has inherited.
+[[noreturn]] void RunHelper(const std::function<void()>& body) noexcept {
+  body();
+  _exit(0);
+}
+
+}  // namespace
+
+void RequireSuccess(bool succeeded, const std::string& call) {
+  if (!succeeded) throw std::system_error(errno, std::generic_category(), call);
+}
+
+pid_t ProcNumber() {
+  pid_t number = 0;
+  std::ifstream("/proc/self/stat") >> number;
+  return number;
+}
+
+size_t ThreadCount() { return ThreadFolders(ProcNumber()).size(); }
+
+bool IsAsleep(pid_t proc_number) {
+  const auto threads = ThreadFolders(proc_number);
+  for (const std::filesystem::path& thread : threads) {
+    std::string status;
+    std::getline(std::ifstream(thread / "status"), status, '\0');
+    if (!status.contains("\nState:\tS") || !status.contains("\nTracerPid:\t0"))
+      return false;
+  }
+  return !threads.empty();
+}
+
+HelperProcess::HelperProcess(const std::function<void()>& body)
+    : parent_(getpid()), pid_(fork()) {
+  RequireSuccess(pid_ >= 0, "fork");
+  if (pid_ != 0) return;
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (getppid() != parent_) _exit(0);
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1})
+    std::signal(signal, SIG_IGN);
+  RunHelper(body);
+}
+
+HelperProcess::~HelperProcess() {
+  if (pid_ == 0 || getpid() != parent_) return;
+  kill(pid_, SIGKILL);
+  Wait();
+}
+
+int HelperProcess::Wait() {
+  int status = 0;
+  while (waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+  }
+  pid_ = 0;
+  return status;
+}
+
+}  // namespace harness

@@ -1,0 +1,134 @@
+#include "harness/trace/verdict/search_record.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <string_view>
+
+#include "harness/world/printable.h"
+
+namespace harness {
+namespace {
+
+// Breaks lines only between items, so that a search finds each of them.
+std::string ListParagraph(std::string_view title,
+                          const std::vector<std::string>& items, size_t width) {
+  if (items.empty()) return "";
+  std::string text = fmt::format("\n{}:", title);
+  size_t column = width;
+  size_t left = items.size();
+  for (const std::string& item : items) {
+    const std::string shown =
+        Printable(item, SIZE_MAX) + (--left == 0 ? "\n" : ",");
+    if (column + 1 + shown.size() > width) {
+      text += "\n ";
+      column = 1;
+    }
+    text += " " + shown;
+    column += 1 + shown.size();
+  }
+  return text;
+}
+
+// Empty if the record earns a pass.
+std::string WhyInconclusive(const SearchRecord& record) {
+  if (!record.nondeterminism.empty())
+    return "the code under test is not deterministic";
+  if (!record.stopped.empty()) return record.stopped;
+  if (!record.doubts.empty()) return record.doubts.front();
+  std::string why;
+  for (const auto& [request, reason] : record.ineffective) {
+    why += fmt::format("{}{} cannot take effect: {}", why.empty() ? "" : "; ",
+                       Printable(request), reason);
+  }
+  if (why.empty() && !record.is_replay && record.coverage.applied() == 0)
+    return "the search applied no action";
+  return why;
+}
+
+}  // namespace
+
+SearchRecord BeginRecord(const Backend& backend, const Cluster& cluster,
+                         std::span<const std::string> pinned) {
+  const SubjectSettings& settings = cluster.settings;
+  SearchRecord record;
+  record.requested.assign(pinned.begin(), pinned.end());
+  record.without = settings.without;
+  record.coverage.Add({.ignored = Unreported(settings)});
+  const NoEffect ineffective = backend.IneffectiveSettings(cluster);
+  for (const std::string& one : pinned) {
+    const auto found = ineffective.find(one.substr(0, one.find('=')));
+    if (found != ineffective.end()) record.ineffective[one] = found->second;
+  }
+  for (const std::string& name : settings.with) {
+    if (std::ranges::count(backend.Unchecked(settings), name) != 0)
+      record.ineffective["--with " + name] = "that invariant is switched off";
+  }
+  return record;
+}
+
+// A setting that works with some draws of the others was merely missed.
+SearchRecord BeginRecord(const Backend& backend,
+                         const SubjectSettings& settings,
+                         std::span<const std::string> pinned) {
+  constexpr int kDraws = 500;
+  Random random(1);
+  const auto draw = [&] {
+    return BeginRecord(
+        backend,
+        backend.Draw(settings, pinned, random).value_or(Cluster{{}, settings}),
+        pinned);
+  };
+  SearchRecord record = draw();
+  for (int i = 0; i < kDraws && !record.ineffective.empty(); ++i) {
+    const NoEffect other = draw().ineffective;
+    std::erase_if(record.ineffective,
+                  [&](const auto& one) { return !other.contains(one.first); });
+  }
+  return record;
+}
+
+SearchVerdict Judge(const SearchRecord& record) {
+  const CoverageTally& coverage = record.coverage;
+  SearchVerdict verdict;
+  verdict.goals = coverage.Applicable();
+  verdict.not_reached = coverage.NotReached();
+  verdict.ignored.assign(coverage.ignored().begin(), coverage.ignored().end());
+  verdict.without = record.without;
+  verdict.restrictions = record.restrictions;
+  if (coverage.undecided() != 0) {
+    verdict.restrictions.push_back(fmt::format(
+        "{} linearizability checks were undecided within their budget",
+        coverage.undecided()));
+  }
+  if (record.violations != 0 || !record.unmet.empty()) {
+    verdict.kind = SearchVerdict::Kind::kFailed;
+    verdict.exit_code = 1;
+    return verdict;
+  }
+  verdict.reason = WhyInconclusive(record);
+  if (!record.nondeterminism.empty()) verdict.exit_code = 2;  // Bad input.
+  if (verdict.reason.empty()) {
+    verdict.kind = SearchVerdict::Kind::kPassed;
+    verdict.exit_code = 0;
+  }
+  return verdict;
+}
+
+std::string OmissionsText(const SearchVerdict& verdict, size_t width) {
+  std::string text =
+      ListParagraph(fmt::format("Coverage goals not reached ({} of {})",
+                                verdict.not_reached.size(), verdict.goals),
+                    verdict.not_reached, width) +
+      ListParagraph("Ignored or not checked", verdict.ignored, width);
+  if (!verdict.without.empty())
+    text +=
+        fmt::format("\nSwitched off: {}\n", fmt::join(verdict.without, ", "));
+  if (!verdict.restrictions.empty())
+    text += fmt::format("\nRestrictions:\n  {}\n",
+                        fmt::join(verdict.restrictions, "\n  "));
+  return text;
+}
+
+}  // namespace harness
