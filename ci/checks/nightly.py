@@ -211,6 +211,8 @@ TIERS = {"nightly": {
         "every RapidCheck property of the tests, with fresh seeds", 30),
     "statistics": Part(lambda _: test("statistics", *STATISTICS),
                        "the tests' statistics over many seeds"),
+    "verdicts": Part(lambda _: test("all-cells", "//harness:entry_points_test"),
+                     "every entry point on faulty state machines and subjects"),
     "asan": Part(lambda _: test("asan", "//..."), "all tests under "
                  "AddressSanitizer and UndefinedBehaviorSanitizer", limit=LONG),
     "tsan": Part(lambda _: test("tsan", *THREADED), "the threaded tests that "
