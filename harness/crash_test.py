@@ -88,6 +88,13 @@ class CrashTest(unittest.TestCase):
         self.assertRegex(event, f"^{activity} hangs: no action finished in")
         self.assertEqual(done.returncode, -signal.SIGXCPU)
 
+    def test_a_crash_or_hang_inside_the_model_checker_leaves_a_trace(self):
+        for failure, jobs, kind in ("abort", 2, "no_panic"), ("loop", 1, "no_hang"):
+            self.mutant = {"failure": failure, "term": 3}
+            done = self.raftproof(f"explore --set timeouts=3 --jobs {jobs} {WATCHDOG}")
+            replayed = self.shell(re.search("replay it: (.*)", done.stderr)[1])
+            self.assertRegex(replayed.stdout, f"^{kind} violated .* in (?!>).*Raft::AnswerVote")
+
     def violation(self):
         """Returns the seed and the trace of a run with a violation."""
         self.mutant = {"any_log": 1}

@@ -40,7 +40,7 @@ HABITS = ("thread", "slow", "prints", "bytes")
 NEXT_STEP = re.compile(
     r"(?m)(?:reproduce it|replay it|run it again|minimize it|^ +replay|First run): (.*)")
 TRACE = re.compile(r"(?m)(?:full trace:|minimized trace:|the trace is in|unit written to) (.*)")
-LIBRARY_SEED = re.compile(r"harness::Simulate with \.seed = (\d+) and \.runs = 1$")
+LIBRARY_SEED = re.compile(r"harness::Simulate with \.seed = (\d+) and \.runs = 1( and \.isolate = true)?$")
 OF_SCENARIOS = ("Fuzz", "Explore")
 
 
@@ -82,7 +82,8 @@ class Cells:
             self.call(self.via_run())
             return [self.program, "explore", "--from", next(self.work.glob("out/*.min.textproto")),
                     *sets("reads=1 deviations=2"), *self.options]
-        return [self.program, "explore", *sets("keys=1 timeouts=1 proposals=2 deviations=4"),
+        bounds = "proposals=1 deviations=2" if self.faults in HABITS else "proposals=2 deviations=4"
+        return [self.program, "explore", *sets(f"keys=1 timeouts=1 {bounds}"),
                 *self.cluster, *self.options]
 
     def via_campaign(self):
@@ -112,7 +113,9 @@ class Cells:
     def next_steps(self, text):
         for line in NEXT_STEP.findall(text):
             if seed := LIBRARY_SEED.match(line):
-                yield LIBRARY, "Isolate", seed[1]
+                yield LIBRARY, "Isolate" if seed[2] else "Simulate", seed[1]
+                if "add .isolate = true" in text:
+                    yield LIBRARY, "Isolate", seed[1]
             elif not line.startswith((*OF_SCENARIOS, "harness::ReplayTrace")):
                 words = shlex.split(line)
                 words += ["--minimize-for=0.1"] * (words[1] in ("run", "minimize"))
@@ -134,6 +137,7 @@ class Cells:
         steps = list(dict.fromkeys(self.next_steps(done.text)))
         self.assertTrue(steps or "random" in self.faults or words[1] in ("replay", "ReplayTrace")
                         or self.faults == "property", done.text)
+        self.assertFalse(words[1] == "Isolate" and any(step[1] == "Simulate" for step in steps))
         for step in steps:
             again = self.call(step)
             if step[1] == "trace":  # It first prints what the store has.
@@ -213,7 +217,7 @@ def add_cell(code, fault, entry):
 QUICK = {
     Machine: """wrong/rapidcheck snapshot/Simulate property/Fuzz property/ReplayTrace early/campaign
         early/libfuzzer apply/explore apply/Explore start/isolate loop/regression deadlock/run
-        stop/ReplayTrace exit/Simulate exit/explored_campaign random/run
+        stop/ReplayTrace apply/Isolate exit/Simulate exit/explored_campaign random/run
         thread/isolated_campaign thread/Isolate slow/run slow/isolate prints/campaign prints/explore
         bytes/rapidcheck""",
     Subject: """wrong/campaign snapshot/Fuzz property/Explore early/regression apply/explore

@@ -75,6 +75,15 @@ class VerdictTest(unittest.TestCase):
             self.report(1, f"replay {trace} {flag}", "property")
             self.assertIn("user_property", self.report(3, f"replay {trace} {flag}", "goal")["search"]["reason"])
 
+    def test_an_inconclusive_replay_accepts_nothing(self):
+        found, = self.report(1, "run --until-violation --no-minimize", "wrong")["violations"]
+        trace = self.work / found["trace"]
+        trace.write_text(stale := trace.read_text().replace("SYNC", "RESTART", 1))
+        self.report(3, f"replay {trace} --accept --ignore={found['invariant']}", "none")
+        self.assertEqual(trace.read_text(), stale)
+        self.report(0, f"replay {trace} --accept", "none")
+        self.assertNotEqual(trace.read_text(), stale)
+
     def test_a_fault_that_the_bounds_left_unused_is_inconclusive(self):
         bounds = "timeouts=1 crashes=1 deviations=1"
         self.assertIn("crashes=1 was requested", self.report(3, f"explore {bounds}")["reason"])

@@ -5,7 +5,7 @@ sees them."""
 import os
 import time
 
-from harness.campaign import coarse_keys, falls, occurrences, records
+from harness.campaign import coarse_keys, falls, records
 from harness.campaign.engines.engine import fell_in
 from harness.campaign.fixes import Status, status_of
 from harness.campaign.recover import recover
@@ -26,7 +26,7 @@ def identify(store, program, engines, say):
             for path in files:
                 if fell := fell_in(program, path):
                     if program.tests_user_code:
-                        fell.signature = occurrences.numbered(fell.signature, store.falls())
+                        fell.signature = coarse_keys.signature_in(store, fell.signature, fell.evidence)
                     keep(store, fell, "a killed campaign", program.build_for(path))
                 path.unlink()
         elif asked:

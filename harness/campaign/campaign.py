@@ -15,7 +15,7 @@ import secrets
 import shutil
 import time
 
-from harness.campaign import (coarse_keys, crashes, falls, firsts, occurrences,
+from harness.campaign import (coarse_keys, crashes, falls, firsts,
                               records, runs, seeds, sightings, verdict)
 from harness.campaign.bandit import Shares
 from harness.campaign.engines.engine import Budget
@@ -213,7 +213,7 @@ class Campaign:
             known=sightings.counts(self.known), looked=outcome.looked,
             seen=seen, first=saw_first, fell=names,
             milestones=outcome.milestones, could=outcome.could,
-            backend=ended.engine.backend, ignored=list(outcome.ignored),
+            backend=ended.engine.backend or outcome.backend, ignored=list(outcome.ignored),
             committed=outcome.committed, undecided=outcome.undecided,
             incomplete=list(outcome.incomplete), idle=outcome.idle,
             ineffective=outcome.ineffective,
@@ -245,8 +245,7 @@ class Campaign:
         names, news = [], 0
         for fell in fallen:
             if fell.kind == "schedule" and engine.program and engine.program.tests_user_code:
-                coarse_keys.adopt(self.store, fell.signature, fell.evidence)
-                fell.signature = occurrences.numbered(fell.signature, self.store.falls())
+                fell.signature = coarse_keys.signature_in(self.store, fell.signature, fell.evidence)
             record = falls.fall(fell.signature, kind=fell.kind,
                                 inside_atlas=fell.inside_atlas,
                                 black_box=fell.black_box)

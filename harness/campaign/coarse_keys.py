@@ -5,7 +5,7 @@ import re
 import shutil
 from collections.abc import Callable
 
-from harness.campaign import falls
+from harness.campaign import falls, occurrences
 from harness.campaign.keys.signatures_030 import upgraded
 from harness.campaign.migration import Record, migrate_one, moved
 from harness.campaign.program import Program
@@ -92,3 +92,9 @@ def adopt(store: Store, signature: str, evidence: str) -> None:
         if (old and falls.state(old) != falls.FIXED
                 and falls.sample(old)["evidence"].startswith(method)):
             migrate_one(path, moved(old, signature), store.read)
+
+
+def signature_in(store: Store, signature: str, evidence: str) -> str:
+    """The signature of the record to which a violation of a user's code belongs."""
+    adopt(store, signature, evidence)
+    return occurrences.numbered(signature, store.falls())

@@ -27,7 +27,8 @@ def add_could(total: Record, more: Record) -> None:
     """Adds the actions that could have reached each goal, and keeps the latest
     number of actions that is enough."""
     for name, (actions, enough) in more.items():
-        total[name] = [total.get(name, [0])[0] + actions, enough]
+        before = total.get(name, [0, 0])
+        total[name] = [before[0] + actions, enough if actions else before[1]]
 
 
 def add(backends: Record, name: str, more: Record) -> None:

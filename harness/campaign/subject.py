@@ -70,7 +70,6 @@ class SubjectProgram(Program):
         # --program may name that release. It has no `replay --regression`, and
         # cannot ignore a signature.
         self.is_040 = bool(re.search(r"\b0\.4\.0\b", self.build["version"]))
-        self.has_known = self.takes("run", "--known")
         # Nothing shows whether the subject's code has changed, so each campaign
         # counts as a new build. A stored trace that passes is then "fixed".
         self.build = {"sum": secrets.token_hex(8), "commit": "",

@@ -383,7 +383,7 @@ class Explorer {
     if (MemoOf(search_.model) != nullptr) {
       result_.milestones = WithoutPathGoals(result_.milestones);
     }
-    result_.coverage = {Coverage()};
+    result_.coverage.Add(Coverage());
     result_.levels = levels_;
     if (search_.options.lists_node_states) {
       result_.node_states = ListNodeStates(search_.parts);
@@ -444,17 +444,8 @@ raft::Result<Exploration> Explore(
   const std::optional<Model> lifted = WithLiftedCaps(model, options, *capped);
   // A checkpoint holds one search.
   if (!lifted || !options.checkpoint.empty()) return capped;
-  ExploreOptions rest = options;
-  if (rest.transitions != 0) {
-    rest.transitions -=
-        std::min(capped->counts.transitions, rest.transitions - 1);
-  }
-  if (rest.time.count() != 0) {
-    using std::chrono::milliseconds;
-    const milliseconds spent(
-        static_cast<int64_t>(capped->counts.seconds * 1e3));
-    rest.time = std::max(rest.time - spent, milliseconds(1));
-  }
+  const ExploreOptions rest = WithLimitsLeft(
+      options, capped->counts.transitions, capped->counts.seconds);
   raft::Result<Exploration> whole = ExploreOnce(*lifted, rest, watch);
   if (!whole) return whole;
   whole->terms_lifted = options.lifts_terms;

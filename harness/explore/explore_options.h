@@ -94,7 +94,7 @@ struct Exploration {
   // Breadth-first: how many states there are at each depth.
   std::vector<uint64_t> levels;
   std::string node_states;  // If requested: see node_states.h.
-  std::vector<RunCoverage> coverage;  // Of each search.
+  CoverageTally coverage;
   bool terms_lifted = false;
   std::string why_capped;         // The limit that kept a default cap in place.
   uint64_t checkpoints = 0;       // How many were written.

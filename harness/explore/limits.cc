@@ -16,6 +16,18 @@ constexpr std::chrono::milliseconds kShowEvery{100};
 
 }  // namespace
 
+ExploreOptions WithLimitsLeft(ExploreOptions options, uint64_t transitions,
+                              double seconds) {
+  using std::chrono::milliseconds;
+  if (options.transitions != 0)
+    options.transitions -= std::min(transitions, options.transitions - 1);
+  if (options.time.count() != 0) {
+    const milliseconds spent(static_cast<int64_t>(seconds * 1e3));
+    options.time = std::max(options.time - spent, milliseconds(1));
+  }
+  return options;
+}
+
 Limits::Limits(const ExploreOptions& options) : options_(options) {
   bytes_first_ = Resident();
 }

@@ -8,6 +8,10 @@
 
 namespace harness {
 
+// `options` for a search that follows so much work of the same command.
+ExploreOptions WithLimitsLeft(ExploreOptions options, uint64_t transitions,
+                              double seconds);
+
 class Limits {
  public:
   // Time and memory count from here on. `options` must outlive it.

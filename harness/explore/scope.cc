@@ -130,7 +130,7 @@ std::optional<Model> WithLiftedCaps(Model model, const ExploreOptions& options,
 void RecordExploration(const Model& model, const ExploreRequest& request,
                        const Exploration& found, SearchRecord& record) {
   record.requested = request.set;
-  for (const RunCoverage& one : found.coverage) record.coverage.Add(one);
+  record.coverage.Merge(found.coverage);
   record.violations = found.trace ? 1 : 0;
   record.restrictions = RestrictionsOfBounds(model, found);
   record.stopped = found.reason;

@@ -79,6 +79,17 @@ void Confirm(ReplyMemo& memo, const invariants::Violation& found,
            "deterministic"});
 }
 
+// Returns the world after these moves from the first state.
+World AppendMoves(Search& search, const std::vector<Move>& way, Trace& trace) {
+  World world = FirstWorld(search.model);
+  Applier applier;
+  for (const Move& move : way) {
+    trace.actions.push_back(NamedIn(world, search.parts, move));
+    (void)applier.Apply(world, trace.actions.back());
+  }
+  return world;
+}
+
 // The state has its actions, and no symmetry has renamed it.
 Trace ReplayedTrailOf(Search& search, const Search::Fall& fall) {
   ReplayedStates states(search.model, search.parts);
@@ -116,12 +127,7 @@ Trace UnfinishedTrailOf(Search& search, const Stepper& running) {
   std::vector<Move> way;
   Follow(search, stepper,
          search.seen.PathTo(Keys(search.parts).Of(*attempt.state)), state, way);
-  World world = FirstWorld(search.model);
-  Applier applier;
-  for (const Move& move : way) {
-    trace.actions.push_back(NamedIn(world, search.parts, move));
-    (void)applier.Apply(world, trace.actions.back());
-  }
+  const World world = AppendMoves(search, way, trace);
   trace.actions.push_back(attempt.move != nullptr
                               ? NamedIn(world, search.parts, *attempt.move)
                               : attempt.action);
@@ -159,12 +165,7 @@ Trace TrailOf(Search& search, const Search::Fall& fall) {
                "the counterexample's states lead to no violation");
     way.push_back(*last);
   }
-  World world = FirstWorld(search.model);
-  Applier applier;
-  for (const Move& move : way) {
-    trace.actions.push_back(NamedIn(world, search.parts, move));
-    (void)applier.Apply(world, trace.actions.back());
-  }
+  AppendMoves(search, way, trace);
   if (ReplyMemo* memo = MemoOf(search.model)) {
     Confirm(*memo, *stepper.violation(), trace);
     return trace;

@@ -21,10 +21,10 @@ constexpr uint64_t kReplaysInATest = 5'000;
 
 std::string HowToRepeat(const RunSpec& run) {
   return fmt::format(
-      "{} with .seed = {} and .runs = 1{}",
+      "{} with .seed = {} and .runs = 1{}{}",
       run.from ? "Fuzz" : "harness::Simulate", run.seed,
-      run.parent ? fmt::format(" and .vary = \"{}\"", ToText(*run.parent))
-                 : "");
+      run.parent ? fmt::format(" and .vary = \"{}\"", ToText(*run.parent)) : "",
+      run.settings.isolation_ms != 0 ? " and .isolate = true" : "");
 }
 
 // Minimizing takes far less time if a short run has the same violation.

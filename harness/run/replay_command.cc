@@ -92,9 +92,8 @@ void ShowChange(const Options& options, Trace trace,
   if (found) return;
   fmt::print(
       "The bug may remain with other actions or seeds. To test the fix:\n  {} "
-      "replay {}{} --regression\n",
-      ShellWord(Called()), ShellWord(options.path),
-      options.subject.AsArguments());
+      "--regression\n",
+      options.subject.CommandFor("replay", options.path));
 }
 
 // Nothing but the contradictions depends on why the trace was made.
@@ -202,8 +201,10 @@ int RunRegression(const Options& options, const Trace& trace) {
   Regression regression =
       TestRegression(trace, options.other_seeds, [&] { return !error; });
   if (error) return Refuse(*error);
-  const bool accepts = options.accept && !regression.result.violation &&
-                       regression.verdict != Verdict::kUnchecked;
+  const bool accepts =
+      options.accept &&
+      Judge(RecordOf(trace, regression, /*tolerates_stale=*/true)).kind ==
+          SearchVerdict::Kind::kPassed;
   if (accepts) {
     const auto written = AcceptNoOps(options.path, regression.result.no_ops);
     if (!written) return Refuse(written.error());

@@ -13,8 +13,6 @@
 #include <system_error>
 #include <vector>
 
-#include "harness/flags/called.h"
-#include "harness/flags/shell_word.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
 #include "harness/strategy/bytes.h"
@@ -67,8 +65,7 @@ raft::Result<Frames> FramesOfTrace(const std::string& text,
   Frames frames = FramesOf(*trace, NameOf(path));
   if (const auto& error = trace->backend->error())
     return std::unexpected(*error);
-  frames.replay = fmt::format("{} replay {}{} --verbose", ShellWord(Called()),
-                              ShellWord(path), flags.AsArguments());
+  frames.replay = flags.CommandFor("replay", path) + " --verbose";
   if (!options.test) return frames;
   if (frames.can(Capability::kVirtualTime)) {
     return raft::Fail(raft::ErrorCode::kBadConfig,

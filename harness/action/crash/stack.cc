@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstdio>
 #include <map>
@@ -22,13 +23,19 @@ struct StackFrame {
 };
 using StackFrames = std::vector<StackFrame>;
 
+bool EndsWithAngleOperator(const std::string& name) {
+  return std::ranges::any_of(
+      std::array{"<", ">", "<<", ">>", "->", "<=>"}, [&](const char* symbol) {
+        return name.ends_with(std::string("operator") + symbol);
+      });
+}
+
 // Drops the return type, template arguments, parameters and clone suffixes.
 std::string BareName(std::string_view demangled) {
   std::string name;
   int depth = 0;
   for (const char c : demangled) {
-    const bool in_operator =
-        name.contains("operator") && (c == '<' || c == '>');
+    const bool in_operator = depth == 0 && EndsWithAngleOperator(name + c);
     if (!in_operator && std::string_view("<([{").contains(c)) ++depth;
     if (depth == 0) name += c;
     if (!in_operator && depth > 0 && std::string_view(">)]}").contains(c))

@@ -87,6 +87,13 @@ class Outcome:
     idle: bool = False  # None of its actions had an effect.
     # The requested settings that it cannot use, each with the reason.
     ineffective: dict = dataclasses.field(default_factory=dict)
+    backend: str = ""   # Of its goals, if its engine has none.
+
+    def add_goals(self, report, backend):
+        """For the searches of which no goal is required."""
+        self.backend = backend
+        self.milestones = dict.fromkeys(report.get("search", {}).get("reached", ()), 1)
+        self.could = {goal: [0, 0] for goal in (*self.milestones, *report.get("not_reached", ()))}
 
     def add_record(self, report):
         """Adds the record of a search (harness/trace/verdict/search_record.h).

@@ -18,7 +18,7 @@ from harness.campaign.engines.engine import (
     report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
-from harness.campaign.engines.strategies import died
+from harness.campaign.engines.strategies import backend_for, died
 from harness.support.installation import HAS_CHECKOUT
 from harness.support.paths import ROOT
 
@@ -131,6 +131,7 @@ class Explorer(Engine):
             outcome = Outcome(
                 end=first + drawn["seeds"], runs=drawn["seeds"],
                 actions=report["transitions"] + drawn["run_actions"])
+            outcome.add_goals(report, backend_for(self.program, self.options))
         outcome.incomplete = self.incomplete()
         outcome.add_record(report)
         if report["verdict"] == "fell":

@@ -16,7 +16,7 @@ from harness.campaign.engines.engine import (
     report_in,
 )
 from harness.campaign.engines.shared_options import shared_options
-from harness.campaign.engines.strategies import died
+from harness.campaign.engines.strategies import backend_for, died
 from harness.campaign.program import Program
 
 RAPIDCHECK = "rapidcheck"
@@ -63,7 +63,7 @@ class RapidCheck(Engine):
                      words, replays=False)])
         outcome = Outcome(runs=report["runs"], actions=report["actions"],
                           end=first + report["runs"])
-        outcome.add_record(report)
+        outcome.add_record(report).add_goals(report, backend_for(self.program, self.options))
         if row := report["violation"]:
             trace = pathlib.Path(row["trace"])
             replayed = fell_in(self.program, trace)

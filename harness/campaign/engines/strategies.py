@@ -64,6 +64,13 @@ def drive_of(options):
                  if (found := DRIVE.fullmatch(word))), None)
 
 
+def backend_for(program, options):
+    """The backend that a search with these options tests."""
+    if "subject" in program.build:
+        return "subject"
+    return NODE if drive_of(options) in NODE_DRIVES or program.has_state_machine else CORE
+
+
 def why_not_the_node(program, options):
     """Why the threaded node cannot run with these options, or None."""
     if (drive := drive_of(options)) not in (None, *NODE_DRIVES):
@@ -104,8 +111,7 @@ class Strategy(Engine):
 
     @functools.cached_property
     def backend(self):
-        is_node = drive_of(self.options) in NODE_DRIVES or self.program.has_state_machine
-        return NODE if is_node else CORE
+        return backend_for(self.program, self.options)
 
     def command(self, budget, folder):
         first, end = budget.seeds

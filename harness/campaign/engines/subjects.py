@@ -6,7 +6,6 @@ Each slice therefore gets the signatures of the known violations as --known.
 
 import argparse
 import dataclasses
-import json
 import pathlib
 import time
 from collections.abc import Callable
@@ -20,6 +19,7 @@ from harness.campaign.engines.engine import (
     Fell,
     Outcome,
     last_words,
+    report_in,
 )
 from harness.campaign.engines.models import EXPLORE
 from harness.campaign.engines.properties import why_not_rapidcheck
@@ -114,7 +114,7 @@ class SubjectEngine(Engine):
         program = self.search.program
         options = list(self.options)
         for signature in self.search.ignored():
-            options += "--known" if program.has_known else "--ignore", signature
+            options += "--known" if program.takes("run", "--known") else "--ignore", signature
         self.slices[folder] = self.make([*SUBJECT_PLACEHOLDER.split(), *options])
         # The next slice skips a new violation, so this one need not repeat it.
         if self.search.skips_known and not self.search.met_fatal and not self.row:
@@ -124,13 +124,12 @@ class SubjectEngine(Engine):
     def outcome(self, budget: Budget, folder: pathlib.Path,
                 code: int) -> Outcome:
         strategy = self.slices.pop(folder)
-        lines = (folder / "said").read_text(errors="replace").splitlines()
         # The model checker also needs nodes that share nothing, and right hashes.
         if code == BAD_USAGE and self.name == EXPLORE:
             self.gave_up = True
             return Outcome(end=budget.seeds[1], incomplete=[
                 f"the subject ({one_line(last_words(folder))})"])
-        if code == BAD_USAGE and not lines:  # The adapter broke the protocol.
+        if code == BAD_USAGE and not (folder / "said").read_bytes():  # The adapter broke the protocol.
             self.search.is_broken = True
             return Outcome(end=budget.seeds[1],
                            died=printable(last_words(folder)))
@@ -141,7 +140,7 @@ class SubjectEngine(Engine):
             self.search.met_fatal |= invariant_of(violation.signature) in FATAL
             violation.evidence = printable(violation.evidence)
         found, outcome.falls = outcome.falls, self.search.without_repeats(outcome.falls)
-        report = json.loads(lines[-1])
+        report = report_in(folder)
         if report.get("nondeterminism"):
             self.search.is_broken = True
             outcome.died = printable(report["nondeterminism"])

@@ -234,6 +234,16 @@ case "$*" in *--minimize-for*) echo '{"actions": 7}' ;; minimize*) exec sleep 60
                               capture_output=True, check=False)
         self.assertIn(row["signature"], done.stdout)
 
+    def test_every_engine_lists_its_missed_goals_and_ignored_checks(self):
+        self.build("goal")
+        for engine in "rapidcheck", "explore":
+            shutil.rmtree(self.store, ignore_errors=True)
+            self.campaign([0], f"--engines={engine}", "--jobs=1", "--seed=1", "--actions=3000",
+                          "--for=9m", "--ignore=log_matching")
+            report = self.report()
+            self.assertEqual(report["not_reached"][0], "sometimes: never")
+            self.assertIn("log_matching", report["ignored"])
+
     def test_a_damaged_file_gives_no_pass(self):
         self.build("early")
         self.campaign([1], *QUICK)

@@ -96,7 +96,7 @@ void AddSearch(Exploration one, DrawnSearches& all) {
   all.total.commits = std::max(all.total.commits, one.commits);
   all.total.milestones += one.milestones;
   all.total.depth_bound |= one.depth_bound;
-  all.total.coverage.push_back(std::move(one.coverage.front()));
+  all.total.coverage.Merge(one.coverage);
   all.total.terms_lifted |= one.terms_lifted;
   if (!one.why_capped.empty()) all.total.why_capped = one.why_capped;
   all.total.trace = std::move(one.trace);
@@ -155,7 +155,6 @@ raft::Result<void> SearchSeed(const FromRuns& from, const Model& bounds,
 raft::Result<DrawnSearches> ExploreFromRuns(
     const FromRuns& from, const Model& bounds, const ExploreOptions& options,
     const std::function<void(const ExploreCounts&)>& watch) {
-  using std::chrono::milliseconds;
   DrawnSearches all;
   Exploration& total = all.total;
   Limits limits(options);
@@ -165,13 +164,8 @@ raft::Result<DrawnSearches> ExploreFromRuns(
       total.reason = reason;
       break;
     }
-    ExploreOptions rest = options;
+    ExploreOptions rest = WithLimitsLeft(options, used, limits.Seconds());
     if (rest.states == 0) rest.states = kStatesPerStart;
-    if (rest.transitions != 0) rest.transitions -= used;
-    if (rest.time.count() != 0) {
-      const milliseconds spent(static_cast<int64_t>(limits.Seconds() * 1000));
-      rest.time = std::max(rest.time - spent, milliseconds(1));
-    }
     if (auto searched = SearchSeed(from, bounds, rest, all); !searched) {
       if (searched.error().code != raft::ErrorCode::kStopped) {
         return std::unexpected(searched.error());

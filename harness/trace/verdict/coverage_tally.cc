@@ -71,14 +71,26 @@ void CoverageTally::Add(const RunCoverage& run) {
   }
 }
 
-std::vector<std::string> CoverageTally::NotReached() const {
+void CoverageTally::Merge(const CoverageTally& other) {
+  applied_ += other.applied_;
+  undecided_ += other.undecided_;
+  reached_ += other.reached_;
+  for (size_t i = 0; i < actions_.size(); ++i) actions_[i] += other.actions_[i];
+  for (const auto& [name, count] : other.user_goals_)
+    user_goals_[name] += count;
+  for (const auto& [name, values] : other.measured_)
+    std::ranges::copy(values, std::back_inserter(measured_[name]));
+  ignored_.insert(other.ignored_.begin(), other.ignored_.end());
+}
+
+std::vector<std::string> CoverageTally::Goals(bool reached) const {
   std::vector<std::string> names;
   for (const auto& [name, count] : user_goals_) {
-    if (count == 0) names.push_back(name);
+    if ((count != 0) == reached) names.push_back(name);
   }
   for (size_t i = 0; i < actions_.size(); ++i) {
     const auto goal = static_cast<Milestone>(i);
-    if (actions_[i] != 0 && reached_.Count(goal) == 0) {
+    if (actions_[i] != 0 && (reached_.Count(goal) != 0) == reached) {
       names.emplace_back(invariants::Name(goal));
     }
   }

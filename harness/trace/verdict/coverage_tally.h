@@ -36,6 +36,7 @@ RunCoverage CoverageOf(const World& world);
 class CoverageTally {
  public:
   void Add(const RunCoverage& run);
+  void Merge(const CoverageTally& other);
 
   uint64_t applied() const { return applied_; }
   uint64_t undecided() const { return undecided_; }
@@ -44,7 +45,8 @@ class CoverageTally {
     return actions_[static_cast<size_t>(goal)];
   }
   // The names of the goals that applied to some run and that no run reached.
-  std::vector<std::string> NotReached() const;
+  std::vector<std::string> NotReached() const { return Goals(false); }
+  std::vector<std::string> Reached() const { return Goals(true); }
   // The number of goals that applied to some run.
   size_t Applicable() const;
   // The sums of RunCoverage::user_goals.
@@ -66,6 +68,8 @@ class CoverageTally {
   std::vector<Distribution> Distributions() const;
 
  private:
+  std::vector<std::string> Goals(bool reached) const;
+
   uint64_t applied_ = 0;
   uint64_t undecided_ = 0;
   std::array<uint64_t, invariants::kMilestones> actions_ = {};

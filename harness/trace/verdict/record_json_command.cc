@@ -25,6 +25,7 @@ void AddRecord(const SearchRecord& record, nlohmann::json& report) {
                       {"requested", record.requested},
                       {"ineffective", record.ineffective},
                       {"applied_actions", record.coverage.applied()},
+                      {"reached", record.coverage.Reached()},
                       {"ended_by_itself", record.stopped.empty()}};
   report["not_reached"] = verdict.not_reached;
   report["ignored"] = verdict.ignored;
