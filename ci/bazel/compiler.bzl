@@ -79,6 +79,17 @@ inline void RaftproofPrecompiled(std::string& text) {
   std::map<std::string, std::string> map = {{text, *optional_text}};
   std::set<std::string> set = {map[text]};
   text = fmt::format("{}{}", fmt::join(list, ""), *optional_number);
+  text = fmt::format("{}{}{}{}{}{}{}{}", text, std::string_view(), "", 0, 0U, 0L, 0.5, ' ');
+  list.insert(list.end(), list.begin(), list.end());
+  list = std::as_const(list);
+  numbers = std::as_const(numbers);
+  std::vector<uint32_t>().assign(1, 0U);
+  std::map<uint64_t, uint64_t>()[numbers[0]] = std::map<std::string, uint64_t>()[text];
+  std::deque<std::string>().push_back(text);
+  std::set<uint64_t>().insert(numbers[0]);
+  [](auto...) {}(std::optional(0.5), std::optional(true), std::optional(0U),
+                 std::optional<std::string_view>(text), std::span<const uint64_t>(numbers),
+                 std::span<const std::string>(list), std::function<void()>());
   RaftproofPrecompiledJson<nlohmann::json>(text, list);
   RaftproofPrecompiledJson<nlohmann::ordered_json>(text, list);
 }

@@ -24,7 +24,7 @@ words=()
 for word in "$@"; do
   [[ ${words[*]: -1} == -o ]] && output=$word
   case $word in
-    *_test.cc) headers=tests ;;
+    *_test.cc | */test_generators.cc) headers=tests ;;
     *.cc) headers=sources ;;
     -E) only_preprocesses=1 ;;
     -O*) optimization=$word ;;
@@ -41,7 +41,7 @@ if [[ $is_cold && $favors_build_time ]]; then
   optimization=-O0 keeps_templates_local=1
   words+=(-O0)
 elif [[ ! $is_hot && $favors_build_time && $headers && $optimization == -O1 ]]; then
-  words+=(-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=50)
+  words+=(-mllvm -inline-threshold=25 -mllvm -inlinehint-threshold=50 -mllvm -fast-isel)
 fi
 [[ $uses_cli11 && $optimization == -O0 ]] && headers=commands
 

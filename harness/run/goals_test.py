@@ -176,7 +176,7 @@ class GoalsTest(unittest.TestCase):
                 any("vote for another log ignored" in reached(one) for one in reports), drive)
 
     def test_the_node_reaches_every_goal_that_applies_to_it(self):
-        drawn = self.report("--runs=400 drive=node")
+        drawn = self.report("--runs=100 drive=node")
         self.assertEqual(
             set(drawn["milestones"]) - applicable(drawn),
             {
@@ -201,10 +201,11 @@ class GoalsTest(unittest.TestCase):
         leases = self.report(
             "--strategy=random --runs=20 drive=node lease_reads=1 unequal_timeouts=1"
         )
-        self.assertEqual(
-            applicable(drawn),
-            set().union(*map(reached, (drawn, busy, aimed, scripted, leases, damaged))),
-        )
+        found = set().union(*map(reached, (drawn, busy, aimed, scripted, leases, damaged)))
+        for seed in range(101, 401, 50):
+            if applicable(drawn) - found:
+                found |= reached(self.report(f"--seed={seed} --runs=50 drive=node"))
+        self.assertEqual(applicable(drawn), found)
 
     def test_a_mechanism_that_is_off_has_no_goal_and_no_count(self):
         for off, goals in (

@@ -367,4 +367,8 @@ void Replica::Restart(Output& output, uint64_t fails) {
   Start(output, fails == 0 ? std::nullopt : std::optional(fails - 1));
 }
 
+std::shared_ptr<Member> Replica::Copy() const {
+  return std::make_shared<Replica>(*this);
+}
+
 }  // namespace harness

@@ -94,9 +94,7 @@ class Replica final : public DrivenMember {
     AddTo(fingerprint);
     disk_.AddOperations(fingerprint);
   }
-  std::shared_ptr<Member> Copy() const override {
-    return std::make_shared<Replica>(*this);
-  }
+  std::shared_ptr<Member> Copy() const override;
 
  private:
   class Effecter;
