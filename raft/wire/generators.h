@@ -18,6 +18,13 @@ namespace raft {
 // An id, a term or an index.
 rc::Gen<uint64_t> AnyNumber();
 
+// An enumerator below `limit`.
+template <typename Enum>
+rc::Gen<Enum> AnyEnumerator(int limit) {
+  return rc::gen::map(rc::gen::inRange(0, limit),
+                      [](int value) { return static_cast<Enum>(value); });
+}
+
 // At most `max` elements.
 template <typename List>
 rc::Gen<List> AnyList(rc::Gen<typename List::value_type> element, int max) {

@@ -6,16 +6,6 @@
 #include "raft/wire/generators.h"
 
 namespace raft {
-namespace {
-
-// An enumerator below `limit`.
-template <typename Enum>
-rc::Gen<Enum> AnyEnumerator(int limit) {
-  return rc::gen::map(rc::gen::inRange(0, limit),
-                      [](int value) { return static_cast<Enum>(value); });
-}
-
-}  // namespace
 
 rc::Gen<uint64_t> AnyNumber() {
   return rc::gen::weightedOneOf<uint64_t>(
