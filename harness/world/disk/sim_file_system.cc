@@ -112,16 +112,13 @@ void SimFileSystem::Change(Number directory, NameChange change) {
   Node& node = Changed(directory);
   change.On(node.seen);
   node.changes.push_back(std::move(change));
-  DropNamelessNodes();
+  if (may_have_nameless_) DropNamelessNodes();
 }
 
 // Drops those that no name and no handle leads to, nor can after a power cut.
 void SimFileSystem::DropNamelessNodes() {
   std::vector<uint8_t> named(nodes_.size(), false);
   named[0] = true;
-  for (const Handle& handle : handles_) {
-    if (handle.open) named[Position(handle.number)] = true;
-  }
   for (const auto& node : nodes_) {
     if (node == nullptr) continue;
     for (const Names* const names : {&node->seen, &node->synced}) {
@@ -131,8 +128,14 @@ void SimFileSystem::DropNamelessNodes() {
       if (!change.set.empty()) named[Position(change.number)] = true;
     }
   }
+  may_have_nameless_ = false;
   for (size_t i = 0; i < nodes_.size(); ++i) {
-    if (!named[i]) nodes_[i] = nullptr;
+    if (named[i] || nodes_[i] == nullptr) continue;
+    may_have_nameless_ = true;
+    const auto is_its = [i](const Handle& handle) {
+      return handle.open && Position(handle.number) == i;
+    };
+    if (std::ranges::none_of(handles_, is_its)) nodes_[i] = nullptr;
   }
 }
 
@@ -177,7 +180,7 @@ void SimFileSystem::Close(FileHandle file) {
   (void)HandleOf(file);
   handles_[Position(file)] = {};
   while (!handles_.empty() && !handles_.back().open) handles_.pop_back();
-  DropNamelessNodes();
+  if (may_have_nameless_) DropNamelessNodes();
 }
 
 SimFileSystem::Result<uint64_t> SimFileSystem::Size(FileHandle file) {

@@ -182,6 +182,9 @@ class SimFileSystem : public raft::durable::FileSystem {
   std::optional<uint64_t> space_;
   uint64_t calls_ = 0;
   uint64_t discards_ = 0;
+  // An open node has no name, or a directory that named others was dropped.
+  // Otherwise only a sync or a crash takes a node's last name.
+  bool may_have_nameless_ = false;
   bool keeps_discarded_ = false;
   bool writes_through_ = false;
 };
