@@ -5,7 +5,6 @@
 packager_test.py runs PackageTest on unoptimized programs.
 """
 
-import hashlib
 import json
 import os
 import pathlib
@@ -18,6 +17,7 @@ import tarfile
 import tempfile
 import time
 import unittest
+import zlib
 
 import yaml
 
@@ -45,10 +45,10 @@ echo "${COMPREPLY[*]}"
 
 
 def contents(folder):
-    """Returns the mode and the hash of everything below the folder."""
+    """Returns the mode and the checksum of everything below the folder."""
     return {str(path.relative_to(folder)): (
         path.stat().st_mode & 0o777,
-        path.is_file() and hashlib.sha256(path.read_bytes()).hexdigest())
+        path.is_file() and zlib.crc32(path.read_bytes()))
         for path in folder.rglob("*")}
 
 

@@ -11,7 +11,6 @@ import json
 import os
 import re
 import sys
-import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TextIO
 
@@ -207,9 +206,8 @@ class Node:
             if not self.__aborted:
                 reply["status"] = self.__with_log_difference(self.status())
         except (Exception, SystemExit) as error:
-            traceback.print_exc()
             self.__events.append({"is": "panic",
-                                  "text": _describe(error, self.folder)})
+                                  "text": _report(error, self.folder)})
         if self.__events:
             reply["events"], self.__events = self.__events, []
         return reply
@@ -247,8 +245,11 @@ def _common_prefix(old: Sequence[object], new: Sequence[object]) -> int:
     return next(i for i in range(length) if old[i] != new[i])
 
 
-def _describe(error: BaseException, folder: str) -> str:
-    """Leaves out addresses and paths, which differ when a run is replayed."""
+def _report(error: BaseException, folder: str) -> str:
+    """Prints the traceback, and returns a line without addresses and paths,
+    which differ when a run is replayed."""
+    import traceback  # It takes a tenth of the start.
+    traceback.print_exception(error)
     frame = traceback.extract_tb(error.__traceback__)[-1]
     text = str(error).replace(folder, "FOLDER") if folder else str(error)
     text = re.sub(r" at 0x[0-9a-fA-F]+", "", text)

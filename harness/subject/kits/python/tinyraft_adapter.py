@@ -1,7 +1,6 @@
 """Connects tinyraft.py to Raftproof."""
 # mypy: disable-error-code=import
 
-import hashlib
 import json
 
 import raftproof_kit as kit
@@ -40,6 +39,7 @@ class TinyNode(kit.Node):
         """Optional: it lets `raftproof explore` merge equal states."""
         if not self.wants_state_hash:
             return None
+        import hashlib  # It loads OpenSSL, which slows the start.
         raft = self.raft
         state = dict(vars(raft), host=(self.commands, self.calls),
                      random=hash(raft.random.getstate()[1]),
