@@ -311,6 +311,20 @@ SimFileSystem::Result<void> SimFileSystem::Rename(std::string_view from,
   return {};
 }
 
+SimFileSystem::Result<void> SimFileSystem::Link(std::string_view from,
+                                                std::string_view to) {
+  if (Fails(FileCall::kRename)) return Failed("link", from, kFault);
+  const Result<Place> source = FindFor("link", from);
+  if (!source) return std::unexpected(source.error());
+  if (At(*source->number).directory)
+    return Failed("link", from, "Operation not permitted");
+  const std::optional<Place> target = Find(to);
+  if (!target) return Failed("link", to, "No such file or directory");
+  if (target->number) return Failed("link", to, "File exists");
+  Change(target->directory, {"", target->name, *source->number});
+  return {};
+}
+
 SimFileSystem::Result<void> SimFileSystem::Remove(std::string_view path) {
   if (Fails(FileCall::kRemove)) return Failed("remove", path, kFault);
   const Result<Place> place = FindFor("remove", path);

@@ -73,6 +73,8 @@ class SimFileSystem : public raft::durable::FileSystem {
   Result<void> Lock(FileHandle file) override;
   Result<raft::durable::PathKind> Kind(std::string_view path) override;
   Result<void> Rename(std::string_view from, std::string_view to) override;
+  // Counts as FileCall::kRename.
+  Result<void> Link(std::string_view from, std::string_view to) override;
   Result<void> Remove(std::string_view path) override;
   Result<std::vector<std::string>> List(std::string_view directory) override;
   Result<void> MakeDirectory(std::string_view path) override;

@@ -87,6 +87,11 @@ class FileSystem {
   // Removes a temporary file after an error. Best effort: the next start
   // removes the file if it is still there.
   virtual void Discard(std::string_view path) { (void)Remove(path); }
+  // Gives a file the further name `to`, which is free and may be in another
+  // directory. Fails across volumes, and on a file system without hard links.
+  virtual Result<void> Link(std::string_view from, std::string_view /*to*/) {
+    return Fail(ErrorCode::kIo, "cannot link " + std::string(from));
+  }
   // Returns nothing if `path` is missing or this file system cannot tell.
   virtual std::optional<DiskSpace> SpaceAt(std::string_view /*path*/) {
     return std::nullopt;

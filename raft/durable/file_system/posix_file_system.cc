@@ -171,6 +171,15 @@ Result<void> PosixFileSystem::Rename(std::string_view from,
   return {};
 }
 
+// A symbolic link would not be valid in another directory, so it is followed.
+Result<void> PosixFileSystem::Link(std::string_view from, std::string_view to) {
+  if (::linkat(AT_FDCWD, std::string(from).c_str(), AT_FDCWD,
+               std::string(to).c_str(), AT_SYMLINK_FOLLOW) != 0) {
+    return Failed("link", fmt::format("{} to {}", from, to));
+  }
+  return {};
+}
+
 Result<void> PosixFileSystem::Remove(std::string_view path) {
   if (std::remove(std::string(path).c_str()) != 0) {
     return Failed("remove", path);

@@ -37,6 +37,7 @@ class PosixFileSystem : public FileSystem {
 
   Result<PathKind> Kind(std::string_view path) override;
   Result<void> Rename(std::string_view from, std::string_view to) override;
+  Result<void> Link(std::string_view from, std::string_view to) override;
   Result<void> Remove(std::string_view path) override;
   Result<std::vector<std::string>> List(std::string_view directory) override;
   Result<void> MakeDirectory(std::string_view path) override;

@@ -63,6 +63,11 @@ Result<void> ReserveFileSystem::Rename(std::string_view from,
   return Retry(to, 0, [&] { return files_->Rename(from, to); });
 }
 
+Result<void> ReserveFileSystem::Link(std::string_view from,
+                                     std::string_view to) {
+  return Retry(to, 0, [&] { return files_->Link(from, to); });
+}
+
 Result<void> ReserveFileSystem::MakeDirectory(std::string_view path) {
   return Retry(path, 0, [&] { return files_->MakeDirectory(path); });
 }

@@ -36,6 +36,7 @@ class ReserveFileSystem : public FileSystem {
   Result<void> Truncate(FileHandle file, uint64_t size) override;
   Result<void> Preallocate(FileHandle file, uint64_t size) override;
   Result<void> Rename(std::string_view from, std::string_view to) override;
+  Result<void> Link(std::string_view from, std::string_view to) override;
   Result<void> MakeDirectory(std::string_view path) override;
 
   Result<uint64_t> Size(FileHandle file) override { return files_->Size(file); }
