@@ -45,7 +45,9 @@ class Contents {
   // Adds a record. Returns why it cannot follow those before it, a phrase;
   // empty if it can.
   std::string Add(const SegmentRecord& record);
-  // The same when all were added: what must be true of the whole.
+  // The records of the entries before `first` are lost. Drops all entries.
+  void SkipTo(Index first) { StartOver({.term = 0, .index = first - 1}); }
+  // As Add, when all were added: what must be true of the whole.
   std::string Judge() const;
 
   // The bytes that say whose log this is; nothing if none are there.

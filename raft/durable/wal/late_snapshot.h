@@ -8,7 +8,9 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <utility>
 
+#include "raft/durable/wal/contents.h"
 #include "raft/durable/wal/segment_reader.h"
 #include "raft/types.h"
 
@@ -36,5 +38,26 @@ RunEnd FindRunEnd(Index first, SegmentReader rest,
 // that ends right before that entry, if it stands in the same segment behind
 // nothing but the next entries and one state.
 std::optional<SegmentRecord> LateSnapshot(Index first, SegmentReader rest);
+
+// Adds the records of a log to its contents, and each late snapshot before the
+// entries that follow on it.
+class LateSnapshots {
+ public:
+  // The next records are in the segment with this sequence number.
+  void Enter(uint64_t sequence) {
+    sequence_ = sequence;
+    run_end_ = {};
+  }
+  // `reader` has just read `record`. Adds the late snapshot that precedes the
+  // record, if any. Returns false if `record` itself was added in that way.
+  bool Prepare(const SegmentRecord& record, const SegmentReader& reader,
+               const NextSegment& next_segment, Contents& contents);
+
+ private:
+  uint64_t sequence_ = 0;
+  RunEnd run_end_;  // Of the last run that was read ahead.
+  // Sequence and offset of the snapshot record that was added before its turn.
+  std::optional<std::pair<uint64_t, uint64_t>> added_;
+};
 
 }  // namespace raft::wal

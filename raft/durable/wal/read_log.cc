@@ -30,32 +30,6 @@ bool InHead(const SegmentReader& reader, uint64_t sequence) {
          reader.last_mark() && reader.last_mark()->synced_to == 1;
 }
 
-// The entry of `record` if etcd wrote it and a late snapshot may precede it:
-// after a gap, or at a change of term. Null otherwise.
-const Entry* MayFollowSnapshot(const SegmentRecord& record,
-                               const Contents& contents) {
-  const auto* const entry = std::get_if<Entry>(&record.content);
-  if (entry == nullptr || record.record.mark) return nullptr;
-  if (entry->index <= contents.base().index) return nullptr;
-  const bool continues = entry->index <= contents.last_index() + 1 &&
-                         contents.terms().At(entry->index - 1) == entry->term;
-  return continues ? nullptr : entry;
-}
-
-// True if the snapshot at `end` came in the same Ready as `entry`. Without a
-// gap, `entry` may instead be the old suffix that the snapshot replaces. That
-// is certain if its term is lower than the snapshot's, or if it was saved
-// without the state that commits the snapshot. Otherwise it stays, as in etcd.
-bool FollowsSnapshot(const Entry& entry, const RunEnd& end,
-                     const Contents& contents) {
-  if (!end.snapshot) return false;
-  const auto& snapshot = std::get<SnapshotRecord>(end.snapshot->content);
-  if (snapshot.index != entry.index - 1) return false;
-  if (snapshot.index > contents.last_index()) return true;
-  return contents.terms().At(snapshot.index) != snapshot.term &&
-         entry.term >= snapshot.term && end.commit >= snapshot.index;
-}
-
 class LogReader {
  public:
   LogReader(durable::FileSystem& files, std::string_view path,
@@ -69,7 +43,6 @@ class LogReader {
 
  private:
   Result<void> AddRecords(SegmentReader& reader);
-  Result<void> AddLateSnapshot(const Entry& entry, const SegmentReader& reader);
   Result<void> JudgeEnd(const SegmentReader& reader);
   std::unexpected<Error> Damaged(uint64_t offset, std::string_view reason);
   Index CommitFrom(uint64_t offset) const;
@@ -82,10 +55,8 @@ class LogReader {
   std::string bytes_;
   std::optional<uint32_t> crc_;  // Of what was read; absent before.
   size_t position_ = 0;          // Of `name_` in the directory.
-  RunEnd run_end_;               // Of the last run that was read ahead.
   std::string next_bytes_;       // The next segment, if it was read ahead.
-  // Sequence and offset of the snapshot record that was added before its turn.
-  std::optional<std::pair<uint64_t, uint64_t>> late_;
+  LateSnapshots late_;
 };
 
 // The highest commit index, as far as it can be told: what is lost depends on
@@ -128,11 +99,10 @@ std::unexpected<Error> LogReader::Damaged(uint64_t offset,
                   contents.last_index(), contents.state().commit));
 }
 
-// `reader` has just read `entry`.
-Result<void> LogReader::AddLateSnapshot(const Entry& entry,
-                                        const SegmentReader& reader) {
+Result<void> LogReader::AddRecords(SegmentReader& reader) {
   Result<void> read;
-  const auto next_segment = [&](uint32_t crc) -> std::optional<SegmentReader> {
+  const NextSegment next_segment =
+      [&](uint32_t crc) -> std::optional<SegmentReader> {
     if (position_ + 1 == reading_.range.end) return std::nullopt;
     const SegmentName& next = reading_.directory.segments[position_ + 1];
     auto bytes = durable::ReadFile(files_, durable::Join(path_, FileName(next)));
@@ -140,32 +110,17 @@ Result<void> LogReader::AddLateSnapshot(const Entry& entry,
     next_bytes_ = std::move(bytes).value_or("");
     return SegmentReader(next_bytes_, next.sequence, crc);
   };
-  // Once for each run, however many terms it has.
-  if (reader.position() > run_end_.offset) {
-    run_end_ = FindRunEnd(entry.index, reader, next_segment);
-  }
-  if (FollowsSnapshot(entry, run_end_, reading_.contents)) {
-    reading_.contents.Add(*run_end_.snapshot);  // No snapshot is refused.
-    late_ = {name_.sequence + (run_end_.in_next_segment ? 1 : 0),
-             run_end_.snapshot->begin};
-  }
-  return read;
-}
-
-Result<void> LogReader::AddRecords(SegmentReader& reader) {
   Contents& contents = reading_.contents;
-  run_end_ = {};
+  late_.Enter(name_.sequence);
   while (const std::optional<SegmentRecord> record = reader.Next()) {
-    if (late_ == std::pair(name_.sequence, record->begin)) continue;
-    if (const Entry* const entry = MayFollowSnapshot(*record, contents)) {
-      const Result<void> added = AddLateSnapshot(*entry, reader);
-      if (!added) return added;
-    }
+    if (!late_.Prepare(*record, reader, next_segment, contents)) continue;
+    if (!read) return read;
     const std::string wrong = contents.Add(*record);
     if (!wrong.empty()) return Damaged(record->begin, wrong);
   }
   reading_.numbered = reader.number().has_value();
-  if (!reader.number()) return {};
+  // Only the mark of the second record verifies the number in the first.
+  if (!reader.number() || reader.records() < 2) return {};
   if (reading_.number && reading_.number != reader.number()) {
     return Damaged(0, "the segment belongs to another log");
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -58,5 +59,33 @@ Result<LogReading> ReadLog(durable::FileSystem& files, std::string_view path,
 Result<LogReading> InspectLog(durable::FileSystem& files,
                               std::string_view path, Index oldest,
                               const ContentsLimits& limits = {});
+
+// An unbroken run of verified records, replayed with its overwrites.
+struct LogRun {
+  Contents contents{1};
+  // Where its entries continue a snapshot. The term is 0 if the run does not
+  // prove it.
+  EntryId base;
+  // True if the run holds the record of the snapshot that ends at `end`, or its
+  // last entry, and the entries after it. Index 0 is the start of the log.
+  bool Continues(EntryId end) const;
+};
+
+// What all runs of a log have in common.
+struct LogRuns {
+  std::optional<uint64_t> number;       // The log's own.
+  std::optional<std::string> metadata;  // Of the first readable head.
+  Term term = 0;                        // The highest in any record.
+  Index commit = 0;                     // The same for the commit index.
+  bool has_foreign_segment = false;     // It belongs to no run.
+};
+
+// Reads all segments in `path`, also behind damage, and passes each run to
+// `each`. After damage, a run begins at a segment's head or after a record with
+// a valid mark. A directory without segments has no runs. Fails only with kIo.
+// Two segments are in memory at most, and entries as `limits` specify.
+Result<LogRuns> ForEachRun(durable::FileSystem& files, std::string_view path,
+                           const ContentsLimits& limits,
+                           const std::function<void(LogRun)>& each);
 
 }  // namespace raft::wal
