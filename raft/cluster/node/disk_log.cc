@@ -282,7 +282,7 @@ Result<SnapshotPtr> DiskLog::LoadToSend(EntryId end) {
   if (!file) return std::unexpected(file.error());
   raft::Snapshot snapshot = (*file)->head();
   if (snapshot.index != end.index || snapshot.term != end.term) {
-    return store_->Load(end);  // Which reports the damage.
+    return Fail(ErrorCode::kBadBytes);
   }
   if ((*file)->size() <= store_->chunk_bytes()) {
     const Result<std::string_view> data = (*file)->Next();
@@ -295,7 +295,12 @@ Result<SnapshotPtr> DiskLog::LoadToSend(EntryId end) {
 void DiskLog::ReadSnapshot(EntryId end) {
   reader_.Post([this, end] {
     auto snapshot = LoadToSend(end);
-    loop_->Post([this, end, snapshot = std::move(snapshot)] {
+    loop_->Post([this, end, snapshot = std::move(snapshot)]() mutable {
+      // Only the data verifies the head in the file. Without data the snapshot
+      // goes to SnapshotSender, which also handles a damaged file.
+      if (streams_ && (snapshot ? (*snapshot)->data.empty()
+                                : snapshot.error().code == ErrorCode::kBadBytes))
+        snapshot = view_.DiskView::Snapshot();
       ReportRead(view_.TakeSnapshot(end, snapshot));
     });
   });

@@ -185,7 +185,7 @@ class Loop : private Effects {
                          std::bind_front(&Loop::Admit, this)};
   ReadQueue reads_{options_,       driver_,          calls_,
                    apply_.queue(), apply_.applier(), life_};
-  DiskHealth health_{options_, driver_.node(), log_};
+  DiskHealth health_{options_, driver_.node(), log_, context_.peers};
   ReplicationWatch replication_;
   CampaignTimer campaign_timer_{driver_.node()};
   VoteFilter vote_filter_{driver_.node().core()};

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,5 +33,32 @@ struct Contact {
   uint64_t awaited_until = 0;  // In ticks: it was heard from lately.
   Index snapshot = 0;          // The end of the last one that it was sent.
 };
+
+// The tick at which something last happened, if it has.
+struct LastTime {
+  std::optional<uint64_t> tick = {};
+
+  bool IsWithin(uint64_t ticks, uint64_t now) const {
+    return tick && now - *tick < ticks;
+  }
+};
+
+// What a node has seen of a peer. Each reader applies its own threshold. Leases
+// and check-quorum belong to the core, and never read this.
+struct PeerRecord {
+  LastTime heard = {};      // Any message.
+  LastTime responded = {};  // To a heartbeat of this member's term.
+  LastTime moved = {};      // Bytes or entries have reached it.
+  LastTime kept_up = {};    // It has reached `commit_to_reach`.
+  Index commit_to_reach = 0;
+  // From its last heartbeat response.
+  uint64_t condition = 0;
+  Index applied = 0;
+  uint64_t bulk_report = 0;  // Its count of bytes plus 1; 0: it reports none.
+  Index snapshot = 0;        // The end of the last one that it was sent.
+  uint64_t snapshots = 0;    // Different ones, since it last caught up.
+};
+
+using PeerRecords = std::map<NodeId, PeerRecord>;
 
 }  // namespace raft::loop_state

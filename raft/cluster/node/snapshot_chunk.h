@@ -59,6 +59,9 @@ Message ChunkReplyMessage(const ChunkReply& reply, NodeId from, NodeId to);
 std::optional<SnapshotChunk> ChunkIn(const Message& message);
 std::optional<ChunkReply> ChunkReplyIn(const Message& message);
 
+// Both ends wait for so many election timeouts for a transfer to resume.
+inline constexpr uint64_t kTransferIdleTimeouts = 300;
+
 // The parts of a node that a transfer uses. They outlive it.
 struct TransferContext {
   Driver& driver;
@@ -69,6 +72,8 @@ struct TransferContext {
   const Index& newest_snapshot;
   std::function<void(const Error&)> halt;
   std::function<void(Message&&)> deliver;  // As if it came from a peer.
+  // The file of the newest snapshot is damaged. Null: `halt` is called.
+  std::function<void(const Error&)> replace_snapshot = nullptr;
 };
 
 }  // namespace raft

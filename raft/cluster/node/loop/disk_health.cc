@@ -79,10 +79,19 @@ void DiskHealth::OnHeartbeatResponse(const Message& response) {
       core().tracker().progress().Find(response.from) == nullptr) {
     return;
   }
-  const uint64_t known =
+  loop_state::PeerRecord& peer = peers()[response.from];
+  peer.responded = {now_};
+  peer.condition =
       std::min<uint64_t>(response.commit, std::to_underlying(Condition::kSlow));
-  reports_[response.from] = {static_cast<Condition>(known), now_,
-                             response.index};
+  peer.applied = response.index;
+}
+
+std::optional<DiskHealth::Condition> DiskHealth::ConditionOf(NodeId id) const {
+  const auto peer = peers().find(id);
+  if (peer == peers().end() ||
+      !peer->second.responded.IsWithin(timeout() + 1, now_))
+    return std::nullopt;
+  return static_cast<Condition>(peer->second.condition);
 }
 
 void DiskHealth::Tick() {
@@ -98,9 +107,6 @@ void DiskHealth::Tick() {
   if (full_ticks_ > 0 || HasWriteOlderThan(kSlowTimeouts)) {
     MarkUnfit();
   }
-  std::erase_if(reports_, [this](const auto& report) {
-    return now_ - report.second.tick > timeout();
-  });
   const bool leads = core().role() == Role::kLeader;
   const bool is_sick = IsStalled() || IsFull() || IsApplyStalled();
   if (leads && options_.yields_when_sick && is_sick) {
@@ -126,9 +132,7 @@ uint64_t DiskHealth::TimeoutsBeforeCampaign() const {
 NodeId DiskHealth::Successor() const {
   const Tracker& tracker = core().tracker();
   const auto can_vote = [this](NodeId id) -> uint64_t {
-    const auto report = reports_.find(id);
-    return report != reports_.end() &&
-           report->second.condition != Condition::kSlow;
+    return ConditionOf(id).value_or(Condition::kSlow) != Condition::kSlow;
   };
   if (CommittedIndex(tracker.voters(), can_vote) != 1) return kNone;
   // A peer of an older version reports nothing, but it has to show a faster
@@ -145,12 +149,11 @@ NodeId DiskHealth::Successor() const {
           : std::min(apply_.applied + 1, core().log().committed());
   NodeId best = kNone;
   std::pair<uint64_t, Index> best_rank;
-  for (const auto& [id, report] : reports_) {
+  for (const auto& [id, peer] : peers()) {
     const Progress* const progress = tracker.progress().Find(id);
-    if (report.condition != Condition::kHealthy ||
-        !tracker.voters().Contains(id) || progress == nullptr ||
-        progress->state != ProgressState::kReplicate ||
-        progress->match < match_min || report.applied < applied_min) {
+    if (!IsHealthyPeer(id) || !tracker.voters().Contains(id) ||
+        progress == nullptr || progress->state != ProgressState::kReplicate ||
+        progress->match < match_min || peer.applied < applied_min) {
       continue;
     }
     const auto tried = tried_in_.find(id);
@@ -202,15 +205,13 @@ void DiskHealth::MarkUnfit() {
 }
 
 bool DiskHealth::IsHealthyPeer(NodeId id) const {
-  const auto report = reports_.find(id);
-  return report != reports_.end() &&
-         report->second.condition == Condition::kHealthy;
+  return ConditionOf(id) == Condition::kHealthy;
 }
 
 std::vector<NodeId> DiskHealth::SickPeers() const {
   std::vector<NodeId> ids;
-  for (const auto& [id, report] : reports_) {
-    if (report.condition != Condition::kHealthy) ids.push_back(id);
+  for (const auto& [id, peer] : peers()) {
+    if (ConditionOf(id) && !IsHealthyPeer(id)) ids.push_back(id);
   }
   return ids;
 }

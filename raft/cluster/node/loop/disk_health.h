@@ -11,10 +11,14 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/raw_node.h"
 #include "raft/types.h"
@@ -34,8 +38,12 @@ struct ApplyProgress {
 class DiskHealth {
  public:
   // The references outlive it.
-  DiskHealth(const NodeOptions& options, RawNode& node, const LogStore& log)
-      : options_(options), node_(node), log_(log) {}
+  DiskHealth(const NodeOptions& options, RawNode& node, const LogStore& log,
+             std::shared_ptr<loop_state::PeerRecords> peers =
+                 std::make_shared<loop_state::PeerRecords>())
+      : options_(options), node_(node), log_(log), peers_(std::move(peers)) {}
+
+  loop_state::PeerRecords& peers() const { return *peers_; }
 
   // Writes become durable in the order in which they began.
   void OnWriteBegan() { write_ticks_.push_back(now_); }
@@ -73,11 +81,6 @@ class DiskHealth {
         1,      // It can vote, but was lately slow or full, or applies nothing.
     kSlow = 2,  // A write has taken an election timeout, and is not done.
   };
-  struct Report {
-    Condition condition = Condition::kHealthy;
-    uint64_t tick = 0;
-    Index applied = 0;
-  };
 
   const Raft& core() const { return node_.core(); }
   uint64_t timeout() const { return options_.config.election_tick; }
@@ -86,12 +89,15 @@ class DiskHealth {
   bool IsFull() const { return full_ticks_ > timeout(); }
   bool CannotSnapshot() const;
   Condition OwnCondition() const;
+  // What `id` has reported within the last election timeout.
+  std::optional<Condition> ConditionOf(NodeId id) const;
   NodeId Successor() const;
   void TransferLeadership();
 
   const NodeOptions& options_;
   RawNode& node_;
   const LogStore& log_;
+  std::shared_ptr<loop_state::PeerRecords> peers_;
   uint64_t now_ = 0;                  // All times are in ticks.
   std::deque<uint64_t> write_ticks_;  // When each pending write began.
   uint64_t full_ticks_ = 0;           // For how long space has been low.
@@ -99,9 +105,8 @@ class DiskHealth {
   uint64_t apply_ticks_ = 0;  // For how long progress has been expected.
   uint64_t no_room_until_ = 0;
   uint64_t unfit_until_ = 0;
-  uint64_t snapshot_failures_ = 0;    // In a row, as leader.
-  uint64_t snapshot_yields_ = 0;      // Leaderships that ended with too many.
-  std::map<NodeId, Report> reports_;  // Of the last election timeout.
+  uint64_t snapshot_failures_ = 0;  // In a row, as leader.
+  uint64_t snapshot_yields_ = 0;    // Leaderships that ended with too many.
   // Of transfers since this member was last healthy or a follower.
   uint64_t attempts_ = 0;
   uint64_t next_attempt_ = 0;

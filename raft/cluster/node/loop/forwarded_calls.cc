@@ -24,7 +24,10 @@ void ForwardedCalls::Postpone(Attempt attempt) {
 void ForwardedCalls::StopAwaitingReceipt(Waiting& waiting) {
   if (!std::exchange(waiting.needs_receipt, false)) return;
   const auto equal = without_receipt_.find(waiting.attempt.data);
-  if (--equal->second.count == 0) without_receipt_.erase(equal);
+  if (--equal->second.count > 0) return;
+  const std::set<Index>& kept = equal->second.kept;
+  released_.insert(released_.end(), kept.begin(), kept.end());
+  without_receipt_.erase(equal);
 }
 
 void ForwardedCalls::OnReceipt(uint64_t number, Index index) {
@@ -35,9 +38,11 @@ void ForwardedCalls::OnReceipt(uint64_t number, Index index) {
     receipts_.emplace(index, number);
     return;
   }
-  const auto kept = kept_.extract(index);
-  if (kept) kept_bytes_ -= kept.mapped().answer.value.size();
-  Finish(number, kept ? &kept.mapped().answer : nullptr);
+  const auto kept = kept_.find(index);
+  if (kept == kept_.end()) return Finish(number, nullptr);
+  const Answer answer = kept->second.answer;
+  DropResult(index);
+  Finish(number, &answer);
 }
 
 // The refusal of one attempt says nothing about an earlier one. An idempotent
@@ -104,17 +109,34 @@ void ForwardedCalls::OnApplied(const Entry& entry, const Answer& answer) {
   const auto equal = without_receipt_.find(entry.data);
   if (claimed || equal == without_receipt_.end()) return;
   equal->second.applied = answer.place;
+  equal->second.kept.insert(entry.index);
   kept_[entry.index] = {equal->first, answer};
   kept_bytes_ += answer.value.size();
   while (kept_.size() >
          (kept_bytes_ > result_bytes_max_ ? 1 : kKeptResultsMax)) {
-    DropOldestResult();
+    DropResult(kept_.begin()->first);
   }
 }
 
-void ForwardedCalls::DropOldestResult() {
-  kept_bytes_ -= kept_.begin()->second.answer.value.size();
-  kept_.erase(kept_.begin());
+void ForwardedCalls::DropResult(Index index) {
+  const auto kept = kept_.extract(index);
+  if (!kept) return;
+  kept_bytes_ -= kept.mapped().answer.value.size();
+  const auto equal = without_receipt_.find(kept.mapped().data);
+  if (equal != without_receipt_.end()) equal->second.kept.erase(index);
+}
+
+// The work depends on the number of dropped results, and not of kept ones. The
+// oldest attempt was sent first, so no other has an earlier entry.
+void ForwardedCalls::DropUselessResults() {
+  for (const Index index : std::exchange(released_, {})) DropResult(index);
+  const auto oldest = std::ranges::find_if(
+      waiting_, [](const auto& one) { return one.second.needs_receipt; });
+  if (oldest == waiting_.end()) return;
+  while (!kept_.empty() && !IsLaterEntry(kept_.begin()->second.answer.place,
+                                         oldest->second.attempt.after)) {
+    DropResult(kept_.begin()->first);
+  }
 }
 
 void ForwardedCalls::OnSnapshot(Index index) {
@@ -158,11 +180,7 @@ std::vector<ForwardedCalls::Attempt> ForwardedCalls::Tick(Term applied_term,
   std::erase_if(receipts_, [this](const auto& receipt) {
     return !waiting_.contains(receipt.second);
   });
-  std::erase_if(kept_, [this](const auto& kept) {
-    if (without_receipt_.contains(kept.second.data)) return false;
-    kept_bytes_ -= kept.second.answer.value.size();
-    return true;
-  });
+  DropUselessResults();
   return again;
 }
 

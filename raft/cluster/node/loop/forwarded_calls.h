@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -69,6 +70,7 @@ class ForwardedCalls final : public AppliedListener {
     size_t count = 0;
     EntryId applied =
         {};  // The last entry with those bytes that no call claimed.
+    std::set<Index> kept = {};  // The results with those bytes.
   };
   struct Kept {
     Payload data;
@@ -86,7 +88,8 @@ class ForwardedCalls final : public AppliedListener {
   // `answer` is that of the entry at the receipt's index, or null if it is
   // gone.
   void Finish(uint64_t number, const Answer* answer);
-  void DropOldestResult();
+  void DropResult(Index index);
+  void DropUselessResults();
 
   OpenCalls& calls_;
   const uint64_t result_bytes_max_;
@@ -97,6 +100,7 @@ class ForwardedCalls final : public AppliedListener {
   std::map<Payload, Equal, ByBytes> without_receipt_;
   std::multimap<Index, uint64_t> receipts_;  // The numbers, by index.
   std::map<Index, Kept> kept_;
+  std::vector<Index> released_;  // Results to drop at the next tick.
   uint64_t kept_bytes_ = 0;
 };
 

@@ -5,25 +5,40 @@
 namespace raft {
 
 bool LeadershipTransfers::Lags(NodeId peer) const {
-  const auto lag = lags_.find(peer);
-  return loop_.core().role() == Role::kLeader && lag != lags_.end() &&
-         lag->second.ticks > loop_.options.config.election_tick;
+  const auto record = loop_.peers->find(peer);
+  if (loop_.core().role() != Role::kLeader || record == loop_.peers->end())
+    return false;
+  const loop_state::LastTime& kept_up = record->second.kept_up;
+  return kept_up.tick &&
+         !kept_up.IsWithin(loop_.options.config.election_tick + 1, loop_.now);
 }
 
 void LeadershipTransfers::OnResponse(NodeId peer) {
   const Progress* const progress = loop_.core().tracker().progress().Find(peer);
-  if (progress == nullptr || progress->match < lags_[peer].commit) return;
-  lags_[peer] = {.commit = loop_.core().log().committed()};
+  if (progress == nullptr) return;
+  loop_state::PeerRecord& record = (*loop_.peers)[peer];
+  if (progress->match < record.commit_to_reach) return;
+  record.kept_up = {loop_.now};
+  record.commit_to_reach = loop_.core().log().committed();
 }
 
+// A new leader assumes that every peer has just kept up.
 void LeadershipTransfers::Tick() {
   const Raft& core = loop_.core();
-  if (core.role() != Role::kLeader) return lags_.clear();
+  if (core.role() != Role::kLeader) {
+    for (auto& [id, peer] : *loop_.peers) {
+      peer.kept_up = {};
+      peer.commit_to_reach = 0;
+    }
+    return;
+  }
   for (const auto& [id, progress] : core.tracker().progress()) {
     if (id == core.id()) continue;
-    Lag& lag = lags_[id];
-    if (++lag.ticks % core.config().election_tick == 0) {
-      lag.commit = core.log().committed();
+    loop_state::PeerRecord& peer = (*loop_.peers)[id];
+    const uint64_t since = peer.kept_up.tick.value_or(loop_.now - 1);
+    peer.kept_up = {since};
+    if ((loop_.now - since) % core.config().election_tick == 0) {
+      peer.commit_to_reach = core.log().committed();
     }
   }
 }

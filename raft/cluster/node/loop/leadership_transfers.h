@@ -5,7 +5,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <vector>
 
 #include "raft/cluster/node/loop/loop_context.h"
@@ -38,16 +37,9 @@ class LeadershipTransfers {
     uint64_t requested_tick = 0;
   };
 
-  // Since a peer last kept up.
-  struct Lag {
-    uint64_t ticks = 0;
-    Index commit = 0;  // A recent one, which the peer must reach.
-  };
-
   void Begin(const Transfer& transfer);
 
   const LoopContext& loop_;
-  std::map<NodeId, Lag> lags_;
   std::vector<Transfer> waiting_;
   std::vector<Transfer> begun_;
 };

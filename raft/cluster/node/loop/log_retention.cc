@@ -6,23 +6,32 @@
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/snapshot_chunk.h"
 
 namespace raft {
 
 void LogRetention::OnContact(NodeId peer) {
-  peers_[peer].awaited_until =
-      loop_.now + (2 * loop_.options.config.election_tick);
+  (*loop_.peers)[peer].heard = {loop_.now};
 }
 
 void LogRetention::OnSnapshotSent(NodeId peer, Index index) {
-  Peer& receiver = peers_[peer];
+  Peer& receiver = (*loop_.peers)[peer];
   if (std::exchange(receiver.snapshot, index) != index) ++receiver.snapshots;
 }
 
-const Progress* LogRetention::ProgressIfPresent(NodeId id,
+bool LogRetention::Responds(const Peer& peer) const {
+  return peer.heard.IsWithin(2 * loop_.options.config.election_tick, loop_.now);
+}
+
+// A peer that catches up from a snapshot is awaited for as long as it would
+// keep a partial file.
+const Progress* LogRetention::ProgressIfAwaited(NodeId id,
                                                 const Peer& peer) const {
   const Raft& core = loop_.core();
-  if (core.role() != Role::kLeader || loop_.now >= peer.awaited_until) {
+  const uint64_t patience = kTransferIdleTimeouts * core.config().election_tick;
+  const bool may_resume =
+      peer.snapshots > 0 && peer.heard.IsWithin(patience, loop_.now);
+  if (core.role() != Role::kLeader || !(Responds(peer) || may_resume)) {
     return nullptr;
   }
   return core.tracker().progress().Find(id);
@@ -52,8 +61,8 @@ void LogRetention::OnHeartbeat(const Message& heartbeat) {
 
 void LogRetention::Tick() {
   const Index commit = loop_.core().log().committed();
-  for (auto& [id, peer] : peers_) {
-    const Progress* const progress = ProgressIfPresent(id, peer);
+  for (auto& [id, peer] : *loop_.peers) {
+    const Progress* const progress = ProgressIfAwaited(id, peer);
     const Index caught_up =
         std::min(commit, std::max(earlier_commit_, peer.snapshot + 1));
     if (progress == nullptr || progress->match >= caught_up) peer.snapshots = 0;
@@ -65,8 +74,8 @@ void LogRetention::Tick() {
 
 std::string LogRetention::Problem() const {
   constexpr uint64_t kReportedSnapshots = 3;
-  for (const auto& [id, peer] : peers_) {
-    if (peer.snapshots < kReportedSnapshots) continue;
+  for (const auto& [id, peer] : *loop_.peers) {
+    if (peer.snapshots < kReportedSnapshots || !Responds(peer)) continue;
     return fmt::format(
         "member {} needs one snapshot after another, because the log is "
         "compacted before it catches up",
@@ -75,12 +84,22 @@ std::string LogRetention::Problem() const {
   return {};
 }
 
+bool LogRetention::NeedsSnapshot(NodeId id, const Peer& peer) const {
+  const Progress* const progress = ProgressIfAwaited(id, peer);
+  return progress != nullptr &&
+         (progress->state == ProgressState::kSnapshot ||
+          progress->next < loop_.log.view().FirstIndex());
+}
+
 bool LogRetention::PeerNeedsSnapshot() const {
-  return std::ranges::any_of(peers_, [this](const auto& peer) {
-    const Progress* const progress = ProgressIfPresent(peer.first, peer.second);
-    return progress != nullptr &&
-           (progress->state == ProgressState::kSnapshot ||
-            progress->next < loop_.log.view().FirstIndex());
+  return std::ranges::any_of(*loop_.peers, [this](const auto& peer) {
+    return Responds(peer.second) && NeedsSnapshot(peer.first, peer.second);
+  });
+}
+
+bool LogRetention::TransferMayResume() const {
+  return std::ranges::any_of(*loop_.peers, [this](const auto& peer) {
+    return NeedsSnapshot(peer.first, peer.second);
   });
 }
 
@@ -92,8 +111,8 @@ uint64_t LogRetention::LogToKeep(Index end, uint64_t snapshot_bytes,
   const NodeOptions& options = loop_.options;
   Index first = std::max(end + 1 - std::min(end, options.log_kept),
                          sizes_.FirstWithin(end, options.log_kept_bytes));
-  for (const auto& [id, peer] : peers_) {
-    const Progress* const progress = ProgressIfPresent(id, peer);
+  for (const auto& [id, peer] : *loop_.peers) {
+    const Progress* const progress = ProgressIfAwaited(id, peer);
     if (progress == nullptr) continue;
     const Index next = std::max(progress->match, peer.snapshot) + 1;
     if (next >= loop_.log.view().FirstIndex()) first = std::min(first, next);

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "raft/cluster/node/log_sizes.h"
@@ -28,7 +27,10 @@ class LogRetention {
   void OnHeartbeat(const Message& heartbeat);
   void Tick();
 
+  // True if a peer that responds needs one.
   bool PeerNeedsSnapshot() const;
+  // The same, also for a silent peer that may resume its transfer.
+  bool TransferMayResume() const;
   // Returns how many entries up to `end` stay. `snapshot_bytes` is the size of
   // the newest full snapshot. With `for_absent`, members that do not respond
   // count too, because a snapshot for them may prove too large.
@@ -37,17 +39,16 @@ class LogRetention {
   std::string Problem() const;
 
  private:
-  struct Peer : loop_state::Contact {
-    uint64_t snapshots = 0;  // Different ones, since it last caught up.
-  };
+  using Peer = loop_state::PeerRecord;
 
-  // Null unless this node leads and has lately heard from that member.
-  const Progress* ProgressIfPresent(NodeId id, const Peer& peer) const;
+  bool Responds(const Peer& peer) const;
+  // Null unless this node leads, and still waits for that member.
+  const Progress* ProgressIfAwaited(NodeId id, const Peer& peer) const;
+  bool NeedsSnapshot(NodeId id, const Peer& peer) const;
   Index FirstMissingAnywhere() const;
 
   const LoopContext& loop_;
   const LogSizes& sizes_;
-  std::map<NodeId, Peer> peers_;
   Index reported_missing_ = 1;  // By the last heartbeat; 1 if it is unknown.
   Index earlier_commit_ = 0;    // At most an election timeout old.
 };

@@ -147,6 +147,9 @@ void Loop::Tick(uint64_t missed) {
        leased && missed > 0 && core().role() == Role::kLeader; --missed) {
     DriverFor(DriverInput::kTick).node().Tick();
   }
+  std::erase_if(*context_.peers, [this](const auto& peer) {
+    return core().tracker().progress().Find(peer.first) == nullptr;
+  });
   TickHealthAndPromise();
   DriverFor(DriverInput::kTick).node().Tick();
   calls_.Expire(now_);

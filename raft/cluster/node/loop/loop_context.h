@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 
 #include "raft/base/error.h"
 #include "raft/cluster/node/durable_state.h"
 #include "raft/cluster/node/log_store.h"
+#include "raft/cluster/node/loop_state.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/cluster/node/open_calls.h"
 #include "raft/cluster/node/workers.h"
@@ -25,6 +27,8 @@ struct LoopContext {
   const uint64_t& now;  // In ticks.
   std::function<void(const Error&)> halt;
   const DurableStart& durable;
+  std::shared_ptr<loop_state::PeerRecords> peers =
+      std::make_shared<loop_state::PeerRecords>();
 
   const Raft& core() const { return driver.node().core(); }
   bool state_on_disk() const { return durable.index.has_value(); }

@@ -144,7 +144,9 @@ TransferContext Loop::MakeTransferContext() {
       .stopped = ended_,
       .newest_snapshot = snapshots_.newest(),
       .halt = [this](const Error& error) { Halt(error); },
-      .deliver = [this](Message&& message) { Deliver(std::move(message)); }};
+      .deliver = [this](Message&& message) { Deliver(std::move(message)); },
+      .replace_snapshot =
+          [this](const Error& error) { snapshots_.OnDamaged(error); }};
 }
 
 // Any member may have to send the snapshot to any other.

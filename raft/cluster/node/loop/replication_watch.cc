@@ -38,12 +38,12 @@ void ReplicationWatch::ReportIn(Message& heartbeat_response) const {
 }
 
 void ReplicationWatch::OnHeartbeatResponse(const Message& response) {
-  const auto found = followers_.find(response.from);
-  if (found == followers_.end() || response.term != core().term()) return;
-  Follower& follower = found->second;
-  if (std::exchange(follower.report, response.*kBulkReport) !=
+  if (!followers_.contains(response.from) || response.term != core().term())
+    return;
+  loop_state::PeerRecord& peer = health_.peers()[response.from];
+  if (std::exchange(peer.bulk_report, response.*kBulkReport) !=
       response.*kBulkReport)
-    follower.moving_until = MovingUntil();
+    peer.moved = {now_};
 }
 
 // DiskHealth watches the leader's own disk, so that counts as up to date.
@@ -55,11 +55,11 @@ Index ReplicationWatch::ReplicatedIndex() const {
 }
 
 // It is well below half of the 5 s after which a hung connection is replaced.
-uint64_t ReplicationWatch::MovingUntil() const {
+bool ReplicationWatch::IsMoving(const loop_state::PeerRecord& peer) const {
   uint64_t ticks = timeout() / 2;
   if (options_.tick.count() > 0)
     ticks = std::min<uint64_t>(ticks, std::chrono::seconds(1) / options_.tick);
-  return now_ + ticks + options_.config.heartbeat_tick + 1;
+  return peer.moved.IsWithin(ticks + options_.config.heartbeat_tick + 1, now_);
 }
 
 uint64_t ReplicationWatch::StepDownTicks() const {
@@ -75,13 +75,16 @@ void ReplicationWatch::TickFollowers(bool waits, bool makes_snapshot) {
   });
   for (const auto& [id, progress] : tracker.progress()) {
     if (id == core().id() || !tracker.voters().Contains(id)) continue;
+    loop_state::PeerRecord& peer = health_.peers()[id];
+    // The report of an earlier leadership may come from another process.
+    if (!followers_.contains(id)) peer.bulk_report = 0;
     Follower& follower = followers_[id];
     const bool advanced =
         std::exchange(follower.match, progress.match) < progress.match;
-    if (advanced && waits) follower.moving_until = MovingUntil();
+    if (advanced && waits) peer.moved = {now_};
     if (!waits || progress.match > replicated_) {
       follower.stalled = 0;
-    } else if (now_ < follower.moving_until ||
+    } else if (IsMoving(peer) ||
                (makes_snapshot && progress.next < core().log().FirstIndex())) {
       follower.stalled -= std::min<uint64_t>(follower.stalled, 1);
     } else {
@@ -100,9 +103,7 @@ uint64_t ReplicationWatch::StallOfBestQuorum() const {
 
 bool ReplicationWatch::OthersCanLead() const {
   const auto is_able = [this](NodeId id) -> uint64_t {
-    const auto found = followers_.find(id);
-    return found != followers_.end() && found->second.report != 0 &&
-           health_.IsHealthyPeer(id);
+    return health_.IsHealthyPeer(id) && health_.peers().at(id).bulk_report != 0;
   };
   return CommittedIndex(core().tracker().voters(), is_able) == 1;
 }

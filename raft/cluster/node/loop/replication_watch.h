@@ -44,9 +44,7 @@ class ReplicationWatch {
 
  private:
   struct Follower {
-    uint64_t report = 0;  // Its count of bytes plus 1; 0: it reports none.
-    Index match = 0;
-    uint64_t moving_until = 0;  // A while after either has changed.
+    Index match = 0;  // At the last tick.
     // Ticks without progress minus those with it. A connection that delivers a
     // prefix after each redial thus still counts as stalled.
     uint64_t stalled = 0;
@@ -54,7 +52,7 @@ class ReplicationWatch {
 
   const Raft& core() const { return node_.core(); }
   uint64_t timeout() const { return options_.config.election_tick; }
-  uint64_t MovingUntil() const;
+  bool IsMoving(const loop_state::PeerRecord& peer) const;
   bool SteppedDownWithin(uint64_t timeouts) const;
   Index ReplicatedIndex() const;
   uint64_t StepDownTicks() const;

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "raft/base/check.h"
+#include "raft/base/logger.h"
 
 namespace raft {
 namespace {
@@ -62,8 +63,15 @@ void SnapshotSchedule::OnRestore(Index index, uint64_t bytes) {
              snapshot_);
   newest_is_checkpoint_ = snapshot_ == 0 && loop_.durable.from_checkpoint;
   snapshot_ = index;
+  newest_is_damaged_ = false;
   snapshot_bytes_ = bytes;
   applied_sizes_.DropThrough(snapshot_);
+}
+
+void SnapshotSchedule::OnDamaged(const Error& error) {
+  if (std::exchange(newest_is_damaged_, true)) return;
+  Log(loop_.options.config.logger, LogLevel::kWarn,
+      "{}. This member makes a new snapshot; check its disk", error.Text());
 }
 
 void SnapshotSchedule::Tick() {
@@ -89,14 +97,16 @@ void SnapshotSchedule::BackOff(const Error& error) {
 }
 
 // A peer that a snapshot does not name would ignore it, and get it again for
-// ever. It waits for a new one, as does a peer that would get a checkpoint.
+// ever. It waits for a new one, as does a peer that would get a checkpoint or
+// a damaged file.
 bool SnapshotSchedule::MaySend(const Message& message) {
   RAFT_CHECK(message.snapshot != nullptr,
              "MsgSnap to node {:x} has no snapshot", message.to);
   const bool may_be_checkpoint =
       loop_.state_on_disk() &&
       (newest_is_checkpoint_ || message.snapshot->index != snapshot_);
-  if (may_be_checkpoint || !Names(message.snapshot->conf_state, message.to)) {
+  if (may_be_checkpoint || newest_is_damaged_ ||
+      !Names(message.snapshot->conf_state, message.to)) {
     unnamed_.push_back(message.to);
     return false;
   }
@@ -147,10 +157,14 @@ void SnapshotSchedule::EndRequests() {
   });
 }
 
-// A checkpoint must not replace a snapshot that a peer has yet to receive.
+// A checkpoint must not replace a snapshot that a peer has yet to receive. For a
+// silent peer that snapshot stays until the next one is due, which then is a
+// checkpoint.
 bool SnapshotSchedule::NeedsFullSnapshot() const {
-  return !loop_.state_on_disk() || snapshot_wanted_ || IsRequested() ||
-         (!newest_is_checkpoint_ && retention_.PeerNeedsSnapshot());
+  if (!loop_.state_on_disk() || snapshot_wanted_ || IsRequested()) return true;
+  return !newest_is_checkpoint_ &&
+         (retention_.PeerNeedsSnapshot() ||
+          (retention_.TransferMayResume() && !IsSnapshotDue()));
 }
 
 // A start verifies the newest snapshot, so a large one is replaced at once.
@@ -171,9 +185,11 @@ bool SnapshotSchedule::IsCheckpointDue() const {
              : end - last >= options.snapshot_every;
 }
 
+// Without a new entry, a damaged file is written again under its name.
 bool SnapshotSchedule::IsReady() const {
+  const Index applied_min = snapshot_ + (newest_is_damaged_ ? 0 : 1);
   return !making_snapshot_ && !apply_.restoring() &&
-         loop_.driver.applied() > snapshot_ && !loop_.replaying() &&
+         loop_.driver.applied() >= applied_min && !loop_.replaying() &&
          (snapshot_wanted_ || IsRequested() ||
           (NeedsFullSnapshot() ? IsSnapshotDue() : IsCheckpointDue()));
 }
@@ -239,6 +255,9 @@ void SnapshotSchedule::Saved(const Result<SavedSnapshot>& saved) {
   if (saved && saved->snapshot->index < snapshot_) {
     loop_.log.Compact(saved->snapshot, kUnlimited);
   }
+  if (saved && saved->snapshot->index >= snapshot_ &&
+      std::exchange(newest_is_damaged_, false))
+    snapshot_wanted_ = false;
   if (!saved || saved->snapshot->index <= snapshot_) return;
   RAFT_CHECK(saved->snapshot->index <= loop_.driver.applied(),
              "snapshot index {} exceeds applied index {}",

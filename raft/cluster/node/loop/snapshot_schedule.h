@@ -34,6 +34,8 @@ class SnapshotSchedule {
   void OnApplied(const Batch& batch);
   // The state machine gets a snapshot with `bytes` of data.
   void OnRestore(Index index, uint64_t bytes);
+  // The file of the newest snapshot is damaged, and a peer needs it.
+  void OnDamaged(const Error& error);
   void CountReceived() { ++counts_.received; }
   void OnContact(NodeId peer) { retention_.OnContact(peer); }
   void Tick();
@@ -86,6 +88,7 @@ class SnapshotSchedule {
   bool making_wanted_ = false;
   std::vector<NodeId> unnamed_;  // A snapshot for them does not name them.
   Index snapshot_ = 0;
+  bool newest_is_damaged_ = false;
   Index tried_ = 0;              // Where the last one was begun.
   uint64_t tried_tick_ = 0;      // When it was begun.
   uint64_t snapshot_bytes_ = 0;  // Of the newest full one's data.

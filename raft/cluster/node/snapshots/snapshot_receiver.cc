@@ -7,12 +7,6 @@
 #include "raft/types.h"
 
 namespace raft {
-namespace {
-
-// A partial file is kept for so many election timeouts without a chunk.
-constexpr uint64_t kIdleTimeouts = 300;
-
-}  // namespace
 
 void SnapshotReceiver::OnChunk(const SnapshotChunk& chunk,
                                const Payload& message_context) {
@@ -112,7 +106,8 @@ void SnapshotReceiver::Tick() {
   const Raft& core = context_.driver.node().core();
   if (transfer_->id.term < core.term() ||
       transfer_->id.end.index <= core.log().committed() ||
-      ++transfer_->idle_ticks > kIdleTimeouts * core.config().election_tick) {
+      ++transfer_->idle_ticks >
+          kTransferIdleTimeouts * core.config().election_tick) {
     Discard();
   }
 }

@@ -63,7 +63,17 @@ void SnapshotSender::Send(Message message, bool chunked) {
   Transfer& added = transfers_[to];
   added = {.number = ++last_number_, .message = std::move(message)};
   OnDisk(
-      added, [this, end] { return context_.store->Open(end); },
+      added,
+      [this, end]() -> Result<SnapshotFilePtr> {
+        Result<SnapshotFilePtr> file = context_.store->Open(end);
+        if (!file ||
+            EntryId{(*file)->head().term, (*file)->head().index} == end)
+          return file;
+        return Fail(ErrorCode::kBadBytes,
+                    fmt::format("the file of the snapshot at index {} holds "
+                                "another one",
+                                end.index));
+      },
       [this, chunked](Transfer& transfer, Result<SnapshotFilePtr> file) {
         transfer.file = *std::move(file);
         if (chunked && transfer.file->size() > 0) return SendChunk(transfer, 0);
@@ -119,13 +129,16 @@ void SnapshotSender::SendWhole(Transfer& next) {
       });
 }
 
-// A snapshot that a newer one has replaced may be gone. Any other failure means
-// that this member could not restart either.
+// A snapshot that a newer one has replaced may be gone. The state machine can
+// make a damaged one again. Any other failure is one of the disk.
 void SnapshotSender::DiskFailed(const Transfer& transfer, const Error& error) {
   const bool replaced =
       context_.newest_snapshot != transfer.message.snapshot->index;
   End(transfer.message.to, /*arrived=*/false);
-  if (!replaced) context_.halt(error);
+  const bool is_damaged =
+      error.code == ErrorCode::kBadBytes && context_.replace_snapshot;
+  if (!replaced)
+    (is_damaged ? context_.replace_snapshot : context_.halt)(error);
 }
 
 void SnapshotSender::OnReply(NodeId from, const ChunkReply& reply) {

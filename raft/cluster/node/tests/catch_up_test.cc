@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "raft/cluster/node/testing/stepped_cluster.h"
@@ -72,6 +73,31 @@ TEST(CatchUp, OneSnapshotSufficesHoweverManyEntriesFollowIt) {
   cluster.Deliver(cluster.kept);
   cluster.Tick();
   EXPECT_EQ(cluster.At(3).applied, cluster.At(1).applied);
+}
+
+// Node 3 is silent for so many election timeouts after its snapshot was sent.
+// Returns whether the leader has made a checkpoint by then.
+bool GivesUpTransferAfter(uint64_t timeouts) {
+  SteppedCluster cluster([](NodeOptions& options, auto& machine) {
+    options.snapshot_log_bytes_min = options.log_kept = 10;
+    options.log_kept_max = 10;
+    machine.on_disk = true;
+  });
+  cluster.Propose(1, std::string(100'000, 'x'));
+  FallBehind(cluster, 100);
+  cluster.passes = IsNoSnapshot;
+  cluster.Tick(3);
+  EXPECT_EQ(cluster.At(1).snapshot_counts.sent, 1U);
+  const uint64_t checkpoints = cluster.At(1).snapshot_counts.checkpoints;
+  cluster.Isolate(3);
+  WriteMany(cluster, 2);
+  cluster.Tick(timeouts * kElection);
+  return cluster.At(1).snapshot_counts.checkpoints > checkpoints;
+}
+
+TEST(CatchUp, ATransferWaitsAsLongAsItsReceiver) {
+  EXPECT_FALSE(GivesUpTransferAfter(299));
+  EXPECT_TRUE(GivesUpTransferAfter(301));
 }
 
 TEST(CatchUp, TheThirdSnapshotInARowIsReported) {

@@ -241,17 +241,17 @@ TEST_F(LargeSnapshots, AFollowerThatRestartsMidwayRemovesThePartialFile) {
   }
 }
 
-TEST_F(LargeSnapshots, ALeaderWithADamagedFileStops) {
+TEST_F(LargeSnapshots, AnIdleLeaderReplacesADamagedFile) {
   StartLeader([](Message&) { return true; });
   for (const auto& file :
        std::filesystem::directory_iterator(DiskOf(1).snapshot_directory)) {
     if (file.path().extension() != ".snap") continue;
     std::fstream(file.path(), std::ios::in | std::ios::out).seekp(500) << '!';
   }
+  const uint64_t saved = node(1).GetGlance().snapshot_counts.saved;
   Start(2);
-  EXPECT_TRUE(Complains(1, "checksum mismatch"));
-  EXPECT_TRUE(node(1).GetGlance().stopped);
-  EXPECT_EQ(Text(2), "");
+  EXPECT_TRUE(CatchesUp());
+  EXPECT_GT(node(1).GetGlance().snapshot_counts.saved, saved);
 }
 
 TEST_F(LargeSnapshots, AFollowerWithoutFilesGetsOneMessageIfThatFits) {

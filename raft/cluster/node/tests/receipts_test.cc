@@ -1,10 +1,13 @@
 // A forwarded call takes effect once, and gets its own answer.
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft/cluster/node/loop/duplicate_filter.h"
+#include "raft/cluster/node/loop/forwarded_calls.h"
 #include "raft/cluster/node/testing/stepped_cluster.h"
 
 namespace raft {
@@ -40,6 +43,36 @@ TEST(Receipts, EqualCallsGetTheirOwnResultsAlsoIfAppendsOvertakeTheReceipts) {
       ASSERT_EQ(calls[i].answer().value, std::to_string(i + 1));
     }
   }
+}
+
+TEST(Receipts, ResultsFromBeforeTheOldestCallAreNotKept) {
+  OpenCalls open;
+  std::atomic<size_t> count = 0;
+  ForwardedCalls calls(open, kUnlimited);
+  Answer last;
+  const auto add = [&](Index after) {
+    const CallId call = open.Add(
+        Reply([&](Answer&& answer) { last = std::move(answer); }, count),
+        kUnlimited);
+    return calls.Add({call, Payload("x"), false, false, 1, {1, after}});
+  };
+  const auto apply = [&](Index index) {
+    calls.OnApplied({1, index, Payload("x")},
+                    {.outcome = Outcome::kApplied, .place = {1, index}});
+  };
+  const uint64_t first = add(0);
+  apply(1);
+  apply(2);
+  const uint64_t second = add(2);
+  const uint64_t third = add(2);
+  apply(3);
+  calls.OnReceipt(first, 1);
+  EXPECT_EQ(last.place.index, 1U);
+  calls.Tick(1, kUnlimited);
+  calls.OnReceipt(second, 3);
+  EXPECT_EQ(last.place.index, 3U);
+  calls.OnReceipt(third, 2);  // No leader sends this.
+  EXPECT_NE(last.outcome, Outcome::kApplied);
 }
 
 TEST(Receipts, OnlyTheNewestResultsAreKeptBeyondTheLimit) {

@@ -368,6 +368,29 @@ TEST_F(StateOnDisk, ARepairedMemberIsRefilledOnceItsStateIsSetAside) {
   EXPECT_EQ(Query(2, "hash"), hash);
   ASSERT_EQ(Start(2), "");
   EXPECT_EQ(Query(2, "hash"), hash);
+  const auto record =
+      ReadIdentityRecord(files, disk.snapshot_directory).value();
+  EXPECT_GT(record.term_floor, 0U);
+  EXPECT_EQ(record.refilled, record.term_floor);
+}
+
+TEST_F(StateOnDisk, AForceKeepsAStateThatIsAheadOfItsDamagedLog) {
+  StartCompacted();
+  const std::string hash = Query(1, "hash");
+  members.clear();
+  for (const auto& file :
+       std::filesystem::directory_iterator(DiskOf(1).log_directory)) {
+    if (file.path().extension() == ".wal") std::filesystem::remove(file.path());
+  }
+  CountingFiles files(traffic);
+  Journal kept(PathOf("state"), traffic);
+  const auto forced = ForceNewCluster(
+      files,
+      {.disk = DiskOf(1), .members = TestOptions(1, 1).founders, .random = 7},
+      kept);
+  ASSERT_TRUE(forced) << forced.error().Text();
+  ASSERT_EQ(Start(1), "");
+  EXPECT_EQ(Query(1, "hash"), hash);
 }
 
 TEST(RefusedChanges, AStartBeforeADroppedRefusalIsRefused) {
