@@ -211,7 +211,11 @@ Result<void> Log::Cut() {
   next.Append(RecordType::kState, data, head);
   const Result<void> ended = durable::InOrder(
       [&] { return files_->Truncate(last(), writer.end()); },
-      [&] { return files_->SyncData(last()); });
+      [&] { return files_->SyncData(last()); },
+      [&] {
+        writer.Synced(writer.end());
+        return state_.synced.Write(*files_, SyncedPlace());
+      });
   if (!ended) return ended;
   const Result<FileHandle> file = MakeSegment(PathOf(kNextSegment), head);
   if (!file) return std::unexpected(file.error());
