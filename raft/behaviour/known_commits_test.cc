@@ -51,6 +51,21 @@ TEST(KnownCommits, WhoCannotCampaignRefusesWithWhatItKnows) {
   }
 }
 
+// Node 1 was repaired in term 1, and takes itself for a learner. The candidate
+// may be the only one that knows of its promotion.
+TEST(KnownCommits, ARefilledMemberExchangesThemWithAnOlderCandidate) {
+  Config config = ConfigOf(1);
+  config.term_floor = 1;
+  Node node(config, Ahead(Members({2, 3}, {1})));
+  const Message request = VoteRequest(kPreVote, 2, 1, 3, {1, 3});
+  ASSERT_TRUE(node.Step(request).has_value());
+  ASSERT_TRUE(node.Step(Claim(request, {1, 3})).has_value());
+  ASSERT_EQ(node.sent.size(), 2U);
+  EXPECT_TRUE(node.sent[0].reject && node.sent[1].reject);
+  EXPECT_EQ(node.sent[0].context, EncodePosition(1));
+  EXPECT_EQ(node.core().log().committed(), 3U);
+}
+
 TEST(KnownCommits, AreBelievedOfAnEntryThatIsThere) {
   struct Row {
     EntryId claimed;

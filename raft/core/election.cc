@@ -144,7 +144,10 @@ bool Raft::BreaksPromise(const Message& message) const {
 }
 
 void Raft::AnswerVote(const Message& message) {
-  if (!IsAboveFloor(message.log_term)) {
+  // Once its own log is above the floor, this node refuses such a candidate like
+  // any outdated one, and the two can exchange their commit indexes.
+  if (!IsAboveFloor(message.log_term) &&
+      !IsAboveFloor(log_.LastEntryId().term)) {
     Emit(ResponseTo(message.type), message.from).reject = true;
     return;
   }
