@@ -44,7 +44,8 @@ THREADED = ("//raft/base:payload_test", "//raft/durable/wal:log_test",
             "//harness/explore:part_table_test",
             "//harness/explore:state_set_test", "//harness/lin:in_order_test")
 STATISTICS = ("//harness/backends/server:failover_test", "//harness/campaign:guided_test",
-              "//harness:server_test", "//invariants/linearizability:shrink_test")
+              "//harness:server_test", "//invariants/linearizability:shrink_test",
+              "//harness/wal:recovery_property_test")
 # Of the tests in raft/cluster/node; by day they have far fewer.
 ROUNDS = 3000
 STOPS = 10000

@@ -162,6 +162,90 @@ TEST_F(DamagedStorage, TwoVotersRefuseARepair) {
   ExpectRefusal("no quorum");
 }
 
+TEST_F(DamagedStorage, TheStoredVotersDecideARepair) {
+  for (const raft::StoredVoters& voters :
+       {raft::StoredVoters{2, {1}}, {2, {1, 2, 3}, {1, 2}}}) {
+    record_.voters = voters;
+    LoseTail();
+    ExpectRefusal("If the others do have a leader, replace the member");
+  }
+  record_.registry.directories.erase(3);
+  record_.voters = {2, {2}};  // A learner.
+  LoseTail();
+  EXPECT_TRUE(Repair(disk_));
+}
+
+TEST_F(DamagedStorage, AFlippedBitInAnyHeadPermitsARepair) {
+  ASSERT_TRUE(disk_.Save(4, 40, 2));
+  LoseTail();
+  for (const std::string& path : disk_.Segments()) {
+    for (uint64_t at = 0; at < 64; ++at) {
+      TrialDisk damaged = disk_;
+      damaged.files().FlipBit(path, at, 0);
+      const raft::Result<void> repair = Repair(damaged);
+      ASSERT_TRUE(repair) << repair.error().Text();
+    }
+  }
+}
+
+TEST_F(DamagedStorage, ARepairNeedsNoRoomForACopy) {
+  ASSERT_TRUE(disk_.Save(4, 80, 2) && disk_.Compact(40));
+  LoseTail();
+  const std::string reserve = snapshots_ + "/reserve";
+  disk_.SetBytes(reserve, std::string(1500, 'r'));
+  disk_.files().SetSpace(disk_.files().used());
+  const raft::Result<void> repair = Repair(disk_);
+  EXPECT_TRUE(repair) << repair.error().Text();
+}
+
+TEST_F(DamagedStorage, ARepeatedRepairNamesItsFilesUntilAnEntryArrives) {
+  const auto set_aside = [this] {
+    return raft::RepairMember(disk_.files(), disk_.options(), 1, 99)
+        .value()
+        .set_aside;
+  };
+  LoseTail();
+  EXPECT_EQ(set_aside(), snapshots_ + "/damaged-5");
+  EXPECT_EQ(set_aside(), snapshots_ + "/damaged-5");
+  ASSERT_EQ(disk_.Start(), "");
+  ASSERT_TRUE(disk_.Save(1, 1, 6));
+  disk_.Stop();
+  EXPECT_EQ(set_aside(), "");
+}
+
+TEST_F(DamagedStorage, ARepairAfterAForceGetsANewDirectory) {
+  LoseTail();
+  ASSERT_TRUE(Repair(disk_));
+  record_.term_bound = 4;  // The identity is new, and has no floor.
+  ASSERT_TRUE(raft::durable::ReplaceFile(disk_.files(),
+                                         raft::IdentityPath(snapshots_),
+                                         raft::EncodeIdentityRecord(record_)));
+  disk_.SetBytes(disk_.Segments().back(), "");
+  ASSERT_TRUE(Repair(disk_));
+  const auto record = raft::ReadIdentityRecord(disk_.files(), snapshots_);
+  EXPECT_EQ(record->term_floor, 6U);
+  EXPECT_EQ(raft::FindRecoverable(disk_.files(), disk_.options())->last.index,
+            0U);
+}
+
+TEST_F(DamagedStorage, ARepairOfANewMemberDoesNothing) {
+  SimFileSystem files;
+  EXPECT_EQ(raft::RepairMember(files, disk_.options(), 1, 99).value().set_aside,
+            "");
+  EXPECT_TRUE(files == SimFileSystem());
+}
+
+TEST_F(DamagedStorage, TheWriteThatFillsASegmentIsInSynced) {
+  const std::string first = disk_.Segments().back();
+  const std::string before = disk_.files().Bytes(first);
+  ASSERT_TRUE(disk_.Save(4, 4, 2, 5000));
+  disk_.Kill();
+  disk_.files().Discard(disk_.Segments().back());
+  disk_.files().Discard(disk_.options().log_directory + "/tail");
+  disk_.SetBytes(first, before);
+  EXPECT_THAT(disk_.Start(), HasSubstr("synced records are lost"));
+}
+
 TEST_F(DamagedStorage, AMemberThatWasRolledBackIsNotRepaired) {
   record_.stop_reason = "it has lost entries";
   LoseTail();

@@ -82,8 +82,9 @@ raft::Result<void> AddNodes(FileSystem& files, const std::string& path,
         (is_node && name.ends_with(".tmp"))) {
       continue;
     }
-    // A repair has set these files aside.
-    if (name.starts_with("damaged-") && has(raft::durable::kIdentityFile))
+    // A repair or a force has set these files aside. They are no member.
+    if ((name.starts_with("damaged-") || name.starts_with("forced-")) &&
+        (has(raft::durable::kIdentityFile) || path.ends_with("/snap")))
       continue;
     const std::string inner = Join(path, name);
     const auto kind = files.Kind(inner);

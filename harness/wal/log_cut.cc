@@ -9,13 +9,12 @@
 
 #include "harness/wal/find_log.h"
 #include "raft/cluster/node/identity_record.h"
+#include "raft/cluster/node/recoverable.h"
 #include "raft/durable/disk_storage/disk_view.h"
 #include "raft/durable/file_system/in_order.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/snapshots/snapshot_reader.h"
-#include "raft/durable/wal/contents.h"
-#include "raft/durable/wal/entry_places.h"
 #include "raft/durable/wal/log.h"
 #include "raft/durable/wal/read_log.h"
 #include "raft/durable/wal/record_data.h"
@@ -30,32 +29,26 @@ using raft::durable::DiskView;
 using raft::durable::FileSystem;
 using raft::durable::InOrder;
 using raft::durable::Join;
-using raft::wal::Contents;
-using raft::wal::LogReading;
 using raft::wal::SnapshotRecord;
 
 std::unexpected<raft::Error> Bad(std::string why) {
   return raft::Fail(raft::ErrorCode::kBadBytes, std::move(why));
 }
 
-// So many bytes of entries are in memory, and are copied at once.
+// So many bytes of entries are copied at once.
 constexpr uint64_t kEntryBytes = 1 << 20;
 
 // The snapshots that the log leads on from and that there is a sound file of,
 // the oldest first.
 Result<std::vector<EntryId>> FindSnapshots(FileSystem& files,
-                                           const std::string& directory,
-                                           const Contents& contents,
-                                           Index after) {
+                                           const raft::Recoverable& kept) {
+  const std::string& directory = kept.snapshot_directory;
   std::vector<EntryId> found;
-  if (directory.empty()) return found;
+  if (kept.snapshot.index == 0) return found;
   const auto names = raft::durable::ListSnapshots(files, directory);
   if (!names) return std::unexpected(names.error());
   for (const EntryId& end : names->snapshots) {
-    const bool reached =
-        contents.Recorded(end) && end.index >= contents.base().index &&
-        end.index <= after && contents.terms().At(end.index) == end.term;
-    if (!reached) continue;
+    if (end.index > kept.snapshot.index || !kept.run.Continues(end)) continue;
     const auto snapshot =
         raft::durable::OpenVerifiedSnapshot(files, directory, end);
     if (snapshot) {
@@ -104,21 +97,6 @@ Result<void> CopyClusterIds(FileSystem& files, const std::string& from,
       raft::EncodeIdentityRecord(raft::IdentityOfCopy(*record)));
 }
 
-// What is read of the log that is copied, as a node would read it.
-DiskView ViewOf(FileSystem& files, const std::string& log,
-                const LogReading& reading) {
-  const Contents& contents = reading.contents;
-  DiskView view(files,
-                {.log_directory = log,
-                 .number = reading.number,
-                 .cache_bytes = kEntryBytes,
-                 .page_bytes = kEntryBytes},
-                nullptr, contents);
-  raft::wal::EntryPlaces places = contents.places();
-  view.Hear({.end = contents.last_index(), .places = places.Take()});
-  return view;
-}
-
 // Copies the entries [next, end) to `to`, some at a time.
 Result<void> CopyEntries(const DiskView& from, Index next, Index end,
                          raft::wal::Log& to) {
@@ -155,20 +133,6 @@ Result<void> WriteLog(FileSystem& files, const std::string& path,
   return written;
 }
 
-// Why the entries up to `after` cannot be had; empty if they can.
-std::string WhyNot(const LogReading& reading, Index after) {
-  const Contents& contents = reading.contents;
-  if (after > contents.last_index()) {
-    return fmt::format("the log is readable only up to entry {}{}{}",
-                       contents.last_index(), reading.damage ? ": " : "",
-                       reading.damage ? reading.damage->why : "");
-  }
-  if (after < contents.base().index) {
-    return fmt::format("the log starts after entry {}", contents.base().index);
-  }
-  return "";
-}
-
 Result<void> CheckThatNothingIsThere(FileSystem& files,
                                      const std::string& path) {
   const auto kind = files.Kind(path);
@@ -190,40 +154,50 @@ Result<void> RemoveTree(FileSystem& files, const std::string& path) {
   return files.Remove(path);
 }
 
-Result<LogReading> Read(FileSystem& files, const CutRequest& request) {
+// Why the entries up to `after` cannot be copied.
+std::string WhyNot(FileSystem& files, const CutRequest& request,
+                   const raft::Recoverable& kept) {
   const auto oldest =
       OldestSnapshot(files, request.directory, request.snapshots);
-  if (!oldest) return std::unexpected(oldest.error());
-  auto reading = raft::wal::InspectLog(files, request.directory, *oldest,
-                                       {.entry_bytes = kEntryBytes});
-  if (!reading) return reading;
-  const std::string why_not = WhyNot(*reading, request.after);
-  if (!why_not.empty()) return Bad(request.directory + ": " + why_not);
-  return reading;
+  if (!oldest && kept.last.index == 0) return std::string(oldest.error().Text());
+  const auto reading = raft::wal::InspectLog(
+      files, request.directory, oldest.value_or(0), {.entry_bytes = 0});
+  const Index base = reading ? reading->contents.base().index : 0;
+  if (kept.last.index == 0 && base > 0) {
+    return fmt::format(
+        "{} starts after entry {}, and no usable snapshot covers the entries up "
+        "to {}; specify the snapshot directory with --snapshots",
+        request.directory, base, std::min(base, request.after));
+  }
+  const bool is_damaged = reading && reading->damage;
+  return fmt::format("{}: the log is readable only up to entry {}{}{}",
+                     request.directory, kept.last.index, is_damaged ? ": " : "",
+                     is_damaged ? reading->damage->why : "");
 }
 
-// What the copy is to be.
-Result<LogCut> Plan(FileSystem& files, const CutRequest& request,
-                    const Contents& contents) {
-  auto snapshots =
-      FindSnapshots(files, request.snapshots, contents, request.after);
+Result<raft::Recoverable> Read(FileSystem& files, const CutRequest& request) {
+  auto kept = raft::FindRecoverable(files,
+                                    {.log_directory = request.directory,
+                                     .snapshot_directory = request.snapshots},
+                                    {.last_max = request.after});
+  if (kept && kept->last.index < request.after)
+    return Bad(WhyNot(files, request, *kept));
+  return kept;
+}
+
+// What the copy is to be. It starts as early as the kept entries do.
+Result<LogCut> Plan(FileSystem& files, const raft::Recoverable& kept) {
+  auto snapshots = FindSnapshots(files, kept);
   if (!snapshots) return std::unexpected(snapshots.error());
-  const raft::HardState& state = contents.state();
-  LogCut cut = {
-      .state = {.term = std::max(state.term,
-                                 contents.terms().At(request.after)),
-                .commit = std::min(state.commit, request.after)},
-      .snapshots = std::move(*snapshots),
-      .committed = state.commit};
-  if (contents.base().index == 0) return cut;
-  if (cut.snapshots.empty()) {
-    return Bad(fmt::format(
-        "{} starts after entry {}, and no usable snapshot covers the earlier "
-        "entries; specify the snapshot directory with --snapshots",
-        request.directory, contents.base().index));
-  }
-  cut.first = cut.snapshots.front().index + 1;
-  return cut;
+  const bool has_start = kept.run.Continues({});
+  if (!has_start && snapshots->empty())
+    return Bad(kept.snapshot_directory + " changed while it was being read");
+  return LogCut{.first = has_start ? 1 : snapshots->front().index + 1,
+                .state = {.term = kept.term_max, .commit = kept.commit},
+                .snapshots = *std::move(snapshots),
+                .committed = kept.commit_max,
+                .source = kept.log_directory,
+                .left_out = kept.left_out};
 }
 
 }  // namespace
@@ -241,14 +215,13 @@ Result<LogCut> CutLog(FileSystem& files, const CutRequest& given) {
       InOrder([&] { return CheckThatNothingIsThere(files, request.to); },
               [&] { return CheckThatNothingIsThere(files, unfinished); });
   if (!free) return std::unexpected(free.error());
-  const auto reading = Read(files, request);
-  if (!reading) return std::unexpected(reading.error());
-  auto cut = Plan(files, request, reading->contents);
+  const auto kept = Read(files, request);
+  if (!kept) return std::unexpected(kept.error());
+  auto cut = Plan(files, *kept);
   if (!cut) return cut;
-  if (reading->damage) {
-    cut->committed = std::max(cut->committed, reading->damage->commit);
-  }
-  const DiskView from = ViewOf(files, request.directory, *reading);
+  if (cut->source == request.directory) cut->source.clear();
+  request.snapshots = kept->snapshot_directory;
+  const DiskView from = raft::ViewOf(files, *kept, {});
   std::vector<SnapshotRecord> snapshots;
   const Result<void> made = files.MakeDirectory(unfinished);
   if (!made) return std::unexpected(made.error());

@@ -29,10 +29,12 @@ struct LogCut {
   // Up to there entries were committed, as the log records it, also behind
   // any damage.
   raft::Index committed = 0;
+  std::string source;  // A log that a repair has set aside, if it is that one.
+  std::vector<std::string> left_out;  // As in raft::Recoverable.
 };
 
-// Copies what stands before the entry behind `after`; changes nothing where it
-// reads. The copy does not say whose it is, and has voted for nobody: only a
+// Copies what raft::FindRecoverable finds up to `after`; changes nothing where
+// it reads. The copy does not say whose it is, and has voted for nobody: only a
 // node that nobody has heard of before may have it. kBadBytes if that part is
 // damaged, or if nothing leads to its first entry; kIo if `to` is there or
 // cannot be written. Takes little more memory than a segment, however long the

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 #include "harness/wal/find_log.h"
@@ -158,13 +159,22 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
   if (!places) return std::unexpected(places.error());
   const std::string& log = places->log;
   report.directory = log;
+  if (!places->snapshots.empty()) {
+    auto kept = raft::FindRecoverable(
+        files, {.log_directory = log, .snapshot_directory = places->snapshots});
+    if (!kept) return std::unexpected(kept.error());
+    report.recoverable = *std::move(kept);
+  }
   const auto oldest = OldestSnapshot(files, log, places->snapshots);
   if (!oldest) {
     const auto lost = LostWithAll(files, log);
-    if (!lost) return std::unexpected(oldest.error());
+    if (!lost && (LastRecoverable(report).index == 0 ||
+                  oldest.error().code != raft::ErrorCode::kBadBytes))
+      return std::unexpected(oldest.error());
     report.verdict = LogVerdict::kDamaged;
-    report.file = FileName(*lost);
-    report.why = "the segment named in the `tail` file is missing";
+    report.file = lost ? FileName(*lost) : std::string(raft::wal::kTailFile);
+    report.why = lost ? "the segment named in the `tail` file is missing"
+                      : "the directory contains no log";
     return report;
   }
   const auto reading =
@@ -195,6 +205,43 @@ raft::Result<LogReport> ReportOn(FileSystem& files, std::string_view directory,
     report.unread.insert(report.unread.end(), rest->begin(), rest->end());
   }
   return report;
+}
+
+raft::EntryId LastRecoverable(const LogReport& report) {
+  if (report.recoverable) return report.recoverable->last;
+  return {report.last_term, report.last};
+}
+
+const LogReport& MostUpToDate(const std::vector<LogReport>& reports) {
+  return *std::ranges::max_element(reports, {}, [](const LogReport& report) {
+    const raft::EntryId last = LastRecoverable(report);
+    return std::tuple(last.term, last.index,
+                      report.verdict != LogVerdict::kDamaged);
+  });
+}
+
+std::string RecoveryOf(const LogReport& report) {
+  if (!report.recoverable) return "";
+  const raft::Recoverable& kept = *report.recoverable;
+  if (kept.last == raft::EntryId{report.last_term, report.last} &&
+      kept.log_directory == report.directory && kept.left_out.empty())
+    return "";
+  std::string text =
+      kept.last.index == 0
+          ? "nothing is recoverable"
+          : fmt::format(
+                "entries 1..{}, the last of term {}; commit {}: recoverable",
+                kept.last.index, kept.last.term, kept.commit);
+  if (kept.snapshot.index > 0) {
+    text += fmt::format(
+        " with the {} at entry {}",
+        kept.is_checkpoint ? "state on disk and the checkpoint" : "snapshot",
+        kept.snapshot.index);
+  }
+  if (kept.log_directory != report.directory)
+    text += " from " + raft::durable::ParentOf(kept.log_directory);
+  for (const std::string& part : kept.left_out) text += "\nLeft out: " + part;
+  return text + "\n";
 }
 
 std::string SnapshotWarnings(const LogReport& report) {

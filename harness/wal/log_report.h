@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/recoverable.h"
 #include "raft/durable/file_system/file_system.h"
 #include "raft/durable/wal/segment_name.h"
 #include "raft/types.h"
@@ -48,6 +50,8 @@ struct LogReport {
   // The damage hides entries that the log says are committed.
   bool below_commit = false;
   bool obsolete = false;  // The node starts without the damaged segment.
+  // What a force would keep. Absent if the snapshot directory is not known.
+  std::optional<raft::Recoverable> recoverable;
 };
 
 // Reads the log in `directory`, or of the node whose directory it is (FindLog),
@@ -63,6 +67,17 @@ raft::Result<LogReport> ReportOn(raft::durable::FileSystem& files,
 // `...: torn tail at FILE:OFFSET`, or `...: before the damage` and on a line of
 // its own `damaged at FILE:OFFSET: why`.
 std::string Conclusion(const LogReport& report);
+
+// The last entry that a force would keep.
+raft::EntryId LastRecoverable(const LogReport& report);
+
+// The log from which a forced cluster loses least (Raft paper §5.4.1). Of equal
+// ones it prefers the first that is not damaged. REQUIRES: there is a report.
+const LogReport& MostUpToDate(const std::vector<LogReport>& reports);
+
+// Lines on what a force would keep and leave out. Empty if it would keep just
+// what Conclusion shows.
+std::string RecoveryOf(const LogReport& report);
 
 // A line for each damaged snapshot file.
 std::string SnapshotWarnings(const LogReport& report);

@@ -27,7 +27,7 @@ COMPAT = ("--compat", "raftexample")
 OLD_ID = ("--cluster-id", "0x1000")
 # The headings that are no procedure, or whose procedure another test follows.
 OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring", "Metrics",
-                  "Interruptions"}
+                  "Interruptions", "What is recoverable"}
 FOLLOWED = set()
 
 
@@ -157,7 +157,7 @@ class ProceduresTest(unittest.TestCase):
         self.assertIn(aside.name.encode(), cluster.ask(2, "GET", "/-/backup")[2])
         self.assertFalse(cluster.status(2)["leader"])
         cluster.kill(2)
-        self.assertIn(str(aside), self.refused_start(2, FORCE))
+        self.assertIn(f"from {aside}", self.wal("verify", self.folder / "kv-2"))
         self.wal("cut", aside, "--after", "4", "--to", self.folder / "copy")
         cluster.start(2)
         cluster.start(3)
@@ -167,6 +167,69 @@ class ProceduresTest(unittest.TestCase):
         self.write()
         self.stop_all()
         self.wal("verify", self.folder / "kv-2")
+
+    def test_force_after_two_repairs(self):
+        cluster = self.start_with_ids()
+        cluster.kill(1)
+        self.write()
+        cluster.retry("PUT", "/lost", b"x")
+        self.stop_all()
+        for member in (2, 3):
+            self.lose_tail(member, b"/lost")
+            cluster.start(member, "--repair")
+            self.complaint(member, "being refilled")
+        self.stop_all()
+        best = self.best_log()
+        cluster.start(best, FORCE)
+        self.assert_cluster(best)
+        self.assertIn("snap/damaged-", cluster.log(best).read_text())
+
+    def start_with_a_snapshot(self):
+        cluster = self.start(1, "--snapshot-every", "8")
+        self.write()
+        await_that("a snapshot", lambda: cluster.status(1)["snapshot"])
+        self.write()
+        self.assertEqual(cluster.stop(1), 0)
+        return cluster
+
+    def test_force_passes_damage_that_a_snapshot_covers(self):
+        cluster = self.start_with_a_snapshot()
+        segment, = self.folder.glob("kv-1/log/*.wal")
+        damaged = segment.read_bytes().replace(b"/key0", b"/KEY0")
+        segment.write_bytes(damaged)
+        self.assertIn("damaged at", self.refused_start(1))
+        self.assertRegex(self.wal("verify", self.folder / "kv-1", code=1),
+                         "^entries .* recoverable with the snapshot at entry")
+        cluster.start(1, FORCE)
+        self.assert_cluster(1)
+        kept, = self.folder.glob("kv-1/snap/forced-*/log/*.wal")
+        self.assertEqual(kept.read_bytes(), damaged)
+
+    def test_force_uses_a_snapshot_beyond_the_log(self):
+        cluster = self.start_with_a_snapshot()
+        self.lose_tail(1, b"/key0")
+        cluster.start(1, FORCE)
+        self.assertEqual(cluster.retry("GET", "/key2")[2], b"/key2")
+
+    @follows("Copying a cluster")
+    def test_a_copy_does_not_run_beside_its_original(self):
+        cluster = self.start_with_ids()
+        folder = self.folder / "copy"
+        shutil.copytree(self.folder / "kv-1", folder / "kv-1")
+        copy = self.enterContext(Cluster(KV_SERVER, folder, 0, QUICK))
+        for member in cluster.ports:
+            copy.add_ports(member)
+        for release in ("this one", "0.6.0, which stores no address"):
+            before = {path: path.read_bytes() for path in folder.glob("kv-1/*/[!r]*")}
+            copy.start(1)
+            self.assertEqual(copy.processes[1].wait(60), 2, release)
+            self.assertIn(f"member 1 at {cluster.peers[1]}",
+                          copy.log(1).read_text().splitlines()[-1])
+            self.assertEqual({path: path.read_bytes() for path in before}, before)
+            (folder / "kv-1/addresses").unlink(missing_ok=True)
+        copy.start(1, FORCE)
+        self.assertEqual(copy.retry("GET", "/key0")[2], b"/key0")
+        self.assert_cluster(1, 2, 3)
 
     def test_verify_reports_a_damaged_identity(self):
         self.start(1).kill(1)

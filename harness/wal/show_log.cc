@@ -79,6 +79,15 @@ Json HeadOf(const LogReport& report) {
                {"vote", report.state.vote},
                {"vote_hex", fmt::format("{:x}", report.state.vote)},
                {"unread", report.unread}};
+  if (const auto& kept = report.recoverable) {
+    json["recoverable"] = {{"directory", kept->log_directory},
+                           {"snapshot", kept->snapshot.index},
+                           {"needs_state", kept->is_checkpoint},
+                           {"last", kept->last.index},
+                           {"last_term", kept->last.term},
+                           {"commit", kept->commit},
+                           {"left_out", kept->left_out}};
+  }
   if (report.verdict != LogVerdict::kIntact) {
     json["at"] = {{"file", report.file},
                   {"offset", report.offset},
@@ -127,7 +136,7 @@ raft::Result<void> ShowLog(FileSystem& files, const LogReport& report,
   for (const std::string& name : report.unread) {
     print(fmt::format("{}: not read\n", name));
   }
-  print(Conclusion(report) + "\n");
+  print(RecoveryOf(report) + Conclusion(report) + "\n");
   return {};
 }
 

@@ -12,7 +12,6 @@
 #include <string>
 #include <string_view>
 #include <system_error>
-#include <tuple>
 #include <vector>
 
 #include "harness/wal/find_log.h"
@@ -63,20 +62,17 @@ std::string PathOf(const LogReport& report) {
 // Nobody has to be told which log it is that he named himself.
 std::string InShort(const LogReport& report, bool is_named) {
   const std::string which = is_named ? "" : PathOf(report) + ": ";
-  return which + Conclusion(report) + "\n" + SnapshotWarnings(report);
+  const std::string recovery = RecoveryOf(report);
+  return (recovery.empty() ? "" : which + recovery) + which +
+         Conclusion(report) + "\n" + SnapshotWarnings(report);
 }
 
-// Names the most up-to-date log (Raft paper §5.4.1), from which a forced
-// cluster loses least. Of equal ones it prefers the first that is not damaged.
 std::string BestOf(const std::vector<LogReport>& reports) {
-  const LogReport& best =
-      *std::ranges::max_element(reports, {}, [](const LogReport& report) {
-        return std::tuple(report.last_term, report.last,
-                          report.verdict != LogVerdict::kDamaged);
-      });
+  const LogReport& best = MostUpToDate(reports);
+  const raft::EntryId last = LastRecoverable(best);
   std::string text =
       fmt::format("The most up-to-date log is {}, up to entry {} of term {}.\n",
-                  best.directory, best.last, best.last_term);
+                  best.directory, last.index, last.term);
   for (const LogReport& report : reports) {
     if (&report == &best || report.verdict != LogVerdict::kDamaged) continue;
     text += fmt::format("Warning: the damage in {} may hide newer entries.\n",
@@ -176,6 +172,10 @@ int Cut(CutRequest request) {
   fmt::print("Wrote {}: entries {}..{}, commit {}, term {}, snapshots: {}\n",
              request.to, cut->first, request.after, cut->state.commit,
              cut->state.term, cut->snapshots.size());
+  if (!cut->source.empty()) fmt::print("They come from {}.\n", cut->source);
+  for (const std::string& part : cut->left_out) {
+    fmt::print("Left out: {}.\n", part);
+  }
   if (cut->committed > request.after) {
     const raft::Index count = cut->committed - request.after;
     fmt::print(
@@ -192,9 +192,9 @@ int Cut(CutRequest request) {
 
 void AddCut(CLI::App& wal, std::shared_ptr<Options> options, int& exit_code) {
   CLI::App* command = wal.add_subcommand(
-      "cut", "copy the intact prefix of a log, for a node with a new ID");
+      "cut", "copy the recoverable part of a log, for a node with a new ID");
   command->footer(
-      "The recovery procedure is in docs/kv-server.md.\n"
+      "The recovery procedure is in docs/operations.md.\n"
       "Exit codes: 0 copied, 2 bad usage or the copy failed.");
   const auto request = std::make_shared<CutRequest>();
   command

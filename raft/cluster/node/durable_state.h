@@ -13,6 +13,7 @@
 #include "raft/cluster/node/identity_record.h"
 #include "raft/cluster/node/log_store.h"
 #include "raft/cluster/state_machine.h"
+#include "raft/durable/file_system/file_system.h"
 #include "raft/storage/storage.h"
 #include "raft/types.h"
 
@@ -28,6 +29,10 @@ struct DurableStart {
   // The log with `index` as its commit index, if it has stored a lower one.
   std::shared_ptr<const Storage> view = nullptr;
 };
+
+// True if the snapshot file at `path` is a checkpoint.
+Result<bool> IsCheckpointFile(durable::FileSystem& files,
+                              std::string_view path);
 
 // True if Apply or Changed gets `entry`.
 bool ReachesStateMachine(const Entry& entry);

@@ -73,6 +73,12 @@ class IdentityKeeper : public IdentityGate {
   Term term_bound() const;
   // Returns the identity file, which the caller must save.
   std::string SetTermBound(Term bound);
+  // Stores the voters of the last SetMembers, unless newer ones are stored. The
+  // first ones wait for a disk that `has_room`. True if the file has changed.
+  bool StoreVoters(bool has_room);
+  // The floor of the last repair that has ended.
+  Term refilled() const;
+  void SetRefilled();
   // True while this member is unused, and a member on its list reports a
   // restored or forced cluster. An election would start an empty cluster beside
   // the one that has the data.
@@ -128,6 +134,7 @@ class IdentityKeeper : public IdentityGate {
   uint64_t defer_ticks_ = 0;
   std::optional<uint64_t> transport_cluster_;  // None: not enabled.
   std::set<NodeId> members_;
+  StoredVoters voters_;              // Those among `members_`.
   std::map<NodeId, Contact> peers_;  // Members, and peers that may become one.
   std::map<std::string, uint64_t> refusals_;  // Reason, and ticks left.
 };

@@ -41,6 +41,14 @@ struct RefusedChanges {
                          const RefusedChanges&) = default;
 };
 
+// The voters of the newest membership that a member has applied.
+struct StoredVoters {
+  Index index = 0;  // They are in force from this entry on. 0: not known.
+  IdList incoming = {};
+  IdList outgoing = {};  // Empty unless joint.
+  friend bool operator==(const StoredVoters&, const StoredVoters&) = default;
+};
+
 enum class RepairPhase : uint8_t { kNone, kMovingFiles, kCreatingLog };
 
 // The contents of a member's identity file. PeerIdentity explains the ids.
@@ -57,6 +65,9 @@ struct IdentityRecord {
   Term term_bound = 0;  // No stored term is higher. 0: not known.
   Term term_floor = 0;  // The bound at the last repair: see Config::term_floor.
   RepairPhase repair = RepairPhase::kNone;
+  // The repairs with floors up to this one have ended, by a refill or a force.
+  Term refilled = 0;
+  StoredVoters voters = {};  // Only with a `term_bound`.
   friend bool operator==(const IdentityRecord&,
                          const IdentityRecord&) = default;
 };

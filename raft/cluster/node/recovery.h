@@ -55,9 +55,11 @@ Result<LoadedState> RestoreBackup(durable::FileSystem& files,
                                   StateMachine& machine);
 
 // Makes the member in `cluster.disk` the only member of a new cluster. It keeps
-// every entry of its log, committed or not. Entries that only other members
-// have are lost. kBadState if there is no log. On a full disk it gives up the
-// member's reserve, which the next start fills again. REQUIRES: one member.
+// all that FindRecoverable finds, committed or not. Entries that only other
+// members have are lost. If anything is damaged or left out, the old files are
+// set aside. kBadState if there is no log, or nothing to recover. On a full
+// disk it gives up the member's reserve, which the next start fills again.
+// REQUIRES: one member.
 // A state machine on disk gets the uncommitted entries too, even if the call
 // fails, so open it on a copy of the member's state and keep that on success.
 Result<LoadedState> ForceNewCluster(durable::FileSystem& files,
@@ -80,6 +82,8 @@ struct Repair {
 // empty log. The member then starts under its `id`, and a leader refills it.
 // Until then it helps to elect only a member that has an entry from after the
 // repair. A state on disk must be set aside too, or Node::Start refuses it.
+// A repeated call returns `set_aside` again while the new log is empty. On a
+// full disk it gives up the member's reserve.
 //
 // Call it on an operator's decision, not at every start: damage on all members
 // would empty them all. `random` is a fresh random number. kBadState, without a

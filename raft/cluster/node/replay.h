@@ -2,9 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "raft/base/error.h"
+#include "raft/cluster/node/recoverable.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/file_system/file_system.h"
@@ -19,6 +22,11 @@ struct LoadedState {
   Index commit = 0;
   ConfState members;      // At `last`.
   uint32_t checksum = 0;  // Of the snapshot file; 0 if there was none.
+  // The rest is set by a force. The directory whose log it has used.
+  std::string source = {};
+  // A line for each part of the data that it could not use.
+  std::vector<std::string> left_out = {};
+  std::string set_aside = {};  // Where the old files are. Empty: in place.
 };
 
 // Restores the snapshot file at `path` into `machine`, which is new.
@@ -32,5 +40,12 @@ Result<LoadedState> ReplayLog(durable::FileSystem& files,
                               const durable::DiskStorage& storage,
                               std::string_view snapshot_directory, NodeId id,
                               StateMachine& machine);
+
+// The same for what FindRecoverable has found. Unless the log `is_intact`, a
+// state on disk that is beyond found.commit gets no entries, because they may
+// be an overwritten suffix. It may then be beyond the log's end, too.
+Result<LoadedState> ReplayRecoverable(durable::FileSystem& files,
+                                      const Recoverable& found, bool is_intact,
+                                      NodeId id, StateMachine& machine);
 
 }  // namespace raft

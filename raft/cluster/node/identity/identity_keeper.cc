@@ -254,6 +254,7 @@ Result<void> IdentityKeeper::Apply(const Entry& entry) {
 
 void IdentityKeeper::SetMembers(const ConfState& members, Index index) {
   const std::lock_guard lock(mutex_);
+  voters_ = {index, members.voters, members.voters_outgoing};
   const std::set<NodeId> before = std::exchange(members_, {});
   for (const IdList* ids :
        {&members.voters, &members.voters_outgoing, &members.learners}) {
@@ -360,17 +361,6 @@ std::optional<std::string> IdentityKeeper::TakeUnsaved() {
 void IdentityKeeper::SetPromise(const LeasePromise& promise) {
   const std::lock_guard lock(mutex_);
   unsaved_ |= std::exchange(record_.promise, promise) != promise;
-}
-
-Term IdentityKeeper::term_bound() const {
-  const std::lock_guard lock(mutex_);
-  return record_.term_bound;
-}
-
-std::string IdentityKeeper::SetTermBound(Term bound) {
-  const std::lock_guard lock(mutex_);
-  record_.term_bound = bound;
-  return EncodeIdentityRecord(record_);
 }
 
 bool IdentityKeeper::DefersToRecovery() const {

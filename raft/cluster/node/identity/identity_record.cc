@@ -30,6 +30,39 @@ std::string RegistryLines(const IdRegistry& registry) {
   return text;
 }
 
+std::string IdsLine(std::string start, const IdList& ids) {
+  for (const NodeId id : ids) start += fmt::format(" {:x}", id);
+  return start + '\n';
+}
+
+std::string RepairLines(const IdentityRecord& record) {
+  if (record.term_bound == 0) return {};
+  std::string text =
+      fmt::format("terms-1 {:x} {:x} {:x}\n", record.term_bound,
+                  record.term_floor, static_cast<unsigned>(record.repair));
+  if (record.refilled != 0)
+    text += fmt::format("refilled-1 {:x}\n", record.refilled);
+  const StoredVoters& voters = record.voters;
+  if (voters.index == 0) return text;
+  text += IdsLine(fmt::format("voters-1 {:x}", voters.index), voters.incoming);
+  if (!voters.outgoing.empty()) text += IdsLine("outgoing-1", voters.outgoing);
+  return text;
+}
+
+void ParseRepairLine(std::string_view key, std::istream& words,
+                     IdentityRecord& record) {
+  if (unsigned phase = 0; key == "terms-1" && words >> record.term_bound >>
+                                                  record.term_floor >> phase) {
+    record.repair = static_cast<RepairPhase>(phase % 3);
+  }
+  if (key == "refilled-1") words >> record.refilled;
+  if (key == "voters-1") words >> record.voters.index;
+  if (key != "voters-1" && key != "outgoing-1") return;
+  IdList& ids =
+      key == "voters-1" ? record.voters.incoming : record.voters.outgoing;
+  for (NodeId id = kNone; words >> id;) ids.push_back(id);
+}
+
 // Accepts too much. Callers encode the result again and compare it with their
 // input, which also verifies the checksum.
 IdentityRecord ParseLines(std::string_view text) {
@@ -53,11 +86,7 @@ IdentityRecord ParseLines(std::string_view text) {
       words >> refused.since;
       for (Index index = 0; words >> index;) refused.indexes.insert(index);
     }
-    if (unsigned phase = 0; key == "terms-1" && words >> record.term_bound >>
-                                                    record.term_floor >>
-                                                    phase) {
-      record.repair = static_cast<RepairPhase>(phase % 3);
-    }
+    ParseRepairLine(key, words, record);
     if (key == "founders") words >> record.founders;
     if (key == "directory") words >> record.directory;
     if (key == "stopped") std::getline(words >> std::ws, record.stop_reason);
@@ -93,11 +122,7 @@ std::string EncodeIdentityRecord(const IdentityRecord& record) {
     }
     text += '\n';
   }
-  if (record.term_bound != 0) {
-    text +=
-        fmt::format("terms-1 {:x} {:x} {:x}\n", record.term_bound,
-                    record.term_floor, static_cast<unsigned>(record.repair));
-  }
+  text += RepairLines(record);
   if (!record.stop_reason.empty()) {
     text += fmt::format("stopped {}\n", record.stop_reason);
   }

@@ -1,22 +1,26 @@
 #include "raft/cluster/node/recovery.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "raft/base/check.h"
+#include "raft/cluster/node/identity/set_aside.h"
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/identity_record.h"
+#include "raft/cluster/node/recoverable.h"
 #include "raft/cluster/node/save_picture.h"
-#include "raft/durable/disk_storage/disk_write.h"
 #include "raft/durable/disk_storage/start_disk.h"
 #include "raft/durable/file_system/in_order.h"
 #include "raft/durable/file_system/paths.h"
-#include "raft/durable/reserve/reserve_file_system.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
+#include "raft/durable/snapshots/snapshot_file.h"
+#include "raft/durable/wal/directory.h"
+#include "raft/durable/wal/log.h"
 
 namespace raft {
 namespace {
@@ -73,15 +77,6 @@ Result<void> Marked(FileSystem& files, const DiskOptions& disk,
       InOrder([&] { return files.Lock(*file); }, check, sync, work, unmark);
   files.Close(*file);
   return done;
-}
-
-// A directory that does not exist has no names.
-Result<std::vector<std::string>> NamesIn(FileSystem& files,
-                                         const std::string& directory) {
-  const Result<PathKind> kind = files.Kind(directory);
-  if (!kind) return std::unexpected(kind.error());
-  if (*kind == PathKind::kNothing) return std::vector<std::string>();
-  return files.List(directory);
 }
 
 Result<bool> HasLogFiles(FileSystem& files, DiskOptions disk) {
@@ -178,14 +173,11 @@ Result<void> SaveState(FileSystem& files, const NewCluster& cluster,
 }
 
 // Makes the log continue after `head`, whose file is saved, and closes it.
-Result<void> RecordAndClose(durable::DiskHalves& log, const Snapshot& head) {
+Result<void> RecordAndClose(wal::Log& log, const Snapshot& head) {
   const HardState state = {.term = head.term, .commit = head.index};
-  durable::DiskWrite write = log.view.Prepare(
-      std::make_shared<const Snapshot>(head), {}, &state, /*waits=*/true);
-  write.snapshot_saved = true;
-  return InOrder([&] { return log.writer.Write(write); },
-                 [&] { return log.writer.Sync(); },
-                 [&] { return log.writer.Close(); });
+  return InOrder([&] { return log.AppendSnapshot(wal::RecordOf(head)); },
+                 [&] { return log.Append({}, &state); },
+                 [&] { return log.Close(); });
 }
 
 DiskOptions WithLogNumber(DiskOptions disk, uint64_t random) {
@@ -200,14 +192,14 @@ Result<void> CreateMember(FileSystem& files, const NewCluster& cluster,
   const Snapshot head = FirstSnapshot(cluster, end);
   const auto write = [&]() -> Result<void> {
     if (auto gone = RemoveUnfinishedRestore(files, disk); !gone) return gone;
-    Result<DiskStorage> storage = DiskStorage::Create(files, disk, {});
-    if (!storage) return std::unexpected(storage.error());
-    durable::DiskHalves log = std::move(*storage).Split(files);
+    Result<wal::Log> log = wal::Log::Create(files, disk.log_directory, disk.log,
+                                            {.metadata = disk.metadata});
+    if (!log) return std::unexpected(log.error());
     Result<void> done =
         InOrder([&] { return SaveState(files, cluster, head, machine); },
                 [&] { return SaveNewIdentity(files, cluster, origin); },
-                [&] { return RecordAndClose(log, head); });
-    if (!done) log.writer.Abandon();
+                [&] { return RecordAndClose(*log, head); });
+    log->Abandon();
     return done;
   };
   return InOrder([&] { return CheckHoldsNoData(files, disk); },
@@ -222,74 +214,153 @@ Result<void> CreateMember(FileSystem& files, const NewCluster& cluster,
                  });
 }
 
-// The reserve of the survivor in `disk` holds the room for its next snapshot.
-// REQUIRES: the survivor's log is locked, and `save` can be repeated.
-template <typename Save>
-Result<void> UsingReserve(FileSystem& files, const DiskOptions& disk,
-                          const Save& save) {
-  Result<void> saved = save();
-  if (saved || !durable::IsOutOfSpace(saved.error())) return saved;
-  const std::string reserve =
-      durable::Join(disk.snapshot_directory, durable::kReserveFile);
-  return files.Remove(reserve) ? save() : saved;
-}
+// The member from which a cluster is forced. Its log stays locked.
+class Survivor {
+ public:
+  Survivor(FileSystem& files, DiskOptions disk)
+      : files_(files), disk_(std::move(disk)) {
+    disk_.snapshot_chunk_bytes = durable::kUsualWriteBytes;
+  }
+  ~Survivor() { Unlock(); }
+  Survivor(const Survivor&) = delete;
+  Survivor& operator=(const Survivor&) = delete;
 
-Result<void> RemoveSyncedFile(FileSystem& files, const std::string& log) {
-  const std::string path = durable::Join(log, wal::kSyncedFile);
-  const Result<PathKind> kind = files.Kind(path);
-  if (!kind) return std::unexpected(kind.error());
-  return InOrder(
-      [&] {
-        return *kind == PathKind::kNothing ? Result<void>()
-                                           : files.Remove(path);
-      },
-      [&] { return files.SyncDirectory(log); });
-}
+  // Loads all that is recoverable into `machine`.
+  Result<LoadedState> Load(const NewCluster& cluster, StateMachine& machine);
+  // Returns the log that `head` is to be recorded in. That is the member's own,
+  // unless something is damaged or left out: then all old files are set aside.
+  Result<wal::Log> TakeLog(const Snapshot& head, LoadedState& state);
 
-struct Survivor {
-  DiskStorage storage;  // Open, and so locked.
-  LoadedState state;
+  // Of the directory that Load has used.
+  const IdentityRecord& identity() const { return identity_; }
+  Term term_max() const { return term_max_; }
+
+ private:
+  Result<void> Examine();
+  Result<void> Lock();
+  void Unlock() {
+    if (lock_) files_.Close(*std::exchange(lock_, std::nullopt));
+  }
+  Result<Recoverable> Find(StateMachine& machine);
+  Result<wal::Log> OpenOwnLog();
+
+  FileSystem& files_;
+  DiskOptions disk_;
+  std::optional<durable::FileHandle> lock_;
+  IdentityRecord identity_;
+  Term term_max_ = 0;
+  bool is_sound_ = false;  // The member could start.
 };
 
-Result<Survivor> LoadSurvivor(FileSystem& files, DiskOptions disk,
-                              const NewCluster& cluster,
-                              StateMachine& machine) {
+// An empty log directory may be a volume that is not mounted.
+Result<void> Survivor::Examine() {
+  const Result<IdentityRecord> record =
+      ReadIdentityRecord(files_, disk_.snapshot_directory);
+  if (!record) return std::unexpected(record.error());
+  if (IdentityRecord next = *record; next.repair != RepairPhase::kNone) {
+    auto done =
+        FinishRepair(files_, disk_, EncodeIdentityRecord(*record), next);
+    if (!done) return done;
+  }
+  const Result<bool> has_log = HasMemberLog(files_, disk_);
+  if (!has_log) return std::unexpected(has_log.error());
+  if (!*has_log) {
+    return Fail(ErrorCode::kBadState,
+                fmt::format("{} has no data for a new cluster. If its volume "
+                            "is lost for good, 'raftproof wal verify' shows "
+                            "what else can be recovered",
+                            disk_.log_directory));
+  }
+  Result<void> sound = DiskStorage::Verify(files_, disk_);
+  is_sound_ = sound.has_value();
+  if (!sound && sound.error().code != ErrorCode::kBadBytes) return sound;
+  return {};
+}
+
+// Every process that opens a log locks its last segment.
+Result<void> Survivor::Lock() {
+  const auto directory = wal::ReadDirectory(files_, disk_.log_directory);
+  if (!directory && directory.error().code == ErrorCode::kBadBytes) return {};
+  if (!directory) return std::unexpected(directory.error());
+  const auto file = files_.Open(
+      durable::Join(disk_.log_directory, FileName(directory->segments.back())),
+      durable::OpenMode::kWrite);
+  if (!file) return std::unexpected(file.error());
+  lock_ = *file;
+  return files_.Lock(*file);
+}
+
+Result<Recoverable> Survivor::Find(StateMachine& machine) {
+  const Index applied = machine.DurableIndex().value_or(0);
+  auto found = FindRecoverable(files_, disk_, {.state_index = applied});
+  if (!found) return found;
+  const std::string owner = found->log.metadata.value_or("");
+  if (!owner.empty() && owner != disk_.metadata.value_or(owner)) {
+    return Fail(ErrorCode::kBadBytes,
+                fmt::format("{} is the log of another node or cluster",
+                            found->log_directory));
+  }
+  if (found->checkpoint_max > found->last.index) {
+    return Fail(ErrorCode::kBadState,
+                fmt::format("the checkpoint at index {} needs its state on "
+                            "disk. If that state is lost, move the checkpoint "
+                            "away to recover the entries up to {}",
+                            found->checkpoint_max, found->last.index));
+  }
+  if (found->last.index > 0) return found;
+  return Fail(
+      ErrorCode::kBadState,
+      fmt::format("{} has no data for a new cluster{}{}", disk_.log_directory,
+                  found->left_out.empty() ? "" : ": ",
+                  fmt::join(found->left_out, "; ")));
+}
+
+Result<LoadedState> Survivor::Load(const NewCluster& cluster,
+                                   StateMachine& machine) {
   RAFT_CHECK(cluster.members.size() == 1,
              "a forced cluster has 1 member, not {}", cluster.members.size());
-  const Result<bool> has_log = HasMemberLog(files, disk);
-  if (!has_log) return std::unexpected(has_log.error());
-  const auto no_data =
-      Fail(ErrorCode::kBadState,
-           fmt::format("{} has no data for a new cluster", disk.log_directory));
-  const auto identity = ReadIdentityRecord(files, disk.snapshot_directory);
+  const Result<void> locked =
+      InOrder([&] { return Examine(); }, [&] { return Lock(); });
+  if (!locked) return std::unexpected(locked.error());
+  const Result<Recoverable> found = Find(machine);
+  if (!found) return std::unexpected(found.error());
+  term_max_ = found->term_max;
+  auto identity = ReadIdentityRecord(files_, found->snapshot_directory);
   if (!identity) return std::unexpected(identity.error());
-  const auto not_refilled =
-      Fail(ErrorCode::kBadState,
-           fmt::format(
-               "this member is not refilled since its repair. Its old files "
-               "are in {}, from which 'raftproof wal cut' makes a usable copy",
-               durable::Join(disk.snapshot_directory,
-                             SetAsideName(identity->term_floor))));
-  if (identity->repair != RepairPhase::kNone) return not_refilled;
-  if (!*has_log) return no_data;
-  disk.snapshot_chunk_bytes = durable::kUsualWriteBytes;
-  // Disks that ignore fsync may have left no member with a whole log.
-  disk.log.detects_lost_tail = false;
-  auto opened = durable::StartDisk(files, WithLogNumber(disk, cluster.random));
+  identity_ = *std::move(identity);
+  const bool is_intact =
+      is_sound_ && found->log_directory == disk_.log_directory;
+  return ReplayRecoverable(files_, *found, is_intact,
+                           cluster.members.front().id, machine);
+}
+
+Result<wal::Log> Survivor::OpenOwnLog() {
+  const auto directory = wal::ReadDirectory(files_, disk_.log_directory);
+  if (!directory) return std::unexpected(directory.error());
+  const auto names = durable::ListSnapshots(files_, disk_.snapshot_directory);
+  if (!names) return std::unexpected(names.error());
+  wal::LogOptions options = disk_.log;
+  options.entry_bytes = durable::kUsualWriteBytes;
+  auto opened =
+      wal::Log::Open(files_, disk_.log_directory, options,
+                     wal::OldestReached(directory->segments, names->snapshots));
   if (!opened) return std::unexpected(opened.error());
-  const Term last_term =
-      opened->storage.TermAt(opened->storage.LastIndex()).value_or(0);
-  if (identity->term_floor != 0 && last_term <= identity->term_floor) {
-    opened->storage.Abandon();
-    return not_refilled;
+  return std::move(opened->log);
+}
+
+Result<wal::Log> Survivor::TakeLog(const Snapshot& head, LoadedState& state) {
+  Unlock();
+  if (is_sound_ && state.left_out.empty() && state.set_aside.empty()) {
+    Result<wal::Log> own = OpenOwnLog();
+    if (own || own.error().code != ErrorCode::kBadBytes) return own;
   }
-  Result<LoadedState> state =
-      ReplayLog(files, opened->storage, disk.snapshot_directory,
-                cluster.members.front().id, machine);
-  if (state && state->last.index == 0) state = no_data;
-  if (state) return Survivor{std::move(opened->storage), *std::move(state)};
-  opened->storage.Abandon();
-  return std::unexpected(state.error());
+  const std::string spared = durable::SnapshotFileName({head.term, head.index});
+  state.set_aside = durable::Join(disk_.snapshot_directory,
+                                  fmt::format("forced-{}", head.term));
+  const auto kept =
+      KeepFilesIn(files_, disk_, identity_, state.set_aside, spared);
+  if (!kept) return std::unexpected(kept.error());
+  return ReplaceByEmptyLog(files_, disk_, spared);
 }
 
 }  // namespace
@@ -313,6 +384,12 @@ Result<bool> HasMemberLog(FileSystem& files, const DiskOptions& disk) {
       IsMarked(files, disk, durable::kRestoreMarker);
   if (!unfinished) return unfinished;
   if (*unfinished) return false;
+  // An unfinished force or repair may have removed the old log.
+  const Result<bool> forced = IsMarked(files, disk, durable::kForceMarker);
+  if (!forced || *forced) return forced;
+  const auto record = ReadIdentityRecord(files, disk.snapshot_directory);
+  if (!record) return std::unexpected(record.error());
+  if (record->repair != RepairPhase::kNone) return true;
   return HasLogFiles(files, disk);
 }
 
@@ -334,55 +411,60 @@ Result<LoadedState> RestoreBackup(FileSystem& files, std::string_view backup,
 }
 
 // The new membership comes with a snapshot that follows the last entry, as if a
-// leader had sent it. No entry is rewritten.
+// leader had sent it. After a crash, that snapshot is what the next attempt
+// recovers, so it is saved before any old file is touched.
 Result<LoadedState> ForceNewCluster(FileSystem& files,
                                     const NewCluster& cluster,
                                     StateMachine& machine) {
-  auto survivor = LoadSurvivor(files, cluster.disk, cluster, machine);
-  if (!survivor) return std::unexpected(survivor.error());
-  const Snapshot head =
-      FirstSnapshot(cluster, {.term = survivor->storage.hard_state().term + 1,
-                              .index = survivor->state.last.index + 1});
-  durable::DiskHalves log = std::move(survivor->storage).Split(files);
-  // After a crash in between, the old log is replayed with the new identity.
+  const DiskOptions disk = WithLogNumber(cluster.disk, cluster.random);
+  Survivor survivor(files, disk);
+  Result<LoadedState> state = survivor.Load(cluster, machine);
+  if (!state) return state;
+  const Snapshot head = FirstSnapshot(
+      cluster,
+      {.term = survivor.term_max() + 1, .index = state->last.index + 1});
+  bool saved = false;
+  // A disk without room for the snapshot stays unmarked.
+  const auto save = [&] {
+    if (saved) return Result<void>();
+    Result<void> done =
+        InOrder([&] { return files.SyncDirectory(disk.snapshot_directory); },
+                [&] { return SaveState(files, cluster, head, machine); });
+    saved = done.has_value();
+    return done;
+  };
   const auto commit = [&]() -> Result<void> {
-    const auto old = ReadIdentityRecord(files, cluster.disk.snapshot_directory);
-    if (!old) return std::unexpected(old.error());
-    return InOrder(
+    if (auto done = save(); !done) return done;
+    Result<wal::Log> log = survivor.TakeLog(head, *state);
+    if (!log) return std::unexpected(log.error());
+    Result<void> done = InOrder(
         [&] {
           return SaveNewIdentity(files, cluster, cluster.random,
-                                 old->state_on_disk);
+                                 survivor.identity().state_on_disk);
         },
-        [&] { return RemoveSyncedFile(files, cluster.disk.log_directory); },
-        [&] { return RecordAndClose(log, head); });
+        [&] { return RecordAndClose(*log, head); });
+    log->Abandon();
+    return done;
   };
-  // A disk without room for the snapshot stays unmarked.
-  const auto save = [&] { return SaveState(files, cluster, head, machine); };
-  const Result<void> done =
-      InOrder([&] { return UsingReserve(files, cluster.disk, save); },
-              [&] {
-                return Marked(
-                    files, cluster.disk, durable::kForceMarker,
-                    [] { return Result<void>(); }, commit);
-              });
-  if (done) return survivor->state;
-  log.writer.Abandon();
-  return std::unexpected(done.error());
+  const Result<void> done = UsingReserve(files, disk, [&] {
+    return Marked(files, disk, durable::kForceMarker, save, commit);
+  });
+  if (!done) return std::unexpected(done.error());
+  return state;
 }
 
 Result<LoadedState> ForceNewClusterFrom(FileSystem& files,
                                         const DiskOptions& source,
                                         const NewCluster& cluster,
                                         StateMachine& machine) {
-  auto survivor = LoadSurvivor(files, source, cluster, machine);
-  if (!survivor) return std::unexpected(survivor.error());
+  Survivor survivor(files, WithLogNumber(source, cluster.random));
+  Result<LoadedState> state = survivor.Load(cluster, machine);
+  if (!state) return state;
   const Result<void> done = UsingReserve(files, source, [&] {
-    return CreateMember(files, cluster, survivor->state.last, cluster.random,
-                        machine);
+    return CreateMember(files, cluster, state->last, cluster.random, machine);
   });
-  survivor->storage.Abandon();
   if (!done) return std::unexpected(done.error());
-  return survivor->state;
+  return state;
 }
 
 }  // namespace raft

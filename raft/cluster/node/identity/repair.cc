@@ -3,18 +3,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "raft/cluster/node/identity/set_aside.h"
 #include "raft/cluster/node/identity_file.h"
 #include "raft/cluster/node/recovery.h"
 #include "raft/durable/file_system/paths.h"
-#include "raft/durable/snapshots/snapshot_directory.h"
 #include "raft/durable/wal/read_log.h"
+#include "raft/durable/wal/synced_file.h"
 #include "raft/durable/wal/tail_file.h"
-#include "raft/wire/conf_change_codec.h"
 
 namespace raft {
 namespace {
@@ -23,60 +22,26 @@ std::unexpected<Error> NoRepair(std::string why) {
   return Fail(ErrorCode::kBadState, std::move(why));
 }
 
-void ChangeVoters(const ConfChangeV2& change, ConfState& members) {
-  members.voters_outgoing = change.EntersJoint() ? members.voters : IdList();
-  std::set<NodeId> voters(members.voters.begin(), members.voters.end());
-  for (const auto& [type, id] : change.changes) {
-    if (type == ConfChangeType::kAddNode && id != kNone) voters.insert(id);
-    if (type == ConfChangeType::kRemoveNode ||
-        type == ConfChangeType::kAddLearnerNode)
-      voters.erase(id);
+// A directory of release 0.6.0 stores no voters, so the published members stand
+// in. One that was published after the others has usually joined as a learner.
+bool OthersAreQuorum(const IdentityRecord& record, NodeId id) {
+  constexpr size_t kVotersMin = 3;
+  const StoredVoters& voters = record.voters;
+  if (voters.index == 0) {
+    const auto& published = record.registry.directories;
+    return published.size() >= kVotersMin ||
+           std::ranges::any_of(published, [&](const auto& other) {
+             return other.second.index < published.at(id).index;
+           });
   }
-  members.voters.clear();
-  for (const NodeId id : voters) members.voters.push_back(id);
+  const auto has_quorum = [id](const IdList& ids) {
+    return ids.size() >= kVotersMin || std::ranges::count(ids, id) == 0;
+  };
+  return has_quorum(voters.incoming) && has_quorum(voters.outgoing);
 }
 
-// The voters after the last readable committed entry. If ids were published
-// later, the members that these voters lack count as voters too.
-ConfState ReadableVoters(const wal::Contents& log, const IdRegistry& registry) {
-  ConfState members;
-  Index known = 0;
-  for (const wal::SnapshotRecord& snapshot : log.snapshots()) {
-    if (snapshot.index < known || !snapshot.conf_state) continue;
-    members = *snapshot.conf_state;
-    known = snapshot.index;
-  }
-  for (const Entry& entry : log.entries()) {
-    if (entry.index != known + 1 || entry.index > log.state().commit) continue;
-    ++known;
-    if (entry.type == EntryType::kNormal) continue;
-    if (const auto change = wire::DecodeConfChangeEntry(entry))
-      ChangeVoters(*change, members);
-  }
-  for (const auto& [id, directory] : registry.directories) {
-    if (directory.index > known && std::ranges::count(members.voters, id) == 0)
-      members.voters.push_back(id);
-  }
-  return members;
-}
-
-// Returns the records before the damage.
-Result<wal::Contents> ReadablePrefix(durable::FileSystem& files,
-                                     const std::string& path) {
-  const Result<wal::Directory> directory = wal::ReadDirectory(files, path);
-  if (!directory && directory.error().code == ErrorCode::kBadBytes)
-    return wal::Contents(1);
-  if (!directory) return std::unexpected(directory.error());
-  Result<wal::LogReading> reading =
-      wal::InspectLog(files, path, directory->segments.front().index);
-  if (!reading) return std::unexpected(reading.error());
-  const auto& damage = reading->damage;
-  if (damage && damage->why.contains("another log"))
-    return NoRepair("a segment belongs to another log");
-  return std::move(reading->contents);
-}
-
-// The file `tail` shows that this is the log's volume, even without a segment.
+// `tail` and `synced` show that this is the log's volume, even without a
+// segment.
 Result<void> CheckLogDirectory(durable::FileSystem& files,
                                const std::string& path) {
   const auto names = files.List(path);
@@ -84,7 +49,8 @@ Result<void> CheckLogDirectory(durable::FileSystem& files,
   bool had_log = false;
   for (const std::string& name : *names) {
     if (name == durable::kLostAndFound) continue;
-    had_log |= name == wal::kTailFile || wal::ParseSegmentName(name);
+    had_log |= name == wal::kTailFile || name == wal::kSyncedFile ||
+               wal::ParseSegmentName(name);
     const auto file =
         files.Open(durable::Join(path, name), durable::OpenMode::kWrite);
     if (!file) return std::unexpected(file.error());
@@ -112,24 +78,84 @@ Result<void> CheckRepairable(durable::FileSystem& files,
         "its term bound leaves no later term, so replace the member");
   if (auto usable = CheckLogDirectory(files, disk.log_directory); !usable)
     return usable;
-  const Result<wal::Contents> log = ReadablePrefix(files, disk.log_directory);
+  const Result<wal::LogRuns> log = wal::ForEachRun(
+      files, disk.log_directory, {.entry_bytes = 0}, [](const wal::LogRun&) {});
   if (!log) return std::unexpected(log.error());
-  const std::string owner = log->metadata().value_or("");
+  if (log->has_foreign_segment)
+    return NoRepair("a segment belongs to another log");
+  const std::string owner = log->metadata.value_or("");
   if (!owner.empty() && owner != disk.metadata.value_or(owner))
     return NoRepair("the log is that of another member");
-  if (std::max(log->state().term, log->terms().At(log->last_index())) >
-      record.term_bound) {
+  if (log->term > record.term_bound) {
     return NoRepair(
         "its identity file is older than its log, so replace the member");
   }
-  const ConfState members = ReadableVoters(*log, record.registry);
-  for (const IdList* voters : {&members.voters, &members.voters_outgoing}) {
-    if (voters->size() < 3 && std::ranges::count(*voters, id) > 0) {
-      return NoRepair(
-          "the other voters are no quorum, so no leader could refill it");
-    }
-  }
+  if (OthersAreQuorum(record, id)) return {};
+  return NoRepair(
+      "the other voters that it knows of are no quorum, so no leader could "
+      "refill it. If the others do have a leader, replace the member; "
+      "otherwise force a new cluster");
+}
+
+// Directories from before a refill or a force stay, and the new one gets a
+// higher number.
+Result<void> BeginRepair(durable::FileSystem& files,
+                         const durable::DiskOptions& disk,
+                         IdentityRecord& record) {
+  const auto floors = SetAsideFloors(files, disk.snapshot_directory);
+  if (!floors) return std::unexpected(floors.error());
+  const Term highest = floors->empty() ? 0 : floors->front();
+  if (highest >= kUnlimited - 1)
+    return NoRepair(SetAsideName(highest) + " leaves no later term");
+  if (record.term_floor <= record.refilled)
+    record.refilled = std::max(record.refilled, highest);
+  record.term_floor = std::max(record.term_bound, highest + 1);
+  record.term_bound = record.term_floor + 1;
+  record.repair = RepairPhase::kMovingFiles;
   return {};
+}
+
+// True if the member is repaired, and has received nothing since.
+Result<bool> AwaitsFirstEntry(durable::FileSystem& files,
+                              const durable::DiskOptions& disk,
+                              const IdentityRecord& record) {
+  if (record.term_floor <= record.refilled) return false;
+  bool is_empty = true;
+  const Result<wal::LogRuns> log =
+      wal::ForEachRun(files, disk.log_directory, {.entry_bytes = 0},
+                      [&](const wal::LogRun& run) {
+                        is_empty &= run.contents.last_index() == 0;
+                      });
+  if (!log) return std::unexpected(log.error());
+  return is_empty;
+}
+
+// Returns why the member needs a repair, and begins it in `record`. Returns an
+// empty string if it needs none.
+Result<std::string> Diagnose(durable::FileSystem& files,
+                             const durable::DiskOptions& disk, NodeId id,
+                             IdentityRecord& record) {
+  if (record.repair != RepairPhase::kNone) return "a repair was interrupted";
+  if (record == IdentityRecord()) {
+    const Result<bool> has_log = HasMemberLog(files, disk);
+    if (!has_log) return std::unexpected(has_log.error());
+    if (!*has_log) return "";
+  }
+  const Result<void> sound = durable::DiskStorage::Verify(files, disk);
+  if (sound) {
+    const Result<bool> waits = AwaitsFirstEntry(files, disk, record);
+    if (!waits) return std::unexpected(waits.error());
+    return *waits ? "the member is repaired already" : "";
+  }
+  if (sound.error().code != ErrorCode::kBadBytes)
+    return std::unexpected(sound.error());
+  Result<void> begun = CheckRepairable(files, disk, id, record);
+  if (begun) begun = BeginRepair(files, disk, record);
+  if (begun) return std::string(sound.error().Text());
+  return Fail(
+      begun.error().code,
+      fmt::format("{}. Member {} cannot be repaired: {}. Keep its files",
+                  sound.error().Text(), id, begun.error().Text()));
 }
 
 }  // namespace
@@ -145,28 +171,15 @@ Result<Repair> RepairMember(durable::FileSystem& files,
   if (options.log.number == 0) options.log.number = DerivedId("log", random);
   options.snapshot_chunk_bytes =
       disk.snapshot_chunk_bytes.value_or(durable::kUsualWriteBytes);
-  Repair repair = {.damage = "a repair was interrupted"};
-  if (record->repair == RepairPhase::kNone) {
-    const Result<void> sound = durable::DiskStorage::Verify(files, options);
-    if (sound) return Repair();
-    if (sound.error().code != ErrorCode::kBadBytes)
-      return std::unexpected(sound.error());
-    repair.damage = sound.error().Text();
-    if (auto allowed = CheckRepairable(files, options, id, *record); !allowed) {
-      return Fail(
-          allowed.error().code,
-          fmt::format("{}. Member {} cannot be repaired: {}. Keep its files",
-                      repair.damage, id, allowed.error().Text()));
-    }
-    record->term_floor = record->term_bound;
-    record->term_bound = record->term_floor + 1;
-    record->repair = RepairPhase::kMovingFiles;
+  const Result<std::string> damage = Diagnose(files, options, id, *record);
+  if (!damage) return std::unexpected(damage.error());
+  if (damage->empty()) return Repair();
+  if (record->repair != RepairPhase::kNone) {
+    if (auto done = FinishRepair(files, options, stored, *record); !done)
+      return std::unexpected(done.error());
   }
-  if (auto done = FinishRepair(files, options, stored, *record); !done)
-    return std::unexpected(done.error());
-  repair.set_aside =
-      durable::Join(disk.snapshot_directory, SetAsideName(record->term_floor));
-  return repair;
+  return Repair{*damage, durable::Join(disk.snapshot_directory,
+                                       SetAsideName(record->term_floor))};
 }
 
 }  // namespace raft

@@ -1,5 +1,8 @@
 #include "raft/cluster/node/replay.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <optional>
 #include <span>
 #include <string>
@@ -45,16 +48,6 @@ Result<LoadedState> InstallFile(durable::FileSystem& files,
                      .checksum = (*reader)->checksum()};
 }
 
-Result<bool> IsCheckpointFile(durable::FileSystem& files,
-                              std::string_view path) {
-  const auto reader = durable::SnapshotReader::Open(files, path);
-  if (!reader) return std::unexpected(reader.error());
-  if ((*reader)->data_bytes() != kCheckpointData.size()) return false;
-  const Result<std::string_view> data = (*reader)->Next();
-  if (!data) return std::unexpected(data.error());
-  return *data == kCheckpointData;
-}
-
 // The part of a log that a state on disk already has.
 struct AppliedPrefix {
   Index end = 0;
@@ -72,8 +65,11 @@ Result<AppliedPrefix> PrefixIn(StateMachine& machine,
     if (!is_checkpoint) return std::unexpected(is_checkpoint.error());
     start.from_checkpoint = *is_checkpoint;
   }
-  const Result<IdentityRecord> record = ReadIdentityRecord(files, directory);
+  Result<IdentityRecord> record = ReadIdentityRecord(files, directory);
   if (!record) return std::unexpected(record.error());
+  // If the identity file is lost, the checkpoint shows the state on disk.
+  if (start.from_checkpoint && *record == IdentityRecord())
+    record->state_on_disk.emplace();
   const auto fits = CheckDurableStart(start, *record, snapshot.index, last);
   if (!fits) return std::unexpected(fits.error());
   return AppliedPrefix{start.index.value_or(0),
@@ -128,6 +124,45 @@ class ApplyOnly : public Effects {
   std::optional<MembershipChange> change_;
 };
 
+// Applies the entries up to `last`. A state on disk may be beyond the log's end
+// if it is not beyond `last`.
+Result<LoadedState> ReplayUpTo(durable::FileSystem& files,
+                               const Storage& storage, Index last,
+                               std::string_view snapshot_directory, NodeId id,
+                               StateMachine& machine) {
+  const Result<SnapshotPtr> snapshot = storage.Snapshot();
+  if (!snapshot) return std::unexpected(snapshot.error());
+  const EntryId end = {.term = (*snapshot)->term, .index = (*snapshot)->index};
+  const Result<AppliedPrefix> prefix =
+      PrefixIn(machine, files, snapshot_directory, end, last);
+  if (!prefix) return std::unexpected(prefix.error());
+  Applier applier(machine, prefix->end);
+  Result<LoadedState> state;
+  if (end.index > 0) {
+    const std::string name = durable::SnapshotFileName(end);
+    state =
+        InstallFile(files, durable::Join(snapshot_directory, name), applier);
+    if (!state) return state;
+  }
+  Config config = Config::Recommended(id);
+  config.applied = end.index;
+  const auto log = WithCommit(storage, std::min(last, storage.LastIndex()));
+  Result<RawNode> node = RawNode::Create(config, *log);
+  if (!node) return std::unexpected(node.error());
+  Driver driver(*std::move(node));
+  ApplyOnly effects(driver, machine, applier, *prefix);
+  driver.Run(effects);
+  if (const auto& failure = driver.node().failure()) {
+    return std::unexpected(*failure);
+  }
+  if (const auto applied = applier.Apply({}); !applied) {
+    return std::unexpected(applied.error());
+  }
+  state->last = applier.place();
+  state->members = driver.conf_state();
+  return state;
+}
+
 }  // namespace
 
 Result<LoadedState> LoadSnapshotFile(durable::FileSystem& files,
@@ -147,37 +182,31 @@ Result<LoadedState> ReplayLog(durable::FileSystem& files,
                               const durable::DiskStorage& storage,
                               std::string_view snapshot_directory, NodeId id,
                               StateMachine& machine) {
-  const Result<SnapshotPtr> snapshot = storage.Snapshot();
-  if (!snapshot) return std::unexpected(snapshot.error());
-  const EntryId end = {.term = (*snapshot)->term, .index = (*snapshot)->index};
-  const Result<AppliedPrefix> prefix =
-      PrefixIn(machine, files, snapshot_directory, end, storage.LastIndex());
-  if (!prefix) return std::unexpected(prefix.error());
-  Applier applier(machine, prefix->end);
-  Result<LoadedState> state;
-  if (end.index > 0) {
-    const std::string name = durable::SnapshotFileName(end);
-    state =
-        InstallFile(files, durable::Join(snapshot_directory, name), applier);
-    if (!state) return state;
+  Result<LoadedState> state = ReplayUpTo(files, storage, storage.LastIndex(),
+                                         snapshot_directory, id, machine);
+  if (state) state->commit = storage.hard_state().commit;
+  return state;
+}
+
+Result<LoadedState> ReplayRecoverable(durable::FileSystem& files,
+                                      const Recoverable& found, bool is_intact,
+                                      NodeId id, StateMachine& machine) {
+  const Index applied = machine.DurableIndex().value_or(0);
+  const Index last =
+      is_intact || applied <= found.commit ? found.last.index : applied;
+  Result<LoadedState> state =
+      ReplayUpTo(files, ViewOf(files, found, found.snapshot), last,
+                 found.snapshot_directory, id, machine);
+  if (!state) return state;
+  state->last.index = last;
+  state->commit = std::max(found.commit, applied);
+  state->source = found.log_directory;
+  state->left_out = found.left_out;
+  if (last < found.last.index) {
+    state->left_out.push_back(fmt::format(
+        "entries {} to {} in {} are not known to continue the state on disk",
+        last + 1, found.last.index, found.log_directory));
   }
-  Config config = Config::Recommended(id);
-  config.applied = end.index;
-  const auto log = WithCommit(storage, storage.LastIndex());
-  Result<RawNode> node = RawNode::Create(config, *log);
-  if (!node) return std::unexpected(node.error());
-  Driver driver(*std::move(node));
-  ApplyOnly effects(driver, machine, applier, *prefix);
-  driver.Run(effects);
-  if (const auto& failure = driver.node().failure()) {
-    return std::unexpected(*failure);
-  }
-  if (const auto applied = applier.Apply({}); !applied) {
-    return std::unexpected(applied.error());
-  }
-  state->last = applier.place();
-  state->commit = storage.hard_state().commit;
-  state->members = driver.conf_state();
   return state;
 }
 

@@ -119,6 +119,7 @@ void Loop::Work() {
   if (driver_.halted()) {
     Halt(write_failure_ ? *write_failure_ : *driver_.node().failure());
   }
+  if (!ended_ && term_bound_.NoteApplied()) SaveIdentity();
   if (ended_) return;
   proposed_bytes_ = 0;
   if (!context_.replaying() && !apply_.holds_snapshot()) reads_.StartQueries();

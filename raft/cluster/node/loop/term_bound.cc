@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 namespace raft {
 
 // The log makes its identity durable before any later write.
@@ -14,10 +16,19 @@ Result<void> TermBound::Cover(Term term) {
   return loop_.log.SaveIdentity(identity_.SetTermBound(bound_));
 }
 
-bool TermBound::refilling() const {
+// The memberships that a start passes through are outdated.
+bool TermBound::NoteApplied() {
   const Raft& core = loop_.core();
-  if (core.config().term_floor == 0) return false;
-  return !core.IsAboveFloor(core.log().TermOrZero(loop_.driver.applied()));
+  const Index applied = loop_.driver.applied();
+  if (std::exchange(noted_, applied) == applied) return false;
+  bool changed = applied >= first_commit_ &&
+                 identity_.StoreVoters(!loop_.log.low_on_space());
+  if (is_refilling_ && core.IsAboveFloor(core.log().TermOrZero(applied))) {
+    is_refilling_ = false;
+    identity_.SetRefilled();
+    changed = true;
+  }
+  return changed;
 }
 
 std::string TermBound::Problem() const {

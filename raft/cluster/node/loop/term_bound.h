@@ -1,5 +1,5 @@
 // TermBound: keeps the stored bound above every term that the member stores,
-// and knows whether a repaired member is refilled. See RepairMember in
+// and stores the other facts that a repair needs. See RepairMember in
 // recovery.h.
 #pragma once
 
@@ -33,12 +33,17 @@ class TermBound {
         identity_(identity),
         bound_(identity.term_bound()),
         is_missing_(bound_ == 0 && identity.Status().directory != 0 &&
-                    WantsTermBound(loop.options, loop.log)) {}
+                    WantsTermBound(loop.options, loop.log)),
+        is_refilling_(loop.core().config().term_floor > identity.refilled()),
+        first_commit_(loop.core().log().committed()) {}
 
   // Precedes each write of a hard state.
   Result<void> Cover(Term term);
+  // Follows each round of the loop. Adds the voters and the end of a refill to
+  // the identity, and returns true if the caller must save that.
+  bool NoteApplied();
   // True until a repaired member has applied an entry from after its repair.
-  bool refilling() const;
+  bool refilling() const { return is_refilling_; }
   // A line for Glance::complaint, or empty.
   std::string Problem() const;
 
@@ -47,6 +52,9 @@ class TermBound {
   IdentityKeeper& identity_;
   Term bound_;
   bool is_missing_;  // The disk had no room for it at the start.
+  bool is_refilling_;
+  const Index first_commit_;
+  Index noted_ = 0;  // The applied index at the last NoteApplied.
 };
 
 }  // namespace raft

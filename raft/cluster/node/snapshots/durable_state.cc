@@ -6,6 +6,7 @@
 #include <cstdint>
 
 #include "raft/cluster/node/snapshot_store.h"
+#include "raft/durable/snapshots/snapshot_reader.h"
 
 namespace raft {
 namespace {
@@ -52,6 +53,16 @@ Result<bool> IsCheckpoint(const Snapshot& snapshot, SnapshotStore* store) {
 }
 
 }  // namespace
+
+Result<bool> IsCheckpointFile(durable::FileSystem& files,
+                              std::string_view path) {
+  const auto reader = durable::SnapshotReader::Open(files, path);
+  if (!reader) return std::unexpected(reader.error());
+  if ((*reader)->data_bytes() != kCheckpointData.size()) return false;
+  const Result<std::string_view> data = (*reader)->Next();
+  if (!data) return std::unexpected(data.error());
+  return *data == kCheckpointData;
+}
 
 bool ReachesStateMachine(const Entry& entry) {
   return entry.type != EntryType::kNormal ||

@@ -73,6 +73,19 @@ void ReportLosses(const Flags& flags, const raft::LoadedState& state,
       "members acknowledged after that entry is lost",
       flags.id, fmt::format("{}", fmt::join(state.members.voters, ", ")),
       state.last.index, state.last.term);
+  for (const std::string& part : state.left_out) {
+    Log(&logger, LogLevel::kWarn, "left out: {}", part);
+  }
+  if (state.source != LogDirectory(flags, /*compatible=*/false)) {
+    Log(&logger, LogLevel::kWarn, "the entries come from {}; keep it",
+        state.source);
+  }
+  if (!state.set_aside.empty()) {
+    Log(&logger, LogLevel::kWarn,
+        "the old files are in {}. Keep them, because they may have the only "
+        "copy of some writes",
+        state.set_aside);
+  }
   if (state.commit == state.last.index) return;
   Log(&logger, LogLevel::kWarn,
       "entries {} to {} were applied but not known to be committed: they may "
