@@ -9,6 +9,7 @@
 #include "raft/cluster/http/net/socket.h"
 #include "raft/cluster/node/name_thread.h"
 #include "raft/example/kv_server/server/disk.h"
+#include "raft/example/kv_server/server/earlier_addresses.h"
 #include "raft/example/kv_server/server/listeners.h"
 #include "raft/example/kv_server/server/new_cluster.h"
 #include "raft/example/kv_server/server/other_store.h"
@@ -89,11 +90,16 @@ raft::Result<void> Server::Begin(const Flags& flags) {
       InstanceOptionsOf(flags, logger_, raft::ThreadExecutor(),
                         certificates_.peer(), certificates_.client());
   raft::NodeOptions& options = settings.node;
+  EarlierAddresses addresses(flags);
   if (auto ready = PrepareNewCluster(flags, options, logger_); !ready) {
     return ready;
   }
   if (auto alone = CheckForOtherStore(flags); !alone) return alone;
   if (auto own = CheckStoredIdentity(flags, options); !own) return own;
+  if (auto only = addresses.CheckNoOriginalRuns(peer_loop_, settings.peers.tls);
+      !only) {
+    return only;
+  }
   // Only now: a new log founds the cluster as these flags have it, for good.
   auto log = OpenLog(flags, options.founders, counters_, logger_);
   if (!log) return std::unexpected(std::move(log.error()));
@@ -110,7 +116,9 @@ raft::Result<void> Server::Begin(const Flags& flags) {
   };
   const auto started =
       instance_.Start(flags, std::move(settings), *std::move(log));
-  return started ? AllowNextForce(flags) : started;
+  if (!started) return started;
+  addresses.Save(logger_);
+  return AllowNextForce(flags);
 }
 
 std::optional<std::string> Server::Look(bool& removed) {
