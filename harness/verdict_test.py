@@ -40,8 +40,7 @@ class VerdictTest(unittest.TestCase):
 
     def test_a_setting_that_cannot_take_effect_is_inconclusive(self):
         for search in SEARCHES:
-            for others, setting in (("drive=node workload=on_disk", "damage=1"),
-                                    ("drive=node detects_lost_tail=0", "damage=1"),
+            for others, setting in (("drive=node detects_lost_tail=0", "damage=1"),
                                     ("drive=sync", "threads=1")):
                 record = self.report(3, f"{search} {others} {setting}")["search"]
                 self.assertIn(f"{setting} cannot take effect", record["reason"])

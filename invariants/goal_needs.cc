@@ -137,6 +137,7 @@ Mechanisms NeedsOf(Milestone goal) {
     case kProposalRefusedForSpace:
       return kAdmission;
     case kSnapshotRemovedBeforeRead:
+    case kRottedSnapshotRead:
       return kPeers | kSnapshots | kReadThread;
     case kUnreadableFileRead:
       return kReadThread;
@@ -192,6 +193,7 @@ Mechanisms NeedsOf(Milestone goal) {
     case kSlowClientClosed:
       return kConnectionFaults;
     case kSnapshotUnderLoad:
+    case kCatchUpInterrupted:
     case kStalledLeaderYielded:
     case kHeartbeatsPassedBulk:
       return kSteadyLoad;

@@ -283,6 +283,11 @@ constexpr auto kRows = std::to_array<Row>({
     {"replication resumed after a read",
      "A leader sent entries or a snapshot as soon as a background read had "
      "ended."},
+    {"rotted snapshot read",
+     "A threaded node read a snapshot file with a flipped bit for a peer."},
+    {"catch-up interrupted",
+     "Under steady load, the links of a server that was catching up were "
+     "silent for 2.5 election timeouts."},
 });
 static_assert(kRows.size() == kMilestones);
 

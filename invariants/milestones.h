@@ -130,8 +130,10 @@ enum class Milestone : uint8_t {
   kDigestsCompared,
   kBitFlippedInTransit,
   kReplicationResumed,
+  kRottedSnapshotRead,
+  kCatchUpInterrupted,
 };
-inline constexpr size_t kMilestones = 114;
+inline constexpr size_t kMilestones = 116;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

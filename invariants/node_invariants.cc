@@ -28,6 +28,11 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "supports no candidate, itself included, whose log ends in an earlier "
      "term.",
      nullptr, 0, Topic::kDurability, Level::kBlackBox},
+    {"repairs_need_a_quorum",
+     "A damaged member with a term bound and a published id is repaired if, "
+     "and only if, the other voters of the membership that it had durably "
+     "applied are a quorum.",
+     nullptr, 0, Topic::kDurability, Level::kBlackBox},
     {"foreign_peers_are_refused",
      "A node accepts no message from a member of another cluster.", nullptr, 0,
      Topic::kMembership, Level::kBlackBox},

@@ -38,6 +38,11 @@ enum class NodeFault : uint8_t {
   kZeroedRange = 22,
   kCutFile = 23,
   kMissingFile = 24,
+  kTwoDamagedFiles =
+      25,  // Two of the four above, on files other than `synced`.
+  // Until the process ends or replaces it, the newest snapshot has a flipped
+  // bit when it is read for a peer. The parameter selects the bit.
+  kRottedSnapshot = 26,
 };
 // Faults come in groups of so many. Random walks and fuzz inputs select from
 // the first group, so a new fault does not change the meaning of a stored
@@ -57,7 +62,7 @@ constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
 constexpr std::optional<NodeFault> NodeFaultOf(uint64_t option) {
   const uint64_t number =
       (option / kGroupOptions * kNodeFaults) + (option % kNodeFaults);
-  if (number > static_cast<uint64_t>(NodeFault::kMissingFile)) return {};
+  if (number > static_cast<uint64_t>(NodeFault::kRottedSnapshot)) return {};
   return static_cast<NodeFault>(number);
 }
 

@@ -11,7 +11,7 @@ namespace harness {
 CatchUpScenario::CatchUpScenario(const Setup& setup, Random random)
     : Stalls(setup, random) {
   constexpr uint64_t kKinds =
-      std::to_underlying(TransferFault::kUnreadableSnapshot) + 1;
+      std::to_underlying(TransferFault::kRottedSnapshot) + 1;
   for (uint64_t i = 1 + random_.Below(3); i > 0; --i) {
     faults_.push_back(static_cast<TransferFault>(random_.Below(kKinds)));
   }
@@ -102,7 +102,8 @@ CatchUpScenario::Aim CatchUpScenario::DrawAim() {
       aim.fault == kFalseLoss) {
     aim.moment = OneIn(2) ? Moment::kChunk : Moment::kReply;
     aim.delay = 0;
-  } else if (aim.fault == kNewerSnapshot || aim.fault == kUnreadableSnapshot) {
+  } else if (aim.fault == kNewerSnapshot || aim.fault == kUnreadableSnapshot ||
+             aim.fault == kRottedSnapshot) {
     if (OneIn(2)) aim.moment = Moment::kBegun;
     aim.delay = 0;
   }
@@ -209,6 +210,9 @@ void CatchUpScenario::Strike(const Aim& aim, const World& world, Action next) {
       break;
     case TransferFault::kUnreadableSnapshot:
       Inject(leader_, NodeFault::kUnreadableSnapshot);
+      break;
+    case TransferFault::kRottedSnapshot:
+      Inject(leader_, NodeFault::kRottedSnapshot);
       break;
   }
   inserted_.push_back(next);

@@ -47,6 +47,7 @@ class CatchUpScenario final : public Stalls {
     kFalseLoss,
     kSlowFollower,
     kUnreadableSnapshot,
+    kRottedSnapshot,
   };
   struct Aim {
     TransferFault fault = TransferFault::kProcessEnds;

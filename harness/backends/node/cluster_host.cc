@@ -157,8 +157,10 @@ std::optional<invariants::Violation> ClusterHost::Finish(World& world) {
 
 void ClusterHost::Fit(const World& world, Action& action) const {
   const RunState& run = live_->run;
-  if (run.settings.damage != 0 && SurvivesDamage(run.settings, run.workload))
-    AddDamage(world, action);
+  if (run.settings.damage != 0 && SurvivesDamage(run.settings, run.workload)) {
+    AddDamage(world, (mechanisms(world) & invariants::has::kRepair) != 0,
+              action);
+  }
 }
 
 raft::Entry ClusterHost::Shown(const raft::Entry& entry) const {

@@ -10,6 +10,7 @@
 
 #include "harness/action/node_fault.h"
 #include "harness/backends/node/checks/impostors.h"
+#include "harness/backends/node/checks/repair_checks.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/host.h"
 #include "invariants/milestones.h"
@@ -78,6 +79,8 @@ bool Host::Inject(uint64_t option) {
              TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
     case NodeFault::kUnreadableSnapshot:
       return disk_.BreakSnapshot(/*one_byte=*/parameter % 2 == 1);
+    case NodeFault::kRottedSnapshot:
+      return disk_.RotSnapshot(parameter);
     case NodeFault::kUnreadableSegment:
       return disk_.BreakSegment(parameter);
     case NodeFault::kDamagedChunk:
@@ -92,6 +95,7 @@ bool Host::Inject(uint64_t option) {
     case NodeFault::kZeroedRange:
     case NodeFault::kCutFile:
     case NodeFault::kMissingFile:
+    case NodeFault::kTwoDamagedFiles:
       return Damage(*injected, parameter);
   }
   return false;
@@ -221,6 +225,8 @@ void Host::Inspect() {
   }
   life.bounds.CheckIdle();
   life.probe.CheckIdle();
+  if (!disk_.is_limited())
+    NoteVotersAreStored(run_.member(id_), id_, life.probe.driver());
   if (disk_.has_unreadable_file()) {
     life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
                                 life.bounds.snapshot());

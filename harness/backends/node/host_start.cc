@@ -108,8 +108,11 @@ void Host::Start(uint64_t fault) {
   options.watcher = &life_->probe;
   options.config.logger = run_.logger;
   Process& process = *life_->process;
-  raft::Result<void> started = life_->machine.Open();
-  if (started) started = damage_.Repair(process.executor(), seed);
+  const raft::Result<bool> emptied = damage_.Repair(process.executor(), seed);
+  if (emptied.value_or(false) && run_.workload.open != nullptr)
+    stored_.SetAside();
+  raft::Result<void> started =
+      emptied ? life_->machine.Open() : std::unexpected(emptied.error());
   if (started) {
     started = process.Launch(std::move(options), DiskOptionsOf(run_.settings),
                              life_->machine, OwnLog());

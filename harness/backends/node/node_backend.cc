@@ -161,9 +161,7 @@ class NodeBackend final : public Backend {
     const Settings settings = SettingsOf(cluster);
     if (settings.damage == 0 || SurvivesDamage(settings, WorkloadOf(cluster)))
       return {};
-    return {{"damage",
-             "it needs detects_lost_tail=1, the library's log and a state in "
-             "memory"}};
+    return {{"damage", "it needs detects_lost_tail=1 and the library's log"}};
   }
 
   bool Lacks(std::string_view invariant) const override {

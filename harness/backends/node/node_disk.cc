@@ -121,9 +121,12 @@ class NodeDisk::View final : public raft::durable::FileSystem {
     if (fails && CurrentWorker() == WorkerId::kRead) {
       disk_.failed_read_ = disk_.open_files_.at(file);
     }
-    return Call(
+    Result<size_t> read = Call(
         FileCall::kRead,
         [&](auto& files) { return files.Read(file, offset, room); }, fails);
+    if (read && disk_.rot_ && CurrentWorker() == WorkerId::kRead)
+      disk_.ApplyRot(file, offset, room.first(*read));
+    return read;
   }
   Result<void> Write(FileHandle file, uint64_t offset,
                      std::string_view bytes) override {
@@ -155,11 +158,16 @@ class NodeDisk::View final : public raft::durable::FileSystem {
     for (auto& [handle, name] : disk_.open_files_) {
       if (name == BaseName(from)) name = BaseName(to);
     }
+    if (disk_.rot_ && disk_.rot_->name == BaseName(to)) disk_.rot_.reset();
     const auto segment = raft::wal::ParseSegmentName(BaseName(to));
     if (segment && segment->sequence > 0) {
       disk_.goals_.push_back(Milestone::kSegmentCut);
     }
     return renamed;
+  }
+  Result<void> Link(std::string_view from, std::string_view to) override {
+    return Call(FileCall::kRename,
+                [&](auto& files) { return files.Link(from, to); });
   }
   Result<void> Remove(std::string_view path) override {
     return Call(FileCall::kRemove,
@@ -245,19 +253,51 @@ bool NodeDisk::IsUnreadable(FileHandle file, uint64_t offset,
   return bad >= offset && bad - offset < bytes;
 }
 
-bool NodeDisk::BreakSnapshot(bool one_byte) {
+std::string NodeDisk::NewestSnapshotName() {
   const raft::Index newest = NewestSnapshot();
   for (const std::string& name : List(kSnapshotDirectory)) {
     const auto end = raft::durable::ParseSnapshotFileName(name);
-    if (!end || end->index != newest) continue;
-    const std::string path = fmt::format("{}/{}", kSnapshotDirectory, name);
-    const uint64_t middle = files_.Bytes(path).size() / 2;
-    unreadable_[name] = one_byte ? std::optional(middle) : std::nullopt;
-    note_ = fmt::format("{} {} cannot be read until a restart.",
-                        one_byte ? "The middle of" : "The file", path);
-    return true;
+    if (end && end->index == newest) return name;
   }
-  return false;
+  return "";
+}
+
+bool NodeDisk::BreakSnapshot(bool one_byte) {
+  const std::string name = NewestSnapshotName();
+  if (name.empty()) return false;
+  const std::string path = fmt::format("{}/{}", kSnapshotDirectory, name);
+  const uint64_t middle = files_.Bytes(path).size() / 2;
+  unreadable_[name] = one_byte ? std::optional(middle) : std::nullopt;
+  note_ = fmt::format("{} {} cannot be read until a restart.",
+                      one_byte ? "The middle of" : "The file", path);
+  return true;
+}
+
+bool NodeDisk::RotSnapshot(uint64_t choice) {
+  const std::string name = NewestSnapshotName();
+  if (name.empty() || rot_) return false;
+  const std::string path = fmt::format("{}/{}", kSnapshotDirectory, name);
+  const uint64_t size = files_.Bytes(path).size();
+  rot_ = {name, Random(size + choice).Below(size)};
+  note_ = fmt::format("A bit flips in byte {} of {}.", rot_->offset, path);
+  return true;
+}
+
+void NodeDisk::ApplyRot(FileHandle file, uint64_t offset,
+                        std::span<char> bytes) {
+  const auto name = open_files_.find(file);
+  if (!rot_ || name == open_files_.end() || name->second != rot_->name ||
+      rot_->offset < offset || rot_->offset - offset >= bytes.size())
+    return;
+  bytes[rot_->offset - offset] ^= 1;
+  goals_.push_back(Milestone::kRottedSnapshotRead);
+}
+
+void NodeDisk::MoveAway(std::string_view directory) {
+  const std::string to =
+      fmt::format("{}-{}", directory, files_.NamesIn(".").size());
+  RAFT_CHECK(files_.Rename(directory, to) && files_.SyncDirectory("."),
+             "cannot move the simulated directory {}", directory);
 }
 
 bool NodeDisk::BreakSegment(uint64_t choice) {
@@ -288,6 +328,7 @@ void NodeDisk::EndProcess() {
   files_.Kill();
   Heal();
   damage_ = {};
+  rot_.reset();
   open_files_.clear();
 }
 

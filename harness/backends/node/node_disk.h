@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -68,6 +69,7 @@ class NodeDisk {
   // The same for a workload's files, which are not among `open_files`.
   std::unique_ptr<raft::durable::FileSystem> Mount(FileOwner owner);
   // Creates a directory durably, unless it exists. No fault strikes.
+  void MoveAway(std::string_view directory);
   void EnsureDirectory(std::string_view directory);
 
   // Faults strike a state machine only between these two calls, because its
@@ -85,10 +87,12 @@ class NodeDisk {
   void Arm(const DiskFault& fault) { fault_ = fault; }
   void Disarm() { fault_.reset(); }
   // Leaves `bytes` of free space.
+  bool is_limited() const { return files_.space().has_value(); }
   void Fill(uint64_t bytes);
   // These make reads of one file fail until Heal, and return false if there is
   // no such file. The snapshot is the newest; `one_byte` is in its middle.
   bool BreakSnapshot(bool one_byte);
+  bool RotSnapshot(uint64_t choice);
   bool BreakSegment(uint64_t choice);
   // Removes the faults and the limit on space.
   void Heal();
@@ -123,8 +127,16 @@ class NodeDisk {
   void Replace(SimFileSystem files) { files_ = std::move(files); }
 
  private:
+  // A flipped bit in a snapshot file.
+  struct Rot {
+    std::string name;
+    uint64_t offset = 0;
+  };
   class View;
 
+  std::string NewestSnapshotName();
+  void ApplyRot(raft::durable::FileHandle file, uint64_t offset,
+                std::span<char> bytes);
   bool Strikes(FileCall call, std::optional<WorkerId> worker);
   bool IsUnreadable(raft::durable::FileHandle file, uint64_t offset,
                     uint64_t bytes) const;
@@ -138,6 +150,7 @@ class NodeDisk {
   std::string note_;
   // By name, the offset of the byte that cannot be read. Nothing: all bytes.
   std::map<std::string, std::optional<uint64_t>> unreadable_;
+  std::optional<Rot> rot_;
   std::string failed_read_;
   OpenFiles open_files_;
   uint64_t name_changes_ = 0;

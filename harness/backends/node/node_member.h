@@ -12,6 +12,14 @@
 
 namespace harness::node_sim {
 
+// Whether the other voters are a quorum without a node, in the membership that
+// it has durably applied. While a change is being stored, both may be true.
+struct StoredQuorum {
+  raft::Index applied = 0;  // The highest of any of its processes.
+  bool may_have = true;
+  bool may_lack = true;
+};
+
 // It reads the driver of the running node. Its abstract disk receives the same
 // writes as the node's log, and tells which of them are durable.
 class NodeMember final : public DrivenMember {
@@ -47,6 +55,7 @@ class NodeMember final : public DrivenMember {
   std::span<const uint64_t> commands() const override { return list_; }
   // The term before the one in which it started after its last repair, or 0.
   raft::Term& forgotten() { return forgotten_; }
+  StoredQuorum& stored_quorum() { return stored_quorum_; }
   // A hash of all its inputs so far.
   uint64_t& history() { return history_; }
   // Sets the actions that have an effect.
@@ -80,6 +89,7 @@ class NodeMember final : public DrivenMember {
 
  private:
   raft::Term forgotten_ = 0;
+  StoredQuorum stored_quorum_;
   uint64_t history_ = 0;
   std::vector<uint64_t> list_;
   raft::Index untouched_ = raft::kUnlimited;

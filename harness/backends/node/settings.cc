@@ -102,8 +102,7 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
 }
 
 bool SurvivesDamage(const Settings& settings, const Workload& workload) {
-  return settings.detects_lost_tail != 0 && workload.open == nullptr &&
-         workload.open_log == nullptr;
+  return settings.detects_lost_tail != 0 && workload.open_log == nullptr;
 }
 
 uint64_t DrawTimeout(const Settings& settings, uint64_t seed) {

@@ -9,6 +9,7 @@
 #include "harness/action/node_fault.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/run_state.h"
+#include "harness/world/random.h"
 
 namespace harness::node_sim {
 
@@ -23,13 +24,16 @@ class StorageDamage {
   // process runs, and all writes are durable.
   void Inject(NodeFault fault, uint64_t parameter);
   // Precedes each start. If the library refuses the repair, the damage is
-  // undone, so that the run can go on.
-  raft::Result<void> Repair(const SimExecutor& executor, uint64_t seed);
+  // undone, so that the run can go on. Returns true if a state on disk must be
+  // set aside.
+  raft::Result<bool> Repair(const SimExecutor& executor, uint64_t seed);
   // Follows a successful start. Returns true if the old files were set aside.
   bool Started();
 
  private:
   std::string ChooseFile(uint64_t parameter, uint64_t draw);
+  void Damage(SimFileSystem& files, const std::string& path, NodeFault fault,
+              bool near_end, Random& random);
   size_t CountSetAside();
 
   RunState& run_;
@@ -43,7 +47,9 @@ class StorageDamage {
 };
 
 // Turns some crashes and kills into damage. It seldom damages a second node
-// before the first is refilled, because that may stop the cluster for good.
-void AddDamage(const World& world, Action& action);
+// before the first is refilled, because that may stop the cluster for good. Nor
+// does it often damage a node that cannot be repaired yet, or not at all unless
+// the run `has_repairs`.
+void AddDamage(const World& world, bool has_repairs, Action& action);
 
 }  // namespace harness::node_sim

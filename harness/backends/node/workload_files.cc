@@ -92,6 +92,12 @@ raft::Result<MachinePtr> WorkloadFiles::OpenState() {
   return MachinePtr(*std::move(opened));
 }
 
+void WorkloadFiles::RemoveState() {
+  const std::string directory = StorageOf(FileOwner::kState).directory;
+  if (!workload_.real_folders) return disk_.MoveAway(directory);
+  OwnFileWork([&] { std::filesystem::remove_all(directory); });
+}
+
 raft::Result<MachinePtr> WorkloadFiles::OpenCopy(SimFileSystem image) {
   return OpenScratch(
       std::make_shared<ScratchMachine>(workload_, std::move(image)));

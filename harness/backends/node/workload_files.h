@@ -34,6 +34,8 @@ class WorkloadFiles {
 
   NodeStorage StorageOf(FileOwner owner);
   raft::Result<MachinePtr> OpenState();
+  // Takes the state's directory away, durably. REQUIRES: it is not open.
+  void RemoveState();
   // Opens a state machine on `image`.
   raft::Result<MachinePtr> OpenCopy(SimFileSystem image);
 

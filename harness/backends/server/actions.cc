@@ -45,6 +45,7 @@ class ActionDrawer {
         Add({.verb = kind == 0 ? Verb::kCrash : Verb::kKill,
              .key = random_.Below(4),
              .option = OneOf({500, 3000, 8000, 17'000})});
+        actions_.back().nth = random_.Below(2);
       } else if (kind < 5) {
         if (setup_.spares != 0)
           actions_.insert(actions_.end(), 1 + random_.Below(3),

@@ -126,10 +126,7 @@ class FaultPhase final : public Interpreter {
                   action.peer);
         return run_.tcp.link(id, action.peer).cut = true;
       case Verb::kIsolate:
-        run_.Note(Timeline::Kind::kFault, id,
-                  "All links between member {} and its peers fall silent.", id);
-        for (NodeId peer = 1; peer <= setup_.total(); ++peer)
-          run_.tcp.link(id, peer).cut = run_.tcp.link(peer, id).cut = true;
+        servers_.Isolate(id);
         return true;
       case Verb::kTransfer:
         if (action.peer == raft::kNone) return false;

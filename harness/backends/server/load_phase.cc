@@ -14,6 +14,8 @@ namespace harness::server_sim {
 namespace {
 
 constexpr Micros kE = kElectionTimeout;
+// Longer than a leader counts a silent peer as present.
+constexpr Micros kOutage = 5 * kE / 2;
 
 class LoadPhase final : public Interpreter {
  public:
@@ -176,11 +178,25 @@ class LoadPhase final : public Interpreter {
              leader_, term, reached));
   }
 
-  // Starts the member, and calls `introduce`.
+  // Silences the links of a member once it has received `bytes`, unless it has
+  // caught up by then.
+  void Interrupt(NodeId id, uint64_t bytes, Micros bound) {
+    const uint64_t end = run_.BytesTo(id) + bytes;
+    run_.WaitUntil(bound,
+                   [&] { return run_.BytesTo(id) >= end || HasCaughtUp(id); });
+    if (HasCaughtUp(id)) return;
+    servers_.Isolate(id);
+    run_.Wait(kOutage);
+    servers_.HealLinks();
+    run_.events.Reach(Milestone::kCatchUpInterrupted);
+  }
+
+  // Starts the member, and calls `introduce`. After an outage, the member may
+  // need a snapshot after all, and the first chunk of one is sent again.
   void CatchUp(
-      NodeId id, Absence since,
+      NodeId id, Absence since, bool has_outage = false,
       const std::function<void()>& introduce = [] {}) {
-    constexpr uint64_t kSnapshotsMax = 3;
+    const uint64_t snapshots_max = has_outage ? 4 : 3;
     const Micros began = run_.now();
     const uint64_t sent_before = run_.BytesTo(id);
     const uint64_t snapshots_before = servers_.messages().snapshots_to(id);
@@ -190,15 +206,23 @@ class LoadPhase final : public Interpreter {
     const bool is_in_log =
         settings_.phase == Phase::kLoad && since.writes != 0 &&
         load_.writes() - since.writes < 800 && missed < 12'000'000;
-    const uint64_t lacked = missed + (is_in_log ? 0 : state);
+    uint64_t lacked = missed + (is_in_log ? 0 : state);
     servers_.Start(id);
     introduce();
+    const Micros introduced = run_.now();
+    const auto bound = [&] { return (4 * TimeFor(lacked)) + (10 * kE); };
+    if (has_outage) {
+      Interrupt(id, (is_in_log ? missed : state) / 2, bound());
+      lacked = missed + state + (kOutage * settings_.write_rate() / kSecond);
+    }
 
     uint64_t sent = 0;
     uint64_t sent_max = 1;
     uint64_t snapshots = 0;
     const bool ended = Demand(
-        "catch_up_time", (4 * TimeFor(lacked)) + (10 * kE),
+        "catch_up_time",
+        bound() + (has_outage ? kOutage : 0) -
+            std::min(run_.now() - introduced, bound()),
         fmt::format("member {} lacked {} kB, and has not caught up", id,
                     lacked / 1000),
         [&] {
@@ -206,15 +230,15 @@ class LoadPhase final : public Interpreter {
           sent_max =
               (4 * (state + load_.written_bytes() - since.bytes)) + 4'000'000;
           snapshots = servers_.messages().snapshots_to(id) - snapshots_before;
-          return sent > sent_max || snapshots > kSnapshotsMax ||
+          return sent > sent_max || snapshots > snapshots_max ||
                  HasCaughtUp(id);
         });
-    if (snapshots > kSnapshotsMax) {
+    if (snapshots > snapshots_max) {
       return Miss(
           kProgressUnderLoad, "snapshots",
           fmt::format(
               "member {} was sent {} snapshots to catch up; the bound is {}",
-              id, snapshots, kSnapshotsMax));
+              id, snapshots, snapshots_max));
     }
     if (sent > sent_max) {
       return Miss(
@@ -231,7 +255,7 @@ class LoadPhase final : public Interpreter {
 
     // Round trips dominate a shorter transfer.
     const uint64_t needed = snapshots > 0 ? state : missed;
-    if (TimeFor(needed) < 2 * kE) return;
+    if (has_outage || TimeFor(needed) < 2 * kE) return;
     const std::string_view way = snapshots > 0 ? "snapshot" : "log";
     const uint64_t meanwhile = load_.written_bytes() - since.bytes - missed;
     run_.Measure(fmt::format("catch-up by {}, % of ideal time", way),
@@ -247,7 +271,7 @@ class LoadPhase final : public Interpreter {
       servers_.End(
           id, action.verb == Verb::kKill ? Ending::kKill : Ending::kPowerCut);
       run_.Wait(DurationOf(action.option));
-      CatchUp(id, since);
+      CatchUp(id, since, /*has_outage=*/action.nth == 1);
     });
   }
 
@@ -273,7 +297,7 @@ class LoadPhase final : public Interpreter {
     const NodeId id = setup_.total();
     Undisturbed(Follower(0), [&] {
       if (++changes_ == 1) {
-        CatchUp(id, {}, [&] {
+        CatchUp(id, {}, /*has_outage=*/false, [&] {
           Operate("change", Call::Kind::kAddLearner, id, "add as a learner");
         });
       } else if (changes_ == 2) {

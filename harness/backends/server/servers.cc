@@ -155,6 +155,13 @@ void Servers::HangLargeFrames(NodeId id, bool passes_prefix) {
   }
 }
 
+void Servers::Isolate(NodeId id) {
+  run_.Note(Timeline::Kind::kFault, id,
+            "All links between member {} and its peers fall silent.", id);
+  for (NodeId peer = 1; peer <= machines_.size(); ++peer)
+    run_.tcp.link(id, peer).cut = run_.tcp.link(peer, id).cut = true;
+}
+
 void Servers::HealLinks() {
   run_.Note(Timeline::Kind::kFault, raft::kNone, "All links are healed.");
   for (NodeId from = 1; from <= machines_.size(); ++from) {

@@ -27,6 +27,8 @@ class Servers {
   void ResetLatencies(NodeId id);
   // Makes the connections from `id` to its peers hang on large frames.
   void HangLargeFrames(NodeId id, bool passes_prefix);
+  // Silences all links between `id` and its peers.
+  void Isolate(NodeId id);
   // Ends all faults of the links.
   void HealLinks();
 

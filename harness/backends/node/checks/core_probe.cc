@@ -318,6 +318,7 @@ void CoreProbe::CheckStallIsReported(const raft::Glance& glance) {
 void CoreProbe::Rested(const raft::Glance& glance,
                        const raft::ConfState& members) {
   Close();
+  NoteVoters(run_.member(id_), id_, glance.applied, members);
   if (ticked_) CheckStallIsReported(glance);
   for (const raft::NodeId peer : glance.divergence.peers) {
     run_.events.Violate(kReplicasMatchReference, "digest",

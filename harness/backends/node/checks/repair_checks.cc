@@ -1,13 +1,56 @@
 #include "harness/backends/node/checks/repair_checks.h"
 
+#include <algorithm>
 #include <string_view>
 
 namespace harness::node_sim {
 namespace {
 
 constexpr std::string_view kRepairedMembersAbstain = "repaired_members_abstain";
+constexpr std::string_view kRepairsNeedAQuorum = "repairs_need_a_quorum";
+
+bool IsQuorumWithout(raft::NodeId id, const raft::ConfState& members) {
+  const auto is_majority = [id](const raft::IdList& voters) {
+    const auto own = static_cast<size_t>(std::ranges::count(voters, id));
+    return voters.empty() || 2 * (voters.size() - own) > voters.size();
+  };
+  return is_majority(members.voters) && is_majority(members.voters_outgoing);
+}
 
 }  // namespace
+
+void NoteVoters(NodeMember& member, raft::NodeId id, raft::Index applied,
+                const raft::ConfState& members) {
+  StoredQuorum& stored = member.stored_quorum();
+  if (applied < stored.applied) return;
+  stored.applied = applied;
+  (IsQuorumWithout(id, members) ? stored.may_have : stored.may_lack) = true;
+}
+
+void NoteVotersAreStored(NodeMember& member, raft::NodeId id,
+                         const raft::Driver& driver) {
+  StoredQuorum& stored = member.stored_quorum();
+  if (driver.applied() <
+      std::max<raft::Index>(
+          {1, stored.applied, driver.node().core().log().committed()}))
+    return;
+  stored.may_have = IsQuorumWithout(id, driver.conf_state());
+  stored.may_lack = !stored.may_have;
+}
+
+// Without a bound or a published id, no repair is safe.
+void CheckRefusedRepair(RunState& run, raft::NodeId id,
+                        const raft::IdentityRecord& stored,
+                        std::string_view why) {
+  if (stored.term_bound == 0 || stored.term_bound == raft::kUnlimited ||
+      !stored.registry.directories.contains(id) ||
+      run.member(id).stored_quorum().may_lack)
+    return;
+  run.events.Violate(kRepairsNeedAQuorum, "refused",
+                     "node {} is refused a repair, although the other voters "
+                     "that it has applied are a quorum: {}",
+                     id, why);
+}
 
 void CheckRepairedStart(RunState& run, raft::NodeId id, raft::Term term) {
   NodeMember& member = run.member(id);
@@ -16,6 +59,12 @@ void CheckRepairedStart(RunState& run, raft::NodeId id, raft::Term term) {
                        "node {} starts in term {} after its repair, but has "
                        "forgotten what it did up to term {}",
                        id, term, member.Durable().term);
+  }
+  if (!member.stored_quorum().may_have) {
+    run.events.Violate(kRepairsNeedAQuorum, "emptied",
+                       "node {} has set its log aside, although the other "
+                       "voters that it has applied are no quorum",
+                       id);
   }
   member.forgotten() = term - 1;
 }

@@ -72,6 +72,13 @@ raft::Result<Instance> StoredState::Open() {
   return instance;
 }
 
+void StoredState::SetAside() {
+  files_.RemoveState();
+  restores_.clear();
+  index_ = highest_ = flushed_ = 0;
+  run_.events.Note("Node {} sets its state on disk aside.", node_);
+}
+
 // With a workload's own log, only a scheduled crash shows this.
 void StoredState::CheckRefusalIsDurable(raft::Index index) {
   if (run_.workload.open_log != nullptr) return;

@@ -39,6 +39,8 @@ class StoredState {
 
   // Returns the state machine for a new process, at the position that it kept.
   raft::Result<Instance> Open();
+  // The node's log is repaired, so it starts again with an empty state.
+  void SetAside();
   raft::Result<void> Flush(Instance& instance);
   // The state is about to pass the change at `index`, which it has refused.
   void CheckRefusalIsDurable(raft::Index index);
