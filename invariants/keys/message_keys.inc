@@ -23,6 +23,7 @@
 
 // harness/backends/node/node_disk.cc
 {"node_disk-1", "cannot create the simulated directory {}"},
+{"node_disk-2", "cannot move the simulated directory {}"},
 
 // harness/backends/node/operations.cc
 {"operations-1", "the workload returned an empty command, which a node refuses"},
@@ -183,6 +184,7 @@
 {"sim_file_system-9", "make room in"},
 {"sim_file_system-10", " is locked"},
 {"sim_file_system-11", "{} and {} are in different directories"},
+{"sim_file_system-15", "Operation not permitted"},
 {"sim_file_system-12", "Directory not empty"},
 {"sim_file_system-13", "make the directory"},
 {"sim_file_system-14", "sync the directory"},
@@ -648,6 +650,9 @@
 {"disk_writer-3", "cannot write truncation {} after truncation {}"},
 {"disk_writer-4", "snapshot index {} exceeds last index {}"},
 {"disk_writer-5", "cannot prune {} snapshots down to {}"},
+
+// raft/durable/file_system/file_system.h
+{"file_system-1", "cannot link "},
 
 // raft/durable/file_system/paths.cc
 {"paths-1", "cannot read "},
