@@ -26,6 +26,7 @@ KNOWN = {
     "kPageExcessBytes": "only halves the number of cached pages",
     "kPlacesMax": "a number of places, which near ones soon pass",
     "kLongRecordBytes": "longer records are accepted too, after one more check",
+    "kHeadBytesMax": "after a longer head, `synced` still has the log's number",
 }
 # What cannot be otherwise in a log that others can read.
 FORMAT = {"kDigits", "kEntryFieldsMax", "kFrameUnit", "kPadded",

@@ -341,7 +341,7 @@ class Trial {
     const uint64_t calls = counted.calls() - member.files().calls();
     for (uint64_t i = 0; i < (everywhere ? calls : 2); ++i) {
       SimFileSystem files = member.files();
-      for (uint64_t nth :
+      for (const uint64_t nth :
            {everywhere ? i : random_.Below(calls), random_.Below(2 * calls)}) {
         files.SetFault({.nth = 1 + nth, .lasting = true});
         tally_.interrupted += Force(files, disk) ? 0 : 1;

@@ -44,7 +44,6 @@ class RecoverySearch {
 
   // Of equal candidates, the first one added is chosen.
   Result<void> Add(std::string log_directory, std::string snapshot_directory);
-  // REQUIRES: Add has succeeded.
   Recoverable Finish() &&;
 
  private:
@@ -139,7 +138,7 @@ Result<void> RecoverySearch::Add(std::string log_directory,
 // Only the run's own commit index counts: a later run may have committed other
 // entries at the same indexes.
 Recoverable RecoverySearch::Finish() && {
-  Recoverable found = *std::move(best_);
+  Recoverable found = std::move(best_).value_or(Recoverable());
   wal::Contents& contents = found.run.contents;
   const EntryId end = LastOf(found.run);
   found.last = end;

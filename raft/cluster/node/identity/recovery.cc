@@ -239,7 +239,8 @@ class Survivor {
   Result<void> Examine();
   Result<void> Lock();
   void Unlock() {
-    if (lock_) files_.Close(*std::exchange(lock_, std::nullopt));
+    if (lock_) files_.Close(*lock_);
+    lock_.reset();
   }
   Result<Recoverable> Find(StateMachine& machine);
   Result<wal::Log> OpenOwnLog();

@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "raft/cluster/node/identity_file.h"
 #include "raft/durable/file_system/in_order.h"
 #include "raft/durable/file_system/paths.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
@@ -74,9 +73,9 @@ class RepairSteps {
   Result<void> Save(RepairPhase phase) {
     IdentityRecord next = record_;
     next.repair = phase;
-    Result<void> saved =
-        durable::ReplaceFile(files_, IdentityPath(disk_.snapshot_directory),
-                             EncodeIdentityRecord(next));
+    Result<void> saved = durable::ReplaceFile(
+        files_, Join(disk_.snapshot_directory, durable::kIdentityFile),
+        EncodeIdentityRecord(next));
     if (saved) record_.repair = phase;
     return saved;
   }
@@ -164,7 +163,7 @@ Result<void> KeepFilesIn(durable::FileSystem& files,
       },
       [&] {
         return durable::ReplaceFile(
-            files, IdentityPath(kept.snapshot_directory),
+            files, Join(kept.snapshot_directory, durable::kIdentityFile),
             EncodeIdentityRecord(IdentityOfCopy(record)));
       });
 }
@@ -225,8 +224,8 @@ Result<void> FinishRepair(durable::FileSystem& files,
   };
   if (auto opened = UsingReserve(files, disk, open); !opened) return opened;
   const auto work = [&]() -> Result<void> {
-    const auto now =
-        durable::ReadFile(files, IdentityPath(disk.snapshot_directory));
+    const auto now = durable::ReadFile(
+        files, Join(disk.snapshot_directory, durable::kIdentityFile));
     if (!now) return std::unexpected(now.error());
     if (*now != stored)
       return Fail(ErrorCode::kBadState,
