@@ -57,7 +57,9 @@ std::string DecodeNodeFault(uint64_t option) {
                   "kill, and a bit of a file flips",
                   "kill, and a range of a file is zeroed",
                   "kill, and a file is cut",
-                  "kill, and a file is lost"});
+                  "kill, and a file is lost",
+                  "kill, and two files are damaged",
+                  "the newest snapshot has a flipped bit"});
   const uint64_t parameter = FaultParameterOf(option);
   return fmt::format(fmt::runtime(format), parameter + 1,
                      kStallTicks.at(parameter));

@@ -41,6 +41,7 @@ CATCH_UP_GOALS = {
     "chunked snapshot survived a power cut",
     "snapshot removed before it was read",
     "unreadable file read",
+    "rotted snapshot read",
     "ids learned from a snapshot",
     "snapshot met an unfinished one",
     "arrived snapshot reported lost",
@@ -64,6 +65,7 @@ SERVER_GOALS = {
     "leader that cannot replicate stepped down",
     "heartbeats passed a long value",
     "bit flipped in transit",
+    "catch-up interrupted",
 }
 CHANGE_GOALS = {"removed member campaigned"}
 FAULT_GOALS = {

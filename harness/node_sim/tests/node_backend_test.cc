@@ -163,7 +163,8 @@ TEST(NodeBackend, FaultsKeepTheirOptions) {
   EXPECT_EQ(FailOption(NodeFault::kDamagedChunk, 3), 178);
   EXPECT_EQ(NodeFaultOf(178), NodeFault::kDamagedChunk);
   EXPECT_EQ(FaultParameterOf(178), 3);
-  EXPECT_FALSE(NodeFaultOf(137).has_value());
+  EXPECT_EQ(NodeFaultOf(138), NodeFault::kRottedSnapshot);
+  EXPECT_FALSE(NodeFaultOf(139).has_value());
   EXPECT_FALSE(NodeFaultOf(UINT64_MAX).has_value());
   // Fuzz inputs select an option modulo this number.
   EXPECT_EQ(InitialWorld(Script(1).trace()).member(1).fail_options(), 128);
