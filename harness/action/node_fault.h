@@ -38,8 +38,8 @@ enum class NodeFault : uint8_t {
   kZeroedRange = 22,
   kCutFile = 23,
   kMissingFile = 24,
-  kTwoDamagedFiles =
-      25,  // Two of the four above, on files other than `synced`.
+  // Two of the four above, on files other than `synced`.
+  kTwoDamagedFiles = 25,
   // Until the process ends or replaces it, the newest snapshot has a flipped
   // bit when it is read for a peer. The parameter selects the bit.
   kRottedSnapshot = 26,
