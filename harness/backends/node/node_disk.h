@@ -69,8 +69,9 @@ class NodeDisk {
   // The same for a workload's files, which are not among `open_files`.
   std::unique_ptr<raft::durable::FileSystem> Mount(FileOwner owner);
   // Creates a directory durably, unless it exists. No fault strikes.
-  void MoveAway(std::string_view directory);
   void EnsureDirectory(std::string_view directory);
+  // Renames a directory durably, to a name that nothing uses.
+  void MoveAway(std::string_view directory);
 
   // Faults strike a state machine only between these two calls, because its
   // other functions cannot return an error. With `records`, ShieldState returns
@@ -87,8 +88,8 @@ class NodeDisk {
   void Arm(const DiskFault& fault) { fault_ = fault; }
   void Disarm() { fault_.reset(); }
   // Leaves `bytes` of free space.
-  bool is_limited() const { return files_.space().has_value(); }
   void Fill(uint64_t bytes);
+  bool is_limited() const { return files_.space().has_value(); }
   // These make reads of one file fail until Heal, and return false if there is
   // no such file. The snapshot is the newest; `one_byte` is in its middle.
   bool BreakSnapshot(bool one_byte);
