@@ -16,7 +16,22 @@ PROGRAM = '''#!/bin/sh
 [ "$1 $4 $6" != "run --seed --inputs" ] || {{ echo "$5" >>"$7/input"; exit; }}
 exec "{python}" -S "$0" "$@"
 """
-import hashlib, json, os, signal, sys, time
+# Importing json, hashlib and signal would take three quarters of a call.
+import _json, _signal as signal, posix as os, sys, time
+try:
+    from _sha256 import sha256
+except ImportError:
+    from hashlib import sha256
+
+def dumps(value):
+    if isinstance(value, dict):
+        return "{{%s}}" % ", ".join(dumps(key) + ": " + dumps(value[key]) for key in value)
+    if isinstance(value, list):
+        return "[%s]" % ", ".join(map(dumps, value))
+    if isinstance(value, str):
+        return _json.encode_basestring_ascii(value)
+    return "null" if value is None else str(value).lower()
+
 BUG, EVERY, DIES, STAYS = {bug!r}, {every}, {dies}, {stays}
 words = sys.argv[2:]
 
@@ -59,7 +74,7 @@ def run():
     while runs < most and not stop and time.monotonic() < end:
         seed = first + runs
         runs += 1
-        drawn = int(hashlib.sha256(str(seed).encode()).hexdigest(), 16)
+        drawn = int(sha256(str(seed).encode()).hexdigest(), 16)
         if seed % 16 == 0:
             looked += 1
             # Small numbers are common, large ones rare.
@@ -79,7 +94,8 @@ def run():
         if DIES and runs > 2:
             print("terminate called: no entry 7", file=sys.stderr)
             os.abort()
-        time.sleep(0.001)
+        if runs % 10 == 0:
+            time.sleep(0.01)
     while STAYS and "--for" in words and not stop:
         time.sleep(0.01)
     return dict(
@@ -98,7 +114,7 @@ if sys.argv[1] == "--version":
     sys.exit(0)
 if sys.argv[1] == "explain":
     assert words == ["--json"], words
-    print(json.dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
+    print(dumps(dict(strategies=[dict(name="calm"), dict(name="wild")],
                           program=dict(options=dict(run=["--guided"] * {guides},
                                                     rapidcheck=["--runs"])),
                           invariants=[dict(name="soft")])))
@@ -113,7 +129,7 @@ def explore():
     return dict(verdict="all", reason="", states=9, transitions=20)
 
 if sys.argv[1] == "rapidcheck":
-    print(json.dumps(dict(run(), violation=None, ignored=[])))
+    print(dumps(dict(run(), violation=None, ignored=[])))
     sys.exit(0)
 if "--fingerprints" in words:
     wavers = b"WAVERS" in open(words[0], "rb").read()
@@ -121,7 +137,7 @@ if "--fingerprints" in words:
     sys.exit(0)
 
 commands = dict(run=run, replay=replay, minimize=minimize, explore=explore)
-print(json.dumps(commands[sys.argv[1]]()))
+print(dumps(commands[sys.argv[1]]()))
 '''
 
 
