@@ -45,6 +45,11 @@ std::string_view TakeName(std::string_view& path) {
 }  // namespace
 
 SimFileSystem::SimFileSystem() { Create(/*directory=*/true); }
+SimFileSystem::SimFileSystem(const SimFileSystem&) = default;
+SimFileSystem::SimFileSystem(SimFileSystem&&) noexcept = default;
+SimFileSystem& SimFileSystem::operator=(const SimFileSystem&) = default;
+SimFileSystem& SimFileSystem::operator=(SimFileSystem&&) noexcept = default;
+SimFileSystem::~SimFileSystem() = default;
 
 void SimFileSystem::NameChange::On(Names& names) const {
   if (!erased.empty()) names.erase(erased);

@@ -58,6 +58,12 @@ class SimFileSystem : public raft::durable::FileSystem {
   using Result = raft::Result<T>;
 
   SimFileSystem();
+  // Not inline: unoptimized tests copy a disk for every crash state.
+  SimFileSystem(const SimFileSystem&);
+  SimFileSystem(SimFileSystem&&) noexcept;
+  SimFileSystem& operator=(const SimFileSystem&);
+  SimFileSystem& operator=(SimFileSystem&&) noexcept;
+  ~SimFileSystem() override;
 
   Result<FileHandle> Open(std::string_view path,
                           raft::durable::OpenMode mode) override;
