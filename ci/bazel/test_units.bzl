@@ -74,7 +74,7 @@ def cc_test(name, srcs = [], deps = [], unit = True, **kwargs):
 
 # Concatenates the files, and names each one's anonymous namespace after the
 # file so that their local names do not clash. The last line is for unit_test_main.cc.
-_CONCATENATE = """
+CONCATENATE = """
 for file in $(SRCS); do
   printf '#line 1 "%s"\\n' "$$file"
   sed "s/^namespace {$$/namespace $$(basename "$$file" .cc) {/" "$$file"
@@ -99,7 +99,7 @@ def declare_test_unit(rules, normalize):
         testonly = True,
         srcs = [test["test_source"] for test in tests],
         outs = [_UNIT + ".cc"],
-        cmd = _CONCATENATE,
+        cmd = CONCATENATE,
         tags = ["manual"],
         visibility = ["//visibility:private"],
     )

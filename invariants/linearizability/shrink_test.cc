@@ -221,7 +221,7 @@ TEST(Shrink, FewOfManyAnswersOfEtcdAreNamed) {
   uint64_t illegal = 0;
   uint64_t small = 0;
   uint64_t of_more_than_two = 0;
-  for (uint64_t seed = 0; seed < 500; ++seed) {
+  for (uint64_t seed = 0; seed < (kStatistics ? 500 : 50); ++seed) {
     const Draw draw = DrawFrom(seed);
     const SampleShape shape{.operations = 60,
                             .clients = 5,
@@ -244,7 +244,8 @@ TEST(Shrink, FewOfManyAnswersOfEtcdAreNamed) {
     small += is_small ? 1 : 0;
     of_more_than_two += part.finding.stands_alone && size > 2 ? 1 : 0;
   }
-  EXPECT_GT(illegal, 200u);
+  EXPECT_GT(illegal, kStatistics ? 200u : 0u);
+  if (!kStatistics) return;
   EXPECT_GT(small * 20, illegal * 19) << small << " of " << illegal;
   EXPECT_GE(of_more_than_two, 5u);
 }
