@@ -69,6 +69,7 @@ constexpr std::array<std::string_view, kAllVerbs> kNames = {
     "kill",
     "run",
     "snapshot",
+    "restore",
 };
 
 std::unexpected<raft::Error> Refuse(std::string why) {

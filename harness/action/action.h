@@ -65,14 +65,15 @@ enum class Verb : uint8_t {
                 // left, until the node is started again.
   kKill = 36,  // Drive disk: a node goes down, and the power stays on: all that
                // it wrote is there, synced or not. kCrash may follow.
-  // No engine draws the following verbs.
+  // The following verbs have no weights.
   kRun = 37,  // The nodes of the mask `option` run and exchange messages until
               // they are idle, and again after each of `key` ticks.
   kSnapshot = 38,  // Drive node: the application calls TakeSnapshot.
+  kRestore = 39,   // Calls alone: an instance restores a snapshot.
 };
-// One more than the last verb that engines draw, and than the last of all.
+// One more than the last verb with a weight, and than the last of all.
 inline constexpr uint64_t kVerbs = 37;
-inline constexpr uint64_t kAllVerbs = 39;
+inline constexpr uint64_t kAllVerbs = 40;
 
 // What a kChange does to `peer` (0: it names nobody, and changes nothing).
 enum class Change : uint8_t {

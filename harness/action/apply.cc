@@ -90,7 +90,8 @@ std::optional<invariants::Violation> Applier::ApplyPlain(World& world,
   }
   if (world.host != nullptr) [[unlikely]] {
     return settles && !world.host->stopped() &&
-                   !world.can(Capability::kVirtualTime)
+                   !world.can(Capability::kVirtualTime) &&
+                   !world.can(Capability::kCallsOnly)
                ? ApplySettle(world, action)
                : TouchHost(world).Apply(world, action);
   }

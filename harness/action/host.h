@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/action/backend/cluster.h"
 #include "harness/action/backend/mechanisms.h"
 #include "harness/action/timeline.h"
 #include "harness/world/random.h"
@@ -40,6 +41,12 @@ inline std::string TextPrefix(uint64_t command) {
 
 // Starts a note about a call of the node's state machine.
 inline constexpr std::string_view kMachineCallPrefix = "(machine) ";
+
+// A run with Capability::kCallsOnly.
+struct CallsRun {
+  Cluster cluster;
+  std::vector<Action> actions;
+};
 
 class Rounds;
 
@@ -136,6 +143,9 @@ class Host {
     return {};
   }
 
+  // After a violation: runs that may repeat it without a cluster.
+  virtual std::vector<CallsRun> AsCalls() const { return {}; }
+
   // For the model checker: all of this that can influence a later verdict.
   virtual void AddStateTo(raft::Fingerprint& /*hash*/) const {}
   // With Capability::kForksByReplay, a hash of the history that sent a message.
@@ -146,8 +156,8 @@ class Host {
     return nullptr;
   }
   // These four are for Capability::kVirtualTime. The first returns the actions
-  // of a run, more with more `steps`. The last names the checks that the
-  // settings switch off.
+  // of a run, more with more `steps`, also for Capability::kCallsOnly. The
+  // last names the checks that the settings switch off.
   virtual std::vector<Action> DrawActions(uint64_t /*steps*/,
                                           Random& /*random*/) const {
     return {};

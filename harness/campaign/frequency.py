@@ -46,7 +46,8 @@ def count(program: Any, words: Sequence[object], seconds: float) -> tuple[int, d
     with tempfile.TemporaryDirectory() as folder:
         report = program.ask("run", *words, "--no-minimize", "--out", folder,
                              seconds=60 + 10 * seconds) or {"runs": 0, "violations": []}
-    return report["runs"], {falls.name_of(upgraded(row["signature"])): row["times"]
+    # `times` may include one run of calls alone, which `runs` does not.
+    return report["runs"], {falls.name_of(upgraded(row["signature"])): min(row["times"], report["runs"])
                             for row in report["violations"]}
 
 

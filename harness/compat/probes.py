@@ -88,6 +88,9 @@ def calls(programs: Programs, table: Table, folder: pathlib.Path) -> Facts:
         words = shlex.split(call)
         done = programs.run(*words, cwd=folder)
         found[call] = facts.of_result(done)
+        if '"calls":' in done.stdout and "--until-violation" in words:
+            # The keys that describe a cluster's runs need such a run.
+            found[call] |= facts.of_result(programs.run(*words, "--no-calls-first", cwd=folder))
         if "explain" in words and "--json" in words and done.returncode == 0:
             found[call] |= facts.of_names(json.loads(done.stdout))
     return found

@@ -47,7 +47,7 @@ SimulationResult Simulate(const Workload& workload,
   RunSpec run;
   run.pinned = options.set;
   (void)node_sim::TakeImageTally();  // That of earlier replays.
-  Conclude(SearchInTest(*backend, run, options, result), result);
+  ConcludeSearch(SearchInTest(*backend, run, options, result), options, result);
   if (!result.trace_path.empty()) {
     fmt::print(stderr,
                "  replay it: harness::ReplayTrace(workload, \"{0}\"), or the "

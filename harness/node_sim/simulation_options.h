@@ -32,6 +32,9 @@ struct SimulationOptions {
   // ordinary violation. The state machine must not need a thread that already
   // runs when Simulate is called.
   bool isolate = false;
+  // Begins with a short search over calls of the state machine alone, unless
+  // `vary` is set.
+  bool calls_first = true;
 };
 
 struct ReplayOptions {
@@ -71,6 +74,8 @@ struct SimulationResult {
 
   // True if the requested search took place and found no violation.
   bool passed = false;
+  // Those of the state machine alone, which `runs` and `actions` omit.
+  uint64_t calls = 0;
 
   explicit operator bool() const {
     return passed && error.empty() && invariant.empty();

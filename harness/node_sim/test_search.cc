@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 
 #include "harness/action/check_properties.h"
 #include "harness/action/crash/isolation.h"
+#include "harness/flags/plural.h"
 #include "harness/flags/terminal.h"
 #include "harness/run/guide/guide.h"
 #include "harness/run/minimized.h"
@@ -21,9 +23,10 @@ constexpr uint64_t kReplaysInATest = 5'000;
 
 std::string HowToRepeat(const RunSpec& run) {
   return fmt::format(
-      "{} with .seed = {} and .runs = 1{}{}",
+      "{} with .seed = {} and .runs = 1{}{}{}",
       run.from ? "Fuzz" : "harness::Simulate", run.seed,
       run.parent ? fmt::format(" and .vary = \"{}\"", ToText(*run.parent)) : "",
+      run.calls_first ? "" : " and .calls_first = false",
       run.settings.isolation_ms != 0 ? " and .isolate = true" : "");
 }
 
@@ -55,6 +58,139 @@ Trace ShortestFailure(Runner& runner, RunSpec run, const RunResult& failed,
   }
   return shortest;
 }
+
+// Bazel numbers the runs of --runs_per_test from 1.
+uint64_t SeedOffsetOfTestRun() {
+  constexpr uint64_t kSeedsPerTestRun = 1'000'000'000;
+  for (const char* name : {"TEST_RUN_NUMBER", "TEST_RANDOM_SEED"}) {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets a variable.
+    const char* const text = std::getenv(name);
+    const uint64_t number =
+        text == nullptr ? 0 : std::strtoull(text, nullptr, 10);
+    if (number != 0) return (number - 1) * kSeedsPerTestRun;
+  }
+  return 0;
+}
+
+class TestSearch {
+ public:
+  // The references outlive it.
+  TestSearch(const std::shared_ptr<Backend>& backend, RunSpec run,
+             const SimulationOptions& options, SimulationResult& result)
+      : backend_(backend),
+        run_(std::move(run)),
+        options_(options),
+        result_(result),
+        record_(BeginRecord(
+            *backend, run_.from ? ClusterOf(*run_.from).settings : run_.settings,
+            run_.pinned)),
+        watchdog_(
+            {.folder = FailureDirectory(options.out),
+             .limit_option = "watchdog_seconds",
+             .advice =
+                 run_.from || options.isolate
+                     ? ""
+                     : "add .isolate = true to get a stack and a short trace"}) {
+  }
+
+  SearchRecord Search() {
+    raft::Result<void> done = Configure();
+    if (done) done = SearchCalls();
+    if (done) done = SearchClusters();
+    if (done) {
+      record_.stopped.clear();
+    } else {
+      result_ = WithError(result_, done.error());
+    }
+    return std::move(record_);
+  }
+
+ private:
+  raft::Result<void> Configure() {
+    if (options_.runs == 0 || options_.steps == 0) {
+      return raft::Fail(raft::ErrorCode::kBadConfig,
+                        "`runs` and `steps` must be at least 1");
+    }
+    if (options_.isolate)
+      run_.settings.isolation_ms = HangMilliseconds(options_.watchdog_seconds);
+    run_.steps = options_.steps;
+    run_.calls_first = options_.calls_first;
+    if (!options_.vary.empty()) {
+      const raft::Result<RunRecipe> recipe = ParseRecipe(options_.vary);
+      if (!recipe) return std::unexpected(recipe.error());
+      run_.parent = std::make_shared<RunRecipe>(*recipe);
+    }
+    // The runs of calls would not notice an invalid setting.
+    Random random(FirstSeed(options_));
+    const raft::Result<Cluster> cluster = DrawCluster(*backend_, run_, random);
+    if (!cluster) return std::unexpected(cluster.error());
+    return {};
+  }
+
+  raft::Result<void> SearchCalls() {
+    const uint64_t runs = CountRunsOfCalls(
+        *backend_, run_,
+        std::min<uint64_t>(options_.runs, UINT32_MAX) *
+            std::min<uint64_t>(options_.steps, UINT32_MAX));
+    for (uint64_t i = 0; i < runs && record_.violations == 0; ++i) {
+      run_.seed = FirstSeed(options_) + i;
+      const raft::Result<RunResult> done = Run(RunOfCalls(run_));
+      if (!done) return std::unexpected(done.error());
+      result_.calls += done->record.actions;
+      ReportIfViolated(*done);
+    }
+    return {};
+  }
+
+  raft::Result<void> SearchClusters() {
+    Guide guide;
+    const bool guided = options_.guided && run_.parent == nullptr;
+    while (result_.runs < options_.runs && record_.violations == 0) {
+      run_.seed = FirstSeed(options_) + result_.runs;
+      if (guided) run_.parent = guide.Select(run_.seed);
+      const raft::Result<RunResult> done = Run(run_);
+      if (!done) return std::unexpected(done.error());
+      ++result_.runs;
+      result_.actions += done->record.actions;
+      result_.undecided += done->record.undecided;
+      record_.coverage.Add(done->coverage);
+      guide.Add(*done);
+      ReportIfViolated(*done);
+    }
+    return {};
+  }
+
+  raft::Result<RunResult> Run(const RunSpec& run) {
+    watchdog_.Watch(
+        "the simulation", HowToRepeat(run_),
+        options_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
+    raft::Result<RunResult> done = runner_.Run(run);
+    if (done && record_.nondeterminism.empty())
+      record_.nondeterminism = done->repetition.nondeterminism;
+    return done;
+  }
+
+  void ReportIfViolated(const RunResult& done) {
+    if (!done.violation) return;
+    ++record_.violations;
+    result_.seed = run_.seed;
+    if (run_.parent) result_.vary = ToText(*run_.parent);
+    fmt::print(stderr, "A run failed; run it again: {}\n", HowToRepeat(run_));
+    Trace trace = done.trace.value_or(Trace());
+    trace.backend = backend_;
+    ReportViolation(trace, *done.violation, options_, result_, [&] {
+      return ShortestFailure(runner_, run_, done, options_.minimize_seconds);
+    });
+  }
+
+  const std::shared_ptr<Backend>& backend_;
+  RunSpec run_;
+  const SimulationOptions& options_;
+  SimulationResult& result_;
+  SearchRecord record_;
+  Runner runner_{[this] { return backend_; }};
+  Watchdog watchdog_;
+};
 
 }  // namespace
 
@@ -107,7 +243,9 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
   result.evidence = violation.evidence;
   result.trace_actions = trace.actions.size();
   const auto full = StoreFailure(
-      trace, options.out, fmt::format("{}-{}", result.invariant, result.seed));
+      trace, options.out,
+      fmt::format("{}-{}{}", result.invariant,
+                  IsCallsOnly(trace) ? "calls-" : "", result.seed));
   result.trace_path = full.value_or("");
   fmt::print(stderr, "{} violated with seed {}: {}\n  {}: {}\n",
              result.invariant, result.seed, result.evidence,
@@ -141,68 +279,31 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
   fmt::print(stderr, "  minimized trace: {}\n", kept->trace);
 }
 
+uint64_t FirstSeed(const SimulationOptions& options) {
+  return options.seed + (options.vary.empty() ? SeedOffsetOfTestRun() : 0);
+}
+
 SearchRecord SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
                           const SimulationOptions& options,
                           SimulationResult& result) {
-  SearchRecord record = BeginRecord(
-      *backend, run.from ? ClusterOf(*run.from).settings : run.settings,
-      run.pinned);
-  const auto fail = [&](const raft::Error& error) {
-    result = WithError(result, error);
-    return record;
-  };
-  if (options.runs == 0 || options.steps == 0) {
-    return fail(
-        {raft::ErrorCode::kBadConfig, "`runs` and `steps` must be at least 1"});
-  }
-  Runner runner([&] { return backend; });
-  Watchdog watchdog(
-      {.folder = FailureDirectory(options.out),
-       .limit_option = "watchdog_seconds",
-       .advice = run.from || options.isolate
-                     ? ""
-                     : "add .isolate = true to get a stack and a short trace"});
-  if (options.isolate)
-    run.settings.isolation_ms = HangMilliseconds(options.watchdog_seconds);
-  run.steps = options.steps;
+  return TestSearch(backend, std::move(run), options, result).Search();
+}
 
-  Guide guide;
-  if (!options.vary.empty()) {
-    const raft::Result<RunRecipe> recipe = ParseRecipe(options.vary);
-    if (!recipe) return fail(recipe.error());
-    run.parent = std::make_shared<RunRecipe>(*recipe);
-  }
-  const bool guided = options.guided && run.parent == nullptr;
-  for (; result.runs < options.runs; ++result.runs) {
-    run.seed = options.seed + result.runs;
-    if (guided) run.parent = guide.Select(run.seed);
-    watchdog.Watch(
-        "the simulation", HowToRepeat(run),
-        options.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
-    const raft::Result<RunResult> done = runner.Run(run);
-    if (!done) return fail(done.error());
-    result.actions += done->record.actions;
-    result.undecided += done->record.undecided;
-    record.coverage.Add(done->coverage);
-    if (record.nondeterminism.empty())
-      record.nondeterminism = done->repetition.nondeterminism;
-    guide.Add(*done);
-    const auto& violation = done->violation;
-    if (!violation) continue;
-    ++result.runs;
-    ++record.violations;
-    result.seed = run.seed;
-    if (run.parent) result.vary = ToText(*run.parent);
-    fmt::print(stderr, "A run failed; run it again: {}\n", HowToRepeat(run));
-    Trace trace = done->trace.value_or(Trace());
-    trace.backend = backend;
-    ReportViolation(trace, *violation, options, result, [&] {
-      return ShortestFailure(runner, run, *done, options.minimize_seconds);
-    });
-    break;
-  }
-  record.stopped.clear();
-  return record;
+void ConcludeSearch(const SearchRecord& record,
+                    const SimulationOptions& options,
+                    SimulationResult& result) {
+  Conclude(record, result);
+  if (!result) return;
+  const uint64_t first = FirstSeed(options);
+  fmt::print(stderr, "\nNo violation in {} with {}{}.\n",
+             Plural(result.runs, "run"),
+             result.runs == 1 ? fmt::format("seed {}", first)
+                              : fmt::format("seeds {} to {}", first,
+                                            first + result.runs - 1),
+             result.calls == 0
+                 ? ""
+                 : fmt::format(", nor in {} calls of the state machine alone",
+                               result.calls));
 }
 
 }  // namespace harness

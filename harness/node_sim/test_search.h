@@ -35,5 +35,10 @@ void ReportViolation(Trace trace, const invariants::Violation& violation,
 SearchRecord SearchInTest(const std::shared_ptr<Backend>& backend, RunSpec run,
                           const SimulationOptions& options,
                           SimulationResult& result);
+// As Conclude. A pass also prints its runs and seeds.
+void ConcludeSearch(const SearchRecord& record,
+                    const SimulationOptions& options, SimulationResult& result);
+// Each run of Bazel's --runs_per_test after the first has seeds of its own.
+uint64_t FirstSeed(const SimulationOptions& options);
 
 }  // namespace harness

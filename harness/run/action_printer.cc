@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "harness/action/host.h"
+
 namespace harness {
 
 void ActionPrinter::Show(uint64_t number, const Action& action,
@@ -14,6 +16,11 @@ void ActionPrinter::Show(uint64_t number, const Action& action,
       world.can(Capability::kLabels) && world.record.no_ops > no_ops_;
   no_ops_ = world.record.no_ops;
   fmt::print("{} {}{}\n", number, Describe(action), no_op ? " (no-op)" : "");
+  if (world.can(Capability::kCallsOnly)) {
+    for (const std::string& note : HostOf(world).notes())
+      fmt::print("  {}\n", note);
+    return;
+  }
   const uint64_t nodes = world.setup().total();
   shown_.resize(nodes);
   for (uint64_t i = 0; i < nodes; ++i) {

@@ -33,6 +33,30 @@ class Campaign {
     result_.record = spec.request;
   }
 
+  // Ends at the first violation. Under a time limit it takes a small share.
+  void SearchCalls() {
+    constexpr int kTimeOneIn = 20;
+    if (spec_.runs_of_calls == 0) return;
+    Runner runner(spec_.backends.usual);
+    std::optional<Watchdog> watchdog;
+    if (spec_.watched) watchdog.emplace(spec_.watchdog);
+    for (RunSpec run = spec_.first; result_.calls.runs < spec_.runs_of_calls;
+         ++run.seed) {
+      if (watchdog) Watch(*watchdog, run);
+      const auto done = runner.Run(RunOfCalls(run), spec_.interrupted);
+      if (!done) return Fail(done.error());
+      ++result_.calls.runs;
+      result_.calls.actions += done->record.actions;
+      result_.seconds = result_.calls.seconds = Since(started_);
+      AddHangsAndNondeterminism(run, *done);
+      if (done->violation) return AddViolationOfCalls(run, *done);
+      if (done->cut_short ||
+          (spec_.time.count() != 0 &&
+           (Clock::now() - started_) * kTimeOneIn >= spec_.time))
+        return;
+    }
+  }
+
   void Work() {
     Runner usual(spec_.backends.usual);
     Runner occasional(spec_.backends.occasional);
@@ -47,12 +71,7 @@ class Campaign {
         const std::scoped_lock lock(mutex_);
         run.parent = result_.guide.Select(*seed);
       }
-      if (watchdog) {
-        watchdog->Watch(
-            "the run",
-            ReproduceCommand(run, spec_.inputs, spec_.watchdog_seconds),
-            spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
-      }
+      if (watchdog) Watch(*watchdog, run);
       const auto began = Clock::now();
       Runner& runner = spec_.backends.IsOccasional(*seed) ? occasional : usual;
       raft::Result<RunResult> result = runner.Run(run, spec_.interrupted);
@@ -88,6 +107,23 @@ class Campaign {
  private:
   static double Since(Clock::time_point began) {
     return std::chrono::duration<double>(Clock::now() - began).count();
+  }
+
+  // A search needs so many actions to include these runs of calls.
+  void AddViolationOfCalls(const RunSpec& run, const RunResult& done) {
+    AddViolation(run, done);
+    const auto backend = spec_.backends.usual();
+    if (!backend) return Fail(backend.error());
+    for (Fallen& fallen : result_.fallen) {
+      fallen.actions_to_find =
+          result_.calls.runs * (*backend)->ActionsPerRunOfCalls();
+    }
+  }
+
+  void Watch(Watchdog& watchdog, const RunSpec& run) const {
+    watchdog.Watch(
+        "the run", ReproduceCommand(run, spec_.inputs, spec_.watchdog_seconds),
+        spec_.watchdog_seconds.value_or(DefaultWatchdogSeconds(run.steps)));
   }
 
   void Fail(const raft::Error& error) {
@@ -224,6 +260,7 @@ raft::Result<CampaignResult> RunCampaign(
     const std::function<void(const Fallen&)>& on_fallen,
     const std::function<void(const CampaignResult&)>& on_progress) {
   Campaign campaign(spec, on_fallen, on_progress);
+  campaign.SearchCalls();
   std::vector<std::jthread> threads;
   for (uint64_t i = 1; i < spec.jobs; ++i) {
     threads.emplace_back([&campaign] { campaign.Work(); });

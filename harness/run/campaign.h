@@ -46,6 +46,7 @@ struct CampaignSpec {
   // False for another Raft or state machine, whose rates nobody has measured.
   bool requires_goals = true;
   Guide guide;  // What a guided campaign knows at its start.
+  uint64_t runs_of_calls = 0;  // See CountRunsOfCalls.
 };
 
 // A campaign stops after this many runs in a row in which its subject hung.
@@ -100,6 +101,7 @@ struct CampaignResult {
   bool stopped_by_hangs = false;
   Guide guide;
   uint64_t variations = 0;  // The runs that had a parent.
+  Spent calls;              // Of calls alone. The other counts omit these.
 };
 
 // Runs until a limit is reached. `on_fallen` and `on_progress` (at most twice a

@@ -95,6 +95,11 @@ std::string Work(const CampaignReport& report) {
                         strategy, Plural(spent.runs, "run"), spent.actions,
                         Rate(spent.actions, spent.seconds));
   }
+  if (result.calls.runs != 0) {
+    text += fmt::format("before those, {} of the state machine alone in {}\n",
+                        Plural(result.calls.actions, "call"),
+                        Plural(result.calls.runs, "run"));
+  }
   if (result.variations != 0) {
     text += fmt::format("{} varied a recipe\n", Plural(result.variations, "run"));
   }
@@ -326,8 +331,8 @@ std::string TranscriptPathOf(const std::string& folder, const Fallen& fallen) {
 }
 
 std::string PathOf(const std::string& folder, const Fallen& fallen) {
-  return fmt::format("{}/{}-{}.textproto", folder, fallen.violation.invariant,
-                     fallen.seed);
+  return fmt::format("{}/{}-{}{}.textproto", folder, fallen.violation.invariant,
+                     IsCallsOnly(fallen.trace) ? "calls-" : "", fallen.seed);
 }
 
 std::string TextOf(const CampaignReport& report) {
@@ -356,6 +361,11 @@ nlohmann::json JsonOf(const CampaignReport& report) {
   json["runs"] = result.runs;
   json["actions"] = result.actions;
   json["variations"] = result.variations;
+  if (result.calls.runs != 0) {
+    json["calls"] = {{"runs", result.calls.runs},
+                     {"actions", result.calls.actions},
+                     {"seconds", result.calls.seconds}};
+  }
   json["no_ops"] = result.no_ops;
   json["committed"] = result.committed;
   json["seconds"] = result.seconds;

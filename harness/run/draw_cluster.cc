@@ -32,7 +32,11 @@ void InheritSettings(const RunSpec& spec, Random& random,
 
 raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,
                                   Random& random) {
-  if (spec.from != nullptr) return ClusterOf(*spec.from);
+  if (spec.from != nullptr) {
+    if (auto valid = CheckContinuable(*spec.from); !valid)
+      return std::unexpected(valid.error());
+    return ClusterOf(*spec.from);
+  }
   raft::Result<Cluster> cluster =
       backend.Draw(spec.settings, spec.pinned, random);
   if (!cluster || spec.parent == nullptr) return cluster;

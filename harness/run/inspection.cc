@@ -78,6 +78,7 @@ std::string DescribeNetwork(const World& world) {
 
 std::string DescribeState(const World& world) {
   if (world.can(Capability::kVirtualTime)) return world.Describe();
+  if (world.can(Capability::kCallsOnly)) return "no node runs\n";
   std::string text;
   for (raft::NodeId id = 1; world.Knows(id); ++id) {
     const Member& member = world.member(id);

@@ -24,6 +24,7 @@ std::string ReproduceCommand(const RunSpec& run, const std::string& inputs,
     command += fmt::format(" --from {} --step {}", ShellWord(run.from_path),
                            run.from->actions.size());
   }
+  if (!run.calls_first) command += " --no-calls-first";
   if (run.guided) command += " --guided";
   if (run.parent) command += " --vary " + ShellWord(ToText(*run.parent));
   if (run.looks) command += " --discovery";

@@ -71,7 +71,7 @@ class FixedActions final : public Strategy {
   size_t next_ = 0;
 };
 
-// For Capability::kVirtualTime. Sets `steps` to the number of actions.
+// For a host that draws the actions. Sets `steps` to the number of actions.
 raft::Result<std::unique_ptr<Strategy>> DrawFromHost(const RunSpec& spec,
                                                      const World& world,
                                                      Random& random,
@@ -250,13 +250,16 @@ raft::Result<RunResult> Runner::RunIn(World& world, const RunSpec& spec,
                                       const std::atomic<bool>* interrupted) {
   const Setup& setup = world.setup();
   RunResult result;
-  const bool is_coarse = world.can(Capability::kVirtualTime);
+  const bool is_calls = world.can(Capability::kCallsOnly);
+  const bool is_coarse = is_calls || world.can(Capability::kVirtualTime);
   uint64_t steps = spec.steps;
   const auto strategy = is_coarse
                             ? DrawFromHost(spec, world, random, steps)
                             : MakeStrategy(spec, world, random, result.recipe);
   if (!strategy) return std::unexpected(strategy.error());
-  result.strategy = is_coarse ? "server" : result.recipe.strategy->name;
+  result.strategy = is_calls    ? "calls"
+                    : is_coarse ? "server"
+                                : result.recipe.strategy->name;
   result.setup = result.recipe.cluster.setup = setup;
   result.capabilities = world.capabilities;
   world.wants_notes = false;

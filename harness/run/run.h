@@ -47,6 +47,8 @@ struct RunSpec {
   // If set, the run is a variation of this recipe. The seed decides what
   // changes; `pinned` and `strategy` still hold.
   std::shared_ptr<const RunRecipe> parent;
+  // Its search begins with runs of calls alone, if the backend has them.
+  bool calls_first = true;
   SubjectSettings settings;  // Without the name and the options.
   // If set, the run has the cluster of this trace and begins with its actions.
   std::shared_ptr<const Trace> from;
@@ -123,6 +125,13 @@ class Runner {
 inline bool ChecksDeterminism(const Backend& backend, uint64_t run) {
   return (run <= 2 || run % 50 == 0) && backend.can(Capability::kChildProcess);
 }
+
+// The number of runs of calls alone that precede a search of about `actions`
+// actions. They have the seeds from that of its `first` run on.
+uint64_t CountRunsOfCalls(const Backend& backend, const RunSpec& first,
+                          uint64_t actions);
+// The run of calls alone that a search with the run `run` has for that seed.
+RunSpec RunOfCalls(const RunSpec& run);
 
 // Returns the cluster of the run. kBadConfig.
 raft::Result<Cluster> DrawCluster(const Backend& backend, const RunSpec& spec,

@@ -230,6 +230,12 @@ raft::Result<CampaignResult> RunAloud(Options& options) {
   return result;
 }
 
+uint64_t ActionsAtMost(const CampaignSpec& spec) {
+  const uint64_t runs = std::min<uint64_t>(spec.runs, UINT32_MAX);
+  return std::min(runs == 0 ? UINT64_MAX : runs * spec.first.steps,
+                  spec.actions == 0 ? UINT64_MAX : spec.actions);
+}
+
 int Search(Options& options) {
   const auto fail = [](const raft::Error& error) {
     fmt::print(stderr, "raftproof run: {}\n", error.Text());
@@ -244,6 +250,8 @@ int Search(Options& options) {
   if (auto made = MakeOutFolder(options.folder); !made)
     return fail(made.error());
   if (!options.has_steps) spec.first.steps = DefaultSteps(**backend);
+  spec.runs_of_calls =
+      CountRunsOfCalls(**backend, spec.first, ActionsAtMost(spec));
   const std::string name = (*backend)->info().name;
   const bool has_levels = !(*backend)->can(Capability::kValues);
   auto result = RunAloud(options);
@@ -369,6 +377,11 @@ void AddRunCommand(CLI::App& app, int& exit_code,
                 "stop at the first violation");
   run->add_flag("--no-minimize", options->no_minimize,
                 "do not minimize failing traces");
+  if (backends.standard == nullptr) {
+    run->add_flag_callback(
+        "--no-calls-first", [&spec] { spec.first.calls_first = false; },
+        "do not begin with calls of the state machine alone");
+  }
   run->add_flag("--counters", options->counters,
                 "also print all counters; `raftproof explain` describes them");
   run->add_flag("--json", options->json, "print the report as one JSON object");

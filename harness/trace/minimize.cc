@@ -33,8 +33,8 @@ class Minimization {
     if (auto valid = backend_->Normalize(best_.cluster); !valid) {
       return std::unexpected(valid.error());
     }
-    first_ =
-        RunTrial(InitialWorld(WithCandidate(trace_, best_)), best_.steps, {});
+    first_ = RunTrial(InitialWorld(WithCandidate(trace_, best_)), best_.steps,
+                      {.wants_calls = true});
     if (const auto& error = backend_->error()) return std::unexpected(*error);
     if (!first_.violation) {
       return raft::Fail(raft::ErrorCode::kBadConfig,
@@ -42,6 +42,8 @@ class Minimization {
     }
     signature_ = SignatureOf(*first_.violation);
     best_.steps = first_.steps;
+    DropClusterIfNeedless();
+    if (best_.cluster.settings.calls_only) replayer_.UseCallsOf(best_.cluster);
     const bool is_liveness = first_.violation->invariant == "progress" &&
                              !backend_->can(Capability::kVirtualTime);
     for (const uint64_t timeouts : kQuickTimeouts) {
@@ -63,6 +65,22 @@ class Minimization {
   Shrinker NewShrinker() {
     first_.steps = best_.steps;
     return {replayer_, budget_, best_.cluster, first_};
+  }
+
+  // Continues with the calls of the state machine, if they fail by themselves.
+  void DropClusterIfNeedless() {
+    for (CallsRun& calls : std::exchange(first_.calls, {})) {
+      if (!backend_->Normalize(calls.cluster)) continue;
+      Candidate candidate = {calls.cluster, {}};
+      for (const Action& action : calls.actions)
+        candidate.steps.push_back({.action = action});
+      TrialResult trial = replayer_.Replay(candidate);
+      if (!trial.violation || SignatureOf(*trial.violation) != signature_)
+        continue;
+      best_ = {calls.cluster, trial.steps};
+      first_ = std::move(trial);
+      return;
+    }
   }
 
   bool Fails(const Candidate& candidate) {

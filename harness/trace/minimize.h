@@ -16,7 +16,8 @@ namespace harness {
 // messages have, these are named anew. The result is complete, with
 // fingerprints. Deterministic; `watch` is called now and then, and ends it
 // early by returning false (the result is then valid, and longer). REQUIRES:
-// something falls under `trace`.
+// something falls under `trace`. If the calls of a state machine fail without
+// their cluster, the result has only those.
 Trace Minimize(const Trace& trace, const MinimizeWatch& watch = {});
 
 // The same within a budget, which tells afterwards whether it sufficed. An

@@ -24,6 +24,8 @@ raft::Term HighestTerm(const World& world) {
 
 raft::Result<TracePrefix> PrefixOf(const Trace& trace,
                                    std::optional<uint64_t> step) {
+  if (auto valid = CheckContinuable(trace); !valid)
+    return std::unexpected(valid.error());
   const uint64_t count = step.value_or(trace.actions.size());
   if (count > trace.actions.size()) {
     return raft::Fail(raft::ErrorCode::kBadConfig,

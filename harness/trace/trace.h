@@ -47,6 +47,12 @@ void SetCluster(Trace& trace, Cluster cluster);
 // Never null. REQUIRES: a trace with `subject` has its backend.
 std::shared_ptr<Backend> BackendOf(const Trace& trace);
 
+inline bool IsCallsOnly(const Trace& trace) {
+  return trace.subject && trace.subject->calls_only;
+}
+// kBadConfig if the trace has no cluster for a search to continue.
+raft::Result<void> CheckContinuable(const Trace& trace);
+
 // The text form (textproto of trace.proto), and back. Errors name the line and
 // what was expected there; unknown fields, verbs and formats are errors.
 std::string ToText(const Trace& trace);

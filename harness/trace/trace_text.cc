@@ -81,6 +81,7 @@ std::string SetupLines(const Setup& setup, bool with_defaults) {
 std::string SubjectLines(const SubjectSettings& settings) {
   std::string text = "subject {\n" + StringLines("  name", {settings.name});
   for (const auto& [name, value] : settings.options) {
+    if (settings.calls_only) break;  // No node reads them.
     text += fmt::format("  options {{ name: {} value: {} }}\n",
                         ProtoString(name), ProtoString(value));
   }
@@ -88,6 +89,7 @@ std::string SubjectLines(const SubjectSettings& settings) {
          StringLines("  ignore", settings.ignore) +
          StringLines("  with", settings.with) +
          (settings.black_box ? "  black_box: true\n" : "") +
+         (settings.calls_only ? "  calls_only: true\n" : "") +
          StringLines("  inputs", settings.inputs) +
          StringLines("  known", settings.known) + "}\n";
 }

@@ -61,6 +61,47 @@ void RecordTimeline(const Trace& trace, Frames& frames) {
   }
 }
 
+// A call that ends its process leaves no note.
+std::string CallWithoutNote(const Action& action) {
+  switch (action.verb) {
+    case Verb::kPropose:
+      return fmt::format("apply a command of client {}", action.client);
+    case Verb::kRetry:
+      return fmt::format("apply a retry of client {}", action.client);
+    case Verb::kRead:
+      return fmt::format("run a query of client {}", action.client);
+    case Verb::kRestore:
+      return "snapshot and restore";
+    default:
+      return Describe(action);
+  }
+}
+
+// Each step gets its call and the result as its only note.
+void RecordCalls(const Trace& trace, Frames& frames) {
+  frames.steps.emplace_back().notes = {"open an instance, and add the members"};
+  uint64_t no_ops = 0;
+  const ReplayResult result = Replay(
+      trace, [&](uint64_t number, const Action& action, const World& world) {
+        ShownStep& step = frames.steps.emplace_back();
+        step.number = number;
+        step.action = action;
+        step.text = Describe(action);
+        step.no_op = world.record.no_ops != no_ops;
+        no_ops = world.record.no_ops;
+        const auto notes = HostOf(world).notes();
+        step.notes = {step.no_op
+                          ? fmt::format("“{}” is not applicable", step.text)
+                      : notes.empty() ? CallWithoutNote(action)
+                                      : notes.front()};
+      });
+  frames.differs_at = result.differs_at;
+  if (const auto& shown =
+          result.violation ? result.violation : trace.violation) {
+    frames.violation = {*shown, frames.steps.size() - 1, !result.violation};
+  }
+}
+
 // Builds the frames step by step.
 class Filmer {
  public:
@@ -366,6 +407,11 @@ Frames FramesOf(const Trace& trace, std::string title) {
   frames.members = trace.setup.members();
   if (frames.can(Capability::kVirtualTime)) {
     RecordTimeline(trace, frames);
+    return frames;
+  }
+  if (frames.can(Capability::kCallsOnly)) {
+    frames.setup = ClusterOf(trace).settings.name + ": calls alone";
+    RecordCalls(trace, frames);
     return frames;
   }
   Filmer filmer(trace, frames);

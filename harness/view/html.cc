@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "harness/view/badges.h"
+#include "harness/view/calls_view.h"
 #include "harness/view/page.h"
 #include "harness/view/story.h"
 #include "harness/view/timeline_view.h"
@@ -166,6 +167,7 @@ std::string JsonOf(const Frames& frames) {
 
 std::string PageOf(const Frames& frames) {
   if (frames.can(Capability::kVirtualTime)) return TimelinePage(frames);
+  if (frames.can(Capability::kCallsOnly)) return CallsPage(frames);
   std::string page(PagePart("html"));
   Fill(page, "/*style*/", PagePart("css"));
   Fill(page, "/*script*/", PagePart("js"));

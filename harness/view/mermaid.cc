@@ -4,9 +4,9 @@
 
 #include <string_view>
 
+#include "harness/view/article.h"
 #include "harness/view/badges.h"
 #include "harness/view/story.h"
-#include "harness/view/timeline_view.h"
 #include "harness/view/words.h"
 
 namespace harness {
@@ -79,7 +79,15 @@ std::string MermaidOf(const Frames& frames) {
     }
     if (!frames.violation) return text;
     return text + fmt::format("  Note over cluster: {}\n",
-                              Escaped(TimelineVerdict(frames)));
+                              Escaped(VerdictSentence(frames)));
+  }
+  if (frames.can(Capability::kCallsOnly)) {
+    for (const ShownStep& step : frames.steps) {
+      text += fmt::format("  caller->>machine: {}. {}\n", step.number,
+                          Escaped(step.notes.front()));
+    }
+    return text + fmt::format("  Note over caller,machine: {}\n",
+                              Escaped(VerdictSentence(frames)));
   }
   for (raft::NodeId id = 1; id <= frames.nodes; ++id) {
     text += fmt::format("  participant n{} as node {}\n", id, id);

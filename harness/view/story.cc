@@ -397,7 +397,13 @@ std::string Beginning(const Frames& frames) {
 }  // namespace
 
 std::vector<std::string> StoryOf(const Frames& frames, bool names_threads) {
-  std::vector<std::string> story = {Beginning(frames)};
+  std::vector<std::string> story;
+  if (frames.can(Capability::kCallsOnly)) {
+    for (const ShownStep& step : frames.steps)
+      story.push_back(Sentence(step.notes.front()));
+    return story;
+  }
+  story.push_back(Beginning(frames));
   for (uint64_t step = 1; step < frames.steps.size(); ++step) {
     story.push_back(Teller(frames, step, names_threads).Tell());
     const std::string& mark = frames.steps[step].mark;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/view/calls_view.h"
 #include "harness/view/frames.h"
 #include "harness/view/story.h"
 #include "harness/view/timeline_view.h"
@@ -61,6 +62,7 @@ std::string FallOf(const Frames& frames) {
 std::string StoryText(const Frames& frames) {
   if (frames.can(Capability::kVirtualTime))
     return TimelineText(frames, /*with_log=*/false);
+  if (frames.can(Capability::kCallsOnly)) return CallsText(frames);
   const std::string violation = FallOf(frames);
   const std::string calls = MachineCalls(frames);
   std::string text;

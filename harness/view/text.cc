@@ -271,11 +271,14 @@ class Drawer {
 std::string TextOf(const Frames& frames) {
   if (frames.can(Capability::kVirtualTime))
     return TimelineText(frames, /*with_log=*/true);
+  if (frames.can(Capability::kCallsOnly)) return StoryText(frames);
   return Drawer(frames, kWidth, /*lane_min=*/18).Draw();
 }
 
 std::string TextOf(const Frames& frames, size_t width) {
-  if (frames.can(Capability::kVirtualTime)) return TextOf(frames);
+  if (frames.can(Capability::kVirtualTime) ||
+      frames.can(Capability::kCallsOnly))
+    return TextOf(frames);
   return Drawer(frames, width, /*lane_min=*/8).Draw();
 }
 

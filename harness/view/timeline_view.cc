@@ -5,32 +5,11 @@
 #include <algorithm>
 #include <string_view>
 
-#include "harness/view/page.h"
+#include "harness/view/article.h"
 #include "harness/world/printable.h"
 
 namespace harness {
 namespace {
-
-// The colours are those of page/colours.css.
-constexpr std::string_view kTimelineStyle = R"(
-html, body { display: block; height: auto; overflow: visible; }
-article { max-width: 1000px; margin: auto; padding: 16px; overflow-wrap: anywhere; }
-article h2 { margin: 20px 0 4px; }
-article pre { white-space: pre-wrap; font: 13px/1.5 var(--mono); }
-.plot { width: 100%; font: 13px var(--sans); }
-.plot text { fill: var(--faint); }
-.plot path { fill: none; stroke-width: 2; }
-.verdict { padding: 10px; background: var(--raised); border: 1px solid var(--bad); }
-)";
-
-std::string AsHtmlText(std::string_view text) {
-  std::string html;
-  for (const char c : text) {
-    const bool is_markup = c == '<' || c == '>' || c == '&';
-    html += is_markup ? fmt::format("&#{};", int{c}) : std::string(1, c);
-  }
-  return html;
-}
 
 std::string EventLine(const Timeline::Event& event) {
   return fmt::format("{:>4}.{:03} s  {}", event.time_ms / 1000,
@@ -150,38 +129,15 @@ class TimelinePlot {
 
 }  // namespace
 
-std::string TimelineVerdict(const Frames& frames) {
-  std::string text = "No invariant is violated.";
-  if (const auto& shown = frames.violation) {
-    text = shown->stored
-               ? fmt::format("The recorded violation of {} does not occur.",
-                             shown->what.invariant)
-               : fmt::format("{} is violated: {}.", shown->what.invariant,
-                             shown->what.evidence);
-  }
-  if (frames.differs_at != 0) {
-    text +=
-        fmt::format(" The run differs from the recorded one after action {}.",
-                    frames.differs_at);
-  }
-  return Printable(text, SIZE_MAX);
-}
-
 std::string TimelineText(const Frames& frames, bool with_log) {
   return fmt::format("{}\n\n{}\n{}\n", frames.setup,
                      EventLines(frames.timeline, with_log),
-                     TimelineVerdict(frames));
+                     VerdictSentence(frames));
 }
 
 std::string TimelinePage(const Frames& frames) {
   const Timeline& timeline = frames.timeline;
-  std::string page = fmt::format(
-      "<!doctype html>\n<html lang='en'><meta charset='utf-8'><meta "
-      "name='viewport' "
-      "content='width=device-width'><title>{0}</title><style>{1}{2}</"
-      "style><article><h1>{0}</h1><p>{3}</p><p class='verdict'>{4}</p><p>",
-      AsHtmlText(frames.title), PagePart("css"), kTimelineStyle,
-      AsHtmlText(frames.setup), AsHtmlText(TimelineVerdict(frames)));
+  std::string page = "<p>";
   for (size_t id = 1; id <= timeline.samples.size(); ++id) {
     page += fmt::format("<b style='color: var(--t{0})'>&#9473; Member {0}</b> ",
                         id);
@@ -193,14 +149,12 @@ std::string TimelinePage(const Frames& frames) {
               .Html("Applied index");
   page += TimelinePlot(timeline, &Timeline::Sample::received_bytes, 1e6)
               .Html("MB sent to each member");
-  return page + fmt::format(
-                    "<h2>Events</h2><pre>{}</pre><details><summary>With the "
-                    "members' log "
-                    "lines</summary><pre>{}</pre></details><pre>{}</pre></"
-                    "article></html>\n",
-                    AsHtmlText(EventLines(timeline, false)),
-                    AsHtmlText(EventLines(timeline, true)),
-                    AsHtmlText(frames.replay));
+  page += fmt::format(
+      "<h2>Events</h2><pre>{}</pre><details><summary>With the members' log "
+      "lines</summary><pre>{}</pre></details>",
+      AsHtmlText(EventLines(timeline, false)),
+      AsHtmlText(EventLines(timeline, true)));
+  return ArticlePage(frames, page);
 }
 
 }  // namespace harness

@@ -7,8 +7,6 @@
 
 namespace harness {
 
-// The violation, or its absence, in a sentence or two.
-std::string TimelineVerdict(const Frames& frames);
 // A line per event. `with_log` adds the members' log lines.
 std::string TimelineText(const Frames& frames, bool with_log);
 // A page that plots each member's applied index and the bytes sent to it.

@@ -51,6 +51,8 @@ enum class Capability : uint8_t {
   // Actions are coarse, and the seed decides all between them. The host draws
   // them, runs the liveness phase, and keeps a timeline.
   kVirtualTime,
+  // No node runs. The actions, which the host draws, call a state machine.
+  kCallsOnly,
 };
 
 // In the order of Capability.

@@ -154,6 +154,8 @@ raft::Result<void> Backend::Normalize(Cluster& cluster) const {
   for (const std::string& ignored : Unreported(cluster.settings)) {
     if (auto valid = CheckIgnored(ignored); !valid) return valid;
   }
+  if (cluster.settings.calls_only && ActionsPerRunOfCalls() == 0)
+    return BadConfig("calls_only needs the program of a state machine");
   if (auto valid = Check(cluster); !valid) return valid;
   std::vector<std::pair<std::string, std::string>> options;
   options.reserve(info_.options.size());

@@ -86,6 +86,9 @@ class Backend {
   }
   // True if the user's code does not supply what the invariant needs.
   virtual bool Lacks(std::string_view /*invariant*/) const { return false; }
+  // A search begins with one run of calls alone for so many of its actions.
+  // 0: the backend has no such runs.
+  virtual uint64_t ActionsPerRunOfCalls() const { return 0; }
   // Applies `name=value` to an option or a setting. kBadConfig.
   raft::Result<void> Set(std::string_view assignment, Cluster& cluster) const;
   // Checks the cluster, and brings its options into the order of Info, with the

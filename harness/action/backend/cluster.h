@@ -41,6 +41,7 @@ struct SubjectSettings {
   // Above 0, runs are isolated (isolation.h), with this time limit for an
   // action.
   uint32_t isolation_ms = 0;
+  bool calls_only = false;  // See Capability::kCallsOnly.
   friend bool operator==(const SubjectSettings&,
                          const SubjectSettings&) = default;
 };

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/action/interpreter.h"
+#include "harness/backends/node/calls_only/sequences.h"
 #include "harness/backends/node/run_state.h"
 
 namespace harness::node_sim {
@@ -74,11 +75,14 @@ World ClusterHost::Begin(const std::shared_ptr<LiveCluster>& live) {
   World world(setup, std::move(members));
   const auto backend = std::make_shared<ClusterHost>();
   world.host = backend;
-  world.capabilities = CapabilitiesOf(live->run.settings);
+  world.capabilities = CapabilitiesOf(live->cluster);
   world.filter = live->filter;
   backend->live_ = live;
+  if (live->cluster.settings.calls_only)
+    live->calls = std::make_unique<CallRunner>(live->run);
   backend->Enter(world);
-  for (raft::NodeId id = 1; id <= setup.total(); ++id) {
+  if (live->calls != nullptr) live->calls->Start();
+  for (raft::NodeId id = 1; !live->calls && id <= setup.total(); ++id) {
     backend->On(id, id, [](node_sim::Host& host) { host.Start(0); });
   }
   backend->violation_ = live->Verdict();
@@ -127,14 +131,31 @@ void ClusterHost::Enter(World& world) {
   live_->run.world = &world;
   live_->run.backend = this;
   live_->run.events.Attach(world.record.milestones, notes_, &world.filter);
-  if (!world.wants_notes) live_->run.events.DropNotes();
+  if (!world.wants_notes || live_->calls) live_->run.events.DropNotes();
+}
+
+bool ClusterHost::MakeCall(const Action& action) {
+  if (!live_->calls->Do(action)) return false;
+  notes_.push_back(live_->calls->text());
+  return true;
+}
+
+std::vector<Action> ClusterHost::DrawActions(uint64_t /*steps*/,
+                                             Random& random) const {
+  return DrawCalls(live_->run.workload, random);
+}
+
+std::vector<CallsRun> ClusterHost::AsCalls() const {
+  if (live_->calls || live_->backend->ActionsPerRunOfCalls() == 0) return {};
+  return ProjectCalls(live_->run, live_->cluster);
 }
 
 bool ClusterHost::Do(World& world, const Action& action) {
   Enter(world);
   live_->actions.push_back(action);
   ++actions_;
-  const bool took_effect = Interpret(world, action, *this);
+  const bool took_effect =
+      live_->calls ? MakeCall(action) : Interpret(world, action, *this);
   commands_ = live_->run.ledger.list().size();
   violation_ = live_->Verdict();
   return took_effect;

@@ -14,6 +14,7 @@
 #include "harness/action/backend/backend.h"
 #include "harness/action/crash/heartbeat.h"
 #include "harness/action/host.h"
+#include "harness/backends/node/calls_only/call_runner.h"
 #include "harness/backends/node/host.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/workload.h"
@@ -40,6 +41,7 @@ struct LiveCluster {
   Cluster cluster;
   RunState run;
   Host::All hosts;
+  std::unique_ptr<CallRunner> calls;  // If it is set, no host starts.
   std::vector<Action> actions;    // All so far.
   ViolationFilter filter;         // Before the first action.
   uint64_t* undecided = nullptr;  // Counts histories, if not null.
@@ -65,6 +67,9 @@ class ClusterHost final : public harness::Host {
   std::vector<std::string> Inputs() const override {
     return live_->run.operations.Store();
   }
+  std::vector<Action> DrawActions(uint64_t steps,
+                                  Random& random) const override;
+  std::vector<CallsRun> AsCalls() const override;
   uint64_t AddRequest(std::string_view bytes) override;
   std::string ResponseTo(uint64_t command) const override;
   raft::StateMachine* MachineOf(raft::NodeId id) const override {
@@ -94,6 +99,7 @@ class ClusterHost final : public harness::Host {
 
  private:
   bool Do(World& world, const Action& action) override;
+  bool MakeCall(const Action& action);
   void Enter(World& world);
   void Rewind(World& world);
   // Calls `work` with the node's Host, and adds `input` to the node's history.

@@ -10,6 +10,7 @@
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/draw_setup.h"
 #include "harness/action/check_properties.h"
+#include "harness/backends/node/calls_only/sequences.h"
 #include "harness/backends/node/cluster_host.h"
 #include "harness/backends/node/settings.h"
 #include "harness/world/setup.h"
@@ -69,12 +70,19 @@ class NodeBackend final : public Backend {
   }
 
   Capabilities capabilities(const SubjectSettings& settings) const override {
-    return CapabilitiesOf(SettingsOf({Setup(), settings}));
+    return CapabilitiesOf({Setup(), settings});
   }
   bool Takes(const SetupField& field) const override {
     return std::ranges::count(kCoreOnly, field.member) == 0;
   }
   Cluster DefaultCluster() const override { return DefaultNodeCluster(); }
+
+  // The library's own workloads test the node. An instance on disk costs as
+  // much as a node does.
+  uint64_t ActionsPerRunOfCalls() const override {
+    if (workloads_.size() > 1) return 0;
+    return workloads_.front().open == nullptr ? 2'000 : 40'000;
+  }
 
   std::vector<std::string> Unchecked(
       const SubjectSettings& settings) const override {
@@ -112,6 +120,7 @@ class NodeBackend final : public Backend {
   raft::Result<Cluster> DrawFreely(const SubjectSettings& base,
                                    std::span<const std::string> pinned,
                                    Random& random) const override {
+    if (base.calls_only) return CallsCluster(base, random.Next());
     const std::vector<std::string> chosen = ChosenSettings(pinned);
     Cluster cluster = DrawIndependently(*this, base, chosen, random);
     Setup& setup = cluster.setup;
@@ -145,7 +154,7 @@ class NodeBackend final : public Backend {
     }
     live->run.logger = logger;
     World world = ClusterHost::Begin(live);
-    SetProperties(world, properties);
+    if (!cluster.settings.calls_only) SetProperties(world, properties);
     return world;
   }
 

@@ -63,6 +63,7 @@ void NodeMember::AddTo(raft::Fingerprint& fingerprint) const {
         static_cast<uint64_t>(view.role), static_cast<uint64_t>(work_)}) {
     fingerprint.Add(word);
   }
+  if (calls_ != 0) fingerprint.Add(calls_);
   memory_.AddTo(fingerprint);
 }
 

@@ -58,6 +58,8 @@ class NodeMember final : public DrivenMember {
   StoredQuorum& stored_quorum() { return stored_quorum_; }
   // A hash of all its inputs so far.
   uint64_t& history() { return history_; }
+  // In a run of calls alone, this is all that a fingerprint has.
+  void CountCall(uint64_t log_size) { calls_ += 1 + log_size; }
   // Sets the actions that have an effect.
   void SetWork(bool take, bool sync, bool hear, bool apply);
   void SetUnsynced(bool unsynced) { unsynced_ = unsynced; }
@@ -91,6 +93,7 @@ class NodeMember final : public DrivenMember {
   raft::Term forgotten_ = 0;
   StoredQuorum stored_quorum_;
   uint64_t history_ = 0;
+  uint64_t calls_ = 0;
   std::vector<uint64_t> list_;
   raft::Index untouched_ = raft::kUnlimited;
   uint64_t promise_left_ = 0;

@@ -42,8 +42,11 @@ Setup WithRecommendedConfig(Setup setup) {
   return setup;
 }
 
-Capabilities CapabilitiesOf(const Settings& settings) {
+Capabilities CapabilitiesOf(const Cluster& cluster) {
   using enum Capability;
+  if (cluster.settings.calls_only)
+    return {kRead, kLibrary, kLabels, kWorkload, kForksByReplay, kCallsOnly};
+  const Settings settings = SettingsOf(cluster);
   Capabilities can = {kLog,        kRead,         kChange,       kLearners,
                       kTransfer,   kCrash,        kDuplicate,    kLibrary,
                       kInputQueue, kCountedTicks, kLoopback,     kOwnFaults,

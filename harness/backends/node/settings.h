@@ -91,7 +91,7 @@ Settings SettingsOf(const Cluster& cluster);
 // release.
 Cluster DefaultNodeCluster();
 
-Capabilities CapabilitiesOf(const Settings& settings);
+Capabilities CapabilitiesOf(const Cluster& cluster);
 // Returns what the nodes have besides the mechanisms that their Setup selects.
 invariants::Mechanisms MechanismsOf(const Settings& settings,
                                     const Workload& workload);

@@ -67,6 +67,8 @@ class SimExecutor final : public raft::Executor {
     function();
     current_ = outer;
   }
+  // Counts a round of a worker that has no queue.
+  void CountRound(WorkerId worker) { ++rounds_[static_cast<size_t>(worker)]; }
   // Returns and forgets the text of the first exception that a task threw.
   std::string TakeException() { return std::exchange(exception_, {}); }
 

@@ -179,7 +179,7 @@ class VerdictsTest(unittest.TestCase):
         store = Store(self.store)
         (name,) = store.falls()
         head = store.exhibits(name)[0].read_text()
-        stale = re.sub(r"(?m)^(fingerprints|no_ops): .*\n", "", head).replace("READY", "RESTART")
+        stale = re.sub(r"(?m)^(fingerprints|no_ops): .*\n", "", head).replace("PROPOSE", "RESTART")
         shutil.rmtree(self.store / "falls" / name)
         store.add_exhibit(name, stale.encode(), ".textproto")
         shutil.copytree(self.store, self.work / "stale")

@@ -19,19 +19,24 @@ harness::Workload WritesInAQuery();
 namespace harness {
 namespace {
 
-// The limit on runs stands for a time, and keeps the test deterministic.
+// The limit on runs stands for a time, and keeps the test deterministic. A
+// cluster's failure ends as a few calls too.
 void ExpectCause(const Workload& mutant, std::string_view cause) {
-  const SimulationResult result = Simulate(
-      mutant, {.runs = 300, .minimize_seconds = 2, .out = testing::TempDir()});
-  ASSERT_FALSE(result);
-  EXPECT_TRUE(result.evidence.contains(cause)) << result.evidence;
-  EXPECT_TRUE(result.explanation.contains("transfer ") ||
-              result.explanation.contains("runs the query"));
-  EXPECT_TRUE(
-      result.explanation.starts_with("The calls of the state machines"));
-  EXPECT_FALSE(result.explanation.contains("runs its")) << result.explanation;
-  EXPECT_EQ(ReplayTrace(mutant, result.trace_path).evidence, result.evidence);
-  EXPECT_TRUE(ReplayTrace(SimulatedWorkload(), result.trace_path));
+  for (const bool calls_first : {true, false}) {
+    SCOPED_TRACE(calls_first ? "calls first" : "only clusters");
+    const SimulationResult result = Simulate(
+        mutant,
+        {.runs = 300, .out = testing::TempDir(), .calls_first = calls_first});
+    ASSERT_FALSE(result);
+    EXPECT_EQ(result.runs == 0, calls_first);
+    EXPECT_TRUE(result.evidence.contains(cause)) << result.evidence;
+    EXPECT_TRUE(result.explanation.starts_with(
+        "The calls of the state machine, without a cluster"));
+    EXPECT_LE(result.trace_actions, 10U) << result.explanation;
+    EXPECT_EQ(ReplayTrace(mutant, result.trace_path).evidence, result.evidence);
+    EXPECT_TRUE(ReplayTrace(SimulatedWorkload(), result.trace_path,
+                            {.fail_if_stale = true}));
+  }
 }
 
 TEST(BankMutant, IteratesInHashOrder) {

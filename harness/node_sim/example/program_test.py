@@ -33,7 +33,7 @@ class ProgramTest(unittest.TestCase):
     def test_a_violation_is_replayed_minimized_and_shown(self):
         # One node fails before the liveness phase, whose unrolling lengthens a trace.
         found, = self.report(1, BROKEN_BANK, "--until-violation", "--strategy=random",
-                             "--nodes=1", "--no-minimize")["violations"]
+                             "--nodes=1", "--no-minimize", "--no-calls-first")["violations"]
         self.assertEqual(found["signature"],
                          "replicas_match_reference: retry_applied_twice")
         self.assertIn("took effect twice",
@@ -45,6 +45,23 @@ class ProgramTest(unittest.TestCase):
         self.assertIn("from account", (self.folder / "page.html").read_text())
         self.assertIn("raft::Node with bank",
                       self.call(2, RAFTPROOF, "replay", short["trace"]))
+
+    def test_a_failure_of_calls_alone_is_an_ordinary_trace(self):
+        report = self.report(1, BROKEN_BANK, "--until-violation")
+        self.assertEqual(report["runs"], 0)
+        self.assertGreater(report["calls"]["actions"], 0)
+        trace = report["violations"][0]["minimized"]["trace"]
+        self.assertIn("apply a retry of transfer",
+                      self.call(1, BROKEN_BANK, "replay", trace, "--verbose"))
+        self.call(1, BROKEN_BANK, "replay", trace, "--regression")
+        self.call(0, BANK, "replay", trace, "--regression")
+        for form in "--story", "--text", "--mermaid", "--test":
+            self.assertIn("a retry of transfer", self.call(0, BROKEN_BANK, "view", trace, form))
+        self.call(0, BROKEN_BANK, "view", trace, "--html", "page.html")
+        self.assertIn("<li>apply a retry of", (self.folder / "page.html").read_text())
+        for search in "run", "explore":
+            self.assertIn("no cluster to continue",
+                          self.call(2, BROKEN_BANK, search, "--from", trace))
 
     def test_the_options_of_a_node_can_be_set(self):
         for program, words in ((BANK, ()), (RAFTPROOF, ("--set", "drive=node"))):

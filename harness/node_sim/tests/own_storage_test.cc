@@ -236,11 +236,16 @@ Workload WithOwnLog(DiskBug bug, bool real_folders = false) {
 }
 
 void ExpectCause(const Workload& workload, const std::string& cause) {
-  const SimulationResult result = Simulate(
-      workload,
-      {.steps = 600, .minimize_seconds = workload.real_folders ? 1.0 : 0.0});
-  EXPECT_TRUE(result.evidence.contains("Cause: " + cause)) << result.evidence;
-  EXPECT_EQ(ReplayTrace(workload, result.trace_path).evidence, result.evidence);
+  for (const bool calls_first : {true, false}) {
+    const SimulationResult result = Simulate(
+        workload, {.steps = calls_first ? 2000U : 600U,
+                   .minimize_seconds = workload.real_folders ? 1.0 : 0.0,
+                   .calls_first = calls_first});
+    EXPECT_TRUE(result.evidence.contains("Cause: " + cause)) << result.evidence;
+    EXPECT_EQ(result.runs == 0, calls_first);
+    EXPECT_EQ(ReplayTrace(workload, result.trace_path).evidence,
+              result.evidence);
+  }
 }
 
 TEST(OwnStorage, ACorrectStateMachinePasses) {

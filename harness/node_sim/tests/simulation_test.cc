@@ -98,6 +98,19 @@ SimulationOptions Quickly() {
   return {.runs = 10, .minimize_seconds = 1, .out = testing::TempDir()};
 }
 
+// The search over calls and the one over clusters each find these bugs.
+class EitherSearch : public testing::TestWithParam<bool> {
+ protected:
+  static SimulationResult Search(const Workload& workload) {
+    SimulationOptions options = Quickly();
+    options.calls_first = GetParam();
+    SimulationResult result = Simulate(workload, options);
+    EXPECT_EQ(result.runs == 0, GetParam() && !result);
+    return result;
+  }
+};
+INSTANTIATE_TEST_SUITE_P(, EitherSearch, testing::Bool());
+
 testing::AssertionResult Finds(const SimulationResult& result,
                                std::string_view invariant,
                                std::string_view evidence) {
@@ -113,6 +126,7 @@ TEST(Simulate, NamesTheRecipeThatRepeatsAGuidedRun) {
   SimulationOptions options = Quickly();
   options.steps = 600;
   options.runs = 1000;
+  options.calls_first = false;
   SimulationResult found;
   // The bug appears late. A few runs are fresh draws even then.
   for (int sound = 1000; sound < 2000 && found.vary.empty(); sound += 100) {
@@ -133,6 +147,8 @@ TEST(Simulate, NamesTheRecipeThatRepeatsAGuidedRun) {
   EXPECT_NE(actions(1), of_that_run);
   options.vary = found.vary;
   EXPECT_EQ(actions(1), of_that_run);
+  options.calls_first = true;
+  EXPECT_EQ(Simulate(Counting(), options).calls, 0U);
   options.vary = "pct:1";
   EXPECT_TRUE(Simulate(Counting(), options).error.contains("not one of"));
 }
@@ -165,38 +181,37 @@ TEST(Simulate, NeedsNoQueries) {
   EXPECT_TRUE(Simulate(workload, Quickly()));
 }
 
-TEST(Simulate, AModelFindsWhatAllReplicasGetWrong) {
+TEST_P(EitherSearch, AModelFindsWhatAllReplicasGetWrong) {
   Workload workload = Counting([](int64_t count) { return count + 2; });
-  ASSERT_TRUE(Simulate(workload, Quickly()));
+  ASSERT_TRUE(Search(workload));
   workload.model = CounterModel();
-  EXPECT_TRUE(Finds(Simulate(workload, Quickly()), "linearizability", ""));
+  EXPECT_TRUE(Finds(Search(workload), "linearizability", ""));
 }
 
-TEST(Simulate, ReportsAFailingCheck) {
+TEST_P(EitherSearch, ReportsAFailingCheck) {
   Workload workload = Counting();
   workload.check = [](raft::StateMachine& counter) {
     return counter.Query("") != "3";
   };
-  EXPECT_TRUE(Finds(Simulate(workload, Quickly()), "workload_check",
+  EXPECT_TRUE(Finds(Search(workload), "workload_check",
                     "on a single instance"));
 }
 
-TEST(Simulate, ReportsAnExceptionAndAnError) {
+TEST_P(EitherSearch, ReportsAnExceptionAndAnError) {
   EXPECT_TRUE(
-      Finds(Simulate(CountingUntil([] { throw std::range_error("full"); }),
-                     Quickly()),
+      Finds(Search(CountingUntil([] { throw std::range_error("full"); })),
             "no_machine_failure", "full"));
   const Increment fails = [](int64_t) {
     return raft::Fail(raft::ErrorCode::kBadBytes, "unreadable");
   };
-  EXPECT_TRUE(Finds(Simulate(Counting(fails), Quickly()), "no_machine_failure",
+  EXPECT_TRUE(Finds(Search(Counting(fails)), "no_machine_failure",
                     "unreadable"));
 }
 
-TEST(Simulate, ReportsStateThatInstancesShare) {
+TEST_P(EitherSearch, ReportsStateThatInstancesShare) {
   int64_t shared = 0;
   EXPECT_TRUE(
-      Finds(Simulate(Counting([&](int64_t) { return ++shared; }), Quickly()),
+      Finds(Search(Counting([&](int64_t) { return ++shared; })),
             "replicas_match_reference", "not deterministic"));
 }
 

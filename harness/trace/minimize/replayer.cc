@@ -39,6 +39,12 @@ std::vector<Setup> Replayer::PlainerSetups(const Setup& setup,
                                            const SetupField& field) const {
   const auto member = field.member;
   std::vector<Setup> setups = harness::Plainer(setup, field);
+  if (keeps_nodes && (member == &Setup::nodes || member == &Setup::learners ||
+                      member == &Setup::spares))
+    return {};
+  // A removal renumbers the later commands, which are then drawn again from
+  // this seed.
+  if (member == &Setup::jitter_seed && can(Capability::kCallsOnly)) return {};
   if (is_fast() || member == &Setup::clients) return setups;
   // Shrinker::CutNodes removes nodes. The clock skew that another Raft
   // tolerates is unknown, so other timing could leave its fault model.

@@ -19,6 +19,10 @@ class Replayer {
       : backend_(backend), budget_(budget), can_(backend.capabilities({})) {}
 
   bool can(Capability one) const { return can_.Has(one); }
+  // All further candidates are runs of calls alone, as `cluster` is.
+  void UseCallsOf(const Cluster& cluster) {
+    can_ = backend_.capabilities(cluster.settings);
+  }
   // All renamings, pairs, orders and values can be tried.
   bool is_fast() const { return can(Capability::kValues); }
 

@@ -7,6 +7,7 @@
 
 #include "harness/trace/minimize/coarsening.h"
 #include "harness/trace/trace.h"
+#include "harness/world/random.h"
 #include "raft/base/check.h"
 
 namespace harness::minimize {
@@ -62,6 +63,7 @@ void Shrinker::Reduce() {
       changed |= MergeWork();
       changed = changed || MergeRuns();
     }
+    if (replayer_.can(Capability::kCallsOnly)) changed |= RestoreAtOnce();
     if (changed || !std::exchange(thorough_, true)) continue;
     if (!CutPairs() && !SimplifyActions(PlainerCrashes)) return;
   }
@@ -94,6 +96,7 @@ void Shrinker::Shrink() {
     if (best_.steps.size() < reduced.steps.size()) reduced = best_;
     best_ = reduced;
   }
+  if (replayer_.can(Capability::kCallsOnly)) return Recombine(start.steps);
   uint64_t edits = 0;
   for (uint64_t seed = 1;
        !is_liveness_ && reduced.steps.size() > kShortEnough &&
@@ -108,6 +111,39 @@ void Shrinker::Shrink() {
     edits = 0;
   }
   best_ = std::move(reduced);
+}
+
+// Many calls may serve only to pass a threshold, such as a lease's end, which
+// another call would make needless. No removal finds that call, so this tries
+// parts of the best list with a few `original` or new calls between them.
+void Shrinker::Recombine(const std::vector<Step>& original) {
+  constexpr size_t kFewCalls = 5;
+  constexpr uint64_t kTries = 3000;  // Without a gain.
+  Random random(1);
+  for (uint64_t tries = 0; tries < kTries && best_.steps.size() > kFewCalls &&
+                           budget_.AllowsRandomEdits();
+       ++tries) {
+    Candidate mixed = best_;
+    const uint64_t removed_percent = 20 + random.Below(60);
+    std::erase_if(mixed.steps, [&](const Step& step) {
+      return step.action.client != 0 && random.Below(100) < removed_percent;
+    });
+    for (uint64_t added = 1 + random.Below(4); added > 0; --added) {
+      const size_t at = random.Below(2) == 0
+                            ? mixed.steps.size()
+                            : random.Below(mixed.steps.size() + 1);
+      Step step = original[random.Below(original.size())];
+      // Another key is another draw of the workload.
+      if (step.action.client != 0 && random.Below(3) == 0)
+        step.action.key = random.Below(kTries);
+      mixed.steps.insert(mixed.steps.begin() + static_cast<ptrdiff_t>(at),
+                         step);
+    }
+    length_max_ = best_.steps.size() - 1;
+    if (!TryWith(mixed, Renaming::kNone)) continue;
+    Reduce();
+    tries = 0;
+  }
 }
 
 bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
@@ -135,7 +171,9 @@ bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
 bool Shrinker::Try(const Candidate& candidate) {
   length_max_ = std::min(candidate.steps.size(), best_.steps.size());
   if (TryWith(candidate, Renaming::kNearest)) return true;
-  if (replayer_.can(Capability::kVirtualTime)) return false;  // No names.
+  if (replayer_.can(Capability::kVirtualTime) ||
+      replayer_.can(Capability::kCallsOnly))
+    return false;  // No names.
   const size_t choice = choice_;
   if (thorough_ && choice > 1 &&
       (TryWith(candidate, Renaming::kNewest) ||
@@ -316,6 +354,20 @@ bool Shrinker::MergeRuns() {
     }
   }
   return best_.steps.size() < length;
+}
+
+// Moves a restore to the point at which its snapshot was taken.
+bool Shrinker::RestoreAtOnce() {
+  size_t taken = best_.steps.size();
+  for (size_t i = 0; i < best_.steps.size(); ++i) {
+    const Verb verb = best_.steps[i].action.verb;
+    if (verb == Verb::kSnapshot) taken = i;
+    if (verb != Verb::kRestore || taken > i) continue;
+    Candidate moved = WithoutRange(best_, i, i + 1);
+    moved.steps[taken] = best_.steps[i];
+    if (Try(moved)) return true;
+  }
+  return false;
 }
 
 bool Shrinker::SimplifyCluster() {

@@ -58,6 +58,8 @@ class Shrinker {
   bool CutPairs();
   bool MergeWork();
   bool MergeRuns();
+  bool RestoreAtOnce();
+  void Recombine(const std::vector<Step>& original);
   bool SimplifyCluster();
   bool SimplifyClients();
   bool SimplifyActions(Variants variants);

@@ -38,6 +38,8 @@ class Trial {
       result_.at_end = result_.violation.has_value();
     }
     result_.actions = world_.record.actions;
+    if (options.wants_calls && result_.violation)
+      result_.calls = HostOf(world_).AsCalls();
     return std::move(result_);
   }
 

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "harness/action/host.h"
 #include "harness/trace/minimize/candidate.h"
 #include "harness/trace/renaming.h"
 #include "harness/world/world.h"
@@ -21,6 +22,7 @@ struct TrialResult {
   size_t choice = 0;
   bool at_end = false;  // The checks at the end of the run found the violation.
   uint64_t actions = 0;  // With those of a liveness phase.
+  std::vector<CallsRun> calls;  // See Host::AsCalls.
 };
 
 struct TrialOptions {
@@ -29,6 +31,7 @@ struct TrialOptions {
   // actions that it consists of.
   bool unroll = false;
   bool checks_end = true;  // False skips the costly checks at the end of a run.
+  bool wants_calls = false;
 };
 
 // `world` is the candidate's cluster before its first action.

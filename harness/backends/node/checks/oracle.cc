@@ -8,7 +8,6 @@
 #include <ranges>
 #include <utility>
 
-#include "harness/backends/node/checks/diagnosis.h"
 #include "raft/base/check.h"
 #include "raft/base/error.h"
 #include "raft/base/payload.h"
@@ -79,6 +78,18 @@ std::string Oracle::Describe(const Committed& committed) const {
                      committed.change
                          ? ChangeText(committed.change->change)
                          : operations_.Describe(*committed.operation));
+}
+
+void Oracle::NoteCall(const Instance& instance, const MachineCall& call) {
+  last_call_ = {.history = instance.history,
+                .calls = instance.history->size(),
+                .call = call};
+}
+
+Finding Oracle::Explain(const Mismatch& mismatch) {
+  last_call_.expected = mismatch.expected;
+  last_call_.expected_after = mismatch.expected_after;
+  return Diagnose(workload_, log_, mismatch);
 }
 
 // Returns false if `committed` is not the instance's next entry.
@@ -169,6 +180,8 @@ void Oracle::NoteApplied(const Instance& instance, const Committed& committed,
 }
 
 std::string Oracle::Apply(Instance& instance, Committed committed) {
+  NoteCall(instance, {.position = instance.position + 1});
+  last_call_.command = committed.operation;
   if (!Append(instance, std::move(committed))) return {};
   Committed& known = log_[instance.position];
   const raft::Result<std::string> result =
@@ -189,7 +202,7 @@ std::string Oracle::Apply(Instance& instance, Committed committed) {
     };
     Mismatch mismatch = {*instance.history, observe, known.result, *result};
     if (known.is_repeat) mismatch.expected_after = CallsOfFirstReplica(known);
-    const Finding finding = Diagnose(workload_, log_, mismatch);
+    const Finding finding = Explain(mismatch);
     events_.Violate(
         kReplicasMatchReference, finding.key,
         "{} returns {} on node {}, but {} on {}. {}", Describe(known),
@@ -221,6 +234,8 @@ std::string Oracle::ExpectedResult(Instance& instance, const Operation& query) {
 
 std::string Oracle::Query(Instance& instance, const Operation& query) {
   if (workload_.query == nullptr) return {};
+  const MachineCall call = {.position = instance.position, .query = &query};
+  NoteCall(instance, call);
   std::string result = instance.machine->Query(query.bytes);
   const std::string expected = ExpectedResult(instance, query);
   const std::string text = operations_.Describe(query);
@@ -234,20 +249,25 @@ std::string Oracle::Query(Instance& instance, const Operation& query) {
     if (instance.shadow_queries > 1) {
       mismatch.expected_after = instance.shadow_history;
     }
-    const Finding finding = Diagnose(workload_, log_, mismatch);
+    const Finding finding = Explain(mismatch);
     events_.Violate(kReplicasMatchReference, finding.key,
                     "the query {} returns {} on node {}, but {} on the "
                     "reference after the same commands. {}",
                     text, Excerpt(result), instance.node, Excerpt(expected),
                     finding.text);
   }
-  const MachineCall call = {.position = instance.position, .query = &query};
   instance.history->push_back(call);
   instance.shadow_history.push_back(call);
   return result;
 }
 
 void Oracle::Wrote(WrittenSnapshot written, std::string_view bytes) {
+  const MachineHistory& writer = *written.writer;
+  last_call_ = {
+      .history = &writer,
+      .calls = writer.size(),
+      .call = {.position = writer.empty() ? 0 : writer.back().position},
+      .picture = written.position};
   if (written.position > 0) {
     const raft::Entry& last = log_[written.position - 1].entry;
     written.snapshot.index = last.index;
@@ -295,6 +315,7 @@ void Oracle::Restore(Instance& instance, const raft::Snapshot& snapshot,
   const MachineCall call = {.position = written->position,
                             .restored = written,
                             .in_pieces = in_pieces};
+  NoteCall(instance, call);
   const auto restored =
       instance.write(call, snapshot.index, [&]() -> raft::Result<std::string> {
         const auto done = RestoreTo(*instance.machine, snapshot, in_pieces);

@@ -8,10 +8,12 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 
+#include "harness/backends/node/checks/diagnosis.h"
 #include "harness/backends/node/checks/machine_history.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
@@ -46,6 +48,19 @@ struct Instance {
 // through.
 class Oracle {
  public:
+  // The call that began last. After a violation, it is the one at fault.
+  struct LastCall {
+    const MachineHistory* history = nullptr;
+    size_t calls = 0;  // Of `history`, before it.
+    MachineCall call = {};
+    const Operation* command = nullptr;  // Set for Apply.
+    // Set if a picture was written: its position. `call` has the writer's.
+    std::optional<size_t> picture = std::nullopt;
+    // Set if the result was wrong. See Mismatch.
+    std::optional<std::string> expected = std::nullopt;
+    std::optional<MachineHistory> expected_after = std::nullopt;
+  };
+
   // The arguments outlive it.
   Oracle(const Workload& workload, const Operations& operations, Events& events)
       : workload_(workload), operations_(operations), events_(events) {}
@@ -63,10 +78,14 @@ class Oracle {
   void Wrote(WrittenSnapshot written, std::string_view bytes);
 
   const CommittedLog& log() const { return log_; }
+  const LastCall& last_call() const { return last_call_; }
+  const std::deque<MachineHistory>& histories() const { return histories_; }
   // The position of a state machine that has applied the log up to `index`.
   size_t PositionAt(raft::Index index) const;
 
  private:
+  void NoteCall(const Instance& instance, const MachineCall& call);
+  Finding Explain(const Mismatch& mismatch);
   bool Append(const Instance& instance, Committed committed);
   void CheckOutcome(const Instance& instance, const Committed& known,
                     const raft::MembershipChange& change);
@@ -87,6 +106,7 @@ class Oracle {
   std::set<raft::NodeId> started_;
   std::deque<MachineHistory> histories_;
   std::deque<WrittenSnapshot> snapshots_;
+  LastCall last_call_;
 };
 
 }  // namespace harness::node_sim

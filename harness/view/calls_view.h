@@ -1,0 +1,14 @@
+// The views of a run of calls alone, which has no nodes and no messages.
+#pragma once
+
+#include <string>
+
+#include "harness/view/frames.h"
+
+namespace harness {
+
+// The numbered calls, and then the violation.
+std::string CallsText(const Frames& frames);
+std::string CallsPage(const Frames& frames);
+
+}  // namespace harness
