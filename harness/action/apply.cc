@@ -113,12 +113,13 @@ std::optional<invariants::Violation> Applier::ApplyPlain(World& world,
 // Many actions, and one more check: that they led to something.
 std::optional<invariants::Violation> Applier::ApplySettle(
     World& world, const Action& action) {
-  const std::optional<SettleOption> option = DecodeSettling(action.option);
+  std::optional<SettleOption> option = DecodeSettling(action.option);
   if (!option) {
     ++world.record.actions;
     ++world.record.no_ops;
     return std::nullopt;
   }
+  option->exact = IsExactSettling(action);
   const uint64_t no_ops = world.record.no_ops;
   SettleResult result =
       Settle(world, *option, *this,

@@ -93,16 +93,19 @@ std::optional<invariants::Violation> CheckProperties(World& world) {
   for (size_t i = 0; i < world.properties->size(); ++i) {
     const UserProperty& property = (*world.properties)[i];
     std::string problem = "does not hold";
+    std::string_view suffix;
     try {
       const bool holds = property.holds(members);
       if (holds) ++world.record.held[i];
       if (holds || !property.always) continue;
     } catch (const std::exception& thrown) {
       problem = "throws: " + Printable(thrown.what());
+      suffix = " throws";
     }
     auto violation = world.filter.Pass(invariants::Violation{
         std::string(kUserProperty),
-        fmt::format("“{}” {}", property.name, problem), property.name});
+        fmt::format("“{}” {}", property.name, problem),
+        property.name + std::string(suffix)});
     if (violation)
       return world.host ? TouchHost(world).Judge(violation) : violation;
   }

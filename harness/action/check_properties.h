@@ -13,7 +13,8 @@
 
 namespace harness {
 
-// The invariant of an Always. Its key is the property's name.
+// The invariant of an Always. Its key is the property's name, and for an
+// exception that name and ` throws`.
 inline constexpr std::string_view kUserProperty = "user_property";
 // Precedes the name of a Sometimes among the coverage goals.
 inline constexpr std::string_view kUserGoalPrefix = "sometimes: ";

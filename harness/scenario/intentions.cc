@@ -8,6 +8,7 @@
 
 #include "harness/action/check_properties.h"
 #include "harness/action/liveness/lasting.h"
+#include "harness/action/node_fault.h"
 
 namespace harness::scenario {
 namespace {
@@ -26,6 +27,23 @@ void TimeOutAll(StepRunner& runner, raft::NodeId candidate, uint64_t ticks) {
   }
   runner.Tick(~MaskOfNode(candidate), ticks);
   for (const Action& heal : heals) runner.Apply(heal);
+}
+
+void CutOnly(StepRunner& runner,
+             const std::vector<std::pair<raft::NodeId, raft::NodeId>>& links) {
+  const World& world = runner.world();
+  for (const auto& [from, to] : links) {
+    if (runner.Known(from).id() == runner.Known(to).id())
+      runner.Fail(fmt::format("node {} has no link to itself", from));
+  }
+  for (raft::NodeId from = 1; world.Knows(from); ++from) {
+    for (raft::NodeId to = 1; world.Knows(to); ++to) {
+      const bool cuts = std::ranges::count(links, std::pair(from, to)) != 0;
+      if (cuts == world.network.IsCut(from, to)) continue;
+      runner.Apply(
+          {.verb = cuts ? Verb::kCut : Verb::kHeal, .node = from, .peer = to});
+    }
+  }
 }
 
 }  // namespace
@@ -114,19 +132,53 @@ void OnCaughtMessage(StepRunner& runner, Verb verb, HoldId hold) {
   runner.Do(action);
 }
 
+// The next start repairs a member that has lost the end of its log.
+void DamageLog(StepRunner& runner, raft::NodeId node) {
+  if (!runner.world().can(Capability::kInputQueue))
+    runner.Fail("Damage needs raft::Node; set drive=node or a workload");
+  runner.Do({.verb = Verb::kFail,
+             .node = runner.Up(node).id(),
+             .option = FailOption(NodeFault::kMissingFile, 0)});
+}
+
+void RestartNode(StepRunner& runner, raft::NodeId node, bool repairs) {
+  using enum invariants::Milestone;
+  const invariants::Milestones before = runner.world().record.milestones;
+  const auto reached = [&](invariants::Milestone goal) {
+    return runner.world().record.milestones.Count(goal) != before.Count(goal);
+  };
+  runner.Do({.verb = Verb::kRestart, .node = node});
+  if (reached(kRepairRefused))
+    runner.Fail(fmt::format("the repair of node {} is refused", node));
+  if (repairs && !reached(kRepaired))
+    runner.Fail(fmt::format("node {} has no damage to repair", node));
+}
+
+// A node in several lists gets the strongest of its faults.
 void RunLivenessPhase(StepRunner& runner, const LastingFaults& faults) {
-  SettleOption option = {.settling = Settling::kLasting};
+  SettleOption option = {.settling = Settling::kLasting, .exact = true};
   const auto add = [&](const std::vector<raft::NodeId>& ids, Fault fault) {
     for (const raft::NodeId id : ids)
       option.faults.at(runner.Known(id).id() - 1) = fault;
   };
-  add(faults.down, Fault::kDown);
+  add(faults.hung_disk, Fault::kHungDisk);
   add(faults.isolated, Fault::kCutOff);
-  add(faults.hung_disk, runner.world().can(Capability::kYieldsWhenSick)
-                            ? Fault::kHungDisk
-                            : Fault::kStalled);
+  add(faults.down, Fault::kDown);
   runner.holds().ReleaseAll();
-  runner.Apply({.verb = Verb::kSettle, .option = EncodeSettling(option)});
+  CutOnly(runner, faults.cut);
+  Applier unused;
+  const Faults real = ChooseOutside(runner.world(), option, unused).faults;
+  for (size_t i = 0; i < real.size(); ++i) {
+    if (real[i] == option.faults[i]) continue;
+    fmt::print(stderr,
+               "ExpectRecovery: node {} cannot be {} in this cluster; it is "
+               "{} instead\n",
+               i + 1, Describe(option.faults[i]), Describe(real[i]));
+  }
+  option.faults = real;
+  runner.Apply({.verb = Verb::kSettle,
+                .key = kExactSettling,
+                .option = EncodeSettling(option)});
 }
 
 }  // namespace harness::scenario

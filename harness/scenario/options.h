@@ -5,6 +5,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/node_sim/simulation.h"
@@ -51,6 +52,8 @@ struct LastingFaults {
   std::vector<raft::NodeId> down = {};
   std::vector<raft::NodeId> isolated = {};
   std::vector<raft::NodeId> hung_disk = {};
+  // Links, as (from, to). With any, the cluster only has to commit an entry.
+  std::vector<std::pair<raft::NodeId, raft::NodeId>> cut = {};
 };
 
 struct FuzzOptions {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <vector>
 
 #include "harness/action/host.h"
@@ -18,16 +19,62 @@ std::string ValueIn(const std::string& response) {
   return std::string(kv::DecodeValue(response).value_or(""));
 }
 
+// A subject need not report whom its nodes follow.
+bool KnowsALeader(const World& world, raft::NodeId node) {
+  bool has_leader = false;
+  bool reports_leaders = world.can(Capability::kLibrary);
+  for (raft::NodeId id = 1; world.Knows(id); ++id) {
+    const Member& member = world.member(id);
+    if (!member.up()) continue;
+    has_leader |= member.leads();
+    reports_leaders |= member.View().lead != raft::kNone;
+  }
+  const Member& member = world.member(node);
+  if (!member.up() || member.leads()) return true;
+  if (!reports_leaders) return has_leader;
+  const raft::NodeId leader = member.View().lead;
+  return world.Knows(leader) && world.member(leader).leads();
+}
+
 }  // namespace
 
-uint64_t Requests::KeyOf(std::string_view name) {
-  if (name.empty()) return 0;
-  const uint64_t key = keys_.emplace(name, keys_.size()).first->second;
-  if (key >= runner_.world().setup().keys) {
-    runner_.Fail(fmt::format(
-        "the cluster has only {} keys; raise the setting `keys`", key));
+std::optional<uint64_t> Requests::KeyInTraces(std::string_view name) const {
+  for (uint64_t key = 0; key < runner_.world().setup().keys; ++key) {
+    if (name == fmt::format("k{}", key)) return key;
   }
-  return key;
+  return std::nullopt;
+}
+
+std::optional<uint64_t> Requests::Assign(std::string_view name) const {
+  if (name.empty()) return 0;
+  if (const auto found = keys_.find(name); found != keys_.end())
+    return found->second;
+  const auto is_free = [this](uint64_t key) {
+    return std::ranges::none_of(
+        keys_, [key](const auto& named) { return named.second == key; });
+  };
+  uint64_t key = KeyInTraces(name).value_or(0);
+  if (!is_free(key)) key = 0;
+  while (!is_free(key)) ++key;
+  if (key >= runner_.world().setup().keys) return std::nullopt;
+  return keys_.emplace(name, key).first->second;
+}
+
+uint64_t Requests::KeyOf(std::string_view name) {
+  if (const std::optional<uint64_t> key = Assign(name)) return *key;
+  runner_.Fail(
+      fmt::format("the cluster has only {} keys; raise the setting `keys`",
+                  runner_.world().setup().keys));
+}
+
+// A node without a leader drops a request, and nothing sends it again.
+std::string Requests::Call(raft::NodeId node, std::string_view text,
+                           bool is_read) {
+  const auto knows = [&, id = runner_.Up(node).id()] {
+    return KnowsALeader(runner_.world(), id);
+  };
+  if (!knows()) runner_.Await(fmt::format("node {} to know a leader", node), knows);
+  return Await(Start(node, text, is_read));
 }
 
 RequestId Requests::Start(raft::NodeId node, std::string_view text,
@@ -82,10 +129,11 @@ ClusterStatus Requests::WithKeyNames(ClusterStatus members) const {
     if (!member.up) continue;
     member.query =
         [this, query = member.query](std::string_view name) -> std::string {
-      const auto found = keys_.find(name);
-      if (found == keys_.end() && !name.empty()) return "";
-      const std::string key =
-          fmt::format("k{}", name.empty() ? 0 : found->second);
+      std::optional<uint64_t> number;
+      if (!keys_.contains(name)) number = KeyInTraces(name);
+      if (!number) number = Assign(name);
+      if (!number) return "";  // No request can write it.
+      const std::string key = fmt::format("k{}", *number);
       return runs_service() ? ValueIn(query(QueryForValue(key))) : query(key);
     };
   }

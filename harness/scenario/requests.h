@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -11,7 +12,7 @@
 namespace harness::scenario {
 
 // Without a workload, the scenario's names stand for the keys k0, k1 and so on,
-// in the order of their first request. Searches then write to the same keys.
+// in the order of their first use. Searches then write to the same keys.
 class Requests {
  public:
   // `runner` outlives it.
@@ -21,6 +22,8 @@ class Requests {
   RequestId Start(raft::NodeId node, std::string_view text, bool is_read);
   bool IsAnswered(RequestId id) const { return Find(id).answered_at != 0; }
   std::string Await(RequestId id);
+  // Waits until the node knows a leader, starts the request and awaits it.
+  std::string Call(raft::NodeId node, std::string_view text, bool is_read);
 
   // These make MemberStatus::query take the scenario's names.
   ClusterStatus WithKeyNames(ClusterStatus members) const;
@@ -29,13 +32,17 @@ class Requests {
  private:
   const HistoryEvent& Find(RequestId id) const;
   uint64_t KeyOf(std::string_view name);
+  // Gives the name a key at its first use. Nothing if all keys have names.
+  std::optional<uint64_t> Assign(std::string_view name) const;
+  // `k1` is also the key that traces call so.
+  std::optional<uint64_t> KeyInTraces(std::string_view name) const;
   bool runs_service() const {
     return !has_workload_ && runner_.world().can(Capability::kWorkload);
   }
 
   StepRunner& runner_;
   const bool has_workload_;
-  std::map<std::string, uint64_t, std::less<>> keys_;
+  mutable std::map<std::string, uint64_t, std::less<>> keys_;
 };
 
 }  // namespace harness::scenario

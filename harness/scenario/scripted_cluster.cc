@@ -90,14 +90,14 @@ void ScriptedCluster::TransferTo(raft::NodeId node, Where where) {
 std::string ScriptedCluster::Write(raft::NodeId node, std::string_view text,
                                    Where where) {
   return Step(where, [&] {
-    return requests_->Await(requests_->Start(node, text, /*is_read=*/false));
+    return requests_->Call(node, text, /*is_read=*/false);
   });
 }
 
 std::string ScriptedCluster::Read(raft::NodeId node, std::string_view text,
                                   Where where) {
   return Step(where, [&] {
-    return requests_->Await(requests_->Start(node, text, /*is_read=*/true));
+    return requests_->Call(node, text, /*is_read=*/true);
   });
 }
 
@@ -134,9 +134,15 @@ void ScriptedCluster::Remove(raft::NodeId node, Where where) {
 }
 
 void ScriptedCluster::EnterJoint(const Ids& voters, Where where) {
+  EnterJoint(voters, Ids(), where);
+}
+
+void ScriptedCluster::EnterJoint(const Ids& voters, const Ids& learners,
+                                 Where where) {
   Step(where, [&] {
     ChangeJoint(*runner_, {.verb = Verb::kReconfigure,
                            .nth = std::to_underlying(Transition::kExplicit),
+                           .key = runner_->MaskOf(learners),
                            .option = runner_->MaskOf(voters)});
   });
 }
@@ -146,9 +152,15 @@ void ScriptedCluster::LeaveJoint(Where where) {
 }
 
 void ScriptedCluster::StartReconfigure(const Ids& voters, Where where) {
+  StartReconfigure(voters, Ids(), where);
+}
+
+void ScriptedCluster::StartReconfigure(const Ids& voters, const Ids& learners,
+                                       Where where) {
   Step(where, [&] {
     runner_->Do({.verb = Verb::kReconfigure,
                  .node = runner_->Leader(),
+                 .key = runner_->MaskOf(learners),
                  .option = runner_->MaskOf(voters)});
   });
 }
@@ -158,7 +170,15 @@ void ScriptedCluster::Crash(raft::NodeId node, Where where) {
 }
 
 void ScriptedCluster::Restart(raft::NodeId node, Where where) {
-  Step(where, [&] { runner_->Do({.verb = Verb::kRestart, .node = node}); });
+  Step(where, [&] { RestartNode(*runner_, node, /*repairs=*/false); });
+}
+
+void ScriptedCluster::Damage(raft::NodeId node, Where where) {
+  Step(where, [&] { DamageLog(*runner_, node); });
+}
+
+void ScriptedCluster::Repair(raft::NodeId node, Where where) {
+  Step(where, [&] { RestartNode(*runner_, node, /*repairs=*/true); });
 }
 
 void ScriptedCluster::Compact(raft::NodeId node, Where where) {
@@ -185,6 +205,11 @@ void ScriptedCluster::Cut(raft::NodeId from, raft::NodeId to, Where where) {
 
 void ScriptedCluster::Heal(Where where) {
   Step(where, [&] { runner_->Do({.verb = Verb::kMend}); });
+}
+
+void ScriptedCluster::Heal(raft::NodeId from, raft::NodeId to, Where where) {
+  Step(where,
+       [&] { runner_->Do({.verb = Verb::kHeal, .node = from, .peer = to}); });
 }
 
 HoldId ScriptedCluster::Hold(const MessageFilter& filter, Where where) {

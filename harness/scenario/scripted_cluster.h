@@ -42,7 +42,8 @@ class ScriptedCluster {
 
   // Elections and time.
 
-  // Lets the node time out until it leads a new term.
+  // Lets the node time out until it leads a new term. If that takes several
+  // attempts, the other nodes' links are cut for a while, and then restored.
   void Elect(raft::NodeId node, Where where = Where::current());
   // One election timeout, whatever its outcome.
   void Timeout(raft::NodeId node, Where where = Where::current());
@@ -56,7 +57,8 @@ class ScriptedCluster {
   // Clients. `text` is a workload's command or query; otherwise it names a key,
   // and each write stores a new value. Empty: a draw, or the first key.
 
-  // These wait for the response: a workload's result, or the value of the key.
+  // These wait until the node knows a leader, and then for the response: a
+  // workload's result, or the value of the key.
   std::string Write(raft::NodeId node, std::string_view text = {},
                     Where where = Where::current());
   std::string Read(raft::NodeId node, std::string_view text = {},
@@ -76,15 +78,23 @@ class ScriptedCluster {
   void Remove(raft::NodeId node, Where where = Where::current());
   // Enters a joint membership with these new voters, until LeaveJoint.
   void EnterJoint(const Ids& voters, Where where = Where::current());
+  void EnterJoint(const Ids& voters, const Ids& learners,
+                  Where where = Where::current());
   void LeaveJoint(Where where = Where::current());
   // Proposes these voters as the only members, and does not wait.
   void StartReconfigure(const Ids& voters, Where where = Where::current());
+  void StartReconfigure(const Ids& voters, const Ids& learners,
+                        Where where = Where::current());
 
   // Nodes.
 
   // A power cut, which loses all unsynced writes.
   void Crash(raft::NodeId node, Where where = Where::current());
   void Restart(raft::NodeId node, Where where = Where::current());
+  // These two need raft::Node. The first kills the node and deletes the newest
+  // file of its log. The second repairs and starts it, without its data.
+  void Damage(raft::NodeId node, Where where = Where::current());
+  void Repair(raft::NodeId node, Where where = Where::current());
   // Takes a snapshot, and discards the log before it.
   void Compact(raft::NodeId node, Where where = Where::current());
 
@@ -96,6 +106,7 @@ class ScriptedCluster {
   void Cut(raft::NodeId from, raft::NodeId to, Where where = Where::current());
   // Heals all links. Holds stay.
   void Heal(Where where = Where::current());
+  void Heal(raft::NodeId from, raft::NodeId to, Where where = Where::current());
 
   // Holds.
 
@@ -121,7 +132,8 @@ class ScriptedCluster {
               Where where = Where::current());
   void Sometimes(const std::string& name, const Condition& condition,
                  Where where = Where::current());
-  // Runs the liveness phase, which ends all holds and all other faults.
+  // Runs the liveness phase, which ends all holds and all other faults. These
+  // faults last even if they leave no quorum, so that the step fails.
   void ExpectRecovery(const LastingFaults& faults = {},
                       Where where = Where::current());
   MemberStatus Status(raft::NodeId node, Where where = Where::current());

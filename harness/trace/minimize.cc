@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/liveness/lasting.h"
 #include "harness/trace/minimize/candidate.h"
 #include "harness/trace/minimize/shrinker.h"
 #include "harness/trace/minimize/trial.h"
@@ -43,7 +44,13 @@ class Minimization {
     signature_ = SignatureOf(*first_.violation);
     best_.steps = first_.steps;
     DropClusterIfNeedless();
-    if (best_.cluster.settings.calls_only) replayer_.UseCallsOf(best_.cluster);
+    if (best_.cluster.settings.calls_only) {
+      replayer_.UseCallsOf(best_.cluster);
+    } else {
+      replayer_.keeps_nodes =
+          !backend_->properties.empty() ||
+          std::ranges::any_of(trace_.actions, IsExactSettling);
+    }
     const bool is_liveness = first_.violation->invariant == "progress" &&
                              !backend_->can(Capability::kVirtualTime);
     for (const uint64_t timeouts : kQuickTimeouts) {

@@ -284,6 +284,13 @@ class Teller {
       return "the liveness phase starts: links heal, nodes restart and must "
              "catch up before any new write or compaction";
     }
+    if (option && IsExactSettling(step_.action)) {
+      std::vector<std::string> lasting =
+          Describe(option->faults, step_.nodes.size());
+      lasting.emplace_back("cut links stay cut");
+      return "the liveness phase starts: faults end, except that " +
+             Listed(lasting);
+    }
     if (!option || option->settling != Settling::kLasting) {
       return "the liveness phase starts: links heal, nodes restart and no new "
              "faults occur";

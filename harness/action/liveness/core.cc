@@ -201,10 +201,25 @@ void MakeFair(const World& world, const Memberships& memberships,
   }
 }
 
+Outside ExactOutside(const World& world, const SettleOption& option) {
+  Outside outside;
+  for (raft::NodeId to = 1; world.Knows(to); ++to) {
+    outside.faults[to - 1] = WishFor(world, option, to);
+    for (raft::NodeId from = 1; world.Knows(from); ++from) {
+      if (from == to || !world.network.IsCut(from, to)) continue;
+      outside.unheard[to - 1] |= BitOf(from);
+      outside.frayed = true;
+    }
+  }
+  MakeFair(world, ShownMemberships(world), outside);
+  return outside;
+}
+
 }  // namespace
 
 Outside ChooseOutside(const World& world, const SettleOption& option,
                       Doer& doer) {
+  if (option.exact) return ExactOutside(world, option);
   Outside outside;
   if (option.settling == Settling::kAll ||
       option.settling == Settling::kQuiet) {

@@ -56,6 +56,8 @@ struct Outside {
 // A hung or full disk stays only if it is the one fault, and the node yields its
 // leadership then. Otherwise the node is stalled.
 //
+// An exact option loses no fault, and keeps all cut links.
+//
 // `world` before anything heals: links that are cut count. `doer` is lent for
 // trying on copies what nodes hold back.
 Outside ChooseOutside(const World& world, const SettleOption& option,

@@ -86,12 +86,15 @@ std::vector<uint64_t> PlainerSettlings(uint64_t option) {
   return plainer;
 }
 
+std::string_view Describe(Fault fault) {
+  return kWords[static_cast<size_t>(fault)];
+}
+
 std::vector<std::string> Describe(const Faults& faults, uint64_t nodes) {
   std::vector<std::string> words;
   for (uint64_t i = 0; i < nodes && i < faults.size(); ++i) {
     if (faults[i] == Fault::kNone) continue;
-    words.push_back(fmt::format("node {} is {}", i + 1,
-                                kWords[static_cast<size_t>(faults[i])]));
+    words.push_back(fmt::format("node {} is {}", i + 1, Describe(faults[i])));
   }
   return words;
 }

@@ -8,6 +8,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "harness/action/action.h"
@@ -51,9 +52,16 @@ using Faults = std::array<Fault, kLastingNodesMost>;
 struct SettleOption {
   Settling settling = Settling::kAll;
   Faults faults = {};
+  bool exact = false;  // Not in the option: see IsExactSettling.
   friend bool operator==(const SettleOption&, const SettleOption&) = default;
 };
 std::optional<SettleOption> DecodeSettling(uint64_t option);
+// The `key` of a scenario's kSettle. Its faults and all cut links last, even if
+// they leave no quorum.
+inline constexpr uint64_t kExactSettling = 1;
+inline bool IsExactSettling(const Action& action) {
+  return action.verb == Verb::kSettle && action.key == kExactSettling;
+}
 // The reverse; kLasting without a fault becomes kAll.
 uint64_t EncodeSettling(const SettleOption& option);
 
@@ -62,6 +70,8 @@ uint64_t EncodeSettling(const SettleOption& option);
 // Going to one of them again and again comes to an end.
 std::vector<uint64_t> PlainerSettlings(uint64_t option);
 
+// `isolated`.
+std::string_view Describe(Fault fault);
 // `node 2 is deaf`, one for each of the first `nodes` nodes with a fault.
 std::vector<std::string> Describe(const Faults& faults, uint64_t nodes);
 

@@ -177,6 +177,7 @@ SettleResult Settle(World& world, const SettleOption& option, Doer& doer,
   const Outside outside = ChooseOutside(world, option, doer);
   const bool quiet = option.settling == Settling::kQuiet;
   SettleResult result = RunPhase(world, outside, quiet, doer, watch);
+  if (option.exact) return result;
   const auto stalls = [&result] {
     const std::string& key = result.settled.key;
     return !result.violation && !key.empty() && !key.starts_with(kStorm);

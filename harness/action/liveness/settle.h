@@ -44,7 +44,7 @@ struct SettleResult {
 // not left to it.
 //
 // If a guessed core (core.h) fails without a sure quorum, the phase is repeated
-// with all nodes healed.
+// with all nodes healed, unless the option is exact.
 //
 // Goes through `doer`, so that everything is checked as ever.
 SettleResult Settle(World& world, const SettleOption& option, Doer& doer,

@@ -110,7 +110,8 @@ std::string Stall::Key(std::string_view symptom) const {
     return fmt::format("{}.{}", symptom, details);
   };
   if (symptom == "message_storm") return with(Storm());
-  if (symptom == "transfer_stuck") return std::string(symptom);
+  if (symptom == "transfer_stuck" || symptom == "no_commit")
+    return std::string(symptom);
   // The symptom then depends on the moment at which the phase ends.
   if (IsRecent(leader_changed_)) return "no_leader.leaders_change";
   if (symptom == "no_leader") {

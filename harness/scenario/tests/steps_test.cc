@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -143,6 +144,145 @@ TEST_P(Steps, SearchesReleaseHoldsAndCountASometimes) {
     EXPECT_EQ(found.not_reached.at(0), "sometimes: never");
   }
   EXPECT_FALSE(cluster.IsAnswered(write));
+}
+
+TEST_P(Steps, RecoveryKeepsFaultsThatLeaveNoQuorum) {
+  for (const LastingFaults& faults :
+       {LastingFaults{.isolated = {1, 2, 3}},
+        {.down = {1}, .isolated = {2}},
+        {.down = {3}, .hung_disk = {2}},
+        {.down = {3}, .cut = {{1, 2}}}}) {
+    TestCluster cluster(On());
+    cluster.Elect(1);
+    ExpectFailure("progress violated", [&] { cluster.ExpectRecovery(faults); });
+  }
+}
+
+TEST_P(Steps, RecoveryKeepsItsFaultsAndEndsAllOthers) {
+  TestCluster cluster(On({.nodes = 5}));
+  cluster.Elect(1);
+  cluster.Isolate(2);
+  cluster.ExpectRecovery({.down = {1}, .cut = {{3, 4}}});
+  EXPECT_FALSE(cluster.Status(1).up);
+  EXPECT_FALSE(cluster.Try("heal node=2 peer=3"));
+  cluster.Heal(3, 4);
+  ExpectFailure("cannot happen", [&] { cluster.Heal(3, 4); });
+}
+
+TEST_P(Steps, ARequestWaitsUntilItsNodeKnowsALeader) {
+  TestCluster cluster(On());
+  cluster.Elect(1);
+  std::string value;
+  for (const raft::NodeId restarted : {2, 1}) {
+    cluster.Crash(restarted);
+    cluster.Restart(restarted);
+    value = cluster.Write(2, "x");
+  }
+  cluster.Crash(3);
+  cluster.Restart(3);
+  EXPECT_EQ(cluster.Read(3, "x"), value);
+}
+
+TEST_P(Steps, AQueryReadsKeysThatOnlyTheSearchWrites) {
+  for (const char* key : {"y", "k2"}) {
+    TestCluster cluster(On({.nodes = 1}));
+    cluster.Elect(1);
+    cluster.Write(1, "x");
+    EXPECT_EQ(cluster.Status(1).query("k0"), cluster.Status(1).query("x"));
+    cluster.Sometimes(
+        "written", [&](const auto& all) { return !all[0].query(key).empty(); });
+    EXPECT_GT(cluster.Fuzz({.runs = 10}).sometimes.at("written"), 0);
+  }
+}
+
+TEST(Scenario, ASubstituteForAFaultIsPrinted) {
+  TestCluster cluster;
+  cluster.Elect(1);
+  testing::internal::CaptureStderr();
+  cluster.ExpectRecovery({.hung_disk = {1}});
+  EXPECT_PRED_FORMAT2(testing::IsSubstring, "it is isolated instead",
+                      testing::internal::GetCapturedStderr());
+}
+
+// Nodes 2 and 3 have the removal of the dead node 4, but do not know that it is
+// committed. They need 3 of 4 votes (docs/limits.md#elections).
+TEST(Scenario, TheLeaderDiesBeforeARemovalIsKnownToBeCommitted) {
+  const auto stall = [](TestCluster& cluster) {
+    cluster.Elect(1);
+    cluster.Crash(4);
+    const HoldId acknowledgements = cluster.Hold({.to = 1, .type = kAppResp});
+    cluster.StartReconfigure({1, 2, 3});
+    cluster.Cut(1, 2);
+    cluster.Cut(1, 3);
+    cluster.Release(acknowledgements);
+    EXPECT_EQ(cluster.Status(1).membership.voters.size(), 3);
+    cluster.Crash(1);
+  };
+  for (const char* drive : {"drive=atomic", "drive=node"}) {
+    TestCluster stalled({.nodes = 4, .set = {drive}});
+    stall(stalled);
+    ExpectFailure("there is no leader",
+                  [&] { stalled.ExpectRecovery({.down = {1, 4}}); });
+    for (const raft::NodeId still_down : {1, 4}) {
+      TestCluster cluster({.nodes = 4, .set = {drive}});
+      stall(cluster);
+      cluster.ExpectRecovery({.down = {still_down}});
+    }
+  }
+}
+
+TEST(Scenario, ThePropertiesOfACounterexampleSeeAllNodes) {
+  for (const char* drive : {"drive=atomic", "drive=node"}) {
+    TestCluster cluster({.spares = 1, .set = {drive}});
+    cluster.Elect(1);
+    size_t fewest = SIZE_MAX;
+    cluster.Always("three are up", [&](const ClusterStatus& all) {
+      fewest = std::min(fewest, all.size());
+      return std::ranges::count(all, true, &MemberStatus::up) >= 3;
+    });
+    EXPECT_EQ(cluster.Fuzz().trace_actions, 2);
+    EXPECT_EQ(fewest, 4);
+  }
+}
+
+// Without the election, the condition throws instead of being false.
+TEST(Scenario, AFalsePropertyIsNotMinimizedIntoOneThatThrows) {
+  TestCluster cluster;
+  cluster.Elect(1);
+  cluster.Always("3 is up", [](const ClusterStatus& all) {
+    if (!all[2].up && all[0].term < 2) throw std::range_error("too early");
+    return all[2].up;
+  });
+  EXPECT_EQ(cluster.Fuzz().evidence, "“3 is up” does not hold");
+}
+
+TEST(Scenario, AJointChangeCanHaveLearners) {
+  TestCluster cluster({.spares = 1, .set = {"drive=node"}});
+  cluster.Elect(1);
+  cluster.EnterJoint({1, 2}, {3, 4});
+  cluster.LeaveJoint();
+  EXPECT_EQ(cluster.Status(1).membership.voters, raft::IdList({1, 2}));
+  EXPECT_EQ(cluster.Status(1).membership.learners, raft::IdList({3, 4}));
+}
+
+TEST(Scenario, ADamagedMemberIsRepairedAndRefilled) {
+  TestCluster cluster({.set = {"drive=node"}});
+  cluster.Elect(1);
+  cluster.Tick(10);
+  cluster.Write(1, "x");
+  cluster.Damage(3);
+  cluster.Repair(3);
+  EXPECT_EQ(cluster.Status(3).query("x"), "");
+  cluster.ExpectRecovery();
+  EXPECT_EQ(cluster.Status(3).commit, cluster.Status(1).commit);
+  cluster.Crash(2);
+  ExpectFailure("no damage to repair", [&] { cluster.Repair(2); });
+
+  TestCluster alone({.nodes = 1, .set = {"drive=node"}});
+  alone.Write(1, "x");
+  alone.Damage(1);
+  ExpectFailure("is refused", [&] { alone.Restart(1); });
+  ExpectFailure("needs raft::Node", [] { TestCluster().Damage(1); });
 }
 
 TEST(Scenario, ElectsAnyOfNineNodesDespiteLeases) {

@@ -37,6 +37,8 @@ class Replayer {
   std::vector<Cluster> Plainer(const Candidate& from, size_t setting) const;
 
   uint64_t liveness_rounds = 0;  // As in World.
+  // Set if a smaller cluster would change the meaning of a check.
+  bool keeps_nodes = false;
 
  private:
   std::vector<Setup> PlainerSetups(const Setup& setup,

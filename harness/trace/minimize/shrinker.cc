@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/action/liveness/lasting.h"
 #include "harness/trace/minimize/coarsening.h"
 #include "harness/trace/trace.h"
 #include "harness/world/random.h"
@@ -25,6 +26,10 @@ constexpr uint64_t kEditsPerAction = 300;
 bool EndsWithSeveralNodes(const std::vector<Step>& steps) {
   return !steps.empty() && steps.back().action.verb == Verb::kRun &&
          ReceiverOf(steps.back().action) == raft::kNone;
+}
+
+bool EndsWithExactSettling(const std::vector<Step>& steps) {
+  return !steps.empty() && IsExactSettling(steps.back().action);
 }
 
 }  // namespace
@@ -160,6 +165,10 @@ bool Shrinker::TryWith(const Candidate& candidate, Renaming renaming) {
   if (!result.at_end && EndsWithSeveralNodes(result.steps) &&
       !EndsWithSeveralNodes(best_.steps))
     return false;
+  // Without the steps before it, a scenario's recovery may be impossible.
+  if (EndsWithExactSettling(result.steps) &&
+      !EndsWithExactSettling(best_.steps))
+    return false;
   Candidate accepted = {candidate.cluster, std::move(result.steps)};
   if (accepted.steps.size() < best_.steps.size()) trail_.push_back(best_);
   best_ = std::move(accepted);
@@ -208,6 +217,7 @@ bool Shrinker::CutUnrelated() {
 }
 
 bool Shrinker::CutNodes() {
+  if (replayer_.keeps_nodes) return false;
   const auto removable = [](const Candidate& from, raft::NodeId node) {
     return node <= from.cluster.setup.total() &&
            (node > 1 || from.cluster.setup.nodes > 1);
