@@ -215,7 +215,7 @@ class NodeSearchTest(Engines, Case):
             self.call([1], "explore", model, program="raftproof")
 
     def test_what_it_cannot_do_is_refused(self):
-        for word in ("--set=snapshots=1", "--set=forgets=1", "--jobs=2", "--checkpoint=c"):
+        for word in ("--set=forgets=1", "--jobs=2", "--checkpoint=c"):
             self.assertIn("threaded node", self.call([2], "explore", "--set=drive=node", word).stderr)
 
 

@@ -38,6 +38,7 @@ raft::Result<std::optional<Budget>> BudgetOf(const Action& action) {
     case Verb::kIsolate:
       return Budget::kIsolations;
     case Verb::kCompact:
+    case Verb::kSnapshot:
       return Budget::kSnapshots;
     case Verb::kTransfer:
       return Budget::kTransfers;

@@ -113,7 +113,11 @@ class Lister {
     if (part.on_files) {
       AddIf(Budget::kCrashes, At(Verb::kKill, id));
     }
-    if (part.can_compact) AddIf(Budget::kSnapshots, At(Verb::kCompact, id));
+    if (part.can_compact && Left(Budget::kSnapshots)) {
+      const bool is_node = Can(model_, Capability::kInputQueue);
+      AddIf(Budget::kSnapshots,
+            At(is_node ? Verb::kSnapshot : Verb::kCompact, id));
+    }
     if (part.can_fail) {
       Move move = At(Verb::kFail, id);
       move.option = static_cast<uint16_t>(model_.failure_option);

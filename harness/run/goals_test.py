@@ -213,7 +213,6 @@ class GoalsTest(unittest.TestCase):
         for off, goals in (
             ("snapshot_chunk_bytes=4194304", CHUNK_GOALS),
             ("identity=off", CHUNK_GOALS | {"ids published"}),
-            ("snapshot_every=0", CHUNK_GOALS | {"snapshot installed"}),
             ("batch_delay=0 burst=20", {"proposals batched"}),
             ("idempotent=0 callback_retries=5", {"proposal forwarded again"}),
             ("no_proposal_forwarding=all", {"proposal forwarded"}),

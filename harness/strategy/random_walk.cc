@@ -40,7 +40,7 @@ constexpr Weight kDiskWeights[] = {{Verb::kKill, 20}, {Verb::kFill, 6}};
 constexpr Weight kNodeWeights[] = {
     {Verb::kReady, 7000},  {Verb::kHear, 1500}, {Verb::kFail, 80},
     {Verb::kRestart, 200}, {Verb::kKill, 10},   {Verb::kFill, 6},
-    {Verb::kCrash, 15},    {Verb::kCompact, 0}, {Verb::kForget, 0},
+    {Verb::kCrash, 15},    {Verb::kCompact, 15}, {Verb::kForget, 0},
     {Verb::kCampaign, 0},  {Verb::kBatch, 0},   {Verb::kReport, 0}};
 constexpr uint64_t kSpaceMost = 2048;  // Bytes that a disk may have left.
 constexpr uint64_t kLongOneIn = 16;     // Values that are long.

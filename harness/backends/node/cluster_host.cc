@@ -178,6 +178,9 @@ std::optional<invariants::Violation> ClusterHost::Finish(World& world) {
 
 void ClusterHost::Fit(const World& world, Action& action) const {
   const RunState& run = live_->run;
+  if (live_->calls) return;
+  if (action.verb == Verb::kCompact)
+    action = {.verb = Verb::kSnapshot, .node = action.node};
   if (run.settings.damage != 0 && SurvivesDamage(run.settings, run.workload)) {
     AddDamage(world, (mechanisms(world) & invariants::has::kRepair) != 0,
               action);

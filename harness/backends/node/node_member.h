@@ -70,7 +70,7 @@ class NodeMember final : public DrivenMember {
   uint64_t TicksToBeat() const override {
     return leads() ? setup_.heartbeat_tick : 0;
   }
-  bool CanCompact() const override { return false; }
+  bool CanCompact() const override { return up(); }
   size_t unsynced() const override { return 0; }
   uint64_t crash_options() const override;
   uint64_t fail_options() const override;

@@ -13,7 +13,7 @@ raft::Result<void> FitBounds(Model& model, Capabilities can) {
       {"crashes", kCrash},
       {"duplicates", kDuplicate},
       {"changes", kChange},
-      {"snapshots", kCompact},
+      {"snapshots", can.Has(kInputQueue) ? kInputQueue : kCompact},
       {"transfers", kTransfer},
       {"reports", can.Has(kLibrary) ? kLibrary : kLostCalls},
       {"failures", can.Has(kLibrary) ? kLibrary : kStorageErrors},

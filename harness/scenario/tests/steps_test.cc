@@ -337,7 +337,7 @@ TEST(Scenario, BadInputHasAClearError) {
                 [] { TestCluster().Always("x", nullptr); });
 }
 
-class Journal final : public raft::StateMachine {
+class Journal : public raft::StateMachine {
  public:
   raft::Result<std::string> Apply(const raft::Entry& entry) override {
     return text_ += entry.data.view();
@@ -381,6 +381,26 @@ TEST(Workload, AScenariosOwnCommandsStayInItsTraces) {
   EXPECT_EQ(ReplayTrace(workload, found.trace_path).invariant, "user_property");
   EXPECT_TRUE(ReplayTrace(Journaling(), found.trace_path)
                   .error.contains("does not have the property"));
+}
+
+TEST(Workload, BothSearchesTakeSnapshots) {
+  class Forgetful final : public Journal {
+    Picture TakePicture() override {
+      return Bytes([] { return "."; });
+    }
+  };
+  Workload workload = Journaling();
+  workload.make = [] { return std::make_unique<Forgetful>(); };
+  TestCluster cluster({.nodes = 1, .workload = workload});
+  cluster.Write(1, "a");
+  for (const SimulationResult& found :
+       {cluster.Fuzz(), cluster.Explore({.timeouts = 1,
+                                         .proposals = 1,
+                                         .crashes = 1,
+                                         .deviations = 4,
+                                         .set = {"snapshots=1"}})}) {
+    EXPECT_EQ(found.invariant, "replicas_match_reference");
+  }
 }
 
 TEST(Workload, SimulateReportsAFailureBeforeItMinimizes) {

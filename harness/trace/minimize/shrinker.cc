@@ -248,7 +248,7 @@ bool Shrinker::CutGroups() {
     changed |= TryWithoutAll(
         [client](const Action& action) { return action.client == client; });
   }
-  for (uint64_t verb = 1; verb < kVerbs; ++verb) {
+  for (uint64_t verb = 1; verb < kAllVerbs; ++verb) {
     changed |= TryWithoutAll([verb](const Action& action) {
       return action.verb == static_cast<Verb>(verb);
     });
