@@ -9,6 +9,8 @@ load("@rules_cc//cc:defs.bzl", "cc_binary", "cc_library", "cc_test")
 _COVERAGE = ["-fsanitize=fuzzer-no-link", "-fno-sanitize-coverage=trace-cmp,stack-depth"]
 _NO_FAKE_STACKS = ["-fsanitize-address-use-after-return=never"]
 
+_TEST_ATTRIBUTES = ["args", "env", "env_inherit", "flaky", "local", "shard_count", "timeout"]
+
 def _label(name):
     return Label("//harness/node_sim:" + name)
 
@@ -28,9 +30,12 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
       rapidcheck: adds that command to the program, which then needs RapidCheck.
       sanitizers: such as ["address", "undefined"]. They check `srcs` in all
         three targets, but not the simulator.
-      **kwargs: attributes of all targets, such as `visibility`.
+      **kwargs: attributes of the test, such as `timeout`, `shard_count`, `args`
+        and `env`, or else of all targets, such as `visibility` and `data`.
     """
     tags = kwargs.pop("tags", [])
+    of_test = {key: kwargs.pop(key) for key in _TEST_ATTRIBUTES if key in kwargs}
+    of_test["args"] = [str(runs)] + of_test.get("args", [])
     sanitize = ["-fsanitize=" + ",".join(sanitizers)] if sanitizers else []
     if sanitizers:
         # The C driver, with which Bazel links, lacks the runtime of the vptr check.
@@ -56,10 +61,9 @@ def raft_simulation(name, srcs, deps = [], runs = 200, size = "medium", rapidche
         name = name + "_test",
         size = size,
         srcs = [_label("test_main.cc")],
-        args = [str(runs)],
         tags = tags,
         deps = workload,
-        **kwargs
+        **dict(kwargs, **of_test)
     )
 
     copts = kwargs.pop("copts", [])

@@ -16,8 +16,8 @@
 namespace harness {
 
 // Runs until the first violation, stores and minimizes it, and prints its
-// explanation to stderr. Without one, it prints the coverage goals that were
-// not reached. If the state machine crashes or hangs without `isolate`, it
+// explanation to stderr. Without one, it prints its seeds and the coverage
+// goals that were not reached. If the state machine crashes or hangs without `isolate`, it
 // prints the seed and stores a trace, and the process ends.
 [[nodiscard]] SimulationResult Simulate(const Workload& workload,
                                         const SimulationOptions& options = {});
@@ -33,6 +33,10 @@ namespace harness {
 // The main function of a program with the commands run, explore, replay,
 // minimize, view and explain of `raftproof`, for this workload.
 int SimulationMain(const Workload& workload, int argc, char** argv);
+
+// The main function of a test that calls Simulate. Its arguments set the
+// options, and Bazel's shards divide its runs.
+int SimulationTestMain(const Workload& workload, int argc, char** argv);
 
 // The body of a libFuzzer target: runs the schedule that the bytes encode.
 // After a violation it writes the trace to the current directory and aborts.

@@ -5,12 +5,15 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 namespace harness {
 
 struct SimulationOptions {
-  uint64_t seed = 1;  // Of the first run. Later runs take the following seeds.
+  // Of the first run. Later runs take the following seeds. Each further run of
+  // Bazel's --runs_per_test adds 1,000,000,000, unless `vary` is set.
+  uint64_t seed = 1;
   uint64_t runs = 200;
   uint64_t steps = 2000;  // Actions per run, before the liveness phase.
   // `name=value`, as for `raftproof run --set`. Each run draws the others.
@@ -79,6 +82,21 @@ struct SimulationResult {
 
   explicit operator bool() const {
     return passed && error.empty() && invariant.empty();
+  }
+  // Lets GoogleTest's EXPECT_TRUE show the summary.
+  template <typename Assertion,
+            typename = decltype(&Assertion::failure_message)>
+  operator Assertion() const {  // NOLINT(google-explicit-constructor)
+    std::remove_const_t<Assertion> assertion(static_cast<bool>(*this));
+    return assertion << Summary();
+  }
+  // The error, or the violation and the path of its trace.
+  std::string Summary() const {
+    if (!error.empty()) return error;
+    if (invariant.empty()) return passed ? "no violation" : "no search";
+    std::string text = invariant + " violated: " + evidence;
+    if (!trace_path.empty()) text += "\ntrace: " + trace_path;
+    return text;
   }
 };
 

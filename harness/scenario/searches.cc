@@ -57,6 +57,14 @@ raft::Result<Model> ModelOf(const std::vector<std::string>& set,
   return StartFrom(model, start, start.actions.size());
 }
 
+void ShowExploreProgress(const ExploreCounts& counts, double& shown_at) {
+  constexpr double kIntervalSeconds = 5;
+  if (counts.seconds < shown_at + kIntervalSeconds) return;
+  shown_at = counts.seconds;
+  fmt::print(stderr, "Explore: {:.0f} s, {} states, depth {}\n", counts.seconds,
+             counts.states, counts.depth);
+}
+
 }  // namespace
 
 SimulationResult FuzzFrom(Trace start, const ClusterOptions& cluster,
@@ -67,19 +75,18 @@ SimulationResult FuzzFrom(Trace start, const ClusterOptions& cluster,
     return WithError(result, opened.error());
   RunSpec run;
   run.from = std::make_shared<Trace>(start);
-  SearchRecord record =
-      SearchInTest(start.backend, run,
-                   {.seed = options.seed,
-                    .runs = options.runs,
-                    .steps = options.steps,
-                    .watchdog_seconds = options.watchdog_seconds,
-                    .out = directory,
-                    .vary = options.vary},
-                   result);
+  const SimulationOptions search = {
+      .seed = options.seed,
+      .runs = options.runs,
+      .steps = options.steps,
+      .watchdog_seconds = options.watchdog_seconds,
+      .out = directory,
+      .vary = options.vary};
+  SearchRecord record = SearchInTest(start.backend, run, search, result);
   if (result.undecided != 0)
     record.doubts.emplace_back(
         "a history was too hard to check; lower `steps`");
-  Conclude(record, result);
+  ConcludeSearch(record, search, result);
   return result;
 }
 
@@ -100,7 +107,11 @@ SimulationResult ExploreFrom(Trace start, const ClusterOptions& cluster,
   if (!model) return WithError(result, model.error());
   ExploreOptions options = {.states = bounds.states_max};
   LiftDefaultCaps(set, options);
-  const raft::Result<Exploration> found = Explore(*model, options);
+  double shown_at = 0;
+  const raft::Result<Exploration> found =
+      Explore(*model, options, [&](const ExploreCounts& counts) {
+        ShowExploreProgress(counts, shown_at);
+      });
   if (!found) return WithError(result, found.error());
   result.actions = found->counts.transitions;
   SearchRecord record = BeginRecord(*start.backend, ClusterOf(start), {});

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Tests the commands of a workload's program, and `raftproof` on nodes.
 
-    program_test.py RAFTPROOF BANK BANK_WITH_A_BUG
+    program_test.py RAFTPROOF BANK BANK_WITH_A_BUG BANK_TEST
 """
 
 import json
@@ -12,7 +12,7 @@ import sys
 import tempfile
 import unittest
 
-RAFTPROOF, BANK, BROKEN_BANK = map(os.path.abspath, sys.argv[1:4])
+RAFTPROOF, BANK, BROKEN_BANK, BANK_TEST = map(os.path.abspath, sys.argv[1:5])
 
 
 class ProgramTest(unittest.TestCase):
@@ -92,6 +92,26 @@ class ProgramTest(unittest.TestCase):
                 done = subprocess.run((BANK, *words.split()), cwd=self.folder,
                                       stdout=full, stderr=subprocess.PIPE, check=False)
             self.assertEqual(done.returncode, 2, words)
+
+    def test_a_test_follows_its_arguments_run_number_and_shard(self):
+        def seeds(*words, **variables):
+            # As the rule does, pass a number of runs first.
+            done = subprocess.run((BANK_TEST, "50", "--steps=20", *words), cwd=self.folder,
+                                  env=variables, text=True, check=True, capture_output=True)
+            return done.stderr.splitlines()[-1].removeprefix("No violation in ").split(",")[0]
+
+        self.assertEqual(seeds("5"), "5 runs with seeds 1 to 5")
+        self.assertEqual(seeds("--runs=1", "--seed=9", "--set", "nodes=1"), "1 run with seed 9")
+        self.assertEqual(seeds("2", TEST_RUN_NUMBER="1"), "2 runs with seeds 1 to 2")
+        for name in "TEST_RUN_NUMBER", "TEST_RANDOM_SEED":
+            self.assertEqual(seeds("1", **{name: "3"}), "1 run with seed 2000000001")
+        self.assertEqual(
+            [seeds("5", TEST_TOTAL_SHARDS="2", TEST_SHARD_INDEX=index,
+                   TEST_SHARD_STATUS_FILE="status") for index in "01"],
+            ["3 runs with seeds 1 to 3", "2 runs with seeds 4 to 5"])
+        self.assertTrue((self.folder / "status").exists())
+        for wrong in "--speed=1", "0", "--seed=-1":
+            self.assertIn("see --help", self.call(2, BANK_TEST, wrong))
 
     def test_invalid_usage(self):
         self.assertIn("see --help", self.call(2, BANK))

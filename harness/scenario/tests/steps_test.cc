@@ -323,6 +323,27 @@ TEST(Scenario, AnUndecidedSearchIsNotTrue) {
   EXPECT_FALSE(cluster.Explore({.crashes = 1, .set = {"nodes=5"}}));
 }
 
+TEST(Scenario, AFailedExpectationShowsTheCauseAndTheTrace) {
+  TestCluster cluster;
+  cluster.Always("1 is up", [](const auto& all) { return all[0].up; });
+  const SimulationResult found = cluster.Fuzz();
+  EXPECT_NONFATAL_FAILURE(
+      EXPECT_TRUE(found),
+      "“1 is up” does not hold\ntrace: " + found.trace_path);
+  EXPECT_NONFATAL_FAILURE(EXPECT_TRUE(TestCluster().Explore({})),
+                          "undecided: the bounds allow no action");
+}
+
+TEST(Scenario, APassPrintsItsSeedsAndItsMissedGoals) {
+  TestCluster cluster;
+  cluster.Sometimes("never", [](const auto& all) { return all.empty(); });
+  testing::internal::CaptureStderr();
+  EXPECT_TRUE(cluster.Fuzz({.seed = 7, .runs = 3}));
+  const std::string text = testing::internal::GetCapturedStderr();
+  EXPECT_TRUE(text.contains("sometimes: never: never true")) << text;
+  EXPECT_TRUE(text.contains("No violation in 3 runs with seeds ")) << text;
+}
+
 TEST(Scenario, BadInputHasAClearError) {
   ExpectFailure("nodes", [] { const TestCluster cluster({.nodes = 99}); });
   ExpectFailure("whole servers",

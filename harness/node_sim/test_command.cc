@@ -1,0 +1,91 @@
+// SimulationTestMain: the command line of a workload's test.
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+#include <fstream>
+#include <memory>
+#include <vector>
+
+#include "harness/flags/called.h"
+#include "harness/flags/help.h"
+#include "harness/flags/units.h"
+#include "harness/node_sim/simulation.h"
+
+namespace harness {
+namespace {
+
+// NOLINTBEGIN(concurrency-mt-unsafe): nothing here sets a variable.
+uint64_t NumberInEnvironment(const char* name) {
+  const char* const text = std::getenv(name);
+  return text == nullptr ? 0 : std::strtoull(text, nullptr, 10);
+}
+
+// Each shard gets its own range of the seeds, and at least one.
+void TakeShard(SimulationOptions& options) {
+  const uint64_t shards = NumberInEnvironment("TEST_TOTAL_SHARDS");
+  if (shards == 0) return;
+  // The file tells Bazel that the test divides its work.
+  if (const char* const status = std::getenv("TEST_SHARD_STATUS_FILE"))
+    std::ofstream(status).flush();
+  const uint64_t shard = NumberInEnvironment("TEST_SHARD_INDEX");
+  const uint64_t runs = std::max(options.runs, shards);
+  options.seed += (shard * (runs / shards)) + std::min(shard, runs % shards);
+  options.runs = (runs / shards) + (shard < runs % shards ? 1 : 0);
+}
+// NOLINTEND(concurrency-mt-unsafe)
+
+void AddTestOptions(CLI::App& app, SimulationOptions& options) {
+  // --test_arg comes after the number that the rule passes.
+  app.add_option_function<std::vector<uint64_t>>(
+         "--runs,runs",
+         [&options](const auto& counts) { options.runs = counts.back(); },
+         "number of runs; the last one counts")
+      ->transform(Count());
+  app.add_option("--seed", options.seed, "seed of the first run")
+      ->capture_default_str()
+      ->check(CLI::NonNegativeNumber.description(""));
+  app.add_option("--steps", options.steps,
+                 "actions per run, before the liveness phase")
+      ->capture_default_str()
+      ->transform(Count());
+  app.add_option("--set", options.set,
+                 "name=value; the program's `explain` lists the settings")
+      ->allow_extra_args(false);
+  app.add_option("--vary", options.vary, "the recipe of a failing run");
+  app.add_flag("--isolate", options.isolate,
+               "try each run in a child process first");
+  app.add_flag_callback(
+      "--no-calls-first", [&options] { options.calls_first = false; },
+      "do not begin with calls of the state machine alone");
+  app.add_option("--watchdog", options.watchdog_seconds,
+                 "time after which an action counts as a hang")
+      ->transform(Time());
+  app.add_option("--minimize-for", options.minimize_seconds,
+                 "time limit for minimizing a failing trace")
+      ->transform(Time());
+}
+
+}  // namespace
+
+int SimulationTestMain(const Workload& workload, int argc, char** argv) {
+  CLI::App app("Tests a state machine on simulated Raft nodes under faults");
+  app.formatter(std::make_shared<Help>());
+  app.footer("Exit codes: 0 passed, 1 failed, 2 invalid usage.");
+  SimulationOptions options;
+  AddTestOptions(app, options);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    if (error.get_exit_code() == 0) return app.exit(error);
+    fmt::print(stderr, "{}: {}; see --help\n", Called(), error.what());
+    return 2;
+  }
+  TakeShard(options);
+  return Simulate(workload, options) ? 0 : 1;
+}
+
+}  // namespace harness
