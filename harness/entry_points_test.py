@@ -79,8 +79,8 @@ class Cells:
 
     def via_explore(self):
         if self.faults == "snapshot,bytes":  # A restore is too deep for a search from the start.
-            self.call(self.via_run())
-            return [self.program, "explore", "--from", next(self.work.glob("out/*.min.textproto")),
+            self.call([*self.via_run(), "--no-calls-first", "--no-minimize"])
+            return [self.program, "explore", "--from", next(self.work.glob("out/*.textproto")),
                     *sets("reads=1 deviations=2"), *self.options]
         bounds = "proposals=1 deviations=2" if self.faults in HABITS else "proposals=2 deviations=4"
         return [self.program, "explore", *sets(f"keys=1 timeouts=1 {bounds}"),

@@ -80,6 +80,9 @@ class Program:
         # Its reports say what it was built from.
         os.environ["RAFTPROOF_COMMIT"] = self.build["commit"]
         self.build["version"] = self.version()
+        if " with " in self.build["version"] and self.has_state_machine:
+            # Our commit does not identify the user's code.
+            self.build |= {"commit": "", "state_machine": True}
 
     def version(self):
         return self.run("--version", text=True, errors="replace",

@@ -102,6 +102,10 @@ def verdict(store, run, red, failed, doubts):
 def words(store, run, red, failed, doubts, counters):
     """Yields the lines."""
     command = ["campaign", run["mode"], *run["options"]]
+    judged = list(verdict(store, run, red, failed, doubts))
+    if red and run["build"].get("state_machine"):
+        yield from (*judged, "")
+        judged = []
     yield f"{run['build']['version']}: {shlex.join(command)}"
     yield textwrap.fill(ACTION, shutil.get_terminal_size().columns - 1)
     yield ""
@@ -110,7 +114,7 @@ def words(store, run, red, failed, doubts, counters):
     yield ""
     if gaps := list(left_out(run)):
         yield from (*gaps, "")
-    yield from verdict(store, run, red, failed, doubts)
+    yield from judged
     number, count = run["shard"]
     shard = f", shard {number} of {count}" if count > 1 else ""
     yield (f"\ncampaign {run['campaign']}, --seed {run['start']}{shard}\n"

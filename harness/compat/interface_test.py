@@ -17,11 +17,22 @@ class InterfaceTest(unittest.TestCase):
 
     def test_every_recorded_fact_holds(self):
         with tempfile.TemporaryDirectory() as scratch:
-            found = probes.probe(under_test(), FIXTURES, pathlib.Path(scratch))
+            programs = under_test()
+            found = probes.probe(programs, FIXTURES, pathlib.Path(scratch))
         for release, folder in FIXTURES.items():
             with self.subTest(release):
                 recorded = json.loads((folder / "interface.json").read_text())
+                probes.add_unlisted(programs, recorded, found)
                 self.assertEqual(facts.missing(recorded, found), [])
+
+    def test_only_an_option_that_works_may_be_unlisted(self):
+        gone = ["flag --nothing", "flag --no-value VALUE", "name nothing"]
+        recorded = {f"{program} run --help": ["flag --inputs VALUE", "name nodes", *gone]
+                    for program in ("raftproof", "bank")}
+        found = {probe: set() for probe in recorded}
+        probes.add_unlisted(under_test(), recorded, found)
+        self.assertEqual(facts.missing(recorded, found),
+                         [f"{probe}: {fact}" for probe in recorded for fact in gone])
 
     def test_every_installed_header_is_still_installed(self):
         """A header may move to a lower component, which is always installed."""

@@ -44,6 +44,25 @@ def helps(programs: Programs, table: Table) -> Facts:
         for command in table.plain_commands}
 
 
+def add_unlisted(programs: Programs, recorded: dict[str, list[str]], found: Facts) -> None:
+    """Adds the recorded flags and settings that work, but that `--help` omits."""
+    for probe in (probe for probe in recorded if probe.endswith(" --help") and probe in found):
+        command = probe.split()[:-1]
+        for fact in (fact for fact in recorded[probe] if fact not in found[probe]):
+            kind, name, *value = fact.split()
+            if kind == "flag":
+                words = (*command, name, *["1"] * len(value), "--no-such-option")
+                unknown = rf"(unknown option|not expected:).*(?<![\w-]){name}(?![\w-])"
+            elif kind == "name" and command[1:] == ["run"]:
+                # Every program's help listed the settings of `raftproof`.
+                words, unknown = ("raftproof", "run", "--set", f"{name}=?"), "unknown setting"
+            else:
+                continue
+            done = programs.run(*words)
+            if done.returncode == 2 and not re.search(unknown, done.stderr):
+                found[probe].add(fact)
+
+
 def renew_failures(programs: Programs, folder: pathlib.Path) -> None:
     """Some probes need a failing trace, and a changed library may pass an old one.
 

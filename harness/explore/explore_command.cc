@@ -247,9 +247,7 @@ std::string SetHelp() {
     text += HelpItem(fmt::format("{} ({}{}{})", bound.name, bound.help,
                                  choices.empty() ? "" : ": ", choices));
   }
-  return text +
-         "\nThe settings of run --set are accepted too, and the "
-         "options of the threaded node or a --subject.";
+  return text + "\nThe settings and options of run --set are accepted too.";
 }
 
 void AddStartOptions(CLI::App& explore, Options& options) {

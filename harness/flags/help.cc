@@ -91,7 +91,7 @@ std::string Help::make_option_desc(const CLI::Option* option) const {
   if (!choices.empty()) rules.push_back(choices);
   std::vector<std::string> others;
   for (const CLI::Option* other : option->get_excludes()) {
-    others.push_back(other->get_name());
+    if (!other->get_group().empty()) others.push_back(other->get_name());
   }
   std::ranges::sort(others);  // They come by address.
   if (!others.empty()) {

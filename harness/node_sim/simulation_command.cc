@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <system_error>
+#include <utility>
 
 #include "harness/backends/node/node_backend.h"
 #include "harness/explore/explore_command.h"
@@ -23,6 +24,28 @@
 #include "raft/base/version.h"
 
 namespace harness {
+namespace {
+
+// These serve the core, subjects and recordings. They are still accepted.
+void HideOptionsOfOthers(CLI::App& app) {
+  for (const auto& [command, option] : {std::pair("run", "--inputs"),
+                                        {"explore", "--jobs"},
+                                        {"explore", "--without-memo"},
+                                        {"explore", "--checkpoint"},
+                                        {"explore", "--checkpoint-every"},
+                                        {"explore", "--resume"},
+                                        {"minimize", "--certify"},
+                                        {"minimize", "--certify-for"},
+                                        {"view", "--last"},
+                                        {"explain", "--isolate"}}) {
+    app.get_subcommand(command)->get_option(option)->group("");
+  }
+  CLI::App* const view = app.get_subcommand("view");
+  view->description("show a trace as text, a diagram or a web page");
+  view->get_option("trace")->description("a trace file, or a fuzzer's input");
+}
+
+}  // namespace
 
 int SimulationMain(const Workload& workload, int argc, char** argv) {
   return SimulationMainWith(nullptr, workload, argc, argv);
@@ -66,6 +89,7 @@ int BackendMain(const std::string& description, const std::string& tested,
   AddMinimizeCommand(app, exit_code, backends);
   AddViewCommand(app, exit_code, backends);
   AddExplainCommand(app, exit_code, backends);
+  if (backends.by_drive.contains(Drive::kNode)) HideOptionsOfOthers(app);
   app.parse_complete_callback([&] {
     const CLI::Option* const json =
         app.get_subcommands().front()->get_option_no_throw("--json");

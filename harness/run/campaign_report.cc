@@ -336,7 +336,10 @@ std::string PathOf(const std::string& folder, const Fallen& fallen) {
 }
 
 std::string TextOf(const CampaignReport& report) {
-  std::string text = Work(report) + Summary(report);
+  const bool verdict_first =
+      report.opens_with_violations && report.result.violations != 0;
+  std::string text = (verdict_first ? Verdict(report) + "\n" : "") +
+                     Work(report) + Summary(report);
   if (report.counters) {
     text += "\n" + Counters(report) +
             "`raftproof explain NAME` describes a counter.\n";
@@ -346,7 +349,8 @@ std::string TextOf(const CampaignReport& report) {
   }
   text += MeasurementsText(report.result.record.coverage) +
           OmissionsText(Judge(report.result.record), TerminalWidth());
-  return text + "\n" + Verdict(report) + FaultModelParagraph(report.result);
+  if (!verdict_first) text += "\n" + Verdict(report);
+  return text + FaultModelParagraph(report.result);
 }
 
 nlohmann::json JsonOf(const CampaignReport& report) {

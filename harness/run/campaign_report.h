@@ -36,6 +36,7 @@ struct CampaignReport {
   std::string commit;     // Of the sources; empty if nobody knows.
   bool counters = false;  // With a line for each that is not 0.
   std::optional<SubjectStats> subject = std::nullopt;
+  bool opens_with_violations = false;
 };
 
 // Follows the evidence of what fell where nothing is promised.

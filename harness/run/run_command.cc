@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
@@ -15,7 +16,6 @@
 #include "harness/flags/assignments.h"
 #include "harness/flags/called.h"
 #include "harness/flags/given.h"
-#include "harness/flags/help_item.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
 #include "harness/flags/units.h"
@@ -32,7 +32,6 @@
 #include "harness/trace/files.h"
 #include "harness/trace/verdict/record_json_command.h"
 #include "harness/trace/watchdog.h"
-#include "harness/world/named_values.h"
 #include "invariants/subject_invariants.h"
 #include "raft/base/error.h"
 
@@ -201,14 +200,16 @@ std::string WrongIn(const Options& options, const Backend& backend) {
 int Report(const Options& options, const CampaignResult& result,
            const std::vector<Shortened>& shortened,
            const std::optional<SubjectStats>& subject) {
+  const bool is_machine = options.subject.tests_user_code() && !subject;
   const CampaignReport report{.spec = options.spec,
                               .result = result,
                               .shortened = shortened,
                               .folder = options.folder,
                               .options = options.given,
-                              .commit = Commit(),
+                              .commit = is_machine ? "" : Commit(),
                               .counters = options.counters,
-                              .subject = subject};
+                              .subject = subject,
+                              .opens_with_violations = is_machine};
   if (options.json) {
     nlohmann::json json = JsonOf(report);
     AddRecord(result.record, json);
@@ -305,19 +306,13 @@ std::string WrongStrategy(const std::string& name) {
   return "unknown strategy '" + name + "'" + DidYouMean(name, names);
 }
 
-std::string SetupHelp() {
-  std::string text =
-      "set the cluster configuration, as name=value. Each run picks the other "
-      "settings from its seed. A set of nodes is all, none, a list like 1,3 or "
-      "one node like node3. A plain number is a bit mask, so 3 means nodes 1 "
-      "and 2. Sets cover nodes 1 to 9. With --subject, `raftproof explain "
-      "--subject` lists the names. Settings:";
-  for (const SetupField& field : SetupFields()) {
-    const std::string choices = ListChoices(NamesOf(field));
-    text += HelpItem(fmt::format("{} ({}{}{})", field.name, field.help,
-                                 choices.empty() ? "" : ": ", choices));
-  }
-  return text;
+std::string StrategyHelp() {
+  std::vector<std::string_view> names;
+  for (const StrategyRow& row : Strategies()) names.push_back(row.name);
+  return fmt::format(
+      "how to choose actions; by default each run picks one of {}. `explain "
+      "NAME` describes each",
+      fmt::join(names, ", "));
 }
 
 }  // namespace
@@ -348,7 +343,8 @@ void AddRunCommand(CLI::App& app, int& exit_code,
       ->transform(Time());
   run->add_option(
          "--steps", spec.first.steps,
-         "actions per run, before the liveness phase; 500 with --subject")
+         fmt::format("actions per run, before the liveness phase{}",
+                     backends.adapter ? "; 500 with --subject" : ""))
       ->capture_default_str()
       ->transform(Count(100000000));
   run->add_option("--jobs", spec.jobs, "number of threads")
@@ -357,13 +353,11 @@ void AddRunCommand(CLI::App& app, int& exit_code,
   CLI::Option* subject = options->subject.AddTo(*run, backends);
   run->add_option("--nodes", options->nodes, "initial voters")
       ->check(CLI::Range(uint64_t{1}, uint64_t{9}));
-  run->add_option("--set", spec.first.pinned, SetupHelp());
-  std::string strategies =
-      "how to choose actions; by default each run picks one of these:";
-  for (const StrategyRow& row : Strategies()) {
-    strategies += HelpItem(fmt::format("{}: {}", row.name, row.help));
-  }
-  run->add_option("--strategy", spec.first.strategy, strategies)
+  run->add_option("--set", spec.first.pinned, 
+                  "set the cluster configuration, as name=value; the command "
+                  "`explain` lists the settings. Each run picks the others "
+                  "from its seed");
+  run->add_option("--strategy", spec.first.strategy, StrategyHelp())
       ->check(WrongStrategy);
   run->add_option(
          "--depth", spec.first.depth,
@@ -383,7 +377,7 @@ void AddRunCommand(CLI::App& app, int& exit_code,
         "do not begin with calls of the state machine alone");
   }
   run->add_flag("--counters", options->counters,
-                "also print all counters; `raftproof explain` describes them");
+                "also print all counters; `explain` describes them");
   run->add_flag("--json", options->json, "print the report as one JSON object");
   run->add_option("--inputs", spec.inputs,
                   "save a prefix of each run in this directory as input for "

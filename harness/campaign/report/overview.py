@@ -193,6 +193,7 @@ def overview(store):
     return {
         "verdict": word, "sentence": sentence, "falls": rows,
         "subject": store.subject(),
+        "user_code": any({"subject", "state_machine"} & run["build"].keys() for run in night),
         "engines": engines, "milestones": milestones, "never": never,
         **left_out.facts(),
         "discovery": {kind: estimate.discovery(known, looked, is_counted)

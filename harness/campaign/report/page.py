@@ -91,17 +91,27 @@ def head(view):
     sentence = view["sentence"][:1].upper() + view["sentence"][1:]
     yield ('</style></head><body><header><p class="product">Raftproof campaign '
            f'report</p><h1 class="verdict">{verdict} {text(sentence)}</h1>')
-    if facts := scope(view):
+    if not opens_with_violations(view):
+        yield from facts(view)
+    yield "</header>"
+
+
+def opens_with_violations(view):
+    return view["user_code"] and view["verdict"] == "red"
+
+
+def facts(view):
+    if rows := scope(view):
         yield '<dl class="facts">'
-        for label, value in facts:
+        for label, value in rows:
             yield f"<dt>{label}</dt><dd>{text(value)}</dd>"
         yield "</dl>"
-    yield "</header>"
 
 
 def page(view):
     return "\n".join((
         *head(view), "<main>", *falls(view["falls"]),
+        *(("<h2>What was tested</h2>", *facts(view)) if opens_with_violations(view) else ()),
         *engines(view["engines"]), *left(view), *campaigns(view),
         f"<footer>Written by <code>{text(called.CAMPAIGN)} report</code>. "
         "The same data is in report.json.</footer></main></body></html>"

@@ -3,6 +3,7 @@ invariant or target, a result per fall that is not mended."""
 
 import json
 import re
+import urllib.parse
 
 from harness.campaign import called, falls, records, wording
 from harness.support.installation import HAS_CHECKOUT
@@ -12,6 +13,7 @@ SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json"
 LEVELS = {"flaky": "warning"}  # Of those that are not red; the others: note.
 STATES = {"returned": "updated"}  # Of those that are; the others: new.
 PLACE = re.compile(r"((?:raft|harness|invariants)/[\w/.-]+\.(?:cc|h)):(\d+)")
+FRAME = re.compile(r" \(([^\s():]+\.\w+):(\d+)\)")
 TABLES = "all.cc", "*_invariants.cc"  # In invariants/.
 TEXT_MAX = 1024  # GitHub's limit for a description.
 # Invariants whose files have another name.
@@ -31,6 +33,17 @@ def places_of(row):
     return [{"physicalLocation": {
         "artifactLocation": {"uri": uri, "uriBaseId": "%SRCROOT%"},
         "region": region_of(ROOT / uri, max(int(line), 1))}}]
+
+
+def places_in_user_code(row):
+    """The innermost frame of a crash, if it has a line, or else the trace."""
+    found = FRAME.search(row["evidence"])
+    uri, line = found.groups() if found else (row["file"] or row["exhibit"] or row["name"], 1)
+    return [{"physicalLocation": {
+        "artifactLocation": {"uri": urllib.parse.quote(uri.removeprefix("/proc/self/cwd/")),
+                             "uriBaseId": "%SRCROOT%"},
+        "region": {"startLine": max(int(line), 1), "startColumn": 1,
+                   "endLine": max(int(line), 1), "endColumn": 2}}}]
 
 
 def source_of(rule):
@@ -94,7 +107,7 @@ def message_of(row):
     return text.replace("](", "\\](")  # A subject's text must not form a link.
 
 
-def result_of(row):
+def result_of(row, of_user_code=False):
     level, state = (("error", STATES.get(row["state"], "new")) if row["red"]
                     else (LEVELS.get(row["state"], "note"), "unchanged"))
     # A migrated violation keeps its fingerprints, so its alert stays open.
@@ -107,7 +120,7 @@ def result_of(row):
                 # line, would merge all violations of an invariant.
                 "primaryLocationLineHash":
                     f"{records.digest(signature)}:1"},
-            "locations": places_of(row)}
+            "locations": places_in_user_code(row) if of_user_code else places_of(row)}
 
 
 def sarif(view):
@@ -117,4 +130,4 @@ def sarif(view):
         "$schema": SCHEMA, "version": "2.1.0", "runs": [{
             "tool": {"driver": {"name": "raftproof",
                                 "rules": list(map(descriptor_of, rules))}},
-            "results": [result_of(row) for row in rows]}]}, indent=1) + "\n"
+            "results": [result_of(row, view["user_code"]) for row in rows]}]}, indent=1) + "\n"

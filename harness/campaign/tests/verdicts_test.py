@@ -63,6 +63,20 @@ class VerdictsTest(unittest.TestCase):
                     if re.search(pattern, row["signature"])}
         return state
 
+    def test_a_report_is_about_the_users_code(self):
+        self.build("wrong")
+        output = self.campaign([1], *SEARCH)
+        self.assertLess(output.index("1 new violation"), output.index("An action is"))
+        (row,) = self.report()["falls"]
+        self.assertEqual(row["commit"], "")
+        page = (self.work / "report/report.html").read_text()
+        self.assertLess(page.index("without a cluster"), page.index("What was tested"))
+        self.assertNotRegex(output + page, r"\(core\)|the core|at commit")
+        sarif, = (self.work / "report").glob("*.sarif")
+        result, = json.loads(sarif.read_text())["runs"][0]["results"]
+        place = result["locations"][0]["physicalLocation"]["artifactLocation"]["uri"]
+        self.assertTrue((self.work / "report" / place).is_file(), place)
+
     def test_a_crash_is_new_known_and_fixed_and_each_site_has_a_signature(self):
         self.build("apply")
         self.assertNotIn("failed:", self.campaign([1], *SEARCH))

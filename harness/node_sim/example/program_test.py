@@ -113,6 +113,19 @@ class ProgramTest(unittest.TestCase):
         for wrong in "--speed=1", "0", "--seed=-1":
             self.assertIn("see --help", self.call(2, BANK_TEST, wrong))
 
+    def test_the_help_is_short_and_has_only_the_programs_options(self):
+        for program in BANK, RAFTPROOF:
+            self.assertLess(self.call(0, program, "run", "--help").count("\n"),
+                            80 if program == BANK else 110)
+        for command in "run", "explore", "replay", "minimize", "view", "explain":
+            self.assertNotRegex(self.call(0, BANK, command, "--help"),
+                                r"--subject|--checkpoint|--inputs|recording|with \)|raftproof ")
+        self.assertIn("link_capacity (setting)", self.call(0, BANK, "explain"))
+
+    def test_a_report_opens_with_its_violation(self):
+        self.assertRegex(self.call(1, BROKEN_BANK, "run", "--until-violation", "--no-minimize"),
+                         r"\A1 violation\n  replicas_match_reference")
+
     def test_invalid_usage(self):
         self.assertIn("see --help", self.call(2, BANK))
         self.assertIn("only its own state machine",
