@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,7 +27,16 @@ struct Timeline {
     uint64_t received_bytes = 0;  // From other members, since the start.
   };
 
+  // A client's request that has a part in the violation.
+  struct Request {
+    uint64_t sent_ms = 0;
+    std::optional<uint64_t> ended_ms = std::nullopt;
+    raft::NodeId node = raft::kNone;
+    std::string text = {};  // The request, and what became of it.
+  };
+
   std::vector<Event> events;
+  std::vector<Request> requests_at_fault;
   std::vector<std::vector<Sample>> samples;  // By id - 1.
 };
 

@@ -18,6 +18,8 @@ article li { font: 13px/1.7 var(--mono); }
 .plot { width: 100%; font: 13px var(--sans); }
 .plot text { fill: var(--faint); }
 .plot path { fill: none; stroke-width: 2; }
+.request { margin: 6px 0; font: 13px/1.5 var(--mono); }
+.request div { height: 6px; border-radius: 3px; }
 .verdict { padding: 10px; background: var(--raised); border: 1px solid var(--bad); }
 )";
 

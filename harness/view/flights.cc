@@ -174,8 +174,34 @@ void Flights::FollowLostOfSubject(const World& after) {
   if (has_implied) frames_.steps.back().lost = added;
 }
 
-size_t Flights::Add(const raft::Message& message, raft::NodeId from,
-                    raft::NodeId to) {
+void Flights::BeginParts(const World& before) {
+  network_ = before.network;
+  older_.clear();
+  for (const Link& link : links_) older_.push_back(link.size());
+}
+
+void Flights::FollowPart(const World& after, const Action& part) {
+  const std::optional<Network> before = std::exchange(network_, after.network);
+  if (!before || part.verb != Verb::kDeliver) return;
+  const auto link = before->On(part.node, part.peer);
+  const size_t named = NamedBy(part, link);
+  size_t& older = older_[((part.node - 1) * before->nodes()) + part.peer - 1];
+  if (named < older) {
+    --older;
+  } else if (named != kNowhere && part.node != part.peer) {
+    std::erase_if(inner_, [&](const ShownMessage& other) {
+      return other.from == part.node && other.to == part.peer &&
+             other.type == part.type;
+    });
+    ShownMessage& shown =
+        inner_.emplace_back(Show(link[named], part.node, part.peer));
+    shown.sent = shown.ended = frames_.steps.size();
+    shown.fate = Fate::kDelivered;
+  }
+}
+
+ShownMessage Flights::Show(const raft::Message& message, raft::NodeId from,
+                           raft::NodeId to) {
   ShownMessage shown;
   shown.from = from;
   shown.to = to;
@@ -190,6 +216,12 @@ size_t Flights::Add(const raft::Message& message, raft::NodeId from,
   }
   if (message.snapshot != nullptr) shown.snapshot = message.snapshot->index;
   if (frames_.can(Capability::kLabels)) shown.last = message.reject_hint;
+  return shown;
+}
+
+size_t Flights::Add(const raft::Message& message, raft::NodeId from,
+                    raft::NodeId to) {
+  ShownMessage shown = Show(message, from, to);
   shown.sent = frames_.steps.size() - 1;
   frames_.messages.push_back(std::move(shown));
   const size_t position = frames_.messages.size() - 1;

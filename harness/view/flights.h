@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <utility>
 #include <vector>
 
 #include "harness/view/frames.h"
@@ -25,6 +27,12 @@ class Flights {
   // Adds the messages that a subject's nodes sent when they started.
   void FollowStart(const World& start);
 
+  // These collect ShownStep::inner. The first precedes a coarse action, the
+  // second follows each of its parts, and the third ends it.
+  void BeginParts(const World& before);
+  void FollowPart(const World& after, const Action& part);
+  std::vector<ShownMessage> TakeInner() { return std::exchange(inner_, {}); }
+
  private:
   // Positions in Frames::messages, oldest first.
   using Link = std::vector<size_t>;
@@ -33,11 +41,16 @@ class Flights {
                   raft::NodeId to);
   void FollowLost(const World& before, const World& after);
   void FollowLostOfSubject(const World& after);
+  ShownMessage Show(const raft::Message& message, raft::NodeId from,
+                    raft::NodeId to);
   size_t Add(const raft::Message& message, raft::NodeId from, raft::NodeId to);
   void End(size_t message, Fate fate);
   Fate FateAt(raft::NodeId to, const World& after) const;
 
   std::vector<Link> links_;
+  std::optional<Network> network_;  // Before the next part.
+  std::vector<size_t> older_;       // By link: sent before the action.
+  std::vector<ShownMessage> inner_;
   Frames& frames_;
   ShownEntries& entries_;
 };

@@ -130,7 +130,14 @@ class Filmer {
       stall.Note(now, part);
       NoteMachineCalls();
     };
+    if (action.verb == Verb::kRun) {
+      flights_.BeginParts(before);
+      applier_.watch_part = [this](const World& now, const Action& part) {
+        flights_.FollowPart(now, part);
+      };
+    }
     auto violation = applier_.Apply(world_, action);
+    applier_.watch_part = nullptr;
     ++number_;
     if (violation && action.verb == Verb::kSettle) {
       const bool fell_within = violation->invariant != "progress";
@@ -143,6 +150,7 @@ class Filmer {
     } else {
       if (action.verb != Verb::kSettle) NoteMachineCalls();
       FilmAction(before, StepBy(action), violation ? &*violation : nullptr);
+      frames_.steps.back().inner = flights_.TakeInner();
       if (!violation && !latent_) FoldLastStep(frames_);
     }
     applier_.watch_settle = nullptr;

@@ -128,6 +128,8 @@ struct ShownStep {
   std::vector<size_t> nodes;          // By id - 1: positions in Frames::states.
   std::vector<size_t> sent;           // Positions in Frames::messages.
   std::vector<size_t> ended;          // The same.
+  // Sent and delivered inside a coarse step: the last of each type and link.
+  std::vector<ShownMessage> inner;
   std::vector<size_t> began;          // Positions in Frames::calls.
   std::vector<size_t> answered;       // The same.
   uint64_t lost = 0;  // Messages that a cut or full link swallowed.

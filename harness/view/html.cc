@@ -86,6 +86,8 @@ json ToJson(const Frames& frames, uint64_t number, const std::string& story) {
                 {"sent", step.sent},
                 {"ended", step.ended},
                 {"badges", BadgesToJson(frames, number)}};
+  for (const ShownMessage& message : step.inner)
+    shown["inner"].push_back(ToJson(message, frames));
   if (step.no_op) shown["noOp"] = true;
   if (!step.mark.empty()) shown["mark"] = step.mark;
   if (step.action.verb == Verb::kWipe && !step.no_op) {

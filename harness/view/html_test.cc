@@ -37,6 +37,18 @@ TEST(Page, KeepsWhatATraceSaysInsideItsStrings) {
             "</script><!-- <script> &amp; \uFFFD \u2028 /*frames*/");
 }
 
+TEST(Page, OfAServerShowsTheRequestsAtFault) {
+  Frames frames;
+  frames.capabilities = {Capability::kVirtualTime};
+  EXPECT_FALSE(PageOf(frames).contains("Requests at fault"));
+  frames.timeline.requests_at_fault = {{1000, 1500, 1, "PUT <a>"},
+                                       {1999, std::nullopt, 3, "GET"}};
+  const std::string page = PageOf(frames);
+  EXPECT_TRUE(page.contains("1.000 s to 1.500 s, member 1, PUT &#60;a&#62;"
+                            "<div style='margin-left: 0%; width: 50%;"));
+  EXPECT_TRUE(page.contains("1.999 s to the end, member 3, GET"));
+}
+
 TEST(Page, DescribesTheSteps) {
   const auto read = nlohmann::json::parse(JsonOf(WithEvidence("")));
   EXPECT_EQ(read["title"], "a trace");

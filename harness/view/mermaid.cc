@@ -45,6 +45,10 @@ void AddStep(const Frames& frames, uint64_t number, std::string& text) {
                             : fmt::format(" ({})", Name(message.fate)));
     says_what |= message.sent != number;
   }
+  for (const ShownMessage& message : step.inner) {
+    text += fmt::format("  n{}->>n{}: {}. {}\n", message.from, message.to,
+                        shown_number, Escaped(Label(message, frames)));
+  }
   std::string note;
   if (!says_what) note = Escaped(step.text);
   if (step.no_op) note = fmt::format("({})", note);

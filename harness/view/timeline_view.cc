@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <vector>
 
 #include "harness/view/article.h"
 #include "harness/world/printable.h"
@@ -28,6 +29,38 @@ std::string EventLines(const Timeline& timeline, bool with_log) {
     action = event.action;
   }
   return text;
+}
+
+std::string RequestLine(const Timeline::Request& request) {
+  const auto seconds = [](uint64_t ms) {
+    return fmt::format("{}.{:03} s", ms / 1000, ms % 1000);
+  };
+  return fmt::format("{} to {}, member {}, {}", seconds(request.sent_ms),
+                     request.ended_ms ? seconds(*request.ended_ms) : "the end",
+                     request.node, Printable(request.text, SIZE_MAX));
+}
+
+// A bar for each request, on an axis that covers only these requests.
+std::string RequestsAtFault(const Timeline& timeline) {
+  const std::vector<Timeline::Request>& requests = timeline.requests_at_fault;
+  if (requests.empty()) return "";
+  uint64_t first = UINT64_MAX;
+  uint64_t last = 0;
+  for (const Timeline::Request& request : requests) {
+    first = std::min(first, request.sent_ms);
+    last = std::max(last, request.ended_ms.value_or(request.sent_ms) + 1);
+  }
+  const auto percent = [&](uint64_t ms) { return 99 * ms / (last - first); };
+  std::string html = "<h2>Requests at fault</h2>";
+  for (const Timeline::Request& request : requests) {
+    html += fmt::format(
+        "<div class='request'>{}<div style='margin-left: {}%; width: {}%; "
+        "background: var(--t{})'></div></div>",
+        AsHtmlText(RequestLine(request)), percent(request.sent_ms - first),
+        1 + percent(request.ended_ms.value_or(last) - request.sent_ms),
+        request.node);
+  }
+  return html;
 }
 
 // Returns 1, 2 or 5 times a power of 10, for at most 8 lines of a grid.
@@ -130,14 +163,17 @@ class TimelinePlot {
 }  // namespace
 
 std::string TimelineText(const Frames& frames, bool with_log) {
-  return fmt::format("{}\n\n{}\n{}\n", frames.setup,
-                     EventLines(frames.timeline, with_log),
-                     VerdictSentence(frames));
+  std::string text = fmt::format("{}\n\n{}\n{}\n", frames.setup,
+                                 EventLines(frames.timeline, with_log),
+                                 VerdictSentence(frames));
+  for (const Timeline::Request& request : frames.timeline.requests_at_fault)
+    text += fmt::format("At fault: {}\n", RequestLine(request));
+  return text;
 }
 
 std::string TimelinePage(const Frames& frames) {
   const Timeline& timeline = frames.timeline;
-  std::string page = "<p>";
+  std::string page = RequestsAtFault(timeline) + "<p>";
   for (size_t id = 1; id <= timeline.samples.size(); ++id) {
     page += fmt::format("<b style='color: var(--t{0})'>&#9473; Member {0}</b> ",
                         id);

@@ -34,6 +34,17 @@ actions { verb: CRASH node: 2 }
 actions { verb: WIPE node: 2 }
 """
 
+# Node 3 misses the first entry, and gets a snapshot within the last action.
+COARSE = """format: 1
+actions { verb: ISOLATE node: 3 }
+actions { verb: TIMEOUT node: 1 }
+actions { verb: RUN option: 3 }
+actions { verb: COMPACT node: 1 }
+actions { verb: MEND }
+actions { verb: BEAT node: 1 }
+actions { verb: RUN option: 7 }
+"""
+
 
 class ViewTest(page_case.PageCase):
 
@@ -114,6 +125,19 @@ class ViewTest(page_case.PageCase):
         self.assertIn(f"step {len(steps) - 1}", self.one("#fall").text)
         self.assertIn("outside the fault model. With reuse_ids=on", note)
         self.assertEqual(self.one("#outside").text, note)
+
+    def test_a_snapshot_inside_a_coarse_step_has_an_arrow(self):
+        trace = pathlib.Path(self.scratch, "coarse.textproto")
+        trace.write_text(COARSE)
+        self.open(self.written(trace), "#7")
+        self.assertEqual(self.chosen(), 7)
+        snapshots = self.ask("return [...document.querySelectorAll('#drawing .inner')].filter("
+                             "arrow => arrow.textContent.includes('snapshot'))")
+        self.assertEqual(len(snapshots), 1)
+        arrow, row = snapshots[0].rect, self.one(".row.chosen").rect
+        self.assertGreater(arrow["width"], 100)
+        self.assertTrue(row["y"] < arrow["y"] < row["y"] + row["height"])
+        self.assertIn("snapshot", self.one("[data-name=inner]").text)
 
     def test_a_run_inside_the_fault_model_has_no_banner(self):
         self.open(self.short)

@@ -170,14 +170,20 @@ void Clients::OnResponse(uint64_t number,
   } else {
     reply.text = response.error().Text();
   }
-  CheckReply(open, reply);
+  const auto check = [&] {
+    CheckReply(open, reply);
+    if (open.operation == 0) return;
+    history_.OnEnded(open.operation, open.call.at, reply.status);
+    if (reply.served())
+      history_.OnServed(open.operation, reply.status, response->body);
+  };
+  if (run_.events.During(check) != nullptr && open.operation != 0)
+    history_.Blame(open.operation);
   auto& idle = idle_[{open.call.at, open.incarnation}];
   if (idle.size() < kIdleConnectionsMax) idle.push_back(std::move(open.client));
-  if (open.operation == 0) return Finish(number, reply);
+  if (open.operation == 0 || reply.served()) return Finish(number, reply);
 
-  if (reply.served()) {
-    history_.OnServed(open.operation, reply.status, response->body);
-  } else if (reply.status != 0 && reply.status != 504) {
+  if (reply.status != 0 && reply.status != 504) {
     if (!open.repeated) history_.OnRefused(open.operation, reply.status);
   } else if (open.call.kind == CallKind::kSessionPut &&
              !std::exchange(open.repeated, true)) {

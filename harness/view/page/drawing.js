@@ -45,6 +45,7 @@ function draw(chosen, found) {
   for (let step = first; step <= end; ++step) {
     drawCuts(events, labels, step);
     drawEvents(events, labels, step);
+    drawInner(lines, labels, step);
   }
   for (let id = 1; id <= frames.nodes; ++id) drawTerms(labels, id, first, end);
   labelMessages(labels, messages, chosen);

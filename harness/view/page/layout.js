@@ -52,5 +52,6 @@ function hasBadges() {
 }
 
 function rowY(step) {
-  return rowTop(step) + rowHeight(step) / 2 - scroll.scrollTop;
+  const above = step <= last ? heightOfInner(step) : 0;
+  return rowTop(step) + (rowHeight(step) + above) / 2 - scroll.scrollTop;
 }

@@ -123,6 +123,7 @@ function showPanel(step) {
   showNodes(step);
   showLogs(step);
   showConfigurations(step);
+  showInner(step);
   showMessages(step);
   showClients(step);
   showCuts(step);

@@ -58,7 +58,9 @@ function measureRows(width) {
     const lines = width ? countLines(text, style, usable) : 0;
     rowTops.push(
         rowTops[number] +
-        Math.max(ROW, lines * TEXT_LINE_HEIGHT + ROW_PADDING));
+        Math.max(
+            ROW + heightOfInner(number),
+            lines * TEXT_LINE_HEIGHT + ROW_PADDING));
   });
 }
 

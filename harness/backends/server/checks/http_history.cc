@@ -12,7 +12,7 @@
 namespace harness::server_sim {
 
 size_t HttpHistory::Begin(const Call& call) {
-  facts_.push_back({.bytes = call.bytes});
+  facts_.push_back({.call = call, .sent_ms = run_.now() / kMillisecond});
   lin::Operation& operation = operations_.emplace_back();
   operation.process = static_cast<lin::Value>(operations_.size());
   operation.key = static_cast<uint32_t>(call.key);
@@ -36,7 +36,7 @@ size_t HttpHistory::Begin(const Call& call) {
 
 std::string HttpHistory::ValueOf(size_t number) const {
   std::string value = fmt::format("{}-", number);
-  const size_t bytes = facts_[number - 1].bytes;
+  const size_t bytes = facts_[number - 1].call.bytes;
   while (value.size() < bytes) value.append(value, 0, bytes - value.size());
   return value;
 }
@@ -72,16 +72,47 @@ void HttpHistory::OnServed(size_t number, unsigned status,
     last_seen_ = reads ? operation.result : operation.argument;
 }
 
+void HttpHistory::OnEnded(size_t number, raft::NodeId at, unsigned status) {
+  Facts& facts = facts_[number - 1];
+  facts.call.at = at;
+  facts.ended_ms = run_.now() / kMillisecond;
+  facts.status = status;
+}
+
+// A value is called by the number of the request that wrote it.
+void HttpHistory::Blame(size_t number) {
+  const Facts& facts = facts_[number - 1];
+  const lin::Operation& operation = operations_[number - 1];
+  const auto value = [](lin::Value one) {
+    return one == lin::kNil ? "no value" : fmt::format("value {}", one);
+  };
+  std::string text =
+      fmt::format("request {}: {} /-/kv/{}", number,
+                  !facts.call.writes()   ? "GET"
+                  : facts.call.deletes() ? "DELETE"
+                                         : "PUT",
+                  facts.call.key);
+  if (facts.call.writes() && !facts.call.deletes())
+    text += " with " + value(operation.argument);
+  if (facts.call.compares()) text += " if it has " + value(operation.expected);
+  text += facts.status == 0 ? ", no response"
+                            : fmt::format(", status {}", facts.status);
+  if (facts.status == 200) text += " with " + value(operation.result);
+  run_.timeline.requests_at_fault.push_back(
+      {facts.sent_ms, facts.ended_ms, facts.call.at, std::move(text)});
+}
+
 bool HttpHistory::Check() {
   lin::History history;
   for (size_t i = 0; i < operations_.size(); ++i) {
     const lin::Operation& operation = operations_[i];
     const Facts& facts = facts_[i];
-    if (facts.refusal != 0 && facts.was_read) {
+    if (facts.refusal != 0 && facts.was_read && !run_.events.violated()) {
       run_.events.Violate(kResponsesAreValid, "refused_write",
                           "request {} to write key {} got status {}, but a "
                           "read returned its value",
                           i + 1, operation.key, facts.refusal);
+      if (run_.events.violated()) Blame(i + 1);
     }
     // Without conditions, a write that nobody has read explains nothing.
     const bool may_matter =
@@ -97,8 +128,15 @@ bool HttpHistory::Check() {
   const lin::Model& model = *lin::FindModel("kv");
   const lin::Report report = lin::Check(history, model, BudgetOfARun());
   if (const lin::PartReport* const part = report.First(lin::Verdict::kNot)) {
-    run_.events.Violate("linearizability", "http", "{}",
-                        lin::InOneLine(history, model, *part));
+    const auto violate = [&] {
+      run_.events.Violate("linearizability", "http", "{}",
+                          lin::InOneLine(history, model, *part));
+    };
+    if (run_.events.During(violate) == nullptr) return true;
+    for (const lin::Witness& witness : part->finding.conflict) {
+      const size_t position = part->part[witness.position];
+      Blame(static_cast<size_t>(history.operations[position].process));
+    }
   }
   return report.verdict != lin::Verdict::kUndecided;
 }

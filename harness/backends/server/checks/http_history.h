@@ -29,13 +29,20 @@ class HttpHistory {
   void OnRefused(size_t number, unsigned status) {
     facts_[number - 1].refusal = status;
   }
+  // Precedes those two. Status 0: there was no response.
+  void OnEnded(size_t number, raft::NodeId at, unsigned status);
+  // Shows the operation in the timeline.
+  void Blame(size_t number);
 
   // Returns false if the check was undecided.
   bool Check();
 
  private:
   struct Facts {
-    uint64_t bytes = 0;
+    Call call = {};
+    uint64_t sent_ms = 0;
+    std::optional<uint64_t> ended_ms = std::nullopt;
+    unsigned status = 0;
     unsigned refusal = 0;
     bool was_read = false;
   };
