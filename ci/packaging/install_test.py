@@ -149,6 +149,24 @@ class InstallTest(unittest.TestCase):
         self.assertIn("0 tests failed out of 6", self.succeeds(
             "ctest", "--output-on-failure", cwd=copy / "out"))
 
+    def test_every_example_of_the_harness_compiles_outside_the_checkout(self):
+        copy = self.scratch / "harness_examples"
+        layout.install_examples(copy)
+        flags = self.succeeds("pkg-config", "--cflags", "raftproof-scenario",
+                              env=self.environment).split()
+        sources = sorted(copy.glob("harness/**/*.cc"))
+        self.assertGreater(len(sources), 5)
+        for source in sources:
+            command = tool("clang++"), "-std=c++23", f"-I{copy}", *flags, source
+            with self.subTest(source.name):
+                if source.name != "lsm_simulation.cc":
+                    self.succeeds(*command, "-fsyntax-only", cwd=copy)
+                    continue
+                # Only `ci/setup --stores` installs its store's headers.
+                needed = self.succeeds(*command, "-DWITH_LEVELDB", "-M", "-MG").split()[1:]
+                self.assertEqual([name for name in needed
+                                  if not name.startswith(("/", "\\", "leveldb/"))], [])
+
     def test_what_is_not_there_is_named(self):
         only_core = self.scratch / "only_core"
         self.assertEqual(

@@ -22,7 +22,7 @@ RUNTIME = (
     "harness/__init__.py", "harness/launcher/launch.py",
     "harness/campaign/**/*", "harness/chaos/**/*", "harness/support/**/*",
     "raft/example/kv_server/processes.py",
-    "corpus/models/small/*", "corpus/models/large/*",
+    "corpus/models/small/*", "corpus/models/large/*", "corpus/models/node/*",
     # The SARIF report quotes the invariants.
     "invariants/*.cc", "invariants/*/*.cc")
 NOT_RUNTIME = re.compile(r"(^|/)(tests|testdata|__pycache__)/|_test\.\w+$|"
@@ -31,7 +31,8 @@ KITS = ROOT / "harness/subject/kits"  # Installed as SHARE/kits.
 # These keep their paths below SHARE/examples, as their #include lines expect.
 EXAMPLES = ("raft/example/CMakeLists.txt", "raft/example/*.cc", "raft/example/kv/*",
             "raft/example/sqlite/*", "harness/conformance/sqlite/*",
-            "harness/node_sim/example/*.cc", "harness/node_sim/*_main.cc")
+            "harness/node_sim/example/*.cc", "harness/node_sim/example/*.h",
+            "harness/node_sim/*_main.cc")
 MANUAL = ("README.md", "CHANGELOG.md", "LICENSE", "docs/**/*")
 IMAGE = re.compile(r"!\[[^\]]*\]\((?!\w+:)([^)\s]+)\)")
 # The programs contain code of these libraries. The patterns match the license
