@@ -151,11 +151,15 @@ class HistoryChecker {
     const uint64_t each =
         lin::kShrinkSteps / (verdict.loaded.model == "etcd" ? 50 : 1);
     uint64_t left = 10 * each;
-    for (lin::PartReport& part : verdict.report.parts) {
+    const auto check_time = [this] {
       if (budget_.progress) budget_.progress(0, lin::kAlways);
+    };
+    for (lin::PartReport& part : verdict.report.parts) {
+      check_time();
       left -= std::min(
-          left, lin::Shrink(verdict.loaded.history, *verdict.model, part.part,
-                            part.finding, left > each ? each : each / 4));
+          left,
+          lin::Shrink(verdict.loaded.history, *verdict.model, part.part,
+                      part.finding, left > each ? each : each / 4, check_time));
     }
   }
 

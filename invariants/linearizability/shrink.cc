@@ -36,7 +36,7 @@ class Shrinker {
     given_.erase(std::unique(given_.begin(), given_.end()), given_.end());
   }
 
-  uint64_t Run() {
+  uint64_t Run(const std::function<void()>& between_keys) {
     if (model_.name == "etcd") return RunOnEtcd();
     if (!Clash::Knows(model_)) return 0;
     if (model_.kind == Kind::kList && part_.size() > kFew) {
@@ -49,7 +49,7 @@ class Shrinker {
     }
     if (model_.name == "counter") best_ = FindCountClash(history_, part_);
     if (model_.parts == Parts::kTransactions && part_.size() > kFew) {
-      const uint64_t steps = TakeFromOneKey();
+      const uint64_t steps = TakeFromOneKey(between_keys);
       if (!best_.empty()) {
         // What they say of other keys may make some of them needless.
         const bool is_known = !finding_.fewer_may_do;
@@ -115,12 +115,13 @@ class Shrinker {
   }
 
   // What is wrong with one key alone is found as if there were no other.
-  uint64_t TakeFromOneKey() {
+  uint64_t TakeFromOneKey(const std::function<void()>& between_keys) {
     Budget budget;
     budget.steps = steps_most_;
     uint64_t steps = 0;
-    for (const Value key : KeysOf(history_, part_)) {
-      OneKey one = TakeKey(history_, part_, key);
+    for (const auto& [key, users] : UsersOfKeys(history_, part_)) {
+      if (between_keys) between_keys();
+      OneKey one = TakeKey(history_, part_, key, users);
       if (const Model* const model = FindModel(one.model)) {
         Report report = Check(one.history, *model, budget);
         for (PartReport& part : report.parts) {
@@ -335,10 +336,11 @@ class Shrinker {
 }  // namespace
 
 uint64_t Shrink(History& history, const Model& model, Part part,
-                Finding& finding, uint64_t steps_most) {
+                Finding& finding, uint64_t steps_most,
+                const std::function<void()>& between_keys) {
   if (finding.verdict != Verdict::kNot) return 0;
   finding.fewer_may_do = finding.conflict.size() > 1;
-  return Shrinker(history, model, part, finding, steps_most).Run();
+  return Shrinker(history, model, part, finding, steps_most).Run(between_keys);
 }
 
 }  // namespace lin

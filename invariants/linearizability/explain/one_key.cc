@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <set>
 #include <utility>
 
 #include "invariants/linearizability/transaction.h"
@@ -63,25 +62,28 @@ class Joined {
 
 }  // namespace
 
-std::vector<Value> KeysOf(const History& history, Part part) {
-  std::set<Value> keys;
-  for (const uint32_t index : part) {
-    const Operation& transaction = history.operations[index];
+std::map<Value, std::vector<uint32_t>> UsersOfKeys(const History& history,
+                                                   Part part) {
+  std::map<Value, std::vector<uint32_t>> users;
+  for (uint32_t i = 0; i < part.size(); ++i) {
+    const Operation& transaction = history.operations[part[i]];
     for (const Deed& deed : DeedsOf(history.values, transaction.argument)) {
-      keys.insert(deed.key);
+      std::vector<uint32_t>& of_key = users[deed.key];
+      if (of_key.empty() || of_key.back() != i) of_key.push_back(i);
     }
   }
-  return {keys.begin(), keys.end()};
+  return users;
 }
 
-OneKey TakeKey(History& history, Part part, Value key) {
+OneKey TakeKey(History& history, Part part, Value key,
+               std::span<const uint32_t> users) {
   OneKey one;
   one.history.keys = {""};
   one.history.values = std::move(history.values);
   Values& values = one.history.values;
   bool appends = false;
   bool is_list = true;
-  for (uint32_t i = 0; i < part.size(); ++i) {
+  for (const uint32_t i : users) {
     const Operation& transaction = history.operations[part[i]];
     Joined joined(values);
     for (const Deed& deed : DeedsOf(values, transaction.argument)) {

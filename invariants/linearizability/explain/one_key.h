@@ -4,6 +4,8 @@
 // What is wrong with one key is wrong with all of them.
 #pragma once
 
+#include <map>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -17,11 +19,13 @@ struct OneKey {
   std::vector<uint32_t> positions;  // By operation, that in the part.
 };
 
-// The keys of some transactions, each once. REQUIRES: the part is of the model
-// multi-register; also below.
-std::vector<Value> KeysOf(const History& history, Part part);
+// For each key of some transactions, the positions in the part of those that
+// use it. REQUIRES: the part is of the model multi-register; also below.
+std::map<Value, std::vector<uint32_t>> UsersOfKeys(const History& history,
+                                                   Part part);
 
 // Takes the values of the history, which gets them back when it is done with.
-OneKey TakeKey(History& history, Part part, Value key);
+OneKey TakeKey(History& history, Part part, Value key,
+               std::span<const uint32_t> users);
 
 }  // namespace lin

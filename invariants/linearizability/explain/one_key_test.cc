@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <stdexcept>
+#include <string>
+
 #include <utility>
 
 #include "invariants/linearizability/check.h"
@@ -17,8 +20,8 @@ namespace {
 bool IsWrongWithOneKey(History history) {
   const std::vector<uint32_t> part = AllOf(history);
   bool wrong = false;
-  for (const Value key : KeysOf(history, part)) {
-    OneKey one = TakeKey(history, part, key);
+  for (const auto& [key, users] : UsersOfKeys(history, part)) {
+    OneKey one = TakeKey(history, part, key, users);
     if (const Model* const model = FindModel(one.model)) {
       wrong |= Check(one.history, *model, {}).verdict == Verdict::kNot;
     }
@@ -83,6 +86,22 @@ TEST(OneKey, FewOfManyTransactionsAreNamed) {
   Shrink(history, model, part.part, part.finding);
   EXPECT_TRUE(part.finding.stands_alone);
   EXPECT_EQ(part.finding.conflict.size(), 2u);
+}
+
+TEST(OneKey, AnExplanationCanEndBetweenTwoKeys) {
+  const Model& model = *FindModel("multi-register");
+  History history = Appends(40);
+  const std::string before = Describe(history);
+  Finding finding;
+  finding.verdict = Verdict::kNot;
+  int keys = 0;
+  const auto stop_at_the_second = [&keys] {
+    if (++keys == 2) throw std::runtime_error("time is up");
+  };
+  EXPECT_THROW(Shrink(history, model, AllOf(history), finding, kShrinkSteps,
+                      stop_at_the_second),
+               std::runtime_error);
+  EXPECT_EQ(Describe(history), before);
 }
 
 }  // namespace
