@@ -10,6 +10,7 @@
 
 #include "invariants/ghost.h"
 #include "invariants/occasions.h"
+#include "invariants/subject_invariants.h"
 #include "invariants/testing.h"
 
 namespace invariants {
@@ -72,6 +73,17 @@ TEST(Checker, ChecksEveryRowOfATableWithMoreThan64) {
     EXPECT_TRUE(Falls(Checker(table).Check(scene.View(), ghost), "no_panic",
                       "it is broken"))
         << row;
+  }
+}
+
+TEST(All, EachProtocolInvariantNamesItsRule) {
+  for (const auto table : {All(), SubjectInvariants()}) {
+    for (const Invariant& invariant : table) {
+      EXPECT_TRUE(invariant.level != Level::kProtocol ||
+                  invariant.claim.contains("(Raft paper") ||
+                  invariant.claim.contains("(Raft thesis"))
+          << invariant.name;
+    }
   }
 }
 

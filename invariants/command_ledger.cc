@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string>
 
 namespace invariants {
 
@@ -13,7 +14,10 @@ const CommandLedger::Call* CommandLedger::FindCall(uint64_t call) const {
 
 void CommandLedger::Called(uint64_t call, uint64_t command, bool is_read) {
   calls_[call] = {.command = command, .is_read = is_read, .floor = freshest_};
-  if (!is_read) ++proposals_[command].unrefused_calls;
+  if (is_read) return;
+  Proposal& proposal = proposals_[command];
+  ++proposal.unrefused_calls;
+  if (proposal.calls++ == 0) proposal.duplicates_before = duplicates_;
 }
 
 std::optional<Violation> CommandLedger::Applied(raft::NodeId node,
@@ -32,13 +36,14 @@ std::optional<Violation> CommandLedger::Applied(raft::NodeId node,
         "unknown_command"};
   }
   proposal->second.applied = true;
+  if (is_new) ++proposal->second.positions;
   if (known != command) {
+    // Neither command's call is at fault.
     return Violation{"state_machine_safety",
                      fmt::format("node {} applied command {} at position {}, "
                                  "but command {} was already applied there",
                                  node, command, position, known),
-                     "different_command",
-                     {.command = command}};
+                     "different_command"};
   }
   if (proposal->second.unrefused_calls != 0) return std::nullopt;
   return Violation{
@@ -98,6 +103,27 @@ std::optional<Violation> CommandLedger::Refused(raft::NodeId node,
       {.command = made.command}};
 }
 
+std::optional<Violation> CommandLedger::CheckAtMostOnce(
+    raft::NodeId node) const {
+  const auto found = proposals_.find(list_.back());
+  if (found == proposals_.end()) return std::nullopt;
+  const auto& [command, proposal] = *found;
+  if (proposal.positions <= proposal.calls ||
+      proposal.duplicates_before != duplicates_) {
+    return std::nullopt;
+  }
+  return Violation{
+      "applied_at_most_once",
+      fmt::format("node {} applied command {} at {} positions, but it was "
+                  "submitted {}; if the subject may repeat a command, set "
+                  "`applies` to `at_least_once` in the adapter",
+                  node, command, proposal.positions,
+                  proposal.calls == 1
+                      ? std::string("once")
+                      : fmt::format("{} times", proposal.calls)),
+      "repeated"};
+}
+
 void CommandLedger::AddTo(raft::Fingerprint& hash) const {
   hash.Add(calls_.size());
   for (const auto& [number, call] : calls_) {
@@ -107,7 +133,8 @@ void CommandLedger::AddTo(raft::Fingerprint& hash) const {
     hash.Add(call.refused ? 1 : 0);
   }
   for (const auto& [command, proposal] : proposals_) {
-    hash.Add(proposal.applied ? 1 : 0);
+    hash.Add((proposal.applied ? 1 : 0) +
+             (proposal.duplicates_before != duplicates_ ? 2 : 0));
   }
   hash.Add(list_.size());
   for (const uint64_t command : list_) hash.Add(command);

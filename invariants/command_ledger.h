@@ -39,18 +39,27 @@ class CommandLedger {
                                     uint64_t position);
   std::optional<Violation> Refused(raft::NodeId node, uint64_t call);
 
+  // The network has duplicated a message, which may carry any earlier command.
+  void Duplicated() { ++duplicates_; }
+  // Checks the last command of the list, which `node` has just applied.
+  std::optional<Violation> CheckAtMostOnce(raft::NodeId node) const;
+
   void AddTo(raft::Fingerprint& hash) const;
 
  private:
   struct Proposal {
     uint64_t unrefused_calls = 0;
     bool applied = false;
+    uint64_t calls = 0;
+    uint64_t positions = 0;
+    uint64_t duplicates_before = 0;  // Before its first call.
   };
 
   std::map<uint64_t, Call> calls_;
   std::map<uint64_t, Proposal> proposals_;  // By command.
   std::vector<uint64_t> list_;
   uint64_t freshest_ = 0;  // The highest position in any answer.
+  uint64_t duplicates_ = 0;
 };
 
 // Checks a snapshot that replaced a list of `before` commands with `after`.

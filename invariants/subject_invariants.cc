@@ -23,6 +23,15 @@ constexpr auto kSubjectInvariants = std::to_array<Invariant>({
     {"only_calls_are_applied",
      "Every applied command was proposed by a client.", nullptr, 0,
      Topic::kApplying, Level::kBlackBox},
+    {"applied_at_most_once",
+     "If the adapter declares at-most-once, a command is applied at no more "
+     "positions than it was submitted, unless the network has duplicated a "
+     "message since.",
+     nullptr, 0, Topic::kApplying, Level::kBlackBox},
+    {"commits_have_a_quorum",
+     "A leader commits an entry only if a quorum has held it, in any "
+     "membership that can be in effect (Raft paper §5.3, figure 2).",
+     nullptr, 0, Topic::kCommitment, Level::kProtocol},
     {"lists_never_shrink",
      "While a node is up, no snapshot replaces its state machine with an older "
      "state (Raft paper §7).",

@@ -207,6 +207,9 @@ TIERS = {"nightly": {
         timed("ci/run_module.sh", "ci.checks.subject_campaigns", "--for"),
         "campaigns with fresh seeds on every adapter of ci/subject; needs "
         "micromamba", 20, output="out/subject-campaigns"),
+    "rules": Part(once("ci/run_module.sh", "ci.checks.subject_rules"),
+                  "searches find a breach of each of Raft's rules in a subject, "
+                  "and accept its correct variations"),
     "properties": Part(
         timed("ci/run_module.sh", "ci.checks.properties", "--for"),
         "every RapidCheck property of the tests, with fresh seeds", 30),

@@ -102,10 +102,10 @@ std::optional<invariants::Violation> CheckProperties(World& world) {
       problem = "throws: " + Printable(thrown.what());
       suffix = " throws";
     }
-    auto violation = world.filter.Pass(invariants::Violation{
-        std::string(kUserProperty),
-        fmt::format("“{}” {}", property.name, problem),
-        property.name + std::string(suffix)});
+    auto violation = world.filter.Pass(
+        invariants::Violation{std::string(kUserProperty),
+                              fmt::format("“{}” {}", property.name, problem),
+                              property.name + std::string(suffix)});
     if (violation)
       return world.host ? TouchHost(world).Judge(violation) : violation;
   }

@@ -132,7 +132,8 @@ void RecordExploration(const Model& model, const ExploreRequest& request,
   record.requested = request.set;
   record.coverage.Merge(found.coverage);
   record.violations = found.trace ? 1 : 0;
-  record.restrictions = RestrictionsOfBounds(model, found);
+  for (std::string& line : RestrictionsOfBounds(model, found))
+    record.restrictions.push_back(std::move(line));
   record.stopped = found.reason;
   if (found.end != Exploration::End::kAll || request.trusts_bounds) return;
   if (const std::string why = WhyVacuous(model, request, found); !why.empty())
@@ -144,8 +145,10 @@ std::vector<std::string> RestrictionsOfBackend(const SubjectSettings& settings,
   std::vector<std::string> lines = settings.without;
   for (std::string& line : lines) line.insert(0, "--without ");
   if (can.Has(Capability::kLibrary)) return lines;
-  if (settings.black_box || !can.Has(Capability::kLog)) {
+  if (settings.black_box) {
     lines.emplace_back("only black-box invariants were checked");
+  } else if (!can.Has(Capability::kLog)) {
+    lines.emplace_back("no invariant of logs was checked");
   }
   if (!can.Has(Capability::kDisk)) {
     lines.emplace_back("crashes lose no write without the capability disk");

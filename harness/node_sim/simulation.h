@@ -17,8 +17,8 @@ namespace harness {
 
 // Runs until the first violation, stores and minimizes it, and prints its
 // explanation to stderr. Without one, it prints its seeds and the coverage
-// goals that were not reached. If the state machine crashes or hangs without `isolate`, it
-// prints the seed and stores a trace, and the process ends.
+// goals that were not reached. If the state machine crashes or hangs without
+// `isolate`, it prints the seed and stores a trace, and the process ends.
 [[nodiscard]] SimulationResult Simulate(const Workload& workload,
                                         const SimulationOptions& options = {});
 

@@ -82,16 +82,15 @@ class TestSearch {
         options_(options),
         result_(result),
         record_(BeginRecord(
-            *backend, run_.from ? ClusterOf(*run_.from).settings : run_.settings,
+            *backend,
+            run_.from ? ClusterOf(*run_.from).settings : run_.settings,
             run_.pinned)),
-        watchdog_(
-            {.folder = FailureDirectory(options.out),
-             .limit_option = "watchdog_seconds",
-             .advice =
-                 run_.from || options.isolate
-                     ? ""
-                     : "add .isolate = true to get a stack and a short trace"}) {
-  }
+        watchdog_({.folder = FailureDirectory(options.out),
+                   .limit_option = "watchdog_seconds",
+                   .advice = run_.from || options.isolate
+                                 ? ""
+                                 : "add .isolate = true to get a stack and a "
+                                   "short trace"}) {}
 
   SearchRecord Search() {
     raft::Result<void> done = Configure();
@@ -128,10 +127,10 @@ class TestSearch {
   }
 
   raft::Result<void> SearchCalls() {
-    const uint64_t runs = CountRunsOfCalls(
-        *backend_, run_,
-        std::min<uint64_t>(options_.runs, UINT32_MAX) *
-            std::min<uint64_t>(options_.steps, UINT32_MAX));
+    const uint64_t runs =
+        CountRunsOfCalls(*backend_, run_,
+                         std::min<uint64_t>(options_.runs, UINT32_MAX) *
+                             std::min<uint64_t>(options_.steps, UINT32_MAX));
     for (uint64_t i = 0; i < runs && record_.violations == 0; ++i) {
       run_.seed = FirstSeed(options_) + i;
       const raft::Result<RunResult> done = Run(RunOfCalls(run_));
@@ -295,15 +294,15 @@ void ConcludeSearch(const SearchRecord& record,
   Conclude(record, result);
   if (!result) return;
   const uint64_t first = FirstSeed(options);
-  fmt::print(stderr, "\nNo violation in {} with {}{}.\n",
-             Plural(result.runs, "run"),
-             result.runs == 1 ? fmt::format("seed {}", first)
-                              : fmt::format("seeds {} to {}", first,
-                                            first + result.runs - 1),
-             result.calls == 0
-                 ? ""
-                 : fmt::format(", nor in {} calls of the state machine alone",
-                               result.calls));
+  fmt::print(
+      stderr, "\nNo violation in {} with {}{}.\n", Plural(result.runs, "run"),
+      result.runs == 1
+          ? fmt::format("seed {}", first)
+          : fmt::format("seeds {} to {}", first, first + result.runs - 1),
+      result.calls == 0
+          ? ""
+          : fmt::format(", nor in {} calls of the state machine alone",
+                        result.calls));
 }
 
 }  // namespace harness

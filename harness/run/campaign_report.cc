@@ -145,13 +145,19 @@ std::string Summary(const CampaignReport& report) {
       count(Milestone::kCrashed));
 }
 
+// Many implementations were never meant to run alone.
+bool IsOfALoneSubject(const CampaignReport& report, const Fallen& fallen) {
+  return report.subject && fallen.trace.setup.total() == 1;
+}
+
 // The message is that of the first run with this violation.
-std::string WhatFell(const Fallen& fallen) {
+std::string WhatFell(const CampaignReport& report, const Fallen& fallen) {
   constexpr size_t kIndent = 4;
   return fmt::format(
-      "  {}{} in {}{}\n{:{}}{}\n", fallen.violation.invariant,
+      "  {}{} in {}{}{}\n{:{}}{}\n", fallen.violation.invariant,
       fallen.trace.subject ? fmt::format(" ({})", LevelOf(fallen)) : "",
       Plural(fallen.times, "run"),
+      IsOfALoneSubject(report, fallen) ? ", shown in a cluster of one node" : "",
       InsideAtlas(fallen.trace.setup) ? "" : kBeyondAtlas, "", kIndent,
       Wrapped(
           fmt::format("seed {}: {}", fallen.seed, fallen.violation.evidence),
@@ -163,7 +169,7 @@ std::string Fell(const CampaignReport& report) {
   std::string text = Bad(Plural(count, "violation")) + "\n";
   for (size_t i = 0; i < report.result.fallen.size(); ++i) {
     const Fallen& fallen = report.result.fallen[i];
-    text += WhatFell(fallen);
+    text += WhatFell(report, fallen);
     text += fmt::format("    signature: {}\n", fallen.signature);
     if (!fallen.transcript.empty()) {
       text += fmt::format("    not reproducible; transcript: {}\n",
@@ -243,6 +249,7 @@ nlohmann::json ViolationsOf(const CampaignReport& report) {
     violations.push_back(JsonOf(fallen, report.folder));
     if (fallen.parent) violations.back()["vary"] = ToText(*fallen.parent);
     if (report.subject) violations.back()["level"] = LevelOf(fallen);
+    if (IsOfALoneSubject(report, fallen)) violations.back()["one_node"] = true;
     if (!fallen.transcript.empty()) {
       violations.back()["transcript"] = TranscriptPathOf(report.folder, fallen);
     }

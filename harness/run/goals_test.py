@@ -289,7 +289,7 @@ class GoalsTest(unittest.TestCase):
         for words, more, names in (
             ("--ignore=no_panic,progress", [SUBJECT], {"no_panic", "progress"}),
             ("--level=black-box", [SUBJECT], protocol | {"lists_never_shrink"}),
-            ("--without=log", [SUBJECT], protocol),
+            ("--without=log", [SUBJECT], {"log_matching", "commits_have_a_quorum"}),
             ("--without=read", [SUBJECT], {"reads_are_fresh"}),
             ("reuse_ids=1", [], {"progress"}),
         ):

@@ -73,7 +73,8 @@ std::string Requests::Call(raft::NodeId node, std::string_view text,
   const auto knows = [&, id = runner_.Up(node).id()] {
     return KnowsALeader(runner_.world(), id);
   };
-  if (!knows()) runner_.Await(fmt::format("node {} to know a leader", node), knows);
+  if (!knows())
+    runner_.Await(fmt::format("node {} to know a leader", node), knows);
   return Await(Start(node, text, is_read));
 }
 

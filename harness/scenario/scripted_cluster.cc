@@ -89,16 +89,14 @@ void ScriptedCluster::TransferTo(raft::NodeId node, Where where) {
 
 std::string ScriptedCluster::Write(raft::NodeId node, std::string_view text,
                                    Where where) {
-  return Step(where, [&] {
-    return requests_->Call(node, text, /*is_read=*/false);
-  });
+  return Step(where,
+              [&] { return requests_->Call(node, text, /*is_read=*/false); });
 }
 
 std::string ScriptedCluster::Read(raft::NodeId node, std::string_view text,
                                   Where where) {
-  return Step(where, [&] {
-    return requests_->Call(node, text, /*is_read=*/true);
-  });
+  return Step(where,
+              [&] { return requests_->Call(node, text, /*is_read=*/true); });
 }
 
 RequestId ScriptedCluster::StartWrite(raft::NodeId node, std::string_view text,

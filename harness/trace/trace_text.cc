@@ -78,7 +78,8 @@ std::string SetupLines(const Setup& setup, bool with_defaults) {
   return text;
 }
 
-std::string SubjectLines(const SubjectSettings& settings) {
+std::string SubjectLines(const SubjectSettings& settings,
+                         bool implies_older_checks = false) {
   std::string text = "subject {\n" + StringLines("  name", {settings.name});
   for (const auto& [name, value] : settings.options) {
     if (settings.calls_only) break;  // No node reads them.
@@ -90,6 +91,9 @@ std::string SubjectLines(const SubjectSettings& settings) {
          StringLines("  with", settings.with) +
          (settings.black_box ? "  black_box: true\n" : "") +
          (settings.calls_only ? "  calls_only: true\n" : "") +
+         (settings.older_checks && !implies_older_checks
+              ? "  older_checks: true\n"
+              : "") +
          StringLines("  inputs", settings.inputs) +
          StringLines("  known", settings.known) + "}\n";
 }
@@ -139,7 +143,8 @@ std::string ToText(const Trace& trace) {
                         ProtoString(name), count);
   }
   text += NumberLine("no_ops", trace.no_ops);
-  if (trace.subject) text += SubjectLines(*trace.subject);
+  if (trace.subject)
+    text += SubjectLines(*trace.subject, ImpliesOlderChecks(trace));
   if (trace.accepted_no_ops)
     text += fmt::format("accepted_no_ops: {}\n", *trace.accepted_no_ops);
   return text + StringLines("ignore", trace.ignore) +

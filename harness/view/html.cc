@@ -123,6 +123,7 @@ std::string JsonOf(const Frames& frames) {
               {"nodes", frames.nodes},     {"members", frames.members},
               {"differsAt", frames.differs_at}};
   all["faultModelNote"] = frames.fault_model_note;
+  if (!frames.can(Capability::kLog)) all["logsUnknown"] = true;
   json& entries = all["entries"] = json::array();
   for (const ShownEntry& entry : frames.entries) {
     entries.push_back(json::array({entry.index, entry.term, entry.text}));

@@ -33,6 +33,7 @@ bool Causes(std::string_view cause, std::string_view effect) {
   if (cause == "term_never_retreats") {
     return effect == "one_vote_per_term" || Has(kOfElections, effect);
   }
+  if (cause == "commits_have_a_quorum") return Has(kOfCommits, effect);
   if (cause == "one_vote_per_term") return Has(kOfElections, effect);
   return effect == "linearizability" &&
          (cause == "answers_are_true" || cause == "reads_are_fresh");

@@ -179,8 +179,15 @@ void Rounds::Ask(raft::NodeId leader) {
     open = true;
     Do({.verb = Verb::kRetry, .node = leader, .client = client});
   }
-  if (open || wrote_) return;
+  // Raft needs no entry at the start of a term, but a leader without one can
+  // commit the earlier entries only together with a new write.
+  const Member& member = world_.member(leader);
+  const raft::Term term = member.View().term;
+  const bool lacks_entry = world_.can(Capability::kChildProcess) &&
+                           term != wrote_in_ && member.LastEntry().term != term;
+  if (open || (wrote_ && !lacks_entry)) return;
   wrote_ = true;
+  wrote_in_ = term;
   Do({.verb = Verb::kPropose, .node = leader, .client = 1});
 }
 

@@ -102,6 +102,7 @@ class Rounds {
   uint64_t actions_max_;         // For this round.
   uint64_t removed_rounds_ = 0;  // In which a removed node led.
   raft::NodeId retry_at_ = raft::kNone;
+  raft::Term wrote_in_ = 0;  // The leader's term at the last new write.
   bool wrote_ = false;
   bool quiet_ = false;
   bool storm_ = false;

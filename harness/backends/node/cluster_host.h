@@ -42,9 +42,9 @@ struct LiveCluster {
   RunState run;
   Host::All hosts;
   std::unique_ptr<CallRunner> calls;  // If it is set, no host starts.
-  std::vector<Action> actions;    // All so far.
-  ViolationFilter filter;         // Before the first action.
-  uint64_t* undecided = nullptr;  // Counts histories, if not null.
+  std::vector<Action> actions;        // All so far.
+  ViolationFilter filter;             // Before the first action.
+  uint64_t* undecided = nullptr;      // Counts histories, if not null.
 };
 
 // Running nodes cannot be copied. When a copy of a world continues after they

@@ -39,7 +39,8 @@ SubjectDoer::SubjectDoer(std::shared_ptr<SubjectBackend> backend,
     : backend_(std::move(backend)),
       rules_(std::make_shared<Rules>(backend_->hello(), cluster.settings)),
       holds_events_(cluster.setup.drive != 0 && rules_->Can(Capability::kDisk)),
-      resumed_term_(cluster.setup.total()),
+      resumed_term_(cluster.setup.total(), rules_->Can(Capability::kLog)),
+      holders_(cluster.setup.total()),
       connected_(cluster.setup.total() + 1),
       overflowed_(cluster.setup.total() + 1),
       lost_calls_(rules_->Can(Capability::kLostCalls)) {}
@@ -81,6 +82,9 @@ bool SubjectDoer::Do(World& world, const Action& action) {
   if (abandoned_) return false;
   lost_calls_.Before(world, action);
   if (!Interpret(world, action, *this)) return false;
+  if (action.verb == Verb::kDuplicate && rules_->checks_repeats()) {
+    ledger_.Duplicated();
+  }
   FinishAction(world);
   return true;
 }
@@ -132,6 +136,11 @@ bool SubjectDoer::ReportLosses(World& world, raft::NodeId id,
 std::unique_ptr<StallWatch> SubjectDoer::WatchStall(
     const Rounds& rounds) const {
   return std::make_unique<Stall>(rounds);
+}
+
+std::vector<std::string> SubjectDoer::unchecked() const {
+  if (rules_->checks_repeats()) return {};
+  return {std::string(kAppliedAtMostOnce)};
 }
 
 Mechanisms SubjectDoer::mechanisms(const World& world) const {
@@ -268,6 +277,7 @@ bool SubjectDoer::DoChange(World& world, const Action& action) {
     return false;
   }
   Register(world, *change);
+  holders_.ChangeRequested(action.peer);
   return Ask(world, {.kind = Kind::kChange,
                      .node = action.node,
                      .peer = action.peer,

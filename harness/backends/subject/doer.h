@@ -12,6 +12,7 @@
 
 #include "harness/action/host.h"
 #include "harness/backends/subject/declared_faults.h"
+#include "harness/backends/subject/entry_holders.h"
 #include "harness/backends/subject/goal_counter.h"
 #include "harness/backends/subject/guest.h"
 #include "harness/backends/subject/protocol/protocol.h"
@@ -44,6 +45,7 @@ class SubjectDoer final : public Host {
   std::unique_ptr<StallWatch> WatchStall(const Rounds& rounds) const override;
   std::span<const uint64_t> commands() const override { return ledger_.list(); }
   void AddStateTo(raft::Fingerprint& hash) const override;
+  std::vector<std::string> unchecked() const override;
 
   // For the interpreter: see NodeActions.
   bool MayTake(const World& world, const Action& action) const;
@@ -85,7 +87,8 @@ class SubjectDoer final : public Host {
   void Observe(World& world, Guest& guest, const Reply* finished);
   void ObserveLeader(const World& world, const Guest& guest,
                      const raft::ConfState& before, invariants::Step& step);
-  void Check(World& world, const invariants::Step& step);
+  void Check(World& world, const invariants::Step& step,
+             const raft::ConfState& membership_before);
 
   std::shared_ptr<SubjectBackend> backend_;
   std::shared_ptr<const Rules> rules_;
@@ -93,6 +96,7 @@ class SubjectDoer final : public Host {
   bool holds_events_;  // Syncs and flushes wait for the action `sync`.
   invariants::CommandLedger ledger_;
   ResumedTerm resumed_term_;
+  EntryHolders holders_;
   GoalCounter goals_;
   // By position in the ledger's list: the key-value store after the command,
   // and the command's result.

@@ -61,6 +61,7 @@ void Guest::Release() {
 LogDelta Guest::Update(const Status& status, bool with_log,
                        std::optional<raft::Term> term_before) {
   LogDelta delta;
+  reports_log_ = with_log;
   if (with_log) {
     delta = UpdateLog(status);
     term_before_ = term_before;
@@ -197,10 +198,16 @@ void Guest::AddTo(raft::Fingerprint& fingerprint) const {
 std::string Guest::Describe() const {
   constexpr size_t kShown = 12;  // The last entries, and the last commands.
   if (!up_) return fmt::format("{}: down", id_);
-  std::string text = fmt::format(
-      "{}: {} Term:{} Lead:{} Vote:{} Commit:{} Voters:({}) Log:[{},{}]", id_,
-      NameIn(kRoleNames, view_.role), view_.term, view_.lead, view_.vote,
-      view_.commit, fmt::join(membership_.voters, " "), first_, last_index());
+  std::string text = fmt::format("{}: {} Term:{}", id_,
+                                 NameIn(kRoleNames, view_.role), view_.term);
+  if (reports_log_) {
+    text +=
+        fmt::format(" Lead:{} Vote:{} Commit:{} Voters:({}) Log:[{},{}]",
+                    view_.lead, view_.vote, view_.commit,
+                    fmt::join(membership_.voters, " "), first_, last_index());
+  } else if (reports_voters_) {
+    text += fmt::format(" Voters:({})", fmt::join(membership_.voters, " "));
+  }
   if (log_.size() > kShown) text += " ...";
   for (const LogEntry& entry :
        std::span(log_).last(std::min(log_.size(), kShown))) {

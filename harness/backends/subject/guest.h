@@ -144,6 +144,7 @@ class Guest final : public Member {
   std::optional<raft::Term> term_before_ = 0;  // At first_ - 1.
   raft::Configuration config_;
   raft::ConfState membership_;
+  bool reports_log_ = false;
   bool reports_voters_ = false;
   std::vector<PeerProgress> peers_;
   std::vector<uint64_t> list_;

@@ -63,6 +63,12 @@ bool CommitsAfterElection(const invariants::Step& step, const World& world) {
   });
 }
 
+// This library sends its responses in the order of their terms. Raft does not
+// require that: a handler's thread may respond after the node has moved on.
+bool IsLateResponse(const invariants::Violation& violation) {
+  return violation.key == "response_term_decreased";
+}
+
 }  // namespace
 
 // `finished` is the reply whose status takes effect, or null if only messages
@@ -114,7 +120,7 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
   }
   goals_.Stepped(world, *rules_, step, membership_before,
                  has_status ? &*finished->status : nullptr);
-  Check(world, step);
+  Check(world, step, membership_before);
 }
 
 void SubjectDoer::ObserveLeader(const World& world, const Guest& guest,
@@ -150,7 +156,8 @@ void SubjectDoer::ObserveLeader(const World& world, const Guest& guest,
   step.peers = peers_;
 }
 
-void SubjectDoer::Check(World& world, const invariants::Step& step) {
+void SubjectDoer::Check(World& world, const invariants::Step& step,
+                        const raft::ConfState& membership_before) {
   // A node may start as the leader, with a commit index from its disk. It may
   // also have compacted the entry that it committed.
   const bool commit_unclear =
@@ -163,13 +170,19 @@ void SubjectDoer::Check(World& world, const invariants::Step& step) {
       continue;
     }
     auto violation = invariant->check(step, world.ghost);
-    if (violation && !resumed_term_.Excuses(*violation)) {
+    if (violation && !IsLateResponse(*violation) &&
+        !resumed_term_.Excuses(*violation)) {
       Report(world, std::move(violation));
     }
+  }
+  if (rules_->checks_quorums() && !stopped()) {
+    Report(world, holders_.Check(step, GuestOf(world, step.node),
+                                 membership_before, world.ghost));
   }
   world.record.highest_commit =
       std::max(world.record.highest_commit, step.after.commit);
   invariants::Remember(step, world.ghost);
+  holders_.ForgetCommitted(world.ghost);
 }
 
 }  // namespace harness::subject

@@ -78,6 +78,9 @@ void SubjectDoer::AskOnce(World& world, Request request) {
   // A node ends at once, so that no crash can hide it and no request follows.
   const bool stop_at_sync =
       holds_events_ && !starts && !shuts_down && !EndsNode(*reply);
+  if (rules_->checks_quorums() && reply->status && !EndsNode(*reply)) {
+    holders_.Reported(id, *reply->status, world.ghost);
+  }
   guest.Receive(std::move(reply));
   Release(world, id, stop_at_sync);
   if (shuts_down) {
@@ -216,6 +219,9 @@ void SubjectDoer::Append(World& world, Guest& guest, uint64_t command) {
   const uint64_t position = guest.list().size();
   Report(world, ledger_.Applied(guest.id(), position, command));
   if (position < stores_.size()) return;
+  if (rules_->checks_repeats()) {
+    Report(world, ledger_.CheckAtMostOnce(guest.id()));
+  }
   // The first node to reach a position determines the command's result.
   kv::Store store = stores_.back();
   kv::Outcome& outcome = outcomes_.emplace_back();

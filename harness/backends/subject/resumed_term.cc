@@ -66,7 +66,7 @@ void ResumedTerm::Observe(const invariants::Step& step, const Guest& guest,
     const bool resumes =
         node.led != leader.term && ghost.LeaderOf(leader.term) == leader.node;
     node.led = leader.term;
-    if (resumes && unseen && HasAcknowledged(guest, ledger)) {
+    if (resumes && unseen && (!sees_logs_ || HasAcknowledged(guest, ledger))) {
       resumed_ = leader;
       lost_from_ = FirstLost(step, ghost);
     } else if (resumed_ == leader) {

@@ -20,7 +20,8 @@ namespace harness::subject {
 // A value, for one run.
 class ResumedTerm {
  public:
-  explicit ResumedTerm(uint64_t nodes) : nodes_(nodes + 1) {}
+  ResumedTerm(uint64_t nodes, bool sees_logs)
+      : nodes_(nodes + 1), sees_logs_(sees_logs) {}
 
   // Records a message, even a lost one. `label` is its term, or 0. REQUIRES:
   // the sender holds the reply with the message.
@@ -42,6 +43,7 @@ class ResumedTerm {
   };
 
   std::vector<Node> nodes_;  // By id.
+  bool sees_logs_;
   // The last excused election, and the first entry of its term that the node
   // has lost and not written again.
   invariants::Ghost::Leader resumed_;

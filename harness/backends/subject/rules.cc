@@ -22,6 +22,11 @@ constexpr auto kSettingNames = std::to_array<std::string_view>(
     {"nodes", "spares", "drive", "clients", "keys", "jitter_seed",
      "election_tick", "heartbeat_tick", "max_skew", "link_capacity"});
 
+// The protocol invariants that need only roles, terms and labels.
+constexpr auto kWithoutLog = std::to_array<std::string_view>(
+    {"election_safety", "one_vote_per_term", "term_never_retreats"});
+constexpr std::string_view kCommitsHaveAQuorum = "commits_have_a_quorum";
+
 template <typename Names>
 bool Lists(const Names& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
@@ -112,12 +117,20 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
       unchecked_.emplace_back(invariant.name);
     }
   }
+  checks_repeats_ = hello.applies == Applies::kAtMostOnce &&
+                    !settings.older_checks && Checks(kAppliedAtMostOnce);
+  checks_quorums_ =
+      Can(kLog) && !settings.older_checks && Checks(kCommitsHaveAQuorum);
+  if (!checks_repeats_) unchecked_.emplace_back(kAppliedAtMostOnce);
+  if (!checks_quorums_) unchecked_.emplace_back(kCommitsHaveAQuorum);
   for (const Invariant& invariant : invariants::All()) {
     if (invariant.level == Level::kBlackBox) continue;
+    const bool can_judge = Can(kLog) || (Lists(kWithoutLog, invariant.name) &&
+                                         !settings.older_checks);
     const bool wanted =
         (invariant.level == Level::kProtocol && !settings.black_box) ||
         Lists(settings.with, invariant.name);
-    if (wanted && Can(Capability::kLog) && Checks(invariant.name)) {
+    if (wanted && can_judge && Checks(invariant.name)) {
       step_invariants_.push_back(&invariant);
     } else {
       unchecked_.emplace_back(invariant.name);

@@ -22,6 +22,13 @@ inline constexpr uint64_t kConnectionCapacity = 1024;
 inline constexpr std::string_view kMissingEntry =
     "leader_completeness: missing_entry";
 
+inline constexpr std::string_view kAppliedAtMostOnce = "applied_at_most_once";
+
+// For a subject whose hello has no `applies`.
+inline constexpr std::string_view kRepeatsUnchecked =
+    "repeated commands are not detected: the adapter declares `applies` as "
+    "neither at_most_once nor at_least_once";
+
 // A subject's hello, combined with the user's settings.
 class Rules {
  public:
@@ -36,6 +43,9 @@ class Rules {
   // Also takes a signature. True for a name that is in no table: a subject's
   // own invariant.
   bool Checks(std::string_view invariant) const;
+  // The same for applied_at_most_once and commits_have_a_quorum.
+  bool checks_repeats() const { return checks_repeats_; }
+  bool checks_quorums() const { return checks_quorums_; }
   const std::vector<std::string>& unchecked() const { return unchecked_; }
   // Those of them that only --known names.
   const std::vector<std::string>& followed() const { return followed_; }
@@ -50,6 +60,8 @@ class Rules {
   std::vector<std::string> unchecked_;
   std::vector<std::string> followed_;
   std::vector<const invariants::Invariant*> step_invariants_;
+  bool checks_repeats_ = false;
+  bool checks_quorums_ = false;
 };
 
 // True if the setting applies to a subject.

@@ -47,6 +47,14 @@ void ResumedTerm::AddStateTo(raft::Fingerprint& hash) const {
   AddCounted(hash, {resumed_.term, resumed_.node, lost_from_});
 }
 
+void EntryHolders::AddStateTo(raft::Fingerprint& hash) const {
+  AddCounted(hash, {holders_.size(), changed_});
+  for (const auto& [entry, nodes] : holders_) {
+    AddCounted(hash, {entry.first, entry.second, nodes});
+  }
+  AddCounted(hash, compacted_);
+}
+
 void StorageFaults::AddStateTo(raft::Fingerprint& hash) const {
   AddCounted(hash, {injected_, healed_, failed_});
 }
@@ -61,6 +69,7 @@ void SubjectDoer::AddStateTo(raft::Fingerprint& hash) const {
   AddCounted(hash, {stopped() ? 1U : 0U, shut_down_});
   ledger_.AddTo(hash);
   resumed_term_.AddStateTo(hash);
+  holders_.AddStateTo(hash);
   storage_faults_.AddStateTo(hash);
   lost_calls_.AddStateTo(hash);
   AddCounted(hash, connected_);

@@ -13,6 +13,9 @@ namespace harness::subject {
 
 enum class NetworkKind : uint8_t { kDatagrams, kCalls, kConnections };
 
+// How often a subject may apply a command that was submitted once.
+enum class Applies : uint8_t { kAtMostOnce, kAtLeastOnce, kUndeclared };
+
 struct Hello {
   std::string name;  // With the version.
   // If the hello has a `version`, its `name` without that; otherwise empty.
@@ -20,6 +23,7 @@ struct Hello {
   Capabilities can;
   NetworkKind network = NetworkKind::kDatagrams;
   std::vector<Option> options;
+  Applies applies = Applies::kUndeclared;
   friend bool operator==(const Hello&, const Hello&) = default;
 };
 

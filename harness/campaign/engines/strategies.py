@@ -163,9 +163,10 @@ class Strategy(Engine):
 
     def fell(self, row, folder):
         trace = folder / row["trace"].rsplit("/", 1)[-1]
+        where = "in a cluster of one node, " if row.get("one_node") else ""
         return Fell(row["signature"], "schedule", row["inside_atlas"],
                     row["seed"], self.again(row["seed"], row.get("vary")),
-                    row["evidence"], row["times"], row["replays"],
+                    where + row["evidence"], row["times"], row["replays"],
                     trace if trace.exists() else None, took=row.get("actions", 0))
 
 

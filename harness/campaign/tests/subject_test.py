@@ -186,7 +186,7 @@ class SubjectTest(CampaignCase):
         self.edit(ADAPTER, *TERM_GOES_BACK)
         few = *SUBJECT, *FIRST, "--runs", "3"
         self.campaign(0, *few, "--level", "black-box")
-        self.campaign(0, *few, "--without", "log")
+        self.campaign(0, *few, "--ignore", "term_never_retreats", "--without", "log")
         self.campaign(1, *few)
 
     def test_shards_run_other_seeds_and_merge(self):

@@ -180,19 +180,18 @@ TEST(CallsFirst, TheExplanationNamesEachCallAndItsResult) {
   workload.describe = [](std::string_view) { return "take"; };
   workload.query = nullptr;
   workload.retries = false;
-  EXPECT_THAT(Simulate(workload, InTempDir()).explanation,
-              testing::StartsWith(
-                  "The calls of the state machine, without a cluster:\n"
-                  "  1. apply take: \"1\"\n"
-                  "  2. snapshot and restore into a new instance\n"
-                  "  3. apply take: got \"1\", expected \"2\"\n"));
+  EXPECT_THAT(
+      Simulate(workload, InTempDir()).explanation,
+      testing::StartsWith("The calls of the state machine, without a cluster:\n"
+                          "  1. apply take: \"1\"\n"
+                          "  2. snapshot and restore into a new instance\n"
+                          "  3. apply take: got \"1\", expected \"2\"\n"));
 }
 
 TEST(CallsFirst, MakesOnlyTheCallsOfANodeAndChecksNoProperty) {
   Workload workload = Queue(QueueBug::kNone);
-  workload.properties = {Always("two nodes", [](const ClusterStatus& all) {
-    return all.size() == 2;
-  })};
+  workload.properties = {Always(
+      "two nodes", [](const ClusterStatus& all) { return all.size() == 2; })};
   // The number of runs of calls depends on the actions of the search.
   const SimulationResult result = Simulate(
       workload, InTempDir({.runs = 1, .steps = 1'000'000, .set = {"nodes=3"}}));
@@ -231,8 +230,8 @@ TEST(CallsFirst, AClustersFailureIsReducedToItsCalls) {
 }
 
 TEST(CallsFirst, AnIsolatedCrashIsAViolationWithAShortTrace) {
-  const SimulationResult found =
-      Simulate(Queue(QueueBug::kCrashesInRestore), InTempDir({.isolate = true}));
+  const SimulationResult found = Simulate(Queue(QueueBug::kCrashesInRestore),
+                                          InTempDir({.isolate = true}));
   EXPECT_EQ(found.invariant, "no_panic");
   EXPECT_EQ(found.trace_actions, 4U) << found.explanation;
   EXPECT_THAT(found.explanation, HasSubstr("4. snapshot and restore"));

@@ -193,8 +193,8 @@ TEST_P(EitherSearch, ReportsAFailingCheck) {
   workload.check = [](raft::StateMachine& counter) {
     return counter.Query("") != "3";
   };
-  EXPECT_TRUE(Finds(Search(workload), "workload_check",
-                    "on a single instance"));
+  EXPECT_TRUE(
+      Finds(Search(workload), "workload_check", "on a single instance"));
 }
 
 TEST_P(EitherSearch, ReportsAnExceptionAndAnError) {
@@ -204,15 +204,14 @@ TEST_P(EitherSearch, ReportsAnExceptionAndAnError) {
   const Increment fails = [](int64_t) {
     return raft::Fail(raft::ErrorCode::kBadBytes, "unreadable");
   };
-  EXPECT_TRUE(Finds(Search(Counting(fails)), "no_machine_failure",
-                    "unreadable"));
+  EXPECT_TRUE(
+      Finds(Search(Counting(fails)), "no_machine_failure", "unreadable"));
 }
 
 TEST_P(EitherSearch, ReportsStateThatInstancesShare) {
   int64_t shared = 0;
-  EXPECT_TRUE(
-      Finds(Search(Counting([&](int64_t) { return ++shared; })),
-            "replicas_match_reference", "not deterministic"));
+  EXPECT_TRUE(Finds(Search(Counting([&](int64_t) { return ++shared; })),
+                    "replicas_match_reference", "not deterministic"));
 }
 
 TEST(Simulate, ReportsThatMinimizationRanOutOfTime) {

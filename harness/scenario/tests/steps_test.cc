@@ -147,11 +147,10 @@ TEST_P(Steps, SearchesReleaseHoldsAndCountASometimes) {
 }
 
 TEST_P(Steps, RecoveryKeepsFaultsThatLeaveNoQuorum) {
-  for (const LastingFaults& faults :
-       {LastingFaults{.isolated = {1, 2, 3}},
-        {.down = {1}, .isolated = {2}},
-        {.down = {3}, .hung_disk = {2}},
-        {.down = {3}, .cut = {{1, 2}}}}) {
+  for (const LastingFaults& faults : {LastingFaults{.isolated = {1, 2, 3}},
+                                      {.down = {1}, .isolated = {2}},
+                                      {.down = {3}, .hung_disk = {2}},
+                                      {.down = {3}, .cut = {{1, 2}}}}) {
     TestCluster cluster(On());
     cluster.Elect(1);
     ExpectFailure("progress violated", [&] { cluster.ExpectRecovery(faults); });

@@ -92,7 +92,8 @@ class ProtocolTest(SubjectCase):
                         "link 2": [status()]},
                        can=["storage_errors"], network="connections")
         self.assertEqual(
-            self.verbs(command, "FAIL node: 1", TICK, "MEND option: 1", TICK, nodes=2),
+            self.verbs(command, "FAIL node: 1", TICK, "MEND option: 1", TICK, nodes=2,
+                       subject="black_box: true"),
             "link fail tick fail tick stop start link")
 
     def test_only_a_removed_node_may_shut_down_and_it_stays_down(self):
@@ -119,7 +120,7 @@ class ProtocolTest(SubjectCase):
              [sender, (2, 1, 0, ""), receiver]),
         ):
             trace = self.script(*actions, TICK, "UNREACHABLE node: 2 peer: 1", TICK,
-                                nodes=2, link_capacity=1)
+                                nodes=2, link_capacity=1, subject="black_box: true")
             self.assertEqual(
                 [(one["node"], one["peer"], one["from"], one["data"])
                  for one in self.requests(command, trace) if one["do"] == "lost"],

@@ -29,6 +29,10 @@ LEADER = {"role": "leader", "term": 1, "first": 1, "from": 1}
 HELLO = {"name": "fake 1", "network": "datagrams"}
 
 
+def status_of(request: Json) -> Json:
+    return LEADER if request.get("node", 1) == 1 else {**LEADER, "role": "follower"}
+
+
 def hang() -> None:
     while True:
         time.sleep(60)
@@ -131,7 +135,7 @@ class Fake:
             events.append(
                 {"is": "answer", "call": request["call"], "position": position}
             )
-        return {"events": events, "status": LEADER}
+        return {"events": events, "status": status_of(request)}
 
     def reply(self, request: Json) -> str:
         if request["do"] == "start":
@@ -154,7 +158,7 @@ class Fake:
         if isinstance(entry, str):
             MISBEHAVIOURS[entry]()
             return json.dumps(self.correct(request))
-        text = json.dumps({"status": LEADER, **entry})
+        text = json.dumps({"status": status_of(request), **entry})
         for name, value in {**request, "pid": os.getpid()}.items():
             text = text.replace(f'"${name}"', json.dumps(value))
         return text

@@ -101,7 +101,8 @@ class IgnoreTest(SubjectCase):
             state = status(role, term, log=[[term, "$command"]], commit=1)
             return [{**events(APPLY), **state}]
 
-        trace = self.script("PROPOSE node: 2 client: 2", WRITE, nodes=2)
+        trace = self.script("PROPOSE node: 2 client: 2", WRITE, nodes=2,
+                            subject='ignore: "commits_have_a_quorum"')
         flag = "--ignore=leader_completeness: missing_entry"
         diverged = "state_machine_safety: different_command"
         for role, expected in ("leader", ""), ("follower", diverged):

@@ -37,7 +37,7 @@ class MinimizeTest(SubjectCase):
         )
         trace = self.script(
             *[TICK, *NOISE] * 15,
-            subject='options { name: "size" value: "2" }',
+            subject='options { name: "size" value: "2" } black_box: true',
             nodes=3,
         )
         report, verbs = self.minimize(command, trace)

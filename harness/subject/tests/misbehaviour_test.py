@@ -173,7 +173,7 @@ class ProtocolTest(SubjectCase):
 class DeterminismTest(SubjectCase):
     def test_a_difference_shows_the_request_and_both_replies(self):
         noisy = events({"is": "send", "to": 1, "index": "$pid"})
-        done = self.search(fake({"tick": [noisy]}), "--runs=1", "--json")
+        done = self.search(fake({"tick": [noisy]}), "--runs=1", "--json", "--level=black-box")
         self.assertEqual(done.returncode, 2)
         _, request, one, other, place, causes = json.loads(done.stdout)[
             "nondeterminism"

@@ -110,11 +110,10 @@ class InvariantTest(SubjectCase):
             self.caught(signature, rules, TICK, TICK, can=["log"])
 
     def test_levels_select_the_invariants(self):
-        command = fake({}, can=["log"])
+        command = fake({"start 2": [status("leader")]}, can=["log"])
         trace = self.script(TICK, nodes=2)
         self.assertRegex(self.signature(command, trace), "^election_safety")
-        for flag in ("--level=black-box", "--without=log"):
-            self.assertEqual(self.signature(command, trace, flag), "")
+        self.assertEqual(self.signature(command, trace, "--level=black-box"), "")
         trace = self.script(TICK)
         self.assertEqual(self.signature(command, trace), "")
         self.assertEqual(
@@ -309,7 +308,7 @@ class OptionTest(SubjectCase):
         report = json.loads(done.stdout)
         self.assertEqual(report["options"]["mode"], ["slow", "fast"])
         levels = [row["level"] for row in report["invariants"]]
-        self.assertEqual(sorted(levels), ["black-box"] * 9 + ["protocol"] * 12)
+        self.assertEqual(sorted(levels), ["black-box"] * 9 + ["protocol"] * 13)
 
     def test_hello_may_have_a_version(self):
         for version, name, implementation in (

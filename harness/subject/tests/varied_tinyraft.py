@@ -26,6 +26,8 @@ OPTIONS = {
     "skip_no_op": [0, 1],
     "store_commit": [0, 1],
     "pre_vote": [0, 1],
+    # Append responses leave after the node's next input, as a handler thread's may.
+    "late_replies": [0, 1],
 }
 
 
@@ -135,7 +137,20 @@ class VariedNode(TinyNode):
 
     def on_start(self, seed: int, disk: list[str]) -> None:
         self.commands: list[int] = []
+        self.new_replies: list[tuple[int, Message]] = []
+        self.old_replies: list[tuple[int, Message]] = []
         self.raft = VariedRaft(self, [json.loads(row) for row in disk], seed)
+
+    def transmit(self, to: int, message: Message) -> None:
+        if self.options["late_replies"] and message["type"] == "append_reply":
+            self.new_replies.append((to, message))
+        else:
+            super().transmit(to, message)
+
+    def after_request(self) -> None:
+        for to, message in self.old_replies:
+            super().transmit(to, message)
+        self.old_replies, self.new_replies = self.new_replies, []
 
     def on_flushed(self) -> None:
         self.raft.on_flushed()
@@ -144,4 +159,5 @@ class VariedNode(TinyNode):
         return None
 
 
-kit.serve(VariedNode, "varied-tinyraft 1.0", can=["log", "disk"], options=OPTIONS)
+kit.serve(VariedNode, "varied-tinyraft 1.0", can=["log", "disk"], options=OPTIONS,
+          applies="at_most_once")

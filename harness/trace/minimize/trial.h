@@ -21,7 +21,7 @@ struct TrialResult {
   // The most messages among which a renaming could choose (see Rename).
   size_t choice = 0;
   bool at_end = false;  // The checks at the end of the run found the violation.
-  uint64_t actions = 0;  // With those of a liveness phase.
+  uint64_t actions = 0;         // With those of a liveness phase.
   std::vector<CallsRun> calls;  // See Host::AsCalls.
 };
 

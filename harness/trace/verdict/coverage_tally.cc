@@ -128,9 +128,10 @@ std::string MeasurementsText(const CoverageTally& tally) {
                          row.max);
   }
   for (const auto& [name, count] : tally.user_goals()) {
-    table += fmt::format(
-        "{}{}: {}\n", table.empty() ? "\n" : "", name,
-        count == 0 ? "never true" : fmt::format("true after {} actions", count));
+    table +=
+        fmt::format("{}{}: {}\n", table.empty() ? "\n" : "", name,
+                    count == 0 ? "never true"
+                               : fmt::format("true after {} actions", count));
   }
   return table;
 }

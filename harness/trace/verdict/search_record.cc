@@ -55,6 +55,7 @@ SearchRecord BeginRecord(const Backend& backend, const Cluster& cluster,
   SearchRecord record;
   record.requested.assign(pinned.begin(), pinned.end());
   record.without = settings.without;
+  record.restrictions = backend.Notices();
   record.coverage.Add({.ignored = Unreported(settings)});
   const NoEffect ineffective = backend.IneffectiveSettings(cluster);
   for (const std::string& one : pinned) {

@@ -44,8 +44,9 @@ function showNodes(step) {
   const wide = element(part('nodes', 'Nodes'), 'div', 'wide');
   const table = element(wide, 'table', 'nodes');
   const titles = element(table, 'tr');
-  for (const title of ['', 'role', 'term', 'vote', 'leader', 'commit',
-                       'applied', 'log']) {
+  const ofLog =
+      frames.logsUnknown ? [] : ['vote', 'leader', 'commit', 'applied', 'log'];
+  for (const title of ['', 'role', 'term', ...ofLog]) {
     element(titles, 'th', '', title);
   }
   for (let id = 1; id <= frames.nodes; ++id) {
@@ -56,7 +57,8 @@ function showNodes(step) {
     element(row, 'td', '', id);
     if (!node.up) {
       row.classList.add('down');
-      element(row, 'td', before.up ? 'new' : '', 'down').colSpan = 7;
+      element(row, 'td', before.up ? 'new' : '', 'down').colSpan =
+          2 + ofLog.length;
       continue;
     }
     const role = element(row, 'td', before.role !== node.role ? 'new' : '');
@@ -66,6 +68,7 @@ function showNodes(step) {
       element(row, 'td', before[name] !== node[name] ? 'new' : '', text);
     };
     show('term', node.term);
+    if (frames.logsUnknown) continue;
     show('vote', node.vote || '–');
     show('lead', node.lead || '–');
     show('commit', node.commit);

@@ -86,12 +86,11 @@ void HttpHistory::Blame(size_t number) {
   const auto value = [](lin::Value one) {
     return one == lin::kNil ? "no value" : fmt::format("value {}", one);
   };
-  std::string text =
-      fmt::format("request {}: {} /-/kv/{}", number,
-                  !facts.call.writes()   ? "GET"
-                  : facts.call.deletes() ? "DELETE"
-                                         : "PUT",
-                  facts.call.key);
+  std::string text = fmt::format("request {}: {} /-/kv/{}", number,
+                                 !facts.call.writes()   ? "GET"
+                                 : facts.call.deletes() ? "DELETE"
+                                                        : "PUT",
+                                 facts.call.key);
   if (facts.call.writes() && !facts.call.deletes())
     text += " with " + value(operation.argument);
   if (facts.call.compares()) text += " if it has " + value(operation.expected);

@@ -214,6 +214,9 @@ raft::Result<Hello> ParseHello(std::string_view line) {
       });
     } else if (field == "network") {
       network = ReadName(in, kNetworkNames);
+    } else if (field == "applies") {
+      const std::optional<size_t> applies = ReadName(in, kAppliesNames);
+      if (applies) hello.applies = static_cast<Applies>(*applies);
     } else if (field == "options") {
       in.Object([&](std::string_view name) {
         hello.options.push_back(ReadOption(in, name));

@@ -21,6 +21,8 @@ inline constexpr auto kChangeNames =
     std::to_array<std::string_view>({"voter", "remove", "learner"});
 inline constexpr auto kNetworkNames =
     std::to_array<std::string_view>({"datagrams", "calls", "connections"});
+inline constexpr auto kAppliesNames =
+    std::to_array<std::string_view>({"at_most_once", "at_least_once"});
 
 // The labels `kind`, and the message types that stand for them in traces.
 inline constexpr auto kMessageKindNames = std::to_array<std::string_view>(

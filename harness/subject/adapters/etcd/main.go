@@ -174,6 +174,7 @@ func main() {
 		Version: version,
 		Can:     []string{"log", "disk", "read", "compact", "change", "learners", "transfer"},
 		Network: "datagrams",
+		Applies: subject.AtMostOnce,
 		Options: map[string][]int{"pre_vote": {0, 1}, "check_quorum": {0, 1}, "lease_reads": {0, 1},
 			"max_size_per_msg": {1 << 20, 1}},
 		New: func(host *subject.Host) subject.Node {

@@ -162,6 +162,7 @@ func main() {
 		Version: version,
 		Can:     []string{"log", "disk", "read", "compact", "change", "learners", "transfer"},
 		Network: "calls",
+		Applies: subject.AtMostOnce,
 		Options: map[string][]int{"trailing_logs": {4, 1, 2}, "max_append_entries": {64, 1},
 			"heartbeat_fast_path": {0, 1}},
 		New: func(host *subject.Host) subject.Node { return &node{Host: host, bubble: newBubble(host.Seed)} },

@@ -15,7 +15,7 @@
 
 static const char kHello[] =
     "{\"name\":\"libraft\",\"version\":\"" LIBRAFT_VERSION
-    "\",\"network\":\"datagrams\","
+    "\",\"network\":\"datagrams\",\"applies\":\"at_most_once\","
     "\"can\":[\"log\",\"disk\",\"compact\",\"change\",\"learners\","
     "\"transfer\"],\"options\":{\"pre_vote\":[0,1],"
     "\"uneven_snapshots\":[0,1]}}";

@@ -146,4 +146,5 @@ class SyncObjNode(kit.Node):
 
 
 kit.serve(SyncObjNode, "pysyncobj", version=syncobj.VERSION,
-          can=["log", "compact", "change"], network="connections")
+          can=["log", "compact", "change"], network="connections",
+          applies="at_most_once")

@@ -32,6 +32,7 @@ using raft::Message;
 using Type = raft::MessageType;
 
 constexpr char kHello[] = R"({"name":"raftproof","network":"datagrams",
+  "applies":"at_most_once",
   "can":["log","disk","read","compact","change","learners","transfer"],
   "options":{"io":[0,1,2],"pre_vote":[0,1],"check_quorum":[0,1],
     "small_messages":[0,1],"batching":[0,1],"step_down_on_removal":[0,1]}})";

@@ -7,7 +7,8 @@
 #include "raftproof_kit.h"
 
 static const char kHello[] =
-    "{\"name\":\"example 1.0\",\"can\":[\"disk\"],\"network\":\"datagrams\"}";
+    "{\"name\":\"example 1.0\",\"can\":[\"disk\"],\"network\":\"datagrams\","
+    "\"applies\":\"at_most_once\"}";
 
 int main(void) {
   uint64_t length = 0;  // Of the list of applied commands.

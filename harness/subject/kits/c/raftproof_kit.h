@@ -78,7 +78,7 @@ typedef struct KitRequest {
 // Sends the reply to the previous request and returns the next request, which
 // is valid until the next call. Returns NULL at the end of the input. Answers
 // the hello request with `hello`, a JSON object with "name", "version", "can",
-// "network" and "options". Exits with code 2 on a malformed request.
+// "network", "applies" and "options". Exits with code 2 on a malformed request.
 //
 // The first call redirects standard output to standard error, so that the
 // subject's own output cannot corrupt the protocol.

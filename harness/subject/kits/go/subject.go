@@ -23,7 +23,16 @@ type Adapter struct {
 	New func(*Host) Node `json:"-"`
 	// Version is any text, such as a release number or a commit hash.
 	Version string `json:"version,omitempty"`
+	// Applies is AtMostOnce, or AtLeastOnce if one call may cause its command to
+	// be applied repeatedly.
+	Applies string `json:"applies,omitempty"`
 }
+
+// The values of Adapter.Applies.
+const (
+	AtMostOnce  = "at_most_once"
+	AtLeastOnce = "at_least_once"
+)
 
 // Node is one member of the cluster, from a start until the next crash. It must
 // not use a real clock, a socket or unseeded randomness.

@@ -297,19 +297,22 @@ def _stop(node: Node) -> None:
 def serve(node_class: type[Node], name: str, can: Sequence[str] = (),
           network: str = "datagrams",
           options: Mapping[str, Sequence[int]] | None = None,
-          version: str = "") -> None:
+          version: str = "", applies: str = "") -> None:
     """Replies to requests until the input ends.
 
     `name` is the implementation; without `version`, it ends with the version.
     `can` lists its capabilities. `network` is "datagrams", "calls" or
     "connections". `options` has the values that the harness may choose for
-    Node.options, the plainest first.
+    Node.options, the plainest first. `applies` is "at_most_once", or
+    "at_least_once" if one call may cause its command to be applied repeatedly.
     """
     _check_handlers(node_class, can, network)
     hello = {"name": name, "can": list(can), "network": network,
              "options": dict(options or {})}
     if version:
         hello["version"] = str(version)
+    if applies:
+        hello["applies"] = applies
     try:
         _reply_to_requests(node_class, hello)
     except _UsageError as error:

@@ -68,4 +68,5 @@ class TinyNode(kit.Node):
 
 
 if __name__ == "__main__":
-    kit.serve(TinyNode, "tinyraft 1.0", can=["log", "disk"], network="datagrams")
+    kit.serve(TinyNode, "tinyraft 1.0", can=["log", "disk"], network="datagrams",
+              applies="at_most_once")

@@ -122,7 +122,7 @@ def main() -> None:
     fixed = parser.parse_args().fixed
     MemberNode.raft_class = FixedRaft if fixed else Raft
     kit.serve(MemberNode, "tinyraft-membership", can=["log", "disk", "change"],
-              version="1.1" if fixed else "1.0")
+              version="1.1" if fixed else "1.0", applies="at_most_once")
 
 
 if __name__ == "__main__":

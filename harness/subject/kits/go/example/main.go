@@ -37,6 +37,7 @@ func main() {
 		Name:    "example 1.0",
 		Can:     []string{"disk"},
 		Network: "datagrams",
+		Applies: subject.AtMostOnce,
 		New:     func(host *subject.Host) subject.Node { return node{host} },
 	})
 }
