@@ -68,7 +68,7 @@ END
   touch "$prefix/complete"
 }
 
-# Installs the Go that harness/subject/adapters/hashicorp is built with.
+# Installs the Go that the kit for threaded Go needs.
 install_recent_go() {
   local prefix=$root/out/go-1.26 program
   [[ ! -e $prefix/complete ]] || return 0

@@ -210,6 +210,8 @@ TIERS = {"nightly": {
     "rules": Part(once("ci/run_module.sh", "ci.checks.subject_rules"),
                   "searches find a breach of each of Raft's rules in a subject, "
                   "and accept its correct variations"),
+    "threads": Part(once("ci/run_module.sh", "ci.checks.threaded_go_test"),
+                    "the kit for threaded Go; needs micromamba"),
     "properties": Part(
         timed("ci/run_module.sh", "ci.checks.properties", "--for"),
         "every RapidCheck property of the tests, with fresh seeds", 30),

@@ -70,7 +70,8 @@ def install_runtime(share: pathlib.Path) -> None:
             copy(ROOT / path, share / path)
     for path in sources((f"{KITS.relative_to(ROOT)}/*/**/*",)):
         if not NOT_RUNTIME.search(path.as_posix()):
-            copy(ROOT / path, share / (ROOT / path).relative_to(KITS.parent))
+            copy(ROOT / path, share / (ROOT / path).relative_to(KITS.parent),
+                 0o755 if path.name == "build_subject" else 0o644)
 
 
 def install_examples(folder: pathlib.Path) -> None:

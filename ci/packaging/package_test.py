@@ -359,7 +359,8 @@ class PackageTest(unittest.TestCase):
             r"_test\.|/tests/|__pycache__|BUILD", path)], [])
         with tarfile.open(self.tarball) as tarball:
             for member in tarball:
-                runs = member.isdir() or member.name.startswith(f"{NAME}/bin/")
+                runs = (member.isdir() or member.name.startswith(f"{NAME}/bin/") or
+                        member.name.endswith("/kits/go/build_subject"))
                 self.assertEqual(
                     (member.name.split("/")[0], member.uid, member.mode),
                     (NAME, 0, 0o755 if runs else 0o644), member.name)

@@ -97,15 +97,18 @@ raft::Result<void> ParseField(std::string_view word, Action& action) {
     action.type = *type;
     return {};
   }
-  for (const Field& field : kFields) {
-    if (field.name != name) continue;
-    const auto [end, error] = std::from_chars(
-        value.data(), value.data() + value.size(), action.*field.member);
+  const auto parse = [&](auto& number) -> raft::Result<void> {
+    const auto [end, error] =
+        std::from_chars(value.data(), value.data() + value.size(), number);
     if (error != std::errc() || end != value.data() + value.size()) {
       return Refuse(
           fmt::format("expected a number for {}, not '{}'", name, value));
     }
     return {};
+  };
+  if (name == "delay") return parse(action.delay);
+  for (const Field& field : kFields) {
+    if (field.name == name) return parse(action.*field.member);
   }
   return Refuse(fmt::format("unknown field '{}'", name));
 }
@@ -125,6 +128,7 @@ std::string Describe(const Action& action) {
       text += fmt::format(" type={}", raft::Name(action.type));
     }
   }
+  if (action.delay != 0) text += fmt::format(" delay={}", action.delay);
   return action.until_idle ? text + " until_idle" : text;
 }
 

@@ -108,6 +108,9 @@ enum class Fared : uint8_t { kWell = 0, kBadly = 1 };
 struct Action {
   Verb verb = Verb::kTick;
   bool until_idle = false;  // The receiver then runs until it is idle.
+  // Above 0, the receiver's thread that takes the mutex with this number during
+  // the action is delayed. See Capability::kDelays.
+  uint8_t delay = 0;
   raft::NodeId node = 0;  // Who it happens to; the sender of a message or link.
   raft::NodeId peer = 0;  // The receiver; whom a change is about.
   raft::MessageType type = raft::MessageType::kHup;

@@ -83,8 +83,10 @@ std::string DescribeState(const World& world) {
   for (raft::NodeId id = 1; world.Knows(id); ++id) {
     const Member& member = world.member(id);
     text += member.Describe() + "\n";
-    for (const std::string& line : HostOf(world).Pending(id))
-      text += "   " + Printable(line, SIZE_MAX) + "\n";
+    if (member.up()) {
+      for (const std::string& line : HostOf(world).Pending(id))
+        text += "   " + Printable(line, SIZE_MAX) + "\n";
+    }
     for (const auto& [waits, work] :
          {std::pair(member.CanTake(), "a Ready"),
           {member.CanSync(), "an fsync"},

@@ -6,6 +6,7 @@
 
 #include "harness/action/backend/draw_setup.h"
 #include "harness/action/crash/isolation.h"
+#include "harness/action/draw_delay.h"
 #include "harness/action/host.h"
 #include "harness/action/look_at.h"
 #include "harness/run/sights.h"
@@ -166,7 +167,10 @@ std::optional<invariants::Violation> Runner::Step(World& world,
     return world.filter.Pass(
         ThrownBetween(world, thrown.what(), "the strategy"));
   }
-  if (world.host != nullptr) world.host->Fit(world, actions_.back());
+  if (world.host != nullptr) {
+    world.host->Fit(world, actions_.back());
+    DrawDelay(world, actions_.back());
+  }
   if (looks_) AddMeeting(world, actions_.back(), seen_);
   return applier_.Apply(world, actions_.back());
 }

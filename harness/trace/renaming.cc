@@ -48,7 +48,9 @@ size_t Rename(const World& world, Renaming how, Action& action) {
     if (how == Renaming::kNewest || nearer || !other.has_value()) other = name;
   }
   if (how != Renaming::kNone && other.has_value()) {
+    const uint8_t delay = action.delay;
     action = Action::About(action.verb, *other);
+    action.delay = delay;
   }
   return choice;
 }

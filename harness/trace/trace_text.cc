@@ -59,6 +59,7 @@ std::string ActionLine(const Action& action, const Trace& trace) {
   add("client", action.client);
   add("key", action.key);
   add("option", action.option);
+  add("delay", action.delay);
   if (action.until_idle) text += " until_idle: true";
   return text +
          LineEnd(DecodeOption(action, trace.setup, trace.subject.has_value()));

@@ -112,7 +112,11 @@ std::vector<std::string> StallNotes::Explain(const World& end,
   std::vector<std::string> lines = {"The final state:"};
   for (raft::NodeId id = 1; id <= end.setup().total(); ++id) {
     lines.push_back(FinalStateOf(end, id));
-    if (end.member(id).up()) lines.back() += " " + WaitsOfNode(end, id);
+    if (!end.member(id).up()) continue;
+    lines.back() += " " + WaitsOfNode(end, id);
+    if (!end.can(Capability::kStacks)) continue;
+    for (const std::string& line : HostOf(end).Pending(id))
+      lines.push_back("    " + line);
   }
   for (const std::string& wait : WaitsOfClients(end)) {
     lines.push_back("  " + wait);

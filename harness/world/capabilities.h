@@ -22,6 +22,8 @@ enum class Capability : uint8_t {
   kStorageErrors,
   kLostCalls,
   kShutdown,
+  kDelays,
+  kStacks,
   kCrash,
   kDuplicate,
 
@@ -58,7 +60,8 @@ enum class Capability : uint8_t {
 // In the order of Capability.
 inline constexpr auto kCapabilityNames = std::to_array<std::string_view>(
     {"log", "disk", "read", "compact", "change", "learners", "transfer",
-     "storage_errors", "lost_calls", "shutdown", "crash", "duplicate"});
+     "storage_errors", "lost_calls", "shutdown", "delays", "stacks", "crash",
+     "duplicate"});
 
 class Capabilities {
  public:

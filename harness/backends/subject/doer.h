@@ -46,6 +46,8 @@ class SubjectDoer final : public Host {
   std::span<const uint64_t> commands() const override { return ledger_.list(); }
   void AddStateTo(raft::Fingerprint& hash) const override;
   std::vector<std::string> unchecked() const override;
+  // The stacks of the node's threads. REQUIRES: the node is up.
+  std::vector<std::string> Pending(raft::NodeId id) const override;
 
   // For the interpreter: see NodeActions.
   bool MayTake(const World& world, const Action& action) const;

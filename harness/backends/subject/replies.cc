@@ -27,6 +27,11 @@ bool EndsNode(const Reply& reply) {
          HasEvent(reply, Event::Kind::kAbort);
 }
 
+bool TakesDelay(Request::Kind kind) {
+  using enum Request::Kind;
+  return kind == kTick || kind == kDeliver || kind == kCall || kind == kRead;
+}
+
 HistoryEvent* OperationOf(World& world, uint64_t command) {
   constexpr uint64_t kBase = CommandNumber(0, 1);
   return world.record.Find(command % kBase, command / kBase);
@@ -62,6 +67,9 @@ void SubjectDoer::AskOnce(World& world, Request request) {
   const bool starts = request.kind == Request::Kind::kStart;
   // A node takes new input only after its sync has completed.
   Release(world, id, /*stop_at_sync=*/false);
+  if (rules_->Can(Capability::kDelays) && TakesDelay(request.kind)) {
+    request.delay = action_.delay;
+  }
   goals_.Requested(world, request, action_);
   std::shared_ptr<const Reply> reply = Send(world, std::move(request));
   if (reply == nullptr) return;
@@ -128,6 +136,21 @@ std::shared_ptr<const Reply> SubjectDoer::Send(World& world, Request request) {
   return nullptr;
 }
 
+// A copy of the cursor keeps this request out of the run.
+std::vector<std::string> SubjectDoer::Pending(raft::NodeId id) const {
+  if (!rules_->Can(Capability::kStacks)) return {};
+  Cursor cursor = cursor_;
+  NodeState unused = 0;
+  const std::shared_ptr<const Reply> reply = backend_->Send(
+      cursor, {.kind = Request::Kind::kStacks, .node = id}, unused);
+  if (reply == nullptr) return {};
+  std::vector<std::string> lines;
+  for (const Event& event : reply->events) {
+    if (!event.text.empty()) lines.push_back(event.text);
+  }
+  return lines;
+}
+
 // Plays the held events, up to a sync that has something to wait for if
 // `stop_at_sync` is true.
 void SubjectDoer::Release(World& world, raft::NodeId id, bool stop_at_sync) {
@@ -184,6 +207,8 @@ void SubjectDoer::Play(World& world, Guest& guest, const Event& event) {
     case Event::Kind::kStorageError:
       notes_.push_back(fmt::format("A storage call of node {} fails.", id));
       return storage_faults_.Failed(id);
+    case Event::Kind::kNote:
+      return notes_.push_back(event.text);
     case Event::Kind::kAbort:  // AskOnce stops the node after the reply.
     case Event::Kind::kShutdown:
     case Event::Kind::kViolation:  // Send has reported it.

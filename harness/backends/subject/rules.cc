@@ -75,6 +75,10 @@ raft::Result<void> CheckSetup(const Hello& hello, const Setup& setup) {
   if (setup.drive > static_cast<uint64_t>(Drive::kSync)) {
     return BadConfig("drive must be atomic or sync for a subject");
   }
+  if (setup.nodes < hello.min_nodes) {
+    return BadConfig(
+        fmt::format("the subject needs at least {} nodes", hello.min_nodes));
+  }
   return Validate(setup);
 }
 

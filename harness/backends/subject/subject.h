@@ -24,6 +24,7 @@ struct Hello {
   NetworkKind network = NetworkKind::kDatagrams;
   std::vector<Option> options;
   Applies applies = Applies::kUndeclared;
+  uint64_t min_nodes = 0;  // At most the default number of nodes.
   friend bool operator==(const Hello&, const Hello&) = default;
 };
 

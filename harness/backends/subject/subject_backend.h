@@ -1,6 +1,7 @@
 // SubjectBackend: the harness's conversation with one subject.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -97,7 +98,9 @@ class SubjectBackend final
   raft::Result<Cluster> DrawFreely(const SubjectSettings& base,
                                    std::span<const std::string> pinned,
                                    Random& random) const override {
-    return DrawSmallCluster(*this, base, pinned, random);
+    Cluster cluster = DrawSmallCluster(*this, base, pinned, random);
+    cluster.setup.nodes = std::max(cluster.setup.nodes, hello_.min_nodes);
+    return cluster;
   }
   std::shared_ptr<const Reply> Fetch(const Cursor& cursor,
                                      const Request& request);

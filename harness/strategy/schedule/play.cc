@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "harness/action/backend/draw_setup.h"
+#include "harness/action/draw_delay.h"
 #include "harness/action/look_at.h"
 #include "harness/strategy/bytes.h"
 #include "harness/strategy/schedule/schedule.h"
@@ -63,6 +64,7 @@ void Play(const Schedule& schedule, World& world, Applier& applier,
   trace.actions.reserve(schedule.Steps() + 1);
   const auto passes = [&](Action action) {
     HostOf(world).Fit(world, action);
+    DrawDelay(world, action);
     trace.actions.push_back(action);
     trace.violation = applier.Apply(world, action);
     if (watch && !trace.violation) watch(action, world);

@@ -223,7 +223,11 @@ std::vector<Action> PlainerActions(const Step& step, const Setup& setup) {
     }
     plainer.push_back({.verb = Verb::kTimeout, .node = action.node});
   }
-  for (Action& one : plainer) one.until_idle = action.until_idle;
+  for (Action& one : plainer) {
+    one.until_idle = action.until_idle;
+    one.delay = action.delay;
+  }
+  if (action.delay != 0) plainer.emplace_back(action).delay = 0;
   add(&Action::key, 0);
   if (action.verb == Verb::kRun) {
     if (action.key > 2) add(&Action::key, action.key / 2);

@@ -216,6 +216,12 @@ Reply ChildSubject::Lost(raft::NodeId node, Outcome outcome) {
     event.key = verb;
     event.text = fmt::format("there was no reply to `{}` within {:g} s", verb,
                              options_.reply_timeout_seconds);
+    constexpr std::string_view kMark = "hang: ";
+    for (const std::string_view line : NonBlankLines(process_->errors())) {
+      if (!line.starts_with(kMark)) continue;
+      event.text += ": " + Printable(line.substr(kMark.size()));
+      break;
+    }
   } else {
     event.invariant = "no_panic";
     event.text = HowItEnded();

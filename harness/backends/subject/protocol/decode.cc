@@ -217,6 +217,8 @@ raft::Result<Hello> ParseHello(std::string_view line) {
     } else if (field == "applies") {
       const std::optional<size_t> applies = ReadName(in, kAppliesNames);
       if (applies) hello.applies = static_cast<Applies>(*applies);
+    } else if (field == "min_nodes") {
+      hello.min_nodes = in.Unsigned();
     } else if (field == "options") {
       in.Object([&](std::string_view name) {
         hello.options.push_back(ReadOption(in, name));
@@ -243,6 +245,9 @@ raft::Result<Hello> ParseHello(std::string_view line) {
   if (hello.can.Has(Capability::kLostCalls) &&
       hello.network != NetworkKind::kCalls) {
     return Invalid("`can` has `lost_calls`, but `network` is not `calls`");
+  }
+  if (hello.min_nodes > Setup().nodes) {
+    return Invalid(fmt::format("`min_nodes` is above {}", Setup().nodes));
   }
   if (std::string wrong = WrongOptions(hello.options); !wrong.empty()) {
     return Invalid(std::move(wrong));

@@ -133,6 +133,7 @@ void Encode(const Request& request, const Hello& hello, std::string_view folder,
   ObjectWriter object(out);
   object.RawString("do", NameIn(kRequestNames, request.kind));
   object.UnlessZero("node", request.node);
+  object.UnlessZero("delay", request.delay);
   switch (request.kind) {
     case Request::Kind::kBegin: {
       const Setup& setup = request.cluster->setup;

@@ -11,10 +11,10 @@ namespace harness::subject {
 // Each list is in the order of its enumeration.
 inline constexpr auto kRequestNames = std::to_array<std::string_view>(
     {"begin", "start", "stop", "tick", "deliver", "call", "read", "flushed",
-     "compact", "change", "transfer", "link", "fail", "lost"});
+     "compact", "change", "transfer", "link", "fail", "lost", "stacks"});
 inline constexpr auto kEventNames = std::to_array<std::string_view>(
     {"send", "apply", "restore", "answer", "refuse", "panic", "write", "sync",
-     "flush", "storage_error", "abort", "shutdown", "violation"});
+     "flush", "storage_error", "abort", "shutdown", "note", "violation"});
 inline constexpr auto kRoleNames = std::to_array<std::string_view>(
     {"follower", "candidate", "leader", "pre_candidate"});
 inline constexpr auto kChangeNames =

@@ -39,6 +39,7 @@ struct Request {
     kLink,      // `peer`, `up`.
     kFail,      // `skip`, `count`.
     kLost,      // `peer`; `from` and `data` unless the peer has stopped.
+    kStacks,    //
   };
   Kind kind = Kind::kTick;
   raft::NodeId node = raft::kNone;
@@ -50,6 +51,7 @@ struct Request {
   uint64_t keep = 0;
   uint64_t skip = 0;
   uint64_t count = 0;
+  uint64_t delay = 0;  // Of kTick, kDeliver, kCall and kRead.
   Change how = Change::kAddVoter;
   bool up = false;
   bool state_hash = false;  // Asks for Status::state_hash.
@@ -73,6 +75,7 @@ struct Event {
     kStorageError,
     kAbort,
     kShutdown,
+    kNote,  // `text`.
     // A failure of the child process, without a JSON form: of `invariant`, with
     // `key` and the evidence `text`.
     kViolation,

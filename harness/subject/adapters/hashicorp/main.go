@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftproof/subject"
+	"raftproof/subject/threads"
 )
 
 var version string // Set by recipe.sh.
@@ -24,7 +25,7 @@ var roles = [...]string{raft.Follower: subject.Follower, raft.Candidate: subject
 
 type node struct {
 	*subject.Host
-	bubble      *bubble
+	bubble      *threads.Bubble
 	disk        *storage
 	network     *transport
 	raft        *raft.Raft
@@ -34,17 +35,19 @@ type node struct {
 func (n *node) Handle(r subject.Request) {
 	switch r.Do {
 	case "start":
-		n.bubble.run(n.start)
+		n.bubble.Run(n.start)
 	case "tick":
-		n.bubble.run(func() { time.Sleep(tick) })
+		n.bubble.Run(func() { time.Sleep(tick) })
+	case "stacks":
+		n.bubble.NoteStacks()
 	case "stop":
-		n.bubble.run(func() {
+		n.bubble.Run(func() {
 			n.raft.Shutdown()
 			n.network.close()
 		})
-		n.bubble.close()
+		n.bubble.Close()
 	default:
-		n.bubble.run(func() { go n.serve(r) })
+		n.bubble.Run(func() { go n.serve(r) })
 	}
 }
 
@@ -160,11 +163,11 @@ func main() {
 	subject.Main(subject.Adapter{
 		Name:    "hashicorp/raft",
 		Version: version,
-		Can:     []string{"log", "disk", "read", "compact", "change", "learners", "transfer"},
+		Can:     []string{"log", "disk", "read", "compact", "change", "learners", "transfer", "stacks"},
 		Network: "calls",
 		Applies: subject.AtMostOnce,
 		Options: map[string][]int{"trailing_logs": {4, 1, 2}, "max_append_entries": {64, 1},
 			"heartbeat_fast_path": {0, 1}},
-		New: func(host *subject.Host) subject.Node { return &node{Host: host, bubble: newBubble(host.Seed)} },
+		New: func(host *subject.Host) subject.Node { return &node{Host: host, bubble: threads.NewBubble(host)} },
 	})
 }

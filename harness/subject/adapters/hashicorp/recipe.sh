@@ -7,12 +7,10 @@ inputs=("$root/harness/subject/kits/go" "$here/../go_env.sh"
 command=("$out/adapter")
 
 build() {
-  local go=$root/out/go-1.26/bin/go overlay=$root/out/subjects/hashicorp/overlay
   # shellcheck source=harness/subject/adapters/go_env.sh
   . "$here/../go_env.sh"
   use_go "$root"
-  python3 "$here/overlay.py" "$("$go" env GOROOT)" "$overlay"
-  CGO_ENABLED=0 "$go" build -o "$1/adapter" -overlay "$overlay/overlay.json" \
-    -ldflags "-X main.version=$(debian_version golang-github-hashicorp-raft-dev)" \
-    ./harness/subject/adapters/hashicorp
+  "$root/harness/subject/kits/go/build_subject" "$here" -o "$1/adapter" \
+    --go "$root/out/go-1.26/bin/go" \
+    --ldflags "-X main.version=$(debian_version golang-github-hashicorp-raft-dev)"
 }

@@ -123,5 +123,8 @@ func (h *Host) ReportAbort() { h.events.event("abort").raw("}") }
 // ReportShutdown reports that the node stops for good because it was removed.
 func (h *Host) ReportShutdown() { h.events.event("shutdown").raw("}") }
 
+// Note adds a sentence to the explanation of the current action.
+func (h *Host) Note(text string) { h.events.event("note").text("text", text).raw("}") }
+
 // Panic reports that the node failed or stopped for another reason.
 func (h *Host) Panic(text string) { h.events.event("panic").text("text", text).raw("}") }

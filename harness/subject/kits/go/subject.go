@@ -1,6 +1,7 @@
 // Package subject connects a Raft implementation to `raftproof run --subject`.
 // It implements version 1 of the protocol and reports only the changed part of
 // a node's log. An adapter implements Node and calls Main; see example/main.go.
+// For a Raft with goroutines, see the package threads.
 //
 // To use the package in a module:
 //
@@ -12,7 +13,8 @@ type Adapter struct {
 	// Name is the implementation. Without Version, it ends with the version.
 	Name string `json:"name"`
 	// Can lists the capabilities: "log", "disk", "read", "compact", "change",
-	// "learners", "transfer", "storage_errors", "lost_calls" and "shutdown".
+	// "learners", "transfer", "storage_errors", "lost_calls", "shutdown", "delays"
+	// and "stacks".
 	Can []string `json:"can"`
 	// Network is "datagrams", "calls" or "connections".
 	Network string `json:"network"`
@@ -26,6 +28,8 @@ type Adapter struct {
 	// Applies is AtMostOnce, or AtLeastOnce if one call may cause its command to
 	// be applied repeatedly.
 	Applies string `json:"applies,omitempty"`
+	// MinNodes is the smallest cluster that the implementation can run.
+	MinNodes int `json:"min_nodes,omitempty"`
 }
 
 // The values of Adapter.Applies.
@@ -47,7 +51,7 @@ type Node interface {
 }
 
 // Request is one input to a node. The comments list the requests that have each
-// field; "start", "stop", "tick" and "flushed" have only Do.
+// field; "start", "stop", "flushed" and "stacks" have only Do.
 type Request struct {
 	Do      string
 	From    uint64 // deliver; lost, unless the peer has stopped
@@ -58,6 +62,7 @@ type Request struct {
 	Peer    uint64 // change, transfer, link, lost
 	How     string // change: "voter", "learner" or "remove"
 	Up      bool   // link
+	Delay   int    // tick, deliver, call, read
 }
 
 // The values of Status.Role.

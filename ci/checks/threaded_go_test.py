@@ -1,0 +1,147 @@
+"""Tests the kit for threaded Go through its commands. It needs Go 1.26, and runs
+as `ci/nightly --only threads`. $SEED sets the first seed of the searches.
+"""
+
+import json
+import os
+import pathlib
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+
+from ci.checks import switch_search
+from harness.support.paths import ROOT
+
+KIT = ROOT / "harness/subject/kits/go"
+EXAMPLE = KIT / "threads/example"
+MODULE = "raftproof/subject/threads/example"
+BUGS = ("old_reply", "vote_not_stored", "old_snapshot", "term_after_unlock", "apply_under_lock")
+SEED = int(os.environ.get("SEED", time.time()))
+
+
+def raftproof(*arguments):
+    return subprocess.run((ROOT / "ci/raftproof", *map(str, arguments)), text=True,
+                          stdout=subprocess.PIPE, check=False)
+
+
+def contents(folder):
+    return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+class ThreadedGo(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        subprocess.run((ROOT / "ci/setup", "--threads"), check=True)
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.adapter = cls.build(EXAMPLE / "adapter")
+        cls.lab = cls.build(EXAMPLE / "lab")
+        print(f"seed {SEED}", flush=True)
+
+    @classmethod
+    def build(cls, package):
+        output = pathlib.Path(tempfile.mkdtemp(dir=cls.folder), "subject")
+        subprocess.run((KIT / "build_subject", package, "-o", output, "--go",
+                        ROOT / "out/go-1.26/bin/go"), check=True,
+                       env={**os.environ, "GOCACHE": str(ROOT / "out/go_cache")})
+        return shlex.quote(str(output))
+
+    def copy(self, name):
+        return shutil.copytree(EXAMPLE, self.folder / name / "src")
+
+    def assert_silent(self, subject, runs):
+        result = switch_search.search(subject, f"--runs={runs}", f"--seed={SEED}")
+        print(result, flush=True)
+        self.assertEqual(result.signature, "")
+
+    def assert_repeats(self, subject, runs):
+        """The second process has seen other runs before."""
+        transcripts = []
+        for earlier in 0, 3:
+            path = self.folder / "transcript"
+            done = raftproof("run", "--subject", subject, "--jobs=1", f"--seed={SEED - earlier}",
+                             f"--runs={runs + earlier}", "--transcript", path, "--out", self.folder)
+            self.assertEqual(done.returncode, 0, done.stdout)
+            with path.open() as lines:
+                replies = "".join(line for line in lines if line.startswith(("<", '> {"do":"begin"')))
+            # A repeated run occurs twice. The begin request has a scratch path.
+            transcripts.append({hash(run.partition("\n")[2].partition('< {"name"')[0])
+                                for run in replies.split('> {"do":"begin"')[1:]})
+        self.assertGreaterEqual(len(transcripts[0]), runs)
+        self.assertLessEqual(transcripts[0], transcripts[1])
+
+    def story(self, subject, *options):
+        done = raftproof("run", "--subject", subject, "--until-violation", "--for=1m", "--jobs=1",
+                         "--json", "--out", self.folder, *options)
+        [violation] = json.loads(done.stdout)["violations"]
+        return pathlib.Path(violation["minimized"]["story"]).read_text()
+
+    def test_both_adapters_pass_the_check(self):
+        for subject in self.adapter, self.lab:
+            done = raftproof("check-subject", subject)
+            self.assertEqual(done.returncode, 0, done.stdout)
+            self.assertIn("ok      log", done.stdout)
+
+    def test_500_runs_are_silent_and_repeat_exactly(self):
+        self.assert_repeats(self.adapter, 500)
+        self.assert_silent(self.lab, 100)
+
+    def test_each_bug_is_found_within_a_cpu_minute(self):
+        results = switch_search.search_each(
+            {bug: f"BUG={bug} {self.adapter}" for bug in BUGS}, SEED)
+        self.assertEqual([bug for bug in BUGS if not results[bug].signature], [])
+
+    def test_a_stall_shows_the_stacks(self):
+        story = self.story(f"BUG=apply_under_lock {self.lab}")
+        self.assertRegex(story, r"waits to send in .*runApplier \(raft.go:\d+\)")
+        self.assertRegex(story, r"waits for a mutex in \(\*Raft\).Snapshot")
+
+    def test_a_delay_survives_minimization(self):
+        self.assertRegex(self.story(f"BUG=term_after_unlock {self.lab}"),
+                         r"delayed before it locks a mutex in \(\*Raft\).replicate")
+
+    def test_ordinary_code_is_deterministic_and_its_failures_are_located(self):
+        # The file needs a newer Go than the linters have.
+        package = self.copy("habits") / "adapter"
+        shutil.copy(KIT / "threads/testdata/habits.go.txt", package / "main.go")
+        habits = self.build(package)
+        self.assert_repeats(habits, 30)
+        self.assertRegex(self.story(f"HABIT=panic {habits}"),
+                         r"A goroutine panics in faulty \(main.go:\d+\)")
+        done = raftproof("run", "--subject", f"HABIT=spin {habits}", "--until-violation",
+                         "--jobs=1", "--no-minimize", "--json", "--out", self.folder)
+        self.assertIn("does not block in", json.loads(done.stdout)["violations"][0]["evidence"])
+
+    def test_older_layouts_build_without_a_change_to_their_files(self):
+        # Before 2025 the Persister was in the Raft's package. Before 2021 there was no module.
+        for year, prefix in (2024, MODULE + "/"), (2020, "../"), (2018, ""):
+            root = self.copy(str(year))
+            (root / "lab/raftproof_log.go").unlink()
+            if year < 2021:
+                (root / "go.mod").unlink()
+                shutil.rmtree(root / "adapter")
+            persister = (root / "tester1/persister.go").read_text()
+            (root / "lab/persister.go").write_text(
+                persister.replace("package tester", "package lab").replace(
+                    ") Save(", ") SaveStateAndSnapshot("))
+            source = root / "lab/raft.go"
+            source.write_text(
+                source.read_text().replace(f'tester "{MODULE}/tester1"', "").replace("*tester.", "*")
+                .replace("persister.Save", "persister.SaveStateAndSnapshot")
+                .replace(MODULE + "/", prefix))
+            before = contents(root)
+            self.assert_silent(self.build(root / "lab"), 5)
+            self.assertEqual(contents(root), before)
+
+    def test_fewer_than_3_nodes_are_refused(self):
+        self.assertEqual(raftproof("run", "--subject", self.lab, "--nodes=2").returncode, 2)
+
+
+if __name__ == "__main__":
+    outcome = unittest.main(exit=False, verbosity=2).result
+    failed = len(outcome.failures) + len(outcome.errors)
+    print(f"{max(outcome.testsRun - failed, 0)} passed, {failed} failed")
+    sys.exit(failed != 0)

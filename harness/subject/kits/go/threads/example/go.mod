@@ -1,0 +1,3 @@
+module raftproof/subject/threads/example
+
+go 1.19
