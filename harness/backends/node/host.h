@@ -112,6 +112,7 @@ class Host {
   void CountRestart(raft::Index loaded, raft::Index newest);
   void Drain(std::optional<WorkerId> skipped = std::nullopt);
   void Inspect();
+  bool OwnLogMayThrow();
   void ExpectNoException();
   void InspectFailure();
   void Exit();

@@ -233,14 +233,16 @@ void Host::Inspect() {
   }
 }
 
+// A workload's log may report a disk fault by throwing.
+bool Host::OwnLogMayThrow() {
+  const DiskDamage& damage = disk_.damage();
+  return damage.own_log ||
+         (damage.power_is_off && run_.workload.open_log != nullptr);
+}
+
 void Host::ExpectNoException() {
   const std::string text = life_->process->executor().TakeException();
-  // A workload's log may report a disk fault by throwing.
-  const DiskDamage& damage = disk_.damage();
-  if (damage.own_log ||
-      (damage.power_is_off && run_.workload.open_log != nullptr)) {
-    return;
-  }
+  if (OwnLogMayThrow()) return;
   if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(id_, text);
 }
 

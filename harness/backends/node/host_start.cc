@@ -113,9 +113,14 @@ void Host::Start(uint64_t fault) {
     stored_.SetAside();
   raft::Result<void> started =
       emptied ? life_->machine.Open() : std::unexpected(emptied.error());
-  if (started) {
-    started = process.Launch(std::move(options), DiskOptionsOf(run_.settings),
-                             life_->machine, OwnLog());
+  try {
+    if (started) {
+      started = process.Launch(std::move(options), DiskOptionsOf(run_.settings),
+                               life_->machine, OwnLog());
+    }
+  } catch (const std::exception& exception) {
+    if (!OwnLogMayThrow()) throw;
+    started = raft::Fail(raft::ErrorCode::kIo, std::string(exception.what()));
   }
   disk_.Disarm();
   if (disk_.damage().power_is_off) return;
