@@ -33,6 +33,7 @@ EDITS = (
           '; parsegodebug("asynctimerchan=0", nil)'),
     before("runtime/runtime1.go", "parsegodebug(godebugDefault, seen)",
            'parsegodebug("asynctimerchan=0", seen); '),
+    ("time/sleep.go", 'if asynctimerchan.Value() == "1" {', "if false {"),
 
     # The functions of math/rand, also after a call of Seed.
     ("math/rand/rand.go", "runtime_rand runtime.rand", "runtime_rand runtime.subjectRand"),

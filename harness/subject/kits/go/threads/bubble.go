@@ -5,7 +5,6 @@ import (
 	"math/rand"
 	"runtime"
 	"runtime/debug"
-	"time"
 
 	"raftproof/subject"
 )
@@ -28,13 +27,6 @@ type Bubble struct {
 
 // A collection reorders goroutines, so it runs only between steps.
 const stepsPerCollection = 1000
-
-// A goroutine that locks so often without blocking is polling. It then sleeps,
-// because the clock cannot advance while it runs.
-const (
-	locksOfAPollingLoop = 100
-	pollingPause        = 10 * time.Millisecond
-)
 
 var (
 	stepCount int
@@ -117,15 +109,11 @@ func (b *Bubble) reportPanic(cause any) {
 }
 
 func beforeLock() {
-	var pcs [5]uintptr
-	place := placeOfLock(pcs[:runtime.Callers(3, pcs[:])])
-	if place == "" {
+	if running.beforeLock == nil {
 		return
 	}
-	if self().Locks++; self().Locks > locksOfAPollingLoop {
-		time.Sleep(pollingPause)
-	}
-	if running.beforeLock != nil {
+	var pcs [5]uintptr
+	if place := placeOfLock(pcs[:runtime.Callers(3, pcs[:])]); place != "" {
 		running.beforeLock(place)
 	}
 }

@@ -22,8 +22,22 @@ func newMember(adapter Adapter, base *subject.Host, longestTimeout time.Duration
 	m := &member{adapter: adapter, host: newHost(base, longestTimeout), bubble: NewBubble(base),
 		delays: delays{host: base}, tick: longestTimeout / time.Duration(2*base.ElectionTick),
 		status: subject.Status{Role: subject.Follower, First: 1}}
-	m.bubble.beforeLock = m.delays.beforeLock
+	m.bubble.beforeLock = m.beforeLock
 	return m
+}
+
+// A goroutine that locks so often without blocking is polling. It then sleeps,
+// because the clock cannot advance while it runs.
+const (
+	locksOfAPollingLoop = 100
+	pollingPause        = 10 * time.Millisecond
+)
+
+func (m *member) beforeLock(place string) {
+	if self().Locks++; self().Locks > locksOfAPollingLoop {
+		time.Sleep(pollingPause)
+	}
+	m.delays.beforeLock(place)
 }
 
 func (m *member) Handle(r subject.Request) {
