@@ -81,7 +81,7 @@ class NodeBackend final : public Backend {
   // much as a node does.
   uint64_t ActionsPerRunOfCalls() const override {
     if (workloads_.size() > 1) return 0;
-    return workloads_.front().open == nullptr ? 2'000 : 40'000;
+    return workloads_.front().open == nullptr ? 4'000 : 40'000;
   }
 
   std::vector<std::string> Unchecked(

@@ -195,7 +195,7 @@ TEST(CallsFirst, MakesOnlyTheCallsOfANodeAndChecksNoProperty) {
   // The number of runs of calls depends on the actions of the search.
   const SimulationResult result = Simulate(
       workload, InTempDir({.runs = 1, .steps = 1'000'000, .set = {"nodes=3"}}));
-  EXPECT_GT(result.calls, 20'000U);
+  EXPECT_GT(result.calls, 10'000U);
   EXPECT_EQ(result.invariant, "user_property");
   EXPECT_EQ(result.runs, 1U);
 }
