@@ -32,6 +32,10 @@ constexpr auto kSubjectInvariants = std::to_array<Invariant>({
      "A leader commits an entry only if a quorum has held it, in any "
      "membership that can be in effect (Raft paper §5.3, figure 2).",
      nullptr, 0, Topic::kCommitment, Level::kProtocol},
+    {"elections_have_a_quorum",
+     "A node is elected only if a quorum may have voted for it in that term, "
+     "in any membership that can be in effect (Raft paper §5.2, figure 2).",
+     nullptr, 0, Topic::kElections, Level::kProtocol},
     {"lists_never_shrink",
      "While a node is up, no snapshot replaces its state machine with an older "
      "state (Raft paper §7).",

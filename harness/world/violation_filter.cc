@@ -31,10 +31,15 @@ bool Diverges(std::string_view invariant) {
 
 bool Causes(std::string_view cause, std::string_view effect) {
   if (cause == "term_never_retreats") {
-    return effect == "one_vote_per_term" || Has(kOfElections, effect);
+    return effect == "one_vote_per_term" || Causes("one_vote_per_term", effect);
   }
   if (cause == "commits_have_a_quorum") return Has(kOfCommits, effect);
-  if (cause == "one_vote_per_term") return Has(kOfElections, effect);
+  if (cause == "one_vote_per_term") {
+    return effect == "elections_have_a_quorum" || Has(kOfElections, effect);
+  }
+  if (cause == "elections_have_a_quorum") {
+    return Has(kOfElections, effect) || Has(kOfCommits, effect);
+  }
   return effect == "linearizability" &&
          (cause == "answers_are_true" || cause == "reads_are_fresh");
 }

@@ -35,6 +35,7 @@ class EntryHolders {
                    holders_.lower_bound({ghost.last_committed() + 1, 0}));
   }
   void ChangeRequested(raft::NodeId peer) { changed_ |= MaskOfNode(peer); }
+  uint64_t changed() const { return changed_; }
   // `node` is the node after the step, and `before` its earlier membership.
   // REQUIRES: `ghost` does not have the step yet.
   std::optional<invariants::Violation> Check(

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "harness/backends/subject/doer.h"
+#include "harness/backends/subject/election_quorum.h"
 #include "invariants/checks.h"
 #include "invariants/ghost.h"
 #include "invariants/node_memory.h"
@@ -39,6 +40,17 @@ std::optional<raft::Term> TermBefore(const Reply& reply, const Status& status,
   });
   // The node has committed and compacted the entry in one step.
   return guest.leads() && !restores ? guest.TermAt(index) : std::nullopt;
+}
+
+// True if the status has a snapshot that ends with an entry of `term`, the
+// guest has another entry there, and the log continues after the snapshot.
+bool ReplacesEntry(const Status& status, std::optional<raft::Term> term,
+                   const Guest& guest) {
+  if (!term || status.first <= guest.first_index() ||
+      status.from + status.log.size() <= status.first) {
+    return false;
+  }
+  return guest.TermAt(status.first - 1).value_or(*term) != *term;
 }
 
 // True if the step's leader commits an entry that the leader of a later term
@@ -91,9 +103,13 @@ void SubjectDoer::Observe(World& world, Guest& guest, const Reply* finished) {
   raft::EntryList appended;
   if (finished != nullptr && finished->status) {
     const Status& status = *finished->status;
-    const LogDelta delta =
-        guest.Update(status, rules_->Can(Capability::kLog),
-                     TermBefore(*finished, status, guest, world.ghost));
+    const std::optional<raft::Term> term_before =
+        TermBefore(*finished, status, guest, world.ghost);
+    const bool replaced = ReplacesEntry(status, term_before, guest);
+    LogDelta delta =
+        guest.Update(status, rules_->Can(Capability::kLog), term_before);
+    // The entries that it keeps follow another entry than before.
+    if (replaced && !rules_->older_checks()) delta.appended_from = status.first;
     step.truncated_from = delta.truncated_from;
     if (delta.appended_from != 0) {
       guest.Entries(delta.appended_from, guest.last_index() + 1, appended);
@@ -174,6 +190,10 @@ void SubjectDoer::Check(World& world, const invariants::Step& step,
         !resumed_term_.Excuses(*violation)) {
       Report(world, std::move(violation));
     }
+  }
+  if (rules_->checks_elections() && !stopped()) {
+    Report(world, CheckElectionQuorum(world, step, membership_before,
+                                      holders_.changed()));
   }
   if (rules_->checks_quorums() && !stopped()) {
     Report(world, holders_.Check(step, GuestOf(world, step.node),

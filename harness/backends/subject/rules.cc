@@ -26,6 +26,7 @@ constexpr auto kSettingNames = std::to_array<std::string_view>(
 constexpr auto kWithoutLog = std::to_array<std::string_view>(
     {"election_safety", "one_vote_per_term", "term_never_retreats"});
 constexpr std::string_view kCommitsHaveAQuorum = "commits_have_a_quorum";
+constexpr std::string_view kElectionsHaveAQuorum = "elections_have_a_quorum";
 
 template <typename Names>
 bool Lists(const Names& names, std::string_view name) {
@@ -95,7 +96,9 @@ std::string CurrentStallSignature(const std::string& name) {
 }  // namespace
 
 Rules::Rules(const Hello& hello, const SubjectSettings& settings)
-    : offered_(hello.can), unchecked_(Unreported(settings)) {
+    : offered_(hello.can),
+      unchecked_(Unreported(settings)),
+      older_checks_(settings.older_checks) {
   using enum Capability;
   std::ranges::transform(unchecked_, unchecked_.begin(), CurrentStallSignature);
   for (const std::string& signature : settings.known) {
@@ -125,6 +128,8 @@ Rules::Rules(const Hello& hello, const SubjectSettings& settings)
                     !settings.older_checks && Checks(kAppliedAtMostOnce);
   checks_quorums_ =
       Can(kLog) && !settings.older_checks && Checks(kCommitsHaveAQuorum);
+  checks_elections_ = !settings.older_checks && Checks(kElectionsHaveAQuorum);
+  if (!checks_elections_) unchecked_.emplace_back(kElectionsHaveAQuorum);
   if (!checks_repeats_) unchecked_.emplace_back(kAppliedAtMostOnce);
   if (!checks_quorums_) unchecked_.emplace_back(kCommitsHaveAQuorum);
   for (const Invariant& invariant : invariants::All()) {

@@ -43,9 +43,13 @@ class Rules {
   // Also takes a signature. True for a name that is in no table: a subject's
   // own invariant.
   bool Checks(std::string_view invariant) const;
-  // The same for applied_at_most_once and commits_have_a_quorum.
+  // The same for applied_at_most_once, commits_have_a_quorum and
+  // elections_have_a_quorum.
   bool checks_repeats() const { return checks_repeats_; }
   bool checks_quorums() const { return checks_quorums_; }
+  bool checks_elections() const { return checks_elections_; }
+  // See SubjectSettings::older_checks.
+  bool older_checks() const { return older_checks_; }
   const std::vector<std::string>& unchecked() const { return unchecked_; }
   // Those of them that only --known names.
   const std::vector<std::string>& followed() const { return followed_; }
@@ -60,8 +64,10 @@ class Rules {
   std::vector<std::string> unchecked_;
   std::vector<std::string> followed_;
   std::vector<const invariants::Invariant*> step_invariants_;
+  bool older_checks_;
   bool checks_repeats_ = false;
   bool checks_quorums_ = false;
+  bool checks_elections_ = false;
 };
 
 // True if the setting applies to a subject.

@@ -16,6 +16,7 @@ APPLY = {"is": "apply", "command": "$command"}
 TWICE = {"call": [events(APPLY, APPLY)]}
 REPEATED = "applied_at_most_once: repeated"
 MINORITY = "commits_have_a_quorum: minority"
+FEW_VOTES = "elections_have_a_quorum: minority"
 ENTRY, CHANGE = [1, 0], [1, -1]
 
 
@@ -109,6 +110,45 @@ class QuorumTest(SubjectCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.signature(command, "small.textproto"),
                          "commit_never_retreats: decreased")
+
+
+class ElectionTest(SubjectCase):
+    def elect(self, others, *actions, can=(), labels=True, subject="", nodes=4):
+        """Node 2 votes for node 1, which becomes the leader after the actions."""
+        vote = {"is": "send", "to": 1, "data": "", **({"kind": "vote_reply", "term": 1} if labels else {})}
+        rules = {"start": [status(term=0)], "change": [status(term=0)], "tick 1": [status("leader")],
+                 "tick 2": [{**events(vote), **status()}], **others}
+        return self.signature(fake(rules, can=list(can)), self.script(
+            "TICK node: 2", *actions, "TICK node: 1", nodes=nodes, subject=subject))
+
+    def test_a_majority_must_have_reached_the_term(self):
+        self.assertEqual(self.elect({}), FEW_VOTES)
+        self.assertEqual(self.elect({}, nodes=3), "")
+        self.assertEqual(self.elect({"tick 3": [status()]}, "TICK node: 3"), "")
+        self.assertEqual(self.elect({}, "CRASH node: 3"), "")
+
+    def test_a_vote_for_another_node_does_not_count(self):
+        vote = events({"is": "send", "to": 4, "data": "", "kind": "vote_reply", "term": 1})
+        self.assertEqual(self.elect({"tick 3": [{**vote, **status()}]}, "TICK node: 3"), FEW_VOTES)
+
+    def test_a_requested_removal_may_be_in_effect(self):
+        self.assertEqual(self.elect({}, "CHANGE node: 1 peer: 4 option: 1", can=["change"]), "")
+
+    def test_the_check_needs_labels_and_can_be_ignored(self):
+        self.assertEqual(self.elect({}, labels=False), "")
+        self.assertEqual(self.elect({}, subject='ignore: "elections_have_a_quorum"'), "")
+
+
+class SnapshotTest(SubjectCase):
+    def test_only_a_matching_log_continues_after_a_snapshot(self):
+        def snapshot(before, *log):
+            return status(term=2, commit=1, first=2, before=before, log=log, **{"from": 2})
+
+        trace = self.script("TICK node: 1", "TICK node: 1", nodes=3)
+        for second, found in ((snapshot(2, ENTRY), "log_matching: different_previous_term"),
+                              (snapshot(2), ""), (snapshot(2, [2, 0]), ""), (snapshot(1, ENTRY), "")):
+            rules = {"start": [status()], "tick": [status(log=[ENTRY, ENTRY]), second]}
+            self.assertEqual(self.signature(fake(rules, can=["log"]), trace), found)
 
 
 class WithoutLogTest(SubjectCase):
