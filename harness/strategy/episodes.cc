@@ -11,6 +11,7 @@ void Episodes::Plan(const World& /*world*/) {
   steps_ = {{Operation::kHeal}, {Operation::kHeartbeat}, {Operation::kElect}};
   if (OneIn(2)) steps_.push_front({Operation::kRelease});
   if (OneIn(5)) return PlanContestedChange();
+  if (OneIn(6)) return PlanLongerOldLog();
   const size_t first_request = steps_.size();
   const bool lags = OneIn(2);
   if (lags) steps_.push_back({Operation::kLag});
@@ -68,6 +69,22 @@ void Episodes::PlanContestedChange() {
   }
   steps_.push_back({Operation::kElect});
   PlanBothSides();
+}
+
+// The old leader's uncommitted entries then lie beyond the appends or the
+// snapshot that it receives (Raft paper, figure 7).
+void Episodes::PlanLongerOldLog() {
+  for (uint64_t i = random_.Below(3); i > 0; --i) {
+    steps_.push_back({Operation::kWrite});
+  }
+  const uint64_t new_entries = 1 + random_.Below(2);
+  steps_.push_back({Operation::kSplit});
+  // The new leader may append an entry of its own.
+  steps_.insert(steps_.end(), new_entries + 1 + random_.Below(3),
+                {Operation::kWrite, Target::kOldLeader});
+  steps_.push_back({Operation::kElect});
+  steps_.insert(steps_.end(), new_entries, {Operation::kWrite});
+  if (OneIn(2)) steps_.push_back({Operation::kCompact});
 }
 
 // Each kind of event is equally likely, however rarely it occurs.

@@ -4,7 +4,8 @@
 // A node whose state the fault has damaged shows the damage only if it competes
 // with the leader before it is repaired. A random walk rarely waits for that.
 //
-// In other episodes, successive leaders compete with membership changes.
+// In other episodes, successive leaders compete with membership changes, or a
+// deposed leader returns with a longer log than its successor.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +27,7 @@ class Episodes final : public Scenario {
   void AtMark() override;
   void PlanBothSides();
   void PlanContestedChange();
+  void PlanLongerOldLog();
 
   uint64_t seen_ = 0;     // The events of this run, a set of EventBit.
   uint64_t awaited_ = 0;  // The event that triggers the fault, or 0.
