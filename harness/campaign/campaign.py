@@ -128,8 +128,13 @@ class Campaign:
 
     def slice_seconds(self, engine):
         """Short at first, so that there is something to see at once."""
-        return min(max(self.elapsed() / self.slices_of(engine),
-                       engine.shortest_seconds), LONGEST, self.left())
+        seconds = self.elapsed() / self.slices_of(engine)
+        if not engine.reserved and not self.shares.spent[engine.name]:
+            # The first turns of all engines fit in the unreserved time.
+            unreserved = 1 - sum(self.shares.reserved.values())
+            total = (self.elapsed() + self.left()) * self.plan.jobs
+            seconds = min(seconds, unreserved * total / len(self.engines))
+        return min(max(seconds, engine.shortest_seconds), LONGEST, self.left())
 
     def part_of(self, engine, limit, left):
         """A slice's part of a limit on runs or actions. No engine may use up
