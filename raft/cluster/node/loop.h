@@ -121,7 +121,7 @@ class Loop : private Effects {
   void TickHealthAndPromise();
   void Publish();
   bool WouldPileUp(const Message& message) const;
-  bool TakeTransferMessage(const Message& message);
+  void TakeForCore(Message&& message);
   void TakeHeartbeatResponse(Message& response);
   void TakeForwarded(const Message& message);
   Result<void> Step(Message&& message);

@@ -8,6 +8,7 @@
 #include "raft/base/logger.h"
 #include "raft/quorum/joint.h"
 #include "raft/tracker/progress.h"
+#include "raft/transport/node_messages.h"
 
 namespace raft {
 namespace {
@@ -69,8 +70,10 @@ DiskHealth::Condition DiskHealth::OwnCondition() const {
 // Beside members of etcd, messages stay exactly as theirs.
 void DiskHealth::ReportIn(Message& heartbeat_response) const {
   if (options_.old_changes) return;
-  heartbeat_response.commit = std::to_underlying(OwnCondition());
-  heartbeat_response.index = apply_.applied;
+  HeartbeatResponseFields fields = ResponseFieldsIn(heartbeat_response);
+  fields.condition = std::to_underlying(OwnCondition());
+  fields.applied = apply_.applied;
+  SetFields(fields, heartbeat_response);
 }
 
 // A later version may have more conditions.
@@ -81,9 +84,10 @@ void DiskHealth::OnHeartbeatResponse(const Message& response) {
   }
   loop_state::PeerRecord& peer = peers()[response.from];
   peer.responded = {now_};
-  peer.condition =
-      std::min<uint64_t>(response.commit, std::to_underlying(Condition::kSlow));
-  peer.applied = response.index;
+  const HeartbeatResponseFields fields = ResponseFieldsIn(response);
+  peer.condition = std::min<uint64_t>(fields.condition,
+                                      std::to_underlying(Condition::kSlow));
+  peer.applied = fields.applied;
 }
 
 std::optional<DiskHealth::Condition> DiskHealth::ConditionOf(NodeId id) const {

@@ -2,9 +2,8 @@
 // state machine hangs, and keeps such a member from leading while another can
 // (docs/kv-server.md, "A sick member").
 //
-// Followers report their condition in the field `commit` of their heartbeat
-// responses, and their applied index in `index`. Older versions and etcd
-// neither set nor read these.
+// Followers report their condition and their applied index in their
+// HeartbeatResponseFields.
 #pragma once
 
 #include <cstddef>

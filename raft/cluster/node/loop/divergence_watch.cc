@@ -7,14 +7,9 @@
 #include <optional>
 
 #include "raft/base/logger.h"
+#include "raft/transport/node_messages.h"
 
 namespace raft {
-namespace {
-
-// Every release, and etcd, drops a local message that comes from a peer.
-constexpr MessageType kDigestMessage = MessageType::kCheckQuorum;
-
-}  // namespace
 
 uint64_t DivergenceWatch::IntervalTicks() const {
   constexpr std::chrono::seconds kIntervalMax{30};
@@ -28,13 +23,11 @@ uint64_t DivergenceWatch::IntervalTicks() const {
 void DivergenceWatch::Send(NodeId to, Index index, bool is_reply) {
   const std::optional<StateDigest> digest = digests_.At(index);
   if (!digest) return;
-  transport_.Send({.type = kDigestMessage,
-                   .reject = is_reply,
-                   .to = to,
-                   .from = loop_.core().id(),
-                   .log_term = digest->scheme,
-                   .index = index,
-                   .reject_hint = digest->value});
+  transport_.Send(MessageOfDigest({.index = index,
+                                   .scheme = digest->scheme,
+                                   .value = digest->value,
+                                   .is_reply = is_reply},
+                                  loop_.core().id(), to));
 }
 
 // The first rounds are closer together, because damage shows after a start.
@@ -60,18 +53,19 @@ void DivergenceWatch::Tick() {
 // Of two members, the one that is ahead can compare, and its reply tells the
 // other.
 bool DivergenceWatch::Take(const Message& message) {
-  if (message.type != kDigestMessage) return false;
-  const std::optional<StateDigest> own = digests_.At(message.index);
+  const std::optional<DigestMessage> theirs = DigestIn(message);
+  if (!theirs) return false;
+  const std::optional<StateDigest> own = digests_.At(theirs->index);
   if (!own || loop_.core().tracker().progress().Find(message.from) == nullptr)
     return true;
-  if (own->scheme != message.log_term) return true;
+  if (own->scheme != theirs->scheme) return true;
   ++counts_.digests_compared;
-  if (!message.reject) Send(message.from, message.index, /*is_reply=*/true);
-  if (own->value == message.reject_hint) {
+  if (!theirs->is_reply) Send(message.from, theirs->index, /*is_reply=*/true);
+  if (own->value == theirs->value) {
     std::erase_if(mismatches_, [&](const auto& one) {
-      return one.first == message.from && one.second <= message.index;
+      return one.first == message.from && one.second <= theirs->index;
     });
-  } else if (mismatches_.emplace(message.from, message.index).second) {
+  } else if (mismatches_.emplace(message.from, theirs->index).second) {
     Log(loop_.options.config.logger, LogLevel::kError, "{}", Problem());
   }
   return true;

@@ -1,6 +1,6 @@
 // DivergenceWatch: compares state digests with the other members, and reports
 // differences and impossible messages. It stops nothing, because it cannot tell
-// which member is right. docs/contributing/formats.md has the message.
+// which member is right.
 #pragma once
 
 #include <cstdint>

@@ -10,17 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "raft/transport/node_messages.h"
 #include "raft/types.h"
 
 namespace raft {
-
-// Identifies a forwarded proposal.
-struct ProposalStamp {
-  uint64_t run = 0;     // Random for each start of the sender.
-  uint64_t number = 0;  // Increases within a run.
-  Term term = 0;        // The sender's, as is the next.
-  Index commit = 0;
-};
 
 // It serves one term. Single-threaded.
 class DuplicateFilter {

@@ -7,6 +7,7 @@
 #include "raft/cluster/node/node_options.h"
 #include "raft/core/config.h"
 #include "raft/core/lease.h"
+#include "raft/transport/node_messages.h"
 
 namespace raft {
 namespace {
@@ -48,15 +49,19 @@ uint64_t TicksCovering(const LeasePromise& promise, milliseconds tick) {
 
 void StatePromise(const LeasePromise& promise, Message& response) {
   if (promise.ticks == 0) return;
-  response.reject_hint = promise.ticks;
-  response.log_term = static_cast<uint64_t>(promise.tick.count());
+  HeartbeatResponseFields fields = ResponseFieldsIn(response);
+  fields.promised_ticks = promise.ticks;
+  fields.tick_milliseconds = static_cast<uint64_t>(promise.tick.count());
+  SetFields(fields, response);
 }
 
 // The earlier echo still confirms reads. One of time 0 renews no lease.
 void LimitToStatedPromise(const LeasePromise& assumed, Message& response) {
+  const HeartbeatResponseFields fields = ResponseFieldsIn(response);
   const LeasePromise stated = {
-      .ticks = response.reject_hint,
-      .tick = milliseconds(std::min(response.log_term, kPromiseFactorMax))};
+      .ticks = fields.promised_ticks,
+      .tick =
+          milliseconds(std::min(fields.tick_milliseconds, kPromiseFactorMax))};
   const uint64_t promised = TicksWithin(stated, assumed.tick);
   if (promised >= assumed.ticks) return;
   std::optional<LeaseContext> echo = DecodeLeaseContext(response.context);

@@ -1,9 +1,7 @@
 // Lease promises between nodes whose election timeouts or ticks differ.
 //
 // After a heartbeat, a voter helps to elect no other leader for its own
-// election timeout. It states that duration in its response, in fields that
-// older versions and etcd ignore there: the ticks in `reject_hint`, and their
-// length in `log_term`.
+// election timeout. It states that duration in its HeartbeatResponseFields.
 #pragma once
 
 #include <chrono>

@@ -10,6 +10,7 @@
 #include "raft/base/logger.h"
 #include "raft/cluster/node/watcher.h"
 #include "raft/quorum/joint.h"
+#include "raft/transport/node_messages.h"
 
 namespace raft {
 namespace {
@@ -23,10 +24,6 @@ constexpr uint64_t kStepDownReportedTimeouts = 10;
 constexpr uint64_t kStepDownDoublingsMax = 5;
 constexpr uint64_t kStepDownForgottenTimeouts = 1000;
 
-// Older versions and etcd neither set nor read this field of a heartbeat
-// response.
-constexpr auto kBulkReport = &Message::vote;
-
 }  // namespace
 
 // Beside members of etcd, messages stay exactly as theirs.
@@ -34,16 +31,18 @@ void ReplicationWatch::ReportIn(Message& heartbeat_response) const {
   if (transport_ == nullptr || options_.old_changes) return;
   const std::optional<uint64_t> bytes =
       transport_->BulkBytesFrom(heartbeat_response.to);
-  if (bytes) heartbeat_response.*kBulkReport = *bytes + 1;
+  if (!bytes) return;
+  HeartbeatResponseFields fields = ResponseFieldsIn(heartbeat_response);
+  fields.bulk_report = *bytes + 1;
+  SetFields(fields, heartbeat_response);
 }
 
 void ReplicationWatch::OnHeartbeatResponse(const Message& response) {
   if (!followers_.contains(response.from) || response.term != core().term())
     return;
   loop_state::PeerRecord& peer = health_.peers()[response.from];
-  if (std::exchange(peer.bulk_report, response.*kBulkReport) !=
-      response.*kBulkReport)
-    peer.moved = {now_};
+  const uint64_t report = ResponseFieldsIn(response).bulk_report;
+  if (std::exchange(peer.bulk_report, report) != report) peer.moved = {now_};
 }
 
 // DiskHealth watches the leader's own disk, so that counts as up to date.

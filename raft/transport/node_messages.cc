@@ -1,0 +1,251 @@
+#include "raft/transport/node_messages.h"
+
+#include <cstddef>
+#include <string>
+#include <utility>
+
+namespace raft {
+namespace {
+
+// Every release, and etcd, drops a local message that comes from a peer.
+constexpr MessageType kDigestType = MessageType::kCheckQuorum;
+constexpr size_t kStampWordBytes = sizeof(uint64_t);
+
+void AppendStampWord(uint64_t word, std::string& bytes) {
+  for (size_t i = 0; i < kStampWordBytes; ++i, word >>= 8U) {
+    bytes.push_back(static_cast<char>(word & 0xffU));
+  }
+}
+
+uint64_t StampWordAt(std::string_view bytes, size_t offset) {
+  uint64_t word = 0;
+  for (size_t i = kStampWordBytes; i-- > 0;) {
+    word = word << 8U | static_cast<unsigned char>(bytes[offset + i]);
+  }
+  return word;
+}
+
+// The core never rejects a read, so it drops this.
+Message ResponseToProposal(uint64_t mark, NodeId from, NodeId to) {
+  return {.type = MessageType::kReadIndexResp,
+          .reject = true,
+          .to = to,
+          .from = from,
+          .reject_hint = mark};
+}
+
+}  // namespace
+
+MessageKind KindOf(const Message& message) {
+  switch (message.type) {
+    case MessageType::kProp:
+      return MessageKind::kProposal;
+    case MessageType::kReadIndexResp:
+      if (!message.reject) return MessageKind::kCore;
+      return message.commit == 0 ? MessageKind::kReceipts
+                                 : MessageKind::kRefusal;
+    case MessageType::kHeartbeat:
+      return MessageKind::kHeartbeat;
+    case MessageType::kHeartbeatResp:
+      return MessageKind::kHeartbeatResponse;
+    case kDigestType:
+      return MessageKind::kDigest;
+    case MessageType::kSnap:
+      return ChunkIn(message) ? MessageKind::kChunk : MessageKind::kSnapshot;
+    case MessageType::kSnapStatus:
+      return ChunkReplyIn(message) ? MessageKind::kChunkReply
+                                   : MessageKind::kInvalid;
+    default:
+      return IsLocalMessage(message.type) ? MessageKind::kInvalid
+                                          : MessageKind::kCore;
+  }
+}
+
+std::string_view Name(MessageKind kind) {
+  switch (kind) {
+    case MessageKind::kCore:
+      return "message";
+    case MessageKind::kProposal:
+      return "forwarded proposal";
+    case MessageKind::kReceipts:
+      return "receipt";
+    case MessageKind::kRefusal:
+      return "refusal of a proposal";
+    case MessageKind::kHeartbeat:
+      return "heartbeat";
+    case MessageKind::kHeartbeatResponse:
+      return "heartbeat response";
+    case MessageKind::kDigest:
+      return "state digest";
+    case MessageKind::kSnapshot:
+      return "snapshot";
+    case MessageKind::kChunk:
+      return "snapshot chunk";
+    case MessageKind::kChunkReply:
+      return "reply to a snapshot chunk";
+    case MessageKind::kInvalid:
+      break;
+  }
+  return "invalid message";
+}
+
+void AddStamp(const ProposalStamp& stamp, Message& proposal) {
+  std::string words;
+  AppendStampWord(stamp.run, words);
+  AppendStampWord(stamp.commit, words);
+  proposal.log_term = stamp.term;
+  proposal.commit = stamp.number;
+  proposal.context = Payload(words);
+}
+
+std::optional<ProposalStamp> StampIn(const Message& proposal) {
+  const std::string_view words = proposal.context.view();
+  if (words.size() != 2 * kStampWordBytes || proposal.log_term == 0 ||
+      proposal.entries.size() != 1) {
+    return std::nullopt;
+  }
+  return ProposalStamp{.run = StampWordAt(words, 0),
+                       .number = proposal.commit,
+                       .term = proposal.log_term,
+                       .commit = StampWordAt(words, kStampWordBytes)};
+}
+
+void RemoveStamp(Message& proposal) { proposal.log_term = 0; }
+
+void AddOlderStamp(const OlderStamp& stamp, Message& proposal) {
+  proposal.reject_hint = stamp.mark;
+  proposal.index = stamp.newest_call;
+}
+
+OlderStamp OlderStampIn(const Message& proposal) {
+  return {.mark = proposal.reject_hint, .newest_call = proposal.index};
+}
+
+Message ReceiptsMessage(const Receipts& receipts, NodeId from, NodeId to) {
+  Message message = ResponseToProposal(receipts.run, from, to);
+  for (const auto& [number, index] : receipts.appended) {
+    message.entries.push_back({.term = number, .index = index});
+  }
+  return message;
+}
+
+std::optional<Receipts> ReceiptsIn(const Message& message) {
+  if (KindOf(message) != MessageKind::kReceipts) return std::nullopt;
+  Receipts receipts = {.run = message.reject_hint};
+  receipts.appended.reserve(message.entries.size());
+  for (const Entry& entry : message.entries) {
+    receipts.appended.push_back({.number = entry.term, .index = entry.index});
+  }
+  return receipts;
+}
+
+Message RefusalMessage(const ProposalRefusal& refusal, NodeId from, NodeId to) {
+  Message message = ResponseToProposal(refusal.mark, from, to);
+  message.index = refusal.newest_call;
+  message.commit = refusal.reason;
+  message.context = refusal.text;
+  for (const uint64_t hash : refusal.entry_hashes) {
+    message.entries.push_back({.index = hash});
+  }
+  return message;
+}
+
+std::optional<ProposalRefusal> RefusalIn(const Message& message) {
+  if (KindOf(message) != MessageKind::kRefusal) return std::nullopt;
+  ProposalRefusal refusal = {.mark = message.reject_hint,
+                             .reason = message.commit,
+                             .text = message.context,
+                             .newest_call = message.index};
+  for (const Entry& entry : message.entries) {
+    refusal.entry_hashes.push_back(entry.index);
+  }
+  return refusal;
+}
+
+Message MessageOfDigest(const DigestMessage& digest, NodeId from, NodeId to) {
+  return {.type = kDigestType,
+          .reject = digest.is_reply,
+          .to = to,
+          .from = from,
+          .log_term = digest.scheme,
+          .index = digest.index,
+          .reject_hint = digest.value};
+}
+
+std::optional<DigestMessage> DigestIn(const Message& message) {
+  if (message.type != kDigestType) return std::nullopt;
+  return DigestMessage{.index = message.index,
+                       .scheme = message.log_term,
+                       .value = message.reject_hint,
+                       .is_reply = message.reject};
+}
+
+void AddSnapshotIds(SnapshotIds ids, Message& snapshot) {
+  snapshot.context = std::move(ids.registry);
+}
+
+SnapshotIds SnapshotIdsIn(const Message& snapshot) {
+  return {.registry = snapshot.context};
+}
+
+SnapshotIds TakeSnapshotIds(Message& snapshot) {
+  return {.registry = std::exchange(snapshot.context, {})};
+}
+
+Message ChunkMessage(const SnapshotChunk& chunk, NodeId to) {
+  Message message = {.type = MessageType::kSnap,
+                     .to = to,
+                     .from = chunk.id.leader,
+                     .term = chunk.id.term,
+                     .log_term = chunk.id.end.term,
+                     .index = chunk.offset,
+                     .commit = chunk.id.end.index,
+                     .reject_hint = chunk.id.file_bytes};
+  message.entries.push_back({.data = chunk.bytes});
+  return message;
+}
+
+Message ChunkReplyMessage(const ChunkReply& reply, NodeId from, NodeId to) {
+  return {.type = MessageType::kSnapStatus,
+          .to = to,
+          .from = from,
+          .term = reply.term,
+          .log_term = static_cast<Term>(reply.kind),
+          .index = reply.offset,
+          .commit = reply.index,
+          .reject_hint = reply.next_offset};
+}
+
+std::optional<SnapshotChunk> ChunkIn(const Message& message) {
+  if (message.type != MessageType::kSnap || message.snapshot != nullptr ||
+      message.entries.size() != 1) {
+    return std::nullopt;
+  }
+  SnapshotChunk chunk = {
+      .id = {.leader = message.from,
+             .term = message.term,
+             .end = {.term = message.log_term, .index = message.commit},
+             .file_bytes = message.reject_hint},
+      .offset = message.index,
+      .bytes = message.entries.front().data};
+  if (chunk.bytes.empty() || chunk.offset > chunk.id.file_bytes ||
+      chunk.bytes.size() > chunk.id.file_bytes - chunk.offset) {
+    return std::nullopt;
+  }
+  return chunk;
+}
+
+std::optional<ChunkReply> ChunkReplyIn(const Message& message) {
+  if (message.type != MessageType::kSnapStatus ||
+      message.log_term < static_cast<Term>(ChunkReply::Kind::kContinue) ||
+      message.log_term > static_cast<Term>(ChunkReply::Kind::kDamaged)) {
+    return std::nullopt;
+  }
+  return ChunkReply{.kind = static_cast<ChunkReply::Kind>(message.log_term),
+                    .term = message.term,
+                    .index = message.commit,
+                    .offset = message.index,
+                    .next_offset = message.reject_hint};
+}
+
+}  // namespace raft
