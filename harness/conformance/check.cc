@@ -60,10 +60,10 @@ std::string Show(const raft::Snapshot& snapshot) {
 std::string Show(const raft::Message& message) {
   std::string text = fmt::format(
       "{{{} from {} to {}, term {}, log_term {}, index {}, commit {}, reject "
-      "{}, reject_hint {}, context {}",
+      "{}, reject_hint {}, vote {}, context {}",
       raft::Name(message.type), message.from, message.to, message.term,
       message.log_term, message.index, message.commit, message.reject,
-      message.reject_hint, Show(message.context.view()));
+      message.reject_hint, message.vote, Show(message.context.view()));
   for (const raft::Entry& entry : message.entries) text += ", " + Show(entry);
   if (message.snapshot) text += ", snapshot " + Show(*message.snapshot);
   return text + "}";

@@ -1,9 +1,12 @@
 // The checks of CheckLogStore. To add one, add a row to kLogChecks and a faulty
 // store to log_store_test.cc.
 #include <array>
+#include <cstdio>
 #include <exception>
 #include <functional>
 #include <optional>
+#include <set>
+#include <string>
 #include <string_view>
 
 #include "harness/backends/node/folder_dump.h"
@@ -208,12 +211,13 @@ constexpr auto kLogChecks = std::to_array<LogCheck>({
 });
 
 void RunSeeds(const LogCheck& check, const OpenLogStore& open,
-              const LogCheckOptions& options) {
+              const LogCheckOptions& options, std::set<std::string>& notices) {
   if (options.runs == 0) FailOn(Mismatch("runs", "at least 1", 0));
   for (uint64_t i = 0; i < options.runs; ++i) {
     LogRun run(open, options.real_folder, options.seed + i);
     try {
       check.run(run);
+      notices.insert(run.notices().begin(), run.notices().end());
     } catch (const NotChecked&) {
       throw;
     } catch (const std::exception& failure) {
@@ -229,10 +233,14 @@ void RunSeeds(const LogCheck& check, const OpenLogStore& open,
 harness::ConformanceResult harness::CheckLogStore(
     const OpenLogStore& open, const LogCheckOptions& options) {
   ConformanceResult result;
+  std::set<std::string> notices;
   for (const auto& check : conformance::kLogChecks) {
     conformance::RunCheck(
-        check.claim, [&] { conformance::RunSeeds(check, open, options); },
-        result);
+        check.claim,
+        [&] { conformance::RunSeeds(check, open, options, notices); }, result);
   }
+  result.notices.assign(notices.begin(), notices.end());
+  for (const std::string& notice : notices)
+    fmt::print(stderr, "Notice: {}\n", notice);
   return result;
 }

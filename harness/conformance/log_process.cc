@@ -83,6 +83,7 @@ void LogProcess::Start() {
     called_directly_ |= !in_loop_task_;
     if (!failure && !writes) failure = writes.error();
     if (!failure) acknowledged += *writes;
+    if (writes == 0U) ++resumed;
   });
 }
 

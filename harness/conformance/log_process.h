@@ -32,6 +32,7 @@ class LogProcess {
 
   // The sum of the counts that `written` received before any error.
   size_t acknowledged = 0;
+  size_t resumed = 0;                  // The calls of `written` with 0.
   std::optional<raft::Error> failure;  // The first error that it received.
   // Called whenever another worker posts a task to the loop.
   std::function<void()> on_post = [] {};

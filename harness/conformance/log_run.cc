@@ -91,6 +91,11 @@ bool LogRun::Recover() {
   if (store.keeps_identity() && !identity) {
     FailOn(Mismatch("identity", "a string, empty for a new log", "nullopt"));
   }
+  if (!store.keeps_identity() && !store.is_volatile()) {
+    notices_.insert(
+        "keeps_identity() is false, so peers cannot tell when this member was "
+        "wiped, it makes no lease promise, and it cannot have a state on disk");
+  }
   std::optional<LogContents> found;
   try {
     found = ReadContents(store.view(), [] { return false; });
@@ -252,12 +257,43 @@ void LogRun::Drain() {
 
 void LogRun::CompareView(bool may_wait) {
   OnLoop([&] {
+    CheckUnappliedEntries();
     const auto shown = ReadContents(process_->store().view(), [&] {
-      if (may_wait) Drain();
-      return may_wait;
+      if (!may_wait) return false;
+      const size_t before = process_->resumed;
+      Drain();
+      if (process_->resumed == before) {
+        notices_.insert(
+            "a deferred read ended without written(0), so a follower that lags "
+            "waits for a heartbeat after each such read");
+      }
+      return true;
     });
     if (shown) FailOn(Difference(expected_.shown(), *shown));
   });
+}
+
+// A node stops if it has to wait for these (raft/storage/storage.h).
+void LogRun::CheckUnappliedEntries() {
+  const raft::Storage& view = process_->store().view();
+  const auto expect = [this](std::string_view call, raft::Index index,
+                             const auto& result) {
+    if (result ||
+        result.error().code != raft::ErrorCode::kLogTemporarilyUnavailable) {
+      return;
+    }
+    FailOn(Mismatch(
+        fmt::format("{} of index {} after Turn({})", call, index, applied_),
+        "no deferred read", result.error().Text()));
+  };
+  for (raft::Index index = std::max(applied_, view.FirstIndex() - 1);
+       index <= view.LastIndex(); ++index) {
+    expect("TermAt", index, view.TermAt(index));
+    if (index == applied_ || index < view.FirstIndex()) continue;
+    raft::EntryList entries;
+    expect("Entries", index,
+           view.Entries(index, index + 1, raft::kUnlimited, entries));
+  }
 }
 
 void LogRun::Stop() {

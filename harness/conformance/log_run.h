@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ class LogRun {
   const std::string& folder() const { return folder_; }  // Empty: simulated.
   // The last events, one per line, and a hint if the store ignores its disk.
   std::string History() const;
+  const std::set<std::string>& notices() const { return notices_; }
 
  private:
   bool IsFaulty() const;
@@ -54,6 +56,7 @@ class LogRun {
   void OnLoop(const std::function<void()>& call);
   bool Recover();
   void Issue(const LogWrite& write, bool atomic);
+  void CheckUnappliedEntries();
   void Save();
   void Compact(const raft::SnapshotPtr& saved);
 
@@ -67,6 +70,7 @@ class LogRun {
   raft::Index applied_max_ = 0;  // In any.
   raft::SnapshotPtr saved_;      // Awaits Compact.
   std::vector<std::string> history_;
+  std::set<std::string> notices_;
   std::unique_ptr<LogProcess> process_;
 };
 

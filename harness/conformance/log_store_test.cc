@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <memory>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -43,6 +44,7 @@ TEST(LogSuite, DiskLogConforms) {
         CheckLogStore(DiskLogWithCache(cache_bytes), {.runs = 400});
     EXPECT_TRUE(result);
     EXPECT_THAT(result.not_checked, ElementsAre());
+    EXPECT_THAT(result.notices, ElementsAre());
   }
 }
 
@@ -66,6 +68,71 @@ TEST(LogSuite, MemoryLogConformsWithoutRestarts) {
   EXPECT_FALSE(CheckLogStore(open, {.runs = 0}));
 }
 
+// Reads each entry up to `lag` after the applied one in a task of the loop.
+class DeferringLog : public raft::MemoryLog, private raft::Storage {
+ public:
+  DeferringLog(raft::Index lag, bool reports) : lag_(lag), reports_(reports) {}
+
+  void Start(raft::Worker& loop, Written written) override {
+    MemoryLog::Start(loop, written);
+    loop_ = &loop;
+    written_ = std::move(written);
+  }
+  const raft::Storage& view() const override { return *this; }
+  void Turn(raft::Index applied, bool /*outdated*/) override {
+    end_ = applied + lag_;
+  }
+
+ private:
+  const raft::Storage& all() const { return MemoryLog::view(); }
+  Result<raft::InitialState> Load() const override { return all().Load(); }
+  Result<void> Entries(raft::Index low, raft::Index high, uint64_t bytes,
+                       raft::EntryList& entries) const override {
+    if (low > end_ || low < FirstIndex() || read_.contains(low)) {
+      return all().Entries(low, high, bytes, entries);
+    }
+    loop_->Post([this, low] {
+      read_.insert(low);
+      if (reports_) written_(0);
+    });
+    return raft::Fail(raft::ErrorCode::kLogTemporarilyUnavailable);
+  }
+  Result<raft::Term> TermAt(raft::Index index) const override {
+    return all().TermAt(index);
+  }
+  raft::Index FirstIndex() const override { return all().FirstIndex(); }
+  raft::Index LastIndex() const override { return all().LastIndex(); }
+  Result<raft::SnapshotPtr> Snapshot() const override {
+    return all().Snapshot();
+  }
+
+  const raft::Index lag_;
+  const bool reports_;
+  raft::Index end_ = 0;
+  mutable std::set<raft::Index> read_;
+  raft::Worker* loop_ = nullptr;
+  Written written_;
+};
+
+TEST(LogSuite, JudgesDeferredReads) {
+  const auto check = [](raft::Index lag, bool reports) {
+    return CheckLogStore(
+        [=](const NodeStorage&, raft::Executor&) {
+          return std::make_unique<DeferringLog>(lag, reports);
+        },
+        {.runs = 10});
+  };
+  const ConformanceResult correct = check(0, true);
+  EXPECT_TRUE(correct);
+  EXPECT_THAT(correct.notices, ElementsAre());
+  const ConformanceResult slow = check(0, false);
+  EXPECT_TRUE(slow);
+  EXPECT_THAT(slow.notices, ElementsAre(ContainsRegex("without written.0.")));
+  EXPECT_THAT(
+      check(1, true).failures,
+      ElementsAre(ContainsRegex("Entries .*expected no deferred read")));
+}
+
 enum class Bug {
   kNone,
   kCountsEveryWrite,
@@ -76,6 +143,7 @@ enum class Bug {
   kIgnoresDataError,
   kForgetsVote,
   kForgetsIdentity,
+  kKeepsNoIdentity,
   kAcknowledgesEarly,
   kNoRepair,
   kSplitsInitialMembers,
@@ -140,7 +208,7 @@ class FileLog : public raft::LogStore {
     if (saved->index > keep) (void)view_.Compact(saved->index - keep);
     Flush(false);
   }
-  bool keeps_identity() const override { return true; }
+  bool keeps_identity() const override { return bug_ != Bug::kKeepsNoIdentity; }
   std::optional<std::string> identity() const override { return identity_; }
   Result<void> SaveIdentity(std::string bytes) override {
     identity_ = std::move(bytes);
@@ -229,6 +297,12 @@ constexpr LogCheckOptions kInFolder = {.real_folder = true, .runs = 3};
 TEST(LogSuite, TheFaultyStoreConformsWithoutABug) {
   EXPECT_TRUE(Check(Bug::kNone));
   EXPECT_TRUE(Check(Bug::kNone, kInFolder));
+}
+
+TEST(LogSuite, AStoreWithoutAnIdentityGetsANotice) {
+  const ConformanceResult result = Check(Bug::kKeepsNoIdentity, {.runs = 2});
+  EXPECT_TRUE(result);
+  EXPECT_THAT(result.notices, ElementsAre(ContainsRegex("keeps_identity")));
 }
 
 TEST(LogSuite, FindsWrongAcknowledgements) {

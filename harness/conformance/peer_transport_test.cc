@@ -4,12 +4,15 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <utility>
 
+#include "harness/conformance/message_samples.h"
 #include "raft/cluster/http/net/loop.h"
 #include "raft/cluster/http/peer/http_transport.h"
 #include "raft/transport/exchange.h"
@@ -51,7 +54,6 @@ TEST(TransportSuite, ExchangeConforms) {
 
 enum class Bug {
   kNone,
-  kDropsContext,
   kDuplicates,
   kHidesItsLimit,
   kOverlapsCalls,
@@ -60,6 +62,7 @@ enum class Bug {
   kKeepsOldAddress,
   kKeepsRemovedMember,
   kNeverConfirms,
+  kConfirmsNoChunk,
   kAlwaysConfirms,
   kConfirmsEarly,
   kDeliversAfterStop,
@@ -70,6 +73,8 @@ struct Wires {
   std::mutex mutex;
   std::map<std::string, raft::Receiver*> listeners;
   int addresses = 0;
+  // May change a message, and returns false to drop it.
+  std::function<bool(raft::Message&)> filter;
 };
 
 // Delivers in the sender's thread, so a short timeout decides no test.
@@ -88,7 +93,7 @@ class FaultyTransport : public raft::PeerTransport {
     raft::Receiver* peer = wires_.listeners[members_[message.to]];
     const bool snapshot = message.type == raft::MessageType::kSnap;
     if (bug_ == Bug::kOverlapsCalls) lock.unlock();
-    if (bug_ == Bug::kDropsContext) message.context = {};
+    if (wires_.filter && !wires_.filter(message)) return;
     if (bug_ == Bug::kDuplicates) (void)peer->Deliver(raft::Message(message));
     if (bug_ == Bug::kHidesItsLimit && !message.entries.empty() &&
         message.entries[0].data.size() > 65'535) {
@@ -98,7 +103,8 @@ class FaultyTransport : public raft::PeerTransport {
       return receiver_->SnapshotEnded(message.to, true);
     }
     const bool taken = peer != nullptr && peer->Deliver(raft::Message(message));
-    if (snapshot && bug_ != Bug::kNeverConfirms) {
+    if (snapshot && bug_ != Bug::kNeverConfirms &&
+        (message.snapshot || bug_ != Bug::kConfirmsNoChunk)) {
       receiver_->SnapshotEnded(message.to,
                                taken || bug_ == Bug::kAlwaysConfirms);
     }
@@ -133,8 +139,10 @@ class FaultyTransport : public raft::PeerTransport {
   bool stopped_ = false;
 };
 
-ConformanceResult Check(Bug bug, const TransportCheckOptions& options) {
+ConformanceResult Check(Bug bug, const TransportCheckOptions& options,
+                        std::function<bool(raft::Message&)> filter = nullptr) {
   Wires wires;
+  wires.filter = std::move(filter);
   return CheckPeerTransport(
       [&](raft::NodeId, std::string address) {
         if (address.empty()) address = std::to_string(++wires.addresses);
@@ -156,9 +164,67 @@ TEST(TransportSuite, TheFaultyTransportConformsWithoutABug) {
   EXPECT_TRUE(Check(Bug::kNone, {}));
 }
 
+using Clear = void (*)(raft::Message&);
+template <auto Field>
+void ClearField(raft::Message& message) {
+  message.*Field = {};
+}
+template <auto Field>
+void ClearInEntries(raft::Message& message) {
+  raft::EntryList entries;
+  for (raft::Entry entry : message.entries) {
+    entry.*Field = {};
+    entries.push_back(entry);
+  }
+  message.entries = entries;
+}
+
+TEST(TransportSuite, NamesEachKindAndFieldThatIsLost) {
+  using raft::Entry;
+  using raft::Message;
+  constexpr std::pair<const char*, Clear> kFields[] = {
+      {"reject", ClearField<&Message::reject>},
+      {"from", ClearField<&Message::from>},
+      {"term", ClearField<&Message::term>},
+      {"log_term", ClearField<&Message::log_term>},
+      {"index", ClearField<&Message::index>},
+      {"commit", ClearField<&Message::commit>},
+      {"vote", ClearField<&Message::vote>},
+      {"reject_hint", ClearField<&Message::reject_hint>},
+      {"context", ClearField<&Message::context>},
+      {"snapshot", ClearField<&Message::snapshot>},
+      {"entries", ClearField<&Message::entries>},
+      {"entries", ClearInEntries<&Entry::term>},
+      {"entries", ClearInEntries<&Entry::index>},
+      {"entries", ClearInEntries<&Entry::type>},
+      {"entries", ClearInEntries<&Entry::data>}};
+  const TransportCheckOptions options = {
+      std::chrono::milliseconds(1), {}, "unchanged"};
+  std::set<std::string> cleared;
+  for (const auto& sample : conformance::MessageSamples(1, 2, 3)) {
+    const auto others = [&](const Message& one) {
+      return one != sample.message;
+    };
+    EXPECT_THAT(Check(Bug::kNone, options, others).failures,
+                ElementsAre(ContainsRegex("Deliver of the " + sample.name)));
+    for (const auto& [name, clear] : kFields) {
+      Message damaged = sample.message;
+      clear(damaged);
+      if (damaged == sample.message) continue;
+      cleared.insert(name);
+      const auto damage = [&](Message& one) {
+        if (one == sample.message) one = damaged;
+        return true;
+      };
+      EXPECT_THAT(Check(Bug::kNone, options, damage).failures,
+                  ElementsAre(ContainsRegex("the " + sample.name +
+                                            " .*another `" + name + "`:")));
+    }
+  }
+  EXPECT_EQ(cleared.size(), 11U);
+}
+
 TEST(TransportSuite, FindsWrongDeliveries) {
-  ExpectFailure(Bug::kDropsContext, "unchanged",
-                "expected .*context 100 bytes.*got .*context 0 bytes");
   ExpectFailure(Bug::kDuplicates, "unchanged", "expected 1 delivery.*got 2");
   ExpectFailure(Bug::kHidesItsLimit, "Long", "Deliver of .*8388608 bytes");
   ExpectFailure(Bug::kOverlapsCalls, "Concurrent", "Deliver during Deliver");
@@ -174,6 +240,7 @@ TEST(TransportSuite, FindsWrongHandlingOfLossAndMembers) {
 
 TEST(TransportSuite, FindsWrongReportsOfSnapshots) {
   ExpectFailure(Bug::kNeverConfirms, "confirmed", "expected SnapshotEnded");
+  ExpectFailure(Bug::kConfirmsNoChunk, "confirmed", "for the snapshot chunk");
   ExpectFailure(Bug::kConfirmsEarly, "confirmed", "before SnapshotEnded");
   ExpectFailure(Bug::kAlwaysConfirms, "failed", "expected false, got true");
 }

@@ -1,5 +1,7 @@
 #include "harness/conformance/test_network.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <thread>
 #include <utility>
@@ -8,32 +10,6 @@
 
 namespace harness::conformance {
 
-raft::Message TestMessage(raft::MessageType type, raft::NodeId from,
-                          raft::NodeId to, size_t bytes) {
-  using enum raft::MessageType;
-  constexpr uint64_t kHigh = uint64_t{1} << 40;
-  raft::Message message = {.type = type,
-                           .to = to,
-                           .from = from,
-                           .term = kHigh + 2,
-                           .log_term = kHigh + 1,
-                           .index = kHigh + 7};
-  const raft::Payload data = TestData(bytes, bytes);
-  if (type == kSnap) {
-    message.snapshot = std::make_shared<const raft::Snapshot>(
-        raft::Snapshot{data, {{1, 2}, {3}, {1, 4}, {4}, true}, kHigh, 3});
-  } else if (type == kApp || type == kProp || type == kReadIndex) {
-    message.entries = {
-        {message.term, kHigh + 8, data},
-        {message.term, kHigh + 9, {}, raft::EntryType::kConfChangeV2}};
-  } else {
-    message.context = data;
-    message.reject = type == kAppResp || type == kVoteResp;
-    message.reject_hint = type == kAppResp ? kHigh : 0;
-  }
-  return message;
-}
-
 class TestNetwork::Endpoint final : public raft::Receiver {
  public:
   Endpoint(TestNetwork& network, raft::NodeId id)
@@ -41,7 +17,7 @@ class TestNetwork::Endpoint final : public raft::Receiver {
 
   raft::Result<void> Deliver(raft::Message&& message) override {
     auto lock = Enter("Deliver");
-    Compare(message);
+    network_.samples_.empty() ? Compare(message) : CompareSample(message);
     ++state.delivered;
     state.newest = std::max(state.newest, message.commit);
     if (std::exchange(state.pauses, false)) {
@@ -93,6 +69,21 @@ class TestNetwork::Endpoint final : public raft::Receiver {
     if (++sent.deliveries > 1 && at_most_once) {
       Report("1 delivery (delivers_at_most_once)", "2 of " + Show(message));
     }
+  }
+  void CompareSample(const raft::Message& message) {
+    for (SentSample& sent : network_.samples_) {
+      if (sent.sample.message != message || message.to != id_) continue;
+      if (++sent.deliveries > sent.copies && at_most_once) {
+        Report("1 delivery (delivers_at_most_once)", "2 of " + Show(message));
+      }
+      return;
+    }
+    const MessageSample& awaited = network_.samples_.back().sample;
+    Report(fmt::format("the {} {}", awaited.name, Show(awaited.message)),
+           fmt::format(
+               "it with another `{}`: {}",
+               fmt::join(DifferingFields(awaited.message, message), "`, `"),
+               Show(message)));
   }
 
   TestNetwork& network_;
@@ -167,6 +158,22 @@ void TestNetwork::ExpectDelivery(const raft::Message& message) {
       message.to, "Deliver of " + Show(message),
       [&](const ReceiverState& state) { return state.newest >= first; },
       [&] { first = std::min(first, Send(message)); });
+}
+
+void TestNetwork::ExpectDelivery(const MessageSample& sample) {
+  std::unique_lock lock(mutex_);
+  samples_.push_back({sample});
+  lock.unlock();
+  Await(
+      sample.message.to,
+      fmt::format("Deliver of the {} {}", sample.name, Show(sample.message)),
+      [&](const ReceiverState&) { return samples_.back().deliveries > 0; },
+      [&] {
+        lock.lock();
+        ++samples_.back().copies;
+        lock.unlock();
+        transport(sample.sender).Send(raft::Message(sample.message));
+      });
 }
 
 void TestNetwork::ExpectNoDelivery(const raft::Message& message,

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/conformance/message_samples.h"
 #include "harness/conformance/peer_transport.h"
 #include "raft/transport/peer_transport.h"
 #include "raft/types.h"
@@ -30,11 +31,6 @@ struct ReceiverState {
   bool refuses = false;  // Deliver returns an error.
   bool pauses = false;   // The next Deliver lasts for the quiet time.
 };
-
-// Returns a message as a node would send it, with `bytes` of data if its type
-// carries data.
-raft::Message TestMessage(raft::MessageType type, raft::NodeId from,
-                          raft::NodeId to, size_t bytes = 100);
 
 // Checks every call of a receiver: it overlaps no other and precedes the end of
 // Stop, and its message was sent to that node. Only Send is thread-safe.
@@ -58,6 +54,9 @@ class TestNetwork {
   raft::Index Send(raft::Message message);
   // Sends copies until one is delivered.
   void ExpectDelivery(const raft::Message& message);
+  // The same without a number. A failure names the sample, and each field that
+  // has changed. REQUIRES: this network sends no numbered message.
+  void ExpectDelivery(const MessageSample& sample);
   void ExpectNoDelivery(const raft::Message& message, std::string_view when);
   // Waits until `holds`, and calls `retry` first and at growing intervals.
   void Await(
@@ -75,12 +74,18 @@ class TestNetwork {
     raft::Message message;
     int deliveries = 0;
   };
+  struct SentSample {
+    MessageSample sample;
+    int copies = 0;
+    int deliveries = 0;
+  };
 
   const MakeTransport make_;
   const TransportCheckOptions options_;
-  std::mutex mutex_;  // Guards `sent_`, `failure_` and each ReceiverState.
+  std::mutex mutex_;  // Guards the next 4, and each ReceiverState.
   std::condition_variable changed_;
   std::map<raft::Index, Sent> sent_;
+  std::vector<SentSample> samples_;  // The last one is awaited.
   std::string failure_;
   // Includes stopped ones, which a faulty transport may still call.
   std::vector<std::unique_ptr<Endpoint>> endpoints_;

@@ -10,6 +10,7 @@
 #include "harness/conformance/peer_transport.h"
 #include "harness/conformance/test_network.h"
 #include "raft/cluster/node/node_options.h"
+#include "raft/transport/node_messages.h"
 
 namespace harness::conformance {
 namespace {
@@ -27,10 +28,13 @@ void RequireAddresses(const TestNetwork& network) {
 }
 
 // Sends a snapshot from node 1, and returns the argument of SnapshotEnded.
-bool SendSnapshot(TestNetwork& network, raft::NodeId to, size_t bytes = 100) {
+bool SendSnapshot(TestNetwork& network, const raft::Message& snapshot) {
+  const raft::NodeId to = snapshot.to;
   const size_t before = network.state(1).snapshots_ended[to].size();
-  network.Send(TestMessage(kSnap, 1, to, bytes));
-  network.Await(1, fmt::format("SnapshotEnded for node {}", to),
+  network.Send(snapshot);
+  network.Await(1,
+                fmt::format("SnapshotEnded for the {} to node {}",
+                            raft::Name(raft::KindOf(snapshot)), to),
                 [&](ReceiverState state) {
                   return state.snapshots_ended[to].size() > before;
                 });
@@ -38,12 +42,10 @@ bool SendSnapshot(TestNetwork& network, raft::NodeId to, size_t bytes = 100) {
 }
 
 void DeliversEveryType(TestNetwork& network) {
-  for (const raft::MessageType type :
-       {kProp, kApp, kAppResp, kVote, kVoteResp, kHeartbeat, kHeartbeatResp,
-        kTransferLeader, kTimeoutNow, kReadIndex, kReadIndexResp, kPreVote,
-        kPreVoteResp}) {
-    for (const raft::NodeId from : {1, 2, 3}) {
-      network.ExpectDelivery(TestMessage(type, from, from % 3 + 1));
+  for (const raft::NodeId from : {1, 2, 3}) {
+    const raft::NodeId to = from % 3 + 1;
+    for (const MessageSample& sample : MessageSamples(from, to, to % 3 + 1)) {
+      network.ExpectDelivery(sample);
     }
   }
 }
@@ -130,12 +132,17 @@ void RemovesMembers(TestNetwork& network) {
 
 void ConfirmsSnapshots(TestNetwork& network) {
   const uint64_t limit = network.transport(1).limits().snapshot_bytes_max;
-  for (const size_t bytes : {size_t{0}, DataWithin(limit)}) {
+  const size_t bytes = std::max<size_t>(DataWithin(limit), 1);
+  const raft::SnapshotChunk chunk = {
+      {1, 2, {2, 1}, bytes}, 0, TestData(1, bytes)};
+  for (const raft::Message& snapshot :
+       {TestMessage(kSnap, 1, 2, 0), TestMessage(kSnap, 1, 2, bytes),
+        raft::ChunkMessage(chunk, 2)}) {
     bool arrived = false;
     for (int attempt = 0; attempt < 10 && !arrived; ++attempt) {
       ExpectContact(network, 1, 2);
       const size_t before = network.state(2).delivered;
-      arrived = SendSnapshot(network, 2, bytes);
+      arrived = SendSnapshot(network, snapshot);
       if (arrived && network.state(2).delivered == before) {
         FailOn(Mismatch("before SnapshotEnded(2, true)", "Deliver", "no call"));
       }
@@ -146,7 +153,7 @@ void ConfirmsSnapshots(TestNetwork& network) {
 
 void ReportsFailedSnapshots(TestNetwork& network) {
   const auto expect_failure = [&](raft::NodeId to, const std::string& peer) {
-    if (!SendSnapshot(network, to)) return;
+    if (!SendSnapshot(network, TestMessage(kSnap, 1, to))) return;
     FailOn(Mismatch("SnapshotEnded for " + peer, false, true));
   };
   ExpectContact(network, 1, 2);

@@ -64,7 +64,12 @@ class SimExecutor final : public raft::Executor {
   template <typename Function>
   void RunAs(WorkerId worker, const Function& function) {
     const auto outer = std::exchange(current_, worker);
-    function();
+    try {
+      function();
+    } catch (...) {
+      current_ = outer;
+      throw;
+    }
     current_ = outer;
   }
   // Counts a round of a worker that has no queue.
