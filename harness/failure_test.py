@@ -32,6 +32,17 @@ class FailureTest(unittest.TestCase):
         path.write_text(head + "".join(f"actions {{ verb: {one} }}\n" for one in actions))
         return path
 
+    def test_a_fault_has_its_name_in_every_output(self):
+        trace = self.trace(["FAIL node: 2 option: 195"])
+        self.assertIn("1 stall_reads node=2 ticks=8\n", self.call(FIXED, "replay", trace, "--verbose"))
+        source = self.call(FIXED, "view", trace, "--test")
+        self.assertIn('Try("stall_reads node=2 ticks=8")', source)
+        self.assertIn('setup { name: "drive" is: "node" }', source)
+        trace.write_text(NODE + 'actions { do: "stall_reads node=2 ticks=8" }')
+        self.assertIn("raft-read of node 2 stalls for 8 ticks", self.call(FIXED, "view", trace, "--story"))
+        trace.write_text(NODE + 'actions { do: "stop" node: 2 }')
+        self.assertIn("`do` takes no other field", self.call(FIXED, "replay", trace, code=2))
+
     def test_every_view_marks_the_call_and_folds_idle_steps(self):
         trace, page = self.trace(STALE_READ), OUT / "page.html"
         self.call(NODE_BUG, "view", trace, "--html", page)

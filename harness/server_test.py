@@ -61,6 +61,39 @@ class ServerTest(unittest.TestCase):
         self.assertEqual(missed, set())
         self.assertGreater(len(shares), 6)
 
+    def script(self, *actions):
+        path = self.work / "script.textproto"
+        path.write_text('format: 1 subject {} setup { name: "drive" is: "server" }\n'
+                        'setup { name: "spares" value: 1 }\n' +
+                        "".join(f'actions {{ do: "{one}" }}\n' for one in actions))
+        return path
+
+    def test_named_faults_take_effect_and_are_printed(self):
+        reset = "reset_connection node=1 peer=2 stream=appends after_bytes=1400"
+        trace = self.script("wait ms=4000", reset, "add_spare", "wait ms=3000", "remove_spare",
+                            "wait ms=9000")
+        story = self.raftproof(0, "view", trace, "--story").stdout
+        self.assertIn("After 1400 more bytes, the append stream that member 2 opened to member 1",
+                      story)
+        self.assertIn("Member 4 takes itself for removed, because ", story)
+        self.assertIn(f"2 {reset} end=dialling\n",
+                      self.raftproof(0, "replay", trace, "--verbose").stdout)
+        self.assertIn("action 1: expected stream=messages|appends|",
+                      self.raftproof(2, "replay", self.script("end_stream stream=a")).stderr)
+        self.assertIn("after_bytes=N", self.raftproof(0, "explain", "reset_connection").stdout)
+
+    def test_the_program_has_the_server_built_only_if_it_needs_it(self):
+        build = self.work / "build"
+        build.write_text(f"#!/bin/sh\nln -s {BUILT / 'raftproof_server'} {self.server}\n")
+        build.chmod(0o755)
+        self.server.unlink()
+        variables = os.environ | {"RAFTPROOF_BUILD_SERVER": str(build)}
+        self.raftproof(0, "run", "--runs=1", "--steps=1", env=variables)
+        self.assertFalse(self.server.exists())
+        self.raftproof(0, "replay", self.script("wait"), env=variables)
+        self.assertIn("build has failed",
+                      self.raftproof(2, "replay", self.script("wait"), env=variables).stderr)
+
     def test_a_snapshot_loop_is_a_trace_that_replays_shrinks_and_is_plotted(self):
         self.install("planted_server")
         found, = self.search(1, *LOOPS, "--steps", 6000, "--runs", 20)["violations"]

@@ -37,6 +37,7 @@ esac""",
     "bazel-bin/harness/run/rewrite_golden": 'echo core >"$BUILD_WORKSPACE_DIRECTORY/corpus/golden.txt"',
     "bazel-bin/harness/node_sim/print_golden": "echo node",
     "bazel-bin/invariants/print_manual": "echo page",
+    "bazel-bin/harness/action/print_faults": "echo page",
     "bazel-bin/harness/scenario/tests/scenarios_test": "",
 }
 
@@ -51,7 +52,8 @@ class RefreshTest(unittest.TestCase):
             cls.write(name, f"#!/bin/sh\n{script}\n").chmod(0o755)
         cls.write("corpus/reference/library/a.txt", "log-level none\n----\nok\n")
         cls.write("ci/checks/message_table.py", 'TABLE = "invariants/keys/message_keys.inc"')
-        for name in (RECORD, "docs/invariants.md", "corpus/compat/0.4.0/traces/none",
+        for name in (RECORD, "docs/invariants.md", "docs/faults.md",
+                     "corpus/compat/0.4.0/traces/none",
                      "corpus/compat/0.5.0/traces/none", "corpus/compat/0.6.0/traces/none"):
             cls.write(name, "")
         cls.call("git", "init")

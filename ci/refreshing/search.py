@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from harness.mutation.mutant_programs import Raftproof
 from harness.support.stored_traces import is_of_servers, is_of_the_node
 
-SETTING = re.compile(r'^(?:setup|  options) {\s*name: "(\w+)"\s*(?:value: "?([^"\s]*)"?\s*)?}',
+SETTING = re.compile(r'^(?:setup|  options) {\s*name: "(\w+)"\s*(?:(?:value|is): "?([^"\s]*)"?\s*)?}',
                      re.MULTILINE)
 SEEDS_PER_SLICE = 1_000_000
 

@@ -12,13 +12,7 @@
 namespace harness {
 namespace {
 
-// The number fields, by the names that they have in text.
-struct Field {
-  std::string_view name;
-  uint64_t Action::* member;
-};
-
-constexpr auto kFields = std::to_array<Field>({
+constexpr auto kFields = std::to_array<NumberField>({
     {"node", &Action::node},
     {"peer", &Action::peer},
     {"term", &Action::term},
@@ -107,7 +101,7 @@ raft::Result<void> ParseField(std::string_view word, Action& action) {
     return {};
   };
   if (name == "delay") return parse(action.delay);
-  for (const Field& field : kFields) {
+  for (const NumberField& field : kFields) {
     if (field.name == name) return parse(action.*field.member);
   }
   return Refuse(fmt::format("unknown field '{}'", name));
@@ -115,11 +109,13 @@ raft::Result<void> ParseField(std::string_view word, Action& action) {
 
 }  // namespace
 
+std::span<const NumberField> NumberFields() { return kFields; }
+
 std::string_view Name(Verb verb) { return kNames[static_cast<size_t>(verb)]; }
 
 std::string Describe(const Action& action) {
   std::string text(Name(action.verb));
-  for (const Field& field : kFields) {
+  for (const NumberField& field : kFields) {
     if (action.*field.member != 0) {
       text += fmt::format(" {}={}", field.name, action.*field.member);
     }

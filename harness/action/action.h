@@ -115,7 +115,7 @@ struct Action {
   raft::NodeId peer = 0;  // The receiver; whom a change is about.
   raft::MessageType type = raft::MessageType::kHup;
   raft::Term term = 0;
-  raft::Index index = 0;  // Of a call: see Host::AddRequest.
+  raft::Index index = 0;  // Of a call: see WorkloadHost::AddRequest.
   uint64_t nth = 0;  // Of a message among equals.
   uint64_t client = 0;
   uint64_t key = 0;
@@ -139,8 +139,15 @@ struct Action {
   friend bool operator==(const Action&, const Action&) = default;
 };
 
+// A number of an Action, by the name that it has in text.
+struct NumberField {
+  std::string_view name;
+  uint64_t Action::* member;
+};
+std::span<const NumberField> NumberFields();
+
 // `deliver node=1 peer=2 type=MsgApp term=1 index=2`: the verb, and the fields
-// that it uses and that are not 0.
+// that it uses and that are not 0. named/named_action.h also names faults.
 std::string Describe(const Action& action);
 
 // The reverse. kBadBytes, saying what was expected, for anything else.

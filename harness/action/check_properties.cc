@@ -8,6 +8,7 @@
 
 #include "harness/action/crash/heartbeat.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/world/printable.h"
 #include "raft/cluster/state_machine.h"
 
@@ -26,10 +27,15 @@ kv::Store StoreOfSubject(const World& world, raft::NodeId id) {
   return store;
 }
 
+raft::StateMachine* MachineOf(const World& world, raft::NodeId id) {
+  const WorkloadHost* const host = WorkloadOf(world);
+  return host == nullptr ? nullptr : host->MachineOf(id);
+}
+
 std::string QueryNode(const World& world, raft::NodeId id,
                       std::string_view query) {
   if (!world.member(id).up()) return "";
-  if (raft::StateMachine* machine = HostOf(world).MachineOf(id))
+  if (raft::StateMachine* machine = MachineOf(world, id))
     return machine->Query(query);
   const auto value = world.can(Capability::kValues)
                          ? world.replica(id).store().Get(query)
@@ -78,7 +84,7 @@ ClusterStatus StatusOf(const World& world) {
          .first_index = view.first_index,
          .last_index = view.last_index,
          .membership = view.up ? member.membership() : raft::ConfState(),
-         .machine = view.up ? HostOf(world).MachineOf(id) : nullptr,
+         .machine = view.up ? MachineOf(world, id) : nullptr,
          .query = [&world, id](std::string_view query) {
            return QueryNode(world, id, query);
          }});

@@ -6,8 +6,6 @@
 #include <vector>
 
 #include "harness/action/check_properties.h"
-#include "harness/action/decode_option.h"
-#include "harness/action/node_fault.h"
 #include "harness/action/scenes.h"
 
 namespace harness {
@@ -38,17 +36,6 @@ TEST(Scenes, DeliverAllFailsAtAViolation) {
         DeliverAll(world);
       },
       "does not hold");
-}
-
-TEST(DecodeOption, NamesEveryFaultOfANode) {
-  const auto decode = [](uint64_t option) {
-    return DecodeOption({.verb = Verb::kFail, .option = option}, {.drive = 5},
-                        true);
-  };
-  EXPECT_EQ(decode(FailOption(NodeFault::kSlowReads, 4)),
-            "the read thread stalls for 8 ticks");
-  for (uint64_t option = 0; option < 3 * kGroupOptions; ++option)
-    EXPECT_NE(decode(option), "");
 }
 
 }  // namespace

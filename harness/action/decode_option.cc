@@ -9,7 +9,6 @@
 
 #include "harness/action/host.h"
 #include "harness/action/liveness/lasting.h"
-#include "harness/action/node_fault.h"
 #include "harness/world/disk/file_disk.h"
 
 namespace harness {
@@ -28,65 +27,6 @@ std::string IdsInMask(uint64_t mask) {
   return ids.empty() ? "none" : fmt::to_string(fmt::join(ids, ","));
 }
 
-std::string DecodeNodeFault(uint64_t option) {
-  const std::optional<NodeFault> fault = NodeFaultOf(option);
-  if (!fault) return "no such fault";
-  const std::string format =
-      OptionName(std::to_underlying(*fault),
-                 {"file operation {0} from now fails",
-                  "fsync {0} from now fails",
-                  "file operation {0} of the snapshot thread fails",
-                  "power cut before changing file operation {0}",
-                  "the next snapshot fails",
-                  "the next Apply fails",
-                  "the next Restore fails",
-                  "the state machine throws",
-                  "the application calls Stop",
-                  "pause of {1} ticks",
-                  "the apply thread stalls for {1} ticks",
-                  "the append thread stalls for {1} ticks",
-                  "the snapshot and read threads stall for {1} ticks",
-                  "a wiped copy starts",
-                  "an older copy starts",
-                  "a member of another cluster connects",
-                  "the newest snapshot is unreadable",
-                  "a segment is unreadable",
-                  "the next chunk is damaged",
-                  "the read thread stalls for {1} ticks",
-                  "the next arrival is reported as lost",
-                  "kill, and a bit of a file flips",
-                  "kill, and a range of a file is zeroed",
-                  "kill, and a file is cut",
-                  "kill, and a file is lost",
-                  "kill, and two files are damaged",
-                  "the newest snapshot has a flipped bit"});
-  const uint64_t parameter = FaultParameterOf(option);
-  return fmt::format(fmt::runtime(format), parameter + 1,
-                     kStallTicks.at(parameter));
-}
-
-std::string DecodeForServers(const Action& action) {
-  switch (action.verb) {
-    case Verb::kPropose:
-      return OptionName(action.option,
-                        {"put", "put in a session", "delete", "conditional put",
-                         "conditional delete"});
-    case Verb::kChange:
-      return OptionName(action.option,
-                        {"add", "remove", "add as a learner", "promote"});
-    case Verb::kFail:
-      return OptionName(
-          action.option,
-          {"a connection is reset", "a connection goes silent",
-           "the next request is reset", "the next request goes silent",
-           "a stream ends", "large frames hang", "a slow worker",
-           "a misbehaving client", "shutdown", "the leader dies",
-           "a large value", "a bit flips in transit"});
-    default:
-      return action.option == 0 ? "" : fmt::format("{} ms", action.option);
-  }
-}
-
 std::string DecodeCrash(uint64_t option, Drive drive) {
   if (drive == Drive::kAtomic) return "";
   if (option == 0) return "no unsynced write survives";
@@ -101,16 +41,6 @@ std::string DecodeCrash(uint64_t option, Drive drive) {
              : "selects the unsynced writes that survive";
 }
 
-std::string DecodeFailure(uint64_t option, Drive drive, bool has_subject) {
-  if (drive == Drive::kNode) return DecodeNodeFault(option);
-  if (has_subject) {
-    return fmt::format("after {} storage operations, {} fail", option % 4,
-                       OptionName(option / 4, {"1 will", "3", "all"}));
-  }
-  return drive == Drive::kDisk ? "selects the file operation that fails"
-                               : DecodeCrash(option, drive);
-}
-
 std::string DecodeLiveness(uint64_t option, uint64_t nodes) {
   const std::optional<SettleOption> phase = DecodeSettling(option);
   if (!phase) return "no such liveness phase";
@@ -122,16 +52,13 @@ std::string DecodeLiveness(uint64_t option, uint64_t nodes) {
 
 }  // namespace
 
-std::string DecodeOption(const Action& action, const Setup& setup,
-                         bool has_subject) {
+std::string DecodeOption(const Action& action, const Setup& setup) {
   const auto drive = static_cast<Drive>(setup.drive);
   const uint64_t option = action.option;
-  if (drive == Drive::kServer) return DecodeForServers(action);
+  if (drive == Drive::kServer) return "";
   switch (action.verb) {
     case Verb::kCrash:
       return DecodeCrash(option, drive);
-    case Verb::kFail:
-      return DecodeFailure(option, drive, has_subject);
     case Verb::kRestart:
       if (option == 0 || drive < Drive::kDisk) return "";
       return drive == Drive::kNode && option % 2 == 1 ? "with a power cut"

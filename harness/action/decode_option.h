@@ -8,8 +8,7 @@
 
 namespace harness {
 
-// Empty if the option needs no explanation. `has_subject` is as in a trace.
-std::string DecodeOption(const Action& action, const Setup& setup,
-                         bool has_subject);
+// Empty if the option needs no explanation. Faults have names instead.
+std::string DecodeOption(const Action& action, const Setup& setup);
 
 }  // namespace harness

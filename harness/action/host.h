@@ -13,15 +13,10 @@
 #include "harness/action/action.h"
 #include "harness/action/backend/cluster.h"
 #include "harness/action/backend/mechanisms.h"
-#include "harness/action/timeline.h"
 #include "harness/world/random.h"
 #include "harness/world/world.h"
 #include "invariants/view.h"
 #include "raft/types.h"
-
-namespace raft {
-class StateMachine;
-}
 
 namespace harness {
 
@@ -41,12 +36,8 @@ inline std::string TextPrefix(uint64_t command) {
 
 // Starts a note about a call of the node's state machine.
 inline constexpr std::string_view kMachineCallPrefix = "(machine) ";
-
-// A run with Capability::kCallsOnly.
-struct CallsRun {
-  Cluster cluster;
-  std::vector<Action> actions;
-};
+// Starts a note that ends with the path of a removed file, and a full stop.
+inline constexpr std::string_view kRemovedFilePrefix = "(removed) ";
 
 class Rounds;
 
@@ -62,7 +53,7 @@ class StallWatch {
 
 // Holds the state that belongs to no single node. Copies of a world share their
 // host until one of them applies an action. The defaults are the core's, whose
-// actions Applier inlines.
+// actions Applier inlines. host_parts.h has what only one backend needs.
 class Host {
  public:
   virtual ~Host() = default;
@@ -120,50 +111,31 @@ class Host {
   // only the oldest message can be delivered. A backend may also turn a crash
   // into a fault of its own.
   virtual void Fit(const World& /*world*/, Action& /*action*/) const {}
-  // Returns the entry as the viewer shows it, with a text as its data.
-  virtual raft::Entry Shown(const raft::Entry& entry) const { return entry; }
 
   // What the nodes have, as coverage goals need it.
   virtual invariants::Mechanisms mechanisms(const World& world) const {
     return CoreMechanisms(world.setup());
   }
-  // What a trace of the run so far stores as SubjectSettings::inputs.
-  virtual std::vector<std::string> Inputs() const { return {}; }
-  // These three are for Capability::kWorkload. The first returns the `index` of
-  // a call that sends `bytes` instead of a draw.
-  virtual uint64_t AddRequest(std::string_view /*bytes*/) { return 0; }
-  virtual std::string ResponseTo(uint64_t /*command*/) const { return {}; }
-  // Null while the node is down. REQUIRES, as does the next: no other copy of
-  // the world has continued.
-  virtual raft::StateMachine* MachineOf(raft::NodeId /*id*/) const {
-    return nullptr;
-  }
-  // The queues and open calls inside a node, a line each.
+  // The queues and open calls inside a node, a line each. REQUIRES: no other
+  // copy of the world has continued.
   virtual std::vector<std::string> Pending(raft::NodeId /*id*/) const {
     return {};
   }
 
-  // After a violation: runs that may repeat it without a cluster.
-  virtual std::vector<CallsRun> AsCalls() const { return {}; }
-
   // For the model checker: all of this that can influence a later verdict.
   virtual void AddStateTo(raft::Fingerprint& /*hash*/) const {}
-  // With Capability::kForksByReplay, a hash of the history that sent a message.
-  virtual uint64_t OriginOf(const raft::Message& /*label*/) const { return 0; }
   // May return null. `rounds` outlives the result.
   virtual std::unique_ptr<StallWatch> WatchStall(
       const Rounds& /*rounds*/) const {
     return nullptr;
   }
-  // These four are for Capability::kVirtualTime. The first returns the actions
-  // of a run, more with more `steps`, also for Capability::kCallsOnly. The
-  // last names the checks that the settings switch off.
+  // With Capability::kVirtualTime or kCallsOnly, the actions of a run. More
+  // `steps` give more.
   virtual std::vector<Action> DrawActions(uint64_t /*steps*/,
                                           Random& /*random*/) const {
     return {};
   }
-  virtual Timeline timeline() const { return {}; }
-  virtual std::vector<Measurement> measurements() const { return {}; }
+  // The checks that the settings switch off.
   virtual std::vector<std::string> unchecked() const { return {}; }
 
   // The commands that any node has applied, in order.

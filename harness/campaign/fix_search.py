@@ -18,7 +18,7 @@ ACTIONS_MIN = 10_000  # One lucky find says little.
 UNKNOWN_ACTIONS = 100_000  # For a find of which no record remains.
 # A search draws these values by itself.
 DRAWN = re.compile(r"nodes=[1-5]|drive=.*")
-RECORDED = re.compile(r'name: "(\w+)"\s+value: "?(\w+)')
+RECORDED = re.compile(r'name: "(\w+)"\s+(?:value|is): "?(\w+)')
 
 
 def settings_of(words: Sequence[str]) -> argparse.Namespace:

@@ -1,6 +1,8 @@
 #include "harness/launcher/launcher.h"
 
 #include <fmt/format.h>
+#include <spawn.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -56,6 +58,16 @@ int Fail(std::string_view name, std::string_view reason) {
   return 2;
 }
 
+// Runs a program without arguments.
+bool Succeeds(std::string program) {
+  const std::array<char*, 2> argv = {program.data(), nullptr};
+  pid_t child = 0;
+  int status = 0;
+  return posix_spawn(&child, argv[0], nullptr, nullptr, argv.data(), environ) ==
+             0 &&
+         waitpid(child, &status, 0) == child && status == 0;
+}
+
 }  // namespace
 
 std::string LaunchServerSimulation(int argc, char** argv) {
@@ -72,6 +84,9 @@ std::string LaunchServerSimulation(int argc, char** argv) {
       return "a trace with drive=server must be a file; to use a pipe, call " +
              program;
     }
+  }
+  if (const char* const build = std::getenv("RAFTPROOF_BUILD_SERVER")) {
+    if (!Succeeds(build)) return fmt::format("{} has failed", build);
   }
   execv(program.c_str(), argv);
   error.assign(errno, std::generic_category());

@@ -30,7 +30,8 @@ int LaunchPythonCommand(std::string_view name,
 
 // Replaces this process with the server simulation, which gets the same command
 // line. That program has this one's path and
-// `_server`. Returns only on failure, with the reason.
+// `_server`. In a checkout, the program that RAFTPROOF_BUILD_SERVER names
+// builds it first. Returns only on failure, with the reason.
 std::string LaunchServerSimulation(int argc, char** argv);
 
 }  // namespace harness

@@ -15,7 +15,8 @@ void ActionPrinter::Show(uint64_t number, const Action& action,
   const bool no_op =
       world.can(Capability::kLabels) && world.record.no_ops > no_ops_;
   no_ops_ = world.record.no_ops;
-  fmt::print("{} {}{}\n", number, Describe(action), no_op ? " (no-op)" : "");
+  fmt::print("{} {}{}\n", number, Describe(action, table_),
+             no_op ? " (no-op)" : "");
   if (world.can(Capability::kCallsOnly)) {
     for (const std::string& note : HostOf(world).notes())
       fmt::print("  {}\n", note);

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/action/named/tables.h"
 #include "harness/explore/model.h"
 #include "harness/flags/nearest.h"
 #include "harness/flags/terminal.h"
@@ -41,7 +42,8 @@ struct Term {
 constexpr std::pair<std::string_view, const char*> kJsonKeys[] = {
     {"invariant", "invariants"}, {"counter", "counters"},
     {"strategy", "strategies"},  {"setting", "settings"},
-    {"model bound", "bounds"},   {"concept", "concepts"}};
+    {"model bound", "bounds"},   {"concept", "concepts"},
+    {"action", "actions"}};
 
 constexpr std::pair<std::string_view, std::string_view> kConcepts[] = {
     {"action",
@@ -106,6 +108,17 @@ void AddValues(const ValueNames& names, uint64_t least, uint64_t most,
   if (names.all_nodes != 0) values["all"] = names.all_nodes;
 }
 
+void AddActions(const ActionTable& table, std::vector<Term>& terms) {
+  for (const NamedAction& row : table.rows) {
+    terms.push_back(
+        {"action",
+         row.name,
+         std::string(row.sentence),
+         fmt::format("\n{}: {} {}", table.backend, row.name, Synopsis(row)),
+         {{"backend", table.backend}, {"parameters", Synopsis(row)}}});
+  }
+}
+
 std::vector<Term> Terms() {
   std::vector<Term> terms;
   for (const auto table :
@@ -146,6 +159,7 @@ std::vector<Term> Terms() {
   for (const auto& [name, meaning] : kConcepts) {
     terms.push_back({"concept", name, std::string(meaning)});
   }
+  for (const ActionTable* table : ActionTables()) AddActions(*table, terms);
   return terms;
 }
 
@@ -300,6 +314,10 @@ int ExplainSubject(BackendFlags& flags, bool json,
            !backend.Takes(
                *std::ranges::find(SetupFields(), term.name, &SetupField::name));
   });
+  if (backend.can(Capability::kOwnFaults) ||
+      backend.can(Capability::kVirtualTime)) {
+    AddActions(ActionsOf(cluster.setup, &cluster.settings), terms);
+  }
   if (!json) fmt::print("{}\n", text);
   PrintTerms(terms, json, report);
   return 0;
@@ -310,9 +328,10 @@ int ExplainSubject(BackendFlags& flags, bool json,
 void AddExplainCommand(CLI::App& app, int& exit_code,
                        const BackendTable& backends) {
   auto words = std::make_shared<std::vector<std::string>>();
-  CLI::App* explain = app.add_subcommand(
-      "explain",
-      "describe an invariant, counter, strategy, setting or model bound");
+  CLI::App* explain =
+      app.add_subcommand("explain",
+                         "describe an invariant, counter, strategy, setting, "
+                         "model bound or fault");
   explain->footer("Exit codes: 0 success, 2 bad usage or an unknown name.");
   explain->add_option("name", *words, "names to describe; default all");
   auto json = std::make_shared<bool>(false);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/run/action_printer.h"
 #include "harness/trace/files.h"
 #include "harness/view/shown_entries.h"
@@ -26,7 +27,8 @@ class BufferedLog final : public raft::Logger {
     text_ += fmt::format("  | {}\n", Printable(line, SIZE_MAX));
   }
   void Flush(const World& world) {
-    const Timeline timeline = HostOf(world).timeline();
+    const VirtualTimeHost* const host = VirtualTimeOf(world);
+    const Timeline timeline = host == nullptr ? Timeline() : host->timeline();
     for (; events_ < timeline.events.size(); ++events_) {
       const Timeline::Event& event = timeline.events[events_];
       if (event.kind != Timeline::Kind::kLog) continue;
@@ -117,17 +119,20 @@ raft::Result<ReplayResult> Inspect(Trace trace,
     trace.fingerprints.clear();
   }
   BufferedLog log;
-  ActionPrinter printer;
+  const ActionTable& table = ActionsOf(trace);
+  ActionPrinter printer(table);
   const Watcher before = [&](uint64_t number, const Action& action,
                              const World& world) {
     if (options.log) log.Flush(world);
     if (number == options.step) {
-      fmt::print("{} {}\n{}", number - 1,
-                 number == 1 ? "start" : Describe(trace.actions[number - 2]),
-                 DescribeState(world));
+      fmt::print(
+          "{} {}\n{}", number - 1,
+          number == 1 ? "start" : Describe(trace.actions[number - 2], table),
+          DescribeState(world));
     }
     if (number != options.breakpoint) return;
-    fmt::print("stopped before action {}: {}\n", number, Describe(action));
+    fmt::print("stopped before action {}: {}\n", number,
+               Describe(action, table));
     std::fflush(stdout);
     std::raise(SIGTRAP);
   };
@@ -142,7 +147,7 @@ raft::Result<ReplayResult> Inspect(Trace trace,
     } else if (is_part) {
       return;
     } else if (is_selected || options.log) {
-      fmt::print("{} {}\n{}", number, Describe(action),
+      fmt::print("{} {}\n{}", number, Describe(action, table),
                  is_selected ? DescribeState(world) : "");
     }
     if (options.log) log.Flush(world);

@@ -146,7 +146,7 @@ void ShowText(const Trace& trace, const ReplayResult& result,
     fmt::print(
         "the state differs from the recorded one after action {} of {}: {}\n",
         result.differs_at, trace.actions.size(),
-        Describe(trace.actions[result.differs_at - 1]));
+        Describe(trace.actions[result.differs_at - 1], ActionsOf(trace)));
   }
   const bool is_whole = result.differs_at == 0 || !is_exact;
   if (is_whole && result.violation) {
@@ -155,8 +155,9 @@ void ShowText(const Trace& trace, const ReplayResult& result,
                result.violation->evidence);
     fmt::print("signature: {}\n", SignatureOf(*result.violation));
     if (result.began_at != 0) {
-      fmt::print("the call at fault began at action {}: {}\n", result.began_at,
-                 Describe(trace.actions[result.began_at - 1]));
+      fmt::print(
+          "the call at fault began at action {}: {}\n", result.began_at,
+          Describe(trace.actions[result.began_at - 1], ActionsOf(trace)));
     }
   } else if (is_whole) {
     fmt::print("{} actions, {}\n", result.actions, Good("no violation"));

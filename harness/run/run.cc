@@ -8,6 +8,7 @@
 #include "harness/action/crash/isolation.h"
 #include "harness/action/draw_delay.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/action/look_at.h"
 #include "harness/run/sights.h"
 #include "harness/strategy/strategies.h"
@@ -244,7 +245,7 @@ raft::Result<RunResult> Runner::RunOn(Backend& backend, const RunSpec& spec,
   result->recipe.cluster.options = std::move(cluster->settings.options);
   trace.strategy = result->strategy;
   if (trace.subject && result->violation) {
-    trace.subject->inputs = HostOf(world).Inputs();
+    trace.subject->inputs = InputsOf(world);
   }
   return result;
 }

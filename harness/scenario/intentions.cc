@@ -8,7 +8,7 @@
 
 #include "harness/action/check_properties.h"
 #include "harness/action/liveness/lasting.h"
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 
 namespace harness::scenario {
 namespace {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "raft/example/kv_server/store/exchange.h"
 
 namespace harness::scenario {
@@ -115,9 +116,11 @@ std::string Requests::Await(RequestId id) {
                   Find(id).is_read ? "read" : "write", Find(id).client),
       [&] { return IsAnswered(id); });
   const HistoryEvent& call = Find(id);
+  const WorkloadHost* const host = WorkloadOf(runner_.world());
   std::string response =
-      HostOf(runner_.world())
-          .ResponseTo(CommandNumber(call.client, call.sequence));
+      host == nullptr
+          ? ""
+          : host->ResponseTo(CommandNumber(call.client, call.sequence));
   if (has_workload_) return response;
   if (!call.is_read) return call.command.value;
   return runs_service() ? ValueIn(response)

@@ -291,7 +291,7 @@ raft::NodeId ScriptedCluster::Leader(Where where) {
 
 bool ScriptedCluster::Try(std::string_view action, Where where) {
   return Step(where, [&] {
-    const Action parsed = ValueOf(ParseAction(action));
+    const Action parsed = ValueOf(ParseAction(action, runner_->actions()));
     if (runner_->Apply(parsed)) return true;
     fmt::print(stderr, "{}:{}: not applicable: {}\n", where.file_name(),
                where.line(), action);

@@ -6,6 +6,7 @@
 
 #include "harness/action/check_properties.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/run/inspection.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
@@ -21,7 +22,7 @@ StepRunner::StepRunner(Trace start)
 
 Trace StepRunner::trace() const {
   Trace trace = trace_;
-  if (trace.subject) trace.subject->inputs = HostOf(world_).Inputs();
+  if (trace.subject) trace.subject->inputs = InputsOf(world_);
   return trace;
 }
 
@@ -79,7 +80,9 @@ bool StepRunner::Apply(const Action& action) {
   trace_.actions.push_back(action);
   Check(applier_.Apply(world_, action));
   for (const std::string& note : HostOf(world_).notes()) {
-    if (note.starts_with('[') || note.starts_with(kMachineCallPrefix)) continue;
+    if (note.starts_with('[') || note.starts_with(kMachineCallPrefix) ||
+        note.starts_with(kRemovedFilePrefix))
+      continue;
     notes_.push_back(note);
     if (notes_.size() > kNotesKept) notes_.pop_front();
   }
@@ -89,7 +92,7 @@ bool StepRunner::Apply(const Action& action) {
 void StepRunner::Do(const Action& action) {
   if (!Apply(action))
     Fail(fmt::format("“{}” cannot happen in this state, or with this backend",
-                     Describe(action)));
+                     Describe(action, ActionsOf(trace_))));
   RunUntilIdle();
 }
 
@@ -194,7 +197,7 @@ Action StepRunner::AwaitCaught(HoldId hold) {
 }
 
 uint64_t StepRunner::AddRequest(std::string_view bytes) {
-  return TouchHost(world_).AddRequest(bytes);
+  return dynamic_cast<WorkloadHost&>(TouchHost(world_)).AddRequest(bytes);
 }
 
 void StepRunner::AddProperty(UserProperty property) {

@@ -45,6 +45,7 @@ class StepRunner {
 
   // Returns false for a no-op.
   bool Apply(const Action& action);
+  const ActionTable& actions() const { return ActionsOf(trace_); }
   // Applies an action that must have an effect, and runs until idle.
   void Do(const Action& action);
   void Timeout(raft::NodeId id);

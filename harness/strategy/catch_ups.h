@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/action/action.h"
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 #include "harness/strategy/stalls.h"
 #include "harness/strategy/strategy.h"
 #include "harness/world/random.h"

@@ -1,7 +1,7 @@
 #include "harness/strategy/repairs.h"
 
 #include "harness/action/host.h"
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 
 namespace harness {
 

@@ -3,7 +3,7 @@
 #include <array>
 
 #include "harness/action/action.h"
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 
 namespace harness {
 

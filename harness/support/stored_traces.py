@@ -11,11 +11,13 @@ KEPT_ACTIONS_MAX = 60  # For a trace of the core that a search of a mutant store
 
 
 def is_of_the_node(trace: str) -> bool:
-    return bool(re.search(r'^setup {\s*name: "drive"\s+value: 5\b', trace, re.MULTILINE))
+    return bool(re.search(r'^setup {\s*name: "drive"\s+(value: 5\b|is: "node")', trace,
+                          re.MULTILINE))
 
 
 def is_of_servers(trace: str) -> bool:
-    return bool(re.search(r'^setup {\s*name: "drive"\s+value: 6\b', trace, re.MULTILINE))
+    return bool(re.search(r'^setup {\s*name: "drive"\s+(value: 6\b|is: "server")', trace,
+                          re.MULTILINE))
 
 
 def length(trace: str) -> int:

@@ -59,7 +59,7 @@ class Minimization {
     // The cache assumes that the nodes do not influence each other.
     for (const bool cached : {true, false}) {
       if (budget_.stopped()) break;
-      if (auto confirmed = Confirm(Shrink(cached)))
+      if (auto confirmed = Confirm(WithoutUnusedDigits(Shrink(cached))))
         return *std::move(confirmed);
     }
     if (auto confirmed = Confirm(best_)) return *std::move(confirmed);
@@ -122,6 +122,14 @@ class Minimization {
     if (!replayer_.is_fast()) shrinker.Unroll();
     shrinker.Shrink();
     return shrinker.best();
+  }
+
+  Candidate WithoutUnusedDigits(Candidate candidate) const {
+    const ActionTable& table = ActionsOf(WithCandidate(trace_, candidate));
+    for (minimize::Step& step : candidate.steps) {
+      step.action = WithoutUnused(step.action, table);
+    }
+    return candidate;
   }
 
   // Returns the candidate as a trace if a new process has the violation.

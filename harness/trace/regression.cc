@@ -146,8 +146,8 @@ std::string Describe(const Trace& trace, const Regression& regression) {
   for (size_t i = 0; i < regression.inapplicable.size(); ++i) {
     if (i == kListedMax) return text + "  ...\n";
     const uint64_t number = regression.inapplicable[i];
-    text +=
-        fmt::format("  {} {}\n", number, Describe(trace.actions[number - 1]));
+    text += fmt::format("  {} {}\n", number,
+                        Describe(trace.actions[number - 1], ActionsOf(trace)));
   }
   return text;
 }

@@ -8,6 +8,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/crash/isolation.h"
+#include "harness/action/host_parts.h"
 #include "harness/trace/end_of_run.h"
 #include "raft/base/check.h"
 
@@ -49,7 +50,7 @@ ReplayResult Run(const Trace& trace,
   result.masked = world.filter.ended() || world.filter.following();
   result.no_ops = world.record.no_ops;
   result.milestones = world.record.milestones;
-  result.inputs = HostOf(world).Inputs();
+  result.inputs = InputsOf(world);
   return result;
 }
 

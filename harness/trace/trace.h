@@ -12,6 +12,7 @@
 #include "harness/action/action.h"
 #include "harness/action/backend/backend.h"
 #include "harness/action/backend/cluster.h"
+#include "harness/action/named/named_action.h"
 #include "harness/trace/versions.h"
 #include "harness/world/setup.h"
 #include "invariants/view.h"
@@ -46,6 +47,9 @@ Cluster ClusterOf(const Trace& trace);
 void SetCluster(Trace& trace, Cluster cluster);
 // Never null. REQUIRES: a trace with `subject` has its backend.
 std::shared_ptr<Backend> BackendOf(const Trace& trace);
+
+// The named faults and requests of the trace's backend.
+const ActionTable& ActionsOf(const Trace& trace);
 
 inline bool IsCallsOnly(const Trace& trace) {
   return trace.subject && trace.subject->calls_only;

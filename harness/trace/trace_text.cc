@@ -43,6 +43,10 @@ std::string LineEnd(const std::string& comment) {
 }
 
 std::string ActionLine(const Action& action, const Trace& trace) {
+  const ActionTable& table = ActionsOf(trace);
+  if (table.Find(action) != nullptr) {
+    return "actions { do: " + ProtoString(Describe(action, table)) + " }\n";
+  }
   std::string text = "actions { verb: ";
   for (const char c : Name(action.verb))
     text += static_cast<char>(c - 'a' + 'A');
@@ -61,17 +65,21 @@ std::string ActionLine(const Action& action, const Trace& trace) {
   add("option", action.option);
   add("delay", action.delay);
   if (action.until_idle) text += " until_idle: true";
-  return text +
-         LineEnd(DecodeOption(action, trace.setup, trace.subject.has_value()));
+  return text + LineEnd(DecodeOption(action, trace.setup));
 }
 
-std::string SetupLines(const Setup& setup, bool with_defaults) {
+std::string SetupLines(const Trace& trace, bool with_defaults) {
   std::string text;
   for (const SetupField& field : SetupFields()) {
-    const uint64_t value = setup.*field.member;
+    const uint64_t value = trace.setup.*field.member;
     const bool is_default = value == Setup().*field.member;
-    if (is_default && !with_defaults) continue;
+    const bool is_taken = !trace.backend || trace.backend->Takes(field);
+    if (is_default && (!with_defaults || !is_taken)) continue;
     const std::string name = FormatValue(NamesOf(field), value);
+    if (field.member == &Setup::drive) {
+      text += fmt::format("setup {{ name: \"drive\" is: \"{}\" }}\n", name);
+      continue;
+    }
     text += fmt::format(
         "setup {{ name: \"{}\" value: {}{}", field.name, value,
         LineEnd(is_default || name == std::to_string(value) ? "" : name));
@@ -113,7 +121,7 @@ Cluster ClusterWithoutDefaults(const Trace& trace) {
 
 std::string ClusterText(const Trace& trace) {
   return NumberLine("format", kTraceFormat) +
-         SetupLines(trace.setup, /*with_defaults=*/false) +
+         SetupLines(trace, /*with_defaults=*/false) +
          (trace.subject ? SubjectLines(ClusterWithoutDefaults(trace).settings)
                         : StringLines("ignore", trace.ignore));
 }
@@ -129,7 +137,7 @@ std::string ToText(const Trace& trace) {
   if (!trace.strategy.empty())
     text += StringLines("strategy", {trace.strategy});
   text += NumberLine("seed", trace.seed) +
-          SetupLines(trace.setup, /*with_defaults=*/true);
+          SetupLines(trace, /*with_defaults=*/true);
   for (const Action& action : trace.actions) text += ActionLine(action, trace);
   if (!trace.fingerprints.empty())
     text += fmt::format("fingerprints: [{}]\n",

@@ -226,7 +226,7 @@ class Deeds {
 
   // With `@` for the receivers; empty for what was told before.
   std::string Deed(const ShownMessage& message) const {
-    if (frames_.can(Capability::kLabels) || IsOfChunk(message, frames_) ||
+    if (frames_.can(Capability::kLabels) || IsOfNode(message) ||
         IsTermNotice(message)) {
       const std::string phrase = Phrase(message, frames_);
       return fmt::format("sends {} {} to @", phrase[0] == 'a' ? "an" : "a",

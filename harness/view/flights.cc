@@ -7,6 +7,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 
 namespace harness {
 namespace {
@@ -72,7 +73,7 @@ void Flights::FollowStart(const World& start) {
     const raft::NodeId from = link / nodes + 1;
     const raft::NodeId to = link % nodes + 1;
     for (const raft::Message& message : start.network.On(from, to)) {
-      links_[link].push_back(Add(message, from, to));
+      links_[link].push_back(Add(start, message, from, to));
     }
   }
 }
@@ -110,7 +111,7 @@ void Flights::FollowLink(const World& before, const World& after,
     }
   }
   while (now.size() < is.size()) {
-    now.push_back(Add(is[now.size()], from, to));
+    now.push_back(Add(after, is[now.size()], from, to));
     if (copies) frames_.messages.back().copy_of = link[named];
   }
   link = std::move(now);
@@ -139,7 +140,7 @@ void Flights::FollowLost(const World& before, const World& after) {
           continue;
         }
         const bool cut = after.network.IsCut(from, to);
-        End(Add(message, from, to), cut ? Fate::kCut : Fate::kFull);
+        End(Add(after, message, from, to), cut ? Fate::kCut : Fate::kFull);
       }
     }
   }
@@ -168,7 +169,8 @@ void Flights::FollowLostOfSubject(const World& after) {
       continue;
     }
     const bool cut = after.network.IsCut(message.from, message.to);
-    End(Add(message, message.from, message.to), cut ? Fate::kCut : Fate::kLost);
+    End(Add(after, message, message.from, message.to),
+        cut ? Fate::kCut : Fate::kLost);
     ++added;
   }
   if (has_implied) frames_.steps.back().lost = added;
@@ -194,18 +196,19 @@ void Flights::FollowPart(const World& after, const Action& part) {
              other.type == part.type;
     });
     ShownMessage& shown =
-        inner_.emplace_back(Show(link[named], part.node, part.peer));
+        inner_.emplace_back(Show(after, link[named], part.node, part.peer));
     shown.sent = shown.ended = frames_.steps.size();
     shown.fate = Fate::kDelivered;
   }
 }
 
-ShownMessage Flights::Show(const raft::Message& message, raft::NodeId from,
-                           raft::NodeId to) {
+ShownMessage Flights::Show(const World& world, const raft::Message& message,
+                           raft::NodeId from, raft::NodeId to) {
   ShownMessage shown;
   shown.from = from;
   shown.to = to;
   shown.type = message.type;
+  shown.kind = KindOfLabel(world, message);
   shown.term = message.term;
   shown.index = message.index;
   shown.log_term = message.log_term;
@@ -219,9 +222,9 @@ ShownMessage Flights::Show(const raft::Message& message, raft::NodeId from,
   return shown;
 }
 
-size_t Flights::Add(const raft::Message& message, raft::NodeId from,
-                    raft::NodeId to) {
-  ShownMessage shown = Show(message, from, to);
+size_t Flights::Add(const World& world, const raft::Message& message,
+                    raft::NodeId from, raft::NodeId to) {
+  ShownMessage shown = Show(world, message, from, to);
   shown.sent = frames_.steps.size() - 1;
   frames_.messages.push_back(std::move(shown));
   const size_t position = frames_.messages.size() - 1;

@@ -41,9 +41,10 @@ class Flights {
                   raft::NodeId to);
   void FollowLost(const World& before, const World& after);
   void FollowLostOfSubject(const World& after);
-  ShownMessage Show(const raft::Message& message, raft::NodeId from,
-                    raft::NodeId to);
-  size_t Add(const raft::Message& message, raft::NodeId from, raft::NodeId to);
+  ShownMessage Show(const World& world, const raft::Message& message,
+                    raft::NodeId from, raft::NodeId to);
+  size_t Add(const World& world, const raft::Message& message,
+             raft::NodeId from, raft::NodeId to);
   void End(size_t message, Fate fate);
   Fate FateAt(raft::NodeId to, const World& after) const;
 

@@ -8,6 +8,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/action/look_at.h"
 #include "harness/trace/end_of_run.h"
 #include "harness/trace/replay.h"
@@ -48,17 +49,42 @@ raft::NodeId FailedNode(const invariants::Violation& violation) {
   return id;
 }
 
+// The removal of a file matters only if the trace's violation names the file.
+std::vector<std::string> NotesToShow(std::span<const std::string> notes,
+                                     const Trace& trace) {
+  std::vector<std::string> shown;
+  for (std::string_view note : notes) {
+    if (note.starts_with(kRemovedFilePrefix)) {
+      note.remove_prefix(kRemovedFilePrefix.size());
+      std::string_view path = note.substr(note.rfind(' ') + 1);
+      path.remove_suffix(1);
+      if (!trace.violation || !trace.violation->evidence.contains(path))
+        continue;
+    }
+    shown.emplace_back(note);
+  }
+  return shown;
+}
+
+// A violation that does not recur is shown as stored.
+void AddOutcome(const Trace& trace, const ReplayResult& result, uint64_t step,
+                Frames& frames) {
+  frames.differs_at = result.differs_at;
+  if (const auto& shown =
+          result.violation ? result.violation : trace.violation) {
+    frames.violation = {*shown, step, !result.violation};
+  }
+}
+
 void RecordTimeline(const Trace& trace, Frames& frames) {
   std::shared_ptr<const Host> host;
   const ReplayResult result = Replay(
       trace,
       [&](uint64_t, const Action&, const World& world) { host = world.host; });
-  if (host != nullptr) frames.timeline = host->timeline();
-  frames.differs_at = result.differs_at;
-  if (const auto& shown =
-          result.violation ? result.violation : trace.violation) {
-    frames.violation = {*shown, result.actions, !result.violation};
+  if (host != nullptr) {
+    frames.timeline = dynamic_cast<const VirtualTimeHost&>(*host).timeline();
   }
+  AddOutcome(trace, result, result.actions, frames);
 }
 
 // A call that ends its process leaves no note.
@@ -95,11 +121,7 @@ void RecordCalls(const Trace& trace, Frames& frames) {
                       : notes.empty() ? CallWithoutNote(action)
                                       : notes.front()};
       });
-  frames.differs_at = result.differs_at;
-  if (const auto& shown =
-          result.violation ? result.violation : trace.violation) {
-    frames.violation = {*shown, frames.steps.size() - 1, !result.violation};
-  }
+  AddOutcome(trace, result, frames.steps.size() - 1, frames);
 }
 
 // Builds the frames step by step.
@@ -180,10 +202,10 @@ class Filmer {
   }
 
  private:
-  static ShownStep StepBy(const Action& action) {
+  ShownStep StepBy(const Action& action) const {
     ShownStep step;
     step.action = action;
-    step.text = Describe(action);
+    step.text = Describe(action, ActionsOf(trace_));
     return step;
   }
 
@@ -261,8 +283,7 @@ class Filmer {
     }
     step.notes = std::exchange(call_texts_, {});
     if (IsOneAction(step)) {
-      step.notes.assign(HostOf(after).notes().begin(),
-                        HostOf(after).notes().end());
+      step.notes = NotesToShow(HostOf(after).notes(), trace_);
     }
     step.machine_calls = std::exchange(machine_calls_, {});
     frames_.steps.push_back(std::move(step));

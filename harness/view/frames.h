@@ -13,6 +13,7 @@
 #include "harness/action/timeline.h"
 #include "harness/trace/trace.h"
 #include "invariants/view.h"
+#include "raft/transport/node_messages.h"
 #include "raft/types.h"
 
 namespace harness {
@@ -68,6 +69,7 @@ struct ShownMessage {
   raft::NodeId from = raft::kNone;
   raft::NodeId to = raft::kNone;
   raft::MessageType type = raft::MessageType::kHup;
+  raft::MessageKind kind = raft::MessageKind::kCore;  // Of the threaded node.
   raft::Term term = 0;
   raft::Index index = 0;
   raft::Term log_term = 0;

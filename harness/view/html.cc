@@ -45,8 +45,8 @@ json ToJson(const ShownMessage& message, const Frames& frames) {
                 {"ended", message.ended},
                 {"fate", Name(message.fate)}};
   if (message.copy_of) shown["copyOf"] = *message.copy_of;
-  if (IsOfChunk(message, frames)) {
-    // The other fields of a chunk do not have their usual meanings.
+  if (IsOfNode(message)) {
+    // The phrase has all that its fields mean.
     shown["chunk"] = true;
     return shown;
   }

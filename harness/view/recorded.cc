@@ -247,6 +247,7 @@ class Filmer {
     shown.from = message.from;
     shown.to = message.to;
     shown.type = message.type;
+    shown.kind = raft::KindOf(message);
     shown.term = message.term;
     shown.index = message.index;
     shown.log_term = message.log_term;

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/view/deferred_work.h"
 #include "raft/tracker/tracker.h"
 
@@ -65,7 +66,9 @@ ShownNode ShowNode(const World& world, raft::NodeId id, ShownEntries& entries) {
   raft::EntryList log;
   member.Entries(low, end, log);
   for (const raft::Entry& entry : log) {
-    node.log.push_back(entries.PositionOf(HostOf(world).Shown(entry)));
+    const WorkloadHost* const host = WorkloadOf(world);
+    node.log.push_back(
+        entries.PositionOf(host == nullptr ? entry : host->Shown(entry)));
   }
   return node;
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/flags/plural.h"
 #include "harness/view/frames.h"
 #include "harness/view/subject_words.h"
@@ -46,13 +47,14 @@ std::string FinalStateOf(const World& world, raft::NodeId id) {
 }
 
 // As a subject labels its messages.
-ShownMessage LabelsOf(const raft::Message& message, bool is_label) {
+ShownMessage LabelsOf(const World& world, const raft::Message& message) {
   ShownMessage labels;
   labels.type = message.type;
+  labels.kind = KindOfLabel(world, message);
   labels.term = message.term;
   labels.index = message.index;
   labels.reject = message.reject;
-  if (is_label) {
+  if (world.can(Capability::kLabels)) {
     labels.last = message.reject_hint;
   } else if (message.snapshot != nullptr) {
     labels.last = message.snapshot->index;
@@ -70,7 +72,7 @@ void StallNotes::Remember(const World& now) {
   for (size_t link = 0; link < oldest_.size(); ++link) {
     const auto messages = now.network.On(link / nodes + 1, link % nodes + 1);
     if (messages.empty()) continue;
-    oldest_[link] = LabelsOf(messages.front(), now.can(Capability::kLabels));
+    oldest_[link] = LabelsOf(now, messages.front());
   }
 }
 
@@ -156,7 +158,8 @@ std::vector<std::string> StallNotes::Explain(const World& end,
        std::span(kinds).first(std::min(kinds.size(), kShownLinesMax))) {
     lines.push_back(
         fmt::format("  Node {} to node {}: {}{}.", one->from, one->to,
-                    SubjectPhrase(one->labels, frames),
+                    IsOfNode(one->labels) ? Phrase(one->labels, frames)
+                                          : SubjectPhrase(one->labels, frames),
                     count == 1 ? "" : fmt::format(", {} times", count)));
   }
   if (kinds.size() > kShownLinesMax) {

@@ -93,7 +93,7 @@ std::string_view KindWords(const ShownMessage& message) {
     case raft::MessageType::kReadIndex:
       return "read request";
     case raft::MessageType::kReadIndexResp:
-      return rejects ? "proposal response" : "read response";
+      return rejects ? "read rejection" : "read response";
     case raft::MessageType::kSnap:
       return "snapshot";
     case raft::MessageType::kTimeoutNow:
@@ -211,7 +211,6 @@ std::string SubjectOpening(const Frames& frames, uint64_t number) {
 }
 
 std::string SubjectPhrase(const ShownMessage& message, const Frames& frames) {
-  if (IsOfChunk(message, frames)) return ChunkPhrase(message);
   const std::string_view kind =
       IsUnlabelled(message, frames) ? "message" : KindWords(message);
   std::vector<std::string> labels;

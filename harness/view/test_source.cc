@@ -78,7 +78,8 @@ std::string TestSourceOf(const Trace& trace, const Frames& frames,
   }
   for (size_t i = 0; i < trace.actions.size(); ++i) {
     text += CommentLines("  ", comments[i + 1]);
-    text += fmt::format("  cluster.Try(\"{}\");\n", Describe(trace.actions[i]));
+    text += fmt::format("  cluster.Try(\"{}\");\n",
+                        Describe(trace.actions[i], ActionsOf(trace)));
   }
   return text + "}\n";
 }

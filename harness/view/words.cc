@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "harness/view/subject_words.h"
 #include "raft/describe/name.h"
@@ -22,6 +23,28 @@ std::string AppendPhrase(const ShownMessage& message, const Frames& frames) {
     return "append of " + Entries(frames, message.entries);
   }
   return fmt::format("empty append after entry {}", message.index);
+}
+
+// Formats with the message's index and term.
+struct NodeMessageWords {
+  raft::MessageKind kind;
+  std::string_view label;
+  std::string_view phrase;
+};
+
+const NodeMessageWords* FindNodeMessage(const ShownMessage& message) {
+  using enum raft::MessageKind;
+  static constexpr auto kWords = std::to_array<NodeMessageWords>({
+      {kReceipts, "Receipt", "receipt"},
+      {kRefusal, "Refusal", "refusal of a proposal"},
+      {kDigest, "Digest {}", "state digest of entry {}"},
+      {kChunk, "Chunk byte {}", "snapshot chunk at byte offset {} (term {})"},
+      {kChunkReply, "ChunkResp byte {}",
+       "reply to the snapshot chunk at byte offset {} (term {})"},
+  });
+  const auto found =
+      std::ranges::find(kWords, message.kind, &NodeMessageWords::kind);
+  return found == kWords.end() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -140,22 +163,16 @@ bool IsTermNotice(const ShownMessage& message) {
          message.index == 0;
 }
 
-bool IsOfChunk(const ShownMessage& message, const Frames& frames) {
-  if (!frames.can(Capability::kLibrary)) return false;
-  return message.type == MessageType::kSnapStatus ||
-         (message.type == MessageType::kSnap && message.snapshot == 0 &&
-          message.last == 0);
-}
-
-std::string ChunkPhrase(const ShownMessage& message) {
-  return fmt::format("{}snapshot chunk at byte offset {} (term {})",
-                     message.type == MessageType::kSnap ? "" : "reply to the ",
-                     message.index, message.term);
+bool IsOfNode(const ShownMessage& message) {
+  return FindNodeMessage(message) != nullptr;
 }
 
 std::string Phrase(const ShownMessage& message, const Frames& frames) {
+  if (const NodeMessageWords* words = FindNodeMessage(message)) {
+    return fmt::format(fmt::runtime(words->phrase), message.index,
+                       message.term);
+  }
   if (frames.can(Capability::kLabels)) return SubjectPhrase(message, frames);
-  if (IsOfChunk(message, frames)) return ChunkPhrase(message);
   const bool no = message.reject;
   switch (message.type) {
     case MessageType::kApp:
@@ -199,10 +216,8 @@ std::string Phrase(const ShownMessage& message, const Frames& frames) {
 }
 
 std::string Label(const ShownMessage& message, const Frames& frames) {
-  if (IsOfChunk(message, frames)) {
-    return fmt::format("Chunk{} byte {}",
-                       message.type == MessageType::kSnap ? "" : "Resp",
-                       message.index);
+  if (const NodeMessageWords* words = FindNodeMessage(message)) {
+    return fmt::format(fmt::runtime(words->label), message.index);
   }
   if (frames.can(Capability::kLabels)) return SubjectLabel(message, frames);
   std::string text(raft::Name(message.type));

@@ -39,11 +39,9 @@ std::string InitialRoles(const Frames& frames);
 
 // True for the library's response to a leader of an older term.
 bool IsTermNotice(const ShownMessage& message);
-// True for a chunk of a snapshot file, and for the reply to one. Their `index`
-// is a byte offset (raft/cluster/node/snapshot_chunk.h).
-bool IsOfChunk(const ShownMessage& message, const Frames& frames);
-// REQUIRES: IsOfChunk.
-std::string ChunkPhrase(const ShownMessage& message);
+// True for the threaded node's own messages, such as a receipt. Their fields do
+// not have the usual meanings (raft/transport/node_messages.h).
+bool IsOfNode(const ShownMessage& message);
 
 // What a message is, without an article: `append of entries 4..5`.
 std::string Phrase(const ShownMessage& message, const Frames& frames);

@@ -1011,6 +1011,11 @@
 // raft/transport/loopback.cc
 {"loopback-1", "message for {:x}, which is not connected"},
 
+// raft/transport/node_messages_fuzz.cc
+{"node_messages_fuzz-1", "the decoder of a {} disagrees with KindOf"},
+{"node_messages_fuzz-2", "a {} changed in a round trip"},
+{"node_messages_fuzz-3", "the fields that a node adds changed in a round trip"},
+
 // raft/wire/conf_change_codec.cc
 {"conf_change_codec-1", "a membership change of {} bytes was encoded in {}"},
 {"conf_change_codec-2", "change type"},

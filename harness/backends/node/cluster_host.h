@@ -14,6 +14,7 @@
 #include "harness/action/backend/backend.h"
 #include "harness/action/crash/heartbeat.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/backends/node/calls_only/call_runner.h"
 #include "harness/backends/node/host.h"
 #include "harness/backends/node/run_state.h"
@@ -40,7 +41,7 @@ struct LiveCluster {
   Backend* backend = nullptr;
   Cluster cluster;
   RunState run;
-  Host::All hosts;
+  NodeHost::All hosts;
   std::unique_ptr<CallRunner> calls;  // If it is set, no host starts.
   std::vector<Action> actions;        // All so far.
   ViolationFilter filter;             // Before the first action.
@@ -49,12 +50,12 @@ struct LiveCluster {
 
 // Running nodes cannot be copied. When a copy of a world continues after they
 // have moved on, it starts new ones and repeats its actions.
-class ClusterHost final : public harness::Host {
+class ClusterHost final : public WorkloadHost {
  public:
   // Starts the nodes, unless `live` has a violation already.
   static World Begin(const std::shared_ptr<LiveCluster>& live);
 
-  std::shared_ptr<harness::Host> Clone() const override {
+  std::shared_ptr<Host> Clone() const override {
     return std::make_shared<ClusterHost>(*this);
   }
   std::optional<invariants::Violation> Finish(World& world) override;
@@ -83,6 +84,9 @@ class ClusterHost final : public harness::Host {
   uint64_t OriginOf(const raft::Message& label) const override {
     return live_->run.packets[label.vote].origin;
   }
+  raft::MessageKind KindOf(const raft::Message& label) const override {
+    return raft::KindOf(live_->run.packets[label.vote].message);
+  }
   std::span<const uint64_t> commands() const override {
     return std::span(live_->run.ledger.list()).first(commands_);
   }
@@ -102,7 +106,8 @@ class ClusterHost final : public harness::Host {
   bool MakeCall(const Action& action);
   void Enter(World& world);
   void Rewind(World& world);
-  // Calls `work` with the node's Host, and adds `input` to the node's history.
+  // Calls `work` with the node's NodeHost, and adds `input` to the node's
+  // history.
   template <typename Work>
   bool On(raft::NodeId id, uint64_t input, const Work& work);
 

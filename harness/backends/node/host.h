@@ -1,5 +1,5 @@
-// Host: the machine of one simulated node. It keeps the disk, starts and ends
-// processes, runs their workers, and injects faults.
+// NodeHost: the machine of one simulated node. It keeps the disk, starts and
+// ends processes, runs their workers, and injects faults.
 #pragma once
 
 #include <array>
@@ -31,12 +31,12 @@
 
 namespace harness::node_sim {
 
-class Host {
+class NodeHost {
  public:
-  using All = std::vector<std::unique_ptr<Host>>;  // By id - 1.
+  using All = std::vector<std::unique_ptr<NodeHost>>;  // By id - 1.
 
   // The references outlive it.
-  Host(RunState& run, const All& hosts, raft::NodeId id)
+  NodeHost(RunState& run, const All& hosts, raft::NodeId id)
       : run_(run), hosts_(hosts), id_(id), chunks_(run.events) {}
 
   // Runs `work` with this node, and checks the outcome. `work` calls some of
@@ -52,7 +52,7 @@ class Host {
   void Send(const Action& action, const Call& call);
   // A hash of which unreported snapshots of this node have arrived.
   uint64_t ArrivedShipments() const;
-  // See harness::Host.
+  // See Host.
   raft::StateMachine* machine() const {
     return life_ == nullptr ? nullptr : life_->machine.inner();
   }
@@ -61,7 +61,7 @@ class Host {
  private:
   // A process and its observers. Destroying it is a crash.
   struct Life {
-    Life(Host& host, uint64_t seed);
+    Life(NodeHost& host, uint64_t seed);
     ~Life();
 
     std::unique_ptr<Process> process;
@@ -104,11 +104,11 @@ class Host {
   void FoundOwnLog(const raft::durable::DiskBirth& birth);
   Process::OpenLog OwnLog();
   // host_faults.cc
-  bool Inject(uint64_t option);
-  bool TestOlderCopy(uint64_t parameter);
-  bool Damage(NodeFault fault, uint64_t parameter);
-  Process* PeerProcess(uint64_t parameter) const;
-  bool Stall(std::span<const WorkerId> workers, uint64_t parameter);
+  bool Inject(const Action& action);
+  bool TestOlderCopy(uint64_t sevenths);
+  bool Damage(NodeFault fault, uint64_t file);
+  Process* PeerProcess(raft::NodeId first) const;
+  bool Stall(std::span<const WorkerId> workers, uint64_t ticks);
   void CountRestart(raft::Index loaded, raft::Index newest);
   void Drain(std::optional<WorkerId> skipped = std::nullopt);
   void Inspect();

@@ -1,4 +1,4 @@
-// The part of Host that ends processes, injects faults, and checks
+// The part of NodeHost that ends processes, injects faults, and checks
 // how the node reacts to them.
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 #include "harness/backends/node/checks/impostors.h"
 #include "harness/backends/node/checks/repair_checks.h"
 #include "harness/backends/node/events.h"
@@ -21,14 +21,15 @@ namespace harness::node_sim {
 using invariants::Milestone;
 
 // NOLINTNEXTLINE(readability-function-size): one case for each fault.
-bool Host::Inject(uint64_t option) {
-  const std::optional<NodeFault> injected = NodeFaultOf(option);
+bool NodeHost::Inject(const Action& action) {
+  const std::optional<NodeFault> injected = NodeFaultOf(action.option);
   if (!injected) return false;
-  const uint64_t parameter = FaultParameterOf(option);
+  const uint64_t ticks = node_fault::kTicks(action);
+  const uint64_t operation = node_fault::kOperation(action);
   const auto arm = [&](DiskFault::Kind kind, std::string_view what) {
-    disk_.Arm({.kind = kind, .nth = 1 + parameter});
+    disk_.Arm({.kind = kind, .nth = operation});
     power_cut_ = life_->watcher.now() % NodeDisk::kPowerCuts;
-    run_.events.Note("{} {} from now.", what, 1 + parameter);
+    run_.events.Note("{} {} from now.", what, operation);
     return true;
   };
   const auto set = [&](bool& fault, std::string_view what) {
@@ -36,7 +37,7 @@ bool Host::Inject(uint64_t option) {
     run_.events.Note("The next {}.", what);
     return true;
   };
-  Process* const peer = PeerProcess(parameter / 2);
+  Process* const peer = PeerProcess(node_fault::kPeer(action));
   switch (*injected) {
     case NodeFault::kDiskError:
       return arm(DiskFault::Kind::kError, "An error awaits file operation");
@@ -63,32 +64,33 @@ bool Host::Inject(uint64_t option) {
       return true;
     case NodeFault::kPause:
       life_->paused = true;
-      return Stall(kWorkers, parameter);
+      return Stall(kWorkers, ticks);
     case NodeFault::kSlowApply:
-      return Stall(std::array{WorkerId::kApply}, parameter);
+      return Stall(std::array{WorkerId::kApply}, ticks);
     case NodeFault::kSlowAppend:
-      return Stall(std::array{WorkerId::kAppend}, parameter);
+      return Stall(std::array{WorkerId::kAppend}, ticks);
     case NodeFault::kSlowSnapshots:
-      return Stall(std::array{WorkerId::kSnapshot, WorkerId::kRead}, parameter);
+      return Stall(std::array{WorkerId::kSnapshot, WorkerId::kRead}, ticks);
     case NodeFault::kWipedCopy:
       return peer != nullptr && TestWipedMember(run_, id_, *peer);
     case NodeFault::kOlderCopy:
-      return TestOlderCopy(parameter);
+      return TestOlderCopy(node_fault::kSevenths(action));
     case NodeFault::kForeignMember:
       return peer != nullptr &&
-             TestForeignMember(run_, id_, *peer, parameter % 2 == 0);
+             TestForeignMember(run_, id_, *peer,
+                               node_fault::kDiffersIn(action) == 0);
     case NodeFault::kUnreadableSnapshot:
-      return disk_.BreakSnapshot(/*one_byte=*/parameter % 2 == 1);
+      return disk_.BreakSnapshot(/*one_byte=*/node_fault::kPart(action) == 1);
     case NodeFault::kRottedSnapshot:
-      return disk_.RotSnapshot(parameter);
+      return disk_.RotSnapshot(node_fault::kBit(action));
     case NodeFault::kUnreadableSegment:
-      return disk_.BreakSegment(parameter);
+      return disk_.BreakSegment(node_fault::kSegment(action));
     case NodeFault::kDamagedChunk:
       run_.events.Note("The next chunk for node {} will be damaged.", id_);
-      life_->chunk_damage = parameter;
+      life_->chunk_damage = node_fault::kBit(action);
       return true;
     case NodeFault::kSlowReads:
-      return Stall(std::array{WorkerId::kRead}, parameter);
+      return Stall(std::array{WorkerId::kRead}, ticks);
     case NodeFault::kFalseLoss:
       return set(life_->reports_false_loss, "arrival will be reported as lost");
     case NodeFault::kFlippedBit:
@@ -96,24 +98,23 @@ bool Host::Inject(uint64_t option) {
     case NodeFault::kCutFile:
     case NodeFault::kMissingFile:
     case NodeFault::kTwoDamagedFiles:
-      return Damage(*injected, parameter);
+      return Damage(*injected, node_fault::kFile(action));
   }
   return false;
 }
 
 // After a power cut, the loss of the last second's records need not be
 // detected.
-bool Host::Damage(NodeFault fault, uint64_t parameter) {
+bool NodeHost::Damage(NodeFault fault, uint64_t file) {
   if (!SurvivesDamage(run_.settings, run_.workload)) return false;
   Crash(NodeDisk::kPowerCuts);
-  damage_.Inject(fault, parameter);
+  damage_.Inject(fault, file);
   return true;
 }
 
-bool Host::TestOlderCopy(uint64_t parameter) {
+bool NodeHost::TestOlderCopy(uint64_t sevenths) {
   if (run_.workload.open != nullptr && run_.workload.open_log == nullptr) {
-    const size_t position =
-        life_->machine.position() * parameter / (kNodeFaultParameters - 1);
+    const size_t position = life_->machine.position() * sevenths / 7;
     return TestOlderState(run_, id_, disk_.Backup(), position);
   }
   return backup_ && last_heartbeat_ &&
@@ -122,9 +123,9 @@ bool Host::TestOlderCopy(uint64_t parameter) {
 }
 
 // Returns the process of another node that is up, or null.
-Process* Host::PeerProcess(uint64_t parameter) const {
+Process* NodeHost::PeerProcess(raft::NodeId first) const {
   for (size_t i = 0; i < hosts_.size(); ++i) {
-    const Host& host = *hosts_[(parameter + i) % hosts_.size()];
+    const NodeHost& host = *hosts_[(first - 1 + i) % hosts_.size()];
     if (&host != this && host.life_ != nullptr) {
       return host.life_->process.get();
     }
@@ -132,8 +133,7 @@ Process* Host::PeerProcess(uint64_t parameter) const {
   return nullptr;
 }
 
-bool Host::Stall(std::span<const WorkerId> workers, uint64_t parameter) {
-  const uint64_t ticks = kStallTicks.at(parameter);
+bool NodeHost::Stall(std::span<const WorkerId> workers, uint64_t ticks) {
   for (const WorkerId worker : workers) {
     life_->stalls[static_cast<size_t>(worker)] = ticks;
   }
@@ -147,7 +147,7 @@ bool Host::Stall(std::span<const WorkerId> workers, uint64_t parameter) {
 }
 
 // A node that a fault will stop must stop now, so that it is restarted.
-void Host::Heal() {
+void NodeHost::Heal() {
   run_.healed = true;
   machine_faults_ = {};
   disk_.Heal();
@@ -167,7 +167,7 @@ void Host::Heal() {
 
 // `loaded` is the index of the snapshot that the node has started from, and
 // `newest` that of the newest snapshot file that it found.
-void Host::CountRestart(raft::Index loaded, raft::Index newest) {
+void NodeHost::CountRestart(raft::Index loaded, raft::Index newest) {
   Events& events = run_.events;
   chunks_.Restarted(loaded);
   if (loaded > 0) events.Reach(Milestone::kRestartedFromSnapshot);
@@ -179,16 +179,19 @@ void Host::CountRestart(raft::Index loaded, raft::Index newest) {
   if (std::exchange(killed_, false)) events.Reach(Milestone::kKillSurvived);
 }
 
-void Host::Drain(std::optional<WorkerId> skipped) {
+void NodeHost::Drain(std::optional<WorkerId> skipped) {
   life_->stalls = {};
   life_->process->Drain([this](WorkerId worker) { Run(worker); }, skipped);
 }
 
-void Host::Inspect() {
+void NodeHost::Inspect() {
   if (const std::string note = disk_.TakeNote(); !note.empty()) {
     run_.events.Note("{}", note);
   }
   for (const Milestone goal : disk_.TakeGoals()) run_.events.Reach(goal);
+  for (const std::string& path : disk_.TakeRemoved()) {
+    run_.events.Note("{}Node {} removes {}.", kRemovedFilePrefix, id_, path);
+  }
   if (life_ == nullptr) return;
   Life& life = *life_;
   Process& process = *life.process;
@@ -234,20 +237,20 @@ void Host::Inspect() {
 }
 
 // A workload's log may report a disk fault by throwing.
-bool Host::OwnLogMayThrow() {
+bool NodeHost::OwnLogMayThrow() {
   const DiskDamage& damage = disk_.damage();
   return damage.own_log ||
          (damage.power_is_off && run_.workload.open_log != nullptr);
 }
 
-void Host::ExpectNoException() {
+void NodeHost::ExpectNoException() {
   const std::string text = life_->process->executor().TakeException();
   if (OwnLogMayThrow()) return;
   if (!text.empty() && !text.ends_with(kInjected)) run_.events.Panic(id_, text);
 }
 
 // The failed node gets the chance to do more, and then its process exits.
-void Host::InspectFailure() {
+void NodeHost::InspectFailure() {
   Life& life = *life_;
   const Process& process = *life.process;
   const std::string reason(process.failures().front().Text());
@@ -271,7 +274,7 @@ void Host::InspectFailure() {
   Exit();
 }
 
-void Host::Exit() {
+void NodeHost::Exit() {
   Life& life = *life_;
   Process& process = *life.process;
   const raft::Result<void> stopped = process.node().Stop();
@@ -299,7 +302,7 @@ void Host::Exit() {
   Crash(damage.power_is_off ? std::optional(power_cut_) : std::nullopt);
 }
 
-void Host::Crash(std::optional<uint64_t> power_cut) {
+void NodeHost::Crash(std::optional<uint64_t> power_cut) {
   // After a failed fsync, reads show data that no later fsync makes durable.
   // Few stores survive that, so the cache is dropped for a workload's files.
   if (!power_cut && (disk_.damage().own_log || disk_.damage().state)) {

@@ -1,4 +1,4 @@
-// The part of Host that creates a node's log and starts its processes.
+// The part of NodeHost that creates a node's log and starts its processes.
 #include <fmt/format.h>
 
 #include <chrono>
@@ -17,7 +17,7 @@
 
 namespace harness::node_sim {
 
-Process::OpenLog Host::OwnLog() {
+Process::OpenLog NodeHost::OwnLog() {
   if (run_.workload.open_log == nullptr) return nullptr;
   return [this](raft::Executor& executor) {
     return TryToOpen(run_.workload.open_log,
@@ -25,7 +25,7 @@ Process::OpenLog Host::OwnLog() {
   };
 }
 
-void Host::FoundOwnLog(const raft::durable::DiskBirth& birth) {
+void NodeHost::FoundOwnLog(const raft::durable::DiskBirth& birth) {
   const auto expect = [this](const auto& result) {
     RAFT_CHECK(result.has_value(),
                "the workload's log fails on the initial members of node {}: {}",
@@ -55,7 +55,7 @@ void Host::FoundOwnLog(const raft::durable::DiskBirth& birth) {
 
 // Records the entries that list the initial members. Node::Start takes only
 // voters, so a cluster with learners gets its log from here.
-void Host::Found() {
+void NodeHost::Found() {
   const Setup& setup = run_.settings.setup;
   std::vector<raft::ConfChange> additions;
   for (raft::NodeId id = 1; id <= setup.members(); ++id) {
@@ -85,7 +85,7 @@ void Host::Found() {
   disk_.EndProcess();
 }
 
-void Host::Start(uint64_t fault) {
+void NodeHost::Start(uint64_t fault) {
   constexpr uint64_t kOperationsMax = 24;
   if (attempts_ == 0) Found();
   const uint64_t seed = StartSeed(run_.settings.setup, id_, attempts_++);

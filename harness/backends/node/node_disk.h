@@ -118,6 +118,8 @@ class NodeDisk {
   std::vector<invariants::Milestone> TakeGoals() {
     return std::exchange(goals_, {});
   }
+  // The same for the paths of the files that were removed.
+  std::vector<std::string> TakeRemoved() { return std::exchange(removed_, {}); }
   // The index of the newest snapshot file; 0 if there is none.
   raft::Index NewestSnapshot();
   // The names in `directory`, sorted; none if it is missing.
@@ -156,6 +158,7 @@ class NodeDisk {
   OpenFiles open_files_;
   uint64_t name_changes_ = 0;
   std::vector<invariants::Milestone> goals_;
+  std::vector<std::string> removed_;
 };
 
 }  // namespace harness::node_sim

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 #include "harness/backends/node/node_disk.h"
 
 namespace harness::node_sim {

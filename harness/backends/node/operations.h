@@ -41,7 +41,7 @@ class Operations {
   // Returns the operation of a client's request. A retried command is the same
   // operation only if the workload allows retries.
   Operation& Begin(const Action& action, uint64_t command, bool is_query);
-  // See Host::AddRequest. Also appends the request to `stored`.
+  // See NodeHost::AddRequest. Also appends the request to `stored`.
   uint64_t AddRequest(std::string_view bytes, std::vector<std::string>& stored);
   void Respond(Operation& operation, std::string_view response);
 

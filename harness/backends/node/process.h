@@ -30,7 +30,7 @@ struct Packet {
   raft::PeerIdentity sender;
   bool after_failure = false;  // The sender had called `on_failure`.
   bool arrived = false;
-  uint64_t origin = 0;  // See Host::OriginOf.
+  uint64_t origin = 0;  // See NodeHost::OriginOf.
 };
 
 // It is also the node's transport, which collects the sent packets.

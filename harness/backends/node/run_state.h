@@ -49,7 +49,7 @@ struct RunState {
   const Settings settings;
   // The world whose action runs, and its host.
   World* world = nullptr;
-  harness::Host* backend = nullptr;
+  Host* backend = nullptr;
   raft::Logger* logger = nullptr;
   Events events;
   invariants::CommandLedger ledger;

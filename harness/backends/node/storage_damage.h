@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/world/random.h"

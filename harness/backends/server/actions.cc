@@ -7,6 +7,8 @@
 namespace harness::server_sim {
 namespace {
 
+using Digits = std::initializer_list<std::pair<Parameter, uint64_t>>;
+
 // The fields of an initializer list are evaluated in order, so several draws
 // may stand in one.
 class ActionDrawer {
@@ -42,21 +44,22 @@ class ActionDrawer {
     while (actions_.size() < count) {
       const uint64_t kind = random_.Below(10);
       if (kind < 3) {
-        Add({.verb = kind == 0 ? Verb::kCrash : Verb::kKill,
-             .key = random_.Below(4),
-             .option = OneOf({500, 3000, 8000, 17'000})});
-        actions_.back().nth = random_.Below(2);
+        Add({.verb = kind == 0 ? Verb::kCrash : Verb::kKill},
+            {{parameter::kFollower, random_.Below(4)},
+             {parameter::kDownMs, OneOf({500, 3000, 8000, 17'000})},
+             {parameter::kOutage, random_.Below(2)}});
       } else if (kind < 5) {
         if (setup_.spares != 0)
           actions_.insert(actions_.end(), 1 + random_.Below(3),
                           {.verb = Verb::kChange});
       } else if (kind == 5) {
-        Add({.verb = Verb::kTransfer, .key = random_.Below(4)});
+        Add({.verb = Verb::kTransfer},
+            {{parameter::kFollower, random_.Below(4)}});
       } else {
         Add(kind == 6   ? Fault::kHangLargeFrames
             : kind == 7 ? Fault::kLongValue
                         : Fault::kLeaderDies,
-            {.nth = random_.Below(8)});
+            {{parameter::kVariant, random_.Below(8)}});
       }
     }
     return actions_;
@@ -71,29 +74,29 @@ class ActionDrawer {
     return random_.Below(3) == 0 ? raft::kNone : Member();
   }
 
-  void Add(const Action& action) { actions_.push_back(action); }
-  void Add(Fault fault, Action action) {
-    action.verb = Verb::kFail;
-    action.option = std::to_underlying(fault);
-    Add(action);
+  void Add(const Action& action, Digits digits = {}) {
+    actions_.push_back(WithDigits(action, digits));
   }
-  void Tick(uint64_t ms) { Add({.verb = Verb::kTick, .option = ms}); }
+  void Add(Fault fault, Digits digits) { Add(ActionOf(fault), digits); }
+  void Tick(uint64_t ms) {
+    Add({.verb = Verb::kTick}, {{parameter::kWaitMs, ms}});
+  }
   void Pause() { Tick(OneOf({1, 5, 30, 200, 1000, 2500})); }
 
   void Request() {
     if (random_.Below(3) == 0) {
-      return Add({.verb = Verb::kRead,
-                  .node = MemberOrLeader(),
-                  .nth = OneOf({0, 0, 10}),
-                  .key = random_.Below(kConditionalKey + 1)});
+      return Add({.verb = Verb::kRead},
+                 {{kNodeParameter, MemberOrLeader()},
+                  {parameter::kRepeats, OneOf({0, 0, 10})},
+                  {parameter::kKey, random_.Below(kConditionalKey + 1)}});
     }
     const uint64_t kind = OneOf({0, 0, 0, 1, 1, 2, 3, 3, 4});
-    Add({.verb = Verb::kPropose,
-         .node = MemberOrLeader(),
-         .index = OneOf({0, 0, 0, 300, 3000, 3000, 20'000, 60'000}),
-         .nth = kind < 2 ? OneOf({0, 0, 0, 0, 3, 20}) : 0,
-         .key = random_.Below(kConditionalKey),
-         .option = kind});
+    Add({.verb = Verb::kPropose, .option = kind},
+        {{kNodeParameter, MemberOrLeader()},
+         {parameter::kValueBytes,
+          OneOf({0, 0, 0, 300, 3000, 3000, 20'000, 60'000})},
+         {parameter::kRepeats, kind < 2 ? OneOf({0, 0, 0, 0, 3, 20}) : 0},
+         {parameter::kKey, random_.Below(kConditionalKey)}});
   }
 
   // Lets a fault last, with requests meanwhile. Long ones exceed the limit on
@@ -111,7 +114,7 @@ class ActionDrawer {
     Request();
     Tick(OneOf({1, 3, 30}));
     if (kind == 0) {
-      Add(Fault::kStop, {.node = id});
+      Add(Fault::kStop, {{kNodeParameter, id}});
     } else {
       Add({.verb = kind == 1 ? Verb::kKill : Verb::kCrash, .node = id});
     }
@@ -125,7 +128,8 @@ class ActionDrawer {
       Add({.verb = Verb::kCut, .node = MemberOrLeader(), .peer = Member()});
     if (kind == 2)
       Add(Fault::kHangLargeFrames,
-          {.node = MemberOrLeader(), .nth = random_.Below(2)});
+          {{kNodeParameter, MemberOrLeader()},
+           {parameter::kFirstPasses, random_.Below(2)}});
     if (kind > 2) Add({.verb = Verb::kIsolate, .node = MemberOrLeader()});
     Last();
     if (random_.Below(8) != 0) Add({.verb = Verb::kMend});
@@ -133,25 +137,26 @@ class ActionDrawer {
 
   void Aim(uint64_t purpose) {
     if (random_.Below(4) == 0) {
-      return Add(Fault::kFlipBit, {.index = random_.Below(OneOf({400, 3000})),
-                                   .nth = random_.Below(160),
-                                   .key = purpose % 4});
+      return Add(Fault::kFlipBit,
+                 {{parameter::kAfterBytes, random_.Below(OneOf({400, 3000}))},
+                  {parameter::kVariant, random_.Below(160)},
+                  {parameter::kStream, purpose % 4}});
     }
     const Fault fault =
         random_.Below(3) == 0 ? Fault::kSilenceNext : Fault::kResetNext;
-    Add(fault, {.term = OneOf({0, 300, 600}),
-                .index = random_.Below(OneOf({50, 400, 3000})),
-                .nth = random_.Below(2),
-                .key = purpose});
+    Add(fault, {{parameter::kResetAfterMs, OneOf({0, 300, 600})},
+                {parameter::kAfterBytes, random_.Below(OneOf({50, 400, 3000}))},
+                {parameter::kEnd, random_.Below(2)},
+                {parameter::kStream, purpose}});
   }
 
   void BreakConnection() {
     const uint64_t purpose = OneOf({0, 0, 1, 1, 1, 3, 4, 5});
     if (random_.Below(2) == 0) Aim(purpose);  // At the reconnection.
     const auto fault = static_cast<Fault>(OneOf({0, 0, 0, 1, 4}));
-    Add(fault, {.index = random_.Below(OneOf({1, 50, 3000})),
-                .nth = random_.Below(40),
-                .key = purpose});
+    Add(fault, {{parameter::kAfterBytes, random_.Below(OneOf({1, 50, 3000}))},
+                {parameter::kVariant, random_.Below(40)},
+                {parameter::kStream, purpose}});
     Request();
     Pause();
   }
@@ -165,16 +170,16 @@ class ActionDrawer {
     for (const NodeId id : lagging) Add({.verb = Verb::kKill, .node = id});
     Tick(2500);
     // No background request shortens this key.
-    Add({.verb = Verb::kPropose,
-         .index = 6000,
-         .nth = 24,
-         .key = kConditionalKey - 1});
+    Add({.verb = Verb::kPropose}, {{parameter::kValueBytes, 6000},
+                                   {parameter::kRepeats, 24},
+                                   {parameter::kKey, kConditionalKey - 1}});
     Tick(1000);
     if (random_.Below(2) == 0) {
       // A chunk arrives, and its post fails while the next one is being read.
-      Add(Fault::kSlowWorker, {.index = OneOf({600, 1200})});
-      Add(Fault::kSilenceNext,
-          {.term = OneOf({100, 200}), .index = 1, .key = kPurpose});
+      Add(Fault::kSlowWorker, {{parameter::kRoundMs, OneOf({600, 1200})}});
+      Add(Fault::kSilenceNext, {{parameter::kResetAfterMs, OneOf({100, 200})},
+                                {parameter::kAfterBytes, 1},
+                                {parameter::kStream, kPurpose}});
     } else {
       for (uint64_t i = random_.Below(4); i > 0; --i) Aim(kPurpose);
     }
@@ -189,14 +194,16 @@ class ActionDrawer {
   void Slowness() {
     if (random_.Below(2) == 0)
       return Add(Fault::kSlowClient,
-                 {.node = Member(), .key = random_.Below(SlowClient::kHabits)});
-    Action slow = {.node = Member(),
-                   .index = OneOf({300, 2000, 7000}),
-                   .key = random_.Below(4)};
-    Add(Fault::kSlowWorker, slow);
+                 {{kNodeParameter, Member()},
+                  {parameter::kHabit, random_.Below(SlowClient::kHabits)}});
+    const NodeId id = Member();
+    const uint64_t round_ms = OneOf({300, 2000, 7000});
+    const Action slow = WithDigits(
+        ActionOf(Fault::kSlowWorker),
+        {{kNodeParameter, id}, {parameter::kWorker, random_.Below(4)}});
+    Add(slow, {{parameter::kRoundMs, round_ms}});
     Last();
-    slow.index = 1;
-    Add(Fault::kSlowWorker, slow);
+    Add(slow, {{parameter::kRoundMs, 1}});
   }
 
   void Administer() {

@@ -14,13 +14,26 @@
 namespace harness::server_sim {
 namespace {
 
-// Resets one end, or silences the connection, after `index` more bytes have
-// reached that end.
+static_assert(parameter::kStreams.size() == kPurposes &&
+              parameter::kHabits.size() == SlowClient::kHabits);
+
+// A stream carries its data to the dialler, and a post from it. 0 is any.
+bool CarriesData(const Connection& connection, NodeId from, NodeId to) {
+  NodeId sender = connection.dialler->machine;
+  NodeId receiver = connection.dialler->far->machine;
+  if (connection.is_stream()) std::swap(sender, receiver);
+  return (from == raft::kNone || from == sender) &&
+         (to == raft::kNone || to == receiver);
+}
+
+// Resets one end, or silences the connection, after more bytes have reached
+// that end.
 void BreakAfter(Run& run, const Connection& connection, const Action& action,
                 bool silences) {
-  Endpoint& end =
-      action.nth % 2 == 0 ? *connection.dialler : *connection.dialler->far;
-  const Micros lasts = action.term == 0 ? kNever : DurationOf(action.term);
+  Endpoint& end = parameter::kEnd(action) == 0 ? *connection.dialler
+                                               : *connection.dialler->far;
+  const uint64_t ms = parameter::kResetAfterMs(action);
+  const Micros lasts = ms == 0 ? kNever : DurationOf(ms);
   auto strike = [&run, &end, silences, lasts,
                  weak = std::weak_ptr(connection.dialler),
                  name = connection.Describe()] {
@@ -38,9 +51,10 @@ void BreakAfter(Run& run, const Connection& connection, const Action& action,
              end.dialled ? "dialling" : "accepting", name);
     Tcp::Reset(end);
   };
-  if (action.index == 0) return strike();
+  const uint64_t bytes = parameter::kAfterBytes(action);
+  if (bytes == 0) return strike();
   end.trap = std::move(strike);
-  end.trap_at = end.received + std::min<uint64_t>(action.index, UINT32_MAX);
+  end.trap_at = end.received + std::min<uint64_t>(bytes, UINT32_MAX);
 }
 
 // Flips a bit in the body of a stream or a post. Headers have no checksum.
@@ -49,12 +63,12 @@ void FlipAfter(Run& run, const Connection& connection, const Action& action) {
       connection.is_stream() ? *connection.dialler : *connection.dialler->far;
   if (connection.is_stream() ? end.received == 0 : connection.body_bytes == 0)
     return;
-  end.flip_at =
-      end.received +
-      (connection.is_stream()
-           ? action.index
-           : connection.head_bytes + (action.index % connection.body_bytes));
-  end.flip = [&run, at = end.machine, bit = action.nth % 8,
+  const uint64_t bytes = parameter::kAfterBytes(action);
+  end.flip_at = end.received +
+                (connection.is_stream()
+                     ? bytes
+                     : connection.head_bytes + (bytes % connection.body_bytes));
+  end.flip = [&run, at = end.machine, bit = parameter::kBit(action),
               name = connection.Describe()](char& byte) {
     byte = static_cast<char>(static_cast<uint8_t>(byte) ^ (1U << bit));
     run.Note(Timeline::Kind::kFault, at, "A bit flips on {}.", name);
@@ -82,9 +96,10 @@ class FaultPhase final : public Interpreter {
       return false;
     const std::optional<Fault> fault = FaultOf(action);
     if (action.verb == Verb::kTick) {
+      const Micros time = DurationOf(parameter::kWaitMs(action));
       run_.Note(Timeline::Kind::kAction, raft::kNone, "{} pass.",
-                SecondsText(DurationOf(action.option)));
-      run_.Wait(DurationOf(action.option));
+                SecondsText(time));
+      run_.Wait(time);
     } else if (action.verb == Verb::kMend) {
       servers_.HealLinks();
     } else if (fault == Fault::kFlipBit) {
@@ -151,17 +166,19 @@ class FaultPhase final : public Interpreter {
   bool Request(NodeId id, const Action& action) {
     constexpr uint64_t kRepeatsMax = 1000;
     constexpr uint64_t kBytesMax = 8 << 20;
+    const uint64_t repeats = parameter::kRepeats(action);
+    const uint64_t bytes = parameter::kValueBytes(action);
+    Call call = {.at = id, .key = parameter::kKey(action)};
     if (action.option > std::to_underlying(Call::Kind::kDeleteEqual) ||
-        action.key > kConditionalKey || action.nth > kRepeatsMax ||
-        action.index > kBytesMax / (action.nth + 1))
+        call.key > kConditionalKey || repeats > kRepeatsMax ||
+        bytes > kBytesMax / (repeats + 1))
       return false;
-    Call call = {.at = id, .key = action.key};
     if (action.verb == Verb::kPropose) {
       call.kind = static_cast<Call::Kind>(action.option);
       if (call.kind >= Call::Kind::kDelete) call.key = kConditionalKey;
-      if (!call.deletes()) call.bytes = action.index;
+      if (!call.deletes()) call.bytes = bytes;
     }
-    Send(call, action.nth);
+    Send(call, repeats);
     return true;
   }
 
@@ -201,19 +218,21 @@ class FaultPhase final : public Interpreter {
   bool Inject(Fault fault, NodeId id, const Action& action) {
     constexpr std::array kWorkers = {raft::kReadWorker, raft::kAppendWorker,
                                      raft::kSnapshotWorker, raft::kApplyWorker};
+    const uint64_t worker = parameter::kWorker(action);
+    const uint64_t habit = parameter::kHabit(action);
     if (fault == Fault::kHangLargeFrames) {
-      servers_.HangLargeFrames(id, action.nth % 2 != 0);
+      servers_.HangLargeFrames(id, parameter::kFirstPasses(action) != 0);
     } else if (fault == Fault::kSlowWorker && servers_.up(id) &&
-               action.key < kWorkers.size()) {
-      const Micros latency = std::min(DurationOf(action.index), 10 * kSecond);
+               worker < kWorkers.size()) {
+      const Micros latency =
+          std::min(DurationOf(parameter::kRoundMs(action)), 10 * kSecond);
       run_.Note(Timeline::Kind::kFault, id,
                 "Each round of {} on member {} takes up to {}.",
-                kWorkers[action.key], id, SecondsText(latency));
-      servers_.threads(id).SetLatency(kWorkers[action.key], latency);
-    } else if (fault == Fault::kSlowClient &&
-               action.key < SlowClient::kHabits) {
+                kWorkers[worker], id, SecondsText(latency));
+      servers_.threads(id).SetLatency(kWorkers[worker], latency);
+    } else if (fault == Fault::kSlowClient && habit < SlowClient::kHabits) {
       slow_clients_.push_back(std::make_shared<SlowClient>(
-          run_, static_cast<SlowClient::Habit>(action.key)));
+          run_, static_cast<SlowClient::Habit>(habit)));
       slow_clients_.back()->Connect(clients_.loop(), id);
     } else {
       return fault == Fault::kStop && servers_.End(id, Ending::kStop);
@@ -222,8 +241,9 @@ class FaultPhase final : public Interpreter {
   }
 
   bool BreakConnection(Fault fault, const Action& action) {
-    if (action.key >= kPurposes) return false;
-    const auto purpose = static_cast<Purpose>(action.key);
+    if (parameter::kStream(action) >= kPurposes) return false;
+    const auto purpose = static_cast<Purpose>(parameter::kStream(action));
+    const uint64_t bytes = parameter::kAfterBytes(action);
     const bool silences =
         fault == Fault::kSilence || fault == Fault::kSilenceNext;
     // The client would blame the server for the missing response.
@@ -231,29 +251,32 @@ class FaultPhase final : public Interpreter {
     if (fault == Fault::kResetNext || fault == Fault::kSilenceNext) {
       run_.Note(Timeline::Kind::kAction, raft::kNone,
                 "The next {} will fail after {} bytes.", NameOf(purpose),
-                action.index);
+                bytes);
       servers_.connections().BeforeNext(
           purpose, [&run = run_, action, silences](const Connection& next) {
             BreakAfter(run, next, action, silences);
           });
       return true;
     }
-    const std::vector<Connection> healthy =
-        servers_.connections().Healthy(purpose);
+    std::vector<Connection> healthy = servers_.connections().Healthy(purpose);
+    std::erase_if(healthy, [&](const Connection& one) {
+      return !CarriesData(one, action.node, action.peer);
+    });
     if (healthy.empty()) return false;
-    const Connection& chosen = healthy[action.nth / 2 % healthy.size()];
+    const Connection& chosen =
+        healthy[parameter::kConnection(action) % healthy.size()];
     if (fault == Fault::kEndStream) return EndStream(chosen);
-    if (action.index != 0)
+    if (bytes != 0)
       run_.Note(Timeline::Kind::kAction, raft::kNone,
-                "After {} more bytes, {} will fail.", action.index,
-                chosen.Describe());
+                "After {} more bytes, {} will fail.", bytes, chosen.Describe());
     BreakAfter(run_, chosen, action, silences);
     return true;
   }
 
   bool FlipBit(const Action& action) {
-    if (action.key > std::to_underlying(Purpose::kOtherPost)) return false;
-    const auto purpose = static_cast<Purpose>(action.key);
+    if (parameter::kStream(action) > std::to_underlying(Purpose::kOtherPost))
+      return false;
+    const auto purpose = static_cast<Purpose>(parameter::kStream(action));
     const auto flip = [&run = run_, action](const Connection& one) {
       FlipAfter(run, one, action);
     };
@@ -263,7 +286,7 @@ class FaultPhase final : public Interpreter {
       const std::vector<Connection> healthy =
           servers_.connections().Healthy(purpose);
       if (healthy.empty()) return false;
-      flip(healthy[action.nth / 8 % healthy.size()]);
+      flip(healthy[parameter::kBitConnection(action) % healthy.size()]);
     }
     run_.Note(Timeline::Kind::kAction, raft::kNone,
               "A bit of one {} will flip.", NameOf(purpose));

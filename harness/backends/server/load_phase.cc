@@ -265,14 +265,15 @@ class LoadPhase final : public Interpreter {
   }
 
   void RestartFollower(const Action& action) {
-    const NodeId id = Follower(action.key);
-    Undisturbed(Follower((action.key % (setup_.nodes - 1)) + 1), [&] {
-      const Absence since = {load_.writes(), load_.written_bytes()};
-      servers_.End(
-          id, action.verb == Verb::kKill ? Ending::kKill : Ending::kPowerCut);
-      run_.Wait(DurationOf(action.option));
-      CatchUp(id, since, /*has_outage=*/action.nth == 1);
-    });
+    const NodeId id = Follower(parameter::kFollower(action));
+    Undisturbed(
+        Follower((parameter::kFollower(action) % (setup_.nodes - 1)) + 1), [&] {
+          const Absence since = {load_.writes(), load_.written_bytes()};
+          servers_.End(id, action.verb == Verb::kKill ? Ending::kKill
+                                                      : Ending::kPowerCut);
+          run_.Wait(DurationOf(parameter::kDownMs(action)));
+          CatchUp(id, since, /*has_outage=*/parameter::kOutage(action) == 1);
+        });
   }
 
   void Operate(std::string_view demand, Call::Kind kind, NodeId member,
@@ -310,13 +311,14 @@ class LoadPhase final : public Interpreter {
   }
 
   void Transfer(const Action& action) {
-    Operate("transfer", Call::Kind::kTransfer, Follower(action.key),
+    Operate("transfer", Call::Kind::kTransfer,
+            Follower(parameter::kFollower(action)),
             "transfer the leadership to");
-    if (servers_.Leader() == Follower(action.key)) return;
+    if (servers_.Leader() == Follower(parameter::kFollower(action))) return;
     Miss(kProgressUnderLoad, "transfer",
          fmt::format(
              "member {} does not lead after a transfer to it has succeeded",
-             Follower(action.key)));
+             Follower(parameter::kFollower(action))));
   }
 
   bool AwaitFailover() {
@@ -332,7 +334,8 @@ class LoadPhase final : public Interpreter {
     const NodeId old = leader_;
     const Absence since = {load_.writes(), load_.written_bytes()};
     load_.SendTo({Follower(0), Follower(1)});
-    servers_.End(old, action.nth % 2 == 0 ? Ending::kKill : Ending::kPowerCut);
+    servers_.End(old, parameter::kEnding(action) == 0 ? Ending::kKill
+                                                      : Ending::kPowerCut);
     const Micros began = run_.now();
     if (!AwaitFailover()) return;
     run_.Measure("failover, % of an election timeout",
@@ -346,7 +349,7 @@ class LoadPhase final : public Interpreter {
     constexpr Micros kBound = 10 * kE;
     has_hung_ = true;
     load_.SendTo({Follower(0), Follower(1)});
-    servers_.HangLargeFrames(leader_, action.nth % 2 != 0);
+    servers_.HangLargeFrames(leader_, parameter::kFirstPasses(action) != 0);
     load_.Grow(leader_, 2 * Tcp::kPacketBytes);
     const Micros began = run_.now();
     bool reported = false;
@@ -382,12 +385,13 @@ class LoadPhase final : public Interpreter {
   void PutLongValue(const Action& action) {
     constexpr Micros kDelayBound = kE / 2;
     const raft::Term term = servers_.messages().highest_term();
-    const NodeId at = (action.nth & 1) != 0 ? leader_ : Follower(0);
+    const NodeId at = parameter::kPutAt(action) != 0 ? leader_ : Follower(0);
     const uint64_t bytes =
         std::min<uint64_t>(5 * settings_.link_rate(), 8'000'000);
     load_.SendTo({leader_, Follower(0)});
-    if ((action.nth & 2) != 0) servers_.End(Follower(1), Ending::kKill);
-    if ((action.nth & 4) != 0) {
+    if (parameter::kFollowerDies(action) != 0)
+      servers_.End(Follower(1), Ending::kKill);
+    if (parameter::kStreamsReset(action) != 0) {
       run_.Note(Timeline::Kind::kFault, raft::kNone,
                 "All append streams are reset.");
       for (const Connection& stream :
@@ -415,7 +419,7 @@ class LoadPhase final : public Interpreter {
     }
     // The steady writes alone are fewer bytes. A reset may lose the value.
     if (run_.BytesTo(Follower(0)) - sent_before < bytes &&
-        (action.nth & 4) == 0) {
+        parameter::kStreamsReset(action) == 0) {
       Miss(kProgressUnderLoad, "long_value",
            fmt::format("a value of {} kB has not reached member {} within the "
                        "bound of {}",

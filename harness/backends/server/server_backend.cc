@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/backends/server/server_member.h"
 #include "harness/backends/server/simulation.h"
 #include "invariants/all.h"
@@ -26,7 +27,7 @@ constexpr std::array kLoadInvariants = {
 
 // Running servers cannot be copied. Copies of a world share them, and only one
 // copy may continue.
-class ServerHost final : public Host {
+class ServerHost final : public VirtualTimeHost {
  public:
   explicit ServerHost(const Settings& settings)
       : simulation_(std::make_shared<Simulation>(settings)) {}

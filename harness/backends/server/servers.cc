@@ -210,7 +210,12 @@ void Servers::LookAt(NodeId id) {
     failure = "it takes itself for removed";
   if (failure)
     run_.events.Panic(id, "stopped without a disk fault: " + *failure);
-  if (removed) End(id, Ending::kStop);
+  if (!removed) return;
+  run_.Note(Timeline::Kind::kObservation, id,
+            "Member {} takes itself for removed, because {}.", id,
+            GlanceOf(id).removed ? "a peer has reported that"
+                                 : "its state machine has reported that");
+  End(id, Ending::kStop);
 }
 
 void Servers::NoteChanges(NodeId id) {

@@ -1,7 +1,6 @@
 #include "harness/backends/subject/declared_faults.h"
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 
 #include "harness/backends/subject/guest.h"
@@ -9,14 +8,12 @@
 namespace harness::subject {
 
 Request StorageFaults::Inject(const Action& action) {
-  constexpr std::array<uint64_t, 3> kCounts = {1, 3, 1'000'000};
-  constexpr uint64_t kSkips = kStorageFaults / kCounts.size();
   injected_ |= Bit(action.node);
   healed_ &= ~Bit(action.node);
   return {.kind = Request::Kind::kFail,
           .node = action.node,
-          .skip = action.option % kSkips,
-          .count = kCounts.at(action.option / kSkips)};
+          .skip = storage_fault::kSkip(action),
+          .count = storage_fault::kCount(action)};
 }
 
 std::optional<Request> StorageFaults::Heal(raft::NodeId id) {

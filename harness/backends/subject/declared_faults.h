@@ -7,14 +7,12 @@
 #include <vector>
 
 #include "harness/action/action.h"
+#include "harness/action/named/storage_faults.h"
 #include "harness/backends/subject/protocol/protocol.h"
 #include "harness/world/world.h"
 #include "raft/base/payload.h"
 
 namespace harness::subject {
-
-// The options of the action `fail` are below this number.
-inline constexpr uint64_t kStorageFaults = 12;
 
 // Which nodes have storage errors, in their current lives. A value.
 class StorageFaults {

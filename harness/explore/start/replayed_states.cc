@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/explore/names.h"
 #include "harness/explore/start/start.h"
 #include "harness/explore/worlds.h"
@@ -66,7 +67,7 @@ State ReplayedStates::Add(const Action& action, State next) {
 
 StateKey ReplayedStates::IdentityOf(const World& world, const State& state,
                                     const RestPart& rest) const {
-  const Host& host = HostOf(world);
+  const WorkloadHost& host = *WorkloadOf(world);
   uint64_t messages = 0;  // A sum, because their order does not matter.
   for (const PartId id : state.messages()) {
     messages += host.OriginOf(parts_.messages[id].message);

@@ -60,6 +60,7 @@ class RecordedRun {
       }
     }
   }
+  Trace& trace() { return trace_; }
   Frames Show() const { return FramesOf(trace_, ""); }
 
  private:
@@ -90,10 +91,39 @@ TEST(NodeExplanation, ChunksAndTheirRepliesHaveByteOffsets) {
     EXPECT_TRUE(story.contains(sentence)) << story;
   }
   EXPECT_FALSE(story.contains("index 40")) << story;
+  EXPECT_TRUE(story.contains("Node 1 writes a snapshot of ")) << story;
   for (const std::string& view :
        {TextOf(frames), MermaidOf(frames), JsonOf(frames)}) {
     EXPECT_TRUE(view.contains("Chunk byte 40"));
     EXPECT_TRUE(view.contains("ChunkResp byte 40"));
+  }
+}
+
+TEST(NodeExplanation, TellsTheRemovalOnlyOfAFileThatTheErrorNames) {
+  RecordedRun run(ThreeNodes({{"snapshot_every", "1"}}));
+  run.Complete({.verb = Verb::kTimeout, .node = 1});
+  for (int i = 0; i < 8; ++i) {
+    run.Complete({.verb = Verb::kPropose, .node = 1, .client = 1});
+  }
+  EXPECT_FALSE(StoryText(run.Show()).contains("removes"));
+  const std::string path = "snapshots/0000000000000002-0000000000000005.snap";
+  run.trace().violation = {"no_panic", "cannot open " + path};
+  const std::string story = StoryText(run.Show());
+  EXPECT_TRUE(story.contains(" Node 1 removes " + path + ".")) << story;
+  EXPECT_FALSE(story.contains("0000000000000006.snap")) << story;
+}
+
+TEST(NodeExplanation, AReceiptIsNoReadResponse) {
+  RecordedRun run(ThreeNodes({{"older_leaders", "none"}}));
+  run.Complete({.verb = Verb::kTimeout, .node = 1});
+  run.Complete({.verb = Verb::kPropose, .node = 2, .client = 1});
+  const Frames frames = run.Show();
+  const std::string story = StoryText(frames);
+  EXPECT_TRUE(story.contains("Node 2 receives node 1's receipt")) << story;
+  for (const std::string& view :
+       {TextOf(frames), MermaidOf(frames), JsonOf(frames)}) {
+    EXPECT_TRUE(view.contains("Receipt"));
+    EXPECT_FALSE(view.contains("ReadIndexResp no"));
   }
 }
 

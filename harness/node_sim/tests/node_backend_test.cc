@@ -12,7 +12,7 @@
 #include "harness/action/action.h"
 #include "harness/action/apply.h"
 #include "harness/action/liveness/lasting.h"
-#include "harness/action/node_fault.h"
+#include "harness/action/named/node_faults.h"
 #include "harness/backends/node/host.h"
 #include "harness/backends/node/service_workload.h"
 #include "harness/backends/node/settings.h"
@@ -162,7 +162,7 @@ TEST(NodeBackend, FaultsKeepTheirOptions) {
   EXPECT_EQ(FailOption(NodeFault::kForeignMember, 7), 127);
   EXPECT_EQ(FailOption(NodeFault::kDamagedChunk, 3), 178);
   EXPECT_EQ(NodeFaultOf(178), NodeFault::kDamagedChunk);
-  EXPECT_EQ(FaultParameterOf(178), 3);
+  EXPECT_EQ(node_fault::kBit({.option = 178}), 3);
   EXPECT_EQ(NodeFaultOf(138), NodeFault::kRottedSnapshot);
   EXPECT_FALSE(NodeFaultOf(139).has_value());
   EXPECT_FALSE(NodeFaultOf(UINT64_MAX).has_value());

@@ -168,6 +168,17 @@ TEST_P(Steps, RecoveryKeepsItsFaultsAndEndsAllOthers) {
   ExpectFailure("cannot happen", [&] { cluster.Heal(3, 4); });
 }
 
+TEST(NamedFaults, TryTakesAFaultOfItsBackendByName) {
+  TestCluster cluster(
+      {.recorded =
+           R"(format: 1 subject {} setup { name: "drive" is: "node" })"});
+  cluster.Elect(1);
+  EXPECT_TRUE(cluster.Try("stop node=1"));
+  EXPECT_FALSE(cluster.Try("fail node=1 option=8"));
+  EXPECT_TRUE(cluster.Try("restart node=1"));
+  ExpectFailure("unknown verb", [&] { cluster.Try("write_error node=1"); });
+}
+
 TEST_P(Steps, ARequestWaitsUntilItsNodeKnowsALeader) {
   TestCluster cluster(On());
   cluster.Elect(1);

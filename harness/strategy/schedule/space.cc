@@ -2,6 +2,7 @@
 
 #include "harness/action/crash/isolation.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/strategy/strategies.h"
 #include "harness/trace/run_in_progress.h"
 
@@ -83,7 +84,7 @@ raft::Result<Played> ScheduleSpace::Run(const Schedule& schedule,
   const RunInProgress running([&] {
     Trace so_far = trace_;
     if (so_far.subject && started != nullptr)
-      so_far.subject->inputs = HostOf(*started).Inputs();
+      so_far.subject->inputs = InputsOf(*started);
     return so_far;
   });
   Played played;

@@ -38,8 +38,10 @@ class Trial {
       result_.at_end = result_.violation.has_value();
     }
     result_.actions = world_.record.actions;
-    if (options.wants_calls && result_.violation)
-      result_.calls = HostOf(world_).AsCalls();
+    if (options.wants_calls && result_.violation) {
+      if (const WorkloadHost* host = WorkloadOf(world_))
+        result_.calls = host->AsCalls();
+    }
     return std::move(result_);
   }
 

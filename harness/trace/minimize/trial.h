@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/trace/minimize/candidate.h"
 #include "harness/trace/renaming.h"
 #include "harness/world/world.h"

@@ -9,6 +9,7 @@
 
 #include "harness/action/check_properties.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "invariants/goal_needs.h"
 #include "invariants/subject_invariants.h"
 
@@ -38,7 +39,9 @@ RunCoverage CoverageOf(const World& world) {
   }
   std::ranges::move(HostOf(world).unchecked(),
                     std::back_inserter(coverage.ignored));
-  coverage.measurements = HostOf(world).measurements();
+  if (const VirtualTimeHost* host = VirtualTimeOf(world)) {
+    coverage.measurements = host->measurements();
+  }
   // Reads then go through the log, as commands.
   if (!world.can(Capability::kRead)) {
     coverage.ignored.emplace_back("reads_are_fresh");

@@ -34,6 +34,7 @@ constexpr auto kFailing = std::to_array<std::optional<FileCall>>(
     {std::nullopt, FileCall::kSyncData, FileCall::kWrite,
      FileCall::kSyncDirectory, FileCall::kRename, FileCall::kTruncate,
      FileCall::kOpen, FileCall::kRemove});
+static_assert(kFailing.size() == FileDisk::kFailingNames.size());
 
 // With threads, so many bytes of entries stay in memory, and so many are read
 // back at once: two or three.

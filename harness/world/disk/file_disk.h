@@ -1,6 +1,7 @@
 // FileDisk: the library's own storage, on files that a power cut may tear.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -90,6 +91,10 @@ class FileDisk {
   // Lets a call of the process fail: the next one, or, by the number, a later
   // one or one of a kind.
   static constexpr uint64_t kFailures = 32;  // So many numbers suffice.
+  // The kinds of call. A number counts them first, and then the calls to skip.
+  static constexpr auto kFailingNames = std::to_array<std::string_view>(
+      {"any", "fsync", "write", "sync_directory", "rename", "truncate", "open",
+       "remove"});
   void Fail(uint64_t number);
   // Leaves so many bytes of space until the process has ended.
   void Fill(uint64_t bytes);

@@ -6,6 +6,7 @@
 #include "harness/action/action.h"
 #include "harness/action/backend/cluster.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/workload.h"
 #include "harness/world/random.h"

@@ -292,8 +292,8 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
       *first = *bytes;
       run_.NoteSnapshot(instance_.node, bytes->size());
       run_.oracle.Wrote(written, *bytes);
-      run_.events.NoteCall("Node {} writes its snapshot: {}.", instance_.node,
-                           Excerpt(*bytes));
+      run_.events.NoteCall("Node {} writes a snapshot of {} bytes.",
+                           instance_.node, bytes->size());
       Guarded("TakePicture",
               [&] { CheckNotAliased(written, at_once, *bytes); });
     } else if (*first != *bytes) {

@@ -115,10 +115,11 @@ void NodeGoals::Ended(const Operation& operation, const raft::Answer& answer) {
 }
 
 void NodeGoals::Heard(const raft::Message& message) {
-  if (message.type == raft::MessageType::kHeartbeatResp && member().leads() &&
-      message.reject_hint != 0 &&
-      message.reject_hint < member().setup().election_tick) {
-    run_.events.Reach(Milestone::kLeaseLimited);
+  if (message.type == raft::MessageType::kHeartbeatResp && member().leads()) {
+    const uint64_t promised = raft::ResponseFieldsIn(message).promised_ticks;
+    if (promised != 0 && promised < member().setup().election_tick) {
+      run_.events.Reach(Milestone::kLeaseLimited);
+    }
   }
   if (message.type != raft::MessageType::kVote) return;
   const invariants::NodeView view = member().View();
@@ -198,10 +199,11 @@ void NodeGoals::Received(const Packet& packet, bool has_unfinished_snapshot) {
   } else if (message.type == kProp && packet.arrived &&
              !run_.settings.IsOlderLeader(node_)) {
     run_.events.Reach(Milestone::kProposalDuplicated);
-  } else if (message.type == kReadIndexResp && message.reject &&
-             message.commit == 0 && !packet.arrived && member().up() &&
-             message.entries.front().index <= member().View().applied) {
-    run_.events.Reach(Milestone::kReceiptOvertaken);
+  } else if (message.type == kReadIndexResp && !packet.arrived &&
+             member().up()) {
+    const std::optional<raft::Receipts> receipts = raft::ReceiptsIn(message);
+    if (receipts && receipts->appended.front().index <= member().View().applied)
+      run_.events.Reach(Milestone::kReceiptOvertaken);
   }
 }
 

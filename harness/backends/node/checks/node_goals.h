@@ -14,7 +14,7 @@
 #include "invariants/view.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/glance.h"
-#include "raft/cluster/node/snapshot_chunk.h"
+#include "raft/transport/node_messages.h"
 #include "raft/types.h"
 
 namespace harness::node_sim {

@@ -5,6 +5,7 @@
 
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/settings.h"
+#include "raft/transport/node_messages.h"
 
 namespace harness::node_sim {
 namespace {
@@ -34,10 +35,9 @@ void ReadChecks::Heard(const raft::Message& message) {
   }
   // The voter's first tick may follow at once, so a promise of n ticks covers
   // only n - 1 whole ticks of this clock, the current one included.
-  if (message.type == raft::MessageType::kHeartbeatResp &&
-      message.reject_hint >= 2) {
-    promised_until_ =
-        std::max(promised_until_, now() + message.reject_hint - 2);
+  const uint64_t promised = raft::ResponseFieldsIn(message).promised_ticks;
+  if (message.type == raft::MessageType::kHeartbeatResp && promised >= 2) {
+    promised_until_ = std::max(promised_until_, now() + promised - 2);
   }
   if (message.type != raft::MessageType::kReadIndexResp) return;
   const auto request = run_.read_requests.find(ReadContextOf(message));

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "raft/cluster/node/snapshot_chunk.h"
 #include "raft/describe/describe.h"
+#include "raft/transport/node_messages.h"
 #include "raft/wire/encoded_size.h"
 
 namespace harness::server_sim {
@@ -46,9 +46,7 @@ class MessageChecks::Tap final : public raft::PeerTransport, raft::Receiver {
   }
   void Send(raft::Message&& message) override {
     // Digests keep every link in use, which hides a message that is stuck.
-    if (message.type == MessageType::kCheckQuorum &&
-        checks_.run_.settings.digests == 0)
-      return;
+    if (raft::DigestIn(message) && checks_.run_.settings.digests == 0) return;
     checks_.OnSend(id_, message);
     inner_.Send(std::move(message));
   }

@@ -11,6 +11,7 @@
 
 #include "harness/action/apply.h"
 #include "harness/action/host.h"
+#include "harness/action/host_parts.h"
 #include "harness/backends/server/actions.h"
 #include "harness/backends/server/server_backend.h"
 
@@ -39,7 +40,7 @@ TEST(Failover, TakesLittleMoreThanAnElectionTimeout) {
                   .option = std::to_underlying(Fault::kLeaderDies)});
       if (violation) FAIL() << violation->evidence;
     }
-    for (const auto& [name, value] : HostOf(world).measurements()) {
+    for (const auto& [name, value] : VirtualTimeOf(world)->measurements()) {
       if (name == "failover, % of an election timeout")
         percents.push_back(value);
     }

@@ -1,0 +1,74 @@
+// The parts of a Host that only one backend has.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/action/host.h"
+#include "harness/action/timeline.h"
+#include "raft/transport/node_messages.h"
+
+namespace raft {
+class StateMachine;
+}
+
+namespace harness {
+
+// A run with Capability::kCallsOnly.
+struct CallsRun {
+  Cluster cluster;
+  std::vector<Action> actions;
+};
+
+// Of threaded nodes with a workload (Capability::kWorkload).
+class WorkloadHost : public Host {
+ public:
+  // Returns the entry as the viewer shows it, with a text as its data.
+  virtual raft::Entry Shown(const raft::Entry& entry) const = 0;
+  // The network has only a label of each message.
+  virtual raft::MessageKind KindOf(const raft::Message& label) const = 0;
+  // A hash of the history that sent the message.
+  virtual uint64_t OriginOf(const raft::Message& label) const = 0;
+  // What a trace of the run so far stores as SubjectSettings::inputs.
+  virtual std::vector<std::string> Inputs() const = 0;
+  // Returns the `index` of a call that sends `bytes` instead of a draw.
+  virtual uint64_t AddRequest(std::string_view bytes) = 0;
+  virtual std::string ResponseTo(uint64_t command) const = 0;
+  // Null while the node is down. REQUIRES: no other copy of the world has
+  // continued.
+  virtual raft::StateMachine* MachineOf(raft::NodeId id) const = 0;
+  // After a violation: runs that may repeat it without a cluster.
+  virtual std::vector<CallsRun> AsCalls() const = 0;
+};
+
+// Of whole servers (Capability::kVirtualTime).
+class VirtualTimeHost : public Host {
+ public:
+  virtual Timeline timeline() const = 0;
+  virtual std::vector<Measurement> measurements() const = 0;
+};
+
+// These return null for another backend.
+inline const WorkloadHost* WorkloadOf(const World& world) {
+  return dynamic_cast<const WorkloadHost*>(world.host.get());
+}
+inline const VirtualTimeHost* VirtualTimeOf(const World& world) {
+  return dynamic_cast<const VirtualTimeHost*>(world.host.get());
+}
+
+// Empty without a workload.
+inline std::vector<std::string> InputsOf(const World& world) {
+  const WorkloadHost* const host = WorkloadOf(world);
+  return host == nullptr ? std::vector<std::string>() : host->Inputs();
+}
+
+// Only the threaded node has messages of its own.
+inline raft::MessageKind KindOfLabel(const World& world,
+                                     const raft::Message& label) {
+  const WorkloadHost* const host = WorkloadOf(world);
+  return host == nullptr ? raft::MessageKind::kCore : host->KindOf(label);
+}
+
+}  // namespace harness

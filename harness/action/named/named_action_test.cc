@@ -1,0 +1,119 @@
+#include "harness/action/named/named_action.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <regex>
+#include <set>
+#include <string>
+
+#include "harness/action/named/node_faults.h"
+#include "harness/action/named/server_actions.h"
+#include "harness/action/named/storage_faults.h"
+#include "harness/action/named/tables.h"
+#include "harness/world/random.h"
+
+namespace harness {
+namespace {
+
+using server_sim::FaultPhaseActions;
+using server_sim::LoadPhaseActions;
+
+TEST(NamedAction, TheNumbersOfStoredTracesKeepTheirMeaning) {
+  const struct {
+    const ActionTable& table;
+    std::string numbers;
+    std::string named;
+  } cases[] = {
+      {CoreFaults(), "fail node=1 option=2",
+       "write_error node=1 writes_kept=2"},
+      {DiskFaults(), "fail node=1 option=17",
+       "file_error node=1 call=fsync skip=2"},
+      {SubjectFaults(), "fail node=1 option=6",
+       "storage_errors node=1 skip=2 count=3"},
+      {SubjectFaults(), "fail node=1 option=12", "fail node=1 option=12"},
+      {NodeFaults(), "fail node=1 option=135 until_idle",
+       "cut_file node=1 until_idle"},
+      {NodeFaults(), "fail node=2 option=133", "flip_file_bit node=2"},
+      {NodeFaults(), "fail node=2 option=195", "stall_reads node=2 ticks=8"},
+      {NodeFaults(), "fail node=2 option=63",
+       "foreign_member node=2 peer=2 differs_in=cluster_id"},
+      {NodeFaults(), "fail node=2 option=85",
+       "apply_error node=2 unused=option:80"},
+      {NodeFaults(), "fail node=2 option=139", "fail node=2 option=139"},
+      {FaultPhaseActions(), "fail node=1 peer=2 index=1400 key=1",
+       "reset_connection node=1 peer=2 stream=appends after_bytes=1400 "
+       "end=dialling"},
+      {FaultPhaseActions(), "fail term=100 index=1 nth=1 key=2 option=3",
+       "silence_next_request stream=snapshot_post after_bytes=1 end=accepting "
+       "reset_after_ms=100"},
+      {FaultPhaseActions(), "fail key=6", "fail key=6"},
+      {FaultPhaseActions(), "propose index=6000 nth=24 key=2",
+       "put key=2 value_bytes=6000 repeats=24"},
+      {LoadPhaseActions(), "crash nth=1 key=3 option=500",
+       "crash_follower follower=3 down_ms=500 outage=on"},
+      {LoadPhaseActions(), "fail nth=5 option=10",
+       "long_value at=leader follower_dies=off streams_reset=on"},
+  };
+  for (const auto& [table, numbers, named] : cases) {
+    const Action action = ParseAction(numbers, table).value();
+    EXPECT_EQ(Describe(action), numbers);
+    EXPECT_EQ(Describe(action, table), named);
+    EXPECT_EQ(ParseAction(named, table).value(), action) << named;
+  }
+}
+
+TEST(NamedAction, EveryActionSurvivesItsText) {
+  const std::regex unused(" unused=[^ ]+");
+  Random random(1);
+  for (const ActionTable* table : ActionTables()) {
+    std::set<const NamedAction*> seen;
+    for (int i = 0; i < 4000; ++i) {
+      Action action = {.verb =
+                           table->rows[random.Below(table->rows.size())].verb};
+      for (const NumberField& field : NumberFields()) {
+        if (random.Below(4) == 0) action.*field.member = random.Below(9);
+      }
+      action.option =
+          random.Below(2) == 0 ? random.Below(12) : random.Below(300);
+      action.until_idle = i % 2 == 0;
+      const std::string text = Describe(action, *table);
+      ASSERT_EQ(ParseAction(text, *table).value(), action) << text;
+      const Action plain = WithoutUnused(action, *table);
+      ASSERT_EQ(Describe(plain, *table), std::regex_replace(text, unused, ""));
+      if (const NamedAction* row = table->Find(action)) seen.insert(row);
+    }
+    EXPECT_EQ(seen.size(), table->rows.size()) << table->backend;
+  }
+}
+
+TEST(NamedAction, NoNameHidesAVerbOrAnotherName) {
+  for (const ActionTable* table : ActionTables()) {
+    std::set<std::string_view> names;
+    for (const NamedAction& row : table->rows) {
+      EXPECT_FALSE(ParseAction(row.name)) << row.name;
+      EXPECT_TRUE(names.insert(row.name).second) << row.name;
+    }
+  }
+}
+
+TEST(NamedAction, AnErrorStatesWhatIsExpected) {
+  for (const auto& [text, expected] :
+       {std::pair("pause node=1 ticks=4", "ticks=1|2|3|5|8|12|14|24, not '4'"),
+        {"pause ms=4", "expected: pause node=N ticks="},
+        {"pause ticks", "expected name=value"},
+        {"pause ticks=2 ticks=2", "ticks is given twice"},
+        {"disk_error operation=0", "operation=1..8"},
+        {"disk_error operation=9", "operation=1..8"},
+        {"pause node=-1", "node=N"},
+        {"stop unused=option:1", "would change the action"},
+        {"reset_connection", "own actions are disk_error, "},
+        {"", "expected a verb"}}) {
+    const raft::Result<Action> parsed = ParseAction(text, NodeFaults());
+    ASSERT_FALSE(parsed) << text;
+    EXPECT_THAT(parsed.error().Text(), testing::HasSubstr(expected));
+  }
+}
+
+}  // namespace
+}  // namespace harness

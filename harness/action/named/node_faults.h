@@ -1,0 +1,106 @@
+// The faults of drive=node. node_faults.cc has their table.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "harness/action/named/named_action.h"
+
+namespace harness {
+
+// Traces store these numbers.
+enum class NodeFault : uint8_t {
+  kDiskError = 0,
+  kSyncError = 1,
+  kSnapshotDiskError = 2,
+  kPowerCut = 3,
+  kSnapshotError = 4,
+  kApplyError = 5,
+  kRestoreError = 6,
+  kException = 7,
+  kStop = 8,
+  kPause = 9,
+  kSlowApply = 10,
+  kSlowAppend = 11,
+  kSlowSnapshots = 12,
+  kWipedCopy = 13,
+  kOlderCopy = 14,
+  kForeignMember = 15,
+  kUnreadableSnapshot = 16,
+  kUnreadableSegment = 17,
+  kDamagedChunk = 18,
+  kSlowReads = 19,
+  kFalseLoss = 20,
+  kFlippedBit = 21,
+  kZeroedRange = 22,
+  kCutFile = 23,
+  kMissingFile = 24,
+  kTwoDamagedFiles = 25,
+  kRottedSnapshot = 26,
+};
+// Faults come in groups of so many. Random walks and fuzz inputs select from
+// the first group, so a new fault does not change the meaning of a stored
+// input.
+inline constexpr uint64_t kNodeFaults = 16;
+// A fault has so many combinations of its parameters, at most.
+inline constexpr uint64_t kNodeFaultParameters = 8;
+inline constexpr uint64_t kGroupOptions = kNodeFaults * kNodeFaultParameters;
+
+// The `option` of a `fail` action. REQUIRES: parameter < kNodeFaultParameters.
+constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
+  const auto number = static_cast<uint64_t>(fault);
+  return (number / kNodeFaults * kGroupOptions) + (parameter * kNodeFaults) +
+         (number % kNodeFaults);
+}
+
+// Returns nothing if `option` names no fault.
+std::optional<NodeFault> NodeFaultOf(uint64_t option);
+
+// How long a pause or a stall lasts, in ticks of the node's clock.
+inline constexpr std::array<uint64_t, kNodeFaultParameters> kStallTicks = {
+    1, 2, 3, 5, 8, 12, 14, 24};
+
+namespace node_fault {
+
+constexpr Parameter Whole(std::string_view name, uint64_t first = 0) {
+  return {name, &Action::option, kNodeFaults, kNodeFaultParameters, first};
+}
+
+inline constexpr std::array<std::string_view, 2> kParts = {"whole",
+                                                           "middle_byte"};
+inline constexpr std::array<std::string_view, 2> kDifferences = {
+    "initial_members", "cluster_id"};
+
+inline constexpr Parameter kOperation = Whole("operation", 1);
+inline constexpr Parameter kBit = Whole("bit");
+inline constexpr Parameter kFile = Whole("file");
+inline constexpr Parameter kSegment = Whole("segment");
+inline constexpr Parameter kSevenths = Whole("state_sevenths");
+inline constexpr Parameter kTicks = {.name = "ticks",
+                                     .field = &Action::option,
+                                     .stride = kNodeFaults,
+                                     .count = kNodeFaultParameters,
+                                     .values = kStallTicks};
+inline constexpr Parameter kPeer = {.name = "peer",
+                                    .field = &Action::option,
+                                    .stride = 2 * kNodeFaults,
+                                    .count = kNodeFaultParameters / 2,
+                                    .first = 1};
+inline constexpr Parameter kDiffersIn = {.name = "differs_in",
+                                         .field = &Action::option,
+                                         .stride = kNodeFaults,
+                                         .count = 2,
+                                         .choices = kDifferences};
+inline constexpr Parameter kPart = {.name = "part",
+                                    .field = &Action::option,
+                                    .stride = kNodeFaults,
+                                    .count = 2,
+                                    .choices = kParts};
+
+}  // namespace node_fault
+
+const ActionTable& NodeFaults();
+
+}  // namespace harness

@@ -1,0 +1,37 @@
+#include "harness/action/named/tables.h"
+
+#include <algorithm>
+
+#include "harness/action/named/node_faults.h"
+#include "harness/action/named/server_actions.h"
+#include "harness/action/named/storage_faults.h"
+
+namespace harness {
+
+const ActionTable& ActionsOf(const Setup& setup,
+                             const SubjectSettings* subject) {
+  const auto drive = static_cast<Drive>(setup.drive);
+  if (drive == Drive::kNode) return NodeFaults();
+  if (drive == Drive::kServer) {
+    const bool has_load =
+        subject != nullptr &&
+        std::ranges::any_of(subject->options, [](const auto& option) {
+          return option.first == "phase" && option.second != "faults";
+        });
+    return has_load ? server_sim::LoadPhaseActions()
+                    : server_sim::FaultPhaseActions();
+  }
+  if (subject != nullptr) return SubjectFaults();
+  return drive == Drive::kDisk ? DiskFaults() : CoreFaults();
+}
+
+std::vector<const ActionTable*> ActionTables() {
+  return {&CoreFaults(),
+          &DiskFaults(),
+          &SubjectFaults(),
+          &NodeFaults(),
+          &server_sim::FaultPhaseActions(),
+          &server_sim::LoadPhaseActions()};
+}
+
+}  // namespace harness
