@@ -42,6 +42,13 @@ NEXT_STEP = re.compile(
 TRACE = re.compile(r"(?m)(?:full trace:|minimized trace:|the trace is in|unit written to) (.*)")
 LIBRARY_SEED = re.compile(r"harness::Simulate with \.seed = (\d+) and \.runs = 1( and \.isolate = true)?$")
 OF_SCENARIOS = ("Fuzz", "Explore")
+RESTORED = """format: 1 subject { options { name: "snapshot_every" value: "1" } }
+setup { name: "drive" is: "node" } setup { name: "nodes" value: 1 }
+actions { do: "timeout node=1" } actions { do: "run option=1" }
+actions { do: "propose node=1 client=1" } actions { do: "run option=1" }
+actions { do: "kill node=1" } actions { do: "restart node=1" }
+actions { do: "timeout node=1" } actions { do: "run option=1" }
+"""
 
 
 def sets(assignments):
@@ -79,9 +86,10 @@ class Cells:
 
     def via_explore(self):
         if self.faults == "snapshot,bytes":  # A restore is too deep for a search from the start.
-            self.call([*self.via_run(), "--no-calls-first", "--no-minimize"])
-            return [self.program, "explore", "--from", next(self.work.glob("out/*.textproto")),
-                    *sets("reads=1 deviations=2"), *self.options]
+            trace = self.work / "restored.textproto"
+            trace.write_text(RESTORED)
+            return [self.program, "explore", "--from", trace, *sets("reads=1 deviations=2"),
+                    *self.options]
         bounds = "proposals=1 deviations=2" if self.faults in HABITS else "proposals=2 deviations=4"
         return [self.program, "explore", *sets(f"keys=1 timeouts=1 {bounds}"),
                 *self.cluster, *self.options]
