@@ -4,26 +4,14 @@
 #include <string>
 #include <utility>
 
+#include "raft/core/read_only.h"
+
 namespace raft {
 namespace {
 
 // Every release, and etcd, drops a local message that comes from a peer.
 constexpr MessageType kDigestType = MessageType::kCheckQuorum;
 constexpr size_t kStampWordBytes = sizeof(uint64_t);
-
-void AppendStampWord(uint64_t word, std::string& bytes) {
-  for (size_t i = 0; i < kStampWordBytes; ++i, word >>= 8U) {
-    bytes.push_back(static_cast<char>(word & 0xffU));
-  }
-}
-
-uint64_t StampWordAt(std::string_view bytes, size_t offset) {
-  uint64_t word = 0;
-  for (size_t i = kStampWordBytes; i-- > 0;) {
-    word = word << 8U | static_cast<unsigned char>(bytes[offset + i]);
-  }
-  return word;
-}
 
 // The core never rejects a read, so it drops this.
 Message ResponseToProposal(uint64_t mark, NodeId from, NodeId to) {
@@ -90,9 +78,8 @@ std::string_view Name(MessageKind kind) {
 }
 
 void AddStamp(const ProposalStamp& stamp, Message& proposal) {
-  std::string words;
-  AppendStampWord(stamp.run, words);
-  AppendStampWord(stamp.commit, words);
+  std::string words(EncodePosition(stamp.run).view());
+  words += EncodePosition(stamp.commit).view();
   proposal.log_term = stamp.term;
   proposal.commit = stamp.number;
   proposal.context = Payload(words);
@@ -104,10 +91,14 @@ std::optional<ProposalStamp> StampIn(const Message& proposal) {
       proposal.entries.size() != 1) {
     return std::nullopt;
   }
-  return ProposalStamp{.run = StampWordAt(words, 0),
+  const auto word = [&](size_t at) {
+    return DecodePosition(Payload(words.substr(at, kStampWordBytes)))
+        .value_or(0);
+  };
+  return ProposalStamp{.run = word(0),
                        .number = proposal.commit,
                        .term = proposal.log_term,
-                       .commit = StampWordAt(words, kStampWordBytes)};
+                       .commit = word(kStampWordBytes)};
 }
 
 void RemoveStamp(Message& proposal) { proposal.log_term = 0; }
