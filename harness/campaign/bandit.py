@@ -27,6 +27,7 @@ class Shares:
         reserved = reserved or {}
         excess = max(sum(reserved.values()) / RESERVED, 1)
         self.reserved = {name: part / excess for name, part in reserved.items()}
+        self.unreserved = 1 - sum(self.reserved.values())
         self.on_average = set(on_average)
         self.pace = None  # How fast all grow now, per second.
         self.grown = dict.fromkeys(names, 0.0)

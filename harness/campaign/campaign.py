@@ -121,19 +121,18 @@ class Campaign:
         they are shorter, so that every engine still gets a turn."""
         if engine.starts_slowly and not engine.floor_only:
             return sum(not one.floor_only for one in self.engines.values())
-        unreserved = 1 - sum(self.shares.reserved.values())
-        if engine.reserved or unreserved >= 0.5:
+        if engine.reserved or self.shares.unreserved >= 0.5:
             return self.round_slices
-        return round(self.round_slices * 0.5 / unreserved)
+        return round(self.round_slices * 0.5 / self.shares.unreserved)
 
     def slice_seconds(self, engine):
         """Short at first, so that there is something to see at once."""
         seconds = self.elapsed() / self.slices_of(engine)
         if not engine.reserved and not self.shares.spent[engine.name]:
             # The first turns of all engines fit in the unreserved time.
-            unreserved = 1 - sum(self.shares.reserved.values())
             total = (self.elapsed() + self.left()) * self.plan.jobs
-            seconds = min(seconds, unreserved * total / len(self.engines))
+            seconds = min(seconds,
+                          self.shares.unreserved * total / len(self.engines))
         return min(max(seconds, engine.shortest_seconds), LONGEST, self.left())
 
     def part_of(self, engine, limit, left):
