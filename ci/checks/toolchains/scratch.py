@@ -17,7 +17,7 @@ def write(folder: pathlib.Path, files: dict[str, str]) -> None:
 
 
 def example(name: str, **values: object) -> str:
-    """A file that docs/toolchains.md shows, with its placeholders filled in."""
+    """A file that docs/install.md shows, with its placeholders filled in."""
     text = (ROOT / f"ci/checks/toolchains/embedder/{name}.example").read_text()
     for placeholder, value in values.items():
         text = text.replace(f'"{placeholder}"', f'"{value}"')
