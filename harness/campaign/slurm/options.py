@@ -45,7 +45,7 @@ def sbatch_options(text: str) -> list[str]:
 def add_slurm(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--slurm", type=task_count, metavar="N",
                         help="run N shards as a Slurm job array, then merge "
-                        "them and write the report (docs/campaigns.md)")
+                        "them and write the report (docs/many-machines.md)")
     parser.add_argument("--sbatch", type=sbatch_options, action="extend",
                         default=[], metavar="OPTIONS",
                         help="more options for sbatch, like "

@@ -195,7 +195,7 @@ def test_two_campaigns_on_one_store_lose_nothing():
 
 
 def test_the_files_that_a_campaign_wrote_are_all_that_it_must_hand_in():
-    """The plan of docs/campaigns.md for a thousand cores."""
+    """The plan of docs/many-machines.md for a thousand cores."""
     shard, home = FOLDER / "hands-in", FOLDER / "takes-in"
 
     def files(store):
