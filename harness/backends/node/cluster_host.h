@@ -1,5 +1,5 @@
 // ClusterHost: what happens on a node that is a raft::Node with its DiskLog.
-// docs/contributing/node-simulation.md describes its actions and faults.
+// docs/node-simulation.md describes its actions and faults.
 #pragma once
 
 #include <cstddef>

@@ -23,7 +23,7 @@ inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
 // The `result_bytes_max` that no run reaches.
 inline constexpr uint64_t kAnyResults = uint64_t{16} << 20U;
 
-// docs/contributing/node-simulation.md describes each option. Most have the
+// docs/settings.md describes each option. Most have the
 // name of the field of NodeOptions or DiskOptions that they set.
 struct Settings {
   Setup setup;

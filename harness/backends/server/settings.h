@@ -1,4 +1,4 @@
-// Settings: the options of a run of servers (docs/server-simulation.md).
+// Settings: the options of a run of servers (docs/settings.md).
 #pragma once
 
 #include <cstdint>
