@@ -1,4 +1,4 @@
-// The conformance suite for raft::LogStore. See docs/library.md.
+// The conformance suite for raft::LogStore. See docs/log-and-transport.md.
 //
 //   EXPECT_TRUE(harness::CheckLogStore(open));
 #pragma once

@@ -1,4 +1,4 @@
-// The conformance suite for raft::PeerTransport. See docs/library.md.
+// The conformance suite for raft::PeerTransport (docs/log-and-transport.md).
 //
 //   EXPECT_TRUE(harness::CheckPeerTransport(make));
 #pragma once

@@ -1,5 +1,5 @@
 // Member: a node with its disk and its state machine, as an application writes
-// it for one thread. The guide's examples (docs/library.md) share it.
+// it for one thread. The guide's examples (docs/core.md) share it.
 #pragma once
 
 #include <span>
