@@ -27,7 +27,9 @@ COMPAT = ("--compat", "raftexample")
 OLD_ID = ("--cluster-id", "0x1000")
 # The headings that are no procedure, or whose procedure another test follows.
 OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring", "Metrics",
-                  "Interruptions", "What is recoverable"}
+                  "Interruptions", "What is recoverable", "Damaged logs",
+                  "Recovering from damage", "Cluster identity", "A sick member",
+                  "Full disks"}
 FOLLOWED = set()
 
 

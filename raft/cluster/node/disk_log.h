@@ -35,7 +35,7 @@ namespace raft {
 // The loop has the view. An append thread has the writer, and syncs once for
 // all that has come meanwhile; a reader thread brings back what is not in
 // memory: old entries, and the data of the snapshot. Disk space is reserved in
-// advance (docs/kv-server.md).
+// advance (docs/operations.md).
 class DiskLog : public LogStore {
  public:
   // Makes a file system for one thread.

@@ -1,5 +1,5 @@
 // IdentityKeeper: knows the ids of a member and its cluster, and refuses peers
-// whose ids differ. docs/kv-server.md describes the checks.
+// whose ids differ. docs/operations.md describes the checks.
 #pragma once
 
 #include <cstdint>

@@ -19,7 +19,7 @@
 
 namespace raft {
 
-// How a node tells its own cluster from others (docs/kv-server.md).
+// How a node tells its own cluster from others (docs/operations.md).
 enum class IdentityMode : uint8_t {
   // It exchanges no ids and writes no library entries.
   kOff,

@@ -41,7 +41,7 @@ struct DiskOptions {
   // mounted volume. If false, it reports the directory as a lost log.
   bool create_in_empty_directory = true;
   // How many bytes DiskLog reserves for log writes on a full disk, besides room
-  // for the next snapshot (docs/kv-server.md). Absent: two segments, within bounds.
+  // for the next snapshot (docs/operations.md). Absent: two segments, within bounds.
   // 0: no space is reserved or monitored.
   std::optional<uint64_t> reserve_bytes = {};
   // Open verifies a snapshot with more data than this, and shows it without its

@@ -1,5 +1,5 @@
 // DiskReserve: keeps enough disk space for a member to vote, commit a delete
-// and compact on a full disk (docs/kv-server.md).
+// and compact on a full disk (docs/operations.md).
 #pragma once
 
 #include <cstdint>

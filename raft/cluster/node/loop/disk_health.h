@@ -1,6 +1,6 @@
 // DiskHealth: notices that a member's disk is stalled or full, or that its
 // state machine hangs, and keeps such a member from leading while another can
-// (docs/kv-server.md, "A sick member").
+// (docs/operations.md, "A sick member").
 //
 // Followers report their condition and their applied index in their
 // HeartbeatResponseFields.
