@@ -1,5 +1,5 @@
 // The 2 GiB limits of log, snapshot and wire format, each from both sides
-// (docs/limits.md). Needs 12 GiB of memory and 3 GiB of disk.
+// (docs/size-limits.md). Needs 12 GiB of memory and 3 GiB of disk.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

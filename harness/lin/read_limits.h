@@ -1,4 +1,4 @@
-// The limits on the input of `raftproof lin` (docs/limits.md).
+// The limits on the input of `raftproof lin` (docs/size-limits.md).
 #pragma once
 
 #include <cstddef>

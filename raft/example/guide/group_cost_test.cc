@@ -1,4 +1,4 @@
-// Measures what an empty group costs, for docs/limits.md.
+// Measures what an empty group costs, for docs/size-limits.md.
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 

@@ -1,4 +1,4 @@
-// Bounds: checks the resources of one process of a node against docs/limits.md.
+// Bounds: checks the resources of a node's process against docs/size-limits.md.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The service's size limits, from both sides (docs/limits.md).
+"""The service's size limits, from both sides (docs/size-limits.md).
 
 size_limits_test.py KV_SERVER KV
 """
