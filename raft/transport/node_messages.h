@@ -2,7 +2,7 @@
 //
 // They travel in fields of Message that etcd and older releases ignore, so a
 // transport must carry every field of every type. Only this module knows which
-// field holds which value; docs/contributing/formats.md lists them.
+// field holds which value; docs/formats.md lists them.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The ids of a member and its cluster, as stored on disk and in the log.
-// docs/contributing/formats.md describes the formats.
+// docs/formats.md describes the formats.
 #pragma once
 
 #include <cstdint>
