@@ -16,7 +16,7 @@ import subprocess
 from harness.mutation.planted_bugs import read_header
 
 TABLE = "docs/etcd-differences.md"
-EVIDENCE = "docs/contributing/etcd-evidence.md"
+EVIDENCE = "corpus/reference/evidence.txt"
 SCRIPTS = "corpus/reference/scripts.txt"
 NAME = re.compile(r"(\d\d)_[a-z0-9_]+")
 COLUMNS = ("etcd/raft", "Scenario", "Raftproof")
