@@ -29,7 +29,7 @@ OLD_ID = ("--cluster-id", "0x1000")
 OTHER_SECTIONS = {"Membership", "Large stores", "Monitoring", "Metrics",
                   "Interruptions", "What is recoverable", "Damaged logs",
                   "Recovering from damage", "Cluster identity", "A sick member",
-                  "Full disks"}
+                  "Full disks", "Temporary files and empty directories"}
 FOLLOWED = set()
 
 
