@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "raft/base/mutex.h"
 #include "raft/cluster/state_machine.h"
 
 namespace raft {
@@ -44,7 +45,7 @@ class DigestHistory {
     points.push_back(point);
   }
 
-  mutable std::mutex mutex_;
+  mutable Mutex mutex_{"DigestHistory"};
   std::deque<Point> recent_;
   std::deque<Point> sparse_;
 };

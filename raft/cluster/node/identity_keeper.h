@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/base/mutex.h"
 #include "raft/cluster/node/identity_record.h"
 #include "raft/cluster/node/loop/lease_promise.h"
 #include "raft/cluster/node/node_options.h"
@@ -127,7 +128,7 @@ class IdentityKeeper : public IdentityGate {
 
   const NodeId self_;
   const uint64_t refusal_ticks_;
-  mutable std::mutex mutex_;  // Guards everything below.
+  mutable Mutex mutex_{"IdentityKeeper"};  // Guards everything below.
   IdentityRecord record_;
   bool unsaved_ = false;
   bool unused_ = false;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "raft/base/error.h"
+#include "raft/base/mutex.h"
 #include "raft/cluster/node/applier.h"
 #include "raft/cluster/node/deferred_commits.h"
 #include "raft/cluster/node/glance.h"
@@ -202,7 +203,7 @@ class Loop : private Effects {
   std::string complaint_;
   std::optional<Error> write_failure_;
 
-  mutable std::mutex glance_mutex_;
+  mutable Mutex glance_mutex_{"the published Glance"};
   Glance glance_;  // Under glance_mutex_.
 };
 

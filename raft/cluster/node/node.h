@@ -22,6 +22,7 @@
 
 #include "raft/base/error.h"
 #include "raft/base/move_only_function.h"
+#include "raft/base/mutex.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/cluster/node/applier.h"
 #include "raft/cluster/node/clock.h"
@@ -151,7 +152,8 @@ class Node : private Receiver {
   std::optional<Stopwatch> stopwatch_;  // The loop's.
   std::unique_ptr<PeriodicTimer> pulse_;
   std::once_flag stopped_;
-  std::mutex log_stop_mutex_;  // LogStore::Stop gets one call at a time.
+  // LogStore::Stop gets one call at a time.
+  Mutex log_stop_mutex_{"LogStore::Stop"};
 };
 
 }  // namespace raft

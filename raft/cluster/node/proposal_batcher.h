@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "raft/base/move_only_function.h"
+#include "raft/base/mutex.h"
 
 namespace raft {
 
@@ -56,7 +57,7 @@ class ProposalBatcher {
   const size_t count_max_;
   const uint64_t bytes_max_;
 
-  std::mutex mutex_;  // Guards the rest.
+  Mutex mutex_{"ProposalBatcher"};  // Guards the rest.
   std::vector<Proposal> waiting_;
   uint64_t bytes_ = 0;
   size_t concurrency_ = 0;

@@ -18,8 +18,8 @@ class SnapshotSender {
   // `message_bytes_max` bounds the snapshot data in one message.
   SnapshotSender(TransferContext context, uint64_t message_bytes_max);
 
-  // Takes over `message`, a kSnap whose snapshot has no data. Unless `chunked`,
-  // the peer gets it in one message. REQUIRES: there is a store.
+  // Takes over `message`, a kSnap whose data it reads from the file. Unless
+  // `chunked`, the peer gets it in one message. REQUIRES: there is a store.
   void Send(Message message, bool chunked);
   void OnReply(NodeId from, const ChunkReply& reply);
   // The transport has finished a kSnap to `to`. False if that was no chunk.

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/base/mutex.h"
 #include "raft/cluster/node/worker.h"
 #include "raft/cluster/state_machine.h"
 #include "raft/durable/file_system/file_system.h"
@@ -21,7 +22,7 @@ namespace raft {
 
 // A file system that several threads use, one at a time.
 struct LockedFiles {
-  std::mutex mutex;
+  Mutex mutex{"SnapshotStore"};
   std::unique_ptr<durable::FileSystem> files;
 };
 

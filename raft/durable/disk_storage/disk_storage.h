@@ -41,8 +41,8 @@ struct DiskOptions {
   // mounted volume. If false, it reports the directory as a lost log.
   bool create_in_empty_directory = true;
   // How many bytes DiskLog reserves for log writes on a full disk, besides room
-  // for the next snapshot (docs/operations.md). Absent: two segments, within bounds.
-  // 0: no space is reserved or monitored.
+  // for the next snapshot (docs/operations.md). Absent: two segments, within
+  // bounds. 0: no space is reserved or monitored.
   std::optional<uint64_t> reserve_bytes = {};
   // Open verifies a snapshot with more data than this, and shows it without its
   // data, which a SnapshotReader reads. A Node sends such a snapshot in chunks

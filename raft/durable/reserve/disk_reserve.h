@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "raft/base/error.h"
+#include "raft/base/mutex.h"
 #include "raft/durable/disk_storage/disk_storage.h"
 #include "raft/durable/file_system/file_system.h"
 #include "raft/durable/file_system/paths.h"
@@ -85,7 +86,7 @@ class DiskReserve {
   const uint64_t segment_bytes_;
   const std::optional<uint64_t> reserve_bytes_;
 
-  std::mutex mutex_;  // Guards `files_` and everything below.
+  Mutex mutex_{"DiskReserve"};  // Guards `files_` and everything below.
   Volume log_;
   Volume snapshots_;
   std::optional<bool> shares_volume_;  // Known once both directories exist.

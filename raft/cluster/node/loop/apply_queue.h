@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "raft/base/move_only_function.h"
+#include "raft/base/mutex.h"
 #include "raft/cluster/node/worker.h"
 
 namespace raft {
@@ -40,7 +41,7 @@ class ApplyQueue {
   const uint64_t result_bytes_max_;
   std::deque<Step> steps_;  // The apply thread's, as the next.
   bool paused_ = false;
-  std::mutex mutex_;  // Guards everything below.
+  Mutex mutex_{"ApplyQueue"};  // Guards everything below.
   uint64_t result_bytes_ = 0;
   bool needs_resume_ = false;
 };
