@@ -142,6 +142,7 @@ class Loop : private Effects {
   void OnSaved(const Result<SavedSnapshot>& saved);
   TransferContext MakeTransferContext();
   bool AllowsLargeSnapshots() const;
+  uint64_t SnapshotDataPerMessage() const;
   // loop_identity.cc
   bool ShowsLostData(const Message& message);
   void SaveIdentity();
@@ -155,6 +156,7 @@ class Loop : private Effects {
   Transport& transport_;
   StateMachine& machine_;
   Workers workers_;
+  const uint64_t snapshot_message_bytes_max_;  // Of the transport.
   IdentityKeeper no_identity_;
   IdentityKeeper& identity_;
   EntryId publishing_;  // The last entry with ids that this node proposed.
@@ -198,7 +200,7 @@ class Loop : private Effects {
   LogSizes unapplied_sizes_;  // Of written entries that are not applied.
   uint64_t proposed_bytes_ = 0;  // Admitted in this round, and not written yet.
   SnapshotStore* const store_ = log_.StreamSnapshots();  // May be null.
-  SnapshotSender sender_{MakeTransferContext(), options_.snapshot_bytes_max};
+  SnapshotSender sender_{MakeTransferContext(), SnapshotDataPerMessage()};
   SnapshotReceiver receiver_{MakeTransferContext()};
   std::string complaint_;
   std::optional<Error> write_failure_;
