@@ -20,4 +20,17 @@ void* AllocateBlock(size_t bytes);
 // REQUIRES: `block` came from AllocateBlock, for `bytes` or more.
 void FreeBlock(void* block, size_t bytes) noexcept;
 
+// While it exists, the calling thread keeps no free block, so operator new and
+// operator delete see the lifetime of every block.
+class PoolBypass {
+ public:
+  PoolBypass();
+  ~PoolBypass();
+  PoolBypass(const PoolBypass&) = delete;
+  PoolBypass& operator=(const PoolBypass&) = delete;
+
+ private:
+  size_t room_bytes_ = 0;  // Of the pool, once this ends.
+};
+
 }  // namespace raft

@@ -100,6 +100,9 @@ InstanceOptions InstanceOptionsOf(const Flags& flags, raft::Logger& logger,
       .raftexample_member_routes = flags.raftexample_member_routes,
       .patience = std::chrono::milliseconds(flags.patience_ms),
       .executor = &executor};
+  options.machine = {.compatible = flags.compatible,
+                     .addresses = flags.cluster,
+                     .digest = Sha256Of};
   return options;
 }
 
@@ -121,11 +124,7 @@ raft::Result<void> Instance::Start(const Flags& flags, InstanceOptions options,
   peers_ = std::make_unique<Peers>(options.wrap_transport(*transport_),
                                    flags.cluster,
                                    [this] { return peer_loop_.Now(); });
-  machine_ =
-      std::make_unique<Machine>(MachineOptions{.compatible = flags.compatible,
-                                               .addresses = flags.cluster,
-                                               .digest = Sha256Of},
-                                *peers_);
+  machine_ = std::make_unique<Machine>(options.machine, *peers_);
   options.node.admit = [this](std::string_view command,
                               const raft::LogLoad& load) {
     return AdmitCommand(command, load, machine_->pair_bytes(), compatible_);

@@ -28,6 +28,7 @@ struct InstanceOptions {
   raft::http::ServerOptions peer_listener;
   raft::http::ServerOptions client_listener;
   ServiceOptions service;
+  MachineOptions machine;
   // Returns the transport that the node uses, which outlives the instance.
   std::function<raft::PeerTransport&(raft::http::HttpTransport&)>
       wrap_transport = std::identity();

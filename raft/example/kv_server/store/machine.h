@@ -40,6 +40,7 @@ struct MachineOptions {
   size_t clients_kept = 10'000;
   // Without it, a KeyWrite entry is an error.
   Digest digest = nullptr;
+  size_t changes_kept = StateSummary::kChangesKept;  // See StateSummary.
 };
 
 // Reads its own entries and snapshots, and those of raftexample, in both modes.
@@ -89,7 +90,7 @@ class Machine : public raft::StateMachine {
   Roster& roster_;
   Store store_;
   Members members_;
-  StateSummary summary_{options_.compatible};
+  StateSummary summary_{options_.compatible, options_.changes_kept};
   // The last long value that was in the way of a write.
   raft::Payload digested_;
   std::string digest_;

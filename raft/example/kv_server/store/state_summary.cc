@@ -33,7 +33,7 @@ void StateSummary::Changed(raft::Index index, std::string_view key,
                        {.keys = last.keys + added.keys - removed.keys,
                         .bytes = last.bytes + added.bytes - removed.bytes,
                         .hash = last.hash + added.hash - removed.hash}});
-  if (versions_.size() > kChangesKept) versions_.pop_front();
+  if (versions_.size() > changes_kept_) versions_.pop_front();
 }
 
 void StateSummary::Restored(raft::Index index, const Store& store) {

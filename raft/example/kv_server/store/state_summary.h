@@ -29,11 +29,12 @@ struct PairTotals {
 // Thread-safe. The apply thread calls the first three functions.
 class StateSummary {
  public:
-  // At returns the totals after each of the last so many changes.
+  // At returns the totals after each of the last so many changes, by default.
   static constexpr size_t kChangesKept = 100'000;
 
   // `compatible`: sizes are those of raftexample's JSON.
-  explicit StateSummary(bool compatible) : compatible_(compatible) {}
+  explicit StateSummary(bool compatible, size_t changes_kept = kChangesKept)
+      : compatible_(compatible), changes_kept_(changes_kept) {}
 
   // Entry `index` has changed `key` from `before` to `after`; nothing means
   // that the key does not exist.
@@ -60,6 +61,7 @@ class StateSummary {
            const raft::Payload& value) const;
 
   const bool compatible_;
+  const size_t changes_kept_;                   // At least 1.
   mutable std::mutex mutex_;                    // Guards everything below.
   std::deque<Version> versions_ = {Version()};  // Never empty; oldest first.
   Members members_;
