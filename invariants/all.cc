@@ -22,7 +22,9 @@ constexpr auto kAll = std::to_array<Invariant>({
      "call, within 40 times the longest election timeout (Raft thesis §3.9). "
      "A leadership transfer must then succeed. If some faults last, the "
      "requirements apply only to the healthy nodes, and may be reduced to one "
-     "new commit.",
+     "new commit. An idle threaded node has no unapplied batch and no open "
+     "local read. Its reads succeed once it has been up to date with one "
+     "healthy leader for 5 election timeouts.",
      Progress, on::kVerdict, Topic::kGeneral, Level::kBlackBox},
     {"linearizability",
      "The history of client operations is linearizable: one copy of the store "
@@ -307,7 +309,9 @@ constexpr auto kAll = std::to_array<Invariant>({
      "it is configured to keep, and no log segment that they make obsolete. It "
      "leaks no open or temporary file, even after an error. A bounded session "
      "table stays within its bound and keeps the most recent clients. Needs "
-     "the setting extended_checks.",
+     "the setting extended_checks. A threaded node and a server stay within "
+     "their size limits. Under steady load, a server's heap, connections, "
+     "timers and files level off.",
      ResourcesAreBounded, on::kResources, Topic::kDurability},
 });
 

@@ -50,6 +50,7 @@ Mechanisms NeedsOf(Milestone goal) {
     case kJointEntered:
     case kJointLeft:
     case kJointLeftByAnother:
+    case kMemberUpdated:
       return kOwnPeers;
     case kConflictTruncated:
       return kPeers | kLog;
@@ -168,8 +169,12 @@ Mechanisms NeedsOf(Milestone goal) {
     case kOlderStateRefused:
       return kSnapshots | kStateOnDisk | kFiles;
     case kStalledMachineReported:
+    case kCallsAtLimit:
+    case kBatchesAtLimit:
       return kNode;
     case kTransferRefused:
+    case kMessagesAtLimit:
+    case kMessageBytesAtLimit:
       return kPeers | kNode;
     case kClockWrapped:
       return kLateClock;
@@ -191,12 +196,35 @@ Mechanisms NeedsOf(Milestone goal) {
     case kWriteBlocked:
     case kClientTurnedAway:
     case kSlowClientClosed:
+    case kAddressChanged:
+    case kRetransmissionDelayed:
+    case kAppendFilledFrame:
+    case kChunkFilledPost:
+    case kOutboxFull:
+    case kHeadTooLong:
+    case kLingerEnded:
       return kConnectionFaults;
     case kSnapshotUnderLoad:
     case kCatchUpInterrupted:
     case kStalledLeaderYielded:
     case kHeartbeatsPassedBulk:
       return kSteadyLoad;
+    case kTaskInterrupted:
+      return kPreemption;
+    case kLocalReadAnswered:
+    case kStateCaptured:
+    case kStatusCompared:
+    case kLeaderAwaited:
+    case kBlockingCallApplied:
+      return kOtherCalls;
+    case kCommandTooLong:
+      return kCommandLimit;
+    case kSnapshotDueBySize:
+    case kKeptEntriesAtLimit:
+    case kKeptBytesAtLimit:
+      return kNode | kFiles;
+    case kResourcesCompared:
+      return kSoak;
   }
   return 0;
 }

@@ -82,6 +82,12 @@ inline constexpr Mechanisms kRepair = kOne << 49;
 inline constexpr Mechanisms kDigests = kOne << 50;
 // The core's backend and the threaded node.
 inline constexpr Mechanisms kBackgroundReads = kOne << 51;
+// The threaded node only.
+inline constexpr Mechanisms kPreemption = kOne << 52;
+inline constexpr Mechanisms kOtherCalls = kOne << 53;
+inline constexpr Mechanisms kCommandLimit = kOne << 54;
+// Whole servers only.
+inline constexpr Mechanisms kSoak = kOne << 55;
 
 }  // namespace has
 

@@ -288,6 +288,62 @@ constexpr auto kRows = std::to_array<Row>({
     {"catch-up interrupted",
      "Under steady load, the links of a server that was catching up were "
      "silent for 2.5 election timeouts."},
+    {"member updated",
+     "A node of this library applied a change that only updates a member's "
+     "context."},
+    {"task interrupted",
+     "A thread of a threaded node ran in the middle of another thread's "
+     "round."},
+    {"local read answered", "A call of ReadLocally returned a result."},
+    {"state captured", "A call of Capture returned a state."},
+    {"status compared",
+     "The results of GetStatus, GetGlance and GetIdentity were compared with "
+     "the node."},
+    {"leader awaited", "A call of WaitForLeader returned a leader."},
+    {"blocking call succeeded",
+     "The blocking form of a call returned kApplied."},
+    {"command too long",
+     "A threaded node refused a command of more than command_bytes_max."},
+    {"calls at their limit",
+     "A threaded node refused a call because calls_max calls were open."},
+    {"messages at their limit",
+     "A threaded node dropped a message because messages_max messages waited "
+     "for its loop."},
+    {"message bytes at their limit",
+     "A threaded node dropped a message because message_bytes_max bytes waited "
+     "for its loop."},
+    {"batches at their limit",
+     "The state machine of a threaded node had batches_max unfinished "
+     "batches."},
+    {"snapshot due by size",
+     "A threaded node took a snapshot after snapshot_log_bytes_min bytes of "
+     "log."},
+    {"kept entries at their limit",
+     "A compaction kept as many entries as log_kept or log_kept_max allows, "
+     "and dropped others."},
+    {"kept bytes at their limit",
+     "A compaction kept fewer entries than log_kept, because of log_kept_bytes "
+     "or log_kept_bytes_max."},
+    {"address changed", "A server acknowledged a new address for a member."},
+    {"retransmission delayed",
+     "A connection stayed silent after its link was healed, until its next "
+     "retransmission."},
+    {"append cut to the frame limit",
+     "A server sent an append of several entries that a small frame limit had "
+     "cut short."},
+    {"chunk cut to the post limit",
+     "A server sent a snapshot chunk that the transport's limit for snapshots "
+     "had cut short."},
+    {"outbox full",
+     "A server reported a loss while more messages or bytes waited for a peer "
+     "than its outbox holds."},
+    {"request head too long", "A server responded with 431."},
+    {"refused request cut off",
+     "A server discarded the rest of a refused request for its time limit, and "
+     "closed the connection."},
+    {"resources compared",
+     "A soak test compared each server's heap, connections, timers and files "
+     "before and after a doubling of the load."},
 });
 static_assert(kRows.size() == kMilestones);
 

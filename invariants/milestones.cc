@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "raft/base/inlining.h"
+#include "raft/wire/conf_change_codec.h"
 #include "raft/wire/encoded_size.h"
 
 namespace invariants {
@@ -192,12 +193,19 @@ void NoteSnapshots(const Step& step, Milestones& milestones) {
   if (refused) milestones.Add(Milestone::kSnapshotRefused);
 }
 
+RAFT_COLD bool IsUpdate(const raft::Entry& entry) {
+  const auto change = raft::wire::DecodeConfChangeEntry(entry);
+  return change && change->changes.size() == 1 &&
+         change->changes[0].type == raft::ConfChangeType::kUpdateNode;
+}
+
 void NoteMembership(const Step& step, const Ghost& ghost,
                     Milestones& milestones) {
   for (const raft::Entry& entry : step.applied) {
     // The entries of term 1 list the initial members.
     if (entry.type != raft::EntryType::kNormal && entry.term > 1) {
       milestones.Add(Milestone::kMembershipApplied);
+      if (IsUpdate(entry)) milestones.Add(Milestone::kMemberUpdated);
     }
   }
   if (step.membership == nullptr || step.membership_before == nullptr) return;

@@ -132,8 +132,31 @@ enum class Milestone : uint8_t {
   kReplicationResumed,
   kRottedSnapshotRead,
   kCatchUpInterrupted,
+  kMemberUpdated,
+  kTaskInterrupted,
+  kLocalReadAnswered,
+  kStateCaptured,
+  kStatusCompared,
+  kLeaderAwaited,
+  kBlockingCallApplied,
+  kCommandTooLong,
+  kCallsAtLimit,
+  kMessagesAtLimit,
+  kMessageBytesAtLimit,
+  kBatchesAtLimit,
+  kSnapshotDueBySize,
+  kKeptEntriesAtLimit,
+  kKeptBytesAtLimit,
+  kAddressChanged,
+  kRetransmissionDelayed,
+  kAppendFilledFrame,
+  kChunkFilledPost,
+  kOutboxFull,
+  kHeadTooLong,
+  kLingerEnded,
+  kResourcesCompared,
 };
-inline constexpr size_t kMilestones = 116;
+inline constexpr size_t kMilestones = 139;
 
 std::string_view Name(Milestone milestone);
 // What was seen each time that it counts, in a sentence or two.

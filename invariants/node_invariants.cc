@@ -14,6 +14,10 @@ constexpr auto kNodeInvariants = std::to_array<Invariant>({
      "Every call on a node ends exactly once, by its deadline or when the node "
      "stops.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"refusals_have_a_cause",
+     "A node refuses a command, a call or a message for a limit, or drops "
+     "entries that it is to keep, only if that limit is reached.",
+     nullptr, 0, Topic::kClients, Level::kBlackBox},
     {"failures_stop_the_node",
      "A node whose disk or state machine has failed calls on_failure once and "
      "does nothing more. Stop reports a failed write.",

@@ -1,12 +1,10 @@
-// Prints docs/invariants.md from the tables of invariants and coverage goals.
+// Prints docs/invariants.md from the tables of invariants.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstddef>
 #include <string_view>
 
 #include "invariants/all.h"
-#include "invariants/milestones.h"
 #include "invariants/node_invariants.h"
 #include "invariants/server_invariants.h"
 #include "invariants/subject_invariants.h"
@@ -26,7 +24,7 @@ checked after each action that could violate them. A violation inside the
 [fault model](limits.md#fault-model) is a bug.
 
 `raftproof explain NAME` prints the description of an invariant or of a
-[coverage goal](#coverage-goals). "Raft paper" is the extended version of *In
+[coverage goal](goals.md). "Raft paper" is the extended version of *In
 Search of an Understandable Consensus Algorithm* by Ongaro and Ousterhout, and
 "Raft thesis" is Ongaro's *Consensus: Bridging Theory and Practice*.
 )";
@@ -35,7 +33,8 @@ constexpr std::string_view kSubjects = R"(
 ## Other implementations
 
 A [subject](subject-protocol.md#invariants) is checked against these invariants,
-and against those above whose level is listed here.
+and against those above whose level is listed here. `no_hang` also applies to
+this library and to a state machine.
 
 | Invariant | Level | Property |
 |---|---|---|
@@ -55,25 +54,6 @@ its wording. The minimizer preserves the signature, and a
 the messages in the quoted text, such as `directory-2+file_disk-1`, which
 `invariants/keys/message_keys.inc` defines. Text that is not in that table, such as
 an exception of the standard library, is its own key, with its numbers masked.
-
-| When you | Do this |
-|---|---|
-| add a form of evidence to an invariant | Give its `Violation` a new key. Never change or reuse a key. |
-| add, reword or remove a panic or an error message | Run `python3 -m ci.checks.message_table` and review the changes that it prints. |
-
-`//ci/checks:message_keys_test` fails if a key is missing, duplicated or lost.
-)";
-
-constexpr std::string_view kGoals = R"(
-## Coverage goals
-
-A coverage goal is an event that the tests must reach to be meaningful. Reports
-show how often each of these {} goals was reached; JSON reports call them
-`milestones`. A search fails if it misses a goal that its configuration allows
-and it ran enough actions to expect that goal.
-
-| Goal | Counted when |
-|---|---|
 )";
 
 // Without a default, so that a new topic does not compile without a title.
@@ -129,7 +109,7 @@ void PrintSubjects() {
 void PrintNodes() {
   fmt::print(
       "\n## The threaded node\n\n"
-      "[Runs of `raft::Node`](contributing/node-simulation.md) "
+      "[Runs of `raft::Node`](node-simulation.md) "
       "check the invariants above, with this exception:\n\n");
   for (const Invariant& row : All()) {
     const std::string_view why = WhyNotForNode(row.name);
@@ -163,11 +143,6 @@ void PrintManual() {
   PrintNodes();
   PrintServers();
   fmt::print("{}", kSignatures);
-  fmt::print(kGoals, kMilestones);
-  for (size_t i = 0; i < kMilestones; ++i) {
-    const auto goal = static_cast<Milestone>(i);
-    fmt::print("| `{}` | {} |\n", Name(goal), Meaning(goal));
-  }
 }
 
 }  // namespace

@@ -22,6 +22,11 @@ constexpr auto kServerInvariants = std::to_array<Invariant>({
      "A running server responds to every request in time, with a documented "
      "status. A write that got 413, 503 or 507 never takes effect.",
      nullptr, 0, Topic::kClients, Level::kBlackBox},
+    {"members_match_requests",
+     "An acknowledged membership change has the requested effect and no other. "
+     "The list of members matches the committed changes. A member takes itself "
+     "for removed only after its removal is committed.",
+     nullptr, 0, Topic::kMembership, Level::kBlackBox},
     {"progress_under_load",
      "Under steady load within the premise, catching up, membership changes, "
      "transfers and failover stay within their bounds, and disturb nobody "

@@ -30,7 +30,7 @@ constexpr std::array<uint64_t, 4> kGoalCounts = {1, 2, 8, 32};
 
 // libFuzzer reads these like edge counters, and clears them in whole words.
 alignas(64) __attribute__((used, section("__libfuzzer_extra_counters"))) uint8_t
-    goal_counters[128][kGoalCounts.size()];
+    goal_counters[256][kGoalCounts.size()];
 static_assert(invariants::kMilestones <= std::size(goal_counters));
 
 void ReportGoals(const invariants::Milestones& goals) {

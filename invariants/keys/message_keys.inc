@@ -17,6 +17,9 @@
 // harness/backends/node/host.cc
 {"host-1", "it sends to the unknown node {}"},
 
+// harness/backends/node/host_calls.cc
+{"host_calls-1", "a caller of node {} would block for ever"},
+
 // harness/backends/node/host_start.cc
 {"host_start-1", "the workload's log fails on the initial members of node {}: {}"},
 {"host_faults-1", "cannot create the log of node {}"},
@@ -30,6 +33,9 @@
 
 // harness/backends/node/process.cc
 {"process-1", "the workers of node {} never become idle"},
+
+// harness/backends/node/settings_help.cc
+{"settings_help-1", "the option {} has no description"},
 
 // harness/backends/node/sim_executor.cc
 {"sim_executor-1", "the simulator has no action for another worker named '{}'"},
