@@ -64,6 +64,7 @@ constexpr std::array<std::string_view, kAllVerbs> kNames = {
     "run",
     "snapshot",
     "restore",
+    "call",
 };
 
 std::unexpected<raft::Error> Refuse(std::string why) {

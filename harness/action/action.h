@@ -70,16 +70,18 @@ enum class Verb : uint8_t {
               // they are idle, and again after each of `key` ticks.
   kSnapshot = 38,  // Drive node: the application calls TakeSnapshot.
   kRestore = 39,   // Calls alone: an instance restores a snapshot.
+  kCall = 40,      // Drive node: the application makes the NodeCall `option`.
 };
 // One more than the last verb with a weight, and than the last of all.
 inline constexpr uint64_t kVerbs = 37;
-inline constexpr uint64_t kAllVerbs = 40;
+inline constexpr uint64_t kAllVerbs = 41;
 
 // What a kChange does to `peer` (0: it names nobody, and changes nothing).
 enum class Change : uint8_t {
   kAddVoter = 0,
   kRemove = 1,
   kAddLearner = 2,
+  kUpdate = 3,  // Only its context changes. Subjects lack it.
 };
 
 // The `option` of a kPropose that puts a value longer than a disk's sectors; the

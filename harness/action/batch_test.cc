@@ -67,7 +67,7 @@ TEST(Batch, WhatMakesNoSenseIsNone) {
   EXPECT_EQ(Outline(world, "batch node=1"), "none");
   EXPECT_EQ(Outline(world, "batch node=1 option=8"), "none") << "no client 4";
   EXPECT_EQ(Outline(world, "batch node=1 key=8"), "none") << "no node 4";
-  EXPECT_EQ(Outline(world, "batch node=1 key=2 nth=3"), "none");
+  EXPECT_EQ(Outline(world, "batch node=1 key=2 nth=4"), "none");
   EXPECT_EQ(Outline(world, "batch node=1 option=1 nth=1"), "none")
       << "without a change it is the same as with another one";
 }

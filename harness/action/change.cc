@@ -15,7 +15,7 @@ using raft::ConfChangeType;
 
 constexpr auto kTypes = std::to_array<ConfChangeType>(
     {ConfChangeType::kAddNode, ConfChangeType::kRemoveNode,
-     ConfChangeType::kAddLearnerNode});
+     ConfChangeType::kAddLearnerNode, ConfChangeType::kUpdateNode});
 
 std::optional<raft::ConfChangeV2> SimpleChange(const World& world,
                                                const Action& action) {

@@ -68,7 +68,8 @@ std::string DecodeOption(const Action& action, const Setup& setup) {
                  ? ""
                  : OptionName(option % 3, {"put", "delete", "compare-and-set"});
     case Verb::kChange:
-      return OptionName(option, {"add a voter", "remove", "add a learner"});
+      return OptionName(option,
+                        {"add a voter", "remove", "add a learner", "update"});
     case Verb::kReport:
       return drive == Drive::kNode
                  ? ""

@@ -39,6 +39,9 @@ class WorkloadHost : public Host {
   // Null while the node is down. REQUIRES: no other copy of the world has
   // continued.
   virtual raft::StateMachine* MachineOf(raft::NodeId id) const = 0;
+  // The node's election timeout in ticks if it has accepted a read that has not
+  // ended, and the run judges such reads. Otherwise 0. REQUIRES: the same.
+  virtual uint64_t TimeoutIfReading(raft::NodeId id) const = 0;
   // After a violation: runs that may repeat it without a cluster.
   virtual std::vector<CallsRun> AsCalls() const = 0;
 };

@@ -83,6 +83,8 @@ bool Allows(const Setup& setup, std::string_view strategy,
     case Milestone::kTermLost:       // Crashes are rare there,
     case Milestone::kChangeRefused:  // and operators ask one after the other.
       return strategy != "timed";
+    case Milestone::kMemberUpdated:  // Stored fuzz inputs have no such change.
+      return strategy != "bytes";
     case Milestone::kInflightsFullOfBytes:
       return limited && setup.max_inflight_bytes < kSmall;
     case Milestone::kProposalTooLarge:

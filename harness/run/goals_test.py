@@ -31,6 +31,22 @@ LIMIT_GOALS = {
     "sick leader yielded",
     "results at their limit",
     "proposal refused for space",
+    "command too long",
+    "calls at their limit",
+    "messages at their limit",
+    "message bytes at their limit",
+    "batches at their limit",
+    "snapshot due by size",
+    "kept entries at their limit",
+    "kept bytes at their limit",
+}
+CALL_GOALS = {
+    "task interrupted",
+    "local read answered",
+    "state captured",
+    "status compared",
+    "leader awaited",
+    "blocking call succeeded",
 }
 # The strategy `episodes` aims at these.
 CATCH_UP_GOALS = {
@@ -66,6 +82,14 @@ SERVER_GOALS = {
     "heartbeats passed a long value",
     "bit flipped in transit",
     "catch-up interrupted",
+    "address changed",
+    "retransmission delayed",
+    "append cut to the frame limit",
+    "chunk cut to the post limit",
+    "outbox full",
+    "request head too long",
+    "refused request cut off",
+    "resources compared",
 }
 CHANGE_GOALS = {"removed member campaigned"}
 FAULT_GOALS = {
@@ -209,12 +233,29 @@ class GoalsTest(unittest.TestCase):
                 found |= reached(self.report(f"--seed={seed} --runs=50 drive=node"))
         self.assertEqual(applicable(drawn), found)
 
+    def test_an_explanation_names_both_threads_and_the_point(self):
+        actions = ("run option=1 key=30", "propose node=1 client=1", "ready node=1", "sync node=1",
+                   "ready node=1", "interrupted_apply node=1 by=loop at_point=1",
+                   "read_locally node=1 until_idle", "capture node=1 until_idle",
+                   "get_status node=1", "wait_for_leader node=1", "block_next_call node=1",
+                   "snapshot node=1")
+        (self.folder / "trace").write_text(
+            'format: 1 subject {} setup { name: "drive" is: "node" }\n'
+            'setup { name: "nodes" value: 1 }\n' +
+            "".join(f'actions {{ do: "{one}" }}\n' for one in actions))
+        self.assertIn("The thread raft-loop interrupts raft-apply in task 1 of the 1 of its round, "
+                      "after it has posted a task to raft-loop.",
+                      " ".join(self.raftproof("view", "trace", "--story").split()))
+        self.assertLessEqual(CALL_GOALS,
+                             reached(json.loads(self.raftproof("replay", "trace", "--json"))))
+
     def test_a_mechanism_that_is_off_has_no_goal_and_no_count(self):
         for off, goals in (
             ("snapshot_chunk_bytes=4194304", CHUNK_GOALS),
             ("identity=off", CHUNK_GOALS | {"ids published"}),
             ("batch_delay=0 burst=20", {"proposals batched"}),
             ("idempotent=0 callback_retries=5", {"proposal forwarded again"}),
+            ("preemption=0 other_calls=0", CALL_GOALS),
             ("no_proposal_forwarding=all", {"proposal forwarded"}),
             ("workload=eviction", {"repeated command applied once"}),
             ("pre_vote=none", {"pre-vote granted", "pre-vote refused"}),
@@ -235,7 +276,7 @@ class GoalsTest(unittest.TestCase):
         self.assertEqual(
             set(report["milestones"]) - applicable(report),
             NODE_GOALS | LIMIT_GOALS | CATCH_UP_GOALS | STATE_GOALS | CHANGE_GOALS
-            | FAULT_GOALS | SERVER_GOALS,
+            | FAULT_GOALS | CALL_GOALS | SERVER_GOALS,
         )
 
     def test_a_subject_reaches_every_goal_that_applies_to_it(self):

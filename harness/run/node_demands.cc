@@ -65,6 +65,10 @@ constexpr auto kRareGoals = std::to_array<RareGoal>({
     {Milestone::kTransferRefused,
      30 * kMillion,
      {"swarm", "timed", "episodes"}},
+    // Estimated from the counts in 600 runs of each strategy.
+    {Milestone::kMemberUpdated, 40 * kMillion, {"bytes", "episodes"}},
+    {Milestone::kMessagesAtLimit, 30 * kMillion},
+    {Milestone::kMessageBytesAtLimit, 30 * kMillion},
 });
 
 // Only the strategy `episodes` aims at these, so no other must reach them.

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/action/action.h"
@@ -125,8 +126,13 @@ TEST(Bytes, WhateverAWalkDoesARecordSays) {
     const auto mix = static_cast<Mix>(seed % kMixes);
     for (const Action& action : trace.actions) {
       const auto record = Encode(action, world, mix);
-      ASSERT_TRUE(record.has_value()) << Describe(action);
-      ASSERT_EQ(Decode(*record, world, mix), action);
+      // Stored inputs use every value of a change's byte, so an update has none.
+      const bool updates = action.verb == Verb::kChange &&
+                           action.option == std::to_underlying(Change::kUpdate);
+      ASSERT_EQ(record.has_value(), !updates) << Describe(action);
+      if (!updates) {
+        ASSERT_EQ(Decode(*record, world, mix), action);
+      }
       applier.Apply(world, action);
     }
   }

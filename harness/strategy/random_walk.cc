@@ -190,6 +190,13 @@ Action RandomWalk::DrawChange(const World& world) {
   } else if (draw == 0) {
     change = Change::kAddLearner;
   }
+  // An update replaces a change that would leave a learner as it is, and some
+  // demotions.
+  const bool updates =
+      voter ? draw == 3 && world.record.actions % 4 == 0
+            : draw == 0 && raft::Contains(members.learners, action.peer) &&
+                  world.record.actions % 4 != 0;
+  if (updates && world.can(Capability::kLibrary)) change = Change::kUpdate;
   action.option = static_cast<uint64_t>(change);
   return action;
 }

@@ -25,6 +25,8 @@ std::string Changes(uint64_t nodes, Change change) {
       return fmt::format("to remove {} from the cluster", each);
     case Change::kAddLearner:
       return fmt::format("to make {} a learner", each);
+    case Change::kUpdate:
+      return fmt::format("to update the address of {}", each);
   }
   return fmt::format("to change {}", each);
 }

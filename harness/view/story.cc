@@ -358,6 +358,8 @@ class Teller {
         return fmt::format("remove node {} from the cluster", action.peer);
       case harness::Change::kAddLearner:
         return fmt::format("make node {} a learner", action.peer);
+      case harness::Change::kUpdate:
+        return fmt::format("update the address of node {}", action.peer);
     }
     return fmt::format("change the membership (“{}”)", step_.text);
   }

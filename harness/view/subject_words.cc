@@ -203,6 +203,8 @@ std::string SubjectOpening(const Frames& frames, uint64_t number) {
                          action.node);
     case Verb::kCrash:
       return PowerCutOpening(frames.At(number - 1, action.node), action);
+    case Verb::kCall:
+      return fmt::format("the application uses node {}", action.node);
     case Verb::kFail:
       return fmt::format("a fault is injected at node {}", action.node);
     default:

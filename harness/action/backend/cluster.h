@@ -21,6 +21,7 @@ struct Option {
   std::vector<Value> values;  // The plainest first; at least one.
   // DrawSmallCluster leaves out so many of the last values.
   size_t undrawn = 0;
+  std::string help = {};  // For the manual.
   friend bool operator==(const Option&, const Option&) = default;
 };
 

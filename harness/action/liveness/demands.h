@@ -30,6 +30,12 @@ invariants::Reason MissingCommit(const World& world, const Outside& outside,
                                  raft::Index before);
 raft::Index HighestCommit(const World& world, const Outside& outside);
 
+// Lets rounds pass until no healthy member of a threaded node's cluster has an
+// open read. Returns what is wrong if a read stays open for 5 election timeouts
+// while its member is caught up and keeps one leader. REQUIRES: Missing is
+// empty.
+invariants::Reason AwaitOpenReads(Rounds& rounds);
+
 // Sends a write, unless proposal forwarding is off there, and then a read to a
 // healthy follower, and to no other node. Returns what is wrong if one of them
 // gets no response. REQUIRES: Missing is empty.

@@ -127,6 +127,7 @@ invariants::Reason Demand(Rounds& rounds, bool quiet, uint64_t bound) {
     rounds.ForgetWrite();
     unmet = Await(rounds, bound, [&] { return Missing(rounds); });
   }
+  if (goes_on()) unmet = AwaitOpenReads(rounds);
   if (goes_on() && world.setup().extended_checks != 0) {
     unmet = AskAFollower(world, outside, rounds);
   }

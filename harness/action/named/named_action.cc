@@ -151,7 +151,7 @@ Action WithDigits(
 const NamedAction* ActionTable::Find(const Action& action) const {
   const auto row = std::ranges::find_if(rows, [&](const NamedAction& one) {
     return one.verb == action.verb &&
-           (!one.option || *one.option == row_option(action.option));
+           (!one.option || *one.option == row_option(action));
   });
   if (row == rows.end() || action.delay != 0 ||
       action.type != raft::MessageType::kHup) {

@@ -58,9 +58,9 @@ struct NamedAction {
 struct ActionTable {
   std::string_view backend;  // As a heading of the manual.
   std::vector<NamedAction> rows;
-  // Returns the `option` of the row for an action's option.
-  uint64_t (*row_option)(uint64_t option) = [](uint64_t option) {
-    return option;
+  // Returns the `option` of the action's row.
+  uint64_t (*row_option)(const Action& action) = [](const Action& action) {
+    return action.option;
   };
 
   // Null unless a row has the action, and its parameters are in range.

@@ -1,5 +1,6 @@
 #include "harness/action/named/node_faults.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -12,6 +13,26 @@ NamedAction Row(NodeFault fault, std::string_view name,
   parameters.insert(parameters.begin(), kNodeParameter);
   return {name, Verb::kFail, FailOption(fault, 0), std::move(parameters),
           sentence};
+}
+
+NamedAction InterruptedRow(Verb verb, std::string_view name,
+                           std::string_view sentence) {
+  return {name, verb, 1, {kNodeParameter, kBy, kPoint}, sentence};
+}
+
+NamedAction CallRow(NodeCall call, std::string_view name,
+                    std::vector<Parameter> parameters,
+                    std::string_view sentence) {
+  parameters.insert(parameters.begin(), kNodeParameter);
+  return {name, Verb::kCall, std::to_underlying(call), std::move(parameters),
+          sentence};
+}
+
+uint64_t RowOptionOf(const Action& action) {
+  if (action.verb == Verb::kCall) return action.option;
+  if (action.verb != Verb::kFail) return IsInterrupted(action) ? 1 : 0;
+  return (action.option / kGroupOptions * kGroupOptions) +
+         (action.option % kNodeFaults);
 }
 
 // NOLINTNEXTLINE(readability-function-size): one row for each fault.
@@ -78,6 +99,25 @@ std::vector<NamedAction> Rows() {
       Row(kRottedSnapshot, "rot_snapshot", {kBit},
           "The newest snapshot has a flipped bit when it is read for a peer, "
           "until the node replaces it or restarts."),
+      InterruptedRow(Verb::kReady, "interrupted_ready",
+                     "As `ready`, but another thread runs a round at that "
+                     "[preemption point](node-simulation.md#preemption)."),
+      InterruptedRow(Verb::kSync, "interrupted_sync", "The same for `sync`."),
+      InterruptedRow(Verb::kApply, "interrupted_apply",
+                     "The same for `apply`."),
+      InterruptedRow(Verb::kHear, "interrupted_hear", "The same for `hear`."),
+      CallRow(NodeCall::kReadLocally, "read_locally", {kKey},
+              "The application calls `ReadLocally`. `key` selects the query."),
+      CallRow(NodeCall::kCapture, "capture", {},
+              "The application calls `Capture`, and writes the state."),
+      CallRow(NodeCall::kGetStatus, "get_status", {},
+              "The application calls `GetStatus`, `GetGlance` and "
+              "`GetIdentity`."),
+      CallRow(NodeCall::kWaitForLeader, "wait_for_leader", {},
+              "The application calls `WaitForLeader` for 1 tick."),
+      CallRow(NodeCall::kBlockNextCall, "block_next_call", {},
+              "The next call that has a blocking form uses it, with a deadline "
+              "of 1 tick."),
   };
 }
 
@@ -85,19 +125,24 @@ std::vector<NamedAction> Rows() {
 }  // namespace node_fault
 
 const ActionTable& NodeFaults() {
-  static const ActionTable table = {
-      "The threaded node", node_fault::Rows(), [](uint64_t option) {
-        return (option / kGroupOptions * kGroupOptions) +
-               (option % kNodeFaults);
-      }};
+  static const ActionTable table = {"The threaded node", node_fault::Rows(),
+                                    node_fault::RowOptionOf};
   return table;
 }
 
 std::optional<NodeFault> NodeFaultOf(uint64_t option) {
+  static const auto faults = static_cast<uint64_t>(
+      std::ranges::count(NodeFaults().rows, Verb::kFail, &NamedAction::verb));
   const uint64_t number =
       (option / kGroupOptions * kNodeFaults) + (option % kNodeFaults);
-  if (number >= NodeFaults().rows.size()) return std::nullopt;
+  if (number >= faults) return std::nullopt;
   return static_cast<NodeFault>(number);
+}
+
+Action Interrupted(Action work, uint64_t worker, uint64_t point) {
+  work.option = 1;
+  return WithDigits(
+      work, {{node_fault::kBy, worker}, {node_fault::kPoint, point - 1}});
 }
 
 }  // namespace harness

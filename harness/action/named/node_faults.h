@@ -1,4 +1,4 @@
-// The faults of drive=node. node_faults.cc has their table.
+// The faults and calls of drive=node. node_faults.cc has their table.
 #pragma once
 
 #include <array>
@@ -58,6 +58,23 @@ constexpr uint64_t FailOption(NodeFault fault, uint64_t parameter) {
 // Returns nothing if `option` names no fault.
 std::optional<NodeFault> NodeFaultOf(uint64_t option);
 
+// The `option` of a `call` action. Traces store these numbers.
+enum class NodeCall : uint8_t {
+  kReadLocally = 0,
+  kCapture = 1,
+  kGetStatus = 2,
+  kWaitForLeader = 3,
+  kBlockNextCall = 4,
+};
+
+// True if another worker is to interrupt the round of a `ready`, `sync`,
+// `apply` or `hear` action.
+constexpr bool IsInterrupted(const Action& work) {
+  return work.option % 2 == 1;
+}
+// `worker` is a position in node_fault::kWorkers, and `point` counts from 1.
+Action Interrupted(Action work, uint64_t worker, uint64_t point);
+
 // How long a pause or a stall lasts, in ticks of the node's clock.
 inline constexpr std::array<uint64_t, kNodeFaultParameters> kStallTicks = {
     1, 2, 3, 5, 8, 12, 14, 24};
@@ -73,6 +90,13 @@ inline constexpr std::array<std::string_view, 2> kParts = {"whole",
 inline constexpr std::array<std::string_view, 2> kDifferences = {
     "initial_members", "cluster_id"};
 
+// In the order of WorkerId.
+inline constexpr std::array<std::string_view, 5> kWorkers = {
+    "loop", "append", "apply", "snapshot", "read"};
+
+inline constexpr Parameter kKey = {"key", &Action::key};
+inline constexpr Parameter kBy = {"by", &Action::option, 2, 8, 0, kWorkers};
+inline constexpr Parameter kPoint = {"at_point", &Action::option, 16, 0, 1};
 inline constexpr Parameter kOperation = Whole("operation", 1);
 inline constexpr Parameter kBit = Whole("bit");
 inline constexpr Parameter kFile = Whole("file");

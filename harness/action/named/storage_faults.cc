@@ -39,7 +39,7 @@ const ActionTable& SubjectFaults() {
         {kNodeParameter, storage_fault::kSkip, storage_fault::kCount},
         "The node's next `skip` storage calls succeed, and the following "
         "`count` fail."}},
-      [](uint64_t option) { return option / kStorageFaults; }};
+      [](const Action& action) { return action.option / kStorageFaults; }};
   return table;
 }
 

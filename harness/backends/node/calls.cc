@@ -20,6 +20,11 @@ constexpr size_t kCallbackDepthMax = 2;
 }  // namespace
 
 std::string Calls::Describe(const Call& call) const {
+  if (call.kind == Kind::kCapture) return "the capture of the state";
+  if (call.kind == Kind::kLocalRead) {
+    return fmt::format("the local read “{}”",
+                       run_.operations.Describe(*call.operation));
+  }
   if (call.operation != nullptr) {
     return fmt::format(
         "the {} “{}” of client {}", call.kind == Kind::kRead ? "read" : "write",
@@ -56,33 +61,12 @@ void Calls::NoteRequest(const Action& action, const Operation& operation) {
   }
 }
 
-void Calls::Respond(const Call& call, const raft::Answer& answer,
-                    uint64_t position) {
-  run_.operations.Respond(*call.operation, answer.value);
-  run_.events.Note("{}{}", TextPrefix(call.operation->command),
-                   Excerpt(answer.value));
-  run_.events.Report(run_.ledger.Answered(node_, call.id, position));
-  World& world = *run_.world;
-  const uint64_t client = call.operation->client();
-  const harness::Call* const open = world.clients.OpenCall(client);
-  if (open == nullptr || run_.events.violated() ||
-      CommandNumber(client, open->command.sequence) !=
-          call.operation->command) {
-    return;
-  }
-  HistoryEvent& event = *world.record.Find(client, open->command.sequence);
-  event.answered_at = world.record.actions;
-  event.index = position;
-  event.outcome.ok = true;
-  world.clients.Answer(client, event.outcome);
-}
-
 // The action decides on a burst, so that minimizing does not move the bursts.
 void Calls::Send(const Action& action, const harness::Call& sent) {
   const uint64_t command = CommandNumber(action.client, sent.command.sequence);
   const bool bursts =
       action.verb == Verb::kPropose && action.key == 1 && action.option == 1;
-  const uint64_t count = 1 + (bursts ? run_.settings.burst : 0);
+  const uint64_t count = 1 + (bursts ? settings_.burst : 0);
   for (uint64_t i = 0; i < count; ++i) {
     Operation& operation = run_.operations.Begin(action, command, sent.is_read);
     const uint64_t id = ++run_.calls;
@@ -92,7 +76,7 @@ void Calls::Send(const Action& action, const harness::Call& sent) {
     Begin({.kind = operation.is_query ? Kind::kRead : Kind::kCommand,
            .id = id,
            .operation = &operation,
-           .retries_left = i == 0 ? run_.settings.callback_retries : 0});
+           .retries_left = i == 0 ? settings_.callback_retries : 0});
   }
   if (count > 1) run_.events.Note("The client sends it {} times.", count);
 }
@@ -112,74 +96,167 @@ std::string Calls::DataOf(const Call& call) {
   return call.kind == Kind::kCommand ? Operations::Wrap(*call.operation) : "";
 }
 
-void Calls::Propose(const Call& call, uint64_t ticks, const raft::Done& done) {
-  const Settings& settings = run_.settings;
-  const std::string command = DataOf(call);
-  const size_t tasks = process_.executor().queued(WorkerId::kLoop);
+// No client waits for it, so it has a number that no request of one has.
+void Calls::ReadLocally(uint64_t key) {
+  constexpr uint64_t kFirstSequence = uint64_t{1} << 40U;
+  const uint64_t command =
+      CommandNumber(1, kFirstSequence + run_.operations.all().size());
+  Operation& query = run_.operations.Begin({.verb = Verb::kRead, .key = key},
+                                           command, /*is_query=*/true);
+  run_.events.Note("It calls ReadLocally: {}.",
+                   run_.operations.Describe(query));
+  Begin({.kind = Kind::kLocalRead, .operation = &query});
+}
+
+void Calls::WaitForLeader() {
+  const bool has_room = CountOpen() < settings_.calls_max;
+  is_blocked_ = true;
+  results_.CheckWaitForLeader(has_room);
+  is_blocked_ = false;
+}
+
+bool Calls::IsIdempotent(const Call& call) const {
+  return call.kind == Kind::kCommand && run_.workload.retries &&
+         settings_.idempotent != 0;
+}
+
+// The oracle and the ledger follow a command whose bytes are unique.
+void Calls::NoteProposal(const Call& call) {
+  if (call.kind == Kind::kChange)
+    run_.call_entries.Called(DataOf(call), /*counts_entries=*/true);
+  if (call.kind != Kind::kCommand) return;
   goals_.Proposing(*call.operation);
-  if (run_.workload.retries && settings.idempotent != 0) {
-    process_.node().ProposeIdempotent(raft::Payload(command), ticks, done);
+  if (IsIdempotent(call)) return;
+  run_.call_entries.Called(
+      DataOf(call),
+      run_.workload.retries
+          ? settings_.older_leaders == 0 || settings_.delivers_at_most_once != 0
+          : settings_.SendsEqualBytes());
+}
+
+void Calls::Propose(const Call& call, const raft::Done& done) {
+  const raft::Payload command(DataOf(call));
+  const size_t tasks = process_.executor().queued(WorkerId::kLoop);
+  if (IsIdempotent(call)) {
+    process_.node().ProposeIdempotent(command, call.deadline_ticks, done);
   } else {
-    // The oracle and the ledger follow a command whose bytes are unique.
-    run_.call_entries.Called(
-        command, run_.workload.retries ? settings.older_leaders == 0 ||
-                                             settings.delivers_at_most_once != 0
-                                       : settings.SendsEqualBytes());
-    process_.node().Propose(raft::Payload(command), ticks, done);
+    process_.node().Propose(command, call.deadline_ticks, done);
   }
   if (!call.ended && process_.executor().queued(WorkerId::kLoop) == tasks) {
     goals_.JoinedBatch(*call.operation);
   }
 }
 
+void Calls::Invoke(Call& call, const raft::Done& done) {
+  raft::Node& node = process_.node();
+  const uint64_t ticks = call.deadline_ticks;
+  switch (call.kind) {
+    case Kind::kCommand:
+      return Propose(call, done);
+    case Kind::kRead:
+      return node.Read(Operations::Wrap(*call.operation), ticks, done);
+    case Kind::kLocalRead:
+      return node.ReadLocally(Operations::Wrap(*call.operation), ticks, done);
+    case Kind::kChange:
+      return node.Change(call.change, ticks, done);
+    case Kind::kSnapshot:
+      return node.TakeSnapshot(ticks, done);
+    case Kind::kTransfer:
+      return node.Transfer(call.to, ticks, done);
+    case Kind::kCapture:
+      return node.Capture(
+          ticks, [this, &call, done](raft::Result<raft::PictureAt> state) {
+            if (!state) {
+              return done(raft::Refused(raft::Reason::kNone,
+                                        std::string(state.error().Text())));
+            }
+            done({.outcome = raft::Outcome::kApplied});
+            if (connected_ && !run_.events.violated())
+              Checking(call, [&] { results_.Captured(call, *state); });
+          });
+  }
+}
+
+raft::Answer Calls::InvokeAndWait(const Call& call) {
+  raft::Node& node = process_.node();
+  const uint64_t ticks = call.deadline_ticks;
+  switch (call.kind) {
+    case Kind::kCommand:
+      return node.Propose(raft::Payload(DataOf(call)), ticks);
+    case Kind::kRead:
+      return node.Read(Operations::Wrap(*call.operation), ticks);
+    case Kind::kLocalRead:
+      return node.ReadLocally(Operations::Wrap(*call.operation), ticks);
+    case Kind::kChange:
+      return node.Change(call.change, ticks);
+    case Kind::kTransfer:
+      return node.Transfer(call.to, ticks);
+    default:
+      return node.TakeSnapshot(ticks);
+  }
+}
+
 void Calls::Begin(Call call) {
+  call.blocks = may_block_ != nullptr && depth_ == 0 && !IsIdempotent(call) &&
+                call.kind != Kind::kCapture && may_block_();
   // In the liveness phase a call must outlast a round trip, and must not keep
   // its place among the open calls for long.
-  const uint64_t ticks = run_.healed ? run_.settings.setup.election_tick
-                                     : run_.settings.deadline_ticks;
+  call.deadline_ticks = call.blocks   ? 1
+                        : run_.healed ? settings_.setup.election_tick
+                                      : settings_.deadline_ticks;
   ++run_.begun;
   call.committed_before = run_.oracle.log().size();
   call.written_before = run_.call_entries.written();
+  call.applied_before = probe_.driver().applied();
   call.began_tick = watcher_.now();
   call.began_action = run_.world->record.actions;
-  call.deadline_ticks = ticks;
   call.ticks_seen = 0;
   call.taken = false;
   call.ended = false;
   Call& open = calls_.emplace_back(std::move(call));
-  open_.push_back(&open);
   const raft::Done done = [this, &open](raft::Answer&& answer) {
     if (!connected_) return;
     ++depth_;
     Checking(open, [&] { End(open, answer); });
     --depth_;
   };
-  raft::Node& node = process_.node();
-  switch (open.kind) {
-    case Kind::kCommand:
-      Propose(open, ticks, done);
-      break;
-    case Kind::kRead:
-      node.Read(Operations::Wrap(*open.operation), ticks, done);
-      break;
-    case Kind::kChange:
-      run_.call_entries.Called(DataOf(open), /*counts_entries=*/true);
-      node.Change(open.change, ticks, done);
-      break;
-    case Kind::kSnapshot:
-      node.TakeSnapshot(ticks, done);
-      break;
-    case Kind::kTransfer:
-      node.Transfer(open.to, ticks, done);
-      break;
+  NoteProposal(open);
+  if (open.blocks) {
+    may_block_ = nullptr;
+    open.retries_left = 0;
+    run_.events.Note("The caller blocks.");
+    is_blocked_ = true;
+    raft::Answer answer = InvokeAndWait(open);
+    is_blocked_ = false;
+    done(std::move(answer));
+    return probe_.EndStep();
   }
+  open_.push_back(&open);
+  const Call* const outer = std::exchange(invoking_, &open);
+  Invoke(open, done);
+  invoking_ = outer;
 }
 
+size_t Calls::CountOpen() const {
+  return static_cast<size_t>(std::ranges::count(open_, false, &Call::ended)) +
+         (is_blocked_ ? 1 : 0);
+}
+
+bool Calls::HasOpenRead() const {
+  return std::ranges::any_of(open_, [](const Call* call) {
+    return call->kind == Kind::kRead && !call->ended;
+  });
+}
+
+// A blocking call may return after a later failure.
 void Calls::End(Call& call, const raft::Answer& answer) {
   Events& events = run_.events;
   const auto worker = process_.executor().current();
-  if (call.operation != nullptr) goals_.Ended(*call.operation, answer);
-  if (std::exchange(call.ended, true)) {
+  if (call.operation != nullptr && !call.is_local())
+    goals_.Ended(*call.operation, answer);
+  const bool had_ended = std::exchange(call.ended, true);
+  CheckLimits(call, answer);
+  if (had_ended) {
     events.Violate(kCallsEndOnce, "twice", "node {} ends a call twice", node_);
   } else if (depth_ > kCallbackDepthMax) {
     events.Violate(kResourcesAreBounded, "callback_depth",
@@ -194,19 +271,47 @@ void Calls::End(Call& call, const raft::Answer& answer) {
   } else if (answer.outcome == raft::Outcome::kUnknown) {
     events.Note("Node {} ends a call with an unknown outcome: {}.", node_,
                 answer.detail);
-  } else if (!process_.failures().empty()) {
+  } else if (!process_.failures().empty() && !call.blocks) {
     events.Violate(kFailuresStopTheNode, "answers",
                    "node {} reports success after it has failed", node_);
-  } else if (call.kind == Kind::kCommand) {
-    CommandApplied(call, answer);
-  } else if (call.kind == Kind::kRead) {
-    ReadAnswered(call, answer);
-  } else if (call.kind == Kind::kChange) {
-    ChangeApplied(call, answer);
+  } else if (run_.member(node_).up() || !call.blocks) {
+    if (call.blocks) events.Reach(invariants::Milestone::kBlockingCallApplied);
+    results_.Succeeded(call, answer);
   }
-  if (call.kind != Kind::kRead && call.kind != Kind::kSnapshot &&
-      run_.settings.older_leaders == 0) {
+  const bool has_entry =
+      call.kind == Kind::kCommand || call.kind == Kind::kChange;
+  if (has_entry && settings_.older_leaders == 0)
     run_.call_entries.Answered(node_, answer.place, call.written_before);
+}
+
+// Only the number of open calls makes a running node refuse within the call.
+// In the liveness phase, a leader may still have the lower limit on commands.
+void Calls::CheckLimits(const Call& call, const raft::Answer& answer) {
+  Events& events = run_.events;
+  const bool is_refused = answer.outcome == raft::Outcome::kRefused;
+  if (&call == invoking_ && answer.reason == raft::Reason::kBusy) {
+    if (CountOpen() >= settings_.calls_max)
+      return events.Reach(invariants::Milestone::kCallsAtLimit);
+    return events.Violate(kRefusalsHaveACause, "call",
+                          "node {} refuses a call as busy with {} open calls, "
+                          "but calls_max is {}",
+                          node_, CountOpen(), settings_.calls_max);
+  }
+  if (call.kind != Kind::kCommand && call.kind != Kind::kChange) return;
+  const bool is_rejected = answer.reason == raft::Reason::kRejected;
+  const size_t bytes = DataOf(call).size();
+  if (bytes > settings_.command_bytes_max && !is_refused) {
+    events.Violate(kResourcesAreBounded, "command_bytes",
+                   "node {} accepts a request of {} bytes, but "
+                   "command_bytes_max is {}",
+                   node_, bytes, settings_.command_bytes_max);
+  } else if (bytes > run_.settings.command_bytes_max) {
+    if (is_rejected) events.Reach(invariants::Milestone::kCommandTooLong);
+  } else if (is_rejected && call.kind == Kind::kCommand) {
+    events.Violate(kRefusalsHaveACause, "command",
+                   "node {} rejects a command of {} bytes, but "
+                   "command_bytes_max is {}: {}",
+                   node_, bytes, settings_.command_bytes_max, answer.detail);
   }
 }
 
@@ -224,84 +329,17 @@ void Calls::Refused(const Call& call, const raft::Answer& answer) {
     return;
   }
   run_.events.Note("Node {} refuses a call: {}.", node_, answer.detail);
-  if (call.operation == nullptr) return;
+  if (call.operation == nullptr || call.is_local()) return;
   --call.operation->unrefused_calls;
   run_.events.Report(run_.ledger.Refused(node_, call.id));
 }
 
-const Committed* Calls::EntryAt(const raft::EntryId& place) const {
-  const size_t position = run_.oracle.PositionAt(place.index);
-  if (position == 0) return nullptr;
-  const Committed& committed = run_.oracle.log()[position - 1];
-  const bool matches = committed.entry.index == place.index &&
-                       committed.entry.term == place.term;
-  return matches ? &committed : nullptr;
-}
-
-void Calls::CommandApplied(const Call& call, const raft::Answer& answer) {
-  const Committed* const committed = EntryAt(answer.place);
-  if (committed == nullptr ||
-      committed->operation != &run_.operations.all()[call.operation->sent_as]) {
-    run_.events.Violate("answers_are_true", "node.other_entry",
-                        "node {} reports {} as applied at index {} in term {}, "
-                        "but the committed log does not have it there",
-                        node_, run_.operations.Describe(*call.operation),
-                        answer.place.index, answer.place.term);
-  } else if (answer.value != committed->result) {
-    run_.events.Violate("answers_are_true", "node.other_result",
-                        "node {} returns {} for entry {}, but the state "
-                        "machine returned {}",
-                        node_, Excerpt(answer.value), answer.place.index,
-                        Excerpt(committed->result));
-  } else {
-    probe_.Acknowledged(
-        {.client = call.operation->client(), .index = answer.place.index});
-    Respond(call, answer, committed->commands);
-  }
-}
-
-void Calls::ReadAnswered(const Call& call, const raft::Answer& answer) {
-  const auto result = machine_.TakeResult(*call.operation);
-  if (!result || result->value != answer.value ||
-      result->position != run_.oracle.PositionAt(answer.place.index)) {
-    run_.events.Violate("answers_are_true", "node.other_read",
-                        "node {} answers a read with {} at index {}, which is "
-                        "not what its state machine returned there",
-                        node_, Excerpt(answer.value), answer.place.index);
-    return;
-  }
-  const CommittedLog& log = run_.oracle.log();
-  if (result->position < call.committed_before) {
-    run_.events.Violate("reads_are_fresh", "node.stale",
-                        "node {} answers a read at index {}, but entry {} was "
-                        "applied before the read began",
-                        node_, answer.place.index,
-                        log[call.committed_before - 1].entry.index);
-  }
-  watcher_.CheckReadContact(call.began_tick);
-  watcher_.CheckReadConfirmation(*call.operation);
-  Respond(call, answer,
-          result->position == 0 ? 0 : log[result->position - 1].commands);
-}
-
-void Calls::ChangeApplied(const Call& call, const raft::Answer& answer) {
-  const Committed* const committed = EntryAt(answer.place);
-  if (committed != nullptr && committed->change && committed->change->made &&
-      committed->proposed == call.change) {
-    return;
-  }
-  run_.events.Violate("answers_are_true", "node.change_not_made",
-                      "node {} reports a membership change as made at index "
-                      "{}, but it was not",
-                      node_, answer.place.index);
-}
-
 void Calls::LoopIsIdle(bool ticked) {
   std::erase_if(open_, [](const Call* call) { return call->ended; });
-  if (open_.size() > run_.settings.calls_max) {
+  if (open_.size() > settings_.calls_max) {
     run_.events.Violate(kResourcesAreBounded, "open_calls",
                         "node {} has {} open calls, but calls_max is {}", node_,
-                        open_.size(), run_.settings.calls_max);
+                        open_.size(), settings_.calls_max);
   }
   for (Call* const call : open_) {
     if (std::exchange(call->taken, true) && ticked) ++call->ticks_seen;
@@ -313,6 +351,18 @@ void Calls::LoopIsIdle(bool ticked) {
                           node_, call->deadline_ticks);
     });
   }
+}
+
+void Calls::CheckIdle() {
+  const auto call = std::ranges::find_if(
+      open_, [](const Call* one) { return one->is_local() && !one->ended; });
+  if (call == open_.end()) return;
+  Checking(**call, [&] {
+    run_.events.Violate("progress", "node.idle_with_query",
+                        "no thread of node {} has a task, but a call that "
+                        "needs only its own state is open",
+                        node_);
+  });
 }
 
 void Calls::ExpectAllEnded() {

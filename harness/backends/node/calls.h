@@ -1,20 +1,23 @@
-// Calls: makes the clients' calls on one process of a node, and checks the
-// answers against the committed log.
+// Calls: makes the calls on one process of a node, and checks that each ends
+// once, in time, and within the limits. CallResults judges their results.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "harness/backends/node/checks/checked_machine.h"
+#include "harness/backends/node/checks/call_results.h"
 #include "harness/backends/node/checks/core_probe.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
 #include "harness/backends/node/operations.h"
 #include "harness/backends/node/process.h"
 #include "harness/backends/node/run_state.h"
+#include "harness/backends/node/sent_call.h"
 #include "raft/cluster/node/answer.h"
 #include "raft/types.h"
 
@@ -22,57 +25,53 @@ namespace harness::node_sim {
 
 class Calls {
  public:
-  // The references outlive it, and it outlives the node.
-  Calls(RunState& run, raft::NodeId node, Process& process,
-        CheckedMachine& machine, ReadChecks& watcher, NodeGoals& goals,
-        CoreProbe& probe)
+  // The references outlive it, and it outlives the node. `settings` are those
+  // of the process.
+  Calls(RunState& run, const Settings& settings, raft::NodeId node,
+        Process& process, ReadChecks& watcher, NodeGoals& goals,
+        CoreProbe& probe, CallResults& results)
       : run_(run),
+        settings_(settings),
         node_(node),
         process_(process),
-        machine_(machine),
         watcher_(watcher),
         goals_(goals),
-        probe_(probe) {}
+        probe_(probe),
+        results_(results) {}
 
   // Proposes the command of a client's call, or runs its query.
   void Send(const Action& action, const harness::Call& sent);
   void Change(raft::ConfChangeV2 change);
   void Transfer(raft::NodeId to);
   void TakeSnapshot() { Begin({.kind = Kind::kSnapshot}); }
+  // `key` selects the query.
+  void ReadLocally(uint64_t key);
+  void Capture() { Begin({.kind = Kind::kCapture}); }
+  void WaitForLeader();
+  // The next call with a blocking form uses it, if `may_block` is true by then.
+  // Returns false if that was already so.
+  bool BlockNext(std::function<bool()> may_block) {
+    return std::exchange(may_block_, std::move(may_block)) == nullptr;
+  }
+  bool HasOpenRead() const;
   // A line for each open call.
   std::vector<std::string> DescribeOpen() const;
 
   // The loop has no task left. `ticked`: it has run a task of the timer since
   // the last time.
   void LoopIsIdle(bool ticked);
+  // No worker has a task.
+  void CheckIdle();
   // The node has stopped, so every call must have ended.
   void ExpectAllEnded();
   // The process has crashed: later callbacks reach no client.
   void Disconnect() { connected_ = false; }
 
  private:
-  enum class Kind : uint8_t { kCommand, kRead, kChange, kTransfer, kSnapshot };
-
-  // One invocation of the node.
-  struct Call {
-    Kind kind = Kind::kCommand;
-    uint64_t id = 0;                 // The harness's number for it.
-    Operation* operation = nullptr;  // Of a command or read.
-    raft::ConfChangeV2 change = {};
-    raft::NodeId to = raft::kNone;
-    uint64_t retries_left = 0;
-    size_t committed_before = 0;  // Entries in the oracle's log at the call.
-    size_t written_before = 0;    // See CallEntries::Answered.
-    uint64_t began_tick = 0;
-    uint64_t began_action = 0;
-    uint64_t deadline_ticks = 0;
-    uint64_t ticks_seen = 0;  // By the loop, after it took the call.
-    bool taken = false;
-    bool ended = false;
-  };
+  using Call = SentCall;
+  using Kind = SentCall::Kind;
 
   void NoteRequest(const Action& action, const Operation& operation);
-  void Respond(const Call& call, const raft::Answer& answer, uint64_t position);
   // The data of the call's entry; empty if it has none.
   static std::string DataOf(const Call& call);
   void Begin(Call call);
@@ -80,24 +79,30 @@ class Calls {
   // Runs `check`, and names `call` in the violation that it reports.
   template <typename Check>
   void Checking(const Call& call, const Check& check);
-  void Propose(const Call& call, uint64_t ticks, const raft::Done& done);
+  bool IsIdempotent(const Call& call) const;
+  void NoteProposal(const Call& call);
+  void Propose(const Call& call, const raft::Done& done);
+  void Invoke(Call& call, const raft::Done& done);
+  raft::Answer InvokeAndWait(const Call& call);
+  size_t CountOpen() const;
   void End(Call& call, const raft::Answer& answer);
+  void CheckLimits(const Call& call, const raft::Answer& answer);
   void Refused(const Call& call, const raft::Answer& answer);
-  const Committed* EntryAt(const raft::EntryId& place) const;
-  void CommandApplied(const Call& call, const raft::Answer& answer);
-  void ReadAnswered(const Call& call, const raft::Answer& answer);
-  void ChangeApplied(const Call& call, const raft::Answer& answer);
 
   RunState& run_;
+  const Settings& settings_;
   const raft::NodeId node_;
   Process& process_;
-  CheckedMachine& machine_;
   ReadChecks& watcher_;
   NodeGoals& goals_;
   CoreProbe& probe_;
+  CallResults& results_;
   std::deque<Call> calls_;
-  std::vector<Call*> open_;  // May also hold calls that have just ended.
-  size_t depth_ = 0;         // Of nested callbacks.
+  std::vector<Call*> open_;         // May also hold calls that have just ended.
+  size_t depth_ = 0;                // Of nested callbacks.
+  const Call* invoking_ = nullptr;  // Its callback form has not returned yet.
+  bool is_blocked_ = false;         // A caller waits. `open_` lacks its call.
+  std::function<bool()> may_block_;
   bool connected_ = true;
 };
 

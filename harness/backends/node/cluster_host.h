@@ -79,6 +79,9 @@ class ClusterHost final : public WorkloadHost {
   std::vector<std::string> Pending(raft::NodeId id) const override {
     return live_->hosts[id - 1]->Pending();
   }
+  uint64_t TimeoutIfReading(raft::NodeId id) const override {
+    return live_->hosts[id - 1]->TimeoutIfReading();
+  }
   // REQUIRES: no other copy of the world has continued.
   void AddStateTo(raft::Fingerprint& hash) const override;
   uint64_t OriginOf(const raft::Message& label) const override {

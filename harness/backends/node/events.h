@@ -18,6 +18,8 @@ namespace harness::node_sim {
 
 // See invariants/node_invariants.cc.
 inline constexpr std::string_view kCallsEndOnce = "calls_end_once";
+inline constexpr std::string_view kRefusalsHaveACause = "refusals_have_a_cause";
+inline constexpr std::string_view kAnswersAreTrue = "answers_are_true";
 inline constexpr std::string_view kFailuresStopTheNode =
     "failures_stop_the_node";
 inline constexpr std::string_view kLostMembersStop = "lost_members_stop";

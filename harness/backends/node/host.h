@@ -9,16 +9,20 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "harness/action/action.h"
 #include "harness/backends/node/calls.h"
 #include "harness/backends/node/checks/bounds.h"
+#include "harness/backends/node/checks/call_results.h"
 #include "harness/backends/node/checks/checked_machine.h"
 #include "harness/backends/node/checks/core_probe.h"
 #include "harness/backends/node/checks/failed_reads.h"
+#include "harness/backends/node/checks/message_queue.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
+#include "harness/backends/node/checks/snapshot_limits.h"
 #include "harness/backends/node/checks/stored_state.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/process.h"
@@ -57,6 +61,7 @@ class NodeHost {
     return life_ == nullptr ? nullptr : life_->machine.inner();
   }
   std::vector<std::string> Pending() const;
+  uint64_t TimeoutIfReading() const;
 
  private:
   // A process and its observers. Destroying it is a crash.
@@ -64,13 +69,17 @@ class NodeHost {
     Life(NodeHost& host, uint64_t seed);
     ~Life();
 
+    const Settings settings;  // With raised limits in the liveness phase.
     std::unique_ptr<Process> process;
     CheckedMachine machine;
     ReadChecks watcher;
     NodeGoals goals;
     CoreProbe probe;
+    CallResults results;
     Calls calls;
+    SnapshotLimits snapshots;
     Bounds bounds;
+    MessageQueue messages;
     FailedReads failed_reads;
     // Selects the bit that is flipped in the next chunk that arrives.
     std::optional<uint64_t> chunk_damage;
@@ -92,13 +101,20 @@ class NodeHost {
   // host.cc
   bool CanRun(WorkerId worker) const;
   bool Run(WorkerId worker);
+  bool DoWork(const Action& action);
+  void Interrupt(WorkerId by, const std::string& place) noexcept;
   void Tick(uint64_t ticks);
   bool DoTicks(const Action& action);
   bool Receive(const Packet& packet);
+  bool Offer(const Packet& packet);
   bool Change(const Action& action);
   void Flush();
   void Transmit(const raft::Message& message, size_t packet);
   bool ReportShipments(raft::NodeId lost_to);
+  // host_calls.cc
+  bool DoCall(const Action& action);
+  bool MayBlock() const;
+  void RunForCaller(const std::function<bool()>& done);
   // host_start.cc
   void Found();
   void FoundOwnLog(const raft::durable::DiskBirth& birth);

@@ -194,7 +194,7 @@ void NodeHost::Inspect() {
   }
   if (life_ == nullptr) return;
   Life& life = *life_;
-  Process& process = *life.process;
+  const Process& process = *life.process;
   ExpectNoException();
   Flush();
   if (run_.events.violated()) return;
@@ -211,7 +211,8 @@ void NodeHost::Inspect() {
                           id_);
       return;
     }
-    life.bounds.CheckCompaction(life.applied, life.probe.loaded());
+    life.snapshots.CheckRound(life.applied, life.probe.loaded());
+    life.results.CheckReportedLeader();
     const raft::Driver& driver = life.probe.driver();
     const raft::Index applied = driver.node().core().log().applied();
     if (std::exchange(life.applied, applied) != applied) {
@@ -226,13 +227,14 @@ void NodeHost::Inspect() {
                         "node {} keeps running after its {} has failed", id_,
                         life.machine.failed() ? "state machine" : "disk");
   }
-  life.bounds.CheckIdle();
   life.probe.CheckIdle();
+  life.calls.CheckIdle();
+  life.bounds.CheckIdle();
   if (!disk_.is_limited())
     NoteVotersAreStored(run_.member(id_), id_, life.probe.driver());
   if (disk_.has_unreadable_file()) {
     life.failed_reads.CheckIdle(disk_.TakeFailedRead(), run_.member(id_).View(),
-                                life.bounds.snapshot());
+                                life.snapshots.snapshot());
   }
 }
 

@@ -98,10 +98,7 @@ void NodeHost::Start(uint64_t fault) {
   const raft::Index newest_snapshot = disk_.NewestSnapshot();
   life_ = std::make_unique<Life>(*this, seed);
   life_->process->executor().Advance(DrawStartTime(run_.settings, seed));
-  const auto raised =
-      run_.healed ? WithRaisedLimits(run_.settings) : std::nullopt;
-  raft::NodeOptions options =
-      NodeOptionsOf(raised.value_or(run_.settings), id_);
+  raft::NodeOptions options = NodeOptionsOf(life_->settings, id_);
   uint64_t& timeout = options.config.election_tick;
   if (!run_.healed) timeout = DrawTimeout(run_.settings, seed);
   run_.member(id_).SetElectionTimeout(timeout);

@@ -168,9 +168,15 @@ class NodeBackend final : public Backend {
 
   NoEffect IneffectiveSettings(const Cluster& cluster) const override {
     const Settings settings = SettingsOf(cluster);
-    if (settings.damage == 0 || SurvivesDamage(settings, WorkloadOf(cluster)))
-      return {};
-    return {{"damage", "it needs detects_lost_tail=1 and the library's log"}};
+    NoEffect ineffective;
+    if (settings.damage != 0 &&
+        !SurvivesDamage(settings, WorkloadOf(cluster))) {
+      ineffective["damage"] =
+          "it needs detects_lost_tail=1 and the library's log";
+    }
+    if (settings.preemption != 0 && !MayPreempt(WorkloadOf(cluster)))
+      ineffective["preemption"] = "it needs the library's log";
+    return ineffective;
   }
 
   bool Lacks(std::string_view invariant) const override {
@@ -200,7 +206,13 @@ raft::Result<std::shared_ptr<Backend>> OpenNodeBackend(
     std::vector<Workload> workloads, uint64_t* undecided) {
   Backend::Info info = {.name = "raft::Node with " + workloads.front().name,
                         .options = SettingsOptions()};
-  Option names = {.name = std::string(kWorkloadOption), .values = {}};
+  Option names = {
+      .name = std::string(kWorkloadOption),
+      .values = {},
+      .help =
+          "`kv_server`: clients retry, with sessions. `eviction`: the store "
+          "keeps only 2 sessions. `on_disk`, in 1 run of 8: `kv_server` with "
+          "its [state on disk](state-on-disk.md)."};
   for (const Workload& workload : workloads) {
     if ((workload.make == nullptr && workload.open == nullptr) ||
         workload.command == nullptr ||

@@ -87,6 +87,7 @@ class NodeDisk {
 
   void Arm(const DiskFault& fault) { fault_ = fault; }
   void Disarm() { fault_.reset(); }
+  bool is_armed() const { return fault_.has_value(); }
   // Leaves `bytes` of free space.
   void Fill(uint64_t bytes);
   bool is_limited() const { return files_.space().has_value(); }
@@ -114,6 +115,8 @@ class NodeDisk {
   const OpenFiles& open_files() const { return open_files_; }
   // Counts the files that were created, renamed or removed.
   uint64_t name_changes() const { return name_changes_; }
+  // How many tasks the append worker had begun at its last fsync of a file.
+  uint64_t synced_tasks() const { return synced_tasks_; }
   // Returns the goals that file operations have reached since the last call.
   std::vector<invariants::Milestone> TakeGoals() {
     return std::exchange(goals_, {});
@@ -157,6 +160,7 @@ class NodeDisk {
   std::string failed_read_;
   OpenFiles open_files_;
   uint64_t name_changes_ = 0;
+  uint64_t synced_tasks_ = 0;
   std::vector<invariants::Milestone> goals_;
   std::vector<std::string> removed_;
 };

@@ -34,9 +34,13 @@ raft::Result<void> Process::Launch(
     raft::NodeOptions options, const raft::durable::DiskOptions& disk_options,
     raft::StateMachine& machine, const OpenLog& open_log) {
   id_ = options.config.id;
+  has_timer_ = options.tick.count() != 0;
   options.executor = &executor_;
   options.on_failure = [this](const raft::Error& error) {
     failures_.push_back(error);
+  };
+  options.on_leader_change = [this](raft::NodeId leader, raft::Term term) {
+    reported_leader_ = {leader, term};
   };
   auto log = open_log != nullptr ? open_log(executor_)
                                  : OpenDiskLog(options, disk_options);
@@ -73,6 +77,12 @@ bool Process::Receive(const Packet& packet) {
          receiver_->Deliver(raft::Message(packet.message)).has_value();
 }
 
+bool Process::FireTimer() {
+  if (has_timer_) return executor_.FireTimer();
+  node_->Tick();
+  return true;
+}
+
 bool Process::IsIdle() const {
   return std::ranges::all_of(kWorkers, [this](WorkerId worker) {
     return executor_.queued(worker) == 0;
@@ -80,11 +90,13 @@ bool Process::IsIdle() const {
 }
 
 void Process::Drain(const std::function<void(WorkerId)>& run,
-                    std::optional<WorkerId> skipped) {
+                    std::optional<WorkerId> skipped,
+                    const std::function<bool()>& done) {
   constexpr int kRoundsMax = 100'000;
   for (int round = 0; round < kRoundsMax; ++round) {
     bool ran = false;
     for (const WorkerId worker : kWorkers) {
+      if (done != nullptr && done()) return;
       if (worker == skipped || executor_.queued(worker) == 0) continue;
       if (run != nullptr) {
         run(worker);

@@ -59,24 +59,33 @@ class Process final : private raft::PeerTransport {
   raft::Result<void> Exit();
 
   // REQUIRES for the rest: Launch has succeeded, and Exit was not called.
-  raft::Node& node() { return *node_; }
+  raft::Node& node() const { return *node_; }
   raft::Receiver& receiver() { return *receiver_; }
   const raft::Storage& log() const { return *log_; }
   raft::PeerIdentity IdentityFor(raft::NodeId to) const;
   // Returns true if the node accepts the sender's ids and the message.
   bool Receive(const Packet& packet);
   bool Admits(const Packet& packet);
+  // Fires the timer, or calls Tick if the node has none. Returns false if the
+  // timer is not due.
+  bool FireTimer();
   bool IsIdle() const;
   // Calls `run` for the workers in turn, except `skipped`, until none has a
-  // task. Panics if they keep posting tasks. Null runs all of a worker's tasks.
+  // task or `done` is true. Panics if they keep posting tasks. A null `run`
+  // runs all of a worker's tasks.
   void Drain(const std::function<void(WorkerId)>& run = nullptr,
-             std::optional<WorkerId> skipped = std::nullopt);
+             std::optional<WorkerId> skipped = std::nullopt,
+             const std::function<bool()>& done = nullptr);
 
   SimExecutor& executor() { return executor_; }
   const SimExecutor& executor() const { return executor_; }
   std::vector<Packet>& sent() { return sent_; }
   // The arguments of the calls of `on_failure`.
   const std::vector<raft::Error>& failures() const { return failures_; }
+  // The arguments of the last call of `on_leader_change`.
+  const std::pair<raft::NodeId, raft::Term>& reported_leader() const {
+    return reported_leader_;
+  }
   bool from_checkpoint() const { return from_checkpoint_; }
   // True if Launch has cut a torn tail off the log.
   bool cut_tail() const { return cut_tail_; }
@@ -102,10 +111,12 @@ class Process final : private raft::PeerTransport {
   raft::Receiver* receiver_ = nullptr;
   raft::IdentityGate* gate_ = nullptr;  // Null: no ids are exchanged.
   const raft::Storage* log_ = nullptr;
+  bool has_timer_ = true;
   bool cut_tail_ = false;
   bool from_checkpoint_ = false;
   std::vector<Packet> sent_;
   std::vector<raft::Error> failures_;
+  std::pair<raft::NodeId, raft::Term> reported_leader_;
   std::unique_ptr<raft::Node> node_;
 };
 

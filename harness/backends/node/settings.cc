@@ -96,6 +96,11 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
         settings.setup.nodes >= 3)
       mechanisms |= has::kRepair;
   }
+  if (settings.preemption != 0 && MayPreempt(workload))
+    mechanisms |= has::kPreemption;
+  if (settings.other_calls != 0) mechanisms |= has::kOtherCalls;
+  if (settings.command_bytes_max < raft::NodeOptions().command_bytes_max)
+    mechanisms |= has::kCommandLimit;
   if (workload.open != nullptr) mechanisms |= has::kStateOnDisk;
   if (workload.open_log != nullptr) {
     mechanisms &= ~(has::kFiles | has::kReadThread | has::kBackgroundReads |
@@ -145,7 +150,8 @@ raft::NodeOptions NodeOptionsOf(const Settings& settings, raft::NodeId id) {
           {.id = peer, .context = raft::Payload(std::to_string(peer))});
     }
   }
-  options.tick = kTickLength;
+  options.tick =
+      settings.manual_ticks != 0 ? std::chrono::milliseconds(0) : kTickLength;
   options.identity = static_cast<raft::IdentityMode>(settings.identity);
   options.batch_delay_max = std::chrono::milliseconds(settings.batch_delay);
   options.delivers_at_most_once = settings.delivers_at_most_once != 0;

@@ -23,8 +23,8 @@ inline constexpr uint64_t kWholeSnapshots = uint64_t{4} << 20U;
 // The `result_bytes_max` that no run reaches.
 inline constexpr uint64_t kAnyResults = uint64_t{16} << 20U;
 
-// docs/settings.md describes each option. Most have the
-// name of the field of NodeOptions or DiskOptions that they set.
+// settings_help.cc describes each option. Most have the name of the field of
+// NodeOptions or DiskOptions that they set.
 struct Settings {
   Setup setup;
   uint64_t identity = 0;  // A raft::IdentityMode.
@@ -67,6 +67,10 @@ struct Settings {
   uint64_t term_bound_step = 0;  // UINT64_MAX: no bound.
   uint64_t digests = 0;          // The number of schemes among the nodes.
   uint64_t damage = 0;
+  uint64_t preemption = 0;
+  uint64_t other_calls = 0;
+  uint64_t manual_ticks = 0;
+  uint64_t judges_reads = 0;
 
   bool IsOlderLeader(raft::NodeId id) const {
     return (older_leaders >> (id - 1) & 1U) != 0;
@@ -99,6 +103,12 @@ invariants::Mechanisms MechanismsOf(const Settings& settings,
 // False if damage to a node's files is outside the fault model, or if the
 // workload has files that a repair would have to set aside.
 bool SurvivesDamage(const Settings& settings, const Workload& workload);
+
+// A workload's own log may post a task while it holds a mutex that the
+// simulator does not see, and the nested worker could then deadlock.
+inline bool MayPreempt(const Workload& workload) {
+  return workload.open_log == nullptr;
+}
 
 // The election timeout for one start of a node: up to 3 times the setup's.
 uint64_t DrawTimeout(const Settings& settings, uint64_t seed);

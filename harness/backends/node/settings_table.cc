@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "harness/backends/node/settings.h"
+#include "harness/backends/node/settings_help.h"
 #include "harness/world/random.h"
 
 namespace harness::node_sim {
@@ -148,8 +149,11 @@ std::vector<Row> MakeRows() {
        &Settings::clock_start,
        {{0}, {uint64_t{1} << 31U}, {uint64_t{1} << 32U}},
        {2, 1, 1}},
-      Limit("command_bytes_max", &Settings::command_bytes_max,
-            node.command_bytes_max, 300, 32),
+      // The short commands of the built-in workloads have 14 to 16 bytes.
+      {"command_bytes_max",
+       &Settings::command_bytes_max,
+       {{node.command_bytes_max, "default"}, {300}, {16}, {15}},
+       {61, 1, 1, 1}},
       Limit("message_bytes_max", &Settings::message_bytes_max,
             node.message_bytes_max, 100, 8),
       Limit("snapshot_bytes_max", &Settings::snapshot_bytes_max,
@@ -170,6 +174,10 @@ std::vector<Row> MakeRows() {
        {1, 5, 5, 5}},
       {"digests", &Settings::digests, {{0}, {1}, {2}}, {6, 1, 1}},
       {"damage", &Settings::damage, {{0}, {1}}, {3, 1}},
+      {"preemption", &Settings::preemption, {{0}, {1}}, {1, 1}},
+      {"other_calls", &Settings::other_calls, {{0}, {1}}, {3, 1}},
+      {"manual_ticks", &Settings::manual_ticks, {{0}, {1}}, {15, 1}},
+      {"judges_reads", &Settings::judges_reads, {{0}, {1}}, {0, 1}},
   };
   AddDefaults(rows);
   return rows;
@@ -211,6 +219,7 @@ std::vector<Option> SettingsOptions() {
   for (const Row& row : Rows()) {
     Option& option = options.emplace_back();
     option.name = row.name;
+    option.help = HelpOf(row.name);
     option.undrawn = row.weights.empty() ? row.undrawn : row.values.size();
     for (const Value& value : row.values) {
       option.values.push_back({.text = value.Text()});
@@ -244,6 +253,7 @@ Cluster DefaultNodeCluster() {
   Cluster cluster = {{.drive = static_cast<uint64_t>(Drive::kNode)}};
   auto& options = cluster.settings.options;
   options.emplace_back("older_leaders", "none");
+  options.emplace_back("judges_reads", "1");
   for (const Row& row : Rows()) {
     if (!row.standard.empty()) options.emplace_back(row.name, row.standard);
   }

@@ -40,6 +40,11 @@ class SimExecutor final : public raft::Executor {
       std::chrono::milliseconds interval, std::function<void()> fire) override;
   std::chrono::nanoseconds Now() override { return now_; }
   uint64_t Random() override { return random_.Next(); }
+  // Calls the function of `on_wait`. REQUIRES: there is one.
+  void RunUntil(const std::function<bool()>& done) override { on_wait(done); }
+
+  // Makes `done` true for a caller that blocks, or throws.
+  std::function<void(const std::function<bool()>& done)> on_wait;
 
   size_t queued(WorkerId worker) const;
   // How many rounds `worker` has run.
@@ -49,6 +54,20 @@ class SimExecutor final : public raft::Executor {
   // How many tasks `worker` has taken from its queue.
   uint64_t taken(WorkerId worker) const {
     return taken_[static_cast<size_t>(worker)];
+  }
+  // The round that a worker is in, or has ended last. Tasks are numbered from 1
+  // on, as `taken` counts them.
+  struct Round {
+    bool is_open = false;
+    uint64_t first = 0;    // The number of its first task.
+    uint64_t running = 0;  // That of its current task; 0 after the last.
+  };
+  const Round& round(WorkerId worker) const {
+    return last_rounds_[static_cast<size_t>(worker)];
+  }
+  // True if another worker has interrupted its round.
+  bool IsSuspended(WorkerId worker) const {
+    return round(worker).is_open && current_ != worker;
   }
   // Runs one round of at most `tasks_max` tasks. Does nothing without a task.
   void Run(WorkerId worker, size_t tasks_max = SIZE_MAX);
@@ -86,6 +105,7 @@ class SimExecutor final : public raft::Executor {
   std::array<Queue*, kWorkers.size()> queues_ = {};
   std::array<uint64_t, kWorkers.size()> rounds_ = {};
   std::array<uint64_t, kWorkers.size()> taken_ = {};
+  std::array<Round, kWorkers.size()> last_rounds_ = {};
   Timer* timer_ = nullptr;
   std::optional<WorkerId> current_;
   std::string exception_;

@@ -266,7 +266,7 @@ bool SubjectDoer::DoChange(World& world, const Action& action) {
   }
   std::optional<raft::ConfChangeV2> change = ChangeOf(world, action);
   const auto how = static_cast<Change>(action.option);
-  if (!change ||
+  if (!change || how == Change::kUpdate ||
       (how == Change::kAddLearner && !rules_->Can(Capability::kLearners))) {
     return false;
   }

@@ -7,7 +7,6 @@
 
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/settings.h"
-#include "raft/cluster/node/glance.h"
 #include "raft/cluster/node/log_sizes.h"
 #include "raft/cluster/node/node_options.h"
 #include "raft/durable/snapshots/snapshot_directory.h"
@@ -49,32 +48,6 @@ void Bounds::CheckQueries(uint64_t queries) {
   run_.events.Violate(kResourcesAreBounded, "queued_reads",
                       "node {} had queued {} reads, but calls_max is {}", node_,
                       queries, run_.settings.calls_max);
-}
-
-void Bounds::CheckCompaction(raft::Index applied, raft::Index loaded) {
-  const raft::Glance glance = process_.node().GetGlance();
-  const raft::Index before = std::exchange(snapshot_, glance.snapshot);
-  if (snapshot_ == before) return;
-  if (snapshot_ < before) {
-    run_.events.Violate(
-        "answers_are_true", "node.older_snapshot",
-        "node {} reports index {} as its newest snapshot, after "
-        "it has reported index {}",
-        node_, snapshot_, before);
-  }
-  has_compacted_ = snapshot_ > loaded;
-  if (!has_compacted_) return;
-  const uint64_t kept = snapshot_ + 1 - std::min(glance.first, snapshot_ + 1);
-  const uint64_t unapplied = snapshot_ - std::min(snapshot_, applied);
-  if (glance.soft_state.role != raft::Role::kLeader && machine_.opened_at() &&
-      kept > std::max(run_.settings.log_kept, unapplied)) {
-    run_.events.Reach(invariants::Milestone::kLogKeptForAbsent);
-  }
-  if (kept <= std::max(run_.settings.log_kept_max, unapplied)) return;
-  run_.events.Violate(kResourcesAreBounded, "log_kept",
-                      "node {} keeps {} entries before its snapshot at index "
-                      "{}, but log_kept_max is {}",
-                      node_, kept, snapshot_, run_.settings.log_kept_max);
 }
 
 void Bounds::CheckIdle() {
@@ -160,9 +133,10 @@ void Bounds::CheckFiles() {
   }
   // A crash or a failed save can leave files, which the node's next own
   // compaction removes.
-  std::erase_if(snapshots,
-                [this](raft::Index index) { return index > snapshot_; });
-  if (!has_compacted_ || snapshots.empty()) return;
+  std::erase_if(snapshots, [this](raft::Index index) {
+    return index > limits_.snapshot();
+  });
+  if (!limits_.has_compacted() || snapshots.empty()) return;
   if (snapshots.size() > run_.settings.snapshots_kept) {
     events.Violate(kResourcesAreBounded, "snapshot_files",
                    "node {} is idle with {} snapshot files, but snapshots_kept "

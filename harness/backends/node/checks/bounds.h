@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "harness/backends/node/checks/checked_machine.h"
+#include "harness/backends/node/checks/snapshot_limits.h"
 #include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/process.h"
 #include "harness/backends/node/run_state.h"
@@ -16,25 +17,20 @@ class Bounds {
  public:
   // The references outlive it.
   Bounds(RunState& run, raft::NodeId node, NodeDisk& disk, Process& process,
-         const CheckedMachine& machine)
+         const CheckedMachine& machine, const SnapshotLimits& limits)
       : run_(run),
         node_(node),
         disk_(disk),
         process_(process),
-        machine_(machine) {}
+        machine_(machine),
+        limits_(limits) {}
 
   // After every action.
   void CheckQueues();
   // After a round of the apply worker that ran `queries` queries.
   void CheckQueries(uint64_t queries);
-  // After a round of the loop. `applied` is the core's applied index before it,
-  // and `loaded` the index of the last snapshot from the disk or from a leader.
-  void CheckCompaction(raft::Index applied, raft::Index loaded);
   // When no worker has a task.
   void CheckIdle();
-
-  // The index of the newest snapshot at the last CheckCompaction.
-  raft::Index snapshot() const { return snapshot_; }
 
  private:
   void CheckSnapshotIsNotDue();
@@ -46,8 +42,7 @@ class Bounds {
   NodeDisk& disk_;
   Process& process_;
   const CheckedMachine& machine_;
-  raft::Index snapshot_ = 0;     // The newest one after the last round.
-  bool has_compacted_ = false;   // This process has made that snapshot.
+  const SnapshotLimits& limits_;
   uint64_t name_changes_ = 0;    // Of the disk at the last CheckFiles.
   size_t checked_position_ = 0;  // Of the state machine at the last CheckIdle.
 };

@@ -10,6 +10,7 @@
 #include "harness/backends/node/checks/diagnosis.h"
 #include "harness/backends/node/events.h"
 #include "harness/backends/node/operations.h"
+#include "harness/backends/node/preemption.h"
 #include "raft/base/payload.h"
 #include "raft/wire/conf_change_codec.h"
 
@@ -25,6 +26,7 @@ std::unexpected<raft::Error> InjectedError() {
 // Reports an exception of the workload's code, and returns an empty result.
 template <typename Call>
 auto CheckedMachine::Guarded(std::string_view method, const Call& call) {
+  const Preemption::Shield shield;  // The workload may hold its own mutexes.
   std::string text = "an exception of an unknown type";
   std::string message;
   try {
@@ -103,6 +105,12 @@ bool CheckedMachine::MayRun(std::string_view method, WorkerId worker) {
     run_.events.Violate(kThreadingContract, "wrong_thread",
                         "node {} calls {} outside the thread {}",
                         instance_.node, method, NameOf(worker));
+  } else if (worker == WorkerId::kApply &&
+             accepted_in_round_ == executor_.rounds(worker)) {
+    run_.events.Violate(kThreadingContract, "accepts_races",
+                        "node {} has called Accepts while the apply thread was "
+                        "about to call {}, which is a data race",
+                        instance_.node, method);
   } else if (failed_ && worker != WorkerId::kSnapshot) {
     run_.events.Violate(kFailuresStopTheNode, "machine_used",
                         "node {} calls {} after its state machine has failed",
@@ -183,6 +191,8 @@ bool CheckedMachine::Accepts(const raft::Entry& entry,
                         instance_.node, entry.index);
     return true;
   }
+  if (executor_.IsSuspended(WorkerId::kApply))
+    accepted_in_round_ = executor_.rounds(WorkerId::kApply);
   if (entry.index <= opened_at_.value_or(0)) {
     run_.events.Violate("membership_agrees", "node.asked_again",
                         "node {} calls Accepts for entry {}, but its state is "
@@ -202,6 +212,7 @@ raft::Result<std::string> CheckedMachine::Changed(
     const raft::Entry& entry, const raft::MembershipChange& change) {
   if (!MayRun("Changed", WorkerId::kApply)) return {};
   if (opened_at_ && !run_.accepted[entry.index]) {
+    const Preemption::Shield shield;
     stored_.CheckRefusalIsDurable(entry.index);
   }
   std::string result = Guarded("Changed", [&] {
@@ -290,6 +301,7 @@ raft::StateMachine::Picture CheckedMachine::Observed(Picture picture,
                           bytes.error().Text());
     } else if (!first->has_value()) {
       *first = *bytes;
+      last_written_ = {written.position, bytes->size()};
       run_.NoteSnapshot(instance_.node, bytes->size());
       run_.oracle.Wrote(written, *bytes);
       run_.events.NoteCall("Node {} writes a snapshot of {} bytes.",
@@ -370,6 +382,7 @@ void CheckedMachine::ListCommands() {
 // imitates a rolling upgrade.
 std::optional<raft::StateDigest> CheckedMachine::CurrentStateDigest() {
   if (run_.settings.digests == 0 || run_.events.violated()) return std::nullopt;
+  const Preemption::Shield shield;
   const raft::StateDigest own =
       instance_.machine->CurrentStateDigest().value_or(
           raft::StateDigest{.value = position()});

@@ -13,6 +13,7 @@
 #include "harness/backends/node/checks/machine_history.h"
 #include "harness/backends/node/checks/oracle.h"
 #include "harness/backends/node/checks/stored_state.h"
+#include "harness/backends/node/preemption.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/sim_executor.h"
 #include "raft/base/error.h"
@@ -65,6 +66,7 @@ class CheckedMachine final : public raft::StateMachine {
   raft::Result<void> RestoreFrom(const raft::Snapshot& head,
                                  raft::SnapshotSource& data) override;
   bool RestoresInPieces() const override {
+    const Preemption::Shield shield;
     return instance_.machine->RestoresInPieces();
   }
   std::optional<raft::Index> DurableIndex() override;
@@ -79,6 +81,12 @@ class CheckedMachine final : public raft::StateMachine {
   size_t position() const { return instance_.position; }
   // The position at the last TakePicture, FlushState or Restore.
   size_t snapshot_position() const { return snapshot_position_; }
+  struct Written {
+    size_t position = 0;
+    size_t bytes = 0;
+  };
+  // The last picture whose bytes were written.
+  const Written& last_written() const { return last_written_; }
   // The last call of Accepts.
   const invariants::AskedChange& last_asked() const { return last_asked_; }
   // How often Query was called.
@@ -112,6 +120,9 @@ class CheckedMachine final : public raft::StateMachine {
   invariants::AskedChange last_asked_;
   bool failed_ = false;
   size_t snapshot_position_ = 0;
+  Written last_written_;
+  // The last round of the apply thread that a call of Accepts interrupted.
+  std::optional<uint64_t> accepted_in_round_;
   uint64_t queries_ = 0;
   // The bytes of the results since the loop ran last, in this round.
   uint64_t result_bytes_ = 0;

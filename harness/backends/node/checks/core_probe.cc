@@ -113,9 +113,20 @@ void CoreProbe::Acknowledged(const invariants::Answer& answer) {
   answered_.push_back(answer);
 }
 
-// A workload's own log need not report the end of a read.
+// A workload's own log need not report the end of a read. With a state on disk,
+// a batch may wait for a write that such a log or a full disk holds back.
 void CoreProbe::CheckIdle() const {
-  if (run_.workload.open_log != nullptr) return;
+  const bool has_own_log = run_.workload.open_log != nullptr;
+  const auto& batches = run_.member(id_).handed_out().batches;
+  if (!batches.empty() && !batches.front().entries.empty() &&
+      !(machine_.opened_at() && (has_own_log || disk_.damage().full))) {
+    run_.events.Violate("progress", "node.idle_with_batch",
+                        "no thread of node {} has a task, but the entries from "
+                        "index {} on were handed to the apply thread and are "
+                        "not applied",
+                        id_, batches.front().entries.front().index);
+  }
+  if (has_own_log) return;
   replication_.CheckIdle(run_.member(id_).View(), driver_->conf_state());
 }
 
@@ -167,12 +178,20 @@ void CoreProbe::BeginCall(const raft::Message& call) {
   }
 }
 
-// A DiskLog's report counts only if the append worker has taken the write. The
-// next start shows whether it was true.
+// A task of an interrupted round has finished once an fsync has followed it.
+uint64_t CoreProbe::FinishedAppendTasks() const {
+  if (!executor_.IsSuspended(WorkerId::kAppend))
+    return executor_.taken(WorkerId::kAppend);
+  return std::max(executor_.round(WorkerId::kAppend).first - 1,
+                  disk_.synced_tasks());
+}
+
+// A DiskLog's report counts only if the append worker has finished the write.
+// The next start shows whether it was true.
 void CoreProbe::BeginDurable() {
   if (!waiting_writes_.empty() &&
       (run_.workload.open_log != nullptr ||
-       waiting_writes_.front() <= executor_.taken(WorkerId::kAppend))) {
+       waiting_writes_.front() <= FinishedAppendTasks())) {
     waiting_writes_.pop_front();
     NodeMember& member = run_.member(id_);
     (void)member.mutable_disk().Sync(output_);
@@ -207,6 +226,15 @@ void CoreProbe::HandedOut(const raft::Batch& batch) {
   auto& out = member.handed_out().batches.emplace_back();
   out.entries.assign(batch.entries.begin(), batch.entries.end());
   out.accepted_snapshot = member.memory().accepted;
+  const size_t batches = member.handed_out().batches.size();
+  if (batches == run_.settings.batches_max) {
+    run_.events.Reach(invariants::Milestone::kBatchesAtLimit);
+  } else if (batches > run_.settings.batches_max) {
+    run_.events.Violate(kResourcesAreBounded, "batches",
+                        "node {} has {} unfinished batches, but batches_max is "
+                        "{}",
+                        id_, batches, run_.settings.batches_max);
+  }
   if (!batch.change) return;
   // The core uses the new membership from now on.
   output_.applied.push_back(batch.entries.front());
@@ -326,8 +354,9 @@ void CoreProbe::Rested(const raft::Glance& glance,
                         "have applied the same entries",
                         id_, peer);
   }
-  // A node that does not lead counts all missed ticks as one.
-  if (std::exchange(ticked_, false)) run_.member(id_).missed_ticks() = 0;
+  // A node that does not lead counts all missed ticks of a timer as one.
+  if (std::exchange(ticked_, false) && run_.settings.manual_ticks == 0)
+    run_.member(id_).missed_ticks() = 0;
   read_checks_.Rested(glance, members);
   goals_.Rested(glance);
 }

@@ -13,6 +13,7 @@
 #include "harness/backends/node/checks/idle_replication.h"
 #include "harness/backends/node/checks/node_goals.h"
 #include "harness/backends/node/checks/read_checks.h"
+#include "harness/backends/node/node_disk.h"
 #include "harness/backends/node/run_state.h"
 #include "harness/backends/node/sim_executor.h"
 #include "raft/cluster/node/watcher.h"
@@ -25,10 +26,12 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
  public:
   // The references outlive it.
   CoreProbe(RunState& run, raft::NodeId id, const SimExecutor& executor,
-            const CheckedMachine& machine, ReadChecks& reads, NodeGoals& goals)
+            const NodeDisk& disk, const CheckedMachine& machine,
+            ReadChecks& reads, NodeGoals& goals)
       : run_(run),
         id_(id),
         executor_(executor),
+        disk_(disk),
         machine_(machine),
         read_checks_(reads),
         goals_(goals) {}
@@ -37,6 +40,8 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   void Started(bool repaired);
   // The node has acknowledged a write.
   void Acknowledged(const invariants::Answer& answer);
+  // Checks what Acknowledged has reported outside a round of the loop.
+  void EndStep() { Close(); }
   // No worker has a task.
   void CheckIdle() const;
 
@@ -63,6 +68,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   // Closes the step, and opens the next unless the run or the node has ended.
   bool Reopen();
   void BeginCall(const raft::Message& call);
+  uint64_t FinishedAppendTasks() const;
   void BeginDurable();
   void BeginFinishing();
   void Close();
@@ -73,6 +79,7 @@ class CoreProbe final : public raft::Watcher, private StepObserver {
   RunState& run_;
   const raft::NodeId id_;
   const SimExecutor& executor_;
+  const NodeDisk& disk_;
   const CheckedMachine& machine_;
   ReadChecks& read_checks_;
   NodeGoals& goals_;

@@ -110,7 +110,7 @@ class Impostor {
     process_->sent().clear();
     process_->Receive(evidence);
     process_->executor().Advance(kTickLength);
-    process_->executor().FireTimer();
+    process_->FireTimer();
     process_->Drain();
     process_->Receive(VoteRequest(evidence.sender));
     process_->Drain();

@@ -73,6 +73,13 @@ size_t Oracle::PositionAt(raft::Index index) const {
   return static_cast<size_t>(end - log_.begin());
 }
 
+const raft::ConfState* Oracle::MembersAt(size_t position) const {
+  for (; position > 0; --position) {
+    if (const auto& change = log_[position - 1].change) return &change->members;
+  }
+  return nullptr;
+}
+
 std::string Oracle::Describe(const Committed& committed) const {
   return fmt::format("entry {} ({})", committed.entry.index,
                      committed.change
@@ -273,12 +280,8 @@ void Oracle::Wrote(WrittenSnapshot written, std::string_view bytes) {
     written.snapshot.index = last.index;
     written.snapshot.term = last.term;
   }
-  for (size_t at = written.position; at > 0; --at) {
-    const auto& change = log_[at - 1].change;
-    if (!change) continue;
-    written.snapshot.conf_state = change->members;
-    break;
-  }
+  if (const raft::ConfState* const members = MembersAt(written.position))
+    written.snapshot.conf_state = *members;
   written.snapshot.data = raft::Payload(bytes);
   snapshots_.push_back(std::move(written));
 }

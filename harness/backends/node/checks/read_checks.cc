@@ -27,6 +27,11 @@ uint64_t ReadChecks::now() const {
   return static_cast<uint64_t>(executor_.Now() / kTickLength);
 }
 
+void ReadChecks::DeliveredBetweenTicks(const raft::Message& message) {
+  if (message.type == raft::MessageType::kReadIndex)
+    read_ticks_.try_emplace(ReadContextOf(message), now());
+}
+
 void ReadChecks::Heard(const raft::Message& message) {
   if (message.type == raft::MessageType::kReadIndex) {
     read_ticks_.try_emplace(ReadContextOf(message), now());

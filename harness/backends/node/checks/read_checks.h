@@ -20,6 +20,10 @@ class ReadChecks {
   ReadChecks(RunState& run, raft::NodeId node, SimExecutor& executor)
       : run_(run), node_(node), executor_(executor) {}
 
+  // A node without a timer has taken `message` from its transport. It reads no
+  // clock, so a read begins here and not when the loop runs.
+  void DeliveredBetweenTicks(const raft::Message& message);
+
   // As in raft::Watcher.
   void Heard(const raft::Message& message);
   void Said(const raft::Message& message);

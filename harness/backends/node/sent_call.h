@@ -1,0 +1,46 @@
+// SentCall: one invocation of a node's method that ends with an Answer.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "harness/backends/node/operations.h"
+#include "raft/types.h"
+
+namespace harness::node_sim {
+
+struct SentCall {
+  enum class Kind : uint8_t {
+    kCommand,
+    kRead,
+    kChange,
+    kTransfer,
+    kSnapshot,
+    kLocalRead,
+    kCapture
+  };
+
+  Kind kind = Kind::kCommand;
+  uint64_t id = 0;                 // The harness's number for it.
+  Operation* operation = nullptr;  // Of a command or a read.
+  raft::ConfChangeV2 change = {};
+  raft::NodeId to = raft::kNone;
+  uint64_t retries_left = 0;
+  bool blocks = false;
+  size_t committed_before = 0;     // Entries in the oracle's log at the call.
+  size_t written_before = 0;       // See CallEntries::Answered.
+  raft::Index applied_before = 0;  // By the node, at the call.
+  uint64_t began_tick = 0;
+  uint64_t began_action = 0;
+  uint64_t deadline_ticks = 0;
+  uint64_t ticks_seen = 0;  // By the loop, after it took the call.
+  bool taken = false;
+  bool ended = false;
+
+  // True if the node needs no peer for it.
+  bool is_local() const {
+    return kind == Kind::kLocalRead || kind == Kind::kCapture;
+  }
+};
+
+}  // namespace harness::node_sim
